@@ -106,23 +106,45 @@ struct BadSectorTests {
       damaged.root, as: LogWorld.identity, successor: 100, limits: Self.limits)
     #expect(recovered.entries.last?.index.rawValue == lost.index - 1)
   }
-  @Test("Nothing is lost with them if a snapshot has what they had")
-  func covered() throws {
+
+  /// A copy of the disk with a snapshot through `index`.
+  private func withSnapshot(at index: UInt64) throws -> InMemoryDisk {
     let whole = disk.copy()
     let (log, _) = try Log.open(whole.root, as: LogWorld.identity, limits: Self.limits)
-    try log.write([], hardState: HardState(term: 1, vote: 1, commit: 100))
-    let position = LogPosition(term: 1, index: 100)
+    try log.write([], hardState: HardState(term: 1, vote: 1, commit: LogIndex(index)))
+    let position = LogPosition(term: 1, index: LogIndex(index))
     let metadata = SnapshotMetadata(position: position, membership: Membership(voters: [1, 2, 3]))
     let writer = try log.snapshots.write(SnapshotDescription(metadata: metadata, catalogVersion: 3))
     try writer.append(records: LogWorld.payload(100), count: 1)
     _ = try writer.finish(digest: SnapshotDigest(rawValue: 1))
+    return whole.copy()
+  }
 
-    let damaged = whole.copy()
+  @Test("Nothing is lost with them if a snapshot has what they had")
+  func covered() throws {
+    let damaged = try withSnapshot(at: 100)
     let path = try #require(batches.first { $0.index == 80 }?.path)
     #expect(path != batches[0].path)
     damaged.faults.badSectors = [path: 20_480..<24_576]
     let (_, recovered) = try Log.open(damaged.root, as: LogWorld.identity, limits: Self.limits)
     #expect(recovered.entries.map(\.index.rawValue) == Array(101...Self.count))
     #expect(recovered.report.coveredDamage.count == 1)
+  }
+
+  @Test("A segment that was sealed without them is intact when the disk can read them again")
+  func readableAgain() throws {
+    let damaged = try withSnapshot(at: Self.count)
+    damaged.faults.badSectors = [try #require(batches.last?.path): 4_096..<8_192]
+    let (log, first) = try Log.open(damaged.root, as: LogWorld.identity, limits: Self.limits)
+    #expect(first.report.coveredDamage.count == 1)
+    let later = Array(Self.count + 1...Self.count + 70)
+    for index in later { try log.write([LogWorld.entry(index, size: 1_000)]) }
+    log.close()
+
+    let healed = damaged.copy()
+    healed.faults.badSectors = [:]
+    #expect(try read(healed).damages == [])
+    let (_, second) = try Log.open(healed.root, as: LogWorld.identity, limits: Self.limits)
+    #expect(second.entries.map(\.index.rawValue) == later)
   }
 }

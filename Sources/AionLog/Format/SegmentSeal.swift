@@ -40,6 +40,16 @@ public struct SegmentSeal: Hashable, Sendable {
   }
 
   public var length: ByteCount { ByteCount(Self.fixedLength + waypoints.count * 16) }
+
+  /// Whether this seal closes the batches from which a reader has computed `expected`.
+  ///
+  /// It may count fewer batches: its writer skipped an unreadable sector that a snapshot covered,
+  /// and the disk can read that sector again. The chain value proves all batches in any case.
+  func agrees(with expected: SegmentSeal) -> Bool {
+    guard batches < expected.batches else { return self == expected }
+    return offset == expected.offset && lastIndex == expected.lastIndex && chain == expected.chain
+      && tag == expected.tag
+  }
 }
 
 extension SegmentSeal {

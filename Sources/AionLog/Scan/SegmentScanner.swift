@@ -162,8 +162,8 @@ extension SegmentScanner {
     } catch {
       throw .finding(error, record: place)
     }
-    guard found == expected else { throw .certain(.sealDisagrees) }
-    offset = place.upperBound
+    guard found.agrees(with: expected) else { throw .certain(.sealDisagrees) }
+    offset += found.length
     seal = found
     return found
   }
