@@ -69,15 +69,9 @@ extension CatalogBackup {
     let found = try ClusterError.naming(path) { () throws(LogFault) in
       try SnapshotReader<PosixLogDirectory>(file: file)
     }
-    guard var reader = found else { return nil }
-    let index = reader.description.metadata.position.index
+    guard let reader = found else { return nil }
     let state = try ClusterError.naming(path) { () throws(NodeFault) in
-      try ClusterState.decode(at: index) { () throws(NodeFault) in
-        do throws(LogFault) { return try reader.next() } catch { throw .log(error) }
-      }
-    }
-    guard reader.footer?.digest == ClusterState.summary(of: state).digest else {
-      throw .unusableBackup("\(path): the state does not have the digest that the file states")
+      try ClusterState.read(reader)
     }
     let time = reader.description.createdAt
     self.init(state, savedAt: time == .epoch ? nil : time, cluster: nil)

@@ -32,7 +32,7 @@ extension StateMachine {
     try read(try NodeFault.wrapping { () throws(LogFault) in try store.read(at: index) })
   }
 
-  static func read<Directory: LogDirectory>(
+  package static func read<Directory: LogDirectory>(
     _ snapshot: SnapshotReader<Directory>
   ) throws(NodeFault) -> View {
     var reader = snapshot
