@@ -31,5 +31,6 @@ struct AionBench: AsyncParsableCommand {
       AgentsBenchmark.self, CatalogBenchmark.self, ClusterBenchmark.self, CommitBenchmark.self,
       HotPathRun.self, InstructionsBenchmark.self, PeerRun.self, PeersBenchmark.self,
       PlacementBenchmark.self, QueriesBenchmark.self, RaftBenchmark.self, RecoverBenchmark.self,
+      SnapshotBenchmark.self,
     ])
 }

@@ -17,6 +17,18 @@ enum RecoverWorkload {
       })
   }
 
+  /// Adds the nodes, and a number of shards.
+  static func add(_ shards: Int, to plane: some CommandProposer) async throws {
+    let descriptors = nodes.map { NodeDescriptor(id: $0, rpcEndpoint: "\($0):7000") }
+    _ = try await plane.propose(CommandBatch(descriptors.map(Command.upsertNode)))
+    for start in stride(from: 0, to: shards, by: 1_000) {
+      let batch = (start..<min(start + 1_000, shards)).map { number in
+        Command.upsertShard(shard(number, leader: number))
+      }
+      _ = try await plane.propose(CommandBatch(batch))
+    }
+  }
+
   /// Makes a data directory with a number of shards in a snapshot, and a number of log entries
   /// after it.
   static func fill(
@@ -24,15 +36,7 @@ enum RecoverWorkload {
   ) async throws {
     note("writing \(shards) shards")
     let plane = try await DurableControlPlane.open(at: path)
-    for node in nodes {
-      try await plane.upsertNode(NodeDescriptor(id: node, rpcEndpoint: "\(node):7000"))
-    }
-    for start in stride(from: 0, to: shards, by: 1_000) {
-      let batch = (start..<min(start + 1_000, shards)).map { number in
-        Command.upsertShard(shard(number, leader: number))
-      }
-      try await plane.propose(CommandBatch(batch))
-    }
+    try await add(shards, to: plane)
     note("writing the snapshot")
     try await plane.compact()
     note("writing \(entries) entries")
