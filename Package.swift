@@ -17,6 +17,7 @@ let argumentParser = Target.Dependency.product(
   name: "ArgumentParser", package: "swift-argument-parser")
 let nioCore = Target.Dependency.product(name: "NIOCore", package: "swift-nio")
 let nioPosix = Target.Dependency.product(name: "NIOPosix", package: "swift-nio")
+let nioEmbedded = Target.Dependency.product(name: "NIOEmbedded", package: "swift-nio")
 let nioSSL = Target.Dependency.product(name: "NIOSSL", package: "swift-nio-ssl")
 
 // In the order of the layers (Docs/Architecture.md): a target names only what stands above it here.
@@ -216,7 +217,7 @@ let package = Package(
       dependencies: [
         "AionModel", "AionWire", "AionRaft", "AionCatalog", "AionPlacement", "AionCluster",
         "AionRPC", "AionPostgres", "AionOutput", "AionServer", "ClusterRig", "aiond",
-        argumentParser,
+        argumentParser, nioCore, nioEmbedded, nioSSL,
         .target(name: "CEpoll", condition: .when(platforms: [.linux])),
       ],
       swiftSettings: strict),
@@ -325,7 +326,7 @@ let package = Package(
       name: "AionPostgresTests",
       dependencies: [
         "AionModel", "AionCatalog", "AionRPC", "AionPostgres", "ClusterRig", "StockTools", "aiond",
-        "aionctl", nioCore, nioPosix, .product(name: "NIOEmbedded", package: "swift-nio"),
+        "aionctl", nioCore, nioPosix, nioEmbedded,
       ],
       swiftSettings: unoptimized),
     .testTarget(

@@ -63,9 +63,11 @@ package struct FrameEncoder {
   package mutating func add(_ frame: Frame) { buffer.writeFrame(frame) }
 
   /// Hands out the bytes added since the last call.
-  package mutating func drain<Result>(_ body: (UnsafeRawBufferPointer) -> Result) -> Result {
+  package mutating func drain<Result>(
+    _ body: (UnsafeRawBufferPointer) throws -> Result
+  ) rethrows -> Result {
     defer { buffer.clear() }
-    return buffer.withUnsafeReadableBytes(body)
+    return try buffer.withUnsafeReadableBytes(body)
   }
 }
 

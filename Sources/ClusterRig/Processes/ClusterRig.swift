@@ -66,7 +66,7 @@ public final class ClusterRig: Sendable {
   var hasCertificates: Bool { certificates != nil }
 
   /// The credentials of this process.
-  var security: TransportSecurity { clientFiles.map { .tls($0) } ?? .plaintext() }
+  package var security: TransportSecurity { clientFiles.map { .tls($0) } ?? .plaintext() }
 
   private func addNode() throws(RigFailure) -> RigNode {
     let ports = try FreePorts.take(3)

@@ -15,16 +15,13 @@ struct AiondService: MeasuredService {
   func run(
     _ request: ServiceRequest, by clients: ClientNumbers, for seconds: Int
   ) async throws -> ServiceFigures {
-    let planes = (0..<clients.connections).map { number in
-      RemoteControlPlane(
-        RemoteConfiguration(
-          addresses: rig.addresses, name: "bench-\(number)", seed: UInt64(number)))
-    }
+    let planes = (0..<clients.connections).map(rig.benchmarkClient)
     let start = Mutex<ContinuousClock.Instant?>(nil)
     let record = record
     let latencies = try await withThrowingTaskGroup(of: [UInt32].self) { group in
       // Connections and sessions are made before the measurement begins, as for the other service.
-      for plane in planes {
+      for (number, plane) in planes.enumerated() {
+        if number >= 32 { _ = try await group.next() }
         group.addTask {
           try await record.write(to: plane); return []
         }
@@ -61,5 +58,15 @@ struct AiondService: MeasuredService {
       before = after
     }
     return latencies
+  }
+}
+
+extension ClusterRig {
+  /// The shipped client with its default settings.
+  func benchmarkClient(_ number: Int) -> RemoteControlPlane {
+    var configuration = RemoteConfiguration(
+      addresses: addresses, name: "bench-\(number)", seed: UInt64(number))
+    configuration.security = security
+    return RemoteControlPlane(configuration)
   }
 }

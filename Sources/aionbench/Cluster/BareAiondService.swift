@@ -22,8 +22,7 @@ struct BareAiondService: MeasuredService {
     let before = try await applied(at: leader)
     let load = BareLoad(
       operation: { operation(for: request) }, port: rig.addresses[leader - 1].port,
-      clients: clients,
-      seconds: Double(seconds))
+      security: rig.security, clients: clients, seconds: Double(seconds))
     let latencies = try await withCheckedThrowingContinuation { continuation in
       Thread.detachNewThread { continuation.resume(with: Result { try load.run() }) }
     }

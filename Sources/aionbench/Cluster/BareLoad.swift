@@ -9,6 +9,7 @@ struct BareLoad {
   /// Makes a request; called for each one that is prepared.
   let operation: @Sendable () -> AionRPC.Operation
   let port: Int
+  let security: TransportSecurity
   let clients: ClientNumbers
   let seconds: Double
 
@@ -25,7 +26,7 @@ struct BareLoad {
       let requests = (0..<2 * share).map { _ in
         Request(operation().encoded(), timeout: .seconds(60)).encoded()
       }
-      let connection = try BareConnection(to: port, requests: requests)
+      let connection = try BareConnection(to: port, tls: BareTLS(security), requests: requests)
       connections.append(connection)
       try readiness.watch(connection.descriptor, as: place)
     }
@@ -45,6 +46,7 @@ struct BareLoad {
 /// A connection with its requests in flight, which are all of one kind.
 private final class BareConnection {
   let descriptor: Int32
+  private let tls: BareTLS?
   /// The prepared requests, which are sent one after the other, again and again.
   private let requests: [[UInt8]]
   private static let limit = ByteCount.mebibytes(1)
@@ -56,16 +58,17 @@ private final class BareConnection {
   private var underWay: [(exchange: ExchangeID, begun: ContinuousClock.Instant)] = []
 
   /// Connects, and waits until the server accepts the client.
-  init(to port: Int, requests: [[UInt8]]) throws {
+  init(to port: Int, tls: BareTLS?, requests: [[UInt8]]) throws {
     guard let descriptor = LoopbackSocket.open(), LoopbackSocket.connect(descriptor, to: port)
     else { throw BenchmarkFailure("aiond takes no connection") }
     self.descriptor = descriptor
+    self.tls = tls
     self.requests = requests
     let hello = Hello(
       cluster: nil, caller: .client(name: "bare", token: nil), frameLimit: Self.limit)
     encoder.add(Frame(.hello, payload: hello.encoded()))
-    try flush()
     while true {
+      try flush()
       try fill()
       guard let frame = try decoder.next() else { continue }
       guard frame.kind == .welcome else { throw BenchmarkFailure("aiond lets nobody in") }
@@ -74,7 +77,10 @@ private final class BareConnection {
     LoopbackSocket.prepare(descriptor)
   }
 
-  func close() { LoopbackSocket.close(descriptor) }
+  func close() {
+    tls?.close()
+    LoopbackSocket.close(descriptor)
+  }
 
   func begin(_ count: Int) throws {
     for _ in 0..<count { ask(at: .now) }
@@ -119,15 +125,22 @@ private final class BareConnection {
 
   /// The waiting bytes always fit into the socket's buffer.
   private func flush() throws {
-    let isSent = encoder.drain { bytes in
-      bytes.isEmpty || write(descriptor, bytes.baseAddress, bytes.count) == bytes.count
+    guard let tls else { return try encoder.drain(send) }
+    try encoder.drain { try tls.encrypt($0, send) }
+  }
+
+  private func send(_ bytes: UnsafeRawBufferPointer) throws {
+    guard bytes.isEmpty || write(descriptor, bytes.baseAddress, bytes.count) == bytes.count else {
+      throw BenchmarkFailure("aiond reads nothing")
     }
-    guard isSent else { throw BenchmarkFailure("aiond reads nothing") }
   }
 
   private func fill() throws {
     let count = Foundation.read(descriptor, &room, room.count)
     guard count > 0 else { throw BenchmarkFailure("aiond ended a connection") }
-    room.withUnsafeBytes { decoder.add(UnsafeRawBufferPointer(rebasing: $0[..<count])) }
+    try room[..<count].withUnsafeBytes { bytes in
+      guard let tls else { return decoder.add(bytes) }
+      try tls.decrypt(bytes) { decoder.add($0) }
+    }
   }
 }

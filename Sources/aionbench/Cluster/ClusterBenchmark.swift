@@ -38,6 +38,9 @@ struct ClusterBenchmark: AsyncParsableCommand {
   @Flag(help: "Measure aiond only.")
   var alone = false
 
+  @Flag(help: "Use TLS for clients and between members, for both services.")
+  var tls = false
+
   @Option(help: "Measure this only, and no failover.")
   var only: ServiceRequest?
 
@@ -68,7 +71,9 @@ struct ClusterBenchmark: AsyncParsableCommand {
       throw ValidationError("aiond is not built beside this program; use tools/aionbench")
     }
     let folder = directory + "/cluster-\(ProcessInfo.processInfo.processIdentifier)"
-    let rig = try ClusterRig(program: program, folder: folder + "/aiond", founders: 3)
+    let certificates = tls ? try DevelopmentCertificates(in: folder + "/aiond/certificates") : nil
+    let rig = try ClusterRig(
+      program: program, folder: folder + "/aiond", founders: 3, certificates: certificates)
     RigInterruption.close(rig)
     defer {
       rig.close()
@@ -84,7 +89,8 @@ struct ClusterBenchmark: AsyncParsableCommand {
     if alone {
       report.samples = try await measure(aiond)
     } else {
-      let etcd = try EtcdService(in: folder + "/etcd", record: record)
+      let etcd = try EtcdService(
+        in: folder + "/etcd", record: record, tls: certificates?.replica("etcd"))
       defer { etcd.close() }
       report.samples = try await measure(aiond + [etcd])
     }

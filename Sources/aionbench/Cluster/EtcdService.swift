@@ -15,15 +15,20 @@ final class EtcdService: MeasuredService {
   private let record: BenchmarkRecord
   private let members: [Process]
   private let endpoints: [String]
+  private let tls: TLSFiles?
 
   /// Starts the processes, and waits until they answer.
-  init(in folder: String, record: BenchmarkRecord) throws {
+  ///
+  /// - Parameter tls: The certificate of all members. `h2load` cannot show one, so only members do.
+  init(in folder: String, record: BenchmarkRecord, tls: TLSFiles?) throws {
+    self.tls = tls
     self.folder = folder
     self.record = record
     try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
     let ports = try FreePorts.take(6)
-    endpoints = ports.prefix(3).map { "http://127.0.0.1:\($0)" }
-    let peers = ports.suffix(3).map { "http://127.0.0.1:\($0)" }
+    let scheme = tls == nil ? "http" : "https"
+    endpoints = ports.prefix(3).map { "\(scheme)://127.0.0.1:\($0)" }
+    let peers = ports.suffix(3).map { "\(scheme)://127.0.0.1:\($0)" }
     let group = peers.enumerated().map { "n\($0.offset)=\($0.element)" }.joined(separator: ",")
     var started: [Process] = []
     for (number, (endpoint, peer)) in zip(endpoints, peers).enumerated() {
@@ -35,7 +40,7 @@ final class EtcdService: MeasuredService {
             "--listen-client-urls", endpoint, "--advertise-client-urls", endpoint,
             "--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer,
             "--initial-cluster", group, "--log-level", "error",
-          ]))
+          ] + Self.options(for: tls)))
     }
     members = started
     try write(EtcdMessages.put(record), to: "put")
@@ -45,6 +50,15 @@ final class EtcdService: MeasuredService {
       Thread.sleep(forTimeInterval: 0.1)
     }
     throw BenchmarkFailure("etcd does not serve; see whether its ports are free")
+  }
+
+  private static func options(for tls: TLSFiles?) -> [String] {
+    guard let tls, let identity = tls.identity else { return [] }
+    return [
+      "--cert-file", identity.certificate, "--key-file", identity.key,
+      "--peer-cert-file", identity.certificate, "--peer-key-file", identity.key,
+      "--peer-trusted-ca-file", tls.authority, "--peer-client-cert-auth",
+    ]
   }
 
   var processes: [Int32] { members.map(\.processIdentifier) }
@@ -62,36 +76,43 @@ final class EtcdService: MeasuredService {
     let log = "\(folder)/requests"
     try? FileManager.default.removeItem(atPath: log)
     let method = request == .write ? "Put" : "Range"
+    // Connecting is no part of the measurement, as for the other service.
+    let warmUp = 1 + (tls == nil ? 0 : clients.connections / 500)
     let said = try Self.output(
       of: "h2load",
       [
-        "-p", "h2c", "-D", "\(seconds)", "-c", "\(clients.connections)",
+        "-p", "h2c", "-D", "\(warmUp + seconds)", "-c", "\(clients.connections)",
         "-m", "\(clients.tasks / clients.connections)", "--log-file", log,
         "-d", "\(folder)/\(request == .write ? "put" : "range")",
         "-H", "content-type: application/grpc", "-H", "te: trailers",
         "\(leader)/etcdserverpb.KV/\(method)",
       ])
-    let latencies = try Self.latencies(in: log)
+    let answers = try Self.answers(in: log)
     let grown = try revision() - before
     // The writes that were in flight at the end are in the store, but not in the log of `h2load`.
-    guard !latencies.isEmpty,
-      request == .read ? grown == 0 : (latencies.count...latencies.count + clients.tasks) ~= grown
+    guard let end = answers.map(\.end).max(),
+      request == .read ? grown == 0 : (answers.count...answers.count + clients.tasks) ~= grown
     else {
       throw BenchmarkFailure(
-        "etcd answered \(latencies.count) requests, and its revision grew by \(grown):\n\(said)")
+        "etcd answered \(answers.count) requests, and its revision grew by \(grown):\n\(said)")
     }
-    return ServiceFigures(latencies: latencies, in: Double(seconds))
+    let latencies = answers.filter { $0.end > end - seconds * 1_000_000 }.map(\.latency)
+    var figures = ServiceFigures(latencies: latencies, in: Double(seconds))
+    figures.answered = answers.count
+    return figures
   }
 
   /// Reads lines with the start, the status and the microseconds of a request.
-  private static func latencies(in log: String) throws -> [UInt32] {
+  private static func answers(in log: String) throws -> [(end: Int, latency: UInt32)] {
     let text = try String(contentsOfFile: log, encoding: .utf8)
     return try text.split(separator: "\n").map { line in
       let fields = line.split(separator: "\t")
-      guard fields.count == 3, fields[1] == "200", let time = UInt32(fields[2]) else {
+      guard fields.count == 3, fields[1] == "200", let start = Int(fields[0]),
+        let time = UInt32(fields[2])
+      else {
         throw BenchmarkFailure("etcd refused a request, or h2load logs otherwise: \(line)")
       }
-      return time
+      return (start + Int(time), time)
     }
   }
 }
@@ -144,8 +165,9 @@ extension EtcdService {
 
   @discardableResult
   private func etcdctl(_ arguments: [String]) throws -> String {
-    try Self.output(
-      of: "etcdctl", ["--endpoints", endpoints.joined(separator: ",")] + arguments)
+    let trust = tls.map { ["--cacert", $0.authority] } ?? []
+    return try Self.output(
+      of: "etcdctl", ["--endpoints", endpoints.joined(separator: ",")] + trust + arguments)
   }
 }
 

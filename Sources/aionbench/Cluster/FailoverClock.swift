@@ -24,9 +24,7 @@ struct FailoverClock {
     let silences = LongestSilence()
     let writers = (0..<16).map { number in
       Task {
-        let plane = RemoteControlPlane(
-          RemoteConfiguration(
-            addresses: rig.addresses, name: "bench-\(number)", seed: UInt64(number)))
+        let plane = rig.benchmarkClient(number)
         while !Task.isCancelled {
           try await record.write(to: plane)
           silences.end()

@@ -2,8 +2,8 @@ import ArgumentParser
 
 /// The results of one service in one round.
 struct ServiceFigures {
-  /// Requests that were answered with success.
-  let answered: Int
+  /// Requests that were answered with success, those of a warm-up included.
+  var answered: Int
   let perSecond: Double
   /// The median latency of a request, in milliseconds.
   let median: Double

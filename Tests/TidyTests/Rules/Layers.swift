@@ -54,7 +54,9 @@ enum Layers {
 
   static let programs = Layer(
     name: "programs", modules: [],
-    outside: pure.union(system).union(["ArgumentParser", "Logging", "UnixSignals"]))
+    outside: pure.union(system).union([
+      "ArgumentParser", "Logging", "UnixSignals", "NIOCore", "NIOEmbedded", "NIOSSL",
+    ]))
 
   /// No clock, no files, no threads: what a deterministic module may use.
   private static let pure: Set<String> = [
