@@ -31,6 +31,17 @@ public final class DurableControlPlane: ControlPlane, ClusterCatalog, TxnCoordin
   public let path: String
   /// The findings and repairs of the opening.
   public let recoveryReport: RecoveryReport
+  /// Runs tasks on the thread of the log. Their writes are faster, because no thread has to wake
+  /// another one.
+  ///
+  ///     try await withTaskExecutorPreference(plane.executor) {
+  ///       for shard in shards { try await plane.upsertShard(shard) }
+  ///     }
+  ///
+  /// Such tasks and the log take turns. A task that computes or blocks delays all writes, and a
+  /// stalled disk stops these tasks, even if they are cancelled. After `close` they continue on
+  /// other threads.
+  public let executor: any TaskExecutor
 
   let catalog: SharedCatalog
   let queue: MemberQueue
@@ -48,6 +59,7 @@ public final class DurableControlPlane: ControlPlane, ClusterCatalog, TxnCoordin
     board = replica.board
     ending = replica.ending
     runner = replica.runner
+    executor = MemberExecutor(replica.queue)
   }
 
   /// Without `close`, the accepted writes are finished and the files are closed all the same.

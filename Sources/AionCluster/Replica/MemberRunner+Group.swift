@@ -37,7 +37,7 @@ extension MemberRunner {
     case .add(let contact, let waiter):
       handleGroupRequest(.changeMembership(member.addition(of: contact), waiter))
     case .leave: startLeaving()
-    case .compact, .snapshotEnded, .segmentPrepared: break
+    case .compact, .snapshotEnded, .segmentPrepared, .run: break
     }
   }
 

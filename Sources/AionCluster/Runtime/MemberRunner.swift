@@ -95,9 +95,9 @@ struct MemberRunner: ~Copyable {
     if group != nil {
       let hasWrites = !contents.writes.isEmpty || queue.count > 0
       handleReceived(writesFollow: hasWrites || group?.writers.areMany == true)
-      // Answers to other callers may have brought new writes.
-      queue.takeWrites(into: &contents, groupCommit: groupCommit)
     }
+    // Answers to other callers, and tasks that ran here, may have brought new writes.
+    queue.takeWrites(into: &contents, groupCommit: groupCommit)
     propose(contents)
     startCompaction()
     if group != nil { endRound(isAnyoneWaiting: callers.count > 0 || queue.count > 0) }
@@ -128,6 +128,7 @@ struct MemberRunner: ~Copyable {
     case .segmentPrepared(let segment):
       member.adopt(segment)
       measureDisk()
+    case .run(let job, let executor): executor.run(job)
     default: handleGroupRequest(request)
     }
   }

@@ -40,7 +40,9 @@ struct CommitBenchmark: AsyncParsableCommand {
 
   func run() async throws {
     var plain = Sample(name: "plain loop, 256 B")
-    let writers = threads.map(CommitWriters.threads) + tasks.map(CommitWriters.tasks)
+    let writers =
+      threads.map(CommitWriters.threads) + tasks.map(CommitWriters.tasks)
+      + tasks.map(CommitWriters.tasksOnLogThread)
     var sides = writers.map { Sample(name: "\($0)") }
     try await measure(&plain, writers, &sides)
     try report(plain: plain, sides: sides)

@@ -5,16 +5,19 @@ enum CommitWriters: CustomStringConvertible {
   case tasks(Int)
   /// Threads, which write with the blocking call.
   case threads(Int)
+  /// Tasks that prefer the executor of the control plane.
+  case tasksOnLogThread(Int)
 
   var count: Int {
     switch self {
-    case .tasks(let count), .threads(let count): count
+    case .tasks(let count), .threads(let count), .tasksOnLogThread(let count): count
     }
   }
 
   var description: String {
     switch self {
     case .tasks(let count): "\(count) task\(count == 1 ? "" : "s")"
+    case .tasksOnLogThread(let count): "\(Self.tasks(count)) on the log's thread"
     case .threads(let count): "\(count) blocking thread\(count == 1 ? "" : "s")"
     }
   }
@@ -30,6 +33,10 @@ enum CommitWriters: CustomStringConvertible {
         group.addTask {
           switch self {
           case .tasks: try await writeAsynchronously(to: shard, of: plane, while: goesOn)
+          case .tasksOnLogThread:
+            try await withTaskExecutorPreference(plane.executor) {
+              try await writeAsynchronously(to: shard, of: plane, while: goesOn)
+            }
           case .threads:
             try await onThread { () throws(ClusterError) in
               try writeBlocking(to: shard, of: plane, while: goesOn)

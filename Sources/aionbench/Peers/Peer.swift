@@ -19,6 +19,7 @@ struct Peer {
     return [
       Peer(name: "aion-cluster, threads", program: own, arguments: ["peer", "threads"]),
       Peer(name: "aion-cluster, tasks", program: own, arguments: ["peer", "tasks"]),
+      Peer(name: "aion-cluster, executor", program: own, arguments: ["peer", "executor"]),
       Peer(name: "SQLite", program: path, arguments: ["sqlite"]),
       Peer(name: "LMDB", program: path, arguments: ["lmdb"]),
       Peer(name: "RocksDB", program: path, arguments: ["rocksdb"]),

@@ -7,7 +7,7 @@ import Foundation
 /// same operations and output as `tools/lib/peers/main.c`.
 struct PeerRun: AsyncParsableCommand {
   enum Operation: String, ExpressibleByArgument { case write, fill, open }
-  enum Call: String, ExpressibleByArgument { case tasks, threads }
+  enum Call: String, ExpressibleByArgument { case tasks, threads, executor }
 
   static let configuration = CommandConfiguration(
     commandName: "peer", abstract: "Run one side of `aionbench peers`.", shouldDisplay: false)
@@ -32,7 +32,12 @@ struct PeerRun: AsyncParsableCommand {
   }
 
   private func write(at path: String) async throws -> Double {
-    let writers: CommitWriters = call == .tasks ? .tasks(writers) : .threads(writers)
+    let writers: CommitWriters =
+      switch call {
+      case .tasks: .tasks(writers)
+      case .threads: .threads(writers)
+      case .executor: .tasksOnLogThread(writers)
+      }
     let plane = try await DurableControlPlane.open(at: path)
     let shards = try await CommitWorkload.prepare(plane, writers: writers.count)
     let clock = ContinuousClock()

@@ -82,8 +82,8 @@ struct PeersBenchmark: AsyncParsableCommand {
   private func open(_ peers: [Peer], in folder: String, _ report: inout PeersReport) throws {
     let records = folder + "/records"
     try PeerRecords.opened(shards).write(to: records)
-    // This project has two sides, which differ only in their writes. One of them is enough here.
-    for (side, peer) in peers.enumerated() where side != 1 {
+    // This project has three sides, which differ only in their writes. One of them is enough here.
+    for (side, peer) in peers.enumerated() where side != 1 && side != 2 {
       StandardError.print("opening \(peer.name)")
       try inNewFolder(folder + "/data") { data in
         try peer.fill(data, with: records)
