@@ -115,6 +115,18 @@ package struct Login: Sendable {
       SessionUser(role), [.authentication(.final(answer)), .authentication(.okay)])
   }
 
+  /// The author of the admitted client's changes. Only a password proves the name of a role.
+  func author(at address: String, certificate: Certificate?) -> ChangeOrigin.Author {
+    if hasBegun, let role {
+      return ChangeOrigin.Author(
+        role: "\(ClientRole.writer)", credential: "password of \(role.name)", address: address)
+    }
+    let access = terms.certificateRole ?? terms.anonymousRole
+    return ChangeOrigin.Author(
+      role: access.map { "\($0)" } ?? "", credential: certificate?.credential ?? "",
+      address: address)
+  }
+
   /// Concurrent sessions of the role; nil: no limit.
   package var connectionLimit: Int? { role?.connectionLimit.map(Int.init) }
 }

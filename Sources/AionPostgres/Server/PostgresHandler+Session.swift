@@ -63,8 +63,8 @@ extension PostgresHandler {
     let (user, isRepeatable) = (session.user, session.isRepeatable)
     switch work {
     case .change(let statement):
-      wait(context) {
-        await source.perform(statement, by: user, salt: .random(16))
+      wait(context) { [origin] in
+        await source.perform(statement, by: user, origin, salt: .random(16))
       } then: { handler, context, outcome in
         handler.finished(outcome, context)
       }

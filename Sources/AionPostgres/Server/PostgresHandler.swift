@@ -29,6 +29,8 @@ final class PostgresHandler: ChannelInboundHandler {
   private(set) var handled = 0
   private var isProtected = false
   private var key: ProcessKey?
+  /// The client as the author of changes; nil before its login.
+  private(set) var origin: ChangeOrigin?
   /// What computes rows for the client.
   var cursor: QueryCursor?
   /// Whether the client no longer wants the statement that is under way.
@@ -221,7 +223,7 @@ final class PostgresHandler: ChannelInboundHandler {
         report(context, error, login.problem)
         throw error
       }
-      try proceed(login, step, startup)
+      try proceed(login, step, startup, context)
     case .session:
       if let stream { return try handle(message, during: stream, context) }
       step(context, .message(message), isLong: handled > Self.turn)
@@ -304,7 +306,7 @@ final class PostgresHandler: ChannelInboundHandler {
       } catch {
         return .failure(error)
       }
-    } then: { handler, _, result throws(PostgresError) in
+    } then: { handler, context, result throws(PostgresError) in
       var login: Login
       switch result {
       case .success(let begun): login = begun
@@ -313,12 +315,13 @@ final class PostgresHandler: ChannelInboundHandler {
         throw PostgresError(.cannotConnectNow, "this member cannot answer now", isFatal: true)
       }
       let step = try login.begin()
-      try handler.proceed(login, step, startup)
+      try handler.proceed(login, step, startup, context)
     }
   }
 
   private func proceed(
-    _ login: Login, _ step: Login.Step, _ startup: StartupMessage
+    _ login: Login, _ step: Login.Step, _ startup: StartupMessage,
+    _ context: ChannelHandlerContext
   ) throws(PostgresError) {
     switch step {
     case .ask(let message):
@@ -334,6 +337,10 @@ final class PostgresHandler: ChannelInboundHandler {
       }
       try shared.sessions.login(
         key, as: user.name, roleLimit: user.isSuperuser ? nil : login.connectionLimit)
+      let shown = try? context.pipeline.syncOperations.nioSSL_peerCertificate()
+      origin = ChangeOrigin(
+        author: login.author(
+          at: context.remoteAddress?.ipAddress ?? "", certificate: shown.map { Certificate($0) }))
       var session = Session(user: user)
       // Said with the other settings.
       _ = session.note(isLeading: shared.source?.isLeading ?? true)

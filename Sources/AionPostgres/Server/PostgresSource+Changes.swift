@@ -7,18 +7,18 @@ extension PostgresSource {
   ///
   /// - Parameter salt: A fresh random salt, for a password sent in plain text.
   func perform(
-    _ statement: ChangeStatement, by user: SessionUser, salt: [UInt8]
+    _ statement: ChangeStatement, by user: SessionUser, _ origin: ChangeOrigin?, salt: [UInt8]
   ) async -> Session.Outcome {
     // Retries when the catalog changed in between; bounded, because it may keep changing.
     for _ in 1...10 {
-      if let outcome = await attempt(statement, by: user, salt: salt) { return outcome }
+      if let outcome = await attempt(statement, by: user, origin, salt: salt) { return outcome }
     }
     return .failed(PostgresError("40001", "the catalog changes too fast", hint: "Try again."))
   }
 
   /// - Returns: nil when the catalog changed after the snapshot was taken.
   private func attempt(
-    _ statement: ChangeStatement, by user: SessionUser, salt: [UInt8]
+    _ statement: ChangeStatement, by user: SessionUser, _ origin: ChangeOrigin?, salt: [UInt8]
   ) async -> Session.Outcome? {
     let state: ClusterSnapshot
     do throws(ClusterError) { state = try await snapshot(.linearizable) } catch {
@@ -32,7 +32,9 @@ extension PostgresSource {
     }
     if commands.isEmpty { return .changed }
     do throws(ClusterError) {
-      _ = try await propose(CommandBatch(commands, expecting: state.catalogVersion))
+      var batch = CommandBatch(commands, expecting: state.catalogVersion)
+      batch.origin = origin
+      _ = try await propose(batch)
       return .changed
     } catch {
       if case .preconditionFailed = error { return nil }

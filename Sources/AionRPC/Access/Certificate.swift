@@ -1,6 +1,6 @@
 package import AionModel
 import NIOCore
-import NIOSSL
+package import NIOSSL
 
 /// The parts of a certificate that this project uses.
 package struct Certificate: Hashable, Sendable {
@@ -20,13 +20,18 @@ package struct Certificate: Hashable, Sendable {
     self.init(try NIOSSLCertificate.all(in: file)[0])
   }
 
-  init(_ certificate: NIOSSLCertificate) {
+  package init(_ certificate: NIOSSLCertificate) {
     claims = CertificateClaims(certificate)
     hosts = certificate._subjectAlternativeNames().compactMap(Self.host)
     notBefore = WallTime(secondsSince1970: certificate.notValidBefore)
     notAfter = WallTime(secondsSince1970: certificate.notValidAfter)
     serial = CertificateSerial(certificate.serialNumber)
     name = Self.name(of: certificate)
+  }
+
+  /// How the log names it as the author of a change.
+  package var credential: String {
+    "certificate \(name.isEmpty ? "" : "of \(name), ")\(serial) (\(claims))"
   }
 
   /// NIOSSL has it in the description only: `…;common_name=anna;alternative_names=…`.

@@ -153,10 +153,7 @@ final class HostConversation: Conversation {
   /// The credential that a client was accepted with, for people.
   private func credential(of hello: Hello, _ certificate: Certificate?) -> String {
     if case .client(_, _?) = hello.caller { return "token" }
-    return certificate.map { certificate in
-      let name = certificate.name.isEmpty ? "" : "of \(certificate.name), "
-      return "certificate \(name)\(certificate.serial) (\(certificate.claims))"
-    } ?? ""
+    return certificate?.credential ?? ""
   }
 
   private func next(

@@ -1,3 +1,4 @@
+import AionCatalog
 import AionModel
 import AionPostgres
 import AionRPC
@@ -92,6 +93,31 @@ struct PsqlLoginTests {
       options: "sslmode=require sslcert=\(identity.certificate) sslkey=\(identity.key)")
     #expect(try await holder.run("SHOW session_authorization").output == "carl\n")
     await server.close()
+  }
+
+  @Test("A change has its author: by password, by certificate, or by address alone")
+  func authors() async throws {
+    let folder = FileManager.default.temporaryDirectory.appending(path: "aion-\(UUID())")
+    defer { try? FileManager.default.removeItem(at: folder) }
+    let certificates = try DevelopmentCertificates(in: folder.path)
+    let own = try certificates.replica("n1")
+    let carl = try #require(certificates.client("carl", .writer).identity)
+    let plain = try await PostgresServer.start(for: source)
+    let secure = try await PostgresServer.start(for: source) { $0.security = .tls(own) }
+    let shown = "sslmode=require sslcert=\(carl.certificate) sslkey=\(carl.key)"
+    let clients = [
+      (Psql(server: plain, user: "root", password: "other"), "writer, password of root, from"),
+      (Psql(server: plain, user: "unproven"), "admin, from"),
+      (Psql(server: secure, user: "root", options: shown), "writer, certificate of carl, "),
+    ]
+    for (number, (psql, start)) in clients.enumerated() {
+      try #require(try await psql.run("CREATE ROLE r\(number)").errors == "")
+      let change = try await source.changes(from: source.snapshot.applied).changes.first
+      let author = try #require(change?.batch.origin?.author)
+      #expect(author.description.hasPrefix(start) && author.address == "127.0.0.1", "\(author)")
+    }
+    await plain.close()
+    await secure.close()
   }
 
   @Test("A process that starts asks to come again")
