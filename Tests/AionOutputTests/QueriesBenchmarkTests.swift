@@ -13,7 +13,7 @@ struct QueriesBenchmarkTests {
     #expect(ended.exitCode == 0, "\(ended.errors)")
     let report = try JSONSerialization.jsonObject(with: Data(contentsOf: URL(filePath: file)))
     let kinds = try #require((report as? [String: [[String: Any]]])?["queries"])
-    #expect(kinds.count == 9)
+    #expect(kinds.count == 10)
     for kind in kinds { #expect((kind["rounds"] as? [Double])?.filter { $0 > 0 }.count == 2) }
   }
 }

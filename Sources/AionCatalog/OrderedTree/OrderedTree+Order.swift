@@ -21,6 +21,9 @@ extension OrderedTree {
   package var first: Element? { isEmpty ? nil : element(at: 0) }
   package var last: Element? { isEmpty ? nil : element(at: count - 1) }
 
+  /// The lowest key that is not less than `key`.
+  package func firstKey(from key: Key) -> Key? { root.firstKey(from: key) }
+
   /// The elements from one key through another.
   package func elements(from lower: Key, through upper: Key) -> Elements {
     let start = rank(of: lower)
@@ -36,6 +39,19 @@ extension OrderedTree {
 }
 
 extension OrderedTree.Node {
+  fileprivate func firstKey(from key: Key) -> Key? {
+    guard isLeaf else {
+      return children.withUnsafeBufferPointer { children in
+        for index in childIndex(for: key)..<children.count {
+          if let found = children[index].node.firstKey(from: key) { return found }
+        }
+        return nil
+      }
+    }
+    let index = lowerBound(of: key)
+    return index < entries.count ? entries[index].key : nil
+  }
+
   /// The number of keys less than `key`, or also those equal to it.
   fileprivate func rank(of key: Key, withEqual: Bool) -> Int {
     guard isLeaf else {

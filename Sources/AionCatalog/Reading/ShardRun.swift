@@ -19,6 +19,9 @@ package struct ShardRun: Sendable {
 }
 
 extension ClusterSnapshot {
+  /// The key of the first shard at `key` or after it.
+  package func firstShardKey(from key: ShardKey) -> ShardKey? { shardRecords.firstKey(from: key) }
+
   /// The shards from one key through another.
   package func shards(from first: ShardKey, through last: ShardKey) -> ShardRun {
     ShardRun(shardRecords.elements(from: first, through: last))

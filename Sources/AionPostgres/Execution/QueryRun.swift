@@ -6,6 +6,8 @@ final class QueryRun {
   private let database: OpaquePointer
   private let statement: OpaquePointer
   private let columns: [ResultColumn]
+  /// For each column of integers, the values that its type has.
+  private let ranges: [ClosedRange<Int64>?]
   private let context: ReadContext
   private let cancellation: Cancellation
 
@@ -27,6 +29,7 @@ final class QueryRun {
     self.cancellation = cancellation
     context.cancellation = cancellation
     columns = query.columns
+    ranges = columns.map { $0.type.kind == .integer ? $0.type.range : nil }
     var opened: OpaquePointer?
     let flags = SQLITE_OPEN_READWRITE | SQLITE_OPEN_MEMORY | SQLITE_OPEN_NOMUTEX
     guard sqlite3_open_v2(":memory:", &opened, flags, nil) == SQLITE_OK, let database = opened
@@ -152,17 +155,20 @@ final class QueryRun {
   private func writeValue(
     _ place: Int, to writer: inout MessageWriter, as format: ValueFormat
   ) throws(PostgresError) {
-    let column = Int32(place)
-    let type = columns[place].type
-    let stored = sqlite3_column_type(statement, column)
-    guard stored != SQLITE_NULL else { return writer.null() }
-    // Text goes from SQLite's memory into the message.
-    if type.kind == .text, stored == SQLITE_TEXT, let text = sqlite3_column_text(statement, column)
-    {
-      let count = Int(sqlite3_column_bytes(statement, column))
+    let stored = sqlite3_column_value(statement, Int32(place))
+    // The usual values go from SQLite's memory into the message.
+    switch sqlite3_value_type(stored) {
+    case SQLITE_NULL: return writer.null()
+    case SQLITE_INTEGER where format != .binary:
+      let number = sqlite3_value_int64(stored)
+      if ranges[place]?.contains(number) == true { return writer.value(digitsOf: number) }
+    case SQLITE_TEXT where columns[place].type.kind == .text:
+      guard let text = sqlite3_value_text(stored) else { break }
+      let count = Int(sqlite3_value_bytes(stored))
       return writer.value { $0.raw(UnsafeBufferPointer(start: text, count: count)) }
+    default: break
     }
-    let value = SQLite.value(statement, column)
+    let (type, value) = (columns[place].type, SQLite.value(stored))
     if format == .binary {
       let bytes = try type.binary(value)
       return writer.value { $0.raw(bytes) }

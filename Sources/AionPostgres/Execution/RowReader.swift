@@ -70,24 +70,20 @@ private final class ShardReader: RowReader {
   /// - Parameter plan: The bits of `ShardConditions`.
   func start(_ plan: Int, _ values: [SQLValue]) {
     let conditions = ShardConditions(plan, values)
+    start(conditions, among: conditions.flatMap { context.indexed($0, ofReplicas: isOfReplicas) })
+  }
+
+  /// - Parameter keys: The shards on the node, if the index has them.
+  func start(_ conditions: ShardConditions?, among keys: ShardKeyList?) {
     (node, role) = (conditions?.node, conditions?.role)
     if let node {
       let counts = context.state.replicaCounts(on: node)
       left = isOfReplicas ? counts.total : counts.leaders
     }
     search = conditions.map { conditions in
-      ShardSearch(conditions, in: context.state, among: keys(on: node, conditions))
+      ShardSearch(conditions, in: context.state, among: keys)
     }
     fill()
-  }
-
-  /// nil: what the conditions say of the keys is enough.
-  private func keys(on node: NodeID?, _ conditions: ShardConditions) -> ShardKeyList? {
-    guard let node, left > 0, let index = context.server.nodes,
-      let count = conditions.reach(in: context.state),
-      index.isFaster(than: count, for: context.state.replicaCounts(on: node).total)
-    else { return nil }
-    return context.shards(on: node)
   }
 
   private func fill() {
@@ -124,17 +120,26 @@ private final class ShardReader: RowReader {
 }
 
 private final class ReplicaReader: RowReader {
+  private let context: ReadContext
   private let shards: ShardReader
+  /// In place of `shards`, where the index of the nodes has the rows.
+  private var indexed: IndexedReplicas?
   private var key = ShardKey(database: 0, relation: 0, shard: 0)
   /// Those of one shard, and which of them the row is.
   private var replicas: [ShardPlacement] = []
   private var place = 0
   private(set) var isAtEnd = true
 
-  init(_ context: ReadContext) { shards = ShardReader(context, ofReplicas: true) }
+  init(_ context: ReadContext) {
+    self.context = context
+    shards = ShardReader(context, ofReplicas: true)
+  }
 
   func start(_ plan: Int, _ values: [SQLValue]) {
-    shards.start(plan, values)
+    let conditions = ShardConditions(plan, values)
+    indexed = conditions.flatMap { IndexedReplicas($0, context) }
+    guard indexed == nil else { return advance() }
+    shards.start(conditions, among: nil)
     takeShard()
     skipOthers()
   }
@@ -165,14 +170,20 @@ private final class ReplicaReader: RowReader {
   }
 
   func advance() {
+    if let hasRow = indexed?.advance() { return isAtEnd = !hasRow }
     place += 1
     skipOthers()
   }
 
-  func value(_ column: Int) -> SQLValue { replicas[place].value(column, in: key) }
+  func value(_ column: Int) -> SQLValue {
+    indexed?.value(column) ?? replicas[place].value(column, in: key)
+  }
 
   /// A shard has fewer than 65,536 replicas.
-  var number: Int64? { shards.number.map { $0 << 16 | Int64(place) } }
+  var number: Int64? {
+    let (key, place) = indexed?.position() ?? (key, place)
+    return context.number(of: key).map { $0 << 16 | Int64(place) }
+  }
 }
 
 extension SQLValue {

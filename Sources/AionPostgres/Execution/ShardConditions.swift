@@ -28,8 +28,10 @@ package struct ShardConditions {
   /// That of the replica.
   private(set) var role: ReplicaRole?
 
-  /// The column of both tables that has a node, and that of `replicas` which has a role.
-  private static let (nodeColumn, roleColumn) = (3, 4)
+  /// The column of both tables that has a node.
+  static let nodeColumn = 3
+  /// The column of `replicas` that has a role.
+  private static let roleColumn = 4
 
   /// The bit of a plan that stands for a condition; nil: it narrows nothing.
   package static func bit(_ column: Int, _ test: Test?, ofReplicas: Bool = false) -> Int? {

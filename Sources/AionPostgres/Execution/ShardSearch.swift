@@ -46,10 +46,8 @@ package struct ShardSearch {
   private func nextRun() -> ClosedRange<ShardKey>? {
     var start = start
     while let from = start, from <= conditions.last {
-      var rest = state.shards(from: from, through: conditions.last)
-      guard let key = rest.next(1).first?.key, let first = conditions.first(from: key) else {
-        return nil
-      }
+      guard let key = state.firstShardKey(from: from), let first = conditions.first(from: key)
+      else { return nil }
       if first == key { return key...conditions.end(from: key) }
       start = first
     }

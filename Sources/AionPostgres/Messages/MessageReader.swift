@@ -21,7 +21,7 @@ struct MessageReader {
     _: Number.Type = Number.self
   ) throws(PostgresError) -> Number {
     var number: Number = 0
-    for byte in try take(MemoryLayout<Number>.size) { number = number << 8 | Number(byte) }
+    for _ in 0..<MemoryLayout<Number>.size { number = number << 8 | Number(try byte()) }
     return number
   }
 
@@ -46,7 +46,9 @@ struct MessageReader {
     _ element: (inout MessageReader) throws(PostgresError) -> Element
   ) throws(PostgresError) -> [Element] {
     var elements: [Element] = []
-    for _ in 0..<(try integer(UInt16.self)) { elements.append(try element(&self)) }
+    let count = Int(try integer(UInt16.self))
+    elements.reserveCapacity(min(count, rest))
+    for _ in 0..<count { elements.append(try element(&self)) }
     return elements
   }
 

@@ -48,6 +48,26 @@ package struct MessageWriter: Sendable {
     patch(UInt32(bytes.count - start - 4), at: start)
   }
 
+  /// Writes an integer as text, with its length before it.
+  mutating func value(digitsOf number: Int64) {
+    // The length, a sign and 19 digits, from the last byte to the first.
+    withUnsafeTemporaryAllocation(of: UInt8.self, capacity: 24) { room in
+      var (start, rest) = (room.count, number.magnitude)
+      func prepend(_ byte: UInt8) {
+        start -= 1
+        room[start] = byte
+      }
+      repeat {
+        prepend(UInt8(ascii: "0") + UInt8(rest % 10))
+        rest /= 10
+      } while rest > 0
+      if number < 0 { prepend(UInt8(ascii: "-")) }
+      prepend(UInt8(room.count - start))
+      for _ in 0..<3 { prepend(0) }
+      bytes.append(contentsOf: UnsafeBufferPointer(rebasing: room[start...]))
+    }
+  }
+
   mutating func null() { integer(-1 as Int32) }
 }
 

@@ -135,15 +135,24 @@ extension NodeDescriptor {
   }
 }
 
+extension ShardKey {
+  /// One of the first three columns of `shards` and `replicas`.
+  func value(_ column: Int) -> SQLValue {
+    switch column {
+    case 0: SQLValue(database.rawValue)
+    case 1: SQLValue(table.relation.rawValue)
+    default: SQLValue(shard.rawValue)
+    }
+  }
+}
+
 extension ShardDescriptor {
   var row: [SQLValue] { (0..<7).map(value) }
 
   /// A column of `shards`.
   func value(_ column: Int) -> SQLValue {
     switch column {
-    case 0: SQLValue(key.database.rawValue)
-    case 1: SQLValue(key.table.relation.rawValue)
-    case 2: SQLValue(key.shard.rawValue)
+    case 0...2: key.value(column)
     case 3: SQLValue(leader?.node.name)
     case 4: leader.map { SQLValue($0.leaseEpoch.rawValue) } ?? .null
     case 5: SQLValue(placements.count { $0.role.isVoting })
@@ -160,9 +169,7 @@ extension ShardPlacement {
   /// A column of `replicas`.
   func value(_ column: Int, in key: ShardKey) -> SQLValue {
     switch column {
-    case 0: SQLValue(key.database.rawValue)
-    case 1: SQLValue(key.table.relation.rawValue)
-    case 2: SQLValue(key.shard.rawValue)
+    case 0...2: key.value(column)
     case 3: SQLValue(node.name)
     case 4: SQLValue(role.description)
     default: SQLValue(leaseEpoch.rawValue)

@@ -84,7 +84,7 @@ extension SQLType {
   var isVector: Bool { kind == .array && !name.hasPrefix("_") }
 
   /// What fits into it.
-  private var range: ClosedRange<Int64> {
+  var range: ClosedRange<Int64> {
     switch (name, size) {
     case ("oid", _), ("xid", _): 0...Int64(UInt32.max)
     case (_, 2): Int64(Int16.min)...Int64(Int16.max)

@@ -42,8 +42,11 @@ struct QueriesWorkload {
     _ = try await client.rows(of: "SELECT 1")
     for kind in Kind.allCases {
       if kind == .nodeAfterChanges { try change(&generator) }
+      let state = try await catalog.snapshot(.linearizable)
       let texts = (0..<(kind.isRepeated ? queries : 1)).map { _ in
-        kind.text(.random(in: 0..<shards, using: &generator))
+        let number = Int.random(in: 0..<shards, using: &generator)
+        return kind.text(
+          number, on: state.shard(shard(number, leader: 0).key)?.leader?.node ?? .local)
       }
       let start = ContinuousClock.now
       for text in texts {
@@ -91,17 +94,18 @@ extension QueriesWorkload {
     case shard = "replicas of a shard, by its number"
     case firstNode = "count the replicas on a node, the first time"
     case node = "count the replicas on a node"
-    case nodeAfterChanges = "the same after 1,000 changes"
+    case nodeRows = "replicas on a node"
+    case nodeAfterChanges = "count them after 1,000 changes"
 
     var isRepeated: Bool {
       switch self {
       case .allShards, .allReplicas, .leaders, .firstNode, .nodeAfterChanges: false
-      case .database, .table, .shard, .node: true
+      case .database, .table, .shard, .node, .nodeRows: true
       }
     }
 
-    /// - Parameter number: That of a shard that there is.
-    func text(_ number: Int) -> String {
+    /// - Parameter number: That of an existing shard, which has a replica on `node`.
+    func text(_ number: Int, on node: NodeID) -> String {
       switch self {
       case .allShards: "SELECT count(*) FROM shards"
       case .allReplicas: "SELECT count(*) FROM replicas"
@@ -110,8 +114,9 @@ extension QueriesWorkload {
       case .database: "SELECT * FROM shards WHERE database_id = \(number / 1_000 + 1)"
       case .table: "SELECT * FROM replicas WHERE table_id = \(number / 8)"
       case .shard: "SELECT * FROM replicas WHERE shard = \(number)"
+      case .nodeRows: "SELECT * FROM replicas WHERE node = '\(node)'"
       case .firstNode, .node, .nodeAfterChanges:
-        "SELECT count(*) FROM replicas WHERE node = 'node-\(number % 1_000)'"
+        "SELECT count(*) FROM replicas WHERE node = '\(node)'"
       }
     }
   }

@@ -10,6 +10,8 @@ struct NodeIndexTests {
   private static let questions = nodes.flatMap { node in
     [
       "SELECT * FROM replicas WHERE node = '\(node)' ORDER BY 1, 2, 3",
+      "SELECT shard FROM replicas WHERE node = '\(node)' AND role = 'learner' ORDER BY 1",
+      "SELECT * FROM replicas WHERE node = '\(node)' OR table_id = 1 ORDER BY 1, 2, 3, 4",
       "SELECT * FROM shards WHERE leader = '\(node)' ORDER BY 1, 2, 3",
       """
       SELECT * FROM replicas WHERE node IN ('\(node)', 'node-a') AND database_id > 1 AND shard < 300
@@ -131,6 +133,15 @@ struct NodeIndexTests {
       CommandBatch(.removeShard(ShardKey(database: 1, relation: 0, shard: 7))))
     #expect(try reader.rows(text) == ["99"])
     #expect((10_001...10_100).contains(index.visits))
+  }
+
+  @Test("It shows a role no replicas of databases that the role does not own")
+  func hidden() throws {
+    let index = NodeIndex()
+    var reader = reader(try large(), index)
+    reader.user = SessionUser(ClusterRoleDescriptor(name: "anna"))
+    #expect(try reader.rows("SELECT count(*) FROM replicas WHERE node = 'node-7'") == ["0"])
+    #expect(index.isMade)
   }
 
   @Test("It is not made for a node that has a large part of all replicas")

@@ -387,4 +387,11 @@ struct QueryTests {
       #expect(try late.rows(text) == ["error 57014 canceling statement due to statement timeout"])
     }
   }
+
+  @Test(
+    "Integers come back with their sign and all their digits",
+    arguments: [Int64.min, -10, -1, 0, 9, 10, .max])
+  func digits(number: Int64) throws {
+    #expect(try reader.rows("SELECT '\(number)'::bigint, 1") == ["\(number)|1"])
+  }
 }
