@@ -131,10 +131,7 @@ private func encodePlacementUpdate(
   of key: ShardKey, to placements: [ShardPlacement], expecting expected: [ShardPlacement]?,
   into writer: inout WireWriter
 ) {
-  key.encode(into: &writer)
-  for placement in placements {
-    writer.message(4) { placement.encode(into: &$0, of: key.shard) }
-  }
+  key.encode(with: placements, into: &writer)
   guard let expected else { return }
   writer.message(5) { nested in
     for placement in expected {

@@ -30,8 +30,22 @@ struct FieldBuffer {
     rawVarint(value)
   }
 
+  /// Writes a nested message. One of 128 bytes or more is moved, to make room for its length.
+  mutating func message(_ field: UInt8, _ write: (inout FieldBuffer) -> Void) {
+    let (head, body) = (next, next + 2)
+    next = body
+    write(&self)
+    let count = next - body
+    if count >= 0x80 {
+      (head + 1 + Self.varintLength(UInt64(count))).copyMemory(from: body, byteCount: count)
+    }
+    next = head
+    lengthDelimited(field, count)
+    next += count
+  }
+
   /// Writes the start of a nested message or text. `count` bytes must follow.
-  mutating func lengthDelimited(_ field: UInt8, _ count: Int) {
+  private mutating func lengthDelimited(_ field: UInt8, _ count: Int) {
     byte(field << 3 | 2)
     rawVarint(UInt64(count))
   }

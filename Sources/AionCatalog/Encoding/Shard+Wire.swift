@@ -7,16 +7,7 @@ extension ShardDescriptor: StateRecord {
   package static var field: UInt32 { SnapshotField.shard }
 
   package func encode(into writer: inout WireWriter) {
-    let limit = placements.reduce(3 * FieldBuffer.numberLimit) { $0 + $1.encodedLimit }
-    writer.fields(upTo: limit) { fields in
-      fields.varint(1, UInt64(key.database.rawValue))
-      fields.varint(2, key.table.relation.rawValue)
-      fields.varint(3, UInt64(key.shard.rawValue))
-      for placement in placements {
-        fields.lengthDelimited(4, placement.encodedLength(of: key.shard))
-        placement.encode(into: &fields, of: key.shard)
-      }
-    }
+    key.encode(with: placements, into: &writer)
   }
 
   package init(from reader: inout WireReader, names: inout NodeNames) throws(WireError) {
@@ -54,16 +45,6 @@ extension ShardPlacement {
     fields.varint(2, UInt64(role.rawValue))
     fields.varint(3, leaseEpoch.rawValue)
     if shard != enclosing { fields.alwaysVarint(4, UInt64(shard.rawValue)) }
-  }
-
-  /// The exact length of the message.
-  fileprivate func encodedLength(of enclosing: ShardID) -> Int {
-    var length = FieldBuffer.length(of: node.name.utf8.count)
-    length += FieldBuffer.length(varint: UInt64(role.rawValue))
-    length += FieldBuffer.length(varint: leaseEpoch.rawValue)
-    // A zero takes two bytes here, because it is written.
-    if shard != enclosing { length += max(2, FieldBuffer.length(varint: UInt64(shard.rawValue))) }
-    return length
   }
 
   /// An upper limit for the length of the message as a field.
@@ -115,6 +96,21 @@ extension [ShardPlacement] {
 }
 
 extension ShardKey {
+  /// Writes the fields of a shard, with the placements in the given order.
+  func encode(with placements: [ShardPlacement], into writer: inout WireWriter) {
+    placements.withUnsafeBufferPointer { all in
+      let limit = all.indices.reduce(3 * FieldBuffer.numberLimit) { $0 + all[$1].encodedLimit }
+      writer.fields(upTo: limit) { fields in
+        fields.varint(1, UInt64(database.rawValue))
+        fields.varint(2, table.relation.rawValue)
+        fields.varint(3, UInt64(shard.rawValue))
+        for index in all.indices {
+          fields.message(4) { all[index].encode(into: &$0, of: shard) }
+        }
+      }
+    }
+  }
+
   package func encode(into writer: inout WireWriter) {
     writer.varint(1, database.rawValue)
     writer.varint(2, table.relation.rawValue)

@@ -99,7 +99,7 @@ package struct ShardChunkReader: Sendable {
       // The copy has no spare capacity.
       placements = placements.map { $0 }
     }
-    return ShardDescriptor(key: key, placements: placements)
+    return ShardDescriptor(key: key, sorted: placements)
   }
 
   private mutating func readPlacement(

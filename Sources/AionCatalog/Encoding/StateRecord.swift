@@ -13,12 +13,15 @@ extension StateRecord {
   package func encodeField(into writer: inout WireWriter) {
     writer.message(Self.field) { encode(into: &$0) }
   }
+}
 
+extension StateRecord where Self: Equatable {
   /// Whether the two records have the same encoding.
   ///
   /// This is not the same as `==`. Swift regards some strings with different bytes as equal, by a
   /// table that depends on the version of Unicode, and members must agree.
   package func hasSameBytes(as other: Self) -> Bool {
+    guard self == other else { return false }
     var own = WireWriter()
     encode(into: &own)
     var others = WireWriter()

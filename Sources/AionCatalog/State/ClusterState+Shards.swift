@@ -48,7 +48,7 @@ extension ClusterState {
       if placement.role.isVoting { changed.role = placement.node == node ? .leader : .follower }
       return changed
     }
-    put(ShardDescriptor(key: key, placements: placements).stamped(with: PlacementEpoch(index)))
+    put(ShardDescriptor(key: key, sorted: placements).stamped(with: PlacementEpoch(index)))
   }
 
   private func requireShard(_ key: ShardKey) throws(ClusterError) -> ShardDescriptor {
@@ -70,12 +70,12 @@ extension ShardDescriptor {
   var placementProblem: PlacementProblem? {
     guard !placements.isEmpty else { return .empty }
     var leaders = 0
-    for (index, placement) in placements.enumerated() {
+    for index in placements.indices {
       // Placements are sorted by node, so duplicates are neighbours.
-      if index > 0, placements[index - 1].node == placement.node {
-        return .duplicateNode(placement.node)
+      if index > 0, placements[index - 1].node == placements[index].node {
+        return .duplicateNode(placements[index].node)
       }
-      if placement.role == .leader { leaders += 1 }
+      if placements[index].role == .leader { leaders += 1 }
     }
     guard leaders == 1 else { return .leaders(count: leaders) }
     return placements.first { $0.shard != key.shard }.map { .otherShard($0.shard) }
@@ -84,7 +84,7 @@ extension ShardDescriptor {
   /// Whether both have the same nodes in the same roles. Placements are sorted by node.
   func hasSameTopology(as other: ShardDescriptor) -> Bool {
     placements.count == other.placements.count
-      && zip(placements, other.placements).allSatisfy { $0.hasSameTopology(as: $1) }
+      && placements.indices.allSatisfy { placements[$0].hasSameTopology(as: other.placements[$0]) }
   }
 
   /// The shard with `epoch` in every placement. A placement that is unchanged since `current` keeps
@@ -100,6 +100,6 @@ extension ShardDescriptor {
       }
       return written
     }
-    return ShardDescriptor(key: key, placements: stamped)
+    return ShardDescriptor(key: key, sorted: stamped)
   }
 }

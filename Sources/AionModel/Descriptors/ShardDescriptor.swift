@@ -60,6 +60,12 @@ public struct ShardDescriptor: Hashable, Sendable {
       placements.isSortedByNode ? placements : placements.sorted { $0.node < $1.node }
   }
 
+  /// - Parameter placements: Already sorted by node, which is not checked.
+  package init(key: ShardKey, sorted placements: [ShardPlacement]) {
+    self.key = key
+    self.placements = placements
+  }
+
   /// The leader. A shard in the catalog always has exactly one.
   public var leader: ShardPlacement? { placements.first { $0.role == .leader } }
 
@@ -77,6 +83,8 @@ public struct ShardDescriptor: Hashable, Sendable {
 
 extension [ShardPlacement] {
   fileprivate var isSortedByNode: Bool {
-    zip(self, dropFirst()).allSatisfy { $0.node <= $1.node }
+    withUnsafeBufferPointer { all in
+      all.indices.dropFirst().allSatisfy { !(all[$0].node < all[$0 - 1].node) }
+    }
   }
 }

@@ -26,6 +26,8 @@ public struct NameRule: Sendable {
   private func problem(with name: String) -> NameProblem? {
     guard !name.isEmpty else { return .empty }
     guard name.utf8.count <= limit.bytes else { return .tooLong(limit: limit) }
+    // Visible ASCII needs no table of Unicode.
+    if name.utf8.allSatisfy({ 0x21...0x7E ~= $0 }) { return nil }
     if name.unicodeScalars.contains(where: \.isControl) { return .controlCharacter }
     if kind.forbidsSurroundingSpace, name.isSurroundedBySpace { return .surroundingSpace }
     return nil

@@ -7,10 +7,16 @@ extension NodeID {
   public static func < (left: NodeID, right: NodeID) -> Bool { left.compare(right) < 0 }
 
   /// Negative, zero or positive, if this name's bytes are before, equal to or after the other's.
+  @inline(__always)
   private func compare(_ other: NodeID) -> Int {
     if let own = ShortText(name), let others = ShortText(other.name) { return own.compare(others) }
+    return compareLong(other)
+  }
+
+  @inline(never)
+  private func compareLong(_ other: NodeID) -> Int {
     // A native string always has contiguous storage; the fallback is for bridged ones.
-    return name.utf8.withContiguousStorageIfAvailable { left in
+    name.utf8.withContiguousStorageIfAvailable { left in
       other.name.utf8.withContiguousStorageIfAvailable { right in
         compareBytes(UnsafeRawBufferPointer(left), UnsafeRawBufferPointer(right))
       } ?? compareSlowly(other)
