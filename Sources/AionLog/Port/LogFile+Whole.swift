@@ -53,7 +53,8 @@ extension LogFile {
   }
 }
 
-/// 256 KiB of zeros, allocated once.
+/// 64 KiB of zeros, allocated once. Linux caches a larger write in larger units, which makes every
+/// later sync of a few bytes in them slower.
 private final class ZeroPage: Sendable {
   static let shared = ZeroPage()
 
@@ -61,7 +62,7 @@ private final class ZeroPage: Sendable {
   nonisolated(unsafe) let bytes: UnsafeRawBufferPointer
 
   private init() {
-    let page = UnsafeMutableRawBufferPointer.allocate(byteCount: 1 << 18, alignment: 4096)
+    let page = UnsafeMutableRawBufferPointer.allocate(byteCount: 1 << 16, alignment: 4096)
     page.initializeMemory(as: UInt8.self, repeating: 0)
     bytes = UnsafeRawBufferPointer(page)
   }

@@ -19,7 +19,11 @@ struct PlainLoop {
       unlink(path)
     }
     let room = 16 << 20
-    try write([UInt8](repeating: 0, count: room), to: descriptor, at: 0)
+    // In the same portions as the log: after one long write, syncs are slower.
+    let zeros = [UInt8](repeating: 0, count: 64 << 10)
+    for offset in stride(from: 0, to: room, by: zeros.count) {
+      try write(zeros, to: descriptor, at: offset)
+    }
     let clock = ContinuousClock()
     let start = clock.now
     var offset = 0
