@@ -22,7 +22,7 @@ final class BackgroundWorker: Sendable {
   func start(_ work: BackgroundWork<ClusterState>) {
     switch work {
     case .snapshot(let snapshot, let metadata):
-      run { [store] in
+      run(isUrgent: false) { [store] in
         .snapshotEnded(
           Result { () throws(LogFault) in
             try ClusterState.write(snapshot, metadata, to: store, now: .now)
@@ -45,13 +45,18 @@ final class BackgroundWorker: Sendable {
   /// Waits for the running jobs: they must not use the directory once its lock is released.
   func finish() { running.wait() }
 
-  private func run(_ work: @escaping @Sendable () -> MemberRequest) {
+  /// - Parameter isUrgent: If not, the threads that serve writes get a processor first.
+  private func run(isUrgent: Bool = true, _ work: @escaping @Sendable () -> MemberRequest) {
     running.enter()
     let body: @Sendable () -> Void = { [queue, running] in
       // A closed queue refuses the outcome. The next opening finds the files that were written.
       try? queue.submit(work())
       running.leave()
     }
-    if !DedicatedThread.start(body) { body() }
+    let isStarted = DedicatedThread.start {
+      if !isUrgent { DedicatedThread.lowerPriority() }
+      body()
+    }
+    if !isStarted { body() }
   }
 }

@@ -29,6 +29,17 @@ package enum DedicatedThread {
     #endif
     return true
   }
+
+  /// Lets other threads go first, until the calling thread ends. It still gets a share of a busy
+  /// processor.
+  static func lowerPriority() {
+    #if canImport(Glibc)
+      // On Linux this concerns the thread, not the process.
+      _ = nice(10)
+    #else
+      _ = pthread_set_qos_class_self_np(QOS_CLASS_UTILITY, 0)
+    #endif
+  }
 }
 
 private final class Start: Sendable {
