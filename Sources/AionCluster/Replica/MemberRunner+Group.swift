@@ -156,7 +156,7 @@ extension MemberRunner {
   }
 
   private mutating func tickTransfer() {
-    guard let group, !group.transfers.isEmpty else { return }
+    guard group?.transfers.isEmpty == false, let group else { return }
     self.group?.transferTicksLeft -= 1
     if group.transferTicksLeft <= 1 { answerTransfers(.failure(.busy(.transferringLeadership))) }
   }

@@ -6,7 +6,9 @@ extension SubmissionQueue<Submission<CommandBatch>, Waiter<Applied>, MemberReque
   /// Queues a write for the member, and waits for the outcome.
   ///
   /// - Throws: The error that the member answers; `limitExceeded`, `busy`, `closed`, `cancelled`.
-  func propose(_ submission: Submission<CommandBatch>) async throws(ClusterError) -> Applied {
+  nonisolated(nonsending) func propose(
+    _ submission: Submission<CommandBatch>
+  ) async throws(ClusterError) -> Applied {
     try await Waiter<Applied>().wait { waiter throws(ClusterError) in
       try self.propose(submission, from: waiter)
     }

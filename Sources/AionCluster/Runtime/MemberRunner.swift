@@ -49,8 +49,8 @@ struct MemberRunner: ~Copyable {
   /// Runs a member of a larger group on its own thread, until the queue is closed and empty.
   /// `LoneMemberRunner` runs a lone member, and `EventLoopRunner` a member on a shared thread.
   mutating func run() {
-    while let group,
-      queue.drain(into: &contents, waitingAtMost: group.pause, groupCommit: groupCommit)
+    while let pause = group?.pause,
+      queue.drain(into: &contents, waitingAtMost: pause, groupCommit: groupCommit)
     {
       doRound()
     }
@@ -67,10 +67,12 @@ struct MemberRunner: ~Copyable {
 
   /// Runs one round on a shared thread, unless there is nothing to do.
   mutating func runRoundIfDue() -> NextRound {
-    guard let group else { preconditionFailure("a lone member has a thread of its own") }
+    guard let pause = group?.pause else {
+      preconditionFailure("a lone member has a thread of its own")
+    }
     guard
       queue.poll(
-        into: &contents, waitingAtMost: group.pause, groupCommit: groupCommit, rest: &rest)
+        into: &contents, waitingAtMost: pause, groupCommit: groupCommit, rest: &rest)
     else {
       finish()
       return .never
