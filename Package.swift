@@ -306,7 +306,7 @@ let package = Package(
     .testTarget(
       name: "AionClusterTests",
       dependencies: [
-        "AionModel", "AionRaft", "AionCatalog", "AionLog", "AionNode", "AionCluster",
+        "AionModel", "AionWire", "AionRaft", "AionCatalog", "AionLog", "AionNode", "AionCluster",
       ],
       swiftSettings: unoptimized),
     .testTarget(

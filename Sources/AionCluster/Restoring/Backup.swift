@@ -71,7 +71,7 @@ extension CatalogBackup {
     }
     guard let reader = found else { return nil }
     let state = try ClusterError.naming(path) { () throws(NodeFault) in
-      try ClusterState.read(reader)
+      try ClusterState.read(reader, decoding: ClusterSnapshot.decodeOnThreads)
     }
     let time = reader.description.createdAt
     self.init(state, savedAt: time == .epoch ? nil : time, cluster: nil)

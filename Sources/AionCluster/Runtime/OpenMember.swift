@@ -116,7 +116,8 @@ extension MemberRunner {
     var generator = SystemRandomNumberGenerator()
     var member = try Member(
       opening: directory, as: identity, beginning: setup.beginning, options: setup.options,
-      seed: generator.next(), now: .now, observer: setup.observer)
+      seed: generator.next(), now: .now, observer: setup.observer,
+      decoding: ClusterSnapshot.decodeOnThreads)
     let group = setup.group?()
     if let delegate = group?.delegate { member.sendAtOnce = { delegate.send($0) } }
     var effects = CatalogEffects()

@@ -1,5 +1,4 @@
 package import AionModel
-import Dispatch
 import Synchronization
 
 /// A caller that waits for an answer from the member's thread: a task, a blocked thread, or a
@@ -37,7 +36,7 @@ package final class Waiter<Value: Sendable>: Sendable {
   ///
   /// - Parameter submit: Queues the waiter to be answered; runs once the wait has begun.
   /// - Throws: The error in the answer, the error of `submit`, or `cancelled`.
-  package func wait(
+  package nonisolated(nonsending) func wait(
     submit: @Sendable (Waiter) throws(ClusterError) -> Void
   ) async throws(ClusterError) -> Value {
     let answer = await withTaskCancellationHandler {
@@ -89,23 +88,5 @@ package final class Waiter<Value: Sendable>: Sendable {
     guard let early else { return true }
     continuation.resume(returning: early)
     return false
-  }
-}
-
-/// A thread that blocks until it gets a value.
-private final class BlockedThread<Value: Sendable>: Sendable {
-  private let value = Mutex<Value?>(nil)
-  private let arrival = DispatchSemaphore(value: 0)
-
-  func wake(with value: Value) {
-    self.value.withLock { $0 = value }
-    arrival.signal()
-  }
-
-  func wait() -> Value {
-    while true {
-      arrival.wait()
-      if let value = value.withLock({ $0.take() }) { return value }
-    }
   }
 }

@@ -3,6 +3,10 @@ public import AionLog
 public import AionModel
 public import AionRaft
 
+/// Does the work of `StateMachine.decode(at:next:)`, for example on several threads.
+package typealias SnapshotDecoding<View> =
+  (LogIndex, () throws(NodeFault) -> [UInt8]?) throws(NodeFault) -> View
+
 extension StateMachine {
   /// Writes a state as a snapshot file, and blocks until the file is complete. At any time only one
   /// chunk of it is in memory.
@@ -33,11 +37,11 @@ extension StateMachine {
   }
 
   package static func read<Directory: LogDirectory>(
-    _ snapshot: SnapshotReader<Directory>
+    _ snapshot: SnapshotReader<Directory>, decoding: SnapshotDecoding<View> = decode(at:next:)
   ) throws(NodeFault) -> View {
     var reader = snapshot
     let index = reader.description.metadata.position.index
-    let view = try decode(at: index) { () throws(NodeFault) in
+    let view = try decoding(index) { () throws(NodeFault) in
       try NodeFault.wrapping { () throws(LogFault) in try reader.next() }
     }
     let written = reader.footer?.digest

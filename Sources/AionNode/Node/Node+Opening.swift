@@ -22,11 +22,22 @@ extension Node {
     options: NodeOptions = NodeOptions(), seed: UInt64, now: WallTime = .epoch,
     observer: OpeningObserver? = nil
   ) throws(NodeFault) {
+    try self.init(
+      opening: directory, as: identity, beginning: beginning, options: options, seed: seed,
+      now: now, observer: observer, decoding: Machine.decode(at:next:))
+  }
+
+  /// - Parameter decoding: Decodes the snapshot.
+  package init(
+    opening directory: Directory, as identity: LogIdentity, beginning: NodeBeginning?,
+    options: NodeOptions, seed: UInt64, now: WallTime, observer: OpeningObserver?,
+    decoding: @escaping SnapshotDecoding<Machine.View>
+  ) throws(NodeFault) {
     let beginning = beginning ?? .bootstrap([identity.replica])
     var generator = SplitMix64(seed: seed)
     let fresh = try Self.group(beginning, of: identity, &generator)
     let replay = Replay<Directory, Machine>(
-      founders: fresh.founders, options: options, observer: observer)
+      founders: fresh.founders, options: options, observer: observer, decoding: decoding)
     let log: Log<Directory>
     let recovered: Recovered
     do throws(LogFault) {

@@ -10,6 +10,7 @@ final class Replay<Directory: LogDirectory, Machine: StateMachine>: LogReplay {
   let window: ByteCount
   private let knownLevel: FeatureLevel
   private let observer: OpeningObserver?
+  private let decoding: SnapshotDecoding<Machine.View>
   private let founders: [ReplicaID]
 
   private var store: SnapshotStore<Directory>?
@@ -27,7 +28,11 @@ final class Replay<Directory: LogDirectory, Machine: StateMachine>: LogReplay {
 
   /// - Parameter founders: The first members of a group without a snapshot, unless the directory
   ///   names them.
-  init(founders: [ReplicaID], options: NodeOptions, observer: OpeningObserver?) {
+  init(
+    founders: [ReplicaID], options: NodeOptions, observer: OpeningObserver?,
+    decoding: @escaping SnapshotDecoding<Machine.View> = Machine.decode(at:next:)
+  ) {
+    self.decoding = decoding
     window = options.replayWindow
     knownLevel = options.knownLevel
     self.founders = founders
@@ -69,7 +74,8 @@ final class Replay<Directory: LogDirectory, Machine: StateMachine>: LogReplay {
     let index = snapshot.position.index
     guard index > .zero, let store else { return Machine() }
     try NodeFault.wrapping { () throws(LogFault) in try observe(.readingSnapshot(index)) }
-    return Machine(try Machine.read(index, from: store))
+    let file = try NodeFault.wrapping { () throws(LogFault) in try store.read(at: index) }
+    return Machine(try Machine.read(file, decoding: decoding))
   }
 
   @_specialize(kind:partial,where Machine == ClusterState)
