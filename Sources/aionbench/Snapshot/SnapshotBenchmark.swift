@@ -9,7 +9,8 @@ import Foundation
 struct SnapshotBenchmark: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "snapshot",
-    abstract: "Time for a snapshot, latency of writes meanwhile, and time to load a client's cache.",
+    abstract:
+      "Time for a snapshot, latency of writes meanwhile, and time to load a client's cache.",
     discussion: """
       In each round, tasks write to an embedded control plane for a second, and then for as long \
       as a snapshot takes. Afterwards one aiond gets the same shards, and a CachedControlPlane \
