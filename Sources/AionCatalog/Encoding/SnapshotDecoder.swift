@@ -85,7 +85,7 @@ public struct SnapshotDecoder: Sendable {
     let database = snapshot.databaseRecords.last?.key ?? .default
     let txn = snapshot.txnRecords.last?.key ?? 0
     let session = snapshot.sessionRecords.last?.key ?? 0
-    guard database <= snapshot.lastDatabaseID, txn <= snapshot.lastTxnID,
+    guard max(database, .default) <= snapshot.lastDatabaseID, txn <= snapshot.lastTxnID,
       snapshot.lastTxnID < TxnID(.max), session <= snapshot.lastSessionID,
       snapshot.lastSessionID < SessionID(.max)
     else { throw WireError(.valueOutOfRange(field: SnapshotField.counters), at: 0) }

@@ -17,6 +17,13 @@ struct ReaderFuzzTests {
     for (outcome, bytes) in corpus.inputs { #expect(try reader.outcome(of: bytes) == outcome) }
   }
 
+  @Test("A state is refused if its counter would give the default database's id again")
+  func counterBelowDefault() throws {
+    // Counters with 0 as the last id of a database, and a database with this id.
+    let outcome = try FuzzedReader.state.outcome(of: [0x0A, 2, 0x18, 0, 0x12, 0])
+    #expect(outcome.hasPrefix("valueOutOfRange"))
+  }
+
   @Test("No input traps a reader or keeps it for ever", arguments: FuzzedReader.allCases)
   func changes(reader: FuzzedReader) throws {
     var corpus = try FuzzCorpus(of: reader)
