@@ -8,33 +8,43 @@
 /// them everywhere would cost more time to compile than it saves when they run.
 @frozen
 public struct WireWriter: Sendable {
+  /// The written bytes, and the room after them. Appending to an array would check its ownership
+  /// and its capacity for every byte.
   @usableFromInline
-  var buffer: [UInt8] = []
+  var storage: [UInt8]
+  @usableFromInline
+  var length = 0
 
-  @inlinable
   public init(reservingCapacity capacity: Int = 0) {
-    buffer.reserveCapacity(capacity)
+    storage = [UInt8](repeating: 0, count: max(0, capacity))
   }
 
-  /// The bytes written so far.
-  @inlinable
-  public var bytes: [UInt8] { buffer }
+  /// A copy of the bytes written so far.
+  public var bytes: [UInt8] { withUnsafeBytes { [UInt8]($0) } }
 
   /// How many bytes have been written so far.
   @inlinable
-  public var count: Int { buffer.count }
+  public var count: Int { length }
+
+  /// Runs `body` on the bytes written so far, without copying them.
+  @inlinable
+  public func withUnsafeBytes<Result>(_ body: (UnsafeRawBufferPointer) -> Result) -> Result {
+    storage.withUnsafeBytes { body(UnsafeRawBufferPointer(rebasing: $0[..<length])) }
+  }
 
   /// Removes all bytes, and by default keeps the memory for the next ones.
   @inlinable
   public mutating func removeAll(keepingCapacity: Bool = true) {
-    buffer.removeAll(keepingCapacity: keepingCapacity)
+    length = 0
+    if !keepingCapacity { storage = [] }
   }
 
   /// Returns the bytes and leaves the writer empty.
-  @inlinable
   public mutating func take() -> [UInt8] {
     var taken: [UInt8] = []
-    swap(&taken, &buffer)
+    swap(&taken, &storage)
+    taken.removeLast(taken.count - length)
+    length = 0
     return taken
   }
 }
@@ -92,8 +102,10 @@ extension WireWriter {
 
   @inline(never)
   public mutating func alwaysVarint(_ field: UInt32, _ value: UInt64) {
-    tag(field, .varint)
-    rawVarint(value)
+    write(atMost: 2 * Cursor.varintLimit) {
+      $0.tag(field, .varint)
+      $0.varint(value)
+    }
   }
 
   @inlinable
@@ -103,17 +115,21 @@ extension WireWriter {
 
   @inline(never)
   public mutating func alwaysString(_ field: UInt32, _ value: String) {
-    tag(field, .lengthDelimited)
-    let utf8 = value.utf8
-    rawVarint(UInt64(utf8.count))
-    buffer.append(contentsOf: utf8)
+    var value = value
+    value.withUTF8 { lengthDelimited(field, UnsafeRawBufferPointer($0)) }
   }
 
   @inline(never)
   public mutating func alwaysBytes(_ field: UInt32, _ value: [UInt8]) {
-    tag(field, .lengthDelimited)
-    rawVarint(UInt64(value.count))
-    buffer.append(contentsOf: value)
+    value.withUnsafeBytes { lengthDelimited(field, $0) }
+  }
+
+  private mutating func lengthDelimited(_ field: UInt32, _ value: UnsafeRawBufferPointer) {
+    write(atMost: 2 * Cursor.varintLimit + value.count) {
+      $0.tag(field, .lengthDelimited)
+      $0.varint(UInt64(value.count))
+      $0.bytes(value)
+    }
   }
 
   /// A nested message, present even when it is empty.
@@ -132,20 +148,24 @@ extension WireWriter {
   /// - Returns: The place of its length.
   @usableFromInline @inline(never)
   mutating func beginMessage(_ field: UInt32) -> Int {
-    tag(field, .lengthDelimited)
-    buffer.append(0)
-    return buffer.count - 1
+    write(atMost: Cursor.varintLimit + 1) {
+      $0.tag(field, .lengthDelimited)
+      $0.varint(0)
+    }
+    return length - 1
   }
 
   @usableFromInline @inline(never)
   mutating func endMessage(lengthAt: Int) {
-    let length = buffer.count - lengthAt - 1
-    if length < 0x80 {
-      buffer[lengthAt] = UInt8(length)
-    } else {
-      var encoded = WireWriter()
-      encoded.rawVarint(UInt64(length))
-      buffer.replaceSubrange(lengthAt...lengthAt, with: encoded.buffer)
+    let body = length - lengthAt - 1
+    guard body >= 0x80 else { return storage[lengthAt] = UInt8(body) }
+    let head = (Int.bitWidth - body.leadingZeroBitCount + 6) / 7
+    write(atMost: head - 1) { cursor in
+      let start = cursor.next - body - 1
+      (start + head).copyMemory(from: start + 1, byteCount: body)
+      cursor.next = start
+      cursor.varint(UInt64(body))
+      cursor.next += body
     }
   }
 }
@@ -161,21 +181,71 @@ extension WireWriter {
 
   @inline(never)
   public mutating func rawVarint(_ value: UInt64) {
-    var rest = value
-    while rest >= 0x80 {
-      buffer.append(UInt8(truncatingIfNeeded: rest) | 0x80)
-      rest >>= 7
-    }
-    buffer.append(UInt8(truncatingIfNeeded: rest))
+    write(atMost: Cursor.varintLimit) { $0.varint(value) }
   }
 
   @inlinable
   public mutating func littleEndian<Value: FixedWidthInteger>(_ value: Value) {
-    withUnsafeBytes(of: value.littleEndian) { buffer.append(contentsOf: $0) }
+    Swift.withUnsafeBytes(of: value.littleEndian) { append($0) }
   }
 
   @inlinable
   public mutating func raw(_ bytes: some Collection<UInt8>) {
-    buffer.append(contentsOf: bytes)
+    let done: Void? = bytes.withContiguousStorageIfAvailable { append(UnsafeRawBufferPointer($0)) }
+    if done == nil { [UInt8](bytes).withUnsafeBytes { append($0) } }
+  }
+
+  @usableFromInline @inline(never)
+  mutating func append(_ bytes: UnsafeRawBufferPointer) {
+    write(atMost: bytes.count) { $0.bytes(bytes) }
+  }
+}
+
+// MARK: Storage
+
+extension WireWriter {
+  /// The place of the next byte, in memory that has room for it.
+  private struct Cursor {
+    var next: UnsafeMutableRawPointer
+
+    static var varintLimit: Int { 10 }
+
+    mutating func tag(_ field: UInt32, _ type: WireType) {
+      varint(UInt64(field) << 3 | UInt64(type.rawValue))
+    }
+
+    mutating func varint(_ value: UInt64) {
+      var rest = value
+      while rest >= 0x80 {
+        next.storeBytes(of: UInt8(truncatingIfNeeded: rest) | 0x80, as: UInt8.self)
+        next += 1
+        rest >>= 7
+      }
+      next.storeBytes(of: UInt8(truncatingIfNeeded: rest), as: UInt8.self)
+      next += 1
+    }
+
+    mutating func bytes(_ bytes: UnsafeRawBufferPointer) {
+      guard let start = bytes.baseAddress else { return }
+      next.copyMemory(from: start, byteCount: bytes.count)
+      next += bytes.count
+    }
+  }
+
+  @inline(__always)
+  private mutating func write(atMost limit: Int, _ body: (inout Cursor) -> Void) {
+    if storage.count - length < limit { grow(to: length + limit) }
+    length = storage.withUnsafeMutableBytes { [length] memory in
+      guard let start = memory.baseAddress else { return length }
+      var cursor = Cursor(next: start + length)
+      body(&cursor)
+      return cursor.next - start
+    }
+  }
+
+  @inline(never)
+  private mutating func grow(to needed: Int) {
+    let count = max(needed, 2 * storage.count, 32)
+    storage.append(contentsOf: repeatElement(0, count: count - storage.count))
   }
 }

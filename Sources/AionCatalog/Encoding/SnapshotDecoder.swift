@@ -184,6 +184,6 @@ public struct SnapshotDecoder: Sendable {
   private mutating func addToDigest(_ record: some StateRecord) {
     scratch.removeAll()
     record.encodeField(into: &scratch)
-    scratch.bytes.withUnsafeBytes { snapshot.recordDigest.add($0) }
+    scratch.withUnsafeBytes { snapshot.recordDigest.add($0) }
   }
 }

@@ -26,7 +26,7 @@ extension StateRecord where Self: Equatable {
     encode(into: &own)
     var others = WireWriter()
     other.encode(into: &others)
-    return own.bytes == others.bytes
+    return own.take() == others.take()
   }
 }
 

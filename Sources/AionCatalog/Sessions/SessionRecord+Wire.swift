@@ -58,7 +58,7 @@ extension SessionReply: StateRecord {
 
   package init(_ outcome: BatchOutcome, key: SessionReplyKey) {
     self.key = key
-    var writer = WireWriter(reservingCapacity: 32)
+    var writer = WireWriter(reservingCapacity: 48)
     outcome.encode(into: &writer, inWords: false)
     encoded = writer.take()
   }

@@ -8,7 +8,7 @@ extension ClusterSnapshot {
     var writer = WireWriter(reservingCapacity: 64)
     encodeCounters(into: &writer)
     var digest = recordDigest
-    writer.bytes.withUnsafeBytes { digest.add($0) }
+    writer.withUnsafeBytes { digest.add($0) }
     return digest
   }
 

@@ -184,13 +184,13 @@ extension ClusterState {
   private mutating func addToDigest(_ record: some StateRecord) {
     effects.changedRecords = true
     encodeToScratch(record)
-    scratch.bytes.withUnsafeBytes { snapshot.recordDigest.add($0) }
+    scratch.withUnsafeBytes { snapshot.recordDigest.add($0) }
   }
 
   mutating func removeFromDigest(_ record: some StateRecord) {
     effects.changedRecords = true
     encodeToScratch(record)
-    scratch.bytes.withUnsafeBytes { snapshot.recordDigest.subtract($0) }
+    scratch.withUnsafeBytes { snapshot.recordDigest.subtract($0) }
   }
 
   private mutating func encodeToScratch(_ record: some StateRecord) {
