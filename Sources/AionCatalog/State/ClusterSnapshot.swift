@@ -56,12 +56,16 @@ public struct ClusterSnapshot: Sendable {
 /// The key by which databases and roles are found by name. ASCII letters compare without case,
 /// everything else by its bytes, so that the order does not depend on a version of Unicode.
 package struct FoldedName: Hashable, Comparable, Sendable {
-  let bytes: [UInt8]
+  private let text: String
 
-  package init(_ name: String) { bytes = [UInt8](name.asciiLowercased.utf8) }
+  package init(_ name: String) { text = name.asciiLowercased }
+
+  package static func == (left: FoldedName, right: FoldedName) -> Bool {
+    left.text.compareByBytes(right.text) == 0
+  }
 
   package static func < (left: FoldedName, right: FoldedName) -> Bool {
-    left.bytes.lexicographicallyPrecedes(right.bytes)
+    left.text.compareByBytes(right.text) < 0
   }
 }
 

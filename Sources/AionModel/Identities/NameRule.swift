@@ -27,7 +27,7 @@ public struct NameRule: Sendable {
     guard !name.isEmpty else { return .empty }
     guard name.utf8.count <= limit.bytes else { return .tooLong(limit: limit) }
     // Visible ASCII needs no table of Unicode.
-    if name.utf8.allSatisfy({ 0x21...0x7E ~= $0 }) { return nil }
+    if !name.hasByte(where: { !(0x21...0x7E ~= $0) }) { return nil }
     if name.unicodeScalars.contains(where: \.isControl) { return .controlCharacter }
     if kind.forbidsSurroundingSpace, name.isSurroundedBySpace { return .surroundingSpace }
     return nil
@@ -59,6 +59,12 @@ extension Unicode.Scalar {
 }
 
 extension String {
+  /// Faster than `utf8.contains(where:)`, which looks for the storage anew for each byte.
+  fileprivate func hasByte(where isFound: (UInt8) -> Bool) -> Bool {
+    utf8.withContiguousStorageIfAvailable { $0.contains(where: isFound) }
+      ?? utf8.contains(where: isFound)
+  }
+
   fileprivate var isSurroundedBySpace: Bool {
     (unicodeScalars.first?.properties.isWhitespace ?? false)
       || (unicodeScalars.last?.properties.isWhitespace ?? false)
@@ -70,9 +76,8 @@ extension String {
   ///
   /// Other letters stay as they are: their lower case depends on the Unicode version, and members
   /// must agree.
-  @inlinable
   public var asciiLowercased: String {
-    guard utf8.contains(where: { 0x41...0x5A ~= $0 }) else { return self }
+    guard hasByte(where: { 0x41...0x5A ~= $0 }) else { return self }
     return String(decoding: utf8.map { 0x41...0x5A ~= $0 ? $0 | 0x20 : $0 }, as: UTF8.self)
   }
 }

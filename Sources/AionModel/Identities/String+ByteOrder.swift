@@ -1,31 +1,37 @@
-// Node IDs are compared by the bytes of their names. String's own comparison depends on the Unicode
-// version, which differs between releases of Swift, and members must agree.
+// Names are compared by their bytes. String's own comparison depends on the Unicode version, which
+// differs between releases of Swift, and members must agree.
 
 extension NodeID {
-  public static func == (left: NodeID, right: NodeID) -> Bool { left.compare(right) == 0 }
+  public static func == (left: NodeID, right: NodeID) -> Bool {
+    left.name.compareByBytes(right.name) == 0
+  }
 
-  public static func < (left: NodeID, right: NodeID) -> Bool { left.compare(right) < 0 }
+  public static func < (left: NodeID, right: NodeID) -> Bool {
+    left.name.compareByBytes(right.name) < 0
+  }
+}
 
-  /// Negative, zero or positive, if this name's bytes are before, equal to or after the other's.
+extension String {
+  /// Negative, zero or positive, if this text's bytes are before, equal to or after the other's.
   @inline(__always)
-  private func compare(_ other: NodeID) -> Int {
-    if let own = ShortText(name), let others = ShortText(other.name) { return own.compare(others) }
+  package func compareByBytes(_ other: String) -> Int {
+    if let own = ShortText(self), let others = ShortText(other) { return own.compare(others) }
     return compareLong(other)
   }
 
   @inline(never)
-  private func compareLong(_ other: NodeID) -> Int {
+  private func compareLong(_ other: String) -> Int {
     // A native string always has contiguous storage; the fallback is for bridged ones.
-    name.utf8.withContiguousStorageIfAvailable { left in
-      other.name.utf8.withContiguousStorageIfAvailable { right in
+    utf8.withContiguousStorageIfAvailable { left in
+      other.utf8.withContiguousStorageIfAvailable { right in
         compareBytes(UnsafeRawBufferPointer(left), UnsafeRawBufferPointer(right))
       } ?? compareSlowly(other)
     } ?? compareSlowly(other)
   }
 
-  private func compareSlowly(_ other: NodeID) -> Int {
-    if name.utf8.elementsEqual(other.name.utf8) { return 0 }
-    return name.utf8.lexicographicallyPrecedes(other.name.utf8) ? -1 : 1
+  private func compareSlowly(_ other: String) -> Int {
+    if utf8.elementsEqual(other.utf8) { return 0 }
+    return utf8.lexicographicallyPrecedes(other.utf8) ? -1 : 1
   }
 }
 
@@ -47,7 +53,7 @@ private func compareBytes(_ left: UnsafeRawBufferPointer, _ right: UnsafeRawBuff
 }
 
 /// A text of up to 15 bytes, as two numbers that have the same order as the bytes. Swift stores
-/// such a text in the string's own 16 bytes, padded with zeros. Names have no zero bytes.
+/// such a text in the string's own 16 bytes, padded with zeros and followed by its length.
 struct ShortText {
   private let head: UInt64
   private let tail: UInt64
