@@ -4,18 +4,22 @@ public import AionModel
 ///
 /// Both the number of commands and their size are limited. The oldest changes are dropped first.
 public struct ChangeHistory: Sendable {
+  private struct Slot: Sendable {
+    var change: Change?
+    var encodedSize = ByteCount.zero
+  }
+
   /// The history has all changes from this index on.
   public private(set) var start: LogIndex
-  private var changes: [Change] = []
-  /// The position of the first change that is kept in `changes`. The slots before it are freed from
-  /// time to time.
+  /// The number of changes that are kept.
+  public private(set) var count = 0
+  /// A ring whose size is a power of two. The oldest change is at `head`.
+  private var slots = [Slot()]
   private var head = 0
-  /// The encoded size of each change, at the same position as in `changes`.
-  private var sizes: [ByteCount] = []
+  /// The index of the newest change, also if it was dropped.
+  private var last: LogIndex
   private var commandCount = 0
   private var size = ByteCount.zero
-  /// The total size of the changes before `head`.
-  private var droppedSize = ByteCount.zero
   private let limit: Int
   private let sizeLimit: ByteCount
 
@@ -27,32 +31,25 @@ public struct ChangeHistory: Sendable {
     after index: LogIndex, limit: Int = 65_536, size: ByteCount = .mebibytes(16)
   ) {
     start = index.next
+    last = index
     self.limit = limit
     sizeLimit = size
   }
-
-  /// The number of changes that are kept.
-  public var count: Int { changes.count - head }
 
   /// Appends a change, and drops the oldest ones if a limit is exceeded.
   ///
   /// - Parameter encodedSize: The encoded size of the change's batch.
   /// - Precondition: The change's index is above the indexes of all earlier changes.
   public mutating func append(_ change: Change, encodedSize: ByteCount = .zero) {
-    let last = changes.last?.index ?? start.previous
     precondition(change.index > last, "change \(change.index) after \(last)")
-    changes.append(change)
-    sizes.append(encodedSize)
+    last = change.index
     commandCount += change.batch.commands.count
     size += encodedSize
-    while commandCount > limit, head < changes.count { dropOldest() }
-    while size > sizeLimit, count > 1 { dropOldest() }
-    if head > 64 && head * 2 > changes.count || droppedSize > sizeLimit {
-      changes.removeSubrange(..<head)
-      sizes.removeSubrange(..<head)
-      head = 0
-      droppedSize = .zero
-    }
+    while count > 0, commandCount > limit || size > sizeLimit { dropOldest() }
+    if count == slots.count { grow() }
+    slots[slot(at: count)] = Slot(change: change, encodedSize: encodedSize)
+    count += 1
+    if commandCount > limit { dropOldest() }
   }
 
   /// The first changes at `index` and after it, at most `limit`.
@@ -62,24 +59,41 @@ public struct ChangeHistory: Sendable {
     from index: LogIndex, limit: Int = .max
   ) throws(ClusterError) -> ArraySlice<Change> {
     guard index >= start else { throw .compacted(asked: index, oldest: start) }
-    return changes[place(of: index)...].prefix(limit)
+    // A copy: a slice would share the ring, and the next change would have to copy all of it.
+    return (place(of: index)..<count).prefix(limit).compactMap { slots[slot(at: $0)].change }[...]
   }
+
+  private func slot(at place: Int) -> Int { (head + place) & (slots.count - 1) }
 
   private mutating func dropOldest() {
-    commandCount -= changes[head].batch.commands.count
-    size -= sizes[head]
-    droppedSize += sizes[head]
-    start = changes[head].index.next
-    head += 1
+    guard let oldest = slots[head].change.take() else {
+      preconditionFailure("no change at \(head)")
+    }
+    commandCount -= oldest.batch.commands.count
+    size -= slots[head].encodedSize
+    start = oldest.index.next
+    head = slot(at: 1)
+    count -= 1
   }
 
-  /// The position of the first change at `index` or after it.
+  private mutating func grow() {
+    var larger: [Slot] = []
+    larger.reserveCapacity(2 * slots.count)
+    larger += slots[head...]
+    larger += slots[..<head]
+    larger += repeatElement(Slot(), count: slots.count)
+    slots = larger
+    head = 0
+  }
+
+  /// The number of kept changes before `index`.
   private func place(of index: LogIndex) -> Int {
-    var low = head
-    var high = changes.count
+    var low = 0
+    var high = count
     while low < high {
       let middle = (low + high) / 2
-      if changes[middle].index < index { low = middle + 1 } else { high = middle }
+      let found = slots[slot(at: middle)].change?.index ?? index
+      if found < index { low = middle + 1 } else { high = middle }
     }
     return low
   }
