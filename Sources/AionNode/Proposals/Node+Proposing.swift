@@ -19,12 +19,13 @@ extension Node {
     _ submissions: [Submission<Machine.Command>], from first: SubmissionID, at now: WallTime,
     effects: inout Effects<Machine>
   ) {
-    var rest = submissions[...]
-    while !rest.isEmpty {
-      let batch = takeBatch(of: &rest)
-      let batchID = SubmissionID(first.rawValue + UInt64(batch.startIndex))
+    var start = 0
+    while start < submissions.count {
+      let batch = batch(of: submissions, from: start)
+      let batchID = SubmissionID(first.rawValue + UInt64(start))
+      start = batch.upperBound
       do throws(ClusterError) {
-        try propose(batch, from: batchID, at: now, effects: &effects)
+        try propose(batch, of: submissions, from: batchID, at: now, effects: &effects)
       } catch {
         refuse(batch.count, from: batchID, error, effects: &effects)
       }
@@ -37,37 +38,33 @@ extension Node {
     if raft.hasOutput { advance(effects: &effects) }
   }
 
-  /// Takes the submissions that become one log batch. The `command` of each is a whole command
-  /// batch.
+  /// The places of the submissions that become one log batch. The `command` of each is a whole
+  /// command batch.
   @_specialize(kind:partial,where Machine == ClusterState)
-  private func takeBatch(
-    of rest: inout ArraySlice<Submission<Machine.Command>>
-  ) -> ArraySlice<Submission<Machine.Command>> {
+  private func batch(of submissions: [Submission<Machine.Command>], from start: Int) -> Range<Int> {
     var size = 0
-    var count = 0
-    for submission in rest {
+    for place in start..<submissions.count {
       // A command that needs a feature level is proposed alone, because it may be refused for that.
-      if Machine.levels(of: submission.command) != .first {
-        count = max(count, 1)
-        break
+      if Machine.levels(of: submissions[place].command) != .first {
+        return start..<max(place, start + 1)
       }
-      size += submission.encoded.count
-      if size > options.batchSize.bytes, count > 0 { break }
-      count += 1
+      size += submissions[place].encoded.count
+      if size > options.batchSize.bytes, place > start { return start..<place }
     }
-    defer { rest = rest.dropFirst(count) }
-    return rest.prefix(count)
+    return start..<submissions.count
   }
 
   @_specialize(kind:partial,where Machine == ClusterState)
   private mutating func propose(
-    _ batch: ArraySlice<Submission<Machine.Command>>, from first: SubmissionID, at now: WallTime,
-    effects: inout Effects<Machine>
+    _ batch: Range<Int>, of submissions: [Submission<Machine.Command>], from first: SubmissionID,
+    at now: WallTime, effects: inout Effects<Machine>
   ) throws(ClusterError) {
     try requireWritable(effects: &effects)
-    let levels = Machine.levels(of: batch[batch.startIndex].command)
+    let levels = Machine.levels(of: submissions[batch.lowerBound].command)
     if levels != .first { try requireLevels(levels) }
-    let proposals = batch.map { Proposal.command($0.encoded, proposedAt: now) }
+    var proposals: [Proposal] = []
+    proposals.reserveCapacity(batch.count)
+    for place in batch { proposals.append(.command(submissions[place].encoded, proposedAt: now)) }
     let acceptance: Acceptance
     do throws(RaftRefusal) {
       acceptance = try raft.propose(proposals)
@@ -79,8 +76,8 @@ extension Node {
     }
     var position = LogPosition(term: term, index: indices.lowerBound)
     var id = first
-    for submission in batch {
-      pending.append(.init(position: position, command: submission.command, id: id))
+    for place in batch {
+      pending.append(.init(position: position, command: submissions[place].command, id: id))
       position.index = position.index.next
       id.rawValue += 1
     }
