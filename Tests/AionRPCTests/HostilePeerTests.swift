@@ -14,6 +14,16 @@ struct HostilePeerTests {
     try await channel.closeFuture.get()
   }
 
+  /// An endpoint counts a fault only after it has closed the connection. One that never does fails
+  /// the test by its time limit.
+  private func faults(of endpoint: Endpoint, atLeast count: Int) async throws -> Int {
+    while endpoint.meters.faults.value < count {
+      try Task.checkCancellation()
+      await Task.yield()
+    }
+    return Int(endpoint.meters.faults.value)
+  }
+
   private func bytes(_ frames: Frame...) -> [UInt8] {
     var buffer = ByteBuffer()
     for frame in frames { buffer.writeFrame(frame) }
@@ -59,7 +69,7 @@ struct HostilePeerTests {
     ]
     for bytes in cases { try await send(bytes, to: endpoint) }
     // Each was counted as a fault.
-    #expect(endpoint.meters.faults.value == UInt64(cases.count))
+    #expect(try await faults(of: endpoint, atLeast: cases.count) == cases.count)
     try await checkAlive(endpoint)
     await endpoint.close()
   }
@@ -70,7 +80,7 @@ struct HostilePeerTests {
       $0.limits.helloTime = .milliseconds(50)
     }
     try await send([], to: endpoint)
-    #expect(endpoint.meters.faults.value == 1)
+    #expect(try await faults(of: endpoint, atLeast: 1) == 1)
     try await checkAlive(endpoint)
     await endpoint.close()
   }
