@@ -65,15 +65,55 @@ extension SessionProposer {
   public func propose(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
     guard batch.stamp == nil else { return try await base.propose(batch) }
     var progress = Progress()
+    return try await write(batch, &progress)
+  }
+
+  /// Begins a write whose first attempt the caller makes itself, with the returned stamp. The caller
+  /// must then call `endWrite` or `continueWrite`.
+  ///
+  /// - Returns: nil if no session is open, or if it has no room for another write.
+  package func beginWrite() -> SessionStamp? {
+    state.withLock { state in
+      guard let sequence = try? state.session?.begin() else { return nil }
+      return state.session?.stamp(sequence)
+    }
+  }
+
+  /// Ends a write that was answered.
+  package func endWrite(_ stamp: SessionStamp) { end(stamp.sequence, in: stamp.session) }
+
+  /// Goes on as `propose` does after its first attempt.
+  package func continueWrite(
+    _ batch: CommandBatch, _ stamp: SessionStamp, after first: BatchOutcome
+  ) async throws(ClusterError) -> Applied {
+    var progress = Progress(unhandled: first)
+    if let applied = try await write(batch, stamp.sequence, in: stamp.session, &progress) {
+      return applied
+    }
+    return try await write(batch, &progress)
+  }
+
+  private func write(
+    _ batch: CommandBatch, _ progress: inout Progress
+  ) async throws(ClusterError) -> Applied {
     while true {
       let session = try await openSession(&progress)
       guard let sequence = try begin(in: session) else { continue }
-      let outcome = await outcome(of: batch, sequence, in: session, &progress)
-      end(sequence, in: session)
-      guard case .failure(.sessionExpired(session)) = outcome, !progress.mayHaveTakenEffect,
-        await mayRetry(&progress, after: .sessionExpired(session))
-      else { return try progress.result(outcome) }
+      if let applied = try await write(batch, sequence, in: session, &progress) { return applied }
     }
+  }
+
+  /// - Returns: nil if the session has expired, and the write is to be made in a new one.
+  private func write(
+    _ batch: CommandBatch, _ sequence: SequenceNumber, in session: SessionID,
+    _ progress: inout Progress
+  ) async throws(ClusterError) -> Applied? {
+    let outcome = await outcome(of: batch, sequence, in: session, &progress)
+    end(sequence, in: session)
+    guard case .failure(.sessionExpired(session)) = outcome, !progress.mayHaveTakenEffect,
+      await mayRetry(&progress, after: .sessionExpired(session))
+    else { return try progress.result(outcome) }
+    return nil
   }
 
   /// Closes the session. Otherwise the state keeps it until it has to make room for newer ones.
@@ -92,6 +132,8 @@ extension SessionProposer {
     var attempts = 0
     /// An attempt may have taken effect: its outcome is not known.
     var mayHaveTakenEffect = false
+    /// The outcome of an attempt that the caller has made itself.
+    var unhandled: BatchOutcome?
 
     /// The result for the caller. If an earlier attempt may have taken effect, the error of the
     /// last one must not suggest that nothing has changed.
@@ -111,11 +153,12 @@ extension SessionProposer {
   ) async -> BatchOutcome {
     var stamped = batch
     while true {
-      guard let stamp = stamp(sequence, in: session) else {
-        return .failure(.sessionExpired(session))
-      }
-      stamped.stamp = stamp
       do throws(ClusterError) {
+        if let made = progress.unhandled.take() { return .success(try made.get()) }
+        guard let stamp = stamp(sequence, in: session) else {
+          return .failure(.sessionExpired(session))
+        }
+        stamped.stamp = stamp
         return .success(try await base.propose(stamped))
       } catch {
         if error.leavesChangeOpen { progress.mayHaveTakenEffect = true }

@@ -47,12 +47,11 @@ public final class ClientConnection: Sendable {
     token: String? = nil, security: TransportSecurity = .plaintext(),
     limits: ConnectionLimits = ConnectionLimits()
   ) async throws(ConnectionEnd) -> ClientConnection {
-    let group = MultiThreadedEventLoopGroup.singleton
     let dialer: Dialer
     do throws(TLSFault) { dialer = try Dialer(limits: limits, security: security) } catch {
       throw .tls("\(error)")
     }
-    let loop = group.next()
+    let loop = nextLoop()
     let hello = Hello(
       cluster: cluster, addressee: addressee, caller: .client(name: name, token: token),
       frameLimit: limits.frame)
@@ -63,6 +62,18 @@ public final class ClientConnection: Sendable {
       }.whenFailure { opening.fail(ConnectionEnd($0)) }
     }
     return try outcome.get()
+  }
+
+  /// Clients use half of the shared event loops. Their callers need the other processors, and a loop
+  /// with more connections is woken less often for each request.
+  private static let loops: [any EventLoop] = {
+    let all = Array(MultiThreadedEventLoopGroup.singleton.makeIterator())
+    return Array(all.prefix(max(1, all.count / 2)))
+  }()
+  private static let opened = Atomic(0)
+
+  private static func nextLoop() -> any EventLoop {
+    loops[opened.add(1, ordering: .relaxed).oldValue % loops.count]
   }
 
   /// Sends nothing more; requests that wait fail.
@@ -93,23 +104,38 @@ extension ClientConnection {
     encoded request: [UInt8], timeout: Duration, credit: Int,
     eachItem item: ([UInt8]) async -> Bool
   ) async throws(RequestFailure) -> AnswerPayload {
+    let sent = try send(encoded: request, timeout: timeout)
+    let outcome = await withTaskCancellationHandler {
+      await self.outcome(from: sent.mailbox, sent.exchange, credit, item)
+    } onCancel: {
+      sent.mailbox.put(.failure(.cancelled))
+    }
+    if case .failure(let failure) = outcome { giveUp(sent, after: failure) }
+    return try outcome.get()
+  }
+
+  /// A request that waits for its outcome.
+  struct SentRequest: Sendable {
+    fileprivate let exchange: ExchangeID
+    let mailbox: Mailbox
+  }
+
+  /// Sends a request. If its outcome is a failure, the caller must call `giveUp`.
+  func send(encoded request: [UInt8], timeout: Duration) throws(RequestFailure) -> SentRequest {
     let mailbox = Mailbox()
     let exchange = try begin(mailbox, until: .now() + TimeAmount(timeout))
     guard outbox.send(Frame(.request, exchange: exchange, payload: request)) else {
       throw .disconnected(abandon(exchange) ?? .network("too much waits to be sent"))
     }
-    let outcome = await withTaskCancellationHandler {
-      await self.outcome(from: mailbox, exchange, credit, item)
-    } onCancel: {
-      mailbox.put(.failure(.cancelled))
+    return SentRequest(exchange: exchange, mailbox: mailbox)
+  }
+
+  /// Forgets a request that has failed, and cancels it if the server may still work on it.
+  func giveUp(_ request: SentRequest, after failure: RequestFailure) {
+    _ = abandon(request.exchange)
+    if failure == .timedOut || failure == .cancelled {
+      _ = outbox.send(Frame(.cancel, exchange: request.exchange))
     }
-    if case .failure(let failure) = outcome {
-      _ = abandon(exchange)
-      if failure == .timedOut || failure == .cancelled {
-        _ = outbox.send(Frame(.cancel, exchange: exchange))
-      }
-    }
-    return try outcome.get()
   }
 
   private func begin(
@@ -135,6 +161,8 @@ extension ClientConnection {
   }
 
   private func watch(_ deadline: NIODeadline, _ state: inout State) {
+    // The closure would cost an allocation for every request.
+    if state.timer.covers(deadline) { return }
     state.timer.cover(deadline, on: loop) { [weak self] in self?.endOverdue() }
   }
 

@@ -37,6 +37,17 @@ final class Mailbox: Sendable {
     }
   }
 
+  /// The outcome of a request that has no items. If the task is cancelled, that is the outcome.
+  nonisolated(nonsending) func outcome() async -> AnswerPayload.Outcome {
+    await withTaskCancellationHandler {
+      while true {
+        if case .outcome(let outcome) = await next() { return outcome }
+      }
+    } onCancel: {
+      put(.failure(.cancelled))
+    }
+  }
+
   func put(item: [UInt8]) {
     deliver { state in if state.outcome == nil { state.items.append(item) } }
   }

@@ -10,11 +10,14 @@ struct DeadlineTimer {
   private var timer: Scheduled<Void>?
   private var due = NIODeadline.distantFuture
 
+  /// Whether the timer fires at `deadline` or before.
+  func covers(_ deadline: NIODeadline) -> Bool { due <= deadline }
+
   /// Schedules a call of `look` at `deadline`, or soon after it.
   mutating func cover(
     _ deadline: NIODeadline, on loop: any EventLoop, _ look: @escaping @Sendable () -> Void
   ) {
-    guard deadline < due else { return }
+    if covers(deadline) { return }
     timer?.cancel()
     due = deadline
     timer = loop.scheduleTask(deadline: max(deadline, .now() + Self.grain), look)

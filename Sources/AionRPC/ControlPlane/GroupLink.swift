@@ -67,7 +67,7 @@ final class GroupLink: CommandProposer {
 
 extension GroupLink {
   /// The result of one attempt.
-  private enum Attempt: Error {
+  enum Attempt: Error {
     case answered(OperationAnswer)
     /// Nothing was done.
     case notDone(ClusterError)
@@ -100,7 +100,7 @@ extension GroupLink {
         operation, after: first, at: address, isTriedOnce: isTriedOnce, timeout: timeout,
         eachItem: item)
     case .answered(let answer):
-      discover()
+      discover(at: time())
       return answer
     }
   }
@@ -108,7 +108,7 @@ extension GroupLink {
   /// Handles a first attempt without a result, and makes the others. A function of its own, because
   /// most requests do not need the memory that it takes.
   @inline(never)
-  private nonisolated(nonsending) func retry(
+  nonisolated(nonsending) func retry(
     _ operation: some GroupRequest, after first: Attempt, at address: Address?, isTriedOnce: Bool,
     timeout: Duration?, eachItem item: ([UInt8]) async -> Bool
   ) async throws(ClusterError) -> OperationAnswer {
@@ -131,7 +131,7 @@ extension GroupLink {
         guard address == nil, directory.mayAsk(another: error, for: operation) else { throw error }
         failure = error
       case .answered(let answer):
-        discover()
+        discover(at: time())
         return answer
       case .notDone(let error): failure = error
       case .notReached(let error, let isHangUp):
@@ -161,8 +161,8 @@ extension GroupLink {
   }
 
   /// Asks for the members of the group, in parallel with the current call.
-  private func discover() {
-    guard directory.isDiscoveryDue() else { return }
+  func discover(at now: ContinuousClock.Instant) {
+    guard directory.isDiscoveryDue(at: now) else { return }
     Task {
       guard case .status(let status) = try? await answer(to: Operation.status),
         !status.members.isEmpty
@@ -183,8 +183,8 @@ extension GroupLink {
   ) async -> Attempt {
     let address: Address
     let connection: ClientConnection
-    if fixed == nil, let leader = directory.connectedLeader {
-      (address, connection) = leader
+    if fixed == nil, let member = directory.connected {
+      (address, connection) = member
     } else {
       do throws(Attempt) { (address, connection) = try await connect(to: fixed) } catch {
         return error
@@ -192,8 +192,7 @@ extension GroupLink {
     }
     let left = timeLeft
     let time = timeout ?? min(left, limit ?? left)
-    var request = Request([], timeout: time, credit: 64)
-    request.mayBePassedOn = configuration.isRelayed && fixed == nil
+    let request = request(within: time, isForAnyMember: fixed == nil)
     do throws(RequestFailure) {
       let payload = try await connection.call(
         encoded: request.encoded(with: operation), timeout: time, credit: request.credit,
@@ -202,6 +201,13 @@ extension GroupLink {
     } catch {
       return attempt(at: address, failedBecause: error)
     }
+  }
+
+  /// A request without its payload.
+  func request(within timeout: Duration, isForAnyMember: Bool) -> Request {
+    var request = Request([], timeout: timeout, credit: 64)
+    request.mayBePassedOn = configuration.isRelayed && isForAnyMember
+    return request
   }
 
   /// The member to ask, and the connection to it.
@@ -223,7 +229,7 @@ extension GroupLink {
     }
   }
 
-  private func decode(
+  func decode(
     _ payload: AnswerPayload, from address: Address
   ) throws(RequestFailure) -> OperationAnswer {
     let answer: OperationAnswer
@@ -241,7 +247,7 @@ extension GroupLink {
     return answer
   }
 
-  private func attempt(
+  func attempt(
     at address: Address, failedBecause failure: RequestFailure
   ) -> Attempt {
     switch failure {

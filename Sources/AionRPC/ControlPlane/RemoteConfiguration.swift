@@ -47,6 +47,11 @@ enum CallDeadline {
   /// The deadline of the current call, by the clock of its client.
   @TaskLocal static var current: ContinuousClock.Instant?
 
+  /// The deadline of a new call: its own, or that of a surrounding call if this is earlier.
+  static func earlier(than own: ContinuousClock.Instant) -> ContinuousClock.Instant {
+    current.map { min($0, own) } ?? own
+  }
+
   /// The rest of the deadline's time, or the default timeout of a call without one.
   static func left(
     at now: @autoclosure () -> ContinuousClock.Instant, else timeout: Duration

@@ -74,11 +74,13 @@ public final class RemoteControlPlane: ControlPlane, ClusterCatalog, TxnCoordina
   }
 
   /// Runs a call with a deadline. If a surrounding call has an earlier deadline, that one counts.
+  ///
+  /// - Parameter deadline: That of a call which has begun already.
   nonisolated(nonsending) func timed<Answer: Sendable>(
+    until deadline: ContinuousClock.Instant? = nil,
     _ call: nonisolated(nonsending) () async throws(ClusterError) -> Answer
   ) async throws(ClusterError) -> Answer {
-    let own = link.time() + timeout
-    let deadline = CallDeadline.current.map { min($0, own) } ?? own
+    let deadline = deadline ?? CallDeadline.earlier(than: link.time() + timeout)
     let outcome = await CallDeadline.$current.withValue(deadline) {
       do throws(ClusterError) {
         return Result<Answer, ClusterError>.success(try await call())
@@ -96,16 +98,43 @@ extension RemoteControlPlane {
   public var now: WallTime { link.now }
 
   public func propose(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
-    guard let cause, batch.origin?.cause == nil else { return try await write(batch) }
-    var caused = batch
-    caused.origin = ChangeOrigin(cause: cause)
-    return try await write(caused)
+    var batch = batch
+    if let cause, batch.origin?.cause == nil { batch.origin = ChangeOrigin(cause: cause) }
+    guard batch.stamp == nil, let call = ShortCall(over: link, within: timeout),
+      let stamp = writes.beginWrite()
+    else { return try await write(batch) }
+    batch.stamp = stamp
+    let first = await call.attempt(.propose(batch))
+    guard case .answered(.applied(let applied)) = first else {
+      return try await write(batch, stamp, after: first, until: call.deadline)
+    }
+    writes.endWrite(stamp)
+    return applied
   }
 
-  private nonisolated(nonsending) func write(
-    _ batch: CommandBatch
-  ) async throws(ClusterError) -> Applied {
+  // The slower ways are never inlined: every call would hold the memory that they need.
+
+  @inline(never)
+  private func write(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
     try await timed { () async throws(ClusterError) in try await self.writes.propose(batch) }
+  }
+
+  @inline(never)
+  private func write(
+    _ batch: CommandBatch, _ stamp: SessionStamp, after first: GroupLink.Attempt,
+    until deadline: ContinuousClock.Instant
+  ) async throws(ClusterError) -> Applied {
+    try await timed(until: deadline) { () async throws(ClusterError) in
+      let outcome: BatchOutcome
+      do throws(ClusterError) {
+        let answer = try await self.link.answer(to: .propose(batch), after: first)
+        guard case .applied(let applied) = answer else { throw .unreadable }
+        outcome = .success(applied)
+      } catch {
+        outcome = .failure(error)
+      }
+      return try await self.writes.continueWrite(batch, stamp, after: outcome)
+    }
   }
 
   /// Fetches the complete state. To read more than once or twice, use `CachedControlPlane`.
@@ -124,9 +153,21 @@ extension RemoteControlPlane {
   /// Answers one query. If the answer is longer than a frame, it is computed here from the complete
   /// state.
   public func answer(to query: Query) async throws(ClusterError) -> ReadAnswer {
-    try await timed { () async throws(ClusterError) in
+    guard let call = ShortCall(over: link, within: timeout) else {
+      return try await answer(to: query, after: nil, until: nil)
+    }
+    let first = await call.attempt(.read(query, freshness))
+    if case .answered(.read(let answer)) = first { return answer }
+    return try await answer(to: query, after: first, until: call.deadline)
+  }
+
+  @inline(never)
+  private func answer(
+    to query: Query, after first: GroupLink.Attempt?, until deadline: ContinuousClock.Instant?
+  ) async throws(ClusterError) -> ReadAnswer {
+    try await timed(until: deadline) { () async throws(ClusterError) in
       do throws(ClusterError) {
-        return try await self.link.answer(to: query, self.freshness)
+        return try await self.link.answer(to: query, self.freshness, after: first)
       } catch {
         guard error == .answerTooLong else { throw error }
         return try await self.link.snapshot(self.freshness).answer(to: query)

@@ -6,16 +6,16 @@ import Synchronization
 package final class ReplicaDirectory: Sendable {
   fileprivate struct State {
     /// First the configured ones, then those that members have named.
-    var addresses: [Address]
-    var leader: Address? { didSet { leaderConnection = nil } }
-    var open: [Address: ClientConnection] = [:] { didSet { leaderConnection = nil } }
-    /// The leader's connection in `open`, kept here because most requests go to the leader.
-    var leaderConnection: ClientConnection?
+    var addresses: [Address] { didSet { current = nil } }
+    var leader: Address? { didSet { current = nil } }
+    var open: [Address: ClientConnection] = [:] { didSet { current = nil } }
+    /// The last value of `nextConnected`, kept because most requests go to the same member.
+    var current: (address: Address, connection: ClientConnection)?
     var opening: [Address: Task<Opened, Never>] = [:]
     /// The position of the next member in `addresses`. It rises when a member did not answer.
-    var position = 0
+    var position = 0 { didSet { current = nil } }
     /// The addresses that did not answer in time, and until when others are preferred.
-    var silent: [Address: ContinuousClock.Instant] = [:]
+    var silent: [Address: ContinuousClock.Instant] = [:] { didSet { current = nil } }
     /// The time of the next question for the members.
     var nextDiscovery: ContinuousClock.Instant
     var isClosed = false
@@ -52,13 +52,11 @@ package final class ReplicaDirectory: Sendable {
     }
   }
 
-  /// The leader, when it is known and there is a connection to it.
-  var connectedLeader: (Address, ClientConnection)? {
+  /// The member to ask next, if there is a connection to it and it has not been silent.
+  var connected: (address: Address, connection: ClientConnection)? {
     state.withLock { state in
-      guard let leader = state.leader else { return nil }
-      if state.leaderConnection == nil { state.leaderConnection = state.open[leader] }
-      guard let connection = state.leaderConnection, connection.isOpen else { return nil }
-      return (leader, connection)
+      if state.current == nil { state.current = state.nextConnected }
+      return state.current?.connection.isOpen == true ? state.current : nil
     }
   }
 
@@ -80,9 +78,8 @@ package final class ReplicaDirectory: Sendable {
   }
 
   /// Whether it is time to ask for the members; the caller that gets true must ask.
-  func isDiscoveryDue() -> Bool {
-    let now = now()
-    return state.withLock { state in
+  func isDiscoveryDue(at now: ContinuousClock.Instant) -> Bool {
+    state.withLock { state in
       guard now >= state.nextDiscovery, !state.isClosed, !configuration.isRelayed else {
         return false
       }
@@ -155,6 +152,13 @@ extension ReplicaDirectory.State {
   /// The next address, then the others.
   fileprivate var inTurn: some Sequence<Address> {
     addresses.indices.lazy.map { addresses[(position + $0) % addresses.count] }
+  }
+
+  fileprivate var nextConnected: (address: Address, connection: ClientConnection)? {
+    guard let address = leader ?? inTurn.first(where: { _ in true }),
+      leader != nil || silent[address] == nil
+    else { return nil }
+    return open[address].map { (address, $0) }
   }
 
   fileprivate func isSilent(_ address: Address, at now: ContinuousClock.Instant) -> Bool {

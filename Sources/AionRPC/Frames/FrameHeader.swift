@@ -47,21 +47,23 @@ extension FrameHeader {
   /// Looks at the next header without taking it from the buffer; nil when it is not all there.
   init?(peekingInto buffer: ByteBuffer, limit: ByteCount) throws(FrameFault) {
     guard buffer.readableBytes >= Self.length else { return nil }
-    let own = buffer.withUnsafeReadableBytes { bytes in
-      checksum(UnsafeRawBufferPointer(rebasing: bytes[..<20]))
+    let header = buffer.withUnsafeReadableBytes { bytes in
+      Result { () throws(FrameFault) in try FrameHeader(bytes, limit: limit) }
     }
-    guard own == buffer.field(at: 20, as: UInt32.self) else { throw .headerChecksum }
-    let length = ByteCount(Int(buffer.field(at: 0, as: UInt32.self)))
+    self = try header.get()
+  }
+
+  private init(_ bytes: UnsafeRawBufferPointer, limit: ByteCount) throws(FrameFault) {
+    let own = checksum(UnsafeRawBufferPointer(rebasing: bytes[..<20]))
+    guard own == bytes.field(at: 20, as: UInt32.self) else { throw .headerChecksum }
+    let length = ByteCount(Int(bytes.field(at: 0, as: UInt32.self)))
     guard length <= limit else { throw .tooLong(length, limit: limit) }
-    let rawKind = buffer.field(at: 4, as: UInt8.self)
-    guard let kind = FrameKind(rawValue: rawKind) else { throw .unknownKind(rawKind) }
-    guard buffer.field(at: 5, as: UInt8.self) == 0, buffer.field(at: 6, as: UInt16.self) == 0 else {
-      throw .reservedBytes
-    }
+    guard let kind = FrameKind(rawValue: bytes[4]) else { throw .unknownKind(bytes[4]) }
+    guard bytes[5] | bytes[6] | bytes[7] == 0 else { throw .reservedBytes }
     payloadLength = length.bytes
     self.kind = kind
-    exchange = ExchangeID(buffer.field(at: 8, as: UInt64.self))
-    payloadChecksum = buffer.field(at: 16, as: UInt32.self)
+    exchange = ExchangeID(bytes.field(at: 8, as: UInt64.self))
+    payloadChecksum = bytes.field(at: 16, as: UInt32.self)
   }
 }
 
@@ -75,12 +77,10 @@ extension UnsafeMutableRawBufferPointer {
   }
 }
 
-extension ByteBuffer {
-  /// A field of a header that is known to be there.
-  fileprivate func field<Value: FixedWidthInteger>(at offset: Int, as type: Value.Type) -> Value {
-    guard let value = getInteger(at: readerIndex + offset, endianness: .little, as: type) else {
-      preconditionFailure("no \(type) at \(offset) of \(readableBytes) bytes")
-    }
-    return value
+extension UnsafeRawBufferPointer {
+  fileprivate func field<Value: FixedWidthInteger & BitwiseCopyable>(
+    at offset: Int, as type: Value.Type
+  ) -> Value {
+    Value(littleEndian: loadUnaligned(fromByteOffset: offset, as: type))
   }
 }

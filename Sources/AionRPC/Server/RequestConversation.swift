@@ -74,8 +74,7 @@ final class RequestConversation: Conversation {
     if !(isBrief && host.begin(request, for: client, answer: answer)) {
       serve(request, for: client, as: exchange, isBrief: isBrief, on: connection, answer)
     }
-    // The request may have been answered already.
-    if work[exchange] != nil { watch(deadline, on: connection) }
+    if !timer.covers(deadline) { watch(deadline, on: connection) }
   }
 
   private func serve(
