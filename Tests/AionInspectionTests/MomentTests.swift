@@ -23,6 +23,7 @@ struct MomentTests {
     "What is neither is refused",
     arguments: [
       "", "x", "-5", "2026-13-01", "2026-03-01T25:00", "2300-01-01", "h", "99999999999999d",
+      "2026-02-29", "2100-02-29", "2024-02-30", "2026-04-31",
     ])
   func refused(text: String) {
     #expect(Moment(text, now: now) == nil)

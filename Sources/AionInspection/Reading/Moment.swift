@@ -38,12 +38,18 @@ extension WallTime {
   private static func days(_ text: Substring) -> Int64? {
     let parts = text.split(separator: "-").map { Int64($0) }
     guard parts.count == 3, let year = parts[0], let month = parts[1], let day = parts[2],
-      (1700...2261).contains(year), (1...12).contains(month), (1...31).contains(day)
+      (1700...2261).contains(year), (1...12).contains(month),
+      (1...length(of: month, in: year)).contains(day)
     else { return nil }
     // Years are counted from March, so that a leap day is the last day of its year.
     let shifted = month > 2 ? year : year - 1
     let dayOfYear = (153 * (month > 2 ? month - 3 : month + 9) + 2) / 5 + day - 1
     return shifted * 365 + shifted / 4 - shifted / 100 + shifted / 400 + dayOfYear - 719_468
+  }
+
+  private static func length(of month: Int64, in year: Int64) -> Int64 {
+    guard month == 2 else { return [4, 6, 9, 11].contains(month) ? 30 : 31 }
+    return year.isMultiple(of: year.isMultiple(of: 100) ? 400 : 4) ? 29 : 28
   }
 
   private static func nanoseconds(_ text: Substring) -> Int64? {
