@@ -27,6 +27,10 @@ struct AionLogTool: ParsableCommand {
 
   static func main() {
     StandardStreams.prepare()
+    // Swift reads the arguments from /proc, and may crash if there are none.
+    guard CommandLine.argc > 0 else {
+      exit(withError: ValidationError("the arguments cannot be read; mount /proc"))
+    }
     main(CommandLine.arguments.count == 1 ? ["--help"] : nil)
   }
 }
