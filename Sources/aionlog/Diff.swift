@@ -44,13 +44,17 @@ struct Diff: ParsableCommand {
     var differs = false
     try reportingFaults {
       let data = try directories.map { try DataDirectory.withEntries(at: $0) }
-      differs = data.count == 1 ? try compareMoments(data[0]) : try compareMembers(data[0], data[1])
-      return .clean
+      let result =
+        data.count == 1 ? try compareMoments(data[0]) : try compareMembers(data[0], data[1])
+      differs = result.differs
+      return report(result.missingEnds)
     }
     if differs { throw ExitCode(1) }
   }
 
-  private func compareMoments(_ data: DataDirectory) throws -> Bool {
+  private typealias Outcome = (differs: Bool, missingEnds: [MissingEnd?])
+
+  private func compareMoments(_ data: DataDirectory) throws -> Outcome {
     let states = try between.map { try StateAtMoment(of: data, at: $0.moment) }
     var output = Output()
     if !json { output.line("from \(states[0].words)\nto   \(states[1].words)") }
@@ -59,13 +63,13 @@ struct Diff: ParsableCommand {
       count += 1
       output.line(json ? change.fields.description : change.words)
     }
-    return count > 0
+    return (count > 0, states.map(\.missingEnd))
   }
 
-  private func compareMembers(_ first: DataDirectory, _ second: DataDirectory) throws -> Bool {
+  private func compareMembers(_ first: DataDirectory, _ second: DataDirectory) throws -> Outcome {
     let comparison = try MemberComparison(first, second)
     var output = Output()
     for line in json ? comparison.jsonLines : comparison.lines { output.line(line) }
-    return comparison.difference != nil
+    return (comparison.difference != nil, comparison.missingEnds)
   }
 }

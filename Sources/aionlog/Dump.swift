@@ -100,17 +100,22 @@ struct Dump: ParsableCommand {
         let leftovers = dump.leftovers.map { "\($0.place); a snapshot has the entries between" }
         for line in dump.remarks + leftovers + damages { StandardError.print("aionlog: \(line)") }
       }
+      var tail: TornTail?
       if follow {
         try dump.follow {
           usleep(200_000)
           StandardOutput.endIfReaderIsGone()
           return true
         }
-        return .clean
+      } else {
+        tail = try dump.run()
       }
-      let tail = try dump.run()
-      if let tail { StandardError.print("aionlog: \(tail.explanation)") }
-      return dump.damages.isEmpty ? tail == nil ? .clean : .torn : .damaged
+      // The explanation of a torn tail says that the next start goes on, which it may not.
+      if let words = dump.missingEnd?.words ?? tail?.explanation {
+        StandardError.print("aionlog: \(words)")
+      }
+      guard dump.damages.isEmpty else { return .damaged }
+      return dump.missingEnd?.verdict ?? (tail == nil ? .clean : .torn)
     }
   }
 

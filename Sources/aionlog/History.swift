@@ -59,7 +59,9 @@ struct History: ParsableCommand {
         output.line(json ? event.fields.description : event.words)
       }
       output.flush()
-      guard lines == 0 else { return .clean }
+      for remark in history.remarks { StandardError.print("aionlog: \(remark)") }
+      let verdict = report([history.missingEnd])
+      guard lines == 0 else { return history.isDamaged ? .damaged : verdict }
       StandardError.print(
         "aionlog: no \(kind) \(quoted(name)) from entry \(history.start) to \(history.end)")
       return .damaged

@@ -15,7 +15,7 @@ struct Info: ParsableCommand {
   @OptionGroup var subject: Subject
 
   func run() throws {
-    try reportingFaults {
+    try reportingFaults(json: subject.json) {
       let overview = try Overview(of: try DataDirectory(path: subject.directory))
       var output = Output()
       if subject.json {

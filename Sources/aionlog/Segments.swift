@@ -17,7 +17,7 @@ struct Segments: ParsableCommand {
   @OptionGroup var subject: Subject
 
   func run() throws {
-    try reportingFaults {
+    try reportingFaults(json: subject.json) {
       let data = try DataDirectory.withEntries(at: subject.directory)
       let listing = Listing(try Examination(of: data), of: data)
       var output = Output()

@@ -110,7 +110,8 @@ struct Snapshots: ParsableCommand {
           count += 1
           output.line(json ? change.fields.description : change.words)
         }
-        return .clean
+        output.flush()
+        return report([old.missingEnd, new.missingEnd])
       }
       if count > 0 { throw ExitCode(1) }
     }

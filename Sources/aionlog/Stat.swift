@@ -19,7 +19,8 @@ struct Stat: ParsableCommand {
       var output = Output()
       let lines = subject.json ? [statistics.fields.description] : statistics.lines
       for line in lines { output.line(line) }
-      return statistics.damages == 0 ? .clean : .damaged
+      output.flush()
+      return max(report([statistics.missingEnd]), statistics.damages == 0 ? .clean : .damaged)
     }
   }
 }

@@ -36,7 +36,8 @@ struct State: ParsableCommand {
       state.snapshot.forEachRecord { record in
         output.line(json ? record.fields.description : record.words)
       }
-      return .clean
+      output.flush()
+      return report([state.missingEnd])
     }
   }
 }
@@ -68,7 +69,8 @@ struct Fingerprint: ParsableCommand {
       var output = Output()
       let snapshot = state.snapshot
       output.line(json ? state.fields.description : "\(snapshot.applied) \(snapshot.digest)")
-      return .clean
+      output.flush()
+      return report([state.missingEnd])
     }
   }
 }

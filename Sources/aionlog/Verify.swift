@@ -25,7 +25,7 @@ struct Verify: ParsableCommand {
   @OptionGroup var subject: Subject
 
   func run() throws {
-    try reportingFaults {
+    try reportingFaults(json: subject.json) {
       var report = try Self.report(of: subject.directory)
       if report.verdict != .clean {
         // A running server may just be writing a batch or removing a file. Only damage persists

@@ -11,13 +11,7 @@ struct EntryDumpTests {
   private func lines(
     _ shop: Workshop, _ change: (inout EntryDump.Options) -> Void = { _ in }
   ) throws -> [String] {
-    var options = EntryDump.Options()
-    change(&options)
-    var bytes: [UInt8] = []
-    var dump = try EntryDump(of: try shop.data(), options) { bytes += $0 }
-    _ = try dump.run()
-    let lines = String(decoding: bytes, as: UTF8.self).split(separator: "\n").map(String.init)
-    return options.form == .text ? Array(lines.dropFirst()) : lines
+    try shop.dump(change).lines
   }
 
   /// A node that has a replica cannot be removed.

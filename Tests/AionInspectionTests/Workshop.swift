@@ -10,6 +10,8 @@ import Foundation
 final class Workshop {
   let path: String
   private(set) var log: Log<PosixLogDirectory>?
+  /// Other directories that are removed with this one.
+  var others: [String] = []
   private let limits: LogLimits
   private let identity: LogIdentity
 
@@ -30,7 +32,7 @@ final class Workshop {
     try open(founders: founders)
   }
 
-  deinit { try? FileManager.default.removeItem(atPath: path) }
+  deinit { for path in [path] + others { try? FileManager.default.removeItem(atPath: path) } }
 
   func open(founders: [ReplicaID] = [1]) throws {
     log = nil

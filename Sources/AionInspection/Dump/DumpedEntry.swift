@@ -12,6 +12,8 @@ package struct DumpedEntry: Sendable {
   package var batch: CommandBatch?
   /// The outcome of the commands; nil if the state before the entry is unknown.
   package var outcome: BatchOutcome?
+  /// Whether the entry proposes to take a replica off the node of the filter.
+  var leavesNode = false
 
   package init(_ entry: Entry, _ fate: Fate, notBefore: WallTime? = nil) {
     self.entry = entry

@@ -32,6 +32,11 @@ package struct EntryDump {
   private var stream: EntryStream
   private var replay: StateReplay?
   private var databases: DatabaseNames
+  private var nameSearch: NameSearch
+  /// Nil unless the filter names a node.
+  private var nodeShards: NodeShards?
+  /// Whether no entry was applied since `replay` began.
+  private var isReplayNew = true
   private var writers: [EntryWriter]
   private var waiting: [DumpedRun] = []
   private var waitingCount = 0
@@ -42,6 +47,8 @@ package struct EntryDump {
   package var damages: [LogDamage] { stream.damages }
   /// The places where entries are missing but included in a snapshot.
   package var leftovers: [LogDamage] { stream.leftovers }
+  /// The lost end of the log, if requested entries may lie in it.
+  package var missingEnd: MissingEnd? { stream.missingEnd }
   /// Remarks for the reader of the dump.
   package private(set) var remarks: [String] = []
 
@@ -62,31 +69,46 @@ package struct EntryDump {
       replay = try StateReplay(of: data, upTo: .index(start))
       start = replay?.applied ?? start
       if replay == nil {
+        replay = (try? StateReplay(oldestOf: data)).flatMap { $0.applied < options.to ? $0 : nil }
         remarks.append(
-          "the state before entry \(options.from.words) is not in this directory: what became of "
-            + "the commands is not told")
+          replay.map {
+            "outcomes are known from entry \($0.applied.next.words) on: the state before earlier "
+              + "entries is not in this directory"
+          } ?? "outcomes are unknown: the state before these entries is not in this directory")
       }
     }
+    nameSearch = NameSearch(in: data)
+    nodeShards = options.filter.node.map { NodeShards(on: $0) }
     stream = try EntryStream(
       of: data, after: start, through: options.to, passesDamage: true)
     databases = DatabaseNames(inSnapshotsOf: data)
-    let writer = EntryWriter(
+    var writer = EntryWriter(
       options.form, filter: options.filter, pattern: options.pattern, databases: databases,
       members: { data.words(of: $0) })
+    writer.marksProposed = replay != nil
     writers = Array(repeating: writer, count: ProcessInfo.processInfo.activeProcessorCount)
     if options.form == .text {
       print(Array((EntryWriter.heading(knowsOutcomes: replay != nil) + "\n").utf8))
     }
   }
 
-  /// - Returns: The last batch if it is incomplete.
+  /// - Returns: The last batch if it is incomplete and may have had requested entries.
   package mutating func run() throws(LogFault) -> TornTail? {
     while !isDone, let run = try stream.next() { take(run) }
     flush()
-    return stream.tail
+    remarkOnBeginning()
+    return stream.tail.flatMap { $0.after < options.to ? $0 : nil }
   }
 
-  /// Continues with entries that a running server writes.
+  /// Otherwise a range before the log would look as if it had no entries.
+  private mutating func remarkOnBeginning() {
+    guard let base = stream.base, base > .zero, options.from <= base,
+      options.from > LogIndex(1) || options.to <= base
+    else { return }
+    remarks.append("the log begins at entry \(base.next.words): it no longer has earlier entries")
+  }
+
+  /// Continues with entries that a running server writes. Ends if the end of the log is missing.
   ///
   /// - Parameter wait: Waits a moment; returns false to end.
   package mutating func follow(wait: () -> Bool) throws(LogFault) {
@@ -99,6 +121,10 @@ package struct EntryDump {
         take(run)
         isNew = true
       }
+      if missingEnd != nil {
+        _ = try run()
+        return
+      }
       flush()
       guard !isDone, !stream.isComplete, wait() else { return }
       pauses = isNew || !stream.isHolding ? 0 : pauses + 1
@@ -110,9 +136,16 @@ package struct EntryDump {
 
   private mutating func take(_ run: EntryStream.Run) {
     let isApplied = run.fate == .committed && replay != nil
-    var dumped = DumpedRun(
-      run, after: time, segmentTime: stream.segmentTime,
-      applied: isApplied ? run.entries.map { apply($0) } : [])
+    var applied: [(CommandBatch, BatchOutcome)?] = []
+    var leavingNode: Set<LogIndex> = []
+    for entry in isApplied || nodeShards != nil ? run.entries : [] {
+      let result = isApplied ? apply(entry) : nil
+      if isApplied { applied.append(result) }
+      guard nodeShards?.take(entry, run.fate, applied: result) == true else { continue }
+      leavingNode.insert(entry.index)
+    }
+    var dumped = DumpedRun(run, after: time, segmentTime: stream.segmentTime, applied: applied)
+    dumped.leavingNode = leavingNode
     time = DumpedRun.newestTime(in: run.entries) ?? time
     dumped.keep(options.from...options.to)
     guard !dumped.entries.isEmpty else { return }
@@ -126,11 +159,17 @@ package struct EntryDump {
   private mutating func apply(_ entry: Entry) -> (CommandBatch, BatchOutcome)? {
     guard let applied = replay?.applied, entry.index > applied else { return nil }
     guard entry.index == applied.next else {
-      replay = nil
+      replay = StateReplay(of: data, including: entry.index.previous)
+      isReplayNew = true
       remarks.append(
-        "entries \((applied.next...entry.index.previous).words) are lost: what became of those "
-          + "after them is not told")
-      return nil
+        "the log lacks \((applied.next...entry.index.previous).entryWords): "
+          + (replay.map { "outcomes are known again from entry \($0.applied.next.words) on" }
+            ?? "later outcomes are unknown"))
+      return apply(entry)
+    }
+    if isReplayNew, let state = replay?.state.snapshot {
+      nodeShards?.begin(with: state)
+      isReplayNew = false
     }
     do throws(WireError) {
       guard let (batch, outcome) = try replay?.apply(entry) else { return nil }
@@ -147,7 +186,9 @@ package struct EntryDump {
 
   private mutating func flush() {
     guard waitingCount > 0, !isDone else { return }
-    if options.hasOutcomes { for place in writers.indices { writers[place].databases = databases } }
+    for place in writers.indices {
+      (writers[place].databases, writers[place].unnamed) = (databases, nil)
+    }
     for lines in writeWaiting() where !isDone {
       let (shown, count) = lines.prefix(lines: options.limit - printed)
       printed += count
@@ -160,6 +201,11 @@ package struct EntryDump {
     let count = waitingCount < 256 ? 1 : writers.count
     let chunks = LineChunks(writers: writers, parts: takeWaiting(in: count))
     DispatchQueue.concurrentPerform(iterations: count) { chunks.write($0) }
+    if replay == nil, let unnamed = chunks.unnamed {
+      nameSearch.learn(for: unnamed, into: &databases)
+      let names = databases
+      DispatchQueue.concurrentPerform(iterations: count) { chunks.rewrite($0, with: names) }
+    }
     let (lines, used) = chunks.taken()
     writers.replaceSubrange(..<count, with: used)
     return lines

@@ -34,7 +34,8 @@ package struct EntryFilter: Sendable {
       && role == nil && author == nil
   }
 
-  func accepts(_ batch: CommandBatch) -> Bool {
+  /// - Parameter leavesNode: Whether the batch proposes to take a replica off `node`.
+  func accepts(_ batch: CommandBatch, leavesNode: Bool) -> Bool {
     guard looksAtCommands else { return true }
     if let author {
       let written = batch.origin?.author?.description.asciiLowercased ?? ""
@@ -43,7 +44,7 @@ package struct EntryFilter: Sendable {
     return batch.commands.contains { command in
       (kinds.isEmpty || kinds.contains(command.kind.rawValue))
         && (database.map { command.concerns($0) } ?? true)
-        && (node.map { command.concerns($0) } ?? true)
+        && (node.map { command.concerns($0) || (leavesNode && command.mayRemoveReplica) } ?? true)
         && (shards.map { $0.contains { command.concerns($0) } } ?? true)
         && (role.map { command.concerns(role: $0) } ?? true)
     }

@@ -14,6 +14,10 @@ package struct EntryWriter: Sendable {
   private let members: @Sendable (ReplicaID) -> String
   /// The names that are printed beside ids.
   package var databases: DatabaseNames
+  /// Whether commands without a known outcome are marked, because others have one.
+  var marksProposed = false
+  /// The first to the last written entry with a database that `databases` lacks.
+  var unnamed: ClosedRange<LogIndex>?
   private var names = NodeNames()
   private var time = TimeText()
   private var origin = OriginText()
@@ -40,6 +44,7 @@ package struct EntryWriter: Sendable {
   /// - Returns: Whether the filter accepts the entry. If not, nothing is written.
   package mutating func write(_ dumped: DumpedEntry, to bytes: inout [UInt8]) -> Bool {
     guard filter.accepts(dumped.time), let content = content(of: dumped) else { return false }
+    if case .batch(let batch) = content { noteUnnamed(in: batch, at: dumped.entry.index) }
     let start = bytes.count
     switch form {
     case .text: writeText(dumped, content, to: &bytes)
@@ -53,18 +58,27 @@ package struct EntryWriter: Sendable {
     return true
   }
 
+  private mutating func noteUnnamed(in batch: CommandBatch, at index: LogIndex) {
+    for command in batch.commands {
+      guard let id = command.databaseByID, id != .default, databases[id] == nil else { continue }
+      unnamed = min(unnamed?.lowerBound ?? index, index)...max(unnamed?.upperBound ?? index, index)
+    }
+  }
+
   private enum Content {
     case batch(CommandBatch)
     case other(kind: String, words: String)
   }
 
   private mutating func content(of dumped: DumpedEntry) -> Content? {
-    if let batch = dumped.batch { return filter.accepts(batch) ? .batch(batch) : nil }
+    if let batch = dumped.batch {
+      return filter.accepts(batch, leavesNode: dumped.leavesNode) ? .batch(batch) : nil
+    }
     switch dumped.entry.payload {
     case .command(let bytes):
       do throws(WireError) {
         let batch = try CommandBatch(decoding: bytes, names: &names)
-        return filter.accepts(batch) ? .batch(batch) : nil
+        return filter.accepts(batch, leavesNode: dumped.leavesNode) ? .batch(batch) : nil
       } catch {
         let words = "\(bytes.count) bytes that are no command of this version (\(error))"
         return filter.accepts(kind: "undecodable")
@@ -111,7 +125,11 @@ extension EntryWriter {
     switch content {
     case .other(_, let words): bytes.append(text: words)
     case .batch(let batch):
-      if let outcome = dumped.outcome { bytes.append(text: outcome.prefix) }
+      if let outcome = dumped.outcome {
+        bytes.append(text: outcome.prefix)
+      } else if marksProposed, dumped.fate == .committed {
+        bytes.append(text: "proposed: ")
+      }
       write(batch, to: &bytes)
       if let outcome = dumped.outcome { bytes.append(text: outcome.suffix) }
     }

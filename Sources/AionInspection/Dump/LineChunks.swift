@@ -1,3 +1,4 @@
+import AionModel
 import Synchronization
 
 /// Lines that several threads write, each thread one chunk.
@@ -22,8 +23,27 @@ final class LineChunks: Sendable {
       run.forEach { _ = chunk.writer.write($0, to: &chunk.lines) }
     }
     // Freed on this thread, because freeing so many commands takes a while.
-    chunk.runs = []
+    if chunk.writer.unnamed == nil { chunk.runs = [] }
     chunks.withLock { [chunk] in $0[number] = chunk }
+  }
+
+  /// The first to the last entry with a database whose name the writers lacked.
+  var unnamed: ClosedRange<LogIndex>? {
+    let ranges = chunks.withLock { $0.compactMap { $0?.writer.unnamed } }
+    guard let first = ranges.map(\.lowerBound).min(), let last = ranges.map(\.upperBound).max()
+    else { return nil }
+    return first...last
+  }
+
+  /// Writes a chunk again if its writer lacked a name.
+  func rewrite(_ number: Int, with databases: DatabaseNames) {
+    let isUnnamed = chunks.withLock { chunks in
+      guard chunks[number]?.writer.unnamed != nil else { return false }
+      chunks[number]?.writer.databases = databases
+      chunks[number]?.lines.removeAll(keepingCapacity: true)
+      return true
+    }
+    if isUnnamed { write(number) }
   }
 
   func taken() -> (lines: [[UInt8]], writers: [EntryWriter]) {

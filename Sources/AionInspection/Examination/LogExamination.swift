@@ -195,11 +195,9 @@ package struct LogExamination: Sendable {
 
   /// Compares the log with the file `reach`, which notes how far the log reached.
   private mutating func noteMissingEnd(of data: DataDirectory) {
-    guard let reach = data.reach, reach.concerns(data.group), segments.isEmpty || end != nil,
-      segments.last?.state != .damaged,
-      let damage = reach.missing(after: end, last: last.index)
+    guard segments.isEmpty || end != nil, segments.last?.state != .damaged,
+      let (reach, damage, isCopy) = data.shortfall(endingAt: end, last: last.index)
     else { return }
-    let isCopy = reach.mayEndEarly(in: data.files, last: last.index)
     findings.append(
       Finding(
         cause: isCopy ? .missingEnd(damage) : .damage(damage), lost: reach.lost(after: last.index),

@@ -32,6 +32,8 @@ package struct EntryStream {
   private let passesDamage: Bool
   private let isAlone: Bool
   private var name = ""
+  /// Nil once the end has been judged. Later ends are further from `reach`.
+  private var logEnd: LogEnd? = LogEnd()
 
   private var passed = PassedDamages()
   /// The damaged places that were skipped.
@@ -41,6 +43,14 @@ package struct EntryStream {
   package var leftovers: [LogDamage] { passed.leftovers }
   /// The last batch if it is incomplete.
   package private(set) var tail: TornTail?
+  /// The lost end of the log, once reading has come to it while requested entries are missing.
+  package private(set) var missingEnd: MissingEnd?
+  /// The newest damaged place that was skipped.
+  private(set) var lastDamage: LogDamage?
+  /// The last entry that the skipped places may have had or replaced; nil if there are none.
+  private(set) var damagedThrough: LogIndex?
+  /// Whether nothing tells yet how many entries are lost at `lastDamage`.
+  private(set) var endsAtDamage = false
   /// The creation time of the newest segment.
   package private(set) var segmentTime = WallTime.epoch
   /// The index before the first entry that was read.
@@ -69,6 +79,7 @@ package struct EntryStream {
     while true {
       if let run = takeDecided() { return run }
       guard committed < end, tail == nil, let event = try nextEvent() else {
+        if committed < end { judgeEnd() }
         return holdsUndecided && !isAlone ? nil : takeHeld()
       }
       take(event)
@@ -80,9 +91,17 @@ package struct EntryStream {
       do throws(LogFault) { return try log.next() } catch {
         guard passesDamage, !passed.isFull, case .damaged(let damage) = error else { throw error }
         passed.add(damage)
+        logEnd?.noteDamage()
+        (lastDamage, endsAtDamage) = (damage, true)
+        damagedThrough = max(damagedThrough ?? .zero, last)
         try log.passDamage()
       }
     }
+  }
+
+  private mutating func judgeEnd() {
+    guard let reached = logEnd.take(), last < end else { return }
+    missingEnd = reached.missing(in: data, last: last)
   }
 
   /// Whether entries are held back.
@@ -98,6 +117,7 @@ package struct EntryStream {
   }
 
   private mutating func take(_ event: LogEvent) {
+    logEnd?.take(event)
     switch event {
     case .segment(let name, let header):
       base = base ?? header.base.index
@@ -110,9 +130,12 @@ package struct EntryStream {
       if header.base.index < last { overwrite(from: header.base.index.next) }
       committed = max(committed, header.hardState.commit)
       last = header.base.index
+      // The substitute for a damaged header has no term.
+      if header.hardState.term > .zero { endDamage(after: last) }
     case .batch(_, let batch):
       if let first = batch.entries.first, let newest = batch.entries.last {
         if first.index <= last { overwrite(from: first.index) }
+        endDamage(after: first.index.previous)
         held.append(Run(entries: batch.entries[...], fate: .unknown))
         last = newest.index
       }
@@ -121,6 +144,12 @@ package struct EntryStream {
     case .torn(let tail): self.tail = tail
     case .seal: break
     }
+  }
+
+  private mutating func endDamage(after index: LogIndex) {
+    guard endsAtDamage else { return }
+    endsAtDamage = false
+    damagedThrough = max(damagedThrough ?? .zero, index)
   }
 
   private mutating func overwrite(from index: LogIndex) {

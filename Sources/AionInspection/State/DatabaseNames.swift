@@ -55,17 +55,15 @@ package struct DatabaseNames: Sendable {
   package static func ids(named name: String, in data: DataDirectory) -> Set<DatabaseID> {
     var names = DatabaseNames(inSnapshotsOf: data)
     var ids = names.ids(named: name)
-    guard var replay = try? StateReplay(oldestOf: data),
-      var stream = try? EntryStream(of: data, after: replay.applied)
+    guard let replay = try? StateReplay(oldestOf: data),
+      var log = try? CommittedReplay(replay, of: data, skips: true)
     else { return ids }
-    while let run = try? stream.next() {
-      guard run.fate == .committed else { continue }
-      for entry in run.entries where entry.index > replay.applied {
-        guard let (batch, outcome) = try? replay.apply(entry) else { continue }
-        names.learn(from: batch, outcome)
-        if batch.commands.contains(where: \.givesDatabaseName) {
-          ids.formUnion(names.ids(named: name))
-        }
+    while let step = try? log.next() {
+      guard case .entry(let entry) = step, let (batch, outcome) = try? log.replay.apply(entry)
+      else { continue }
+      names.learn(from: batch, outcome)
+      if batch.commands.contains(where: \.givesDatabaseName) {
+        ids.formUnion(names.ids(named: name))
       }
     }
     return ids

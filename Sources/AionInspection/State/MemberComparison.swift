@@ -20,6 +20,8 @@ package struct MemberComparison {
   package private(set) var compared: [LogIndex] = []
   /// Nil if no difference was found.
   package private(set) var difference: Difference?
+  /// The lost ends of the two logs. The entries there are not compared.
+  package private(set) var missingEnds: [MissingEnd] = []
 
   /// - Throws: `UnknownState`; `LogFault` if a log is damaged.
   package init(_ first: DataDirectory, _ second: DataDirectory) throws {
@@ -39,6 +41,7 @@ package struct MemberComparison {
       difference = .states(at: found.index, since: found.since, found.replayed, found.snapshot)
     }
     compared = Set(compared).sorted()
+    missingEnds = try [first, second].compactMap { try MissingEnd.find(in: $0) }
   }
 
   private struct OtherState {

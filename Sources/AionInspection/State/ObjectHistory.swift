@@ -44,7 +44,7 @@ package struct ObjectEvent: Sendable {
   package var index: LogIndex
   package var time: WallTime?
   package var change: RecordChange
-  /// The commands that made the change; empty for what the oldest state already had.
+  /// The commands that made the change; empty if only a snapshot shows it.
   package var commands: [Command] = []
   package var session: SessionID?
   /// The author and the cause of the commands; nil where the log does not have them.
@@ -52,6 +52,10 @@ package struct ObjectEvent: Sendable {
   package var cause: String?
   /// The refusal of a command about the object, which then changed nothing.
   package var refusal: ClusterError?
+  /// For a change that only a snapshot shows: the entries among which it was made.
+  package var skipped: ClosedRange<LogIndex>?
+  /// The database of a shard; nil for the default database, and if its name is unknown.
+  package var database: (id: DatabaseID, name: String)?
 }
 
 /// The history of objects, from the oldest state in a directory to the newest.
@@ -60,41 +64,92 @@ package struct ObjectHistory {
   package private(set) var start = LogIndex.zero
   /// The last entry that was read.
   package private(set) var end = LogIndex.zero
+  /// Remarks about entries that could not be read.
+  package private(set) var remarks: [String] = []
+  /// Whether damage was skipped.
+  package private(set) var isDamaged = false
+  package private(set) var missingEnd: MissingEnd?
+
+  private let objects: [CatalogObject]
+  /// The newest record of each object.
+  private var records: [CatalogRecord?]
+  private var databases: DatabaseNames
 
   /// - Parameter body: Called in the order of the log.
-  /// - Throws: `UnknownState` if there is no state to begin with.
+  /// - Throws: `UnknownState` if there is no state to begin with; `LogFault` at damage that no
+  ///   snapshot covers.
   package init(
     of objects: [CatalogObject], in data: DataDirectory, _ body: (ObjectEvent) -> Void
   ) throws {
-    var replay = try StateReplay(oldestOf: data)
-    start = replay.applied
-    var records = objects.map { $0.record(in: replay.state.snapshot) }
-    for case let record? in records {
-      body(ObjectEvent(index: start, change: RecordChange(before: nil, after: record)))
-    }
-    var stream = try EntryStream(of: data, after: start)
-    while let run = try stream.next() {
-      guard run.fate == .committed else { continue }
-      for entry in run.entries where entry.index > replay.applied {
-        guard let (batch, outcome) = try replay.applyReadable(entry) else { continue }
-        for (place, object) in objects.enumerated() {
-          let now = outcome.hasChanges ? object.record(in: replay.state.snapshot) : records[place]
-          let commands = batch.commands.filter { object.isMeant(by: $0) }
-          var refusal: ClusterError?
-          if case .failure(let error) = outcome, !commands.isEmpty { refusal = error }
-          guard now != records[place] || refusal != nil else { continue }
-          body(
-            ObjectEvent(
-              index: entry.index, time: entry.proposedAt,
-              change: RecordChange(before: records[place], after: now),
-              commands: commands.isEmpty ? batch.commands : commands,
-              session: batch.stamp?.session, author: batch.origin?.author,
-              cause: object.cause(in: batch), refusal: refusal))
-          records[place] = now
-        }
+    var log = try CommittedReplay(try StateReplay(oldestOf: data), of: data, skips: true)
+    self.objects = objects
+    records = objects.map { _ in nil }
+    databases = DatabaseNames(inSnapshotsOf: data)
+    start = log.replay.applied
+    compare(with: log.replay.state.snapshot, skipped: nil, body)
+    while let step = try log.next() {
+      switch step {
+      case .entry(let entry):
+        guard let (batch, outcome) = try log.replay.applyReadable(entry) else { continue }
+        take(entry, batch, outcome, leadingTo: log.replay.state.snapshot, body)
+      case .skipped(let range):
+        remarks.append(
+          "the history skips \(range.entryWords), because the log is not intact there, and "
+            + "continues with the snapshot to entry \(range.upperBound.words)")
+        compare(with: log.replay.state.snapshot, skipped: range, body)
       }
     }
-    end = replay.applied
+    end = log.replay.applied
+    remarks += log.stream.damages.map(\.place)
+    isDamaged = !log.stream.damages.isEmpty
+    missingEnd = log.stream.missingEnd
+  }
+
+  /// Reports how a snapshot differs from the records so far.
+  private mutating func compare(
+    with state: ClusterSnapshot, skipped: ClosedRange<LogIndex>?, _ body: (ObjectEvent) -> Void
+  ) {
+    for (place, object) in objects.enumerated() {
+      let now = object.record(in: state)
+      guard now != records[place] else { continue }
+      body(
+        ObjectEvent(
+          index: state.applied, change: RecordChange(before: records[place], after: now),
+          skipped: skipped, database: database(of: object, in: state)))
+      records[place] = now
+    }
+  }
+
+  private mutating func take(
+    _ entry: Entry, _ batch: CommandBatch, _ outcome: BatchOutcome,
+    leadingTo state: ClusterSnapshot, _ body: (ObjectEvent) -> Void
+  ) {
+    databases.learn(from: batch, outcome)
+    for (place, object) in objects.enumerated() {
+      let now = outcome.hasChanges ? object.record(in: state) : records[place]
+      let commands = batch.commands.filter { object.isMeant(by: $0) }
+      var refusal: ClusterError?
+      if case .failure(let error) = outcome, !commands.isEmpty { refusal = error }
+      guard now != records[place] || refusal != nil else { continue }
+      body(
+        ObjectEvent(
+          index: entry.index, time: entry.proposedAt,
+          change: RecordChange(before: records[place], after: now),
+          commands: commands.isEmpty ? batch.commands : commands,
+          session: batch.stamp?.session, author: batch.origin?.author,
+          cause: object.cause(in: batch), refusal: refusal,
+          database: database(of: object, in: state)))
+      records[place] = now
+    }
+  }
+
+  private func database(
+    of object: CatalogObject, in state: ClusterSnapshot
+  ) -> (id: DatabaseID, name: String)? {
+    guard case .shard(let key) = object, key.database != .default,
+      let name = state.database(key.database)?.name ?? databases[key.database]
+    else { return nil }
+    return (key.database, name)
   }
 }
 

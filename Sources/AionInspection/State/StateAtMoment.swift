@@ -8,29 +8,33 @@ package struct StateAtMoment: Sendable {
   package var snapshot: ClusterSnapshot
   /// The time of the last entry in the state; nil if it is unknown.
   package var time: WallTime?
+  /// The lost end of the log, if the moment may lie in it. `snapshot` is then an earlier state.
+  package var missingEnd: MissingEnd?
 
   /// - Parameter moment: Nil for the last entry that is known to be committed.
   /// - Throws: `UnknownState`; `LogFault` if the log is damaged before that moment.
   package init(of data: DataDirectory, at moment: Moment?) throws {
     let moment = moment ?? .index(LogIndex(.max))
-    guard var replay = try StateReplay(of: data, upTo: moment) else {
+    guard let replay = try StateReplay(of: data, upTo: moment) else {
       throw UnknownState(reason: try Self.reason(data, moment))
     }
     let end = if case .index(let index) = moment { index } else { LogIndex(.max) }
-    var stream = try EntryStream(of: data, after: replay.applied, through: end)
-    reading: while let run = try stream.next() {
-      guard run.fate == .committed else { continue }
-      for entry in run.entries where entry.index > replay.applied {
-        guard entry.isWithin(moment) else { break reading }
-        _ = try replay.applyReadable(entry)
-        if entry.proposedAt != .epoch { time = entry.proposedAt }
-      }
+    var log = try CommittedReplay(replay, of: data, through: end, skips: false)
+    var isReached = replay.applied == end
+    while !isReached, case .entry(let entry)? = try log.next() {
+      isReached = !entry.isWithin(moment)
+      guard !isReached else { break }
+      _ = try log.replay.applyReadable(entry)
+      if entry.proposedAt != .epoch { time = entry.proposedAt }
+      isReached = entry.index == end
     }
-    snapshot = replay.state.snapshot
-    guard case .index(let wanted) = moment, wanted != LogIndex(.max), snapshot.applied < wanted
-    else { return }
+    snapshot = log.replay.state.snapshot
+    guard !isReached else { return }
+    missingEnd = log.stream.missingEnd
+    guard end != LogIndex(.max) else { return }
     throw UnknownState(
-      reason: "the last entry that is known to be committed is \(snapshot.applied.words)")
+      reason: "the last entry that is known to be committed is \(snapshot.applied.words)"
+        + (missingEnd.map { "; \($0.words)" } ?? ""))
   }
 
   /// The state in a file that `aionctl snapshot save` has written.

@@ -54,6 +54,17 @@ package struct StateReplay {
         "the log does not begin at its first entry, and there is no snapshot that holds before it")
   }
 
+  /// Begins with the oldest intact snapshot that includes the entry `index`; nil if there is none.
+  init?(of data: DataDirectory, including index: LogIndex) {
+    guard let store = try? data.snapshots(), let indexes = try? store.indexes() else { return nil }
+    for candidate in indexes where candidate >= index {
+      guard let snapshot = try? ClusterSnapshot(reading: candidate, from: store) else { continue }
+      state = ClusterState(snapshot)
+      return
+    }
+    return nil
+  }
+
   /// The index before the first entry of the log; nil if there is no log.
   private static func base(of data: DataDirectory) throws(LogFault) -> LogIndex? {
     do throws(FileError) {

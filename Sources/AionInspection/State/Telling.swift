@@ -34,11 +34,15 @@ extension StateAtMoment {
 extension ObjectEvent {
   package var words: String {
     let place = "\(index)  \(time?.known ?? "")"
+    let name = database.map { " (database \($0.id) is \(quoted($0.name)))" } ?? ""
+    if let skipped {
+      return "\(place)\(change.words)\(name), in the skipped \(skipped.entryWords)"
+    }
     guard !commands.isEmpty else {
-      return "\(place)\(change.after?.words ?? ""), as the oldest state has it"
+      return "\(place)\(change.after?.words ?? "")\(name), as the oldest state has it"
     }
     let done = commands.map(\.description).joined(separator: "; ")
-    let origin = ChangeOrigin.words(author, cause)
+    let origin = name + ChangeOrigin.words(author, cause)
     if let refusal { return "\(place)  refused: \(done) (\(refusal.message))\(origin)" }
     let session = session.map { "; session \($0)" } ?? ""
     return "\(place)  \(change.words)  (with: \(done)\(session))\(origin)"
@@ -47,7 +51,8 @@ extension ObjectEvent {
   package var fields: JSONValue {
     var object = JSONValue.object([.init("index", .unsigned(index.rawValue))])
     object.add("time", time?.known.map { .text($0) })
-    let kind = commands.isEmpty ? "oldest" : refusal == nil ? change.kind : "refused"
+    let isOldest = commands.isEmpty && skipped == nil
+    let kind = isOldest ? "oldest" : refusal == nil ? change.kind : "refused"
     object.add("change", .text(kind))
     object.add("before", change.before?.fields)
     object.add("after", change.after?.fields)
@@ -55,6 +60,8 @@ extension ObjectEvent {
     object.add("session", session.map { .unsigned($0.rawValue) })
     object.add("author", author?.fields)
     object.add("cause", cause.map { .text($0) })
+    object.add("skippedFrom", skipped.map { .unsigned($0.lowerBound.rawValue) })
+    object.add("databases", database.map { .object([.init("\($0.id)", .text($0.name))]) })
     object.add("commands", .list(commands.map(\.fields)))
     object.add("words", .list(commands.map { .text($0.description) }))
     return object
@@ -63,13 +70,16 @@ extension ObjectEvent {
 
 extension MemberComparison {
   package var lines: [String] {
-    let range = common.map { "committed entries \($0.words) are the same in both" }
+    let range = common.map {
+      "committed \($0.entryWords) \($0.lowerBound == $0.upperBound ? "is" : "are") the same in both"
+    }
     var lines = [range ?? "the logs have no committed entry in common"]
     if !compared.isEmpty {
       lines.append("states compared at \(compared.map(\.words).joined(separator: ", "))")
     }
     switch difference {
-    case nil: lines.append("no difference")
+    case nil:
+      lines.append(missingEnds.isEmpty ? "no difference" : "no difference up to the missing end")
     case .entries(let first, let second)?:
       lines.append("they differ from entry \(first.index.words) on:")
       lines += [first, second].map { "  \(Self.words(of: $0))" }

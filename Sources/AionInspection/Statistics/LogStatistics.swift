@@ -34,24 +34,30 @@ package struct LogStatistics: Sendable {
   package var damages: Int { passed.damages.count }
   /// The number of places where entries are missing but included in a snapshot.
   package var leftovers: Int { passed.leftovers.count }
+  package private(set) var missingEnd: MissingEnd?
 
   /// - Throws: `LogFault.file` if the system refuses to read.
   package init(of data: DataDirectory) throws(LogFault) {
     var log = try data.log()
+    var end = LogEnd()
+    var last = LogIndex.zero
     while !passed.isFull {
       let event: LogEvent
       do throws(LogFault) {
-        guard let next = try log.next() else { return }
+        guard let next = try log.next() else { break }
         event = next
       } catch {
         guard case .damaged(let damage) = error else { throw error }
         passed.add(damage)
+        end.noteDamage()
         try log.passDamage()
         continue
       }
+      end.take(event)
       switch event {
       case .segment(_, let header):
         segments += 1
+        last = header.base.index
         passed.segmentBegins(after: header.base.index, of: data)
         if header.startsOver { firstIndex = nil }
         firstIndex = firstIndex ?? header.base.index.next
@@ -60,9 +66,11 @@ package struct LogStatistics: Sendable {
         rawBytes += header.unpackedLength
         diskBytes += header.frameLength
         for entry in batch.entries { count(entry) }
+        last = batch.entries.last?.index ?? last
       case .seal, .segmentEnd, .torn: break
       }
     }
+    missingEnd = end.missing(in: data, last: last)
   }
 
   private mutating func count(_ entry: Entry) {
