@@ -39,6 +39,8 @@ struct Recover: ParsableCommand {
   @Flag(help: "Print JSON: one object for the plan, and one for the new directory.")
   var json = false
 
+  func validate() throws { try validateNewDirectory(into, name: name, sources: directories) }
+
   func run() throws {
     try reportingFaults { try recover() }
   }

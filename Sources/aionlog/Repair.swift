@@ -16,7 +16,8 @@ struct Repair: ParsableCommand {
       to a file, as a list for doing the same changes again by hand.
 
       --with names a copy of the directory, or another member's directory. Lost entries are taken \
-      from there if both logs prove to be the same around them.
+      from there if both logs prove to be the same around them. The lost end of a closed log is \
+      taken from a copy of the closed directory, or from a member that has committed it.
 
       If the other members of the group run, this command is not needed: a damaged member gets its \
       data from them. If a majority is lost for good, see `aionlog recover --help`.
@@ -54,6 +55,7 @@ struct Repair: ParsableCommand {
   var json = false
 
   func validate() throws {
+    try validateNewDirectory(into, name: name, sources: [directory] + others)
     guard let leftOut else { return }
     let directories = [directory] + others + [into].compactMap(\.self)
     do throws(RepairRefusal) {

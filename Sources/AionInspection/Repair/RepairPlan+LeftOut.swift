@@ -47,6 +47,19 @@ extension RepairPlan {
       reason: "\(file) is in \(inside); name a file outside of the data directories")
   }
 
+  /// Refuses a new directory inside one that is only read.
+  package static func requirePlace(
+    ofDirectory path: String, outside sources: [String]
+  ) throws(RepairRefusal) {
+    // A source itself is refused later, as any directory that is not empty.
+    let parent = components(of: path).dropLast()
+    guard let source = sources.first(where: { parent.starts(with: components(of: $0)) }) else {
+      return
+    }
+    throw RepairRefusal(
+      reason: "\(path) is in \(source), which is only read; name a directory outside of it")
+  }
+
   /// The components of an absolute path without symbolic links. The path need not exist.
   private static func components(of path: String) -> [String] {
     var existing = URL(fileURLWithPath: path).standardizedFileURL
@@ -58,35 +71,5 @@ extension RepairPlan {
       existing.deleteLastPathComponent()
     }
     return existing.resolvingSymlinksInPath().pathComponents + rest
-  }
-}
-
-/// A file that is written from its beginning to its end.
-private final class NewFile {
-  private let file: PosixLogFile
-  private var length = ByteCount.zero
-  private var failure: FileError?
-
-  init(_ file: PosixLogFile) { self.file = file }
-
-  func write(_ bytes: [UInt8]) {
-    var rest = bytes[...]
-    while failure == nil, !rest.isEmpty {
-      do throws(FileError) {
-        let written = try rest.withUnsafeBytes { raw in
-          Result { () throws(FileError) in try file.write(raw, at: length) }
-        }.get()
-        length += written
-        rest = rest.dropFirst(written.bytes)
-      } catch {
-        failure = error
-      }
-    }
-  }
-
-  /// - Throws: The first error of the writes.
-  func finish() throws(FileError) {
-    if let failure { throw failure }
-    try file.sync()
   }
 }
