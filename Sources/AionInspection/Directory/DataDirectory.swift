@@ -74,6 +74,14 @@ package struct DataDirectory: Sendable {
       && group.lives.allSatisfy { $0.replica == owner.replica }
   }
 
+  /// Whether the files are not those that the member wrote last. False if the system does not say.
+  var isCopy: Bool {
+    [(group?.place, "log"), (reach?.mark, LogReach.fileName)].contains { noted, name in
+      guard let noted, let mark = files.mark(of: name) else { return false }
+      return noted != mark
+    }
+  }
+
   private static func identity(
     in files: ScratchDirectory
   ) throws(LogFault) -> (LogIdentity?, LogDamage?) {

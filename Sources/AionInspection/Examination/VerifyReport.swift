@@ -22,6 +22,8 @@ package struct VerifyReport: Encodable, Sendable {
   /// What a server would do; nil if nothing was found that could keep it from opening.
   package var nextStart: Overview.Start?
   package var advice: [String] = []
+  /// True for a clean log that was not closed, and that no process writes; otherwise nil.
+  package var isEndUnmarked: Bool?
 
   /// The loss from which the member is recovering.
   package struct Recovery: Encodable, Sendable {
@@ -40,6 +42,8 @@ package struct VerifyReport: Encodable, Sendable {
     package var lost: Range?
     /// Whether an intact snapshot includes the lost entries.
     package var isCovered: Bool?
+    /// Whether the log says that all lost entries were committed.
+    package var isCommitted: Bool?
     /// Whether later entries may be missing, too.
     package var mayLackMore: Bool?
     /// Intact entries before this place that the lost ones may have replaced.
@@ -69,7 +73,10 @@ package struct VerifyReport: Encodable, Sendable {
     snapshots = examination.snapshots.filter { $0.footer != nil }.map(\.index.rawValue)
     setAside = examination.setAside
     findings = examination.damages.map { Finding($0) }
-    findings += log.findings.map { Finding($0, newestSnapshot: examination.newestSnapshot) }
+    findings += log.findings.map {
+      Finding($0, newestSnapshot: examination.newestSnapshot, commit: log.commit)
+    }
+    isEndUnmarked = verdict == .clean && data.isEndUnmarked ? true : nil
     if let group = data.group, let lost = group.recovery {
       recovery = Recovery(generation: group.generation.rawValue, damage: lost.damage)
     }
@@ -87,7 +94,7 @@ extension VerifyReport.Finding {
       after: damage.after.rawValue, code: damage.finding.code, message: damage.place)
   }
 
-  fileprivate init(_ finding: LogExamination.Finding, newestSnapshot: LogIndex) {
+  fileprivate init(_ finding: LogExamination.Finding, newestSnapshot: LogIndex, commit: LogIndex) {
     let lost = finding.lost(besideSnapshot: newestSnapshot)
     switch finding.cause {
     case .torn(let tail):
@@ -99,6 +106,7 @@ extension VerifyReport.Finding {
       verdict = finding.verdict(besideSnapshot: newestSnapshot)
       self.lost = lost.map { VerifyReport.Range($0, $0.entryCount) }
       isCovered = lost.map { $0.upperBound <= newestSnapshot }
+      isCommitted = lost.map { $0.upperBound <= commit }
       mayLackMore = finding.mayLackMore ? true : nil
       mayHaveReplaced = finding.replaceable(besideSnapshot: newestSnapshot)
         .map { VerifyReport.Range($0, $0.entryCount) }
@@ -142,6 +150,7 @@ extension VerifyReport {
     if !setAside.isEmpty { lines.append("set aside  " + setAside.joined(separator: ", ")) }
     lines += findings.flatMap(\.lines)
     lines.append("verdict    \(verdict.words)")
+    if isEndUnmarked == true { lines.append("end of log " + DataDirectory.unmarkedEnd) }
     if let nextStart { lines.append("next start \(nextStart.outcome): \(nextStart.words)") }
     for (place, line) in advice.enumerated() {
       lines.append((place == 0 ? "what to do " : "           ") + line)
@@ -166,7 +175,7 @@ extension VerifyReport.Finding {
         "           lost: \(entries) \(lost.indexes), "
           + (isCovered == true
             ? "in the snapshot too" + (mayLackMore == true ? "" : ", so that nothing is missing")
-            : "which may have been acknowledged"))
+            : lossWords(isCommitted: isCommitted == true, isOne: lost.entries == 1)))
     }
     if let mayHaveReplaced {
       let entries = mayHaveReplaced.entries == 1 ? "entry" : "entries"

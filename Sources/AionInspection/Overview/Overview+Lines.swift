@@ -16,6 +16,8 @@ extension Overview {
       rows.append((place == 0 ? "snapshots" : "", snapshot.words))
     }
     rows.append(("verdict", verdictWords))
+    if isEndUnmarked == true { rows.append(("end of log", DataDirectory.unmarkedEnd)) }
+    for loss in acceptedLosses ?? [] { rows.append(("repaired", loss)) }
     rows += findings.map { (verdict == .damaged ? "damage" : "missing", $0) }
     rows.append(("next start", "\(nextStart.outcome): \(nextStart.words)"))
     for (place, line) in advice.enumerated() { rows.append((place == 0 ? "what to do" : "", line)) }

@@ -20,6 +20,10 @@ package struct Overview: Encodable, Sendable {
   package var nextStart: Start
   package var findings: [String] = []
   package var advice: [String] = []
+  /// True for a clean log that was not closed, and that no process writes; otherwise nil.
+  package var isEndUnmarked: Bool?
+  /// The losses that repairs of this directory accepted, in words; nil if there are none.
+  package var acceptedLosses: [String]?
 
   package struct Member: Encodable, Sendable {
     package var replica: UInt64
@@ -67,6 +71,9 @@ package struct Overview: Encodable, Sendable {
     let start = NextStart(of: data)
     nextStart = Start(start)
     describe(start, of: data)
+    isEndUnmarked = verdict == .clean && data.isEndUnmarked ? true : nil
+    let losses = AcceptedLoss.all(in: data).map(\.words)
+    acceptedLosses = losses.isEmpty ? nil : losses
   }
 }
 

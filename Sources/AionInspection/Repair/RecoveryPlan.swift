@@ -14,6 +14,8 @@ package struct RecoveryPlan: Sendable {
   /// Members that end at damage but have newer intact entries after it than all others. The other
   /// directories have the entries between.
   package let mendable: [DamagedMember]
+  /// The reasons why directories that look intact may lack writes, one sentence each.
+  private let hiddenLosses: [String]
 
   package struct DamagedMember: Sendable {
     package var path: String
@@ -63,6 +65,30 @@ package struct RecoveryPlan: Sendable {
     mendable = survivors.members.filter { !$0.lost.isEmpty }
       .compactMap { DamagedMember(path: $0.path, beside: paths, isReadable: true) }
       .filter { member in member.repairable.map { $0 > last } ?? false }
+    hiddenLosses = Self.copies(among: survivors) + Self.acceptedLosses(among: survivors)
+  }
+
+  /// The member of a copy may have acknowledged writes after the copy was made.
+  private static func copies(among survivors: Survivors) -> [String] {
+    let paths = survivors.members.map(\.path)
+    let copies = paths.filter { (try? DataDirectory(path: $0))?.isCopy == true }
+    let originals = paths.filter { !copies.contains($0) }
+    guard !copies.isEmpty, (try? Survivors(in: originals))?.isComplete != true else { return [] }
+    return survivors.members.filter { copies.contains($0.path) }.map { member in
+      let time = (try? DataDirectory(path: member.path)).flatMap { NextStart(of: $0).lastTime }
+      return "\(member.path) is a copy: writes after entry \(member.last.index.words)"
+        + (time.map { " (\($0))" } ?? "") + " are not in it"
+    }
+  }
+
+  /// A loss no longer counts once other members have supplied the entries, or can supply them.
+  private static func acceptedLosses(among survivors: Survivors) -> [String] {
+    survivors.members.flatMap { member -> [String] in
+      guard let data = try? DataDirectory(path: member.path),
+        data.isAlone || (data.group?.recovery != nil && !survivors.isComplete)
+      else { return [] }
+      return AcceptedLoss.all(in: data).map { "\(member.path): \($0.words)" }
+    }
   }
 
   /// If files have been renamed, they seem to be lost.
@@ -79,7 +105,8 @@ package struct RecoveryPlan: Sendable {
   /// The reasons why writes may be missing, one sentence each.
   package var doubts: [String] {
     let taken = survivors.newest.last.index
-    return survivors.doubts
+    let general = hiddenLosses + survivors.doubts
+    return general
       + mendable.map { member in
         "\(member.path) holds whole entries up to \(member.repairable?.words ?? "") behind its "
           + "damage. To take them: \(member.wayToTake ?? "")"
@@ -180,7 +207,7 @@ extension RecoveryPlan.DamagedMember {
       .filter { $0.owner.cluster == data.owner.cluster }
     let plan = try? RepairPlan(for: data, name: "", examined: found, with: others)
     (repairable, firstLost) = (plan?.last, plan?.firstLost)
-    let taken = Set(plan?.filled.map(\.source.path) ?? [])
+    let taken = Set(plan?.taken.map { $0.path } ?? [])
     sources = paths.filter(taken.contains)
     isNameless = data.nodeName == nil
   }

@@ -14,22 +14,27 @@ package struct RepairLoss: Sendable {
   /// - Parameters:
   ///   - snapshot: The last entry of the newest snapshot.
   ///   - filled: The entries that are taken from other directories.
-  init(after snapshot: LogIndex, in log: LogExamination, filled: [ClosedRange<LogIndex>] = []) {
+  ///   - isEndFilled: Whether another directory supplies everything after the last intact entry.
+  init(
+    after snapshot: LogIndex, in log: LogExamination, filled: [ClosedRange<LogIndex>],
+    isEndFilled: Bool
+  ) {
     func isFilled(_ range: ClosedRange<LogIndex>) -> Bool {
       filled.contains { $0.contains(range.lowerBound) && $0.contains(range.upperBound) }
     }
-    let lost = log.findings.compactMap { $0.lost(besideSnapshot: snapshot) }
+    let findings = log.findings.dropLast(isEndFilled ? log.findingsAtEnd : 0)
+    let lost = findings.compactMap { $0.lost(besideSnapshot: snapshot) }
     ranges = lost.filter { $0.upperBound > snapshot && !isFilled($0) }
-    doubt = log.findings.first { finding in
+    doubt = findings.first { finding in
       finding.replaceable(besideSnapshot: snapshot).map { !isFilled($0) } ?? false
     }
-    mayBeMore = log.findings.last?.mayLackMore ?? false
+    mayBeMore = findings.last?.mayLackMore ?? false
     if let first = log.firstIndex {
       if first > snapshot.next { add(snapshot.next...first.previous) }
-    } else {
+    } else if !isEndFilled {
       addAll(after: snapshot)
     }
-    addEnd(of: log, after: snapshot)
+    if !isEndFilled { addEnd(of: log, after: snapshot) }
     ranges = ranges.sorted { $0.lowerBound < $1.lowerBound }.merged
   }
 
@@ -69,9 +74,8 @@ package struct RepairLoss: Sendable {
   func lines(in log: LogExamination) -> [String] {
     var lines = ranges.prefix(Self.mostTold).map { range in
       let isLast = range == ranges.last
-      return range.entryWords + (isLast && mayBeMore ? " and perhaps later ones" : "") + ", which "
-        + (range.upperBound > log.commit
-          ? "may have been acknowledged" : range.count == 1 ? "was committed" : "were committed")
+      return range.entryWords + (isLast && mayBeMore ? " and perhaps later ones" : "") + ", "
+        + lossWords(isCommitted: range.upperBound <= log.commit, isOne: range.count == 1)
         + Self.times(of: range, in: log)
     }
     if ranges.count > lines.count {

@@ -46,6 +46,9 @@ extension RepairPlan {
     try requireWritable(data, into: path, acceptingLossFrom: acceptedLoss, now: now)
     let group = try group(of: data, now: now)
     let new = try PosixLogDirectory(path: path, creating: true)
+    // Written first, so that no crash leaves the shorter log without it.
+    let accepted = firstLost.map { [AcceptedLoss(first: $0, time: now)] } ?? []
+    try AcceptedLoss.write(AcceptedLoss.all(in: data) + accepted, to: new)
     // The log begins before the snapshot is copied, so that opening finds the snapshot to be newer.
     _ = try Log.open(new, as: identity, beginning: group, now: now)
     if let snapshot {
@@ -53,6 +56,7 @@ extension RepairPlan {
     }
     let (log, _) = try Log.open(new, as: identity, beginning: group, now: now)
     try writeEntries(of: data, to: log)
+    log.close()
     if FileManager.default.fileExists(atPath: data.path + "/peers") {
       try FileManager.default.copyItem(atPath: data.path + "/peers", toPath: path + "/peers")
     }
@@ -84,7 +88,7 @@ extension RepairPlan {
     // The new directory replaces the old one, so it is not treated as a copy.
     group.settle(at: nil)
     // With a lost batch, a vote may be lost that no other directory has.
-    guard mayLackVote || firstLost != nil || !filled.isEmpty, !data.isAlone else { return group }
+    guard mayLackVote || firstLost != nil || !taken.isEmpty, !data.isAlone else { return group }
     let hasBegun = group.beginRecovery(
       of: identity.replica, as: incarnation, damage: damages.first ?? "", isSettled: true)
     guard hasBegun else {
@@ -125,7 +129,30 @@ extension RepairPlan {
   }
 
   private func writeEntries(of data: DataDirectory, to log: Log<PosixLogDirectory>) throws {
-    guard !examination.log.segments.isEmpty else { return }
+    let hasSegments = !examination.log.segments.isEmpty
+    guard hasSegments || filledEnd != nil else { return }
+    let start = snapshot ?? .zero
+    let old = hasSegments ? try copyEntries(of: data, to: log) : HardState()
+    if let entries = filledEnd?.entries {
+      let term = max(log.hardState.term, entries.last?.term ?? .zero)
+      try log.append(hardState: HardState(term: term, commit: start), entries: entries)
+    }
+    guard log.last.index == last else { throw Self.changed(after: log.last.index) }
+    var state = log.hardState
+    state.term = max(state.term, old.term)
+    state.vote = old.term == state.term ? old.vote : nil
+    state.commit = max(start, min(commit(after: start), log.last.index))
+    try log.append(hardState: state)
+    try log.sync()
+  }
+
+  /// Writes the entries before `filledEnd`.
+  ///
+  /// - Returns: The newest hard state of the damaged log.
+  private func copyEntries(
+    of data: DataDirectory, to log: Log<PosixLogDirectory>
+  ) throws -> HardState {
+    let last = filledEnd?.range.lowerBound.previous ?? self.last
     // The directory is opened anew, because `NextStart` sets damaged files aside in its copy in
     // memory.
     var old = try DataDirectory(path: data.path).log()
@@ -149,16 +176,13 @@ extension RepairPlan {
         try old.passDamage()
       }
     }
-    guard gaps.isEmpty, log.last.index == last else {
-      throw RepairRefusal(
-        reason: "entry \(log.last.index.next.words) cannot be taken any more from where it was; "
-          + "begin again with another new directory")
-    }
-    var state = log.hardState
-    state.term = max(state.term, old.hardState.term)
-    state.vote = old.hardState.term == state.term ? old.hardState.vote : nil
-    state.commit = max(start, min(commit(after: start), log.last.index))
-    try log.append(hardState: state)
-    try log.sync()
+    guard gaps.isEmpty else { throw Self.changed(after: log.last.index) }
+    return old.hardState
+  }
+
+  private static func changed(after index: LogIndex) -> RepairRefusal {
+    RepairRefusal(
+      reason: "entry \(index.next.words) cannot be taken any more from where it was; begin again "
+        + "with another new directory")
   }
 }

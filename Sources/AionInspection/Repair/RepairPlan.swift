@@ -16,6 +16,12 @@ package struct RepairPlan: Sendable {
   package private(set) var last: LogIndex
   /// The gaps that are filled from other directories.
   let filled: [FilledGap]
+  /// The end of the log, if it is taken from another directory.
+  let filledEnd: FilledEnd?
+  /// The other directories that do not supply the first lost entry, each with the reason.
+  private var unused: [(path: String, reason: String)] = []
+  /// The entries at the end that another directory could supply.
+  private let lostEnd: ClosedRange<LogIndex>?
   /// The entries that the new directory lacks.
   package let loss: RepairLoss
   /// The intact entries that are left out.
@@ -29,6 +35,13 @@ package struct RepairPlan: Sendable {
 
   /// The first entry that the new directory lacks; nil if none is known to be missing.
   package var firstLost: LogIndex? { loss.first }
+
+  /// The entries that are taken from other directories, in ascending order.
+  var taken: [(range: ClosedRange<LogIndex>, path: String)] {
+    let gaps = filled.map { (range: $0.range, path: $0.source.path) }
+    guard let filledEnd else { return gaps }
+    return gaps + [(range: filledEnd.range, path: filledEnd.source)]
+  }
 
   /// - Parameters:
   ///   - name: The name of the member, used if the directory has lost it.
@@ -74,12 +87,48 @@ package struct RepairPlan: Sendable {
     let gaps = try log.findings.compactMap {
       try FilledGap($0, in: data, after: newest, from: others)
     }
-    loss = RepairLoss(after: newest, in: log, filled: gaps.map(\.range))
+    let lostEnd = FilledEnd.range(in: log, of: data, after: newest)
+    let (found, refusals) = try Self.end(lostEnd, of: data, after: newest, from: others)
+    self.lostEnd = lostEnd
+    loss = RepairLoss(after: newest, in: log, filled: gaps.map(\.range), isEndFilled: found != nil)
     let end = loss.first ?? LogIndex(.max)
     filled = gaps.filter { $0.range.upperBound < end }
+    filledEnd = loss.first == nil ? found : nil
     mayLackVote = log.mayLackVote && !data.isAlone
+    last = filledEnd?.range.upperBound ?? last
     guard let firstLost else { return }
     last = firstLost.previous
+    let isAtEnd = firstLost > log.last.index
+    unused = others.map { other in
+      let usual =
+        isAtEnd
+        ? "nothing tells where this log ended, so no other log can prove to have the same end"
+        : "it does not have entry \(firstLost.words) between the same entries as this log"
+      let refusal = lostEnd?.contains(firstLost) == true ? refusals[other.path] : nil
+      return (other.path, refusal ?? usual)
+    }
+    noteLeftOut(from: firstLost)
+  }
+
+  /// The end from the first directory that proves to have it, and why the others before it do not.
+  private static func end(
+    _ range: ClosedRange<LogIndex>?, of data: DataDirectory, after snapshot: LogIndex,
+    from others: [DataDirectory]
+  ) throws -> (FilledEnd?, refusals: [String: String]) {
+    guard let range else { return (nil, [:]) }
+    var refusals: [String: String] = [:]
+    for other in others {
+      do {
+        return (try FilledEnd(range, of: data, after: snapshot, from: other), refusals)
+      } catch let refusal as FilledEnd.Refusal {
+        refusals[other.path] = refusal.reason
+      }
+    }
+    return (nil, refusals)
+  }
+
+  private mutating func noteLeftOut(from firstLost: LogIndex) {
+    let log = examination.log
     let isLost = loss.ranges.contains { $0.contains(firstLost) }
     let start = isLost ? firstLost.next : firstLost
     var behind = log.findings.compactMap(\.behind).filter { $0.upperBound >= start }
@@ -111,16 +160,18 @@ extension RepairPlan {
       "kept       "
         + (parts.isEmpty ? "nothing" : parts.listed + ": up to entry \(last.words)")
         + (time.map { ", written at \($0)" } ?? ""))
-    lines += filled.map {
-      "taken      \($0.range.entryWords) from \($0.source.path), which has what is lost here"
+    lines += taken.map {
+      "taken      \($0.range.entryWords) from \($0.path), which has what is lost here"
     }
     if let firstLost {
       lines += loss.lines(in: examination.log).enumerated().map { place, line in
         (place == 0 ? "lost       " : "           ") + line
       }
-      let gaps = examination.log.findings.compactMap {
+      lines += unused.map { "not used   \($0.path): \($0.reason)" }
+      var gaps = examination.log.findings.compactMap {
         FilledGap.range(of: $0, after: snapshot ?? .zero)
       }
+      if let lostEnd { gaps.append(lostEnd) }
       if gaps.contains(where: { $0.lowerBound <= firstLost && firstLost <= $0.upperBound.next }) {
         lines.append(
           "           a copy, or the directory of another member, may have it: --with DIR")
@@ -142,6 +193,7 @@ extension RepairPlan {
 
   /// The time of the last entry that is kept; nil if it is unknown.
   private func lastTime(in path: String) -> WallTime? {
+    if let filledEnd { return DumpedRun.newestTime(in: filledEnd.entries[...]) }
     if last == snapshot {
       let proof = examination.snapshots.last { $0.index == last }
       return proof?.description.flatMap { $0.createdAt == .epoch ? nil : $0.createdAt }
@@ -178,12 +230,16 @@ extension RepairPlan {
       })
     object.add("replaceable", loss.doubt?.replaceable?.fields)
     object.add("mayLackVote", mayLackVote ? .flag(true) : nil)
-    let taken = filled.map { gap in
+    let taken = self.taken.map { gap in
       var object = gap.range.fields
-      object.add("from", .text(gap.source.path))
+      object.add("from", .text(gap.path))
       return object
     }
     object.add("taken", taken.isEmpty ? nil : .list(taken))
+    let reasons = unused.map {
+      JSONValue.object([.init("path", .text($0.path)), .init("reason", .text($0.reason))])
+    }
+    object.add("notUsed", reasons.isEmpty ? nil : .list(reasons))
     object.add("leftOut", leftOut?.fields)
     return object
   }

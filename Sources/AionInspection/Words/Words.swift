@@ -66,6 +66,12 @@ extension ClosedRange<LogIndex> {
   var entryWords: String { (lowerBound == upperBound ? "entry " : "entries ") + words }
 }
 
+/// The clause after lost entries that says what is known of them.
+func lossWords(isCommitted: Bool, isOne: Bool) -> String {
+  guard isCommitted else { return "which may have been acknowledged" }
+  return isOne ? "which was committed" : "which were committed"
+}
+
 extension LogReach {
   /// The entries that a log lacks if it ends with the entry `last`; nil if it lacks none.
   func missingEntries(after last: LogIndex) -> String? {
