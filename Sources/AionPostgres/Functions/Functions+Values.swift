@@ -145,6 +145,7 @@ extension ScalarFunction {
       "upper": ScalarFunction([.text], .text, sqlite: "upper"),
       "replace": ScalarFunction([.text, .text, .text], .text, sqlite: "replace"),
       "strpos": ScalarFunction([.text, .text], .int4, sqlite: "instr"),
+      "position": ScalarFunction([.text, .text], .int4, sqlite: "instr"),
       "octet_length": ScalarFunction([.text], .int4) { _, values in
         SQLValue(values[0].text?.utf8.count ?? 0)
       },

@@ -67,6 +67,8 @@ extension Parser {
         } else if isAt("true") || isAt("false") {
           left = .test(left, .bool(accept("true")), isNegated: isNegated)
           _ = accept("false")
+        } else if case .word(let word) = token.kind, Self.otherTests.contains(word) {
+          throw notOffered("IS \(word.uppercased())")
         } else {
           throw unexpected()
         }
@@ -75,6 +77,7 @@ extension Parser {
     return left
   }
 
+  private static let otherTests = ["document", "normalized", "nfc", "nfd", "nfkc", "nfkd"]
   private static let comparisons: Set<String> = ["=", "<>", "!=", "<", ">", "<=", ">="]
 
   private mutating func comparison() throws(PostgresError) -> Expression {
@@ -126,7 +129,10 @@ extension Parser {
       if isNegated { advance() }
       if accept("between") {
         try deepen()
-        if isAt("symmetric") { throw unexpected() }
+        if isAt("symmetric") {
+          throw notOffered("BETWEEN SYMMETRIC", hint: "Use least() and greatest() of the bounds.")
+        }
+        _ = accept("asymmetric")
         let low = try operation()
         try expect("and")
         left = .between(left, low, try operation(), isNegated: isNegated, place: place)
@@ -135,15 +141,25 @@ extension Parser {
         left = try membership(of: left, isNegated, at: place)
       } else if let kind = patternKind() {
         try deepen()
+        try refuseQuantifier()
         let pattern = try operation()
         left = .pattern(
           .init(
             kind: kind, value: left, pattern: pattern,
             escape: accept("escape") ? try operation() : nil, isNegated: isNegated, place: place))
+      } else if isAt("overlaps"), ahead() == .sign("(") {
+        throw notOffered("OVERLAPS", hint: "Compare the ends with < and >.")
       } else {
         return left
       }
     }
+  }
+
+  private func refuseQuantifier() throws(PostgresError) {
+    guard case .word(let word) = token.kind, ["any", "some", "all"].contains(word) else { return }
+    throw notOffered(
+      "\(word.uppercased()) with this operator",
+      hint: "It goes with =, <>, <, <=, > and >=. Join other conditions with OR or AND.")
   }
 
   private mutating func patternKind() -> Expression.Pattern.Kind? {
@@ -177,6 +193,7 @@ extension Parser {
       if case .sign(let sign) = token.kind, Self.otherSigns.contains(sign) {
         advance()
         try deepen()
+        try refuseQuantifier()
         left = .infix(sign, left, try sum(), place: place)
       } else if isAt("operator"), ahead() == .sign("(") {
         advance()
@@ -186,6 +203,7 @@ extension Parser {
         advance()
         try expect(sign: ")")
         try deepen()
+        try refuseQuantifier()
         left = .infix(sign == "!=" ? "<>" : sign, left, try sum(), place: place)
       } else {
         return left
@@ -232,6 +250,10 @@ extension Parser {
       return .prefix(
         sign, try nested { parser throws(PostgresError) in try parser.signed() }, place: place)
     }
+    for sign in ["~", "@"] where isAt(sign: sign) { throw notOffered("prefix operator \(sign)") }
+    for sign in ["|", "||"] where isAt(sign: sign) && ahead() == .sign("/") {
+      throw notOffered("prefix operator \(sign)/", hint: "sqrt() and power() give roots.")
+    }
     return try operand()
   }
 
@@ -245,7 +267,8 @@ extension Parser {
         value = .cast(value, try typeName())
       } else if accept(sign: "[") {
         try deepen()
-        let index = try expression()
+        let index = isAt(sign: ":") ? .null : try expression()
+        if isAt(sign: ":") { throw notOffered("a slice of an array") }
         try expect(sign: "]")
         value = .element(of: value, index, place: place)
       } else if accept("collate") {

@@ -96,6 +96,9 @@ extension Parser {
         guard accept("first") || accept("next") else { throw unexpected() }
         query.limit = isAt("row") || isAt("rows") ? .number("1") : try operand()
         guard accept("row") || accept("rows") else { throw unexpected() }
+        if isAt("with", "ties") {
+          throw notOffered("FETCH … WITH TIES", hint: "A condition on rank() says the same.")
+        }
         try expect("only")
       } else {
         return
@@ -107,6 +110,7 @@ extension Parser {
     var keys: [SelectQuery.SortKey] = []
     repeat {
       var key = SelectQuery.SortKey(expression: try expression())
+      if isAt("using") { throw notOffered("ORDER BY … USING", hint: "Write ASC or DESC.") }
       if accept("desc") { key.isDescending = true } else { _ = accept("asc") }
       if accept("nulls", "first") { key.nullsFirst = true }
       if accept("nulls", "last") { key.nullsFirst = false }
@@ -134,6 +138,7 @@ extension Parser {
     while accept("intersect") {
       try deepen()
       let isAll = accept("all")
+      if !isAll { _ = accept("distinct") }
       left = .combined(.intersect, isAll: isAll, left, try simpleQuery())
     }
     return left
@@ -189,7 +194,7 @@ extension Parser {
     }
     if accept("from") { repeat { select.tables.append(try table()) } while accept(sign: ",") }
     if accept("where") { select.condition = try expression() }
-    if accept("group", "by") { select.groups = try expressions() }
+    if accept("group", "by") { select.groups = try groups() }
     if accept("having") { select.groupCondition = try expression() }
     if isAt("window") {
       throw PostgresError(
@@ -197,6 +202,23 @@ extension Parser {
         position: token.place)
     }
     return select
+  }
+
+  private mutating func groups() throws(PostgresError) -> [Expression] {
+    // They differ for grouping sets only.
+    _ = accept("all") || accept("distinct")
+    var groups: [Expression] = []
+    repeat {
+      let hint = "Join one query for each grouping with UNION ALL."
+      for word in ["rollup", "cube"] where isAt(word) && ahead() == .sign("(") {
+        throw notOffered(word.uppercased(), hint: hint)
+      }
+      if isAt("grouping", "sets") || isAt(sign: "(") && ahead() == .sign(")") {
+        throw notOffered("a grouping set", hint: hint)
+      }
+      groups.append(try expression())
+    } while accept(sign: ",")
+    return groups
   }
 
   /// `SELECT FROM t` gives rows without columns.
@@ -317,7 +339,9 @@ extension Parser {
     }
     let (schema, name) = try tableName()
     guard isAt(sign: "(") else {
-      return .table(schema: schema, name: name, alias: try alias(), place: place)
+      let alias = isAt("tablesample") ? nil : try alias()
+      if isAt("tablesample") { throw notOffered("TABLESAMPLE") }
+      return .table(schema: schema, name: name, alias: alias, place: place)
     }
     let call = try self.call(name, at: place)
     let isNumbered = accept("with", "ordinality")

@@ -82,7 +82,14 @@ extension Parser {
     case "date" where ahead() == .sign("("): return nil
     case "interval", "timestamp", "timestamptz", "date", "time":
       return try typedLiteral()
-    default: return nil
+    case "current_time", "localtime":
+      throw notOffered(word.uppercased(), hint: "now() gives the date and the time.")
+    case "b", "x":
+      guard case .string = ahead() else { return nil }
+      throw notOffered("a bit string", hint: "Write the number in decimal digits.")
+    default:
+      guard case .string = ahead(), SQLType.named(word) != nil else { return nil }
+      return try typedLiteral()
     }
   }
 
@@ -176,7 +183,9 @@ extension Parser {
       call.arguments = try expressions()
       if accept("order", "by") { call.order = try sortKeys() }
     }
+    if isAt(sign: "=>") || isAt(sign: ":=") { throw notOffered("an argument by name") }
     try expect(sign: ")")
+    if isAt("within", "group") { throw notOffered("WITHIN GROUP") }
     if accept("filter") {
       try expect(sign: "(")
       try expect("where")
@@ -219,7 +228,6 @@ extension Parser {
     case "position":
       let part = try operand()
       try expect("in")
-      call.name = "strpos"
       call.arguments = [try expression(), part]
     case "trim":
       let words = ["leading": "ltrim", "trailing": "rtrim", "both": "btrim"]

@@ -26,6 +26,9 @@ extension Parser {
     if accept("rename", "to") { return .rename(name, to: try self.name()) }
     if accept("owner", "to") { return .alter(name, [.owner(try ownerName())]) }
     if accept("set", "tablespace") { return .alter(name, [.tablespace(try self.name())]) }
+    if isAt("set") || isAt("reset") {
+      throw notOffered("a setting of a database", hint: "SET changes a setting for one session.")
+    }
     _ = accept("with")
     var options: [DatabaseOption] = []
     repeat { options.append(try option()) } while !isAtEnd && !isAt(sign: ";")

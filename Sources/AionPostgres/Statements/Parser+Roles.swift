@@ -19,7 +19,10 @@ extension Parser {
     let name = accept("current_user") ? "" : try name()
     if !isCreation, isAt("rename") || isAt("set") || isAt("reset") || isAt("in") {
       throw PostgresError.notOffered(
-        "only the rights, the password and the limits of a role are changed here")
+        "only the rights, the password and the limits of a role are changed here",
+        hint: isAt("rename")
+          ? "Use CREATE ROLE with the new name, ALTER DATABASE … OWNER TO, and DROP ROLE."
+          : "SET changes a setting for one session.")
     }
     _ = accept("with")
     var options = isCreation && object == "user" ? [RoleOption.login(true)] : []
@@ -51,15 +54,11 @@ extension Parser {
       return .validUntil(WallTime(microsecondsSince2000: try Timestamp.read(text)))
     }
     if ["replication", "bypassrls", "in", "role", "admin", "user", "sysid"].contains(right) {
-      throw PostgresError.notOffered(
-        "roles have no \(word.uppercased()) here", position: token.place)
+      throw PostgresError(
+        .featureNotSupported, "roles have no \(word.uppercased()) here",
+        hint: "Leave it out. A role reads its own databases; a superuser reads and follows all.",
+        position: token.place)
     }
     throw unexpected()
-  }
-}
-
-extension PostgresError {
-  fileprivate static func notOffered(_ message: String, position: Int) -> PostgresError {
-    PostgresError(.featureNotSupported, message, position: position)
   }
 }

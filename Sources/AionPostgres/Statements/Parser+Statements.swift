@@ -120,7 +120,10 @@ extension Parser {
       _ = accept("savepoint")
       return .rollbackTo(try name())
     }
-    if isAt("prepared") { throw PostgresError.notOffered("there are no prepared transactions") }
+    if isAt("prepared") {
+      throw PostgresError.notOffered(
+        "there are no prepared transactions", hint: "Nothing is needed: changes are done at once.")
+    }
     if accept("and") {
       _ = accept("no")
       try expect("chain")
@@ -167,11 +170,26 @@ extension Parser {
         .featureNotSupported, "\(word.uppercased()) is not offered here",
         "ALTER ROLE changes what a role may. It sees the shards of the databases that it owns: "
           + "ALTER DATABASE … OWNER TO gives it one.")
-    case "comment", "lock", "vacuum", "analyze", "explain", "listen", "notify",
-      "prepare", "execute", "do", "call", "cluster", "reindex", "refresh", "import", "security",
-      "checkpoint", "load", "move":
-      return error(.featureNotSupported, "\(word.uppercased()) is not offered here", nil)
-    default: return unexpected()
+    default:
+      return Self.hint(for: word).map { notOffered(word.uppercased(), hint: $0) } ?? unexpected()
+    }
+  }
+
+  /// What to do in place of a statement of PostgreSQL; nil: the word begins none.
+  private static func hint(for word: String) -> String? {
+    switch word {
+    case "vacuum", "analyze", "analyse", "cluster", "reindex", "refresh", "checkpoint":
+      "Nothing is needed: the tables show the current state, and the log compacts itself."
+    case "lock":
+      "Nothing is needed to read one version: BEGIN ISOLATION LEVEL REPEATABLE READ does that."
+    case "comment", "security": "The catalog keeps no comments or labels."
+    case "listen", "notify": "pg_recvlogical and CREATE SUBSCRIPTION follow the changes."
+    case "prepare", "execute": "Drivers prepare statements through the protocol, which is offered."
+    case "explain": "Conditions on database_id, table_id, shard and node use an index."
+    case "move": "FETCH moves a cursor forward."
+    case "reassign": "ALTER DATABASE … OWNER TO gives a database to another role."
+    case "do", "call", "import", "load": PostgresError.advice(for: nil)
+    default: nil
     }
   }
 

@@ -113,6 +113,12 @@ package struct Parser {
       position: token.place)
   }
 
+  /// Refuses valid SQL that begins at the current token.
+  func notOffered(_ what: String, hint: String? = nil) -> PostgresError {
+    PostgresError(
+      .featureNotSupported, "\(what) is not offered here", hint: hint, position: token.place)
+  }
+
   func unexpected() -> PostgresError {
     if isAtEnd {
       return PostgresError(.syntaxError, "syntax error at end of input", position: token.place)

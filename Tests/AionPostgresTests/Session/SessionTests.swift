@@ -76,6 +76,12 @@ struct SessionTests {
       ("COPY \"databases\" FROM STDIN", "25006", "DROP DATABASE"),
       ("TRUNCATE", "25006", "aionctl --help"), ("CREATE TABLE x ()", "0A000", "aionctl --help"),
       ("GRANT SELECT ON shards TO anna", "0A000", "ALTER DATABASE"),
+      ("VACUUM", "0A000", "Nothing is needed"), ("LOCK shards", "0A000", "REPEATABLE READ"),
+      ("COMMENT ON ROLE anna IS ''", "0A000", "no comments"), ("LISTEN x", "0A000", "SUBSCRIPTION"),
+      ("CALL x()", "0A000", "aionctl --help"), ("REASSIGN OWNED BY a TO b", "0A000", "OWNER TO"),
+      ("ALTER ROLE anna RENAME TO b", "0A000", "CREATE ROLE"),
+      ("ALTER ROLE anna REPLICATION", "0A000", "superuser"),
+      ("ALTER DATABASE shop SET jit = off", "0A000", "one session"),
     ])
   func refusals(text: String, state: String, advice: String) {
     var session = Session(user: SessionUser("anna", as: .admin))
