@@ -86,14 +86,16 @@ extension Parser {
 
   private mutating func copyOption(_ format: inout CopyFormat) throws(PostgresError) {
     if accept("format") {
-      if accept("csv") { return format.isCSV = true }
-      if accept("text") { return }
-      throw PostgresError.notOffered("COPY writes text and csv here")
+      guard let name = optionValue, ["csv", "text"].contains(name) else { throw Self.noFormat }
+      advance()
+      return format.isCSV = name == "csv"
     }
+    if isAt("binary") { throw Self.noFormat }
     if accept("csv") { return format.isCSV = true }
     if accept("header") {
-      format.hasHeader = !accept("false")
-      _ = accept("true")
+      let truth = optionValue.flatMap { Self.truths[$0] }
+      if truth != nil { advance() }
+      format.hasHeader = truth ?? true
     } else if accept("delimiter") {
       _ = accept("as")
       let text = try string()
@@ -105,9 +107,36 @@ extension Parser {
       _ = accept("as")
       format.null = try string()
     } else if accept("encoding") {
-      _ = try string()
+      guard ["utf8", "utf-8", "utf_8", "unicode"].contains(optionValue ?? "") else {
+        throw notOffered("COPY in an encoding other than UTF8")
+      }
+      advance()
+    } else if accept("quote") || accept("escape") {
+      _ = accept("as")
+      guard token.kind == .string("\"") else {
+        throw notOffered("COPY with a QUOTE or ESCAPE other than \"")
+      }
+      advance()
+    } else if case .word(let word) = token.kind, Self.otherCopyOptions.contains(word) {
+      throw notOffered("COPY with \(word.uppercased())")
     } else {
       throw unexpected()
     }
   }
+
+  /// The current token in lower case: values of options come with and without quotation marks.
+  private var optionValue: String? {
+    switch token.kind {
+    case .word(let text), .name(let text), .string(let text), .number(let text): text.asciiSmall
+    default: nil
+    }
+  }
+
+  private static let noFormat = PostgresError.notOffered("COPY writes text and csv here")
+  private static let truths = [
+    "true": true, "on": true, "1": true, "false": false, "off": false, "0": false,
+  ]
+  private static let otherCopyOptions = [
+    "force", "force_quote", "force_not_null", "force_null", "freeze", "oids",
+  ]
 }

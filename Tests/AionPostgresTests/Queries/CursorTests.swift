@@ -101,6 +101,18 @@ struct CursorTests {
     #expect(try reader.run("COPY nodes FROM STDIN").first?.hasPrefix("error 25006") == true)
   }
 
+  @Test(
+    "By COPY with options as asyncpg and others write them",
+    arguments: [
+      ("FORMAT 'csv', HEADER False", "a b,\n"), ("FORMAT 'text'", "a b\t\\N\n"),
+      ("FORMAT \"csv\", HEADER 'off', ENCODING 'utf-8'", "a b,\n"),
+      ("FORMAT 'csv', DELIMITER ' ', NULL '-', HEADER 0, QUOTE '\"', ESCAPE '\"'", "\"a b\" -\n"),
+    ])
+  func copyOptions(options: String, line: String) throws {
+    let lines = try reader.run("COPY (SELECT 'a b', NULL) TO STDOUT (\(options))")
+    #expect(lines.prefix(2) == ["copyOut(columns: 2)", "copy \(line)"])
+  }
+
   @Test("Of all shards, however many parts they fill")
   func long() throws {
     var small = reader
