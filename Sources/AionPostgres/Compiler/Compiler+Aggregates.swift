@@ -3,6 +3,15 @@ extension Compiler {
     "count", "sum", "avg", "min", "max", "bool_and", "bool_or", "every", "array_agg", "string_agg",
   ]
 
+  /// Aggregates of PostgreSQL that are not offered.
+  static let otherAggregates: Set<String> = [
+    "bit_and", "bit_or", "bit_xor", "corr", "covar_pop", "covar_samp", "json_agg",
+    "json_object_agg", "jsonb_agg", "jsonb_object_agg", "range_agg", "range_intersect_agg",
+    "regr_avgx", "regr_avgy", "regr_count", "regr_intercept", "regr_r2", "regr_slope", "regr_sxx",
+    "regr_sxy", "regr_syy", "stddev", "stddev_pop", "stddev_samp", "var_pop", "var_samp",
+    "variance", "xmlagg",
+  ]
+
   mutating func aggregate(_ call: FunctionCall) throws(PostgresError) -> Term {
     var terms = try expressions(call.arguments)
     try checkChoice(call, terms)
@@ -29,7 +38,7 @@ extension Compiler {
     var term = Term(sql, type, name: call.name, of: terms + (condition.map { [$0] } ?? []))
     term.uses.removeAll { $0.level == level }
     term.hasAggregate = true
-    return term
+    return term.scaled(Self.scale(of: call, terms))
   }
 
   private mutating func filter(_ call: FunctionCall) throws(PostgresError) -> Term? {
@@ -135,7 +144,16 @@ extension Compiler {
       (sql, type) = ("\(call.name)()\(suffix)", .int8)
     case ("percent_rank", 0), ("cume_dist", 0):
       (sql, type) = ("\(call.name)()\(suffix)", .float8)
-    case ("ntile", 1): (sql, type) = ("ntile(\(terms[0].sql))\(suffix)", .int4)
+    case ("ntile", 1):
+      let count = try rowCount(terms, at: 0, call)
+      let tile = "ntile(\(Self.positive(count, call)))\(suffix)"
+      // PostgreSQL reads it in the first row of a partition, and in the next one while it is null.
+      guard count.uses.isEmpty, !count.hasAggregate else {
+        throw PostgresError(
+          .featureNotSupported, "ntile takes the same number for all rows here",
+          position: call.place)
+      }
+      (sql, type) = (Self.unlessNull(count, tile), .int4)
     case ("lag", 1...3), ("lead", 1...3), ("first_value", 1), ("last_value", 1), ("nth_value", 2):
       guard !terms[0].isOpen || terms.count == 3 else {
         throw PostgresError(
@@ -143,9 +161,7 @@ extension Compiler {
           "could not determine polymorphic type because input has type unknown",
           position: call.place)
       }
-      terms[0] = try adapted(terms[0], to: .text)
-      if terms.count == 3 { terms[2] = try adapted(terms[2], to: terms[0].type) }
-      (sql, type) = (Self.list(call.name, terms) + suffix, terms[0].type)
+      (sql, type) = try otherRow(call, terms, suffix)
     case ("count", 0) where call.isOfAll: (sql, type) = ("count(*)\(suffix)", .int8)
     case ("count", 1), ("sum", 1), ("avg", 1), ("min", 1), ("max", 1):
       guard !call.isDistinct else {
@@ -155,9 +171,45 @@ extension Compiler {
       }
       terms[0] = try adapted(terms[0], to: .text)
       (sql, type) = try number(call, terms[0], suffix)
+    case ("array_agg", 1), ("string_agg", 2), ("bool_and", 1), ("bool_or", 1), ("every", 1):
+      throw PostgresError(
+        .featureNotSupported, "\(call.name) is not offered with OVER here", position: call.place)
     default: throw noFunction(call, terms)
     }
-    return Term(sql, type, name: call.name, of: terms + others)
+    return Term(sql, type, name: call.name, of: terms + others).scaled(Self.scale(of: call, terms))
+  }
+
+  /// `lag` and the other functions that read a value in another row.
+  private mutating func otherRow(
+    _ call: FunctionCall, _ terms: [Term], _ suffix: String
+  ) throws(PostgresError) -> (String, SQLType) {
+    let (values, type) = try joined(
+      [terms[0]] + terms.dropFirst(2), call.name.uppercased(), at: call.place)
+    guard terms.count > 1 else { return (Self.list(call.name, values) + suffix, type) }
+    let count = try rowCount(terms, at: 1, call)
+    var (name, distance) = (call.name, count.sql)
+    if name == "nth_value" { distance = Self.positive(count, call) }
+    // SQLite's `lag` sees no later rows; its `lead` sees the whole partition.
+    if name == "lag", count.constant ?? -1 < 0 { (name, distance) = ("lead", "(- \(count.sql))") }
+    let arguments: [String] = [values[0].sql, distance] + values.dropFirst().map(\.sql)
+    return (Self.unlessNull(count, "\(name)(\(arguments.joined(separator: ", ")))\(suffix)"), type)
+  }
+
+  private mutating func rowCount(
+    _ terms: [Term], at place: Int, _ call: FunctionCall
+  ) throws(PostgresError) -> Term {
+    let count = try adapted(terms[place], to: .int4)
+    guard count.type.kind == .integer, !count.type.isIdentity else { throw noFunction(call, terms) }
+    return count
+  }
+
+  /// SQLite takes no null here; `unlessNull` discards the result for it.
+  private static func positive(_ count: Term, _ call: FunctionCall) -> String {
+    Self.call("positive", ["coalesce(\(count.sql), 1)", "'\(call.name)'"])
+  }
+
+  private static func unlessNull(_ count: Term, _ sql: String) -> String {
+    count.constant != nil ? sql : "(CASE WHEN \(count.sql) IS NOT NULL THEN \(sql) END)"
   }
 
   private mutating func definition(

@@ -1,6 +1,11 @@
 extension Compiler {
   mutating func call(_ call: FunctionCall) throws(PostgresError) -> Term {
     let isPlain = !call.isOfAll && !call.isDistinct && call.order.isEmpty && call.filter == nil
+    guard !Self.otherAggregates.contains(call.name) else {
+      throw PostgresError(
+        .featureNotSupported, "aggregate \(call.name) is not offered here",
+        hint: "Docs/Postgres.md lists the aggregates that are.", position: call.place)
+    }
     if call.window != nil { return try windowed(call) }
     if Self.aggregates.contains(call.name) { return try aggregate(call) }
     guard isPlain else {
@@ -14,19 +19,23 @@ extension Compiler {
     case "coalesce":
       let (terms, type) = try joined(try expressions(call.arguments), "COALESCE")
       guard terms.count > 1 else { return terms.first?.named(call.name) ?? Term("NULL", .text) }
-      return Term(Self.list("coalesce", terms), type, name: call.name, of: terms)
+      return Term(Self.list("coalesce", terms), type, name: call.name, of: terms).scaled(
+        like: terms)
     case "greatest", "least":
       let (terms, type) = try joined(try expressions(call.arguments), call.name.uppercased())
       guard type.kind != .span else { throw noFunction(call, terms) }
       return Term(Self.call(call.name, terms.map(\.sql)), type, name: call.name, of: terms)
+        .scaled(like: terms)
     case "nullif":
       guard call.arguments.count == 2 else { throw noFunction(call, []) }
       let first = try expression(call.arguments[0])
       let (one, other) = try matched(
         first, try expression(call.arguments[1]), "=", at: call.place)
       guard first.type.kind != .span else { throw noFunction(call, [one, other]) }
-      let type = one.type.kind == .registered ? SQLType.oid : one.type
+      var type = one.type.kind == .registered ? SQLType.oid : one.type
+      if type.kind == .integer, other.type == .numeric { type = .numeric }
       return Term(Self.list("nullif", [one, other]), type, name: call.name, of: [one, other])
+        .scaled(like: [one])
     case "concat", "concat_ws": return try concatenation(call)
     case "json_build_object": return try object(call)
     case "timezone": return try zoned(call)
@@ -83,7 +92,7 @@ extension Compiler {
     var terms = try expressions(call.arguments)
     try checkChoice(call, terms)
     if call.name == "extract" || call.name == "date_part" {
-      if let part = try part(call, terms) { return part }
+      if let part = try part(call, terms) { return part.scaled(Self.scale(of: call, terms)) }
     }
     // `substr` has no such form.
     if call.name == "substring", terms.count > 1, terms.dropFirst().allSatisfy(\.isOpen) {
@@ -123,7 +132,9 @@ extension Compiler {
     if call.name == "array_to_string", let element = terms[0].type.element,
       [.bool, .time, .registered, .float].contains(element.kind)
     {
-      terms[0].sql = Self.call("texts", [terms[0].sql, "\(element.id)"])
+      terms[0].sql =
+        element == .numeric
+        ? try Self.written(terms[0]).sql : Self.call("texts", [terms[0].sql, "\(element.id)"])
     }
     var arguments = terms.map(\.sql)
     // Vectors begin at 0.
@@ -134,7 +145,7 @@ extension Compiler {
     case .swift: sql = Self.call(call.name, arguments)
     }
     if case .number = function.result { sql = Self.checked(sql, type) }
-    return Term(sql, type, name: call.name, of: terms)
+    return Term(sql, type, name: call.name, of: terms).scaled(Self.scale(of: call, terms))
   }
 
   /// A number that was computed with doubles, as one of its type.
@@ -161,6 +172,7 @@ extension Compiler {
     let number = try cast(terms[0], to: .numeric)
     let places = terms.count == 2 ? terms[1].sql : "0"
     return Term(Self.call(function, [number.sql, places]), .numeric, name: call.name, of: terms)
+      .scaled(Self.scale(of: call, terms))
   }
 
   /// What `extract` and `date_part` do other than a function of times; nil: nothing.
@@ -244,6 +256,9 @@ extension Compiler {
     case .bool: "(CASE \(term.sql) WHEN 1 THEN 'true' WHEN 0 THEN 'false' ELSE 'null' END)"
     case .text where term.type == .json: "coalesce(\(term.sql), 'null')"
     case .integer: "coalesce(\(term.sql), 'null')"
+    // Zeros at the end of a number mean nothing in JSON.
+    case .float where term.type == .numeric && term.knownScale == nil:
+      "coalesce(\(try Self.written(term.scaled(0)).sql), 'null')"
     case .float: "coalesce(\(try cast(term, to: .text).sql), 'null')"
     case .time:
       "json_quote(replace(replace(\(try cast(term, to: .text).sql), ' ', 'T'), '+00', '+00:00'))"

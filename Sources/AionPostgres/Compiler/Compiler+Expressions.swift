@@ -81,7 +81,7 @@ extension Compiler {
       return Term("\(number)", Int32(exactly: number) == nil ? .int8 : .int4)
     }
     guard let value = Decimal(digits)?.value else { throw PostgresError.tooManyDigits }
-    return Term(Self.literal(value), .numeric)
+    return Term(Self.literal(value), .numeric).scaled(scale(ofLiteral: digits))
   }
 
   // MARK: - Columns
@@ -140,7 +140,7 @@ extension Compiler {
     }
     if otherwise != nil { sql += " ELSE \(joined[0].sql)" }
     let name = otherwise?.givesName == true ? results[0].name : "case"
-    return Term("\(sql) END)", type, name: name, of: conditions + joined)
+    return Term("\(sql) END)", type, name: name, of: conditions + joined).scaled(like: joined)
   }
 
   private mutating func test(
@@ -177,7 +177,8 @@ extension Compiler {
       first = one
       items.append(other)
     }
-    let all = items.map(\.sql).joined(separator: ", ")
+    // A later item may have made a double of the value.
+    let all = items.map { Self.comparable($0, with: first).sql }.joined(separator: ", ")
     return Term(
       "(\(first.sql) \(isNegated ? "NOT " : "")IN (\(all)))", .bool, of: [first] + items)
   }
@@ -219,6 +220,7 @@ extension Compiler {
       throw PostgresError.notOffered("arrays of \(type.title) are not offered here")
     }
     return Term(Self.call("array", terms.map(\.sql)), array, name: "array", of: terms)
+      .scaled(like: terms)
   }
 
   private mutating func element(

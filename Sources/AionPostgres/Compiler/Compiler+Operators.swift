@@ -14,7 +14,8 @@ extension Compiler {
     if sign == "-", number.type.kind == .span {
       return Term(Self.call("span_product", [number.sql, "-1"]), .span, of: [number])
     }
-    return sign == "+" ? number : Term("(-\(number.sql))", number.type, of: [number])
+    if sign == "+" { return number }
+    return Term("(-\(number.sql))", number.type, of: [number]).scaled(number.scale)
   }
 
   mutating func infix(
@@ -109,6 +110,7 @@ extension Compiler {
     let parts = [one.sql, other.sql]
     if let function = isWhole ? whole[sign] : type == .numeric ? exact[sign] : nil {
       return Term(Self.call(function, parts), type, of: [one, other])
+        .scaled(Self.scale(of: sign, one, other))
     }
     if sign == "/" || sign == "^" {
       let result = Self.call(sign == "/" ? "ratio" : "power", parts)
@@ -257,6 +259,7 @@ extension Compiler {
       limited.sql = "substr(\(term.sql), 1, \(limit))"
     case .float where term.type == .numeric:
       limited.sql = call("fitted", [term.sql, "\(limit)", "\(name.limits.dropFirst().first ?? 0)"])
+      limited = limited.scaled(name.limits.dropFirst().first ?? 0)
     case .time: limited.sql = call("rounded_time", [term.sql, "\(limit)"])
     // Up to 24 bits are those of another type.
     case .float where (25...53).contains(limit): break
@@ -294,6 +297,11 @@ extension Compiler {
   mutating func cast(_ term: Term, to type: SQLType) throws(PostgresError) -> Term {
     if term.isOpen { return try adapted(term, to: type) }
     let from = term.type
+    if (from.element ?? from) == .numeric, (type.element ?? type).kind == .text,
+      from.kind == .array || type.kind != .array
+    {
+      return try cast(try Self.written(term), to: type)
+    }
     var (sql, result) = (term.sql, type)
     let converted = Self.call("cast", [term.sql, "\(from.id)", "\(type.id)"])
     switch (from.kind, type.kind) {
@@ -321,6 +329,7 @@ extension Compiler {
     default:
       throw PostgresError("42846", "cannot cast type \(from.title) to \(type.title)")
     }
-    return Term(sql, result, name: term.name, of: [term])
+    let isExact = (from.element ?? from).kind == .integer || (from.element ?? from) == .numeric
+    return Term(sql, result, name: term.name, of: [term]).scaled(isExact ? term.knownScale : nil)
   }
 }

@@ -56,6 +56,12 @@ extension Compiler {
     let isGrouped = !groups.isEmpty || !having.isEmpty || checked.contains(where: \.hasAggregate)
     if isGrouped {
       try checkGrouping(checked)
+      // SQLite decides by the columns alone whether all rows make one group.
+      guard !groups.isEmpty || terms.contains(where: \.hasAggregate) else {
+        throw PostgresError.notOffered(
+          "without GROUP BY, HAVING and aggregates in ORDER BY need an aggregate column here",
+          hint: "Add count(*) to the columns.")
+      }
       // PostgreSQL groups before it makes these rows; here they are made first.
       guard !tail.hasSets else {
         throw PostgresError.notOffered(

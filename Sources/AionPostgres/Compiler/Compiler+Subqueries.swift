@@ -58,14 +58,19 @@ extension Compiler {
         "subquery has too \(rows.columns.count > values.count ? "many" : "few") columns",
         position: place)
     }
-    var terms: [Term] = []
+    var (terms, items): ([Term], [String]) = ([], [])
+    var isConverted = false
     for (value, column) in zip(values, rows.columns) {
       guard column.type.kind != .span else { throw PostgresError.computedIntervals(in: "IN") }
-      terms.append(
-        try matched(try expression(value), Term("", column.type), "=", at: place).0)
+      let item = Term("column\(items.count + 1)", column.type)
+      let (one, other) = try matched(try expression(value), item, "=", at: place)
+      terms.append(one)
+      items.append(other.sql)
+      if other.sql != item.sql { isConverted = true }
     }
+    let list = isConverted ? "SELECT \(items.joined(separator: ", ")) FROM (\(rows.sql))" : rows.sql
     var term = Term(
-      "((\(terms.map(\.sql).joined(separator: ", "))) \(isNegated ? "NOT " : "")IN (\(rows.sql)))",
+      "((\(terms.map(\.sql).joined(separator: ", "))) \(isNegated ? "NOT " : "")IN (\(list)))",
       .bool, of: terms)
     term.uses += rows.uses
     return term
@@ -81,9 +86,10 @@ extension Compiler {
       throw PostgresError(
         "42809", "op ANY/ALL (array) requires array on right side", position: place)
     }
-    one = try matched(one, Term("", element), sign, at: place).0
+    let pair = try matched(one, Term(Self.value("value", of: many.type), element), sign, at: place)
+    one = pair.0
     let parts = [one, many]
-    let (table, item) = (Self.table(of: many), Self.value("value", of: many.type))
+    let (table, item) = (Self.table(of: many), pair.1.sql)
     if sign == "=", !isAll {
       // Without an array nothing is known, as with an array of a null. SQLite finds rows by this.
       var known = many

@@ -105,7 +105,9 @@ struct Compiler {
       let interval = try Interval(text)
       adapted.type = interval.isPlain ? .interval : .span
       adapted.sql = interval.isPlain ? "\(try interval.length())" : interval.value.literal
-    case .string(let text): adapted.sql = Self.literal(try type.value(of: text))
+    case .string(let text):
+      adapted.sql = Self.literal(try type.value(of: text))
+      if type == .numeric { adapted = adapted.scaled(Self.scale(ofLiteral: text)) }
     case .parameter(let number):
       if let known = parameters[number - 1] {
         adapted.type = known
@@ -128,11 +130,15 @@ struct Compiler {
     guard first.type.isComparable(with: second.type) else {
       throw noOperator(sign, [first, second], at: place)
     }
-    return (Self.comparable(first), Self.comparable(second))
+    return (Self.comparable(first, with: second), Self.comparable(second, with: first))
   }
 
-  /// Intervals are compared by their lengths.
-  private static func comparable(_ term: Term) -> Term {
+  /// Intervals are compared by their lengths. Beside a double, PostgreSQL rounds other numbers to
+  /// doubles, where SQLite would compare them exactly.
+  static func comparable(_ term: Term, with other: Term) -> Term {
+    if other.type.isDouble, !term.type.isDouble {
+      return Term("CAST(\(term.sql) AS REAL)", .float8, name: term.name, of: [term])
+    }
     guard term.type.kind == .span else { return term }
     return Term(call("length", [term.sql]), .interval, name: term.name, of: [term])
   }

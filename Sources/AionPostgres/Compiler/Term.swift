@@ -23,6 +23,9 @@ struct Term {
   var origin = Origin.other
   var uses: [Use] = []
   var hasAggregate = false
+  /// The digits behind the point that PostgreSQL writes of a `numeric`, or of each one in an array;
+  /// nil: they depend on the values.
+  var scale: Int?
 
   /// - Parameter parts: What it is made of.
   init(_ sql: String, _ type: SQLType, name: String = "?column?", of parts: [Term] = []) {
@@ -35,6 +38,12 @@ struct Term {
 
   /// Whether its type is still open.
   var isOpen: Bool { type.kind == .unknown }
+
+  /// Its value, where it is a whole number that the statement spells out.
+  var constant: Int? {
+    guard type.kind == .integer else { return nil }
+    return sql.hasPrefix("(-") ? Int(sql.dropFirst().dropLast()) : Int(sql)
+  }
 
   func named(_ name: String) -> Term {
     var named = self

@@ -56,7 +56,26 @@ extension ScalarFunction {
     "trunc_decimal": ScalarFunction([.numeric, .int4], .numeric) { _, values in
       Decimal(values[0])?.truncated(to: places(values[1])).value ?? values[0]
     },
+    "decimal_text": ScalarFunction([.numeric, .int4], .text) { _, values throws(PostgresError) in
+      try written(values[0], scale: places(values[1]))
+    },
+    "decimal_texts": ScalarFunction([nil, .int4], .text) { _, values throws(PostgresError) in
+      var texts: [SQLValue] = []
+      for value in list(values[0]) { texts.append(try written(value, scale: places(values[1]))) }
+      return SQLValue(JSONList.text(of: texts))
+    },
   ]
+
+  /// A number as text, with zeros up to so many digits behind the point.
+  private static func written(_ value: SQLValue, scale: Int) throws(PostgresError) -> SQLValue {
+    guard let number = Decimal(value), max(number.scale, 0) < scale else {
+      return SQLValue(try SQLType.numeric.text(of: value))
+    }
+    // The digits that a quotient lost need not be zeros.
+    guard !number.mayBeCut else { throw .tooManyDigits }
+    let zeros = String(repeating: "0", count: scale - max(number.scale, 0))
+    return .text(number.text + (number.scale > 0 ? "" : ".") + zeros)
+  }
 
   private static func places(_ value: SQLValue) -> Int {
     Int(min(max(value.integer ?? 0, -1_000), 1_000))

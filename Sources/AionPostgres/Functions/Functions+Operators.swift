@@ -41,6 +41,14 @@ extension ScalarFunction {
         return .integer(limit)
       },
     ]
+    // The count of `ntile` or `nth_value`, and which of them takes it.
+    functions["positive"] = ScalarFunction([.int8, .text], .int8) {
+      _, values throws(PostgresError) in
+      if let count = values[0].integer, count > 0 { return values[0] }
+      let name = values[1].text ?? ""
+      throw PostgresError(
+        name == "ntile" ? "22014" : "22016", "argument of \(name) must be greater than zero")
+    }
     // A time with so many spans of that length after it.
     functions["later"] = ScalarFunction([.timestamptz, .int8, .int8], .timestamptz) {
       _, values throws(PostgresError) in

@@ -74,6 +74,58 @@ struct ValueTests {
   @Test("Numbers", arguments: numbers)
   func number(answer: Answer) throws { try check(answer) }
 
+  private static let windows = Answer.list(
+    #"""
+    lag(g, -2) OVER (ORDER BY g) FROM generate_series(1, 3) g => 3; null; null
+    lead(g, -1, 0) OVER (ORDER BY g) FROM generate_series(1, 3) g => 0; 1; 2
+    lag(g, NULL, 7) OVER (), lead(g, NULL, 7) OVER () FROM (VALUES (1)) v(g) => null|null
+    lag(g, d, 9) OVER (ORDER BY g) FROM (VALUES (1, -1), (2, NULL), (3, 2)) v(g, d) => 2; null; 1
+    lag(g, '1', 0.5) OVER (ORDER BY g) FROM generate_series(1, 2) g => 0.5; 1
+    lag(1, 1.5) OVER () => error 42883 function lag(integer, numeric) does not exist here
+    nth_value(1, NULL) OVER (), ntile(NULL) OVER () => null|null
+    nth_value(g, 2) OVER (), ntile('2') OVER (ORDER BY g) FROM generate_series(1, 2) g => 2|1; 2|2
+    nth_value(1, 0) OVER () => error 22016 argument of nth_value must be greater than zero
+    ntile(-1) OVER () => error 22014 argument of ntile must be greater than zero
+    """#)
+
+  @Test("Windows that count rows", arguments: windows)
+  func window(answer: Answer) throws { try check(answer) }
+
+  private static let scales = Answer.list(
+    #"""
+    round(100.0 * 1 / 4, 1) || '%', length(1.50::text), concat(-2.0, 1.5e-2) => 25.0%|4|-2.00.015
+    (1.5 * 2.00)::text, (1.50 + 1)::text, (7.0 % 2)::text, 1e2::text => 3.000|2.50|1.0|100
+    2::numeric(5, 2)::text, '1.10'::numeric::varchar, round(1250, -2)::text => 2.00|1.10|1300
+    abs(-1.0)::text, floor(1.5)::text, coalesce(NULL, 1.0, 2.5)::text => 1.0|1|1.0
+    sum(x::int8)::text, max(x * 0.50)::text FROM (VALUES (1), (2)) v(x) => 3|1.00
+    extract(year FROM date '2026-01-04') || '', NULL::numeric::text => 2026|null
+    extract(epoch FROM interval '1 s')::text => 1.000000
+    ARRAY[1.0, NULL]::text, ARRAY[0.50]::text[], ARRAY[1]::numeric[]::text => {1.0,NULL}|{0.50}|{1}
+    json_build_object('a', 1.50) => {"a" : 1.50}
+    """#)
+
+  @Test("A numeric as text keeps the zeros at its end", arguments: scales)
+  func scale(answer: Answer) throws { try check(answer) }
+
+  private static let doubles = Answer.list(
+    #"""
+    9007199254740993 = 9007199254740992::float8, 9007199254740992::float8 < 9007199254740993 => t|f
+    9007199254740993 IN (9007199254740993, 1::float8) => t
+    9007199254740992::float8 IN (SELECT 9007199254740993) => t
+    9007199254740992::float8 = ANY (ARRAY[9007199254740993]) => t
+    nullif(9007199254740993, 9007199254740992::float8), nullif(1, 2.0) / 2 = 0.5 => null|t
+    """#)
+
+  @Test("A number is compared with a double as a double", arguments: doubles)
+  func double(answer: Answer) throws { try check(answer) }
+
+  @Test("Columns have the names and types that PostgreSQL gives them")
+  func columns() throws {
+    #expect(
+      try reader.run("SELECT position('b' in 'abc'), nullif(1, 1.0), nullif(1, 1::float8)").first
+        == "columns position int4, nullif numeric, nullif float8")
+  }
+
   private static let times = Answer.list(
     #"""
     timestamp 'infinity' - timestamp '2026-01-01' => error 22008 cannot subtract infinite timestamps
@@ -141,7 +193,7 @@ struct ValueTests {
     string_to_array('abc', NULL), string_to_array('a,b', ',') => {a,b,c}|{a,b}
     substring('abc' FOR 2), substring('abcd' FOR 2 FROM 2), substring('abcd', 2, 2) => ab|bc|bc
     substr('abc', '2'), substr('abc', '2', '1'), substring('abc', '2', 1) => bc|b|b
-    array_lower(ARRAY[1], 2), array_to_string(ARRAY[1.5, 2], ',') => null|1.5,2
+    array_lower(ARRAY[1], 2), array_to_string(ARRAY[1.5, 2.0], ',') => null|1.5,2.0
     quote_ident('values'), quote_ident('a$1'), quote_ident('shard') => "values"|"a$1"|shard
     'abc'::"char", 'abc'::varchar(2) => a|ab
     lpad('7', 3, '0'), rpad('ab', 5, 'xy'), lpad('abc', 2), rpad('a', 3, '') => 007|abxyx|ab|a
@@ -166,6 +218,10 @@ struct ValueTests {
       ("0.1 + 123456789012345678", digits),
       ("12345678901.345 - 0.00000012345", digits), ("1.23456789012 * 1.23456789012", digits),
       ("1e20 / 3", digits), ("1234567890123456789 / 7.0", digits),
+      ("round(1 / 3.0, 20)::text", digits), ("1 / 4.0 || ''", unfixed),
+      ("concat(avg(1))", unfixed), ("array_to_string(ARRAY[1.5, 2], ',')", unfixed),
+      ("x::text FROM (VALUES (1.0), (1.50)) v(x)", unfixed),
+      ("ntile(x) OVER () FROM (VALUES (1)) v(x)", "ntile takes the same number for all rows here"),
       ("'a'::char(3)", "bpchar(3) is not offered here"),
       ("interval '1 day' day", "day behind an interval is offered with a number only"),
       ("interval(0) '1.6 s'", "interval(0) is not offered here"),
@@ -183,6 +239,8 @@ struct ValueTests {
   }
 
   private static let digits = "numeric has 15 digits here"
+  private static let unfixed =
+    "a numeric becomes text here only where the statement fixes its digits behind the point"
 
   private static let vague = Answer.list(
     #"""

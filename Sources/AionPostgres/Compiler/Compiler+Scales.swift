@@ -1,0 +1,72 @@
+// A `numeric` is an integer or a double while a query runs, so 1.50 and 1.5 are one value. Its text
+// needs the scale, which the compiler derives by PostgreSQL's rules where the statement fixes it.
+
+extension Term {
+  /// As in `numeric(1000, 1000)`.
+  private static let largestScale = 1_000
+
+  /// The scale that it has as a `numeric`.
+  var knownScale: Int? { (type.element ?? type).kind == .integer || sql == "NULL" ? 0 : scale }
+
+  func scaled(_ scale: Int?) -> Term {
+    var scaled = self
+    scaled.scale = scale.flatMap { $0 <= Self.largestScale ? max($0, 0) : nil }
+    return scaled
+  }
+
+  /// The same term, whose value is one of `choices` or is made of them.
+  func scaled(like choices: [Term]) -> Term {
+    let scales = Set(choices.filter { $0.sql != "NULL" }.map(\.knownScale))
+    return scaled(scales.count == 1 ? scales.first ?? nil : nil)
+  }
+}
+
+extension Compiler {
+  /// Of a number as it is written: 2 for `1.50`, 3 for `1.5e-2`.
+  static func scale(ofLiteral text: String) -> Int? {
+    let parts = text.trimmed.split { $0 == "e" || $0 == "E" }
+    guard let digits = parts.first, let exponent = parts.count > 1 ? Int16(parts[1]) : 0 else {
+      return nil
+    }
+    return digits.drop { $0 != "." }.dropFirst().count - Int(exponent)
+  }
+
+  /// Of a result of arithmetic. That of a quotient depends on the values.
+  static func scale(of sign: String, _ one: Term, _ other: Term) -> Int? {
+    guard let first = one.knownScale, let second = other.knownScale else { return nil }
+    return sign == "*" ? first + second : sign == "/" ? nil : max(first, second)
+  }
+
+  /// Of the result of a function.
+  static func scale(of call: FunctionCall, _ terms: [Term]) -> Int? {
+    switch call.name {
+    case "abs", "sum", "min", "max", "array_agg", "first_value", "last_value", "nth_value":
+      return terms.first?.knownScale
+    case "lag", "lead": return terms.count < 3 ? terms.first?.knownScale : nil
+    case "round", "trunc": return terms.count == 2 ? terms[1].constant : 0
+    case "floor", "ceil", "ceiling", "sign": return 0
+    case "extract":
+      guard terms.count == 2, case .string(let unit) = call.arguments[0] else { return nil }
+      return terms[1].type == .date ? 0 : unitScales[unit.lowercased()]
+    default: return nil
+    }
+  }
+
+  private static let unitScales = [
+    "epoch": 6, "second": 6, "milliseconds": 3, "microseconds": 0, "minute": 0, "hour": 0, "day": 0,
+    "dow": 0, "isodow": 0, "doy": 0, "week": 0, "month": 0, "quarter": 0, "year": 0, "isoyear": 0,
+  ]
+
+  /// A `numeric` as a text, or an array of them as an array of texts.
+  static func written(_ term: Term) throws(PostgresError) -> Term {
+    guard let scale = term.knownScale else {
+      throw PostgresError.notOffered(
+        "a numeric becomes text here only where the statement fixes its digits behind the point",
+        hint: "Write round(x, 2), x::numeric(10, 2) or x::float8 in its place.")
+    }
+    let isArray = term.type.kind == .array
+    return Term(
+      call(isArray ? "decimal_texts" : "decimal_text", [term.sql, "\(scale)"]),
+      isArray ? SQLType.text.array ?? .text : .text, name: term.name, of: [term])
+  }
+}
