@@ -15,7 +15,7 @@ extension DatabaseStatement {
         throw PostgresError("42P04", "database \"\(name)\" already exists")
       }
       var request = CreateDatabaseRequest(name: name, owner: user.name)
-      for option in options { try option.apply(to: &request, user) }
+      for option in options { try option.apply(to: &request, user, state) }
       if let template = request.standardTemplate, state.database(named: template) == nil {
         request.template = nil
       }
@@ -23,7 +23,7 @@ extension DatabaseStatement {
     case .alter(let name, let options):
       let id = try Self.database(name, in: state, of: user).id
       var commands: [Command] = []
-      for option in options { commands.append(try option.command(for: id, user)) }
+      for option in options { commands.append(try option.command(for: id, user, state)) }
       return commands
     case .rename(let name, let newName):
       return [.renameDatabase(try Self.database(name, in: state, of: user).id, to: newName)]
@@ -49,10 +49,10 @@ extension DatabaseStatement {
 
 extension DatabaseOption {
   fileprivate func apply(
-    to request: inout CreateDatabaseRequest, _ user: SessionUser
+    to request: inout CreateDatabaseRequest, _ user: SessionUser, _ state: ClusterSnapshot
   ) throws(PostgresError) {
     switch self {
-    case .owner(let name): request.owner = try Self.owner(name, user)
+    case .owner(let name): request.owner = try Self.owner(name, user, state)
     case .template(let name): request.template = name
     case .encoding(let encoding): request.encoding = encoding
     case .collate(let locale): request.collate = locale
@@ -65,10 +65,10 @@ extension DatabaseOption {
   }
 
   fileprivate func command(
-    for database: DatabaseID, _ user: SessionUser
+    for database: DatabaseID, _ user: SessionUser, _ state: ClusterSnapshot
   ) throws(PostgresError) -> Command {
     switch self {
-    case .owner(let name): return .setDatabaseOwner(database, to: try Self.owner(name, user))
+    case .owner(let name): return .setDatabaseOwner(database, to: try Self.owner(name, user, state))
     case .tablespace(let name):
       return .setDatabaseTablespace(database, to: try Self.tablespace(name))
     case .connectionLimit(let limit): return .setDatabaseConnectionLimit(database, to: limit)
@@ -80,12 +80,17 @@ extension DatabaseOption {
   }
 
   private static func owner(
-    _ name: String, _ user: SessionUser
+    _ name: String, _ user: SessionUser, _ state: ClusterSnapshot
   ) throws(PostgresError) -> String {
-    guard user.isSuperuser || name.isEmpty || name == user.name else {
+    // A client with a certificate, or an anonymous one, owns databases without being a role.
+    if name.isEmpty || FoldedName(name) == FoldedName(user.name) { return user.name }
+    guard let role = state.role(named: name) else {
+      throw PostgresError(.undefinedObject, "role \"\(name)\" does not exist")
+    }
+    guard user.isSuperuser else {
       throw PostgresError(.insufficientPrivilege, "must be member of role \"\(name)\"")
     }
-    return name.isEmpty ? user.name : name
+    return role.name
   }
 
   private static func tablespace(_ name: String) throws(PostgresError) -> TablespaceID {

@@ -45,6 +45,7 @@ extension RoleStatement {
       for name in names where !ifExists || state.role(named: name) != nil {
         let role = try Self.role(name, in: state)
         try Self.check(role.isSuperuser, user)
+        try Self.checkOwnsNothing(role, in: state)
         commands.append(.dropRole(name: role.name))
       }
       return commands
@@ -58,6 +59,18 @@ extension RoleStatement {
       throw PostgresError(.undefinedObject, "role \"\(name)\" does not exist")
     }
     return role
+  }
+
+  /// A later role of the same name would own its databases.
+  private static func checkOwnsNothing(
+    _ role: ClusterRoleDescriptor, in state: ClusterSnapshot
+  ) throws(PostgresError) {
+    let owned = state.databases().filter(SessionUser(role).owns)
+    guard !owned.isEmpty else { return }
+    throw PostgresError(
+      "2BP01", "role \"\(role.name)\" cannot be dropped because some objects depend on it",
+      detail: owned.prefix(100).map { "owner of database \($0.name)" }.joined(separator: "\n"),
+      hint: "ALTER DATABASE … OWNER TO gives a database to another role.")
   }
 
   private static func check(

@@ -111,7 +111,8 @@ struct ChangeTests {
 
   @Test("What counts as normalized, no client changes")
   func normalizedScalars() {
-    for value in UInt32(0x80)...0x10FFFF {
+    // The other planes are unassigned or for private use.
+    for value in [UInt32(0x80)..<0x40000, 0xE0000..<0xF0000].joined() {
       guard let scalar = Unicode.Scalar(value) else { continue }
       let text = String(scalar)
       // Its parts, if it has any, are what may be joined to it.
@@ -121,6 +122,30 @@ struct ChangeTests {
           normal.unicodeScalars.elementsEqual(text.unicodeScalars),
           "U+\(String(value, radix: 16))")
       }
+    }
+  }
+
+  @Test("A role that owns a database is not dropped")
+  func droppedOwner() throws {
+    let root = try user("root")
+    let error = #expect(throws: PostgresError.self) { try commands("DROP ROLE Anna", by: root) }
+    #expect(error?.sqlState == "2BP01" && error?.detail == "owner of database shop")
+    try source.apply(CommandBatch(try commands("ALTER DATABASE shop OWNER TO root", by: root)))
+    #expect(try commands("DROP ROLE anna", by: root) == [.dropRole(name: "anna")])
+  }
+
+  @Test("The owner of a database is a role, or the client itself")
+  func unknownOwner() throws {
+    let admin = SessionUser("admin", as: .admin)
+    for text in ["CREATE DATABASE x OWNER nobody", "ALTER DATABASE shop OWNER TO nobody"] {
+      let error = #expect(throws: PostgresError.self) { try commands(text, by: admin) }
+      #expect(error?.sqlState == .undefinedObject, "\(text)")
+    }
+    let request = CreateDatabaseRequest(name: "x", owner: "admin")
+    for owner in ["", "OWNER admin", "OWNER current_user"] {
+      #expect(
+        try commands("CREATE DATABASE x \(owner)", by: admin)
+          == [.createDatabase(request, createdAt: .epoch)])
     }
   }
 
