@@ -1,3 +1,4 @@
+import AionCatalog
 import AionModel
 import AionPostgres
 import AionRPC
@@ -19,7 +20,33 @@ struct SubscriptionGroupTests {
       .map { "\($0.id) \($0.rpcEndpoint) \($0.isLive ? "t" : "f")" }.joined(separator: ",")
   }
 
-  @Test("Through a change of leader, and crashes and restarts of each member in turn")
+  private static let table = ShardKey(database: 1, relation: 300, shard: 0).table
+  private static let shards = """
+    SELECT count(*), count(*) FILTER (WHERE leader = 'node-b'), (SELECT count(*) FROM replicas)
+    FROM shards
+    """
+
+  /// Writes 10,000 shards, the first of them while the leader computes a query that does not end.
+  private func fill(_ plane: RemoteControlPlane, besideQueryAt leader: Address) async throws {
+    for node in ["node-a", "node-b"] as [NodeID] {
+      try await plane.upsertNode(NodeDescriptor(id: node, rpcEndpoint: "\(node):1"))
+    }
+    var client = try await RawClient(at: leader)
+    let key = try await client.login()
+    try await client.query(RawClient.endless)
+    _ = try await client.next("T")
+    _ = try await plane.propose(.shards(0..<1_000, of: Self.table))
+    // Only a query that is still running ends this way.
+    #expect(try await RawClient.cancel(key, at: leader))
+    let error = String(decoding: try await client.next("E"), as: UTF8.self)
+    #expect(error.contains("canceling statement due to user request"))
+    try await client.close()
+    for start in stride(from: 1_000 as UInt32, to: 10_000, by: 1_000) {
+      _ = try await plane.propose(.shards(start..<start + 1_000, of: Self.table))
+    }
+  }
+
+  @Test("10,000 shards, written beside a slow query, through a change of leader and crashes")
   func members() async throws {
     let group = try ServedGroup()
     defer { group.rig.close() }
@@ -27,19 +54,23 @@ struct SubscriptionGroupTests {
     let first = try await group.rig.leader()
     let others = group.rig.numbers.filter { $0 != first }
     try await plane.upsertNode(NodeDescriptor(id: "node-0", rpcEndpoint: "10.0.0.0:1"))
+    try await fill(plane, besideQueryAt: group.address(first))
     let database = try await PostgresProgram()
     // The leader serves it.
     try await database.subscribe(to: "catalog", at: group.target([first] + others))
     try await database.wait(
       until: "SELECT count(*) = 5 AND every(srsubstate = 'r') FROM pg_subscription_rel")
 
-    /// The newest node is added, the one before it is marked down.
+    /// The newest node is added, the one before it is marked down, and a shard changes its leader.
     func change(_ number: Int) async throws {
       let (before, node) = try (NodeID("node-\(number - 1)"), NodeID("node-\(number)"))
+      let shard = ShardKey(table: Self.table, shard: ShardID(UInt32(number)))
+      _ = try await plane.propose(CommandBatch(.transferLeadership(shard, to: "node-b")))
       try await plane.markNode(before, live: false)
       try await plane.upsertNode(NodeDescriptor(id: node, rpcEndpoint: "10.0.0.\(number):1"))
       try await database.wait(until: "SELECT count(*) = 1 FROM nodes WHERE node = '\(node)'")
       #expect(try await database.query(Self.nodes) == (try await nodes(of: plane)))
+      #expect(try await database.query(Self.shards) == "10000|\(number)|20000")
     }
 
     let heir = try #require(

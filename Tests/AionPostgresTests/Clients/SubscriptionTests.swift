@@ -12,35 +12,17 @@ import Testing
 struct SubscriptionTests {
   private static let shard = ShardKey(database: 2, relation: 300, shard: 0)
 
-  /// 10,000 more shards, in a table of their own.
-  private static func fill(_ source: MemorySource) throws {
-    for start in stride(from: 0 as UInt32, to: 10_000, by: 1_000) {
-      try source.apply(
-        CommandBatch(
-          (start..<start + 1_000).map { number in
-            let id = ShardID(number)
-            return .upsertShard(
-              ShardDescriptor(
-                key: ShardKey(table: shard.table, shard: id),
-                placements: [
-                  ShardPlacement(shard: id, node: "node-a", role: .leader),
-                  ShardPlacement(shard: id, node: "node-b", role: .follower),
-                ]))
-          }))
-    }
-  }
-
   @Test("Through changes, a crash of the PostgreSQL, and restarts of the member")
   func copy() async throws {
     let source = try MemorySource.sample()
-    try Self.fill(source)
+    try source.apply(.shards(0..<500, of: Self.shard.table))
     let slots = FileManager.default.temporaryDirectory.appending(path: UUID().uuidString).path
     defer { try? FileManager.default.removeItem(atPath: slots) }
     var server = try await PostgresServer.start(for: source) { $0.slotsFile = slots }
     let address = server.address
     let database = try await PostgresProgram()
     try await database.subscribe(to: "catalog", at: server.target)
-    try await database.wait(until: "SELECT count(*) = 20012 FROM replicas")
+    try await database.wait(until: "SELECT count(*) = 1012 FROM replicas")
     try await database.wait(
       until: "SELECT count(*) = 5 AND every(srsubstate = 'r') FROM pg_subscription_rel")
 

@@ -98,3 +98,20 @@ extension Command {
         passwordHash: password.map { SCRAMVerifier(password: $0, salt: salt).hash }))
   }
 }
+
+extension CommandBatch {
+  /// Shards that node-a leads and node-b follows.
+  static func shards(_ numbers: Range<UInt32>, of table: TableKey) -> CommandBatch {
+    CommandBatch(
+      numbers.map { number in
+        let id = ShardID(number)
+        return .upsertShard(
+          ShardDescriptor(
+            key: ShardKey(table: table, shard: id),
+            placements: [
+              ShardPlacement(shard: id, node: "node-a", role: .leader),
+              ShardPlacement(shard: id, node: "node-b", role: .follower),
+            ]))
+      })
+  }
+}

@@ -40,7 +40,9 @@ struct RawClient {
   private let received: Count
   private var taken = 0
 
-  init(to server: PostgresServer) async throws {
+  init(to server: PostgresServer) async throws { try await self.init(at: server.address) }
+
+  init(at address: Address) async throws {
     let (received, continuation) = AsyncStream<UInt8>.makeStream()
     bytes = received.makeAsyncIterator()
     let count = Count()
@@ -51,7 +53,7 @@ struct RawClient {
           try channel.pipeline.syncOperations.addHandler(Handler(continuation, count))
         }
       }
-      .connect(host: server.address.host, port: server.address.port).get()
+      .connect(host: address.host, port: address.port).get()
   }
 
   /// Logs in where no password is asked for.
@@ -67,7 +69,11 @@ struct RawClient {
 
   /// - Returns: Whether the server hangs up without a word, as it should.
   static func cancel(_ key: [UInt8], on server: PostgresServer) async throws -> Bool {
-    var client = try await RawClient(to: server)
+    try await cancel(key, at: server.address)
+  }
+
+  static func cancel(_ key: [UInt8], at address: Address) async throws -> Bool {
+    var client = try await RawClient(at: address)
     // 80877102, the code of such a request.
     try await client.send([4, 0xD2, 0x16, 0x2E] + key)
     return await client.ends()

@@ -33,6 +33,11 @@ struct ServedGroup {
 
   func start(_ number: Int) throws { try rig.start(number, running: script(number)) }
 
+  /// Where a member answers PostgreSQL clients.
+  func address(_ number: Int) -> Address {
+    Address(host: "127.0.0.1", port: ports[number - 1])
+  }
+
   /// A connection string with the members in this order.
   func target(_ numbers: [Int]) -> String {
     let hosts = numbers.map { _ in "127.0.0.1" }.joined(separator: ",")
