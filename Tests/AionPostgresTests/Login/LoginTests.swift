@@ -80,6 +80,42 @@ struct LoginTests {
     }
   }
 
+  @Test("A wrong password and an unknown role go through the same steps and checks")
+  func sameSteps() throws {
+    // As long as the salts that the server makes.
+    let verifier = SCRAMVerifier(password: "secret", salt: Array(repeating: 7, count: 16))
+    let source = try MemorySource([
+      .upsertRole(ClusterRoleDescriptor(name: "anna", canLogin: true, passwordHash: verifier.hash))
+    ])
+    let first = Array("SCRAM-SHA-256".utf8) + [0, 0, 0, 0, 15] + Array("n,,n=,r=abcdefg".utf8)
+    let proof = Base64.encode([UInt8](repeating: 0, count: 32))
+    // Each passes one more check; the last one fails only when the proof has been computed.
+    let endings: [(message: String, state: SQLState)] = [
+      ("c=eSws,r=other,p=\(proof)", .invalidAuthorization),
+      ("c=biws,r=other,p=\(proof)", .protocolViolation),
+      ("c=biws,r=abcdefgserver,p=\(proof)", .invalidPassword),
+    ]
+    for name in ["anna", "nobody"] {
+      var login = login(name, in: source)
+      #expect(try login.begin() == .ask(.authentication(.mechanisms(["SCRAM-SHA-256"]))))
+      guard case .ask(.authentication(.continuation(let text))) = try login.handle(first) else {
+        throw Unexpected()
+      }
+      let fields = text.split(separator: ",")
+      try #require(fields.count == 3)
+      #expect(fields[0] == "r=abcdefgserver" && fields[2] == "i=4096", "\(name)")
+      #expect(Base64.decode(fields[1].dropFirst(2))?.count == 16, "\(name)")
+      for ending in endings {
+        var login = login
+        let error = #expect(throws: PostgresError.self) {
+          try login.handle(Array(ending.message.utf8))
+        }
+        #expect(error?.sqlState == ending.state, "\(name)")
+        #expect(error?.detail == nil && error?.hint == nil, "\(name)")
+      }
+    }
+  }
+
   @Test("An unknown role has the same salt whenever it is asked for")
   func salt() throws {
     let source = try MemorySource([.role("anna", password: "secret")])
