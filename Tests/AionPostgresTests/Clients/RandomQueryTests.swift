@@ -27,8 +27,8 @@ struct RandomQueryTests {
     return answers
   }
 
-  @Test("From copies of the same tables", arguments: [1, 2, 3] as [UInt64])
-  func queries(seed: UInt64) async throws {
+  @Test("From copies of the same tables")
+  func queries() async throws {
     let server = try await PostgresServer.start(for: MemorySource.sample())
     let database = try await PostgresProgram()
     try await database.query(
@@ -42,6 +42,14 @@ struct RandomQueryTests {
     for table in ["nodes", "shards", "replicas", "databases", "roles"] {
       try await database.query("CREATE TABLE \(table) AS SELECT * FROM aion.\(table)")
     }
+    for seed in 1...3 as ClosedRange<UInt64> { try await compare(server, database, seed: seed) }
+    try await database.remove()
+    await server.close()
+  }
+
+  private func compare(
+    _ server: PostgresServer, _ database: PostgresProgram, seed: UInt64
+  ) async throws {
     var generator = QueryGenerator(seed: seed)
     let queries = (0..<300).map { _ in generator.query() }
     let own = try await answers(
@@ -54,8 +62,6 @@ struct RandomQueryTests {
       answered += 1
       #expect(own == other, "seed \(seed): \(query)")
     }
-    #expect(answered > 250)
-    try await database.remove()
-    await server.close()
+    #expect(answered > 250, "seed \(seed)")
   }
 }

@@ -21,10 +21,29 @@ struct PostgresProgram {
   /// Makes the files, and starts it.
   init() async throws {
     folder = try await Self.makeFolder()
-    try await run(
-      "initdb",
-      ["-D", data, "-U", "postgres", "-A", "trust", "-E", "UTF8", "--locale=C", "--no-sync"])
+    _ = try await Self.run("/bin/cp", ["-Rp", try await Self.template.value, data])
     try await start()
+  }
+
+  private init(folder: URL) { self.folder = folder }
+
+  /// The data directory that all servers of this process copy, which is cheaper than `initdb`.
+  private static let template = Task<String, any Error> {
+    let program = PostgresProgram(folder: try await makeFolder(at: templateFolder))
+    atexit { try? FileManager.default.removeItem(at: PostgresProgram.templateFolder) }
+    try await program.run(
+      "initdb",
+      [
+        "-D", program.data, "-U", "postgres", "-A", "trust", "-E", "UTF8", "--locale=C",
+        "--no-sync",
+      ])
+    return program.data
+  }
+
+  private static let templateFolder = newFolder
+
+  private static var newFolder: URL {
+    FileManager.default.temporaryDirectory.appending(path: "pg-\(UUID().uuidString.prefix(8))")
   }
 
   /// A standby of `primary`, which knows it by this name.
@@ -39,9 +58,7 @@ struct PostgresProgram {
     try await start()
   }
 
-  private static func makeFolder() async throws -> URL {
-    let folder = FileManager.default.temporaryDirectory
-      .appending(path: "pg-\(UUID().uuidString.prefix(8))")
+  private static func makeFolder(at folder: URL = newFolder) async throws -> URL {
     try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
     if getuid() == 0 { _ = try await run("/bin/chown", ["postgres", folder.path]) }
     return folder
@@ -50,8 +67,10 @@ struct PostgresProgram {
   private var data: String { folder.appending(path: "data").path }
 
   func start() async throws {
+    // Tables without statistics count as large, and queries on them would be compiled first.
     let settings =
       "-c listen_addresses='' -k \(folder.path) -c fsync=off -c wal_retrieve_retry_interval=100"
+      + " -c jit=off"
     try await run(
       "pg_ctl", ["start", "-w", "-s", "-D", data, "-l", "\(folder.path)/log", "-o", settings],
       through: ["/bin/bash", "-c", Self.closing, "bash"])
