@@ -5,6 +5,7 @@ import AionModel
 import AionNode
 import AionRaft
 import Foundation
+import Synchronization
 import Testing
 
 @Suite("Restoring a backup")
@@ -38,6 +39,18 @@ struct RestoringTests {
     let path = folder.folder + "/backup"
     try Data(bytes).write(to: URL(filePath: path))
     return path
+  }
+
+  /// Does not wait for the next second.
+  @discardableResult
+  private func restore(
+    _ source: String, into path: String, now time: WallTime? = nil,
+    wait: @escaping @Sendable (WallTime) -> Void = { _ in }
+  ) throws(ClusterError) -> RestoreReport {
+    let identity = LogIdentity(
+      cluster: 9, replica: 1, nodeName: DurableConfiguration().nodeID.name)
+    return try Restoration(path: path, identity: identity, wait: wait)
+      .run(from: source, now: time ?? now())
   }
 
   private func expectSame(_ restored: ClusterSnapshot, _ old: ClusterSnapshot) {
@@ -92,7 +105,7 @@ struct RestoringTests {
     var bytes = [UInt8](
       try Data(contentsOf: URL(filePath: folder.folder + "/other/snapshots/" + name)))
     let target = try DataFolder()
-    let report = try await DurableControlPlane.restore(
+    let report = try restore(
       try file(bytes, in: folder), into: target.path)
     #expect(report.shards == 40 && report.saved == old.applied && report.savedAt != nil)
     let plane = try await target.open()
@@ -102,8 +115,8 @@ struct RestoringTests {
     bytes[bytes.count / 2] ^= 4
     let damaged = try file(bytes, in: folder)
     let empty = try DataFolder()
-    let error = await #expect(throws: ClusterError.self) {
-      try await DurableControlPlane.restore(damaged, into: empty.path)
+    let error = #expect(throws: ClusterError.self) {
+      try restore(damaged, into: empty.path)
     }
     #expect(error?.message.contains(damaged) == true)
   }
@@ -133,11 +146,67 @@ struct RestoringTests {
     let later = now(plus: 3_600)
     let source = try file(CatalogBackup(old, savedAt: later, cluster: 7).encoded(), in: folder)
     let target = try DataFolder()
-    let error = await #expect(throws: ClusterError.self) {
-      try await DurableControlPlane.restore(source, into: target.path)
+    let error = #expect(throws: ClusterError.self) {
+      try restore(source, into: target.path)
     }
     #expect(error?.message.contains("clock") == true)
     #expect(!FileManager.default.fileExists(atPath: target.path + "/identity"))
+  }
+
+  @Test("A clock that is behind the newest entry of a data directory is refused")
+  func clockBehindDirectory() async throws {
+    let folder = try DataFolder()
+    let before = now()
+    _ = try await original(folder)
+    let target = try DataFolder()
+    let error = #expect(throws: ClusterError.self) {
+      try restore(folder.path, into: target.path, now: before)
+    }
+    #expect(error?.message.contains("clock") == true)
+    let savedAt = try #require(try restore(folder.path, into: target.path).savedAt)
+    #expect(savedAt > before)
+    // The new directory has a snapshot and no entry.
+    #expect(throws: ClusterError.self) {
+      try restore(target.path, into: try DataFolder().path, now: savedAt)
+    }
+  }
+
+  @Test("A restoration waits out its second, so that the next one begins at a higher index")
+  func sameSecond() throws {
+    let source = try file(ClusterSnapshot().encoded(), in: try DataFolder())
+    let clock = Mutex(WallTime(nanosecondsSince1970: 1_800_000_000_250_000_000))
+    let begins = try (0..<2).map { _ in
+      try restore(source, into: try DataFolder().path, now: clock.withLock { $0 }) { time in
+        clock.withLock { $0 = time }
+      }.begins.rawValue
+    }
+    #expect(begins == [1_800_000_000 << 20 + 1, 1_800_000_001 << 20 + 1])
+  }
+
+  private func second(_ seconds: Int64) -> WallTime {
+    WallTime(nanosecondsSince1970: (1_800_000_000 + seconds) * 1_000_000_000)
+  }
+
+  private func nextDatabase(in state: ClusterSnapshot) async throws -> UInt32 {
+    try await InMemoryClusterCatalog(log: InMemoryLog(state))
+      .createDatabase(CreateDatabaseRequest(name: "next", owner: "ada")).id.rawValue
+  }
+
+  @Test(
+    "Each second raises the database ids of a restoration, also of a group that was just restored",
+    arguments: [true, false])
+  func databaseIDs(isTimeKnown: Bool) async throws {
+    var backup = ClusterSnapshot()
+    for generation in Int64(0)..<3 {
+      let (start, old) = (generation * 100, try await nextDatabase(in: backup))
+      let savedAt = isTimeKnown ? second(start - 10) : nil
+      let first = try backup.refounded(at: second(start), savedAt: savedAt)
+      let later = try backup.refounded(at: second(start + 5), savedAt: savedAt)
+      let ids = (try await nextDatabase(in: first), try await nextDatabase(in: later))
+      #expect(ids.1 == ids.0 + 5, "generation \(generation)")
+      #expect(ids.0 >= old + 65_536, "generation \(generation)")
+      backup = later
+    }
   }
 
   @Test("A directory that holds a control plane is refused and not changed")
@@ -145,8 +214,8 @@ struct RestoringTests {
     let folder = try DataFolder()
     let old = try await original(folder)
     let source = try file(CatalogBackup(old, savedAt: nil, cluster: nil).encoded(), in: folder)
-    await #expect(throws: ClusterError.self) {
-      try await DurableControlPlane.restore(source, into: folder.path)
+    #expect(throws: ClusterError.self) {
+      try restore(source, into: folder.path)
     }
     let plane = try await folder.open()
     #expect(plane.snapshot().digest == old.digest)
@@ -172,12 +241,20 @@ struct RestoringTests {
     #expect(try CatalogBackup(decoding: bytes).snapshot.digest == old.digest)
   }
 
+  @Test("The refusal of a truncated backup says that it may be cut short")
+  func truncated() async throws {
+    let bytes = CatalogBackup(try await original(try DataFolder()), savedAt: nil, cluster: 7)
+      .encoded()
+    let error = #expect(throws: ClusterError.self) { try CatalogBackup(decoding: bytes.dropLast()) }
+    #expect(error?.message.contains("cut short") == true)
+  }
+
   @Test("A backup of release 0.1.0 can be restored")
   func released() async throws {
     let folder = try DataFolder()
     let old = try await original(folder)
     let target = try DataFolder()
-    let report = try await DurableControlPlane.restore(
+    let report = try restore(
       file(old.encoded(), in: folder), into: target.path)
     #expect(report.savedAt == nil)
     #expect(report.shards == 40)
@@ -192,7 +269,7 @@ struct RestoringTests {
     let old = try await original(folder)
     let source = try file(CatalogBackup(old, savedAt: nil, cluster: nil).encoded(), in: folder)
     let whole = try DataFolder()
-    try await DurableControlPlane.restore(source, into: whole.path)
+    try restore(source, into: whole.path)
     let files = FileManager.default
     // The state after a crash: some files have been moved, but not the identity.
     for moved in 0...3 {
@@ -205,7 +282,7 @@ struct RestoringTests {
         try files.copyItem(atPath: whole.path + "/" + name, toPath: target.path + place + name)
       }
       await #expect(throws: NodeFault.self) { try await target.open() }
-      try await DurableControlPlane.restore(source, into: target.path)
+      try restore(source, into: target.path)
       let plane = try await target.open()
       expectSame(plane.snapshot(), old)
       await plane.close()

@@ -80,4 +80,15 @@ struct BackupTests {
     #expect(ended.status == 78 && ended.errors.contains("mounted"), "\(ended)")
     #expect(!FileManager.default.fileExists(atPath: path))
   }
+
+  @Test("Nor does a disk that is not mounted get the backup that the settings still name")
+  func mustExistWithRestore() async throws {
+    let path = newPath()
+    let ended = try await Ended(
+      "aiond",
+      ["--data", path, "--listen", "127.0.0.1:0", "--http", "", "--must-exist"]
+        + ["--restore", newPath()])
+    #expect(ended.status == 78 && ended.errors.contains("once without --must-exist"), "\(ended)")
+    #expect(!FileManager.default.fileExists(atPath: path))
+  }
 }

@@ -55,7 +55,8 @@ extension CatalogBackup {
       snapshot = try decoder.finish(appliedThrough: .zero)
     } catch {
       throw .unusableBackup(
-        "this is no backup of a control plane, or a newer release has written it (\(error))")
+        "this is no backup of a control plane, or it is cut short or damaged, or a newer release "
+          + "has written it (\(error))")
     }
     let newest = max(snapshot.catalogVersion.rawValue, snapshot.placementEpoch.rawValue)
     snapshot.applied = LogIndex(max(origin.applied ?? 0, newest))

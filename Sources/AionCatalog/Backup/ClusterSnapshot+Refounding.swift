@@ -7,7 +7,10 @@ extension ClusterSnapshot {
   /// assigned since must not be assigned again. So the log of the new group begins at an index that
   /// is computed from the clock and that the old group cannot have reached. The versions, lease
   /// epochs, and ids of transactions and sessions go on from that index. Ids of databases are
-  /// shorter: they go on from the number of seconds since 2020. All sessions are closed.
+  /// shorter: they gain one for each second. All sessions are closed.
+  ///
+  /// Two calls within one second give the same numbers, so the new group must not begin before
+  /// `endOfFirstSecond`.
   ///
   /// - Parameters:
   ///   - now: The time by this machine's clock.
@@ -28,8 +31,13 @@ extension ClusterSnapshot {
     founded.placementEpoch = PlacementEpoch(start)
     founded.lastTxnID = max(lastTxnID, TxnID(start.rawValue))
     founded.lastSessionID = max(lastSessionID, SessionID(start.rawValue))
-    founded.lastDatabaseID = try Self.lastDatabase(after: lastDatabaseID, at: now)
+    founded.lastDatabaseID = try lastDatabase(ofGroupAt: start, savedAt: savedAt)
     return founded
+  }
+
+  /// For the result of `refounded`: the time from which on another call gives higher numbers.
+  package var endOfFirstSecond: WallTime {
+    WallTime(nanosecondsSince1970: (applied.second + 1) * 1_000_000_000)
   }
 
   private static func start(
@@ -51,17 +59,28 @@ extension ClusterSnapshot {
     return start
   }
 
-  private static func lastDatabase(
-    after last: DatabaseID, at now: WallTime
+  /// The seconds since 2020, plus a lead that depends on the backup only. So a later restore of
+  /// one backup always gets a higher id, also if the ids of the backup are ahead of the clock.
+  private func lastDatabase(
+    ofGroupAt start: LogIndex, savedAt: WallTime?
   ) throws(ClusterError) -> DatabaseID {
-    let secondsTo2020 = Int64(1_577_836_800)
-    let seconds = now.nanosecondsSince1970 / 1_000_000_000 - secondsTo2020
-    // If the ids are ahead of the seconds, this leaves room for 65,536 databases that the old group
-    // may have created since.
-    let next = max(Int64(last.rawValue) + 1 << 16, seconds)
+    let (secondsTo2020, secondsTo2025) = (Int64(1_577_836_800), Int64(1_735_689_600))
+    // Without a time, the index of a restored group tells when it was founded. No backup is older
+    // than 2025.
+    let saved =
+      savedAt.map { $0.nanosecondsSince1970 / 1_000_000_000 } ?? max(applied.second, secondsTo2025)
+    // Room for 65,536 databases that the old group may have created right after the backup.
+    let room = Int64(lastDatabaseID.rawValue) + 1 << 16
+    let lead = max(0, room - (min(saved, start.second) - secondsTo2020))
+    let next = start.second - secondsTo2020 + lead
     guard let id = UInt32(exactly: next), id < .max else {
       throw .limitExceeded(.databaseIDs, asked: Int(next), allowed: Int(UInt32.max))
     }
     return DatabaseID(id)
   }
+}
+
+extension LogIndex {
+  /// The second since 1970 at which a restored log begins with this index.
+  fileprivate var second: Int64 { Int64(rawValue >> 20) }
 }

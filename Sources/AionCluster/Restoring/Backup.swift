@@ -29,6 +29,7 @@ extension Backup {
 
   init(_ survivors: Survivors) {
     snapshot = survivors.snapshot
+    savedAt = survivors.time
     doubts = survivors.doubts
   }
 }

@@ -13,10 +13,20 @@ package struct Restoration: Sendable {
   package var path: String
   /// The identity of the new member.
   package var identity: LogIdentity
+  private let wait: @Sendable (_ until: WallTime) -> Void
 
+  /// Waits by the clock of this machine.
   package init(path: String, identity: LogIdentity) {
+    self.init(path: path, identity: identity) { $0.waitUntilReached(atMost: .seconds(2)) }
+  }
+
+  /// - Parameter wait: Blocks until a time, which is at most two seconds after the `now` of `run`.
+  package init(
+    path: String, identity: LogIdentity, wait: @escaping @Sendable (_ until: WallTime) -> Void
+  ) {
     self.path = path
     self.identity = identity
+    self.wait = wait
   }
 
   /// The name of that folder. If there is one without a file `identity` beside it, a restoration
@@ -63,6 +73,8 @@ package struct Restoration: Sendable {
     try ClusterError.naming(path) { () throws(FileError) in try clear(root) }
     let backup = try reading()
     let state = try backup.snapshot.refounded(at: now, savedAt: backup.savedAt)
+    // The next restoration must not choose the same second, which would give the same numbers.
+    wait(state.endOfFirstSecond)
     try ClusterError.naming(path) { () throws(NodeFault) in
       try write(state, into: root, now: now)
     }

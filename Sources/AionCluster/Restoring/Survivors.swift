@@ -21,6 +21,8 @@ package struct Survivors: Sendable {
   /// The member with the newest entry, as in an election. The group is restored from its log.
   package let newest: Member
   let snapshot: ClusterSnapshot
+  /// The time of that member's newest entry or snapshot; nil if it is not known.
+  let time: WallTime?
   private let membership: Membership
 
   /// Reads the directories without changing them.
@@ -57,6 +59,7 @@ package struct Survivors: Sendable {
     guard let best else { throw .unusableBackup("no directory is named") }
     self.members = members
     (newest, snapshot, membership) = (best.member, best.state.snapshot, best.state.membership)
+    time = best.state.time
   }
 
   /// Whether these directories have all acknowledged writes. They have if every majority of the

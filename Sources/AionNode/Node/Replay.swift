@@ -23,6 +23,11 @@ final class Replay<Directory: LogDirectory, Machine: StateMachine>: LogReplay {
   private(set) var membershipChanges: [ConfigurationChange] = []
   /// The encoded size of the applied commands.
   private(set) var size = ByteCount.zero
+  /// When the snapshot was written or the last applied entry was proposed, whichever is later; the
+  /// epoch if neither is known.
+  var time: WallTime { max(snapshotTime, entryTime) }
+  private var snapshotTime = WallTime.epoch
+  private var entryTime = WallTime.epoch
   /// Why this replay has ended the opening.
   private(set) var fault: NodeFault?
 
@@ -52,6 +57,7 @@ final class Replay<Directory: LogDirectory, Machine: StateMachine>: LogReplay {
     machine = nil
     membershipChanges = []
     size = .zero
+    (snapshotTime, entryTime) = (snapshot?.createdAt ?? .epoch, .epoch)
   }
 
   func apply(_ entries: ArraySlice<Entry>) throws(LogFault) {
@@ -59,6 +65,7 @@ final class Replay<Directory: LogDirectory, Machine: StateMachine>: LogReplay {
       var machine = try takeMachine()
       for entry in entries { try apply(entry, to: &machine) }
       self.machine = machine
+      entryTime = entries.last { $0.proposedAt != .epoch }?.proposedAt ?? entryTime
     } catch {
       throw end(with: error)
     }

@@ -11,6 +11,8 @@ package struct SurvivingState: Sendable {
   package var identity: LogIdentity
   /// The newest entry.
   package var last: LogPosition
+  /// The time of the newest entry or snapshot; nil if it is not known.
+  package var time: WallTime?
   /// The last entry that the directory knows to be committed.
   package var commit: LogIndex
   /// The membership after the newest entry.
@@ -54,6 +56,7 @@ package struct SurvivingState: Sendable {
       throw replay.fault ?? .log(error)
     }
     identity = written
+    time = replay.time == .epoch ? nil : replay.time
     membership = replay.origin.membership
     snapshot = try replay.takeMachine().snapshot
   }

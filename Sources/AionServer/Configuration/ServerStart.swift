@@ -92,6 +92,12 @@ struct ServerStart {
         "\(configuration.directory): there is no data here, and --must-exist is given; is the "
           + "disk mounted? Leave --must-exist out to begin a new data directory")
     }
+    guard !configuration.storage.mustExist else {
+      throw .configuration(
+        "\(configuration.directory): there is no data here, and --must-exist is given, so nothing "
+          + "is restored; is the disk mounted? To restore \(source), start once without "
+          + "--must-exist")
+    }
     guard case .alone = configuration.beginning else {
       throw .configuration(
         "--restore founds a group of one; let the other members --join it, with empty directories")
