@@ -268,6 +268,18 @@ struct ReportedProgressTests {
     #expect(world.table.applied(of: "learn") == 100)
   }
 
+  @Test("No learner is caught up while its leader is at position 0, in either kind of log")
+  func emptyLeader() {
+    for progress in [NodeProgress(applied: 0), NodeProgress(shards: [shard.key: 0])] {
+      report("lead", progress)
+      report("learn", progress)
+      #expect(!caughtUp)
+    }
+    report("lead", NodeProgress(shards: [shard.key: 1]))
+    report("learn", NodeProgress(shards: [shard.key: 1]))
+    #expect(caughtUp)
+  }
+
   @Test("A learner close behind is caught up, although its leader always reports after it")
   func closeBehind() {
     report("lead", NodeProgress(applied: 100))

@@ -5,9 +5,10 @@ extension LivenessTable {
   /// last report of its shard's leader that came before its own report.
   ///
   /// Reports count only while their nodes are watched and live, so the leader's report is never
-  /// older than its time to live. If the leader reports nothing, its learners are never caught up.
-  /// The leader's report must be the earlier one. Otherwise a learner that follows closely, but
-  /// reports shortly before its leader, would always be behind.
+  /// older than its time to live. If the leader reports nothing, or position zero, its learners are
+  /// not caught up: an empty learner has reached zero, too. The leader's report must be the earlier
+  /// one. Otherwise a learner that follows closely, but reports shortly before its leader, would
+  /// always be behind.
   public func caughtUpLearners(among shards: [ShardDescriptor]) -> Set<ReplicaCatchupKey> {
     var keys: Set<ReplicaCatchupKey> = []
     for shard in shards {
@@ -16,7 +17,7 @@ extension LivenessTable {
         guard let own = reports(of: placement.node)?.newest,
           let reached = own.progress.position(in: shard.key),
           let asked = target.report(by: own.time)?.progress.position(in: shard.key),
-          reached.hasReached(asked)
+          !asked.isZero, reached.hasReached(asked)
         else { continue }
         keys.insert(ReplicaCatchupKey(shard: shard.key, node: placement.node))
       }
@@ -27,6 +28,12 @@ extension LivenessTable {
   /// The last position that a node reported for the log that all its shards share.
   public func applied(of node: NodeID) -> ApplyPosition? {
     reports(of: node)?.newest?.progress.applied
+  }
+}
+
+extension ShardPosition {
+  fileprivate var isZero: Bool {
+    self == .inOwnLog(ApplyPosition(0)) || self == .inCommonLog(ApplyPosition(0))
   }
 }
 
