@@ -39,6 +39,11 @@ struct ReadingTests {
     #expect(refusal.hasPrefix("AIOND_\(key) = \"\(value)\" (environment): \(rest)"), "\(refusal)")
   }
 
+  @Test("A list may end with a comma or a semicolon", arguments: ["a,b,", "a, b;"])
+  func listEnd(list: String) {
+    #expect(read(["AIOND_CLUSTER_PEERS": list]).0.peers == ["a", "b"])
+  }
+
   @Test("Values at their limits are taken, white space around them aside")
   func limits() {
     let (low, _) = read([

@@ -53,6 +53,18 @@ struct ConfigurationTests {
     #expect(lists.maintenance.replicaBalance == ReplicaBalanceOptions())
   }
 
+  @Test("A semicolon ends any list, and never becomes part of an attribute's value")
+  func semicolons() throws {
+    let lists = try environment([
+      "AIONDB_SHARDING_PLACEMENT_REQUIRED_ATTRIBUTES": "disk=ssd;",
+      "AIONDB_SHARDING_LEASE_PREFERENCE_ATTRIBUTES": "region=eu;zone=a;,region=us ; ",
+      "AIONDB_SHARDING_PLACEMENT_SPREAD_ATTRIBUTES": "region,zone;",
+    ])
+    #expect(lists.policy.requiredAttributes == [.init(key: "disk", value: "ssd")])
+    #expect(lists.policy.leasePreferences.map(\.value) == ["eu", "a", "us"])
+    #expect(lists.spreadAttributes == ["region", "zone"])
+  }
+
   @Test("A trailing separator and repeated attributes change nothing")
   func repeated() throws {
     let lists = try environment([

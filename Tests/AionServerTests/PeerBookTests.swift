@@ -16,9 +16,15 @@ struct FoundingMemberTests {
 
   @Test(
     "A list that cannot be is refused, with the part that is wrong",
-    arguments: ["", "a", "a=", "=h:1", "a=h", "a=h:0", "a=h:1,", "a=h:1,a=h:2", "a=h:99999"])
+    arguments: ["", "a", "a=", "=h:1", "a=h", "a=h:0", "a=h:1,,", "a=h:1,a=h:2", "a=h:99999"])
   func refused(text: String) {
     #expect(throws: ServerFault.self) { try FoundingMember.list(text) }
+  }
+
+  @Test("The list of founders may end with a comma or a semicolon", arguments: [",", ";"])
+  func foundersEnd(end: String) throws {
+    #expect(try FoundingMember.list("a=h:1,b=h:2" + end) == FoundingMember.list("a=h:1,b=h:2"))
+    #expect(throws: ServerFault.self) { try FoundingMember.list(end) }
   }
 }
 

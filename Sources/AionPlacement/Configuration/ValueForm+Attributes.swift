@@ -7,7 +7,8 @@ extension ValueForm<[NodeAttributeConstraint]> {
       allowed: "key=value, separated by commas, such as disk=ssd,region=eu", brief: "key=value, …"
     ) { text throws(ValueComplaint) in
       var constraints: [NodeAttributeConstraint] = []
-      for item in text.items(separatedBy: ",") {
+      // No attribute of a node can have a semicolon in its value, so here it separates, too.
+      for item in text.listItems.flatMap({ $0.isEmpty ? [$0] : $0.items(separatedBy: ";") }) {
         let constraint = try NodeAttributeConstraint(parsing: item)
         if !constraints.contains(constraint) { constraints.append(constraint) }
       }
@@ -24,7 +25,7 @@ extension ValueForm<[String]> {
     let allowed = "up to \(limit) attribute names, separated by commas, such as region,zone"
     return ValueForm(allowed: allowed, brief: "name, …") { text throws(ValueComplaint) in
       var names: [String] = []
-      for name in text.items(separatedBy: ",") {
+      for name in text.listItems {
         guard !name.isEmpty else { throw ValueComplaint("a name is empty") }
         guard !name.contains(where: { "=:;".contains($0) }) else {
           throw ValueComplaint("\"\(name)\" is no name")
@@ -45,7 +46,7 @@ extension ValueForm<[NodeID: [NodeAttributeConstraint]]> {
     return ValueForm(allowed: allowed, brief: "node:key=value;…, …") {
       text throws(ValueComplaint) in
       var attributes: [NodeID: [NodeAttributeConstraint]] = [:]
-      for item in text.items(separatedBy: ",") {
+      for item in text.listItems {
         try parseNode(item, into: &attributes)
       }
       return attributes

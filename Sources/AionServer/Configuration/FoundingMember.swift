@@ -1,6 +1,7 @@
 public import AionModel
 import AionNode
 public import AionRPC
+import AionText
 
 /// One founding member of a group: `name=host:port`.
 public struct FoundingMember: Hashable, Sendable, CustomStringConvertible {
@@ -19,7 +20,8 @@ public struct FoundingMember: Hashable, Sendable, CustomStringConvertible {
   /// - Throws: `ServerFault.configuration`, which names the part that is wrong.
   public static func list(_ text: String) throws(ServerFault) -> [FoundingMember] {
     var members: [FoundingMember] = []
-    for part in text.split(separator: ",", omittingEmptySubsequences: false) {
+    let parts = text.listItems
+    for part in parts.isEmpty ? [text] : parts {
       let pair = part.split(separator: "=", maxSplits: 1)
       guard pair.count == 2, let name = try? NodeID(String(pair[0])),
         let address = Address(String(pair[1])), address.port > 0

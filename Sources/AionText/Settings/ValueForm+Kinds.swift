@@ -75,7 +75,7 @@ extension ValueForm {
     let allowed = "up to \(limit), separated by commas, each \(form.allowed)"
     return ValueForm(allowed: allowed, brief: "\(form.brief), …") { text throws(ValueComplaint) in
       var values: [Element] = []
-      for item in text.items(separatedBy: ",") {
+      for item in text.listItems {
         let value = try form.parse(item)
         guard !values.contains(value) else { throw ValueComplaint("\(item) stands twice") }
         values.append(value)

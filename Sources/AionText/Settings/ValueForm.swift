@@ -46,6 +46,13 @@ extension String {
     return items
   }
 
+  /// The items of a setting's list, which commas separate. A comma or a semicolon after the last
+  /// item is allowed.
+  package var listItems: [String] {
+    let text = trimmed
+    return (text.last == ";" ? String(text.dropLast()) : text).items(separatedBy: ",")
+  }
+
   /// `64 MiB` → (64, "MiB")
   package func numberAndUnit() throws(ValueComplaint) -> (Int, String) {
     let digits = prefix { $0.isASCII && $0.isNumber }

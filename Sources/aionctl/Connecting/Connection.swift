@@ -1,6 +1,7 @@
 import AionModel
 import AionOutput
 public import AionRPC
+import AionText
 public import ArgumentParser
 
 #if canImport(FoundationEssentials)
@@ -133,8 +134,8 @@ struct ServerList: ExpressibleByArgument {
   var addresses: [Address]
 
   init?(argument: String) {
-    let parts = argument.split(separator: ",")
-    addresses = parts.compactMap { Address(String($0)) }
+    let parts = argument.listItems.filter { !$0.isEmpty }
+    addresses = parts.compactMap { Address($0) }
     guard !parts.isEmpty, addresses.count == parts.count else { return nil }
   }
 }
