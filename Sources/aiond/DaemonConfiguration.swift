@@ -195,11 +195,12 @@ private struct DaemonAccess {
     }
     var found: [AccessToken] = []
     for line in lines where !line.isRemark {
-      let words = line.words()
-      guard words.count == 2, let role = AnonymousRole(rawValue: words[0])?.role else {
-        throw .configuration("tokens: line \(line.number) of \(tokenFile) is not 'role token'")
+      guard let token = AccessToken(line) else {
+        throw .configuration(
+          "tokens: line \(line.number) of \(tokenFile) is not 'role token' or 'role token "
+            + "name=NAME', with a NAME of up to \(AccessToken.nameLimit) letters, digits and .-_@")
       }
-      found.append(AccessToken(words[1], role: role))
+      found.append(token)
     }
     return found
   }

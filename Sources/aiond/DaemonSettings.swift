@@ -140,7 +140,7 @@ enum DaemonSettings {
     help: "A file with the serial numbers of revoked certificates, one to a line.")
   static let tokens = Setting(
     name("tokens"), .optional(.path), standard: nil,
-    help: "A file with a line 'role token' for each token: reader, writer or admin.")
+    help: "A file with a line 'role token [name=NAME]' for each token: reader, writer or admin.")
   static let anonymous = Setting(
     name("anonymous"), .optional(.choice), standard: AnonymousRole?.none,
     standardInWords: "admin without TLS, none with it",

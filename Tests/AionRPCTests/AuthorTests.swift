@@ -25,4 +25,26 @@ struct AuthorTests {
     }
     await endpoint.close()
   }
+
+  @Test("A token is recorded by its name, else by its line or place, and never by its secret")
+  func tokens() async throws {
+    let host = TestHost(1) { _, client, _ in
+      .answer([UInt8]((client.origin.author?.credential ?? "").utf8))
+    }
+    var tokens = ["x", "y", "z"].map { AccessToken($0, role: .admin) }
+    tokens[0].name = "ops"
+    tokens[1].line = 7
+    let endpoint = try await Endpoint.start(for: host) { [tokens] in
+      $0.policy = AccessPolicy(
+        tokens: tokens, anonymousRole: nil, requiresReplicaCertificate: false)
+    }
+    let expected = [("x", #"token "ops""#), ("y", "token of line 7"), ("z", "token number 3")]
+    for (token, credential) in expected {
+      let client = try await ClientConnection.open(to: endpoint.address, as: "b", token: token)
+      let answer = try await client.call(Request([], timeout: .seconds(3_600)))
+      #expect(String(decoding: answer, as: UTF8.self) == credential)
+      client.close()
+    }
+    await endpoint.close()
+  }
 }

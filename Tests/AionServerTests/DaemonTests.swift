@@ -95,6 +95,7 @@ struct DaemonTests {
     "So is a file of tokens that is none, with its line, and one without an end at once",
     arguments: [
       ("# a\r\nadmin sesame\r\nadmin open sesame\r\n", "line 3 of FILE is not 'role token'"),
+      ("admin sesame name=ops\nadmin other name=\n", "line 2 of FILE is not 'role token'"),
       ("reader look\radmin\u{0}", "FILE, line 2: a NUL character; save the file as UTF-8"),
       (nil, "/dev/zero is longer than 16 MiB"),
     ])

@@ -30,6 +30,10 @@ public struct AccessPolicy: Sendable {
 /// A secret that gives its owner a role.
 public struct AccessToken: Sendable {
   public var role: ClientRole
+  /// The name that the log records as the author of changes. It is no secret.
+  public var name: String?
+  /// The token's line in its file, which the log records if there is no name.
+  package var line: Int?
   let secret: [UInt8]
 
   public init(_ secret: String, role: ClientRole) {
@@ -73,8 +77,8 @@ extension AccessPolicy {
       return nil
     case .client(_, let token):
       if let token {
-        guard let role = role(of: token) else { throw .unauthenticated("unknown token") }
-        return role
+        guard let place = place(of: token) else { throw .unauthenticated("unknown token") }
+        return tokens[place].role
       }
       let roles = [certificate?.clientRole, anonymousRole]
       guard let role = roles.compactMap({ $0 }).max() else {
@@ -84,10 +88,20 @@ extension AccessPolicy {
     }
   }
 
-  private func role(of token: String) -> ClientRole? {
+  /// Words that tell a token from the others, and reveal nothing of its secret.
+  func credential(of token: String) -> String {
+    // The policy may have been renewed since the token was accepted.
+    guard let place = place(of: token) else { return "token" }
+    if let name = tokens[place].name { return "token \"\(name)\"" }
+    return tokens[place].line.map { "token of line \($0)" } ?? "token number \(place + 1)"
+  }
+
+  private func place(of token: String) -> Int? {
     let shown = [UInt8](token.utf8)
     // Compares every token, whichever matches, so that the time taken reveals nothing.
-    return tokens.reduce(nil) { found, token in token.matches(shown) ? token.role : found }
+    return tokens.indices.reduce(nil) { found, place in
+      tokens[place].matches(shown) ? place : found
+    }
   }
 }
 

@@ -152,7 +152,7 @@ final class HostConversation: Conversation {
 
   /// The credential that a client was accepted with, for people.
   private func credential(of hello: Hello, _ certificate: Certificate?) -> String {
-    if case .client(_, _?) = hello.caller { return "token" }
+    if case .client(_, let token?) = hello.caller { return keyring.policy.credential(of: token) }
     return certificate?.credential ?? ""
   }
 
