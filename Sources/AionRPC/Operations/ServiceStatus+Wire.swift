@@ -27,6 +27,7 @@ extension ServiceStatus: WireMessage {
     for drain in drains { writer.message(20) { drain.encode(into: &$0) } }
     if let followers { writer.message(21) { followers.encode(into: &$0) } }
     if let postgres { writer.message(22) { postgres.encode(into: &$0) } }
+    for node in unfitNodes { writer.message(23) { node.encode(into: &$0) } }
   }
 
   package init(from reader: inout WireReader) throws(WireError) {
@@ -62,6 +63,7 @@ extension ServiceStatus: WireMessage {
       case 22:
         var nested = try reader.message(field)
         postgres = try Primary(from: &nested)
+      case 23: unfitNodes.append(try UnfitNode(MessageFields(try reader.message(field))))
       default: try reader.skip(field)
       }
     }
@@ -97,6 +99,20 @@ extension ServiceStatus.Drain {
       node: try fields.node(1), replicasLeft: Int(clamping: try fields.number(2)),
       obstacle: obstacle.isEmpty ? nil : obstacle)
     isManual = try fields.number(4) != 0
+  }
+}
+
+extension ServiceStatus.UnfitNode {
+  fileprivate func encode(into writer: inout WireWriter) {
+    writer.string(1, node.name)
+    writer.varint(2, UInt64(clamping: voters))
+    writer.string(3, missing)
+  }
+
+  fileprivate init(_ fields: MessageFields) throws(WireError) {
+    self.init(
+      node: try fields.node(1), voters: Int(clamping: try fields.number(2)),
+      missing: try fields.text(3))
   }
 }
 

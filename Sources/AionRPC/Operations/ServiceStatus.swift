@@ -51,6 +51,21 @@ public struct ServiceStatus: Hashable, Sendable {
     }
   }
 
+  /// A node that has voters although it lacks a required attribute.
+  public struct UnfitNode: Hashable, Sendable {
+    public var node: NodeID
+    /// The voters on it, of all databases.
+    public var voters: Int
+    /// The attributes that it lacks, as `key=value`, separated by commas.
+    public var missing: String
+
+    public init(node: NodeID, voters: Int, missing: String) {
+      self.node = node
+      self.voters = voters
+      self.missing = missing
+    }
+  }
+
   public var cluster: ClusterID
   /// The member that reports this status.
   public var replica: PeerIdentity
@@ -86,6 +101,8 @@ public struct ServiceStatus: Hashable, Sendable {
   public var featureLevel = FeatureLevel.first
   /// Nodes that are being drained, by name.
   public var drains: [Drain] = []
+  /// The nodes that have voters although they lack an attribute that this member requires.
+  public var unfitNodes: [UnfitNode] = []
   /// PostgreSQL clients that follow the catalog here; nil where the member has no address for them.
   public var followers: Streams?
   /// A PostgreSQL whose standbys are on nodes; nil where the member asks none.

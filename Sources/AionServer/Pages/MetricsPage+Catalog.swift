@@ -90,6 +90,15 @@ extension MetricsPage {
     }
   }
 
+  mutating func add(_ misplaced: ArraySlice<MisplacedVoters>) {
+    let name = Self.replication + "node_misplaced_voters"
+    page.family(
+      name, .gauge, "Voter replicas on a node that lacks a required attribute; such nodes only.")
+    for voters in misplaced {
+      page.sample(name, [("node", voters.node.name), ("node_id", voters.node.name)], voters.count)
+    }
+  }
+
   private func labels(of node: NodeReplicationStatus) -> [(name: String, value: String)] {
     [
       ("node", node.node.name), ("node_id", node.node.name),

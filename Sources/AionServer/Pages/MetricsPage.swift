@@ -33,6 +33,7 @@ struct MetricsPage {
     addReplication(replication.totals(of: snapshot))
     addReplication(of: NodeReplicationStatus.all(in: snapshot).prefix(Self.sampleLimit))
     addReplication(of: replication.shards(of: snapshot, atMost: Self.sampleLimit))
+    add(replication.misplacedVoters(in: snapshot).prefix(Self.sampleLimit))
     addDrains(replication.drains(in: snapshot))
     addProblems(health)
     addTwins(health.twins)

@@ -36,6 +36,11 @@ final class ReplicationRecord: Sendable {
     ).shards
   }
 
+  /// The nodes that have voters although they lack a required attribute.
+  func misplacedVoters(in snapshot: ClusterSnapshot) -> [MisplacedVoters] {
+    MisplacedVoters.all(in: snapshot, policy: sharding.policy)
+  }
+
   /// The nodes that are being drained and are not empty.
   func drains(in snapshot: ClusterSnapshot) -> [DrainStatus] {
     // Count the shards only if a node is being drained.

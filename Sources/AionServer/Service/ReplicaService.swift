@@ -109,6 +109,11 @@ struct ReplicaService: ControlPlaneService {
       plane.status(), replica: switchboard.identity, book: switchboard.book,
       problem: switchboard.health?.problems.first { $0.kind != .behind }?.text)
     status.drains = await drains(in: plane.snapshot())
+    status.unfitNodes = switchboard.replication.misplacedVoters(in: plane.snapshot()).map {
+      ServiceStatus.UnfitNode(
+        node: $0.node, voters: $0.count,
+        missing: $0.missing.map(\.description).joined(separator: ","))
+    }
     status.followers = switchboard.followers.map { ServiceStatus.Streams($0) }
     status.postgres = switchboard.watch.standbys.map { ServiceStatus.Primary($0) }
     return status

@@ -63,6 +63,9 @@ struct GroupReport {
     (best?.drains ?? []).filter { $0.obstacle != nil }
   }
 
+  /// The nodes of the database that have voters although they lack a required attribute.
+  var unfitNodes: [ServiceStatus.UnfitNode] { best?.unfitNodes ?? [] }
+
   var verdict: Verdict {
     // A former leader that is stalled may not know of its successor, which has a later term.
     if !isLed || best?.role == .leader && best?.problem != nil { return .down }

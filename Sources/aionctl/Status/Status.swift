@@ -14,7 +14,9 @@ struct Status: AsyncParsableCommand {
 
       A node of the database that is being drained has a line of its own, with the ROLE draining, \
       if replicas cannot move away from it, or if nothing moves them automatically; the latter is \
-      no problem for --check. PROBLEM says why, and what to do.
+      no problem for --check. PROBLEM says why, and what to do. A node that has voters although \
+      it lacks a required attribute has a line with the ROLE unfit, which is no problem for \
+      --check either.
 
       -o json lists only servers. aionctl members has the members whose addresses are not known, \
       and aionctl nodes the nodes that are being drained.
@@ -86,7 +88,8 @@ struct Status: AsyncParsableCommand {
     return sheet
   }
 
-  /// Adds members whose addresses are not known, and nodes that maintenance does not empty.
+  /// Adds members whose addresses are not known, nodes that maintenance does not empty, and
+  /// nodes that lack a required attribute.
   private func addOthers(in report: GroupReport, to sheet: inout Sheet) {
     for member in report.lostMembers {
       // A member whose name is known has found its group, and lacks only an address of its own.
@@ -101,6 +104,13 @@ struct Status: AsyncParsableCommand {
       sheet.add(
         replica: .none, name: drain.node.name, role: "draining",
         problem: drain.isBlocked ? "it does not get empty: \(obstacle)" : obstacle)
+    }
+    for unfit in report.unfitNodes {
+      let voters = unfit.voters == 1 ? "1 voter" : "\(unfit.voters) voters"
+      sheet.add(
+        replica: .none, name: unfit.node.name, role: "unfit",
+        problem: "it lacks \(unfit.missing) and has \(voters); maintenance moves voters to nodes "
+          + "that have all required attributes")
     }
   }
 }

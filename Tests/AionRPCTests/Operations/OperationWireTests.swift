@@ -74,6 +74,7 @@ struct OperationWireTests {
       .init(node: "m", replicasLeft: 0),
     ]
     status.drains[1].isManual = true
+    status.unfitNodes = [.init(node: "b", voters: 2, missing: "disk=ssd")]
     let streams = ServiceStatus.Streams(
       started: 1, succeeded: 2, failed: 3, reconnects: 4, bytes: 5, statusUpdates: 6)
     status.followers = streams
