@@ -58,13 +58,33 @@ public struct ChangeOrigin: Hashable, Sendable {
   /// The reason that a person or a planner gave.
   public var cause: String? { text(4) }
 
-  /// The reason for the change to one shard. A planner's cause has a line for each shard; any other
-  /// cause is returned as a whole.
+  /// The reason for the change to one shard. A planner's cause has a line for each shard, and may
+  /// end with the cause of the client that asked for the pass; any other cause is returned as a
+  /// whole.
   public func cause(of shard: ShardKey) -> String? {
     guard let cause else { return nil }
     let start = "\(shard): "
-    let line = cause.split(separator: "\n").first { $0.hasPrefix(start) }
-    return line.map { String($0.dropFirst(start.count)) } ?? cause
+    let lines = cause.split(separator: "\n", omittingEmptySubsequences: false)
+    let end = lines.firstIndex { $0.hasPrefix(Self.requestPrefix) } ?? lines.endIndex
+    guard let line = lines[..<end].first(where: { $0.hasPrefix(start) }) else { return cause }
+    let request = end < lines.endIndex ? "; " + lines[end...].joined(separator: "\n") : ""
+    return String(line.dropFirst(start.count)) + request
+  }
+
+  private static let requestPrefix = "requested: "
+
+  /// The origin of a planner's change that this client has asked for: the client's author, and the
+  /// planner's lines before the client's cause. The last lines are left out if there is no room.
+  package func withPlans(_ plans: String?) -> ChangeOrigin {
+    guard let cause else { return ChangeOrigin(author: author, cause: plans) }
+    let request = Self.requestPrefix + cause
+    var kept = ""
+    for line in (plans ?? "").split(separator: "\n") {
+      let length = kept.utf8.count + line.utf8.count + 1 + request.utf8.count
+      guard length <= Self.causeLimit.bytes else { break }
+      kept += "\(line)\n"
+    }
+    return ChangeOrigin(author: author, cause: kept.isEmpty ? cause : kept + request)
   }
 
   /// nil if the field is missing or the bytes cannot be decoded.

@@ -13,8 +13,16 @@ extension RemoteControlPlane {
   public func maintain(
     _ database: DatabaseID, isDryRun: Bool = false
   ) async throws(ClusterError) -> [MaintenanceStep] {
-    let request = MaintenanceRequest(database: database, isDryRun: isDryRun)
-    return try await timed { () async throws(ClusterError) in
+    try await maintain(database, isDryRun: isDryRun, because: nil)
+  }
+
+  /// The same with a reason, which the log records beside those of the planners.
+  public func maintain(
+    _ database: DatabaseID, isDryRun: Bool = false, because cause: String?
+  ) async throws(ClusterError) -> [MaintenanceStep] {
+    var request = MaintenanceRequest(database: database, isDryRun: isDryRun)
+    request.cause = cause
+    return try await timed { [request] () async throws(ClusterError) in
       try await self.link.maintain(request)
     }
   }

@@ -12,6 +12,7 @@ extension MaintenanceRequest: WireMessage {
     writer.message(Self.number) {
       $0.varint(1, database.rawValue)
       $0.bool(2, isDryRun)
+      $0.string(3, cause ?? "")
     }
   }
 
@@ -25,6 +26,8 @@ extension MaintenanceRequest: WireMessage {
       let fields = MessageFields(try reader.message(field))
       self.init(
         database: DatabaseID(try fields.number32(1)), isDryRun: try fields.number(2) != 0)
+      let cause = try fields.text(3)
+      self.cause = cause.isEmpty ? nil : cause
       return
     }
     throw reader.missing(Self.number)

@@ -1,3 +1,4 @@
+public import AionCatalog
 public import AionModel
 
 /// Asks the leader for one pass of maintenance over the shards of a database, by the policy that
@@ -9,6 +10,10 @@ public struct MaintenanceRequest: Hashable, Sendable {
   public var database: DatabaseID
   /// Whether the pass runs on a copy of the state, to see its plans only.
   public var isDryRun: Bool
+  /// The client's reason, which the log records beside those of the planners.
+  public var cause: String?
+  /// The client, as the server identified it. It is never sent.
+  public internal(set) var author: ChangeOrigin.Author?
 
   public init(database: DatabaseID, isDryRun: Bool) {
     self.database = database

@@ -145,9 +145,10 @@ extension OperationServer {
       return .failure(.forbidden(needs: request.neededRole, has: client.role))
     }
     do throws(ClusterError) {
+      let signed = try request.signed(by: client)
       // Planning for many shards takes long.
       let steps = try await withTaskExecutorPreference(globalConcurrentExecutor) {
-        () throws(ClusterError) in try await service.maintain(request)
+        () throws(ClusterError) in try await service.maintain(signed)
       }
       try await send(steps, through: items)
       return .answer(OperationAnswer.status(await service.status()).encoded())
@@ -243,15 +244,28 @@ extension CommandBatch {
     var signed = self
     signed.origin = client.origin
     guard let cause = origin?.cause else { return signed }
-    guard cause.utf8.count <= ChangeOrigin.causeLimit.bytes else {
-      throw .other(
-        sqlState: "54000",
-        message: "a cause may take \(ChangeOrigin.causeLimit), this one takes "
-          + "\(ByteCount(cause.utf8.count))")
-    }
+    try checkLength(ofCause: cause)
     signed.origin = ChangeOrigin(author: client.origin.author, cause: cause)
     return signed
   }
+}
+
+extension MaintenanceRequest {
+  /// The request with the client's verified identity as its author.
+  fileprivate func signed(by client: ClientIdentity) throws(ClusterError) -> MaintenanceRequest {
+    if let cause { try checkLength(ofCause: cause) }
+    var signed = self
+    signed.author = client.origin.author
+    return signed
+  }
+}
+
+private func checkLength(ofCause cause: String) throws(ClusterError) {
+  guard cause.utf8.count > ChangeOrigin.causeLimit.bytes else { return }
+  throw .other(
+    sqlState: "54000",
+    message: "a cause may take \(ChangeOrigin.causeLimit), this one takes "
+      + "\(ByteCount(cause.utf8.count))")
 }
 
 extension ClusterSnapshot {

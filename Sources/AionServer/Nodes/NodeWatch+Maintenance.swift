@@ -8,11 +8,19 @@ import Logging
 extension NodeWatch {
   /// Runs one maintenance pass over a database with the server's policy. Promotes learners that
   /// have caught up, according to their nodes or to the PostgreSQL primary.
+  ///
+  /// - Parameter origin: The client that has asked for the pass, and its cause.
   @discardableResult
   func maintain(
-    _ database: DatabaseID, under leading: Leading
+    _ database: DatabaseID, under leading: Leading, for origin: ChangeOrigin? = nil
   ) async throws(ClusterError) -> ReplicationMaintenanceOutcome {
-    let outcome = try await pass(over: database, on: leading.plane, under: leading)
+    let outcome =
+      if let origin {
+        try await pass(
+          over: database, on: RequestedPlane(leading.plane, by: origin), under: leading)
+      } else {
+        try await pass(over: database, on: leading.plane, under: leading)
+      }
     meters.count(outcome)
     guard !outcome.isEmpty else { return outcome }
     for line in outcome.description.split(separator: "\n") {
@@ -61,7 +69,8 @@ extension ReplicaService {
       if request.isDryRun {
         try await switchboard.watch.planMaintenance(of: database, under: leading)
       } else {
-        try await switchboard.watch.maintain(database, under: leading)
+        try await switchboard.watch.maintain(
+          database, under: leading, for: ChangeOrigin(author: request.author, cause: request.cause))
       }
     return outcome.steps(isDryRun: request.isDryRun)
   }

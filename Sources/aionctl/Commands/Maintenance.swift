@@ -22,7 +22,7 @@ struct Maintenance: AsyncParsableCommand {
     try await connection.show { plane in
       let id = try await id(on: plane)
       var sheet = Sheet("step", "status", "plan")
-      for step in try await plane.maintain(id, isDryRun: !apply) {
+      for step in try await plane.maintain(id, isDryRun: !apply, because: connection.because) {
         sheet.add(.text(step.kind), .text(step.status), .text(step.plan))
       }
       return sheet

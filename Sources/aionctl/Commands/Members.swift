@@ -43,7 +43,7 @@ struct Members: AsyncParsableCommand {
 
     func run() async throws {
       let peer = PeerIdentity(replica: ReplicaID(member), name: name, address: "\(address)")
-      try await connection.show { Members.sheet(of: try await $0.manage(.add(peer))) }
+      try await connection.manage { Members.sheet(of: try await $0.manage(.add(peer))) }
     }
   }
 
@@ -54,7 +54,7 @@ struct Members: AsyncParsableCommand {
     @OptionGroup var connection: Connection
 
     func run() async throws {
-      try await connection.show {
+      try await connection.manage {
         Members.sheet(of: try await $0.manage(.promote(ReplicaID(member))))
       }
     }
@@ -68,7 +68,7 @@ struct Members: AsyncParsableCommand {
     @OptionGroup var connection: Connection
 
     func run() async throws {
-      try await connection.show {
+      try await connection.manage {
         Members.sheet(of: try await $0.manage(.remove(ReplicaID(member))))
       }
     }
@@ -83,7 +83,7 @@ struct Members: AsyncParsableCommand {
     @OptionGroup var connection: Connection
 
     func run() async throws {
-      try await connection.show { plane in
+      try await connection.manage { plane in
         let target = member.map { ReplicaID($0) }
         let status = try await plane.manage(.transferLeadership(to: target))
         let next = await plane.nextLeadersStatus(after: status.replica.replica)

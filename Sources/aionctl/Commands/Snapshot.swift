@@ -129,7 +129,7 @@ struct Compact: AsyncParsableCommand {
   @OptionGroup var connection: Connection
 
   func run() async throws {
-    try await connection.show { plane in
+    try await connection.manage { plane in
       _ = try await plane.status()
       var sheet = Sheet("address", "replica", "snapshot")
       for address in plane.addresses {

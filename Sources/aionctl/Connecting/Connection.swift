@@ -66,7 +66,9 @@ struct Connection: ParsableArguments {
   var context: String?
 
   @Option(
-    help: "The reason for the change. The log keeps it; changes and shards why show it.")
+    help: """
+      The reason for a change of the catalog. The log keeps it; changes and shards why show it.
+      """)
   var because: String?
 
   @OptionGroup var printing: Printing
@@ -118,6 +120,15 @@ struct Connection: ParsableArguments {
   /// process.
   func show(_ body: (RemoteControlPlane) async throws -> Sheet) async throws {
     printing.print(try await run(body))
+  }
+
+  /// As `show`, for a change of the group or of its members, which has no place for a cause.
+  func manage(_ body: (RemoteControlPlane) async throws -> Sheet) async throws {
+    if because != nil {
+      StandardError.print(
+        "aionctl: --because is not recorded: the log keeps reasons for changes of the catalog only")
+    }
+    try await show(body)
   }
 }
 

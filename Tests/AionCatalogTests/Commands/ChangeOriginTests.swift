@@ -35,6 +35,18 @@ struct ChangeOriginTests {
     #expect(ChangeOrigin(cause: "ticket 812").cause(of: keys[1]) == "ticket 812")
   }
 
+  @Test("A pass that a client has asked for has its author, and its cause beside each reason")
+  func requested() {
+    let keys = (1...2).map { ShardKey(database: 2, relation: 16_384, shard: ShardID($0)) }
+    let plans = "\(keys[0]): node a is down\n\(keys[1]): node b is full"
+    let origin = ChangeOrigin(author: author, cause: "ticket 5").withPlans(plans)
+    #expect(origin.author == author)
+    #expect(origin.cause(of: keys[0]) == "node a is down; requested: ticket 5")
+    #expect(ChangeOrigin(author: author).withPlans(plans).cause == plans)
+    let longest = String(repeating: "x", count: ChangeOrigin.causeLimit.bytes)
+    #expect(ChangeOrigin(cause: longest).withPlans(plans).cause == longest)
+  }
+
   @Test("Bytes that are none say nothing")
   func nonsense() throws {
     var generator = SplitMix64(seed: 5)

@@ -133,10 +133,11 @@ struct OperationWireTests {
 
   @Test("A request for maintenance comes back as it was, and is no operation")
   func maintenance() throws {
-    let requests = [
+    var requests = [
       MaintenanceRequest(database: 0, isDryRun: false),
       MaintenanceRequest(database: 7, isDryRun: true),
     ]
+    requests[1].cause = "ticket 5"
     for request in requests {
       #expect(try MaintenanceRequest(decoding: request.encoded()) == request)
       #expect((try? Operation(decoding: request.encoded())) == nil)

@@ -1,6 +1,7 @@
 import AionModel
 import AionRPC
 import ClusterRig
+import Foundation
 import Testing
 
 @Suite("Maintenance that a client asks for", .serialized, .timeLimit(.minutes(5)))
@@ -53,6 +54,48 @@ struct AskedMaintenanceTests {
       #expect(try await plane.maintain(1).isEmpty, "it stages no learners, and repairs nothing")
       await #expect(throws: ClusterError.unknownDatabase(.id(9))) { try await plane.maintain(9) }
       await plane.close()
+    }
+  }
+
+  @Test("Its changes have the client as their author, and the client's cause beside the planner's")
+  func origin() async throws {
+    let path = FileManager.default.temporaryDirectory.appending(path: "aion-\(UUID())").path
+    let (tokens, token) = (path + ".tokens", path + ".token")
+    defer { for file in [tokens, token] { try? FileManager.default.removeItem(atPath: file) } }
+    try "# ours\nadmin sesame name=ops\n".write(toFile: tokens, atomically: true, encoding: .utf8)
+    try "sesame\n".write(toFile: token, atomically: true, encoding: .utf8)
+    try await ClusterRig.run(founders: 1, options: ["--tokens", tokens]) { rig in
+      let plane = rig.client()
+      try await plane.bootstrapDefault(owner: "ada")
+      try await prepare(plane)
+      await plane.close()
+      let access = ["-s", "\(rig.addresses[0])", "--token-file", token]
+      let made = try await Ended(
+        "aionctl", ["maintenance", "1", "--apply", "--because", "ticket 5"] + access)
+      #expect(made.status == 0, "\(made)")
+      let why = try await Ended("aionctl", ["shards", "why", "1/7/0"] + access)
+      let last = why.output.split(separator: "\n").last ?? ""
+      #expect(last.contains(#"admin, token "ops", from 127.0.0.1"#), "\(why)")
+      #expect(last.contains("is being drained; requested: ticket 5"), "\(why)")
+    }
+  }
+
+  @Test("The status and the metrics name a node that has voters and lacks a required attribute")
+  func unfit() async throws {
+    let settings = [
+      "AIONDB_SHARDING_PLACEMENT_REQUIRED_ATTRIBUTES": "disk=ssd",
+      "AIONDB_SHARDING_NODE_ATTRIBUTES": "a:disk=ssd,c:disk=ssd",
+    ]
+    try await ClusterRig.run(founders: 1, settings: settings) { rig in
+      let plane = rig.client()
+      try await prepare(plane)
+      let unfit = try await plane.status().unfitNodes
+      #expect(unfit == [ServiceStatus.UnfitNode(node: "b", voters: 1, missing: "disk=ssd")])
+      await plane.close()
+      let status = try await Ended("aionctl", ["status", "-s", "\(rig.addresses[0])"])
+      #expect(status.output.contains("it lacks disk=ssd and has 1 voter;"), "\(status)")
+      let metrics = try await rig.answeredPage("/metrics", of: 1).text
+      #expect(metrics.contains(#"node_misplaced_voters{node="b",node_id="b"} 1"#))
     }
   }
 }
