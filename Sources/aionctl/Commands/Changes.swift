@@ -10,12 +10,17 @@ struct Changes: AsyncParsableCommand {
     abstract: "List changes, one line each.",
     discussion: """
       Without --from the list begins with the next change, so it needs --follow. A server keeps a \
-      limited number of changes; if older ones are asked for, it refuses and names the first index \
-      that it has. Opening and closing a client's session are changes, too; a table leaves them \
-      out. In JSON a change has its commands both as text and as fields.
+      limited number of changes. --from 0 begins with the oldest of them, and prints its index to \
+      standard error if older ones are gone; any other index before it is refused. Opening and \
+      closing a client's session are changes, too; a table leaves them out. In JSON a change has \
+      its commands both as text and as fields.
+
+      A dropped database is found by its name while the server keeps the change that gave it the \
+      name. With --from, --node shows that a replica has left the node if that change names the \
+      node, or if the server keeps an earlier change that places the replica there.
       """)
 
-  @Option(help: "The first index.") var from: UInt64?
+  @Option(help: "The first index; 0 for the oldest change that is kept.") var from: UInt64?
   @Option(help: "Only changes of this shard, database/relation/number.") var shard: ShardName?
   @Option(
     help: "Only changes of this node and of shards on it.", transform: { try NodeID($0) })
@@ -34,50 +39,78 @@ struct Changes: AsyncParsableCommand {
   func run() async throws {
     try await connection.run { plane in
       let now = try await plane.answer(to: .versions).index
-      // Indexes begin at 1. 0 means all changes.
-      let start = from.map { LogIndex(max($0, 1)) } ?? now.next
-      let filter = try await filter(on: plane)
-      guard follow || start <= now else {
-        if from != nil { return }
-        let newest = now == .zero ? "there is no change yet" : "the newest change is \(now)"
-        return StandardError.print(
-          "aionctl: \(newest); list earlier ones with --from, or wait for new ones with --follow")
+      var filter = try await ChangeFilter(shard: shard, node: node, database: database, on: plane)
+      guard let from else { return try await listNew(after: now, &filter, on: plane) }
+      // Indexes begin at 1.
+      let start = LogIndex(max(from, 1))
+      if filter.learns {
+        try await plane.forEachKeptChange(through: min(start.previous, now)) {
+          _ = filter.accepts($0)
+        }
       }
-      var next = start
-      while true {
-        do {
-          try await plane.follow(from: next) { page in
-            for change in page.changes where follow || change.index <= now {
-              if filter.accepts(change) { print(change) }
-            }
-            next = max(next, page.through.next)
-            return follow || next <= now
+      try await list(from: start, through: follow ? nil : now, &filter, on: plane)
+      try filter.requireKnownShard()
+      if let unknown = filter.unknownDatabase { StandardError.print("aionctl: \(unknown.message)") }
+    }
+  }
+
+  private func listNew(
+    after now: LogIndex, _ filter: inout ChangeFilter, on plane: RemoteControlPlane
+  ) async throws {
+    try filter.requireKnownShard()
+    guard follow else {
+      let newest = now == .zero ? "there is no change yet" : "the newest change is \(now)"
+      return StandardError.print(
+        "aionctl: \(newest); list earlier ones with --from, or wait for new ones with --follow")
+    }
+    var start = now.next
+    if node != nil {
+      let state = try await plane.snapshot()
+      filter.begin(at: state)
+      start = state.applied.next
+    }
+    try await list(from: start, through: nil, &filter, on: plane)
+  }
+
+  /// - Parameter last: nil to go on for ever.
+  private func list(
+    from start: LogIndex, through last: LogIndex?, _ filter: inout ChangeFilter,
+    on plane: RemoteControlPlane
+  ) async throws {
+    func isWanted(_ index: LogIndex) -> Bool { last.map { index <= $0 } ?? true }
+    // Only the beginning may be missing: a gap in the list is refused.
+    var (next, maySkip) = (start, from == 0)
+    while isWanted(next) {
+      do throws(ClusterError) {
+        try await plane.follow(from: next) { page in
+          for change in page.changes where isWanted(change.index) {
+            if filter.accepts(change) { print(change) }
           }
-        } catch ClusterError.cancelled where !follow && next > now {
-          return
-        } catch ClusterError.unreachable where follow {
+          (next, maySkip) = (max(next, page.through.next), false)
+          return isWanted(next)
+        }
+      } catch {
+        switch error {
+        case .compacted(_, let oldest) where maySkip && oldest > next:
+          next = oldest
+          Self.sayOldest(oldest)
+        case .cancelled where !isWanted(next): return
+        case .unreachable where follow:
           // With --follow, the loop goes on at another server when one is lost. This call fails if
           // there is no other.
           _ = try await plane.answer(to: .versions)
+        default: throw error
         }
       }
     }
   }
 
-  private func filter(on plane: RemoteControlPlane) async throws(ClusterError) -> ChangeFilter {
-    var filter = ChangeFilter()
-    filter.node = node
-    if let shard { filter.shard = try await plane.key(of: shard) }
-    switch database {
-    case .id(let id)?:
-      filter.database = DatabaseSubject(ids: [try await plane.id(of: .id(id))], name: nil)
-    case .name(let name)?:
-      // A dropped database can be found by its name only.
-      let id = try? await plane.id(of: .name(name))
-      filter.database = DatabaseSubject(ids: id.map { [$0] } ?? [], name: name)
-    case nil: break
-    }
-    return filter
+  /// Says from which index on changes are known, unless all are.
+  static func sayOldest(_ oldest: LogIndex) {
+    guard oldest > LogIndex(1) else { return }
+    StandardError.print(
+      "aionctl: changes before entry \(oldest) are no longer kept by this server; aionlog history "
+        + "reads those that are still in the log")
   }
 
   private func print(_ change: Change) {
@@ -115,21 +148,6 @@ struct Changes: AsyncParsableCommand {
     var text = JSONText()
     text.object(fields) { $1(&$0) }
     return text.string
-  }
-}
-
-/// Selects changes. A property that is nil selects all.
-struct ChangeFilter {
-  var shard: ShardKey?
-  var node: NodeID?
-  var database: DatabaseSubject?
-
-  func accepts(_ change: Change) -> Bool {
-    guard shard != nil || node != nil || database != nil else { return true }
-    return change.batch.commands.contains { command in
-      (shard.map { command.concerns($0) } ?? true) && (node.map { command.concerns($0) } ?? true)
-        && (database.map { command.concerns($0) } ?? true)
-    }
   }
 }
 

@@ -21,15 +21,18 @@ extension Shards {
     func run() async throws {
       var (start, isUnknown) = (LogIndex(1), false)
       try await connection.show { plane in
-        let key = try await plane.key(of: shard)
-        var found: [Change] = []
-        start = try await plane.forEachKeptChange { change in
-          let isAbout = change.batch.commands.contains { $0.concerns(key) }
-          if isAbout { found.append(change) }
+        var filter = try await ChangeFilter(shard: shard, on: plane)
+        var found: [(change: Change, key: ShardKey)] = []
+        let now = try await plane.answer(to: .versions).index
+        start = try await plane.forEachKeptChange(through: now) { change in
+          if filter.accepts(change), let key = filter.shard(in: change) {
+            found.append((change, key))
+          }
         }
+        try filter.requireKnownShard()
         isUnknown = found.isEmpty
         var sheet = Sheet("index", "time", "author", "cause", "change")
-        for change in found {
+        for (change, key) in found {
           let origin = change.batch.origin
           let commands = change.batch.commands.filter { $0.concerns(key) }
           sheet.add(
@@ -41,10 +44,7 @@ extension Shards {
         return sheet
       }
       if isUnknown { StandardError.print("aionctl: no change of this shard is known here") }
-      if start > LogIndex(1) {
-        StandardError.print(
-          "aionctl: changes before entry \(start) are no longer kept by this server")
-      }
+      Changes.sayOldest(start)
     }
   }
 }
@@ -52,35 +52,5 @@ extension Shards {
 extension Change {
   fileprivate var refusal: String {
     if case .failure(let error) = outcome { " (refused: \(error.message))" } else { "" }
-  }
-}
-
-extension RemoteControlPlane {
-  /// Calls `body` for each change that the server still has, up to the current index.
-  ///
-  /// - Returns: The first index from which on no change is missing.
-  fileprivate func forEachKeptChange(
-    _ body: (Change) -> Void
-  ) async throws(ClusterError) -> LogIndex {
-    let now = try await answer(to: .versions).index
-    var (start, next) = (LogIndex(1), LogIndex(1))
-    while next <= now {
-      do throws(ClusterError) {
-        try await follow(from: next) { page in
-          for change in page.changes where change.index <= now && change.index >= next {
-            body(change)
-          }
-          next = max(next, page.through.next)
-          return next <= now
-        }
-      } catch {
-        switch error {
-        case .compacted(_, let oldest) where oldest > next: (start, next) = (oldest, oldest)
-        case .cancelled where next > now: break
-        default: throw error
-        }
-      }
-    }
-    return start
   }
 }

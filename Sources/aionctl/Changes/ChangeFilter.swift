@@ -1,0 +1,112 @@
+import AionCatalog
+import AionFields
+import AionModel
+import AionRPC
+
+/// Selects the changes of a shard, a node or a database; without any of them, all changes.
+///
+/// Commands name databases by id, and do not name the nodes that a shard leaves. So the filter
+/// learns both from the changes, which it must get in their order.
+struct ChangeFilter {
+  private let shard: ShardName?
+  /// The databases that have had the name in `shard`.
+  private var shardDatabases: DatabaseSubject?
+  private var node: NodeShards?
+  private var database: DatabaseSubject?
+
+  init(
+    shard: ShardName?, node: NodeID? = nil, database: DatabaseReference? = nil,
+    on plane: RemoteControlPlane
+  ) async throws(ClusterError) {
+    self.shard = shard
+    self.node = node.map { NodeShards(on: $0) }
+    if let shard { shardDatabases = try await plane.subject(shard.table.database) }
+    if let database { self.database = try await plane.subject(database) }
+  }
+
+  /// Whether earlier changes may decide which later ones are selected.
+  var learns: Bool { node != nil || database?.name != nil || shardDatabases?.name != nil }
+
+  /// Takes the shards on the node from the state before the first change.
+  mutating func begin(at state: ClusterSnapshot) { node?.begin(at: state) }
+
+  /// Whether the change is selected. Also learns from the change.
+  mutating func accepts(_ change: Change) -> Bool {
+    guard shard != nil || node != nil || database != nil else { return true }
+    database?.learn(from: change)
+    shardDatabases?.learn(from: change)
+    let keys = shardKeys
+    let isApplied = if case .success = change.outcome { true } else { false }
+    var isSelected = false
+    for command in change.batch.commands {
+      if shard == nil || keys.contains(where: { command.concerns($0) }),
+        node?.isConcerned(by: command) ?? true, database.map({ command.concerns($0) }) ?? true
+      {
+        isSelected = true
+      }
+      if isApplied { node?.apply(command) }
+    }
+    return isSelected
+  }
+
+  /// The key that the selected shard has in a change; nil if the change does not concern it.
+  func shard(in change: Change) -> ShardKey? {
+    shardKeys.last { key in change.batch.commands.contains { $0.concerns(key) } }
+  }
+
+  private var shardKeys: [ShardKey] {
+    guard let shard, let shardDatabases else { return [] }
+    return shardDatabases.ids.sorted().map { id in
+      ShardKey(table: TableKey(database: id, relation: shard.table.relation), shard: shard.shard)
+    }
+  }
+
+  /// - Throws: If neither the state nor a change so far has the name of the shard's database.
+  func requireKnownShard() throws(ClusterError) {
+    if let refusal = shardDatabases?.refusal { throw refusal }
+  }
+
+  /// Nil unless neither the state nor a change so far has the name of the database.
+  var unknownDatabase: ClusterError? { database?.refusal }
+}
+
+extension DatabaseSubject {
+  /// Adds the ids that get the name in this change.
+  fileprivate mutating func learn(from change: Change) {
+    guard let name, case .success(let applied) = change.outcome else { return }
+    for case .created(let created) in applied.outcomes where created.name.asciiLowercased == name {
+      ids.insert(created.id)
+    }
+    for command in change.batch.commands {
+      switch command {
+      case .restoreDatabase(let restored) where restored.name.asciiLowercased == name:
+        ids.insert(restored.id)
+      case .renameDatabase(let id, let newName) where newName.asciiLowercased == name:
+        ids.insert(id)
+      default: break
+      }
+    }
+  }
+
+  fileprivate var refusal: ClusterError? {
+    guard ids.isEmpty, let name else { return nil }
+    return .other(
+      sqlState: ClusterError.unknownDatabase(.name(name)).sqlState,
+      message: "database \(JSONText.quoted(name)) does not exist, and no change that was read "
+        + "gives its id; for a dropped database give its id, or read the log with aionlog history")
+  }
+}
+
+extension RemoteControlPlane {
+  /// The database that has this id or name now. A name that no database has is kept without an id.
+  fileprivate func subject(
+    _ reference: DatabaseReference
+  ) async throws(ClusterError) -> DatabaseSubject {
+    switch reference {
+    case .id: return DatabaseSubject(ids: [try await id(of: reference)], name: nil)
+    case .name(let name):
+      let found = try await database(named: name)
+      return DatabaseSubject(ids: found.map { [$0.id] } ?? [], name: name)
+    }
+  }
+}
