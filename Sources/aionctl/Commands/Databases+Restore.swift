@@ -43,11 +43,14 @@ extension Databases {
         let options = DatabaseRestoration.Options(
           name: newName, cluster: try await plane.status().cluster, takesNewID: takesNewID,
           substitute: substitute)
-        guard dryRun else {
-          return try await plane.restoreDatabase(name, from: backup, options)
+        do throws(ClusterError) {
+          return try await restore(backup, options, on: plane)
+        } catch {
+          guard error.sqlState == "0A000", !takesNewID else { throw error }
+          throw ClusterError.other(
+            sqlState: error.sqlState,
+            message: "\(error.message); or restore the database under a new id with --new-id")
         }
-        return try DatabaseRestoration(
-          of: name, from: backup, into: try await plane.snapshot(), options)
       }
       for remark in plan.remarks { StandardError.print("aionctl: \(remark)") }
       var sheet = Sheet("id", "name", "owner", "shards", "replicas")
@@ -56,6 +59,18 @@ extension Databases {
         .text(plan.database.owner), .number(UInt64(plan.shards.count)),
         .number(UInt64(plan.shards.reduce(0) { $0 + $1.placements.count })))
       connection.printing.print(sheet)
+    }
+
+    private func restore(
+      _ backup: CatalogBackup, _ options: DatabaseRestoration.Options, on plane: RemoteControlPlane
+    ) async throws(ClusterError) -> DatabaseRestoration {
+      guard dryRun else { return try await plane.restoreDatabase(name, from: backup, options) }
+      let state = try await plane.snapshot()
+      let plan = try DatabaseRestoration(of: name, from: backup, into: state, options)
+      if let needed = plan.batches.map(\.levels.needed).max(), needed > state.featureLevel {
+        throw .needsFeatureLevel(needed, current: state.featureLevel)
+      }
+      return plan
     }
   }
 }

@@ -112,14 +112,29 @@ extension CatalogBackup {
   ///
   /// - Throws: `ExitCode`, after the reason was printed to standard error.
   init(file: String) throws {
+    var bytes: [UInt8] = []
     do {
-      self = try CatalogBackup(decoding: [UInt8](try Data(contentsOf: URL(filePath: file))))
+      bytes = [UInt8](try Data(contentsOf: URL(filePath: file)))
+      self = try CatalogBackup(decoding: bytes)
     } catch {
-      let reason = (error as? ClusterError)?.message ?? error.reason
+      let reason =
+        Self.isOfDataDirectory(bytes)
+        ? Self.snapshotAdvice : (error as? ClusterError)?.message ?? error.reason
       StandardError.print("aionctl: \(file): \(reason)")
       throw ExitCode(1)
     }
   }
+
+  /// Whether the bytes begin as a file in `snapshots` does (Docs/LogFormat.md).
+  private static func isOfDataDirectory(_ bytes: [UInt8]) -> Bool {
+    bytes.dropFirst(12).starts(with: "SNAP".utf8)
+  }
+
+  private static let snapshotAdvice = """
+    this is a snapshot out of a data directory, which aionctl does not read. `aionlog snapshot \
+    verify DIR` checks it in its directory. `aiond --data NEW --restore FILE` founds a group from \
+    it; `aionctl snapshot save` then writes a file that aionctl reads
+    """
 }
 
 struct Compact: AsyncParsableCommand {

@@ -38,4 +38,34 @@ struct AionCtlRestoreTests {
     _ = try await run("databases", "restore", "shop", "--from", "/nowhere", expecting: 1)
     await endpoint.close()
   }
+
+  @Test("At feature level 0 a dry run is refused as the real run is, and both name --new-id")
+  func featureLevel() async throws {
+    let endpoint = try await SharedPlane().serve(1)
+    let file = FileManager.default.temporaryDirectory.appending(path: "aion-\(UUID()).backup").path
+    defer { try? FileManager.default.removeItem(atPath: file) }
+    func run(_ arguments: [String]) async throws -> Program {
+      try await Program.aionctl(arguments + ["-s", "\(endpoint.address)"])
+    }
+    _ = try await run(["databases", "create", "shop"])
+    _ = try await run(["snapshot", "save", file])
+    _ = try await run(["databases", "drop", "shop"])
+    let restore = ["databases", "restore", "shop", "--from", file]
+    for options in [["--dry-run"], []] {
+      let told = try await run(restore + options)
+      #expect(told.exitCode == 1 && told.errors.contains("--new-id"), "\(told)")
+    }
+    #expect(try await run(restore + ["--dry-run", "--new-id"]).exitCode == 0)
+    await endpoint.close()
+  }
+
+  @Test("For a snapshot out of a data directory, aionctl names the programs that read it")
+  func snapshotFile() async throws {
+    let fixtures = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
+      .deletingLastPathComponent().deletingLastPathComponent().appending(path: "fixtures").path
+    let names = try FileManager.default.subpathsOfDirectory(atPath: fixtures)
+    let name = try #require(names.filter { $0.hasSuffix(".snap") }.min())
+    let told = try await Program.aionctl(["snapshot", "verify", fixtures + "/" + name])
+    #expect(told.exitCode == 1 && told.errors.contains("aiond --data NEW --restore"), "\(told)")
+  }
 }
