@@ -65,3 +65,8 @@ extension Duration {
       ? "\(milliseconds) ms" : String(format: "%.1f s", Double(milliseconds) / 1_000)
   }
 }
+
+/// `1 role`, `1,024 roles`.
+func counted(_ count: Int, _ noun: String) -> String {
+  "\(grouped(count)) \(noun)\(count == 1 ? "" : "s")"
+}

@@ -15,8 +15,8 @@ struct Story {
     narrator.title("1. A real PostgreSQL catalog goes in")
     let capture = try PostgresCapture(directory: path)
     narrator.done(
-      "read \(path): \(capture.databaseCount) databases, \(capture.roleCount) roles, "
-        + "\(grouped(capture.tableCount)) tables")
+      "read \(path): \(counted(capture.databaseCount, "database")), "
+        + "\(counted(capture.roleCount, "role")), \(counted(capture.tableCount, "table"))")
     let clock = ContinuousClock()
     let start = clock.now
     let plane = try await DurableControlPlane.open(at: directory)
@@ -30,11 +30,11 @@ struct Story {
     let elapsed = clock.now - start
     let snapshot = plane.snapshot()
     narrator.done(
-      "\(summary.nodes) nodes in 3 regions, \(summary.databases) databases, "
-        + "\(summary.roles) roles (password hashes kept, never shown)")
+      "\(summary.nodes) nodes in 3 regions, \(counted(summary.databases, "database")), "
+        + "\(counted(summary.roles, "role")) (password hashes kept, never shown)")
     narrator.done(
-      "\(grouped(summary.tables)) tables in \(grouped(summary.shards)) shards with "
-        + "\(grouped(summary.replicas)) replicas, every write synced, in \(elapsed.rounded)")
+      "\(counted(summary.tables, "table")) in \(counted(summary.shards, "shard")) with "
+        + "\(counted(summary.replicas, "replica")), every write synced, in \(elapsed.rounded)")
     narrator.note(
       "catalog version \(snapshot.catalogVersion), placement epoch \(snapshot.placementEpoch), "
         + "digest \(snapshot.digest)")

@@ -108,7 +108,8 @@ public enum RepairCause: Hashable, Sendable, CustomStringConvertible {
     case .downVoter(let node): "voter \(node) is down"
     case .drainingVoter(let node): "voter \(node) is being drained"
     case .drainingLearner(let node): "learner \(node) is being drained"
-    case .unevenLoad(let node, let replicas): "\(node) carries \(replicas) replicas"
+    case .unevenLoad(let node, let replicas):
+      "\(node) carries \(replicas) \(replicas == 1 ? "replica" : "replicas")"
     case .narrowSpread(let node): "\(node) stands too close to the other voters"
     }
   }
