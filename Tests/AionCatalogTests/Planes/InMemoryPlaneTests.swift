@@ -147,4 +147,12 @@ struct InMemoryPlaneTests {
       CreateDatabaseRequest(name: "shop", owner: "app"))
     #expect(database.createdAt > .epoch)
   }
+
+  @Test("So does a control plane without a log of its own")
+  func wallClockOfControlPlane() async throws {
+    let catalog = InMemoryClusterCatalog(log: InMemoryControlPlane().log)
+    let database = try await catalog.createDatabase(
+      CreateDatabaseRequest(name: "shop", owner: "app"))
+    #expect(database.createdAt > .epoch)
+  }
 }
