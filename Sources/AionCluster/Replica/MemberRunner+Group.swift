@@ -73,14 +73,14 @@ extension MemberRunner {
     if !effects.envelopes.isEmpty { delegate.send(effects.envelopes) }
     if let reading = member.nextSnapshotReading() { background.start(reading) }
     for outcome in effects.reads { group?.reads.answer(outcome) }
-    // The status comes first: a caller may read it as soon as its change is answered.
     if effects.membership != nil { postReport() }
-    for reply in effects.membershipReplies { group?.changes.answer(reply) }
     for refusal in effects.refusals { delegate.refused(refusal) }
     for fault in effects.warnings { delegate.warned(fault) }
     if effects.installed != nil { group?.report.installedSnapshots += 1 }
     if let membership = effects.membership { delegate.membershipChanged(membership) }
     if let contacts = effects.contacts { delegate.contactsChanged(contacts) }
+    // A caller may read the status, or ask the process for its peers, as soon as it is answered.
+    for reply in effects.membershipReplies { group?.changes.answer(reply) }
     if let leadership = effects.leadership { note(leadership) }
     if let fault = member.fault, group?.hasReportedFault == false {
       group?.hasReportedFault = true
