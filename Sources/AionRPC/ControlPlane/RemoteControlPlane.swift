@@ -22,7 +22,7 @@ public final class RemoteControlPlane: ControlPlane, ClusterCatalog, TxnCoordina
   private let writes: SessionProposer<GroupLink>
   private let timeout: Duration
   private let freshness: Freshness
-  private let cause: String?
+  let cause: String?
 
   public convenience init(_ configuration: RemoteConfiguration) {
     self.init(configuration, time: { .now })

@@ -19,6 +19,7 @@ struct RemoteMaintenanceTests {
     #expect(planned.map(\.plan) == (1...1_500).map { "7/1/shard-\($0)" })
     #expect(Set(planned.map(\.status)) == ["planned"])
     #expect(Set(try await plane.maintain(7).map(\.status)) == ["applied at epoch 7"])
+    #expect(try await plane.because("ticket 5").maintain(7).first?.status == "ticket 5")
     await plane.close()
     for endpoint in [follower, leader] { await endpoint.close() }
   }

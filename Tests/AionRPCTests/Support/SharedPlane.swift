@@ -256,7 +256,7 @@ struct SharedReplica: ControlPlaneService {
     return answer
   }
 
-  /// Returns more plans than fit on a page.
+  /// Returns more plans than fit on a page. Their status repeats the cause, if there is one.
   func maintain(
     _ request: MaintenanceRequest
   ) async throws(ClusterError) -> [MaintenanceStep] {
@@ -264,7 +264,7 @@ struct SharedReplica: ControlPlaneService {
     return (1...1_500).map { number in
       MaintenanceStep(
         kind: "repair", plan: "\(request.database)/1/shard-\(number)",
-        status: request.isDryRun ? "planned" : "applied at epoch 7")
+        status: request.cause ?? (request.isDryRun ? "planned" : "applied at epoch 7"))
     }
   }
 
