@@ -35,7 +35,7 @@ extension Listing {
     for snapshot in snapshots {
       let (raw, disk) = (ByteCount(snapshot.rawBytes), ByteCount(snapshot.diskBytes))
       let records = snapshot.records.sorted { $0.key < $1.key }
-        .map { "\(grouped($0.value)) \(escaped($0.key))" }
+        .map { counted($0.value, escaped(String($0.key.dropLast())), escaped($0.key)) }
       table.add([
         snapshot.name, grouped(snapshot.index), grouped(snapshot.term),
         grouped(snapshot.catalogVersion), "\(raw)", "\(disk)", ratio(raw, disk),
