@@ -62,6 +62,24 @@ install_packages() {
     apt-get install -y -qq --no-install-recommends "$@" || fail "could not install $*."
 }
 
+# The server of PostgreSQL 15, for those that start their own. Installing it would also make a cluster,
+# which runs from then on. Fails where the system has no such package.
+require_postgres_server() {
+  local setting=/etc/postgresql-common/createcluster.d/aion-cluster.conf status=0
+  package_is_installed postgresql-15 && return
+  command -v apt-get >/dev/null || {
+    require_packages postgresql-15
+    return
+  }
+  require_packages postgresql-common
+  [[ -n $(apt-cache search --names-only '^postgresql-15$') ]] || return 1
+  run_as_root mkdir -p "${setting%/*}"
+  run_as_root tee "$setting" <<<'create_main_cluster = false' >/dev/null
+  (install_packages postgresql-15) || status=$?
+  run_as_root rm -f "$setting"
+  [[ $status -eq 0 ]] || exit "$status"
+}
+
 # require_unpacked PACKAGE PROGRAM: puts a package's programs on PATH without installing it: for one
 # whose installation would start a service. Kept below the build.
 require_unpacked() {
