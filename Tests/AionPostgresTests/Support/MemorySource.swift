@@ -90,12 +90,24 @@ extension Command {
     _ name: String, password: String?, canLogin: Bool = true, isSuperuser: Bool = false,
     limit: UInt32? = nil, until: WallTime? = nil
   ) -> Command {
-    let salt = Array("salt of \(name)".utf8)
-    return .upsertRole(
+    .upsertRole(
       ClusterRoleDescriptor(
         name: name, canLogin: canLogin, isSuperuser: isSuperuser, connectionLimit: limit,
         validUntil: until,
-        passwordHash: password.map { SCRAMVerifier(password: $0, salt: salt).hash }))
+        passwordHash: password.map { hash(of: $0, for: name) }))
+  }
+
+  /// Hundreds of tests make the same roles, and a hash is slow on purpose.
+  private static let hashes = Mutex<[[String]: PasswordHash]>([:])
+
+  private static func hash(of password: String, for name: String) -> PasswordHash {
+    hashes.withLock { hashes in
+      let hash =
+        hashes[[name, password]]
+        ?? SCRAMVerifier(password: password, salt: Array("salt of \(name)".utf8)).hash
+      hashes[[name, password]] = hash
+      return hash
+    }
   }
 }
 

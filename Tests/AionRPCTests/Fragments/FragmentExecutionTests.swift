@@ -1,5 +1,6 @@
 import AionModel
 import AionRPC
+import Foundation
 import Synchronization
 import Testing
 
@@ -32,12 +33,15 @@ struct FragmentExecutionTests {
   @Test("A result that is longer than a frame comes in chunks, and is complete")
   func longResult() async throws {
     let length = ConnectionLimits().frame.bytes + 12_345
-    let rig = try await FragmentRig { _, result throws(ClusterError) in
-      try await result.send((0..<length).map { UInt8(truncatingIfNeeded: $0 / 7) })
+    // The length of the pattern is a prime, so chunks differ from each other.
+    let pattern = (0..<1_789).map { UInt8(truncatingIfNeeded: $0 / 7) }
+    var repeated: [UInt8] = []
+    while repeated.count < length { repeated += pattern }
+    let sent = Array(repeated[..<length])
+    let rig = try await FragmentRig { _, result throws(ClusterError) in try await result.send(sent)
     }
-    let result = try await rig.execute()
-    #expect(result.count == length)
-    #expect(result.indices.allSatisfy { result[$0] == UInt8(truncatingIfNeeded: $0 / 7) })
+    let isComplete = Data(try await rig.execute()) == Data(sent)
+    #expect(isComplete)
 
     let chunks = Mutex<[Int]>([])
     try await rig.executor.execute(

@@ -3,9 +3,15 @@ struct UnusedFixtureRule: Sendable {
   /// A fixture is used when Swift code names it, or a folder that it lies in.
   func findings(fixtures: [String], swiftFiles: [SourceFile]) -> [Finding] {
     let texts = swiftFiles.map { $0.lines.joined(separator: "\n") }
+    // Many fixtures share a folder, and a search reads all sources.
+    var searched: [String: Bool] = [:]
+    func isNamed(_ name: String) -> Bool {
+      let isFound = searched[name] ?? texts.contains { $0.contains(name) }
+      searched[name] = isFound
+      return isFound
+    }
     return fixtures.filter { !$0.hasSuffix("README.md") }.compactMap { fixture in
-      let isUsed = names(of: fixture).contains { name in texts.contains { $0.contains(name) } }
-      guard !isUsed else { return nil }
+      guard !names(of: fixture).contains(where: isNamed) else { return nil }
       return Finding(
         path: fixture, line: 1,
         advice: "no Swift file names it or its folder; use it in a test or delete it.")
