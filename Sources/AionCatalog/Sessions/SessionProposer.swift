@@ -68,8 +68,8 @@ extension SessionProposer {
     return try await write(batch, &progress)
   }
 
-  /// Begins a write whose first attempt the caller makes itself, with the returned stamp. The caller
-  /// must then call `endWrite` or `continueWrite`.
+  /// Begins a write whose first attempt the caller makes itself, with the returned stamp. The
+  /// caller must then call `endWrite` or `continueWrite`.
   ///
   /// - Returns: nil if no session is open, or if it has no room for another write.
   package func beginWrite() -> SessionStamp? {

@@ -64,8 +64,8 @@ public final class ClientConnection: Sendable {
     return try outcome.get()
   }
 
-  /// Clients use half of the shared event loops. Their callers need the other processors, and a loop
-  /// with more connections is woken less often for each request.
+  /// Clients use half of the shared event loops. Their callers need the other processors, and a
+  /// loop with more connections is woken less often for each request.
   private static let loops: [any EventLoop] = {
     let all = Array(MultiThreadedEventLoopGroup.singleton.makeIterator())
     return Array(all.prefix(max(1, all.count / 2)))

@@ -95,6 +95,17 @@ struct ChangeTests {
     #expect(try history.changes(from: 14_998).map(\.index) == [15_000])
   }
 
+  @Test("The history keeps its order when it grows after it has dropped changes")
+  func growing() throws {
+    var history = ChangeHistory(after: 0, limit: 30)
+    for index in 1...60 as ClosedRange<UInt64> {
+      history.append(change(at: LogIndex(index), commands: index <= 10 ? 10 : 1))
+      let kept = try history.changes(from: history.start).map(\.index.rawValue)
+      #expect(kept == Array(history.start.rawValue...index))
+    }
+    #expect(history.start == 31)
+  }
+
   @Test("The history is bounded by size, and the newest change stays whatever it takes")
   func largeChanges() throws {
     var history = ChangeHistory(after: 0, size: .kibibytes(10))

@@ -249,7 +249,9 @@ struct RemoteControlPlaneTests {
       try await group.waitForAll()
     }
     #expect(shared.snapshot.transactions().count == 320)
-    #expect(shared.snapshot.sessions().count == 1)
+    _ = try await plane.begin(.local)
+    // The client has confirmed all earlier answers, so the state keeps only the last.
+    #expect(shared.snapshot.sessions().map(\.answeredBelow) == [321])
     await endpoint.close()
   }
 
@@ -286,13 +288,14 @@ struct RemoteControlPlaneTests {
     }
   }
 
-  @Test("A cancelled caller stops waiting")
-  func cancellation() async throws {
+  @Test("A cancelled caller stops waiting, whether or not it had to connect", arguments: [0, 1])
+  func cancellation(earlierCalls: UInt64) async throws {
     let shared = SharedPlane()
     let endpoint = try await shared.serve(1)
     let plane = RemoteControlPlane(to: endpoint)
+    for _ in 0..<earlierCalls { _ = try await plane.databases() }
     let task = Task { try await plane.reading(.local(atLeast: 1_000)).databases() }
-    while endpoint.meters.requests.value == 0 { await Task.yield() }
+    while endpoint.meters.requests.value == earlierCalls { await Task.yield() }
     task.cancel()
     await #expect(throws: ClusterError.cancelled) { try await task.value }
     await endpoint.close()
