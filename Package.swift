@@ -8,9 +8,12 @@ let strict: [SwiftSetting] = [
   .enableUpcomingFeature("MemberImportVisibility"),
   .treatAllWarnings(as: .error),
 ]
+// SwiftPM looks for tests in an index of their modules, which needs nothing of the system's.
+let ownIndex = SwiftSetting.unsafeFlags(["-index-ignore-system-modules"])
+let optimized = strict + [ownIndex]
 // For tests whose own code has little to compute (Docs/Decisions/0001-tests-run-in-release.md).
 // Without the second flag an unoptimized module is type-checked twice; SwiftPM waits for both.
-let unoptimized = strict + [.unsafeFlags(["-Onone", "-no-emit-module-separately-wmo"])]
+let unoptimized = optimized + [.unsafeFlags(["-Onone", "-no-emit-module-separately-wmo"])]
 
 let logging = Target.Dependency.product(name: "Logging", package: "swift-log")
 let argumentParser = Target.Dependency.product(
@@ -252,7 +255,7 @@ let package = Package(
     .testTarget(
       name: "AionModelTests", dependencies: ["AionModel", "ErrorSamples"],
       swiftSettings: unoptimized),
-    .testTarget(name: "AionWireTests", dependencies: ["AionWire"], swiftSettings: strict),
+    .testTarget(name: "AionWireTests", dependencies: ["AionWire"], swiftSettings: optimized),
     .testTarget(name: "AionTextTests", dependencies: ["AionText"], swiftSettings: unoptimized),
     .testTarget(
       name: "AionRaftTests",
@@ -261,7 +264,7 @@ let package = Package(
     .testTarget(
       name: "AionRaftExplorerTests",
       dependencies: ["AionModel", "AionRaft", "AionRaftExplorer", "AionRaftTranscript"],
-      swiftSettings: strict),
+      swiftSettings: optimized),
     // Copies of modules with mistakes in them: Docs/Decisions/0006-mutants.md
     .executableTarget(name: "mutate", path: "Tests/Mutation/Tool", swiftSettings: strict),
     .plugin(
@@ -269,7 +272,7 @@ let package = Package(
       path: "Tests/Mutation/Plugin"),
     .testTarget(
       name: "RaftMutantTests", dependencies: ["AionModel", "AionWire"],
-      exclude: ["Mutants.txt"], swiftSettings: [.swiftLanguageMode(.v6)],
+      exclude: ["Mutants.txt"], swiftSettings: [.swiftLanguageMode(.v6), ownIndex],
       plugins: ["Mutants"]),
     .target(
       name: "WorldMutants",
@@ -277,7 +280,7 @@ let package = Package(
       path: "Tests/WorldMutants", exclude: ["Mutants.txt"],
       swiftSettings: [.swiftLanguageMode(.v6)], plugins: ["Mutants"]),
     .testTarget(
-      name: "WorldMutantTests", dependencies: ["WorldMutants"], swiftSettings: strict),
+      name: "WorldMutantTests", dependencies: ["WorldMutants"], swiftSettings: optimized),
     .testTarget(
       name: "AionCatalogTests",
       dependencies: [
@@ -302,7 +305,7 @@ let package = Package(
       dependencies: [
         "AionModel", "AionWire", "AionRaft", "AionCatalog", "AionLog", "AionNode", "StockTools",
       ],
-      swiftSettings: strict),
+      swiftSettings: optimized),
     .testTarget(
       name: "AionClusterTests",
       dependencies: [
@@ -314,7 +317,7 @@ let package = Package(
       dependencies: [
         "AionModel", "AionWire", "AionRaft", "AionLog", "AionNode", "AionSimulation", "aionsim",
       ],
-      swiftSettings: strict),
+      swiftSettings: optimized),
     .testTarget(
       name: "AionRPCTests",
       dependencies: [
@@ -368,7 +371,7 @@ let package = Package(
     .testTarget(
       name: "FormerNamesTests", dependencies: ["AionModel", "AionRaft"], packageAccess: false,
       swiftSettings: unoptimized),
-    .testTarget(name: "TidyTests", swiftSettings: strict),
+    .testTarget(name: "TidyTests", swiftSettings: optimized),
   ]
 )
 

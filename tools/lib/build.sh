@@ -33,7 +33,7 @@ build() {
   : >"$stamp.begun"
   # Without debugging information, which takes a sixth of the time (Docs/Decisions/0001).
   local command=(
-    swift build --package-path "$package_root" -c release -debug-info-format none "$@")
+    with_faster_memory swift build --package-path "$package_root" -c release -debug-info-format none "$@")
   say "Building $what …"
   if precompile_cxx_headers; then
     run_build "${command[@]}" "${cxx_headers_options[@]}" ||
@@ -42,6 +42,15 @@ build() {
     run_build "${command[@]}" || fail "the build failed (above)."
   fi
   mv "$stamp.begun" "$stamp"
+}
+
+# The compilers need less time with jemalloc and huge pages, where the system has them.
+with_faster_memory() {
+  local library
+  library=$(/sbin/ldconfig -p 2>/dev/null | awk '$1 == "libjemalloc.so.2" { print $1; exit }') || true
+  if [[ -z $library || -n ${LD_PRELOAD:-} ]]; then "$@"; else
+    LD_PRELOAD=$library MALLOC_CONF=thp:always "$@"
+  fi
 }
 
 # A person at a terminal sees progress; a log or a pipe gets the words only when they matter.

@@ -12,7 +12,7 @@ precompile_cxx_headers() {
   clang=$(sed -n 's|.*"runtimeResourcePath": "\(.*\)/lib/swift".*|\1/bin/clang|p' <<<"$info")
   triple=$(sed -n 's|.*"unversionedTriple": "\(.*\)".*|\1|p' <<<"$info")
   [[ $triple == *-linux-* ]] && version=$clang$("$clang" --version 2>/dev/null) || return 1
-  if [[ ! -e $made || $(<"$made") != "$version" ]]; then
+  if [[ ! -e $made || $(<"$made") != "$version" ]] || cxx_headers_are_stale; then
     mkdir -p "${cxx_headers%/*}" || return 1
     printf '#include <%s>\n' algorithm array atomic functional initializer_list iterator limits memory \
       mutex new optional string string_view tuple type_traits utility vector >"${cxx_headers%.pch}.h"
@@ -20,10 +20,18 @@ precompile_cxx_headers() {
     "$clang" -target "$triple" -std=c++17 -O2 -fPIC -fblocks -g0 -fno-omit-frame-pointer -w \
       -DSWIFT_PACKAGE=1 -D_GNU_SOURCE -D_POSIX_C_SOURCE=200112L -D_DARWIN_C_SOURCE \
       -fpch-instantiate-templates -x c++-header "${cxx_headers%.pch}.h" -o "$cxx_headers" \
-      2>/dev/null || : >"$cxx_headers"
+      -MD -MF "$cxx_headers.d" 2>/dev/null || : >"$cxx_headers"
     echo "$version" >"$made"
   fi
   [[ -s $cxx_headers ]]
+}
+
+# Whether an update of the system has replaced a header since. Clang would refuse them then.
+cxx_headers_are_stale() {
+  local headers
+  [[ -e $cxx_headers.d ]] || return 0
+  mapfile -t headers < <(tr -s ' \\' '\n' <"$cxx_headers.d" | grep '^/.*[^:]$')
+  [[ ${#headers[@]} -eq 0 || -n $(find -L "${headers[@]}" -cnewer "$cxx_headers.made-by" 2>&1) ]]
 }
 
 # Asked after a build that failed: whether one of those files cannot be compiled with the headers, since a
