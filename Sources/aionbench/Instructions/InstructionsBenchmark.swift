@@ -8,16 +8,16 @@ struct InstructionsBenchmark: AsyncParsableCommand {
     commandName: "instructions",
     abstract: "Processor instructions of the hot paths, counted by valgrind, beside a baseline.",
     discussion: """
-      Save a baseline with --save before you change something, and run it without --save \
-      afterwards: it exits with 1 when a path takes more than the baseline and the tolerance. \
-      Counts of different compilers, libraries or kinds of processor do not compare.
+      It exits with 1 when a path takes more than the baseline and the tolerance. The committed \
+      baseline is for Swift 6.3 on Debian 12 for x86-64. Counts of other compilers, libraries or \
+      kinds of processor do not compare: there, --save a baseline before you change something.
       """)
 
   @Option(help: "A hot path; repeat it for several. All: \(HotPath.names).")
   var only: [HotPath] = []
 
   @Option(help: "The file with the counts to compare with.")
-  var baseline = FileManager.default.currentDirectoryPath + "/.build/instructions.json"
+  var baseline = FileManager.default.currentDirectoryPath + "/fixtures/instructions.json"
 
   @Option(help: "Per cent by which a count may be above its baseline.")
   var tolerance = 3.0
