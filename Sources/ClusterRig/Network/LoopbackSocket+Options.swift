@@ -10,6 +10,11 @@ extension LoopbackSocket {
   /// Makes it non-blocking, closes it on `exec`, and turns Nagle's algorithm off.
   package static func prepare(_ descriptor: Int32) {
     setNonBlocking(descriptor)
+    sendWithoutDelay(descriptor)
+  }
+
+  /// Turns Nagle's algorithm off.
+  package static func sendWithoutDelay(_ descriptor: Int32) {
     set(descriptor, Int32(IPPROTO_TCP), TCP_NODELAY, to: Int32(1))
   }
 

@@ -61,6 +61,8 @@ private final class BareConnection {
   init(to port: Int, tls: BareTLS?, requests: [[UInt8]]) throws {
     guard let descriptor = LoopbackSocket.open(), LoopbackSocket.connect(descriptor, to: port)
     else { throw BenchmarkFailure("aiond takes no connection") }
+    // Otherwise each handshake waits 40 ms, and the first connections time out before the last.
+    LoopbackSocket.sendWithoutDelay(descriptor)
     self.descriptor = descriptor
     self.tls = tls
     self.requests = requests
