@@ -231,8 +231,8 @@ let package = Package(
     .target(
       name: "AionInspection",
       dependencies: [
-        "AionModel", "AionWire", "AionRaft", "AionCatalog", "AionLog", "AionNode", "AionCluster",
-        "AionFields",
+        "AionModel", "AionWire", "AionText", "AionRaft", "AionCatalog", "AionLog", "AionNode",
+        "AionCluster", "AionFields",
       ],
       swiftSettings: strict),
     .executableTarget(

@@ -29,6 +29,9 @@ struct HiddenLossTests {
     let (first, second) = (shop.place("first"), shop.place("second"))
     try RepairPlan(for: try shop.data()).write(
       from: try shop.data(), into: first, acceptingLossFrom: 17, now: Workshop.time(400))
+    // As an editor on Windows saves it.
+    let file = URL(fileURLWithPath: first + "/accepted-loss")
+    try Data([0xEF, 0xBB, 0xBF] + Data(contentsOf: file).dropLast() + [13, 10]).write(to: file)
     let repaired = try DataDirectory(path: first)
     try RepairPlan(for: repaired).write(
       from: repaired, into: second, acceptingLossFrom: nil, now: Workshop.time(500))

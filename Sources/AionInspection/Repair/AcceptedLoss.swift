@@ -6,6 +6,7 @@
 import AionCluster
 import AionLog
 import AionModel
+import AionText
 
 #if canImport(FoundationEssentials)
   import FoundationEssentials
@@ -24,11 +25,11 @@ struct AcceptedLoss: Sendable {
 
   /// Lines that cannot be understood are ignored.
   static func all(in data: DataDirectory) -> [AcceptedLoss] {
-    let text = (try? String(contentsOfFile: data.path + "/" + fileName, encoding: .utf8)) ?? ""
-    return text.split(separator: "\n").compactMap { line in
-      let fields = line.split(separator: " ")
+    let file = FileManager.default.contents(atPath: data.path + "/" + fileName) ?? Data()
+    return ((try? LineReader.lines(of: Array(file))) ?? []).compactMap { line in
+      let fields = line.words()
       guard fields.count >= 2, let first = UInt64(fields[0]),
-        let time = WallTime(String(fields[1]), now: .epoch)
+        let time = WallTime(fields[1], now: .epoch)
       else { return nil }
       return AcceptedLoss(first: LogIndex(first), time: time)
     }
