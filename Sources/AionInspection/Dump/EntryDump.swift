@@ -1,4 +1,5 @@
 import AionCatalog
+import AionFields
 package import AionLog
 package import AionModel
 import AionRaft
@@ -168,7 +169,7 @@ package struct EntryDump {
       return apply(entry)
     }
     if isReplayNew, let state = replay?.state.snapshot {
-      nodeShards?.begin(with: state)
+      nodeShards?.begin(at: state)
       isReplayNew = false
     }
     do throws(WireError) {

@@ -1,20 +1,21 @@
-import AionCatalog
-import AionFields
-import AionModel
+package import AionCatalog
+package import AionModel
 
-/// The shards that are known to have a replica on one node.
-struct NodeShards {
-  private let node: NodeID
+/// The shards that are known to have a replica on one node. A command that takes a replica away
+/// need not name the node.
+package struct NodeShards: Sendable {
+  package let node: NodeID
   private var shards: Set<ShardKey> = []
 
-  init(on node: NodeID) { self.node = node }
+  package init(on node: NodeID) { self.node = node }
 
-  mutating func begin(at state: ClusterSnapshot) {
+  package mutating func begin(at state: ClusterSnapshot) {
+    shards = []
     for shard in state.shards() where shard.placement(on: node) != nil { shards.insert(shard.key) }
   }
 
   /// Whether the command names the node, or changes a shard that is on it before the command.
-  func isConcerned(by command: Command) -> Bool {
+  package func isConcerned(by command: Command) -> Bool {
     if command.concerns(node) { return true }
     switch command {
     case .upsertShard(let shard): return shards.contains(shard.key)
@@ -26,7 +27,7 @@ struct NodeShards {
   }
 
   /// Follows a command that was not refused.
-  mutating func apply(_ command: Command) {
+  package mutating func apply(_ command: Command) {
     switch command {
     case .upsertShard(let shard): place(shard.key, on: shard.placements)
     case .updatePlacement(let key, let placements, _): place(key, on: placements)
