@@ -42,7 +42,8 @@ enum RecoverWorkload {
     note("writing \(entries) entries")
     try await withThrowingTaskGroup(of: Void.self) { group in
       for task in 0..<256 {
-        group.addTask {
+        // On the log's thread, the tasks form the same batches in every run.
+        group.addTask(executorPreference: plane.executor) {
           for entry in stride(from: task, to: entries, by: 256) {
             let shard = shard(entry % max(1, shards), leader: entry + 1)
             try await plane.updatePlacement(of: shard.key, to: shard.placements)
