@@ -143,7 +143,7 @@ struct MemberRunner: ~Copyable {
     }
     publishChanges()
     board.post(DurableStatus(of: member, at: path, disk: disk))
-    callers.answer(effects.replies)
+    for reply in effects.replies { callers.answer(reply) }
     for work in effects.work { background.start(work) }
     if let preparation = member.nextSegmentPreparation() { background.start(preparation) }
     if group != nil { carryOutForGroup() }

@@ -19,17 +19,6 @@ package final class Waiter<Value: Sendable>: Sendable {
     /// The answer, when it came before the wait began.
     var early: Answer?
     var isAnswered = false
-    /// Whether the task prefers an executor, and so must not depend on Swift's pool of threads.
-    var hasOwnExecutor = false
-  }
-
-  /// A task that is answered, and not yet resumed.
-  struct AnsweredTask: Sendable {
-    fileprivate let continuation: UnsafeContinuation<Answer, Never>
-    fileprivate let answer: Answer
-
-    /// Must be called exactly once.
-    func resume() { continuation.resume(returning: answer) }
   }
 
   private typealias Receivers = (UnsafeContinuation<Answer, Never>?, (@Sendable (Answer) -> Void)?)
@@ -84,30 +73,14 @@ package final class Waiter<Value: Sendable>: Sendable {
     done?(answer)
   }
 
-  /// Answers the caller. If that is a task of Swift's pool of threads, it is not resumed here.
-  ///
-  /// - Returns: That task.
-  func answer(_ answer: Answer) -> AnsweredTask? {
-    let continuation = state.withLock { state -> UnsafeContinuation<Answer, Never>? in
-      guard state.continuation != nil, !state.hasOwnExecutor else { return nil }
-      state.isAnswered = true
-      return state.continuation.take()
-    }
-    if let continuation { return AnsweredTask(continuation: continuation, answer: answer) }
-    resume(answer)
-    return nil
-  }
-
   /// Whether it is answered, also by cancellation.
   package var isAnswered: Bool { state.withLock { $0.isAnswered } }
 
   /// - Returns: false when the caller was cancelled before it began to wait.
   private func begin(_ continuation: UnsafeContinuation<Answer, Never>) -> Bool {
-    let hasOwnExecutor = withUnsafeCurrentTask { $0?.unownedTaskExecutor != nil }
     let early = state.withLock { state -> Answer? in
       guard let early = state.early else {
         state.continuation = continuation
-        state.hasOwnExecutor = hasOwnExecutor
         return nil
       }
       return early

@@ -10,9 +10,6 @@ package struct WaitingCallers {
   private var firstID: SubmissionID = 0
   private var answered = 0
 
-  /// For fewer tasks than this, another task costs more than it saves.
-  package static let many = 32
-
   package init() {}
 
   /// The number of slots, including answered ones.
@@ -26,28 +23,13 @@ package struct WaitingCallers {
     return first
   }
 
-  /// Answers the callers that the replies are for, each once.
-  ///
-  /// Many tasks are resumed in one go, by another task, so that the member's thread can begin the
-  /// next batch meanwhile.
-  package mutating func answer(_ replies: [Reply<Applied>]) {
-    guard replies.count >= Self.many else {
-      for reply in replies { take(reply.id)?.resume(reply.outcome) }
-      return
-    }
-    var tasks: [Waiter<Applied>.AnsweredTask] = []
-    for reply in replies {
-      guard let task = take(reply.id)?.answer(reply.outcome) else { continue }
-      if tasks.isEmpty { tasks.reserveCapacity(replies.count) }
-      tasks.append(task)
-    }
-    if !tasks.isEmpty { Task.detached { [tasks] in for task in tasks { task.resume() } } }
-  }
-
-  private mutating func take(_ id: SubmissionID) -> Waiter<Applied>? {
-    guard let caller = callers[Int(id.rawValue - firstID.rawValue)].take() else { return nil }
+  /// Answers the caller that the reply is for, once.
+  package mutating func answer(_ reply: Reply<Applied>) {
+    let place = Int(reply.id.rawValue - firstID.rawValue)
+    guard let caller = callers[place] else { return }
+    callers[place] = nil
     answered += 1
-    return caller
+    caller.resume(reply.outcome)
   }
 
   /// Callers that still wait.
