@@ -1,8 +1,9 @@
-# TLS comes with 283 files of C++, each of which reads the same headers of the standard library: two fifths
-# of what the compiler does there. They are read once (Docs/Decisions/0001-tests-run-in-release.md).
+# TLS comes with 283 files of C++, each of which reads the same headers, of the standard library and its own:
+# two thirds of what the compiler does there. They are read once (Docs/Decisions/0001-tests-run-in-release.md).
 
-cxx_headers=$build_directory/aion-headers/std.pch
-cxx_headers_options=(-Xcxx -include-pch -Xcxx "$cxx_headers")
+cxx_headers=$build_directory/aion-headers/common.pch
+cxx_prefixes=$build_directory/aion-headers/prefixes.h
+cxx_headers_options=(-Xcxx -include-pch -Xcxx "$cxx_headers" -Xcxx -include -Xcxx "$cxx_prefixes")
 
 # Fails where there is no Clang that takes this, and once a build has refused the headers.
 precompile_cxx_headers() {
@@ -12,18 +13,39 @@ precompile_cxx_headers() {
   clang=$(sed -n 's|.*"runtimeResourcePath": "\(.*\)/lib/swift".*|\1/bin/clang|p' <<<"$info")
   triple=$(sed -n 's|.*"unversionedTriple": "\(.*\)".*|\1|p' <<<"$info")
   [[ $triple == *-linux-* ]] && version=$clang$("$clang" --version 2>/dev/null) || return 1
+  version+=$(grep -A 6 '"swift-nio-ssl"' "$package_root/Package.resolved" | grep revision) || return 1
   if [[ ! -e $made || $(<"$made") != "$version" ]] || cxx_headers_are_stale; then
+    # If this fails, so does the build, and says why.
+    swift package --package-path "$package_root" resolve >/dev/null 2>&1 || return 1
     mkdir -p "${cxx_headers%/*}" || return 1
-    printf '#include <%s>\n' algorithm array atomic functional initializer_list iterator limits memory \
-      mutex new optional string string_view tuple type_traits utility vector >"${cxx_headers%.pch}.h"
-    # The options that SwiftPM and the package of SwiftNIO's TLS give to each file.
-    "$clang" -target "$triple" -std=c++17 -O2 -fPIC -fblocks -g0 -fno-omit-frame-pointer -w \
-      -DSWIFT_PACKAGE=1 -D_GNU_SOURCE -D_POSIX_C_SOURCE=200112L -D_DARWIN_C_SOURCE \
-      -fpch-instantiate-templates -x c++-header "${cxx_headers%.pch}.h" -o "$cxx_headers" \
-      -MD -MF "$cxx_headers.d" 2>/dev/null || : >"$cxx_headers"
+    write_cxx_headers "$clang" -target "$triple" 2>/dev/null || : >"$cxx_headers"
     echo "$version" >"$made"
   fi
   [[ -s $cxx_headers ]]
+}
+
+# The arguments are the compiler and its first options.
+write_cxx_headers() {
+  local source=${cxx_headers%.pch}.h
+  # The options that SwiftPM and the package of SwiftNIO's TLS give to each file.
+  local compile=("$@" -std=c++17 -O2 -fPIC -fblocks -g0 -fno-omit-frame-pointer -w -DSWIFT_PACKAGE=1
+    -D_GNU_SOURCE -D_POSIX_C_SOURCE=200112L -D_DARWIN_C_SOURCE
+    -I "$build_directory/checkouts/swift-nio-ssl/Sources/CNIOBoringSSL/include" -x c++-header "$source")
+  printf '#include <%s>\n' algorithm array atomic bitset functional initializer_list iterator limits \
+    memory mutex new optional string string_view tuple type_traits utility variant vector \
+    CNIOBoringSSL_{asn1t,bytestring,conf,err,mem,obj,rand,ssl,x509}.h >"$source"
+  "${compile[@]}" -fpch-instantiate-templates -o "$cxx_headers" -MD -MF "$cxx_headers.d" &&
+    "${compile[@]}" -E -P | unused_prefixes >"$cxx_prefixes"
+}
+
+# The library gives each of its functions a prefix, with a pragma. A compiled header keeps the prefixes of the
+# functions that it declares, and loses the other pragmas. This prints those, for each file to read again.
+unused_prefixes() {
+  awk '
+    $2 == "redefine_extname" { names[++count] = $3; pragmas[count] = $0; next }
+    { for (place = split($0, words, /[^A-Za-z0-9_]+/); place > 0; place--) declared[words[place]] = 1 }
+    END { for (place = 1; place <= count; place++) if (!(names[place] in declared)) print pragmas[place] }
+  '
 }
 
 # Whether an update of the system has replaced a header since. Clang would refuse them then.
