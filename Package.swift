@@ -11,9 +11,12 @@ let strict: [SwiftSetting] = [
 // SwiftPM looks for tests in an index of their modules, which needs nothing of the system's.
 let ownIndex = SwiftSetting.unsafeFlags(["-index-ignore-system-modules"])
 let optimized = strict + [ownIndex]
-// For tests whose own code has little to compute (Docs/Decisions/0001-tests-run-in-release.md).
 // Without the second flag an unoptimized module is type-checked twice; SwiftPM waits for both.
-let unoptimized = optimized + [.unsafeFlags(["-Onone", "-no-emit-module-separately-wmo"])]
+let noOptimization = SwiftSetting.unsafeFlags(["-Onone", "-no-emit-module-separately-wmo"])
+// For tests whose own code has little to compute (Docs/Decisions/0001-tests-run-in-release.md).
+let unoptimized = optimized + [noOptimization]
+// For code that drives others in tests and demonstrations, and is in no product.
+let rig = strict + [noOptimization]
 
 let logging = Target.Dependency.product(name: "Logging", package: "swift-log")
 let argumentParser = Target.Dependency.product(
@@ -144,20 +147,20 @@ let package = Package(
       name: "AionFields", dependencies: ["AionModel", "AionCatalog"], swiftSettings: strict),
     .target(
       name: "AionRaftTranscript", dependencies: ["AionModel", "AionText", "AionRaft"],
-      swiftSettings: strict),
+      swiftSettings: rig),
     .executableTarget(
       name: "raft-transcript",
       dependencies: ["AionOutput", "AionRaftTranscript", argumentParser],
-      swiftSettings: strict),
+      swiftSettings: rig),
     .target(
-      name: "PostgresCapture", dependencies: ["AionText", "AionCluster"], swiftSettings: strict),
+      name: "PostgresCapture", dependencies: ["AionText", "AionCluster"], swiftSettings: rig),
     .target(
       name: "CrashRig",
       dependencies: [
         "AionModel", "AionRaft", "AionCatalog", "AionLog", "AionNode", "AionCluster",
         "AionOutput",
       ],
-      swiftSettings: strict),
+      swiftSettings: rig),
     .target(
       name: "AionRaftExplorer", dependencies: ["AionModel", "AionRaft"], swiftSettings: strict),
     .executableTarget(
@@ -166,7 +169,7 @@ let package = Package(
         "AionModel", "AionRaft", "AionOutput", "AionRaftExplorer", "AionRaftTranscript",
         argumentParser,
       ],
-      swiftSettings: strict),
+      swiftSettings: rig),
     .executableTarget(
       name: "aiond",
       dependencies: [
@@ -193,28 +196,28 @@ let package = Package(
       dependencies: [
         "AionOutput", "AionServer", "ClusterRig", "aiond", "aionctl", argumentParser,
       ],
-      swiftSettings: strict),
+      swiftSettings: rig),
     .executableTarget(
       name: "two-nodes",
       dependencies: ["AionRPC", "AionOutput", "ClusterRig", "aiond", argumentParser],
-      swiftSettings: strict),
+      swiftSettings: rig),
     .executableTarget(
       name: "chaos",
       dependencies: [
         "AionHistory", "AionOutput", "ClusterRig", "aiond", "aionctl", argumentParser,
       ],
-      swiftSettings: strict),
+      swiftSettings: rig),
     .executableTarget(
       name: "crash",
       dependencies: ["AionModel", "AionCluster", "AionOutput", "CrashRig", argumentParser],
-      swiftSettings: strict),
+      swiftSettings: rig),
     .executableTarget(
       name: "quickstart",
       dependencies: [
         "AionModel", "AionLog", "AionCluster", "AionOutput", "CrashRig", "PostgresCapture",
         argumentParser,
       ],
-      swiftSettings: strict),
+      swiftSettings: rig),
     .executableTarget(
       name: "aionbench",
       dependencies: [
@@ -248,10 +251,10 @@ let package = Package(
       swiftSettings: strict),
 
     // Tests, and what they share
-    .target(name: "StockTools", path: "Tests/StockTools", swiftSettings: strict),
+    .target(name: "StockTools", path: "Tests/StockTools", swiftSettings: rig),
     .target(
       name: "ErrorSamples", dependencies: ["AionModel"], path: "Tests/ErrorSamples",
-      swiftSettings: strict),
+      swiftSettings: rig),
     .testTarget(
       name: "AionModelTests", dependencies: ["AionModel", "ErrorSamples"],
       swiftSettings: unoptimized),
@@ -266,7 +269,7 @@ let package = Package(
       dependencies: ["AionModel", "AionRaft", "AionRaftExplorer", "AionRaftTranscript"],
       swiftSettings: optimized),
     // Copies of modules with mistakes in them: Docs/Decisions/0006-mutants.md
-    .executableTarget(name: "mutate", path: "Tests/Mutation/Tool", swiftSettings: strict),
+    .executableTarget(name: "mutate", path: "Tests/Mutation/Tool", swiftSettings: rig),
     .plugin(
       name: "Mutants", capability: .buildTool(), dependencies: ["mutate"],
       path: "Tests/Mutation/Plugin"),
