@@ -20,6 +20,19 @@ struct NodeProposingTests {
     #expect(Set(indices).count == 64)
   }
 
+  @Test("A member that is alone keeps no applied entry in memory")
+  func forgetsApplied() throws {
+    let world = try NodeWorld()
+    var submission = Submission(CommandBatch(write(1)))
+    let address = submission.encoded.withUnsafeBytes { Int(bitPattern: $0.baseAddress) }
+    world.node.propose([submission], from: 0, at: .epoch, effects: &world.effects)
+    #expect(try world.effects.replies.map { try $0.outcome.get().hasChanges } == [true])
+    // Before an array is changed, it is copied if it has another owner.
+    #expect(
+      submission.encoded.withUnsafeMutableBytes { Int(bitPattern: $0.baseAddress) } == address)
+    withExtendedLifetime(world) {}
+  }
+
   @Test("Above the batch size, each batch has its own sync; a single larger command is accepted")
   func splitsBatches() throws {
     var options = NodeOptions.small

@@ -27,6 +27,27 @@ struct SingleVoterTests {
     #expect(replica.core.takeOutput().entries == [Entry(index: 1, term: 1)])
   }
 
+  @Test("After it has forgotten applied entries, a single voter goes on and can start from there")
+  func forgetsApplied() throws {
+    var replica = try leader()
+    try replica.core.propose([.text("a"), .text("b")])
+    _ = replica.settle()
+    try replica.core.propose([.text("c")])
+    replica.core.forgetApplied()
+    replica.core.checkInvariants()
+    let start = SnapshotMetadata(position: LogPosition(term: 1, index: 3), membership: .voters(1))
+    #expect(replica.core.start == start)
+    #expect(replica.core.term(at: 2) == nil)
+    _ = replica.settle()
+    #expect(replica.appliedCommands == ["a", "b", "c"])
+    // A snapshot that was begun earlier ends.
+    replica.core.snapshotTaken(
+      SnapshotMetadata(position: LogPosition(term: 1, index: 2), membership: .voters(1)))
+    replica.core.compact(through: 2)
+    #expect(replica.core.start == start)
+    #expect(replica.core.entries(4..<5).map(\.text) == ["c"])
+  }
+
   @Test("A single voter elects itself after its election timeout")
   func electsItselfByTimeout() throws {
     var replica = try Replica(1, members: .voters(1))

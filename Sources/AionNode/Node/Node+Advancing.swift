@@ -94,6 +94,8 @@ extension Node {
       forgetContacts(effects: &effects)
     }
     answerMembershipChange(effects: &effects)
+    // No other member needs these entries: a new one begins with a snapshot.
+    if raft.membership.hasOnly(raft.id) { raft.forgetApplied() }
   }
 
   // Inlined, because the generic types would otherwise be looked up for each entry.

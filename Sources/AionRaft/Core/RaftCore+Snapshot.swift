@@ -21,6 +21,17 @@ extension RaftCore {
     log.compact(through: min(index, snapshot.position.index, log.applied))
   }
 
+  /// Removes the applied entries from memory, also those that no snapshot covers. A follower that
+  /// lacks one of them then needs a new snapshot.
+  package mutating func forgetApplied() {
+    guard log.applied >= log.first, let term = log.entries.term(at: log.applied) else { return }
+    if log.applied > snapshot.position.index {
+      let position = LogPosition(term: term, index: log.applied)
+      origin = SnapshotMetadata(position: position, membership: membership)
+    }
+    log.compact(through: log.applied)
+  }
+
   /// On a leader, the oldest snapshot that was sent to a follower and is not yet acknowledged.
   /// Followers that have not been heard from since the last quorum check are ignored.
   public var oldestSnapshotOnItsWay: LogIndex? {

@@ -27,4 +27,9 @@ public struct Membership: Hashable, Sendable {
   }
 
   public var isJoint: Bool { !outgoingVoters.isEmpty }
+
+  /// Whether the group has no other member, not even a learner.
+  package func hasOnly(_ member: ReplicaID) -> Bool {
+    voters.count == 1 && voters[0] == member && learners.isEmpty && !isJoint
+  }
 }
