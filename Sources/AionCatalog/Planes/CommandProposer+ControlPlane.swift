@@ -18,8 +18,10 @@ extension MetadataReader where Self: CommandProposer {
   }
 }
 
+// The frequent writes are inlined into each control plane: every asynchronous call costs a frame.
+
 extension MetadataWriter where Self: CommandProposer {
-  @discardableResult
+  @discardableResult @inlinable @inline(__always)
   public func upsertShard(_ shard: ShardDescriptor) async throws(ClusterError) -> CatalogVersion {
     try await propose(.upsertShard(shard)).catalogVersion
   }
@@ -39,7 +41,7 @@ extension MetadataWriter where Self: CommandProposer {
     try await propose(.removeShard(try await key(of: shard))).catalogVersion
   }
 
-  @discardableResult
+  @discardableResult @inlinable @inline(__always)
   public func updatePlacement(
     of shard: ShardReference, to placements: [ShardPlacement],
     expecting expected: [ShardPlacement]?
@@ -107,7 +109,7 @@ extension ReplicaController where Self: CommandProposer {
     try await read { snapshot throws(ClusterError) in try snapshot.leader(of: shard) }
   }
 
-  @discardableResult
+  @discardableResult @inlinable @inline(__always)
   public func transferLeadership(
     of shard: ShardReference, to node: NodeID
   ) async throws(ClusterError) -> PlacementEpoch {

@@ -30,6 +30,7 @@ public protocol CommandProposer: Sendable {
 
 extension CommandProposer {
   /// Proposes a batch of one command.
+  @inlinable @inline(__always)
   public func propose(_ command: Command) async throws(ClusterError) -> Applied {
     try await propose(CommandBatch(command))
   }
@@ -44,9 +45,15 @@ extension CommandProposer {
   }
 
   /// - Throws: `unknownShard`, `ambiguousShard`.
-  func key(of shard: ShardReference) async throws(ClusterError) -> ShardKey {
-    if case .key(let key) = shard { return key }
-    return try await read { snapshot throws(ClusterError) in
+  @inlinable @inline(__always)
+  nonisolated(nonsending) func key(of shard: ShardReference) async throws(ClusterError) -> ShardKey
+  {
+    if case .key(let key) = shard { key } else { try await findKey(of: shard) }
+  }
+
+  @usableFromInline
+  func findKey(of shard: ShardReference) async throws(ClusterError) -> ShardKey {
+    try await read { snapshot throws(ClusterError) in
       guard let key = try snapshot.key(of: shard) else { throw .unknownShard(shard) }
       return key
     }

@@ -6,6 +6,7 @@ extension SubmissionQueue<Submission<CommandBatch>, Waiter<Applied>, MemberReque
   /// Queues a write for the member, and waits for the outcome.
   ///
   /// - Throws: The error that the member answers; `limitExceeded`, `busy`, `closed`, `cancelled`.
+  @inline(__always)
   nonisolated(nonsending) func propose(
     _ submission: Submission<CommandBatch>
   ) async throws(ClusterError) -> Applied {

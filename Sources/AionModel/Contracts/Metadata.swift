@@ -36,7 +36,7 @@ public protocol MetadataWriter: Sendable {
 
 extension MetadataWriter {
   /// As `updatePlacement(of:to:expecting:)` with the shard's key.
-  @discardableResult
+  @discardableResult @inlinable
   public func updatePlacement(
     of shard: ShardKey, to placements: [ShardPlacement],
     expecting expected: [ShardPlacement]? = nil
@@ -45,7 +45,7 @@ extension MetadataWriter {
   }
 
   /// As `updatePlacement(of:to:expecting:)` for a number that only one table has.
-  @discardableResult
+  @discardableResult @inlinable
   public func updatePlacement(
     of shard: ShardID, to placements: [ShardPlacement],
     expecting expected: [ShardPlacement]? = nil
