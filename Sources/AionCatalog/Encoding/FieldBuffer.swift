@@ -1,9 +1,11 @@
+import AionModel
 import AionWire
 
 /// Writes Protocol Buffers fields into memory that has room for them.
 ///
-/// It is faster than `WireWriter`, which checks for room before each byte. Shards need that: each
-/// change of a shard encodes it twice for the digest, and a snapshot encodes all shards.
+/// It is faster than `WireWriter`, which checks for room before each field. Shards need that: each
+/// change encodes a shard for the log and for the digest, and a snapshot encodes all shards. Its
+/// methods are always inlined, so that its place stays in a register.
 struct FieldBuffer {
   private let start: UnsafeMutableRawPointer
   private var next: UnsafeMutableRawPointer
@@ -11,7 +13,7 @@ struct FieldBuffer {
   /// The maximum length of a number field whose own number is below 16.
   static var numberLimit: Int { 11 }
 
-  /// - Parameter start: Memory with room for all fields.
+  /// - Parameter start: Memory with room for all fields, and for a `ShortText` after them.
   init(_ start: UnsafeMutableRawPointer) {
     self.start = start
     next = start
@@ -21,16 +23,19 @@ struct FieldBuffer {
   var bytes: UnsafeRawBufferPointer { UnsafeRawBufferPointer(start: start, count: next - start) }
 
   /// Writes a number field, unless the number is zero.
+  @inline(__always)
   mutating func varint(_ field: UInt8, _ value: UInt64) {
     if value != 0 { alwaysVarint(field, value) }
   }
 
+  @inline(__always)
   mutating func alwaysVarint(_ field: UInt8, _ value: UInt64) {
     byte(field << 3)
     rawVarint(value)
   }
 
   /// Writes a nested message. One of 128 bytes or more is moved, to make room for its length.
+  @inline(__always)
   mutating func message(_ field: UInt8, _ write: (inout FieldBuffer) -> Void) {
     let (head, body) = (next, next + 2)
     next = body
@@ -45,21 +50,37 @@ struct FieldBuffer {
   }
 
   /// Writes the start of a nested message or text. `count` bytes must follow.
+  @inline(__always)
   private mutating func lengthDelimited(_ field: UInt8, _ count: Int) {
     byte(field << 3 | 2)
     rawVarint(UInt64(count))
   }
 
+  @inline(__always)
   mutating func text(_ field: UInt8, _ value: String) {
-    var value = value
-    value.withUTF8 { text in
-      lengthDelimited(field, text.count)
-      guard let start = text.baseAddress else { return }
-      next.copyMemory(from: start, byteCount: text.count)
-      next += text.count
+    if let short = ShortText(value) {
+      lengthDelimited(field, short.count)
+      short.store(at: next)
+      next += short.count
+    } else {
+      lengthDelimited(field, value.utf8.count)
+      next = Self.store(value, at: next)
     }
   }
 
+  /// - Returns: The place after the text.
+  @inline(never)
+  private static func store(
+    _ value: String, at place: UnsafeMutableRawPointer
+  ) -> UnsafeMutableRawPointer {
+    var value = value
+    return value.withUTF8 { text in
+      if let start = text.baseAddress { place.copyMemory(from: start, byteCount: text.count) }
+      return place + text.count
+    }
+  }
+
+  @inline(__always)
   private mutating func rawVarint(_ value: UInt64) {
     var rest = value
     while rest >= 0x80 {
@@ -69,6 +90,7 @@ struct FieldBuffer {
     byte(UInt8(truncatingIfNeeded: rest))
   }
 
+  @inline(__always)
   private mutating func byte(_ value: UInt8) {
     next.storeBytes(of: value, as: UInt8.self)
     next += 1
@@ -91,8 +113,10 @@ extension FieldBuffer {
 
 extension WireWriter {
   /// Appends fields whose total length is at most `limit`.
+  @inline(__always)
   mutating func fields(upTo limit: Int, _ write: (inout FieldBuffer) -> Void) {
-    withUnsafeTemporaryAllocation(byteCount: limit, alignment: 1) { memory in
+    withUnsafeTemporaryAllocation(byteCount: limit + ShortText.storedLength, alignment: 1) {
+      memory in
       guard let start = memory.baseAddress else { return }
       var fields = FieldBuffer(start)
       write(&fields)

@@ -40,6 +40,7 @@ extension ShardPlacement {
     writer.fields(upTo: encodedLimit) { encode(into: &$0, of: enclosing) }
   }
 
+  @inline(__always)
   fileprivate func encode(into fields: inout FieldBuffer, of enclosing: ShardID) {
     fields.text(1, node.name)
     fields.varint(2, UInt64(role.rawValue))

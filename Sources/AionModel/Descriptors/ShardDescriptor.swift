@@ -49,6 +49,7 @@ public struct ShardPlacement: Hashable, Sendable {
 }
 
 /// A shard and its replicas.
+@frozen
 public struct ShardDescriptor: Hashable, Sendable {
   public var key: ShardKey
   /// The replicas, sorted by node. The order has no meaning.
@@ -61,6 +62,7 @@ public struct ShardDescriptor: Hashable, Sendable {
   }
 
   /// - Parameter placements: Already sorted by node, which is not checked.
+  @inlinable
   package init(key: ShardKey, sorted placements: [ShardPlacement]) {
     self.key = key
     self.placements = placements
