@@ -16,7 +16,9 @@ public struct WireWriter: Sendable {
   var length = 0
 
   public init(reservingCapacity capacity: Int = 0) {
-    storage = [UInt8](repeating: 0, count: max(0, capacity))
+    // `Array(repeating:count:)` would look up the type of its storage at run time.
+    storage = []
+    storage.append(contentsOf: repeatElement(0, count: max(0, capacity)))
   }
 
   /// A copy of the bytes written so far.

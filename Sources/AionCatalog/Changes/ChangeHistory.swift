@@ -40,9 +40,10 @@ public struct ChangeHistory: Sendable {
   ///
   /// - Parameter encodedSize: The encoded size of the change's batch.
   /// - Precondition: The change's index is above the indexes of all earlier changes.
-  public mutating func append(_ change: Change, encodedSize: ByteCount = .zero) {
-    precondition(change.index > last, "change \(change.index) after \(last)")
-    last = change.index
+  public mutating func append(_ change: consuming Change, encodedSize: ByteCount = .zero) {
+    let index = change.index
+    precondition(index > last, "change \(index) after \(last)")
+    last = index
     commandCount += change.batch.commands.count
     size += encodedSize
     while count > 0, commandCount > limit || size > sizeLimit { dropOldest() }

@@ -7,7 +7,7 @@ extension DurableStatus {
   init(of member: borrowing MemberRunner.Member, at path: String, disk: DiskUsage?) {
     let status = member.status
     let identity = member.identity
-    let (version, epoch) = member.catalog.read { ($0.catalogVersion, $0.placementEpoch) }
+    let (version, epoch) = member.catalog.versions
     self.init(
       path: path, clusterID: identity.cluster, replicaID: identity.replica,
       nodeName: identity.nodeName, health: Health(status), recovery: status.recovery?.damage,

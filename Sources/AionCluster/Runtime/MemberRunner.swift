@@ -25,6 +25,8 @@ struct MemberRunner: ~Copyable {
   private var compactions: [Waiter<LogIndex>] = []
   /// The state that only groups need; nil for a lone member.
   var group: GroupState?
+  /// Whether there is a `group`. Comparing that with nil would copy it.
+  private let isInGroup: Bool
   /// The contents of the last drain.
   private var contents = MemberQueue.Contents()
   /// On a shared thread only: how long there is nothing to do, unless something is queued.
@@ -44,6 +46,7 @@ struct MemberRunner: ~Copyable {
     self.board = board
     self.background = background
     self.group = group
+    isInGroup = group != nil
   }
 
   /// Runs a member of a larger group on its own thread, until the queue is closed and empty.
@@ -92,9 +95,9 @@ struct MemberRunner: ~Copyable {
   }
 
   private mutating func doRound() {
-    if group != nil { beginRound() }
+    if isInGroup { beginRound() }
     for request in contents.requests { handle(request) }
-    if group != nil {
+    if isInGroup {
       let hasWrites = !contents.writes.isEmpty || queue.count > 0
       handleReceived(writesFollow: hasWrites || group?.writers.areMany == true)
     }
@@ -102,7 +105,7 @@ struct MemberRunner: ~Copyable {
     queue.takeWrites(into: &contents, groupCommit: groupCommit)
     propose(contents)
     startCompaction()
-    if group != nil { endRound(isAnyoneWaiting: callers.count > 0 || queue.count > 0) }
+    if isInGroup { endRound(isAnyoneWaiting: callers.count > 0 || queue.count > 0) }
   }
 
   /// The size and delay of the next batch, given the writes in flight.
@@ -146,7 +149,7 @@ struct MemberRunner: ~Copyable {
     for reply in effects.replies { callers.answer(reply) }
     for work in effects.work { background.start(work) }
     if let preparation = member.nextSegmentPreparation() { background.start(preparation) }
-    if group != nil { carryOutForGroup() }
+    if isInGroup { carryOutForGroup() }
     effects.removeAll()
   }
 
@@ -186,7 +189,7 @@ struct MemberRunner: ~Copyable {
   mutating func finish() {
     answerCompactions(.failure(.closed))
     callers.answerAll(.outcomeUnknown)
-    if group != nil { failGroupCallers() }
+    if isInGroup { failGroupCallers() }
     background.finish()
     member.close()
     feed.close()

@@ -9,39 +9,43 @@ import Synchronization
 package final class Waiter<Value: Sendable>: Sendable {
   package typealias Answer = Result<Value, ClusterError>
 
-  // Unsafe, because a checked continuation costs an allocation for every write, and because
-  // `isAnswered` already prevents a second resume.
-  //
-  // Two fields and not an enum: answering then moves one reference, and not the whole answer.
-  private struct State {
-    var continuation: UnsafeContinuation<Answer, Never>?
-    var done: (@Sendable (Answer) -> Void)?
-    /// The answer, when it came before the wait began.
-    var early: Answer?
-    var isAnswered = false
+  // Each case is one or two references. With an answer in it, its layout would depend on `Value`,
+  // and be looked up at run time.
+  private enum State {
+    case idle
+    // Unsafe, because a checked continuation costs an allocation for every write, and because
+    // `answered` already prevents a second resume.
+    case suspended(UnsafeContinuation<Answer, Never>)
+    case callback(@Sendable (Answer) -> Void)
+    /// The answer came before the wait began.
+    indirect case early(Answer)
+    case answered
   }
 
-  private typealias Receivers = (UnsafeContinuation<Answer, Never>?, (@Sendable (Answer) -> Void)?)
-
-  private let state = Mutex(State())
+  // Beside its lock, because the type of a `Mutex<State>` would be looked up to free it.
+  private nonisolated(unsafe) var state = State.idle
+  private let lock = Mutex(())
 
   package init() {}
 
   /// A callback. It runs on the thread that answers.
   package init(_ done: @escaping @Sendable (Answer) -> Void) {
-    state.withLock { $0.done = done }
+    state = .callback(done)
   }
 
   /// Waits for the answer.
   ///
   /// - Parameter submit: Queues the waiter to be answered; runs once the wait has begun.
   /// - Throws: The error in the answer, the error of `submit`, or `cancelled`.
+  @inline(__always)
   package nonisolated(nonsending) func wait(
     submit: @Sendable (Waiter) throws(ClusterError) -> Void
   ) async throws(ClusterError) -> Value {
     let answer = await withTaskCancellationHandler {
       await withUnsafeContinuation { continuation in
-        guard begin(continuation) else { return }
+        if let early = begin(.suspended(continuation)) {
+          return continuation.resume(returning: early)
+        }
         do throws(ClusterError) { try submit(self) } catch { resume(.failure(error)) }
       }
     } onCancel: {
@@ -52,41 +56,45 @@ package final class Waiter<Value: Sendable>: Sendable {
 
   /// Blocks the calling thread until the answer is there. Use `wait` in a task.
   package func block() throws(ClusterError) -> Value {
-    if let early = state.withLock({ $0.early }) { return try early.get() }
+    if case .early(let answer) = lock.withLock({ _ in state }) { return try answer.get() }
     let thread = BlockedThread<Answer>()
-    let early = state.withLock { state -> Answer? in
-      if state.early == nil { state.done = { thread.wake(with: $0) } }
-      return state.early
-    }
-    return try (early ?? thread.wait()).get()
+    return try (begin(.callback { thread.wake(with: $0) }) ?? thread.wait()).get()
   }
 
   /// Answers the caller.
   package func resume(_ answer: Answer) {
-    let (continuation, done) = state.withLock { state -> Receivers in
-      if state.isAnswered { return (nil, nil) }
-      state.isAnswered = true
-      if state.continuation == nil, state.done == nil { state.early = answer }
-      return (state.continuation.take(), state.done.take())
+    let waiting = lock.withLock { _ in
+      let before = state
+      switch before {
+      case .idle: state = .early(answer)
+      case .suspended, .callback: state = .answered
+      case .early, .answered: break
+      }
+      return before
     }
-    continuation?.resume(returning: answer)
-    done?(answer)
+    switch waiting {
+    case .suspended(let continuation): continuation.resume(returning: answer)
+    case .callback(let done): done(answer)
+    case .idle, .early, .answered: break
+    }
   }
 
   /// Whether it is answered, also by cancellation.
-  package var isAnswered: Bool { state.withLock { $0.isAnswered } }
-
-  /// - Returns: false when the caller was cancelled before it began to wait.
-  private func begin(_ continuation: UnsafeContinuation<Answer, Never>) -> Bool {
-    let early = state.withLock { state -> Answer? in
-      guard let early = state.early else {
-        state.continuation = continuation
-        return nil
-      }
-      return early
+  package var isAnswered: Bool {
+    switch lock.withLock({ _ in state }) {
+    case .idle, .suspended, .callback: false
+    case .early, .answered: true
     }
-    guard let early else { return true }
-    continuation.resume(returning: early)
-    return false
+  }
+
+  /// Begins to wait, unless the answer is there already.
+  ///
+  /// - Returns: That answer, such as the cancellation of the caller.
+  private func begin(_ waiting: State) -> Answer? {
+    lock.withLock { _ in
+      if case .early(let answer) = state { return answer }
+      state = waiting
+      return nil
+    }
   }
 }

@@ -1,5 +1,5 @@
 public import AionCatalog
-import AionModel
+package import AionModel
 import Synchronization
 
 /// The applied state, which any thread may read while the member's thread applies more entries.
@@ -46,4 +46,9 @@ public typealias SharedCatalog = SharedMachine<ClusterState>
 extension SharedMachine<ClusterState> {
   /// The current state. Taking it costs the same, whatever the size of the state.
   public var snapshot: ClusterSnapshot { view }
+
+  /// The current versions, without a copy of the state.
+  package var versions: (catalog: CatalogVersion, placement: PlacementEpoch) {
+    state.withLock { ($0.snapshot.catalogVersion, $0.snapshot.placementEpoch) }
+  }
 }
