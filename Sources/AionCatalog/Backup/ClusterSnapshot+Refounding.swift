@@ -22,9 +22,7 @@ extension ClusterSnapshot {
     let start = try Self.start(after: applied, at: now, savedAt: savedAt)
     var state = ClusterState(self)
     for (id, _) in sessionRecords.elements(fromRank: 0) { state.closeSession(id) }
-    for (_, shard) in shardRecords.elements(fromRank: 0) {
-      state.put(shard.stamped(with: PlacementEpoch(start)))
-    }
+    for shard in shards() { state.put(shard.stamped(with: PlacementEpoch(start))) }
     var founded = state.snapshot
     founded.applied = start
     founded.catalogVersion = CatalogVersion(start)

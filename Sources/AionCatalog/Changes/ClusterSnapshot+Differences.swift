@@ -21,14 +21,18 @@ extension ClusterSnapshot {
   }
 
   package func shards(since older: ClusterSnapshot) -> [Difference<ShardDescriptor>] {
-    Self.differences(shardRecords, older.shardRecords)
+    var differences: [Difference<ShardDescriptor>] = []
+    forEachShardChanged(since: older.shardVersion) { old, new in
+      if old != new { differences.append((old, new)) }
+    }
+    return differences
   }
 
   private static func differences<Key, Record: Equatable>(
     _ new: OrderedTree<Key, Record>, _ old: OrderedTree<Key, Record>
   ) -> [Difference<Record>] {
     var differences: [Difference<Record>] = []
-    new.compare(with: old) { old, new in
+    new.compare(with: old) { _, old, new in
       if old != new { differences.append((old, new)) }
     }
     return differences

@@ -7,7 +7,7 @@ import AionWire
 /// `SnapshotDecoder` then appends them in their order.
 package struct ShardChunk: Sendable {
   /// In ascending order of their keys.
-  let shards: [ShardDescriptor]
+  let shards: [ShardTree.Element]
   /// The sum of the hashes of the records.
   let digest: StateDigest
   /// The replicas in this chunk, for each node that has any.
@@ -40,7 +40,7 @@ package struct ShardChunkReader: Sendable {
     _ chunk: UnsafeRawBufferPointer
   ) throws(WireError) -> ShardChunk {
     var reader = WireReader(unsafe: chunk)
-    var shards: [ShardDescriptor] = []
+    var shards: [ShardTree.Element] = []
     var digest = StateDigest.empty
     while let field = try reader.next() {
       guard field.number == ShardDescriptor.field else { throw notCanonical }
@@ -53,8 +53,9 @@ package struct ShardChunkReader: Sendable {
       } else {
         shards.reserveCapacity(chunk.count / record.count + 1)
       }
-      shards.append(shard)
-      digest.add(record)
+      let hash = StateDigest(of: record)
+      shards.append((shard.key, ShardRow(shard, hash: hash)))
+      digest.add(hash)
     }
     return ShardChunk(
       shards: shards, digest: digest,

@@ -15,7 +15,7 @@ public struct SnapshotDecoder: Sendable {
   private var databases = OrderedTree<DatabaseID, DatabaseDescriptor>.Builder()
   private var roles = OrderedTree<FoldedName, ClusterRoleDescriptor>.Builder()
   private var nodes = OrderedTree<NodeID, NodeDescriptor>.Builder()
-  private var shards = OrderedTree<ShardKey, ShardDescriptor>.Builder()
+  private var shards = ShardTree.Builder()
   private var txns = OrderedTree<TxnID, TxnRecord>.Builder()
   private var sessions = SessionReading()
   private var places: [ShardPlace] = []
@@ -69,14 +69,14 @@ public struct SnapshotDecoder: Sendable {
   /// - Returns: false if the first shard is not above the last one before it. Nothing is appended
   ///   then.
   private mutating func append(_ chunk: ShardChunk) -> Bool {
-    for shard in chunk.shards {
-      guard shards.append(shard.key, shard) else { return false }
-      places.append(ShardPlace(shard.key))
+    for (key, row) in chunk.shards {
+      guard shards.append(key, row) else { return false }
+      places.append(ShardPlace(key))
     }
     for (node, counts) in chunk.replicaCounts {
       replicaCounts[node] = counts + (replicaCounts[node] ?? ReplicaCounts())
     }
-    snapshot.recordDigest.rawValue &+= chunk.digest.rawValue
+    snapshot.recordDigest.add(chunk.digest)
     return true
   }
 
@@ -162,13 +162,14 @@ public struct SnapshotDecoder: Sendable {
   ) throws(WireError) {
     var nested = try reader.message(field)
     let shard = try ShardDescriptor(from: &nested, names: &shardChunks.names)
-    guard shard.placementProblem == nil, shards.append(shard.key, shard)
+    let row = ShardRow(shard, hash: shard.digest(using: &scratch))
+    guard shard.placementProblem == nil, shards.append(shard.key, row)
     else { throw reader.outOfRange(field) }
     places.append(ShardPlace(shard.key))
     for placement in shard.placements {
       replicaCounts[placement.node, default: ReplicaCounts()].count(placement.role, by: 1)
     }
-    addToDigest(shard)
+    snapshot.recordDigest.add(row.hash)
   }
 
   private mutating func readTxn(
@@ -182,8 +183,6 @@ public struct SnapshotDecoder: Sendable {
   }
 
   private mutating func addToDigest(_ record: some StateRecord) {
-    scratch.removeAll()
-    record.encodeField(into: &scratch)
-    scratch.withUnsafeBytes { snapshot.recordDigest.add($0) }
+    snapshot.recordDigest.add(record.digest(using: &scratch))
   }
 }

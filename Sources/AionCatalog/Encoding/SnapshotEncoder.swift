@@ -41,25 +41,27 @@ public struct SnapshotEncoder: Sendable {
         recordCount += 1
         stage = .databases(rank: 0)
       case .databases(let rank):
-        let next = append(snapshot.databaseRecords, from: rank, to: &writer, upTo: limit)
+        let next = append(snapshot.databaseRecords, from: rank, to: &writer, upTo: limit) { $1 }
         stage = next.map { .databases(rank: $0) } ?? .roles(rank: 0)
       case .roles(let rank):
-        let next = append(snapshot.roleRecords, from: rank, to: &writer, upTo: limit)
+        let next = append(snapshot.roleRecords, from: rank, to: &writer, upTo: limit) { $1 }
         stage = next.map { .roles(rank: $0) } ?? .nodes(rank: 0)
       case .nodes(let rank):
-        let next = append(snapshot.nodeRecords, from: rank, to: &writer, upTo: limit)
+        let next = append(snapshot.nodeRecords, from: rank, to: &writer, upTo: limit) { $1 }
         stage = next.map { .nodes(rank: $0) } ?? .shards(rank: 0)
       case .shards(let rank):
-        let next = append(snapshot.shardRecords, from: rank, to: &writer, upTo: limit)
+        let next = append(snapshot.shardRecords, from: rank, to: &writer, upTo: limit) {
+          $1.shard($0)
+        }
         stage = next.map { .shards(rank: $0) } ?? .txns(rank: 0)
       case .txns(let rank):
-        let next = append(snapshot.txnRecords, from: rank, to: &writer, upTo: limit)
+        let next = append(snapshot.txnRecords, from: rank, to: &writer, upTo: limit) { $1 }
         stage = next.map { .txns(rank: $0) } ?? .sessions(rank: 0)
       case .sessions(let rank):
-        let next = append(snapshot.sessionRecords, from: rank, to: &writer, upTo: limit)
+        let next = append(snapshot.sessionRecords, from: rank, to: &writer, upTo: limit) { $1 }
         stage = next.map { .sessions(rank: $0) } ?? .sessionReplies(rank: 0)
       case .sessionReplies(let rank):
-        let next = append(snapshot.sessionReplies, from: rank, to: &writer, upTo: limit)
+        let next = append(snapshot.sessionReplies, from: rank, to: &writer, upTo: limit) { $1 }
         stage = next.map { .sessionReplies(rank: $0) } ?? .end
       case .end:
         return writer.count > start
@@ -68,15 +70,16 @@ public struct SnapshotEncoder: Sendable {
     return true
   }
 
+  /// - Parameter record: Makes the record of a key and its value.
   /// - Returns: The rank of the first record that was not written; nil if none is left.
-  private mutating func append<Key, Record: StateRecord>(
-    _ records: OrderedTree<Key, Record>, from rank: Int, to writer: inout WireWriter,
-    upTo limit: Int
+  private mutating func append<Key, Value>(
+    _ records: OrderedTree<Key, Value>, from rank: Int, to writer: inout WireWriter,
+    upTo limit: Int, as record: (Key, Value) -> some StateRecord
   ) -> Int? {
     var rank = rank
-    for (_, record) in records.elements(fromRank: rank) {
+    for (key, value) in records.elements(fromRank: rank) {
       if writer.count >= limit { return rank }
-      record.encodeField(into: &writer)
+      record(key, value).encodeField(into: &writer)
       recordCount += 1
       rank += 1
     }

@@ -13,6 +13,15 @@ extension StateRecord {
   package func encodeField(into writer: inout WireWriter) {
     writer.message(Self.field) { encode(into: &$0) }
   }
+
+  /// The digest of this record alone.
+  ///
+  /// - Parameter scratch: A buffer, which is reused to save allocations.
+  func digest(using scratch: inout WireWriter) -> StateDigest {
+    scratch.removeAll()
+    encodeField(into: &scratch)
+    return scratch.withUnsafeBytes { StateDigest(of: $0) }
+  }
 }
 
 extension StateRecord where Self: Equatable {

@@ -4,7 +4,8 @@ extension OrderedTree {
   ///
   /// Nodes that both trees share are skipped. So the time for comparing a tree with an earlier copy
   /// depends on the number of changes. `body` also gets some unchanged neighbours of changes.
-  package func compare(with older: OrderedTree, _ body: (_ old: Value?, _ new: Value?) -> Void) {
+  package func compare(with older: OrderedTree, _ body: (Key, _ old: Value?, _ new: Value?) -> Void)
+  {
     var (old, new) = (Frontier(of: older), Frontier(of: self))
     while true {
       switch (old.subtree, new.subtree) {
@@ -22,8 +23,8 @@ extension OrderedTree {
       case (_?, nil): old.open()
       case (nil, _?): new.open()
       case (nil, nil):
-        guard let (left, right) = Frontier.next(&old, &new) else { return }
-        body(left, right)
+        guard let (key, left, right) = Frontier.next(&old, &new) else { return }
+        body(key, left, right)
       }
     }
   }
@@ -64,17 +65,21 @@ extension OrderedTree {
 
     /// Removes the entry with the lower key, or both entries if their keys are equal; nil at the
     /// end.
-    static func next(_ old: inout Frontier, _ new: inout Frontier) -> (old: Value?, new: Value?)? {
+    static func next(
+      _ old: inout Frontier, _ new: inout Frontier
+    ) -> (key: Key, old: Value?, new: Value?)? {
       switch (old.entries.first, new.entries.first) {
       case (nil, nil): return nil
       case (let left?, let right?) where left.key == right.key:
         old.entries.removeFirst()
         new.entries.removeFirst()
-        return (left.value, right.value)
+        return (left.key, left.value, right.value)
       case (let left?, let right) where right.map({ left.key < $0.key }) ?? true:
         old.entries.removeFirst()
-        return (left.value, nil)
-      default: return (nil, new.entries.removeFirst().value)
+        return (left.key, left.value, nil)
+      default:
+        let right = new.entries.removeFirst()
+        return (right.key, nil, right.value)
       }
     }
   }

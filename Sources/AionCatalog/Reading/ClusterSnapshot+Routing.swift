@@ -6,8 +6,8 @@ extension ClusterSnapshot {
   /// - Throws: `leaderDown`, `quorumLost` for the first shard that cannot be read.
   public func resolveReadShards(of table: TableKey) throws(ClusterError) -> [ShardPlacement] {
     var leaders: [ShardPlacement] = []
-    for (_, shard) in run(of: table) {
-      leaders.append(try routableLeader(of: shard))
+    for (key, row) in run(of: table) {
+      leaders.append(try routableLeader(of: row.shard(key)))
     }
     return leaders
   }
@@ -22,21 +22,22 @@ extension ClusterSnapshot {
     let run = run(of: table)
     guard !run.isEmpty else { throw .tableWithoutShards(table) }
     let number = Int(fnv1a(key) % UInt64(run.count))
-    return try routableLeader(of: run[run.startIndex + number].value)
+    let (shard, row) = run[run.startIndex + number]
+    return try routableLeader(of: row.shard(shard))
   }
 
   /// The leader of a shard; nil for an unknown shard.
   ///
   /// - Throws: `ambiguousShard`, `leaderDown`, `quorumLost`.
   public func leader(of reference: ShardReference) throws(ClusterError) -> ShardPlacement? {
-    guard let key = try key(of: reference), let shard = shardRecords[key] else { return nil }
+    guard let key = try key(of: reference), let shard = shard(key) else { return nil }
     return try routableLeader(of: shard)
   }
 
   /// The lease of a shard's leader; nil for an unknown shard. Throws the same errors as
   /// `leader(of:)`.
   public func currentLease(of reference: ShardReference) throws(ClusterError) -> EpochLease? {
-    guard let key = try key(of: reference), let shard = shardRecords[key] else { return nil }
+    guard let key = try key(of: reference), let shard = shard(key) else { return nil }
     let leader = try routableLeader(of: shard)
     return EpochLease(shard: key, leader: leader.node, epoch: leader.leaseEpoch)
   }

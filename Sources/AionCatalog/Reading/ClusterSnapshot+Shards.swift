@@ -5,7 +5,7 @@ extension ClusterSnapshot {
   public var shardCount: Int { shardRecords.count }
 
   /// The shard with this key; nil if there is none.
-  public func shard(_ key: ShardKey) -> ShardDescriptor? { shardRecords[key] }
+  public func shard(_ key: ShardKey) -> ShardDescriptor? { shardRecords[key]?.shard(key) }
 
   /// Every shard, in the order of the keys.
   public func shards() -> some RandomAccessCollection<ShardDescriptor> & Sendable {
@@ -14,11 +14,13 @@ extension ClusterSnapshot {
 
   /// The shards of a database, in the order of their keys.
   public func shards(in database: DatabaseID) -> [ShardDescriptor] {
-    run(in: database).map(\.value)
+    run(in: database).map { $1.shard($0) }
   }
 
   /// The shards of a table, in the order of their ids; empty for an unknown table.
-  public func shards(of table: TableKey) -> [ShardDescriptor] { run(of: table).map(\.value) }
+  public func shards(of table: TableKey) -> [ShardDescriptor] {
+    run(of: table).map { $1.shard($0) }
+  }
 
   /// The key of the shard that `reference` identifies; nil if there is none.
   ///
@@ -53,18 +55,20 @@ extension ClusterSnapshot {
   ) {
     // This loop is in this module, because the compiler specializes the tree for shards only here.
     // Elsewhere it takes ten times as long.
-    shardRecords.compare(with: earlier.shards, body)
+    shardRecords.compare(with: earlier.shards) { key, old, new in
+      body(old?.shard(key), new?.shard(key))
+    }
   }
 
   package func run(
     in database: DatabaseID
-  ) -> OrderedTree<ShardKey, ShardDescriptor>.Elements {
+  ) -> ShardTree.Elements {
     shardRecords.elements(
       from: ShardKey(database: database, relation: 0, shard: 0),
       through: ShardKey(database: database, relation: RelationID(.max), shard: ShardID(.max)))
   }
 
-  package func run(of table: TableKey) -> OrderedTree<ShardKey, ShardDescriptor>.Elements {
+  package func run(of table: TableKey) -> ShardTree.Elements {
     shardRecords.elements(
       from: ShardKey(table: table, shard: 0), through: ShardKey(table: table, shard: ShardID(.max)))
   }
@@ -72,27 +76,30 @@ extension ClusterSnapshot {
 
 /// All shards of one version of the state; none at first.
 package struct ShardVersion: Sendable {
-  fileprivate var shards = OrderedTree<ShardKey, ShardDescriptor>()
+  fileprivate var shards = ShardTree()
 
   package init() {}
 
-  fileprivate init(shards: OrderedTree<ShardKey, ShardDescriptor>) { self.shards = shards }
+  fileprivate init(shards: ShardTree) { self.shards = shards }
 }
 
 /// The values of a run of shards.
 struct ShardList: RandomAccessCollection, Sendable {
-  let elements: OrderedTree<ShardKey, ShardDescriptor>.Elements
+  let elements: ShardTree.Elements
 
   var startIndex: Int { elements.startIndex }
   var endIndex: Int { elements.endIndex }
 
-  subscript(index: Int) -> ShardDescriptor { elements[index].value }
+  subscript(index: Int) -> ShardDescriptor {
+    let (key, row) = elements[index]
+    return row.shard(key)
+  }
 
   func makeIterator() -> Iterator { Iterator(elements: elements.makeIterator()) }
 
   struct Iterator: IteratorProtocol {
-    var elements: OrderedTree<ShardKey, ShardDescriptor>.Iterator
+    var elements: ShardTree.Iterator
 
-    mutating func next() -> ShardDescriptor? { elements.next()?.value }
+    mutating func next() -> ShardDescriptor? { elements.next().map { $1.shard($0) } }
   }
 }

@@ -2,9 +2,9 @@ package import AionModel
 
 /// Consecutive shards of one version of the state, in the order of their keys.
 package struct ShardRun: Sendable {
-  private var elements: OrderedTree<ShardKey, ShardDescriptor>.Iterator
+  private var elements: ShardTree.Iterator
 
-  fileprivate init(_ elements: OrderedTree<ShardKey, ShardDescriptor>.Elements) {
+  fileprivate init(_ elements: ShardTree.Elements) {
     self.elements = elements.makeIterator()
   }
 
@@ -13,7 +13,7 @@ package struct ShardRun: Sendable {
     // This loop is in this module, because the compiler specializes the tree for shards only here.
     // Elsewhere it takes ten times as long.
     var shards: [ShardDescriptor] = []
-    while shards.count < limit, let element = elements.next() { shards.append(element.value) }
+    while shards.count < limit, let (key, row) = elements.next() { shards.append(row.shard(key)) }
     return shards
   }
 }

@@ -8,7 +8,7 @@ extension ClusterSnapshot {
     var writer = WireWriter(reservingCapacity: 64)
     encodeCounters(into: &writer)
     var digest = recordDigest
-    writer.withUnsafeBytes { digest.add($0) }
+    digest.add(writer.withUnsafeBytes(StateDigest.init(of:)))
     return digest
   }
 

@@ -26,7 +26,7 @@ public struct ClusterSnapshot: Sendable {
   package var databaseRecords = OrderedTree<DatabaseID, DatabaseDescriptor>()
   package var roleRecords = OrderedTree<FoldedName, ClusterRoleDescriptor>()
   package var nodeRecords = OrderedTree<NodeID, NodeDescriptor>()
-  package var shardRecords = OrderedTree<ShardKey, ShardDescriptor>()
+  package var shardRecords = ShardTree()
   package var txnRecords = OrderedTree<TxnID, TxnRecord>()
   package var sessionRecords = OrderedTree<SessionID, SessionRecord>()
   package var sessionReplies = OrderedTree<SessionReplyKey, SessionReply>()

@@ -47,7 +47,8 @@ extension ClusterState {
   }
 
   mutating func put(_ shard: ShardDescriptor) {
-    if let old = snapshot.shardRecords.updateValue(shard, forKey: shard.key) {
+    let row = ShardRow(shard, hash: addToDigest(shard))
+    if let old = snapshot.shardRecords.updateValue(row, forKey: shard.key) {
       countReplicas(from: old.placements, to: shard.placements)
       removeFromDigest(old)
     } else {
@@ -55,15 +56,13 @@ extension ClusterState {
       countReplicas(from: [], to: shard.placements)
       effects.changedCatalog = true
     }
-    addToDigest(shard)
     effects.changedPlacement = true
   }
 
   mutating func remove(_ shard: ShardDescriptor) {
-    snapshot.shardRecords.removeValue(forKey: shard.key)
+    if let row = snapshot.shardRecords.removeValue(forKey: shard.key) { removeFromDigest(row) }
     snapshot.shardPlaces.removeValue(forKey: ShardPlace(shard.key))
     countReplicas(from: shard.placements, to: [])
-    removeFromDigest(shard)
     effects.changedCatalog = true
     effects.changedPlacement = true
   }
@@ -153,7 +152,7 @@ extension ClusterState {
         count(on: placement.node, from: nil, to: placement.role)
       }
     }
-    for placement in old[next...] { count(on: placement.node, from: placement.role, to: nil) }
+    for place in next..<old.count { count(on: old[place].node, from: old[place].role, to: nil) }
   }
 
   private mutating func count(on node: NodeID, from old: ReplicaRole?, to new: ReplicaRole?) {
@@ -181,20 +180,22 @@ extension ClusterState {
 }
 
 extension ClusterState {
-  private mutating func addToDigest(_ record: some StateRecord) {
+  /// - Returns: The digest of the record alone.
+  @discardableResult
+  private mutating func addToDigest(_ record: some StateRecord) -> StateDigest {
     effects.changedRecords = true
-    encodeToScratch(record)
-    scratch.withUnsafeBytes { snapshot.recordDigest.add($0) }
+    let hash = record.digest(using: &scratch)
+    snapshot.recordDigest.add(hash)
+    return hash
   }
 
-  mutating func removeFromDigest(_ record: some StateRecord) {
+  private mutating func removeFromDigest(_ record: some StateRecord) {
     effects.changedRecords = true
-    encodeToScratch(record)
-    scratch.withUnsafeBytes { snapshot.recordDigest.subtract($0) }
+    snapshot.recordDigest.subtract(record.digest(using: &scratch))
   }
 
-  private mutating func encodeToScratch(_ record: some StateRecord) {
-    scratch.removeAll()
-    record.encodeField(into: &scratch)
+  mutating func removeFromDigest(_ row: ShardRow) {
+    effects.changedRecords = true
+    snapshot.recordDigest.subtract(row.hash)
   }
 }

@@ -2,12 +2,12 @@ import AionModel
 
 extension ClusterState {
   /// Removes a run of shards: all those of a table, or of a database.
-  mutating func remove(_ run: OrderedTree<ShardKey, ShardDescriptor>.Elements) {
+  mutating func remove(_ run: ShardTree.Elements) {
     guard let first = run.first?.key, let last = run.last?.key else { return }
     var removed: [NodeID: ReplicaCounts] = [:]
-    for (_, shard) in run {
-      removeFromDigest(shard)
-      for placement in shard.placements {
+    for (_, row) in run {
+      removeFromDigest(row)
+      for placement in row.placements {
         removed[placement.node, default: ReplicaCounts()].count(placement.role, by: 1)
       }
     }
@@ -23,7 +23,7 @@ extension ClusterState {
   /// is faster; otherwise a member that drops a large database would not answer the others for some
   /// time.
   private mutating func removeRecords(
-    of run: OrderedTree<ShardKey, ShardDescriptor>.Elements, in keys: ClosedRange<ShardKey>
+    of run: ShardTree.Elements, in keys: ClosedRange<ShardKey>
   ) {
     if run.count * 8 < snapshot.shardCount {
       for (key, _) in run {

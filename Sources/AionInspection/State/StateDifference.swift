@@ -13,11 +13,11 @@ extension ClusterSnapshot {
   package func forEachChange(
     to other: ClusterSnapshot, _ body: (RecordChange) throws -> Void
   ) rethrows {
-    try databaseRecords.merge(other.databaseRecords, CatalogRecord.database, body)
-    try roleRecords.merge(other.roleRecords, CatalogRecord.role, body)
-    try nodeRecords.merge(other.nodeRecords, CatalogRecord.node, body)
-    try shardRecords.merge(other.shardRecords, CatalogRecord.shard, body)
-    try txnRecords.merge(other.txnRecords, CatalogRecord.txn, body)
+    try databaseRecords.merge(other.databaseRecords, { .database($1) }, body)
+    try roleRecords.merge(other.roleRecords, { .role($1) }, body)
+    try nodeRecords.merge(other.nodeRecords, { .node($1) }, body)
+    try shardRecords.merge(other.shardRecords, { .shard($1.shard($0)) }, body)
+    try txnRecords.merge(other.txnRecords, { .txn($1) }, body)
   }
 
   /// Calls `body` for all records, in the order of a snapshot.
@@ -25,7 +25,7 @@ extension ClusterSnapshot {
     for (_, database) in databaseRecords.elements { try body(.database(database)) }
     for (_, role) in roleRecords.elements { try body(.role(role)) }
     for (_, node) in nodeRecords.elements { try body(.node(node)) }
-    for (_, shard) in shardRecords.elements { try body(.shard(shard)) }
+    for shard in shards() { try body(.shard(shard)) }
     for (_, txn) in txnRecords.elements { try body(.txn(txn)) }
     for (_, session) in sessionRecords.elements { try body(.session(session)) }
   }
@@ -33,7 +33,7 @@ extension ClusterSnapshot {
 
 extension OrderedTree where Value: Equatable {
   fileprivate func merge(
-    _ other: OrderedTree, _ record: (Value) -> CatalogRecord,
+    _ other: OrderedTree, _ record: (Key, Value) -> CatalogRecord,
     _ body: (RecordChange) throws -> Void
   ) rethrows {
     var (left, right) = (elements.makeIterator(), other.elements.makeIterator())
@@ -42,14 +42,15 @@ extension OrderedTree where Value: Equatable {
       let isFirst = before.map { old in after.map { old.key < $0.key } ?? true } ?? false
       let isSecond = after.map { new in before.map { new.key < $0.key } ?? true } ?? false
       if let old = before, isFirst {
-        try body(RecordChange(before: record(old.value), after: nil))
+        try body(RecordChange(before: record(old.key, old.value), after: nil))
         before = left.next()
       } else if let new = after, isSecond {
-        try body(RecordChange(before: nil, after: record(new.value)))
+        try body(RecordChange(before: nil, after: record(new.key, new.value)))
         after = right.next()
       } else if let old = before, let new = after {
         if old.value != new.value {
-          try body(RecordChange(before: record(old.value), after: record(new.value)))
+          try body(
+            RecordChange(before: record(old.key, old.value), after: record(new.key, new.value)))
         }
         (before, after) = (left.next(), right.next())
       }

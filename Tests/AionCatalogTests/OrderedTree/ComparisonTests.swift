@@ -11,7 +11,7 @@ struct ComparisonTests {
   private func changes(_ old: Tree, _ new: Tree) -> (found: [[Int?]], given: Int) {
     var found: [[Int?]] = []
     var given = 0
-    new.compare(with: old) { old, new in
+    new.compare(with: old) { _, old, new in
       given += 1
       if old != new { found.append([old, new]) }
     }

@@ -58,7 +58,7 @@ struct DigestTests {
       var sum = StateDigest.empty
       while let field = try reader.next() {
         try reader.skip(field)
-        bytes[field.offset..<reader.offset].withUnsafeBytes { sum.add($0) }
+        bytes[field.offset..<reader.offset].withUnsafeBytes { sum.add(StateDigest(of: $0)) }
       }
       return sum
     }
