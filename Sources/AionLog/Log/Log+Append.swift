@@ -111,7 +111,8 @@ extension Log {
       }
       size += length
     }
-    return slices + [entries[start...]]
+    slices.append(entries[start...])
+    return slices
   }
 
   /// Begins a segment if there is none, or if the current one has reached `LogLimits.segmentSize`.

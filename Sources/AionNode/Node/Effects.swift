@@ -43,21 +43,21 @@ public struct Effects<Machine: StateMachine> {
   /// Removes everything, and keeps the memory for the next round.
   @inlinable
   public mutating func removeAll() {
-    replies.removeAll(keepingCapacity: true)
-    membershipReplies.removeAll(keepingCapacity: true)
-    changes.removeAll(keepingCapacity: true)
-    changeSizes.removeAll(keepingCapacity: true)
-    changeTimes.removeAll(keepingCapacity: true)
-    reads.removeAll(keepingCapacity: true)
-    envelopes.removeAll(keepingCapacity: true)
+    replies.clear()
+    membershipReplies.clear()
+    changes.clear()
+    changeSizes.clear()
+    changeTimes.clear()
+    reads.clear()
+    envelopes.clear()
     leadership = nil
     membership = nil
     contacts = nil
-    refusals.removeAll(keepingCapacity: true)
+    refusals.clear()
     recovery = nil
     installed = nil
-    work.removeAll(keepingCapacity: true)
-    warnings.removeAll(keepingCapacity: true)
+    work.clear()
+    warnings.clear()
   }
 }
 
@@ -101,4 +101,10 @@ public struct Refused: Hashable, Sendable {
 public enum BackgroundWork<Machine: StateMachine>: Sendable {
   /// Write a snapshot (`StateMachine.write`), then call `Node.snapshotEnded`.
   case snapshot(Machine.View, SnapshotMetadata)
+}
+
+extension Array {
+  /// Removes all elements and keeps the memory. Most arrays of a round are empty already.
+  @inlinable
+  mutating func clear() { if !isEmpty { removeAll(keepingCapacity: true) } }
 }

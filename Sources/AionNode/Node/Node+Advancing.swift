@@ -31,7 +31,8 @@ extension Node {
       send(output.messagesAfterSync, effects: &effects)
       // Other members continue while this one applies.
       if !output.messagesAfterSync.isEmpty, !output.committed.isEmpty { flushEnvelopes(&effects) }
-      apply(output.committed, effects: &effects)
+      // Calling it looks up its generic types, also if there is nothing to apply.
+      if !output.committed.isEmpty { apply(output.committed, effects: &effects) }
       if let change = output.leadership { note(change, effects: &effects) }
       for read in output.reads { reads.confirm(read) }
       if output.wantsSnapshot { requestSnapshot(effects: &effects) }

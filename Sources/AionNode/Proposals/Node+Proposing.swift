@@ -40,7 +40,7 @@ extension Node {
 
   /// The places of the submissions that become one log batch. The `command` of each is a whole
   /// command batch.
-  @_specialize(kind:partial,where Machine == ClusterState)
+  @inline(__always)
   private func batch(of submissions: [Submission<Machine.Command>], from start: Int) -> Range<Int> {
     var size = 0
     for place in start..<submissions.count {
@@ -54,7 +54,7 @@ extension Node {
     return start..<submissions.count
   }
 
-  @_specialize(kind:partial,where Machine == ClusterState)
+  @inline(__always)
   private mutating func propose(
     _ batch: Range<Int>, of submissions: [Submission<Machine.Command>], from first: SubmissionID,
     at now: WallTime, effects: inout Effects<Machine>
