@@ -3,6 +3,10 @@
 
 cxx_headers=$build_directory/aion-headers/common.pch
 cxx_prefixes=$build_directory/aion-headers/prefixes.h
+tls_package=$build_directory/checkouts/swift-nio-ssl
+# With this revision, the objects were compared with those of a build without its headers. With another
+# revision, only the headers of the standard library are compiled once.
+compared_tls_revision=6a0b72b1711d3852295049005f43632b48a68f84
 cxx_headers_options=(-Xcxx -include-pch -Xcxx "$cxx_headers" -Xcxx -include -Xcxx "$cxx_prefixes")
 
 # Fails where there is no Clang that takes this, and once a build has refused the headers.
@@ -13,7 +17,6 @@ precompile_cxx_headers() {
   clang=$(sed -n 's|.*"runtimeResourcePath": "\(.*\)/lib/swift".*|\1/bin/clang|p' <<<"$info")
   triple=$(sed -n 's|.*"unversionedTriple": "\(.*\)".*|\1|p' <<<"$info")
   [[ $triple == *-linux-* ]] && version=$clang$("$clang" --version 2>/dev/null) || return 1
-  version+=$(grep -A 6 '"swift-nio-ssl"' "$package_root/Package.resolved" | grep revision) || return 1
   if [[ ! -e $made || $(<"$made") != "$version" ]] || cxx_headers_are_stale; then
     # If this fails, so does the build, and says why.
     swift package --package-path "$package_root" resolve >/dev/null 2>&1 || return 1
@@ -30,10 +33,12 @@ write_cxx_headers() {
   # The options that SwiftPM and the package of SwiftNIO's TLS give to each file.
   local compile=("$@" -std=c++17 -O2 -fPIC -fblocks -g0 -fno-omit-frame-pointer -w -DSWIFT_PACKAGE=1
     -D_GNU_SOURCE -D_POSIX_C_SOURCE=200112L -D_DARWIN_C_SOURCE
-    -I "$build_directory/checkouts/swift-nio-ssl/Sources/CNIOBoringSSL/include" -x c++-header "$source")
+    -I "$tls_package/Sources/CNIOBoringSSL/include" -x c++-header "$source")
   printf '#include <%s>\n' algorithm array atomic bitset functional initializer_list iterator limits \
-    memory mutex new optional string string_view tuple type_traits utility variant vector \
-    CNIOBoringSSL_{asn1t,bytestring,conf,err,mem,obj,rand,ssl,x509}.h >"$source"
+    memory mutex new optional string string_view tuple type_traits utility variant vector >"$source"
+  if [[ $(git -C "$tls_package" rev-parse HEAD) == "$compared_tls_revision" ]]; then
+    printf '#include <CNIOBoringSSL_%s.h>\n' asn1t bytestring conf err mem obj rand ssl x509 >>"$source"
+  fi
   "${compile[@]}" -fpch-instantiate-templates -o "$cxx_headers" -MD -MF "$cxx_headers.d" &&
     "${compile[@]}" -E -P | unused_prefixes >"$cxx_prefixes"
 }
@@ -48,7 +53,7 @@ unused_prefixes() {
   '
 }
 
-# Whether an update of the system has replaced a header since. Clang would refuse them then.
+# Whether an update of the system or of TLS has replaced a header since. Clang would refuse them then.
 cxx_headers_are_stale() {
   local headers
   [[ -e $cxx_headers.d ]] || return 0
