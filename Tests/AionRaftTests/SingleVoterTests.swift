@@ -45,7 +45,12 @@ struct SingleVoterTests {
       SnapshotMetadata(position: LogPosition(term: 1, index: 2), membership: .voters(1)))
     replica.core.compact(through: 2)
     #expect(replica.core.start == start)
-    #expect(replica.core.entries(4..<5).map(\.text) == ["c"])
+    replica.core = try RaftCore(
+      id: 1, seed: 2, snapshot: replica.core.snapshot, origin: replica.core.start,
+      hardState: replica.disk.hardState, entries: replica.core.entries(4..<5))
+    replica.appliedEntries = []
+    _ = replica.settle()
+    #expect(replica.appliedCommands == ["c"])
   }
 
   @Test("A single voter elects itself after its election timeout")

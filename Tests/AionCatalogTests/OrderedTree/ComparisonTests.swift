@@ -11,9 +11,10 @@ struct ComparisonTests {
   private func changes(_ old: Tree, _ new: Tree) -> (found: [[Int?]], given: Int) {
     var found: [[Int?]] = []
     var given = 0
-    new.compare(with: old) { _, old, new in
+    new.compare(with: old) { key, before, after in
       given += 1
-      if old != new { found.append([old, new]) }
+      #expect(before == old[key] && after == new[key], "key \(key)")
+      if before != after { found.append([before, after]) }
     }
     return (found, given)
   }
