@@ -11,12 +11,10 @@ let strict: [SwiftSetting] = [
 // SwiftPM looks for tests in an index of their modules, which needs nothing of the system's.
 let ownIndex = SwiftSetting.unsafeFlags(["-index-ignore-system-modules"])
 let optimized = strict + [ownIndex]
-// Without the second flag an unoptimized module is type-checked twice; SwiftPM waits for both.
-let noOptimization = SwiftSetting.unsafeFlags(["-Onone", "-no-emit-module-separately-wmo"])
-// For tests whose own code has little to compute (Docs/Decisions/0001-tests-run-in-release.md).
-let unoptimized = optimized + [noOptimization]
-// For code that drives others in tests and demonstrations, and is in no product.
-let rig = strict + [noOptimization]
+// For code that only drives other programs. The second flag saves a second type check.
+let driver = strict + [.unsafeFlags(["-Onone", "-no-emit-module-separately-wmo"])]
+// For test modules that compute little themselves (Docs/Decisions/0001-tests-run-in-release.md).
+let unoptimized = driver + [ownIndex]
 
 let logging = Target.Dependency.product(name: "Logging", package: "swift-log")
 let argumentParser = Target.Dependency.product(
@@ -147,20 +145,20 @@ let package = Package(
       name: "AionFields", dependencies: ["AionModel", "AionCatalog"], swiftSettings: strict),
     .target(
       name: "AionRaftTranscript", dependencies: ["AionModel", "AionText", "AionRaft"],
-      swiftSettings: rig),
+      swiftSettings: driver),
     .executableTarget(
       name: "raft-transcript",
       dependencies: ["AionOutput", "AionRaftTranscript", argumentParser],
-      swiftSettings: rig),
+      swiftSettings: driver),
     .target(
-      name: "PostgresCapture", dependencies: ["AionText", "AionCluster"], swiftSettings: rig),
+      name: "PostgresCapture", dependencies: ["AionText", "AionCluster"], swiftSettings: driver),
     .target(
       name: "CrashRig",
       dependencies: [
         "AionModel", "AionRaft", "AionCatalog", "AionLog", "AionNode", "AionCluster",
         "AionOutput",
       ],
-      swiftSettings: rig),
+      swiftSettings: driver),
     .target(
       name: "AionRaftExplorer", dependencies: ["AionModel", "AionRaft"], swiftSettings: strict),
     .executableTarget(
@@ -169,7 +167,7 @@ let package = Package(
         "AionModel", "AionRaft", "AionOutput", "AionRaftExplorer", "AionRaftTranscript",
         argumentParser,
       ],
-      swiftSettings: rig),
+      swiftSettings: driver),
     .executableTarget(
       name: "aiond",
       dependencies: [
@@ -196,28 +194,28 @@ let package = Package(
       dependencies: [
         "AionOutput", "AionServer", "ClusterRig", "aiond", "aionctl", argumentParser,
       ],
-      swiftSettings: rig),
+      swiftSettings: driver),
     .executableTarget(
       name: "two-nodes",
       dependencies: ["AionRPC", "AionOutput", "ClusterRig", "aiond", argumentParser],
-      swiftSettings: rig),
+      swiftSettings: driver),
     .executableTarget(
       name: "chaos",
       dependencies: [
         "AionHistory", "AionOutput", "ClusterRig", "aiond", "aionctl", argumentParser,
       ],
-      swiftSettings: rig),
+      swiftSettings: driver),
     .executableTarget(
       name: "crash",
       dependencies: ["AionModel", "AionCluster", "AionOutput", "CrashRig", argumentParser],
-      swiftSettings: rig),
+      swiftSettings: driver),
     .executableTarget(
       name: "quickstart",
       dependencies: [
         "AionModel", "AionLog", "AionCluster", "AionOutput", "CrashRig", "PostgresCapture",
         argumentParser,
       ],
-      swiftSettings: rig),
+      swiftSettings: driver),
     .executableTarget(
       name: "aionbench",
       dependencies: [
@@ -251,10 +249,10 @@ let package = Package(
       swiftSettings: strict),
 
     // Tests, and what they share
-    .target(name: "StockTools", path: "Tests/StockTools", swiftSettings: rig),
+    .target(name: "StockTools", path: "Tests/StockTools", swiftSettings: driver),
     .target(
       name: "ErrorSamples", dependencies: ["AionModel"], path: "Tests/ErrorSamples",
-      swiftSettings: rig),
+      swiftSettings: driver),
     .testTarget(
       name: "AionModelTests", dependencies: ["AionModel", "ErrorSamples"],
       swiftSettings: unoptimized),
@@ -269,7 +267,7 @@ let package = Package(
       dependencies: ["AionModel", "AionRaft", "AionRaftExplorer", "AionRaftTranscript"],
       swiftSettings: optimized),
     // Copies of modules with mistakes in them: Docs/Decisions/0006-mutants.md
-    .executableTarget(name: "mutate", path: "Tests/Mutation/Tool", swiftSettings: rig),
+    .executableTarget(name: "mutate", path: "Tests/Mutation/Tool", swiftSettings: driver),
     .plugin(
       name: "Mutants", capability: .buildTool(), dependencies: ["mutate"],
       path: "Tests/Mutation/Plugin"),

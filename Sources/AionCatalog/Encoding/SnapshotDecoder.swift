@@ -24,6 +24,7 @@ public struct SnapshotDecoder: Sendable {
   private var shardChunks = ShardChunkReader()
   private var scratch = WireWriter(reservingCapacity: 512)
 
+  /// A decoder for one snapshot.
   public init() {}
 
   /// Decodes complete records. After an error the decoder cannot be used any more.

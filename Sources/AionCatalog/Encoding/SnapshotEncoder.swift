@@ -27,6 +27,7 @@ public struct SnapshotEncoder: Sendable {
     case end
   }
 
+  /// An encoder at the first record of `snapshot`. It keeps that version in memory.
   public init(_ snapshot: ClusterSnapshot) { self.snapshot = snapshot }
 
   /// Appends records until `writer` has at least `limit` bytes or no record is left.

@@ -22,7 +22,7 @@ package final class Waiter<Value: Sendable>: Sendable {
     case answered
   }
 
-  // Beside its lock, because the type of a `Mutex<State>` would be looked up to free it.
+  // After `init`, accessed only under `lock`. Freeing a `Mutex<State>` would look up its type.
   private nonisolated(unsafe) var state = State.idle
   private let lock = Mutex(())
 

@@ -43,21 +43,21 @@ public struct Effects<Machine: StateMachine> {
   /// Removes everything, and keeps the memory for the next round.
   @inlinable
   public mutating func removeAll() {
-    replies.clear()
-    membershipReplies.clear()
-    changes.clear()
-    changeSizes.clear()
-    changeTimes.clear()
-    reads.clear()
-    envelopes.clear()
+    replies.removeAllUnlessEmpty()
+    membershipReplies.removeAllUnlessEmpty()
+    changes.removeAllUnlessEmpty()
+    changeSizes.removeAllUnlessEmpty()
+    changeTimes.removeAllUnlessEmpty()
+    reads.removeAllUnlessEmpty()
+    envelopes.removeAllUnlessEmpty()
     leadership = nil
     membership = nil
     contacts = nil
-    refusals.clear()
+    refusals.removeAllUnlessEmpty()
     recovery = nil
     installed = nil
-    work.clear()
-    warnings.clear()
+    work.removeAllUnlessEmpty()
+    warnings.removeAllUnlessEmpty()
   }
 }
 
@@ -104,7 +104,7 @@ public enum BackgroundWork<Machine: StateMachine>: Sendable {
 }
 
 extension Array {
-  /// Removes all elements and keeps the memory. Most arrays of a round are empty already.
+  /// Keeps the memory. Most arrays of a round are empty, and `removeAll` is not free for them.
   @inlinable
-  mutating func clear() { if !isEmpty { removeAll(keepingCapacity: true) } }
+  mutating func removeAllUnlessEmpty() { if !isEmpty { removeAll(keepingCapacity: true) } }
 }

@@ -31,7 +31,7 @@ extension Node {
       send(output.messagesAfterSync, effects: &effects)
       // Other members continue while this one applies.
       if !output.messagesAfterSync.isEmpty, !output.committed.isEmpty { flushEnvelopes(&effects) }
-      // Calling it looks up its generic types, also if there is nothing to apply.
+      // `apply` looks up its generic types before it finds that there are no entries.
       if !output.committed.isEmpty { apply(output.committed, effects: &effects) }
       if let change = output.leadership { note(change, effects: &effects) }
       for read in output.reads { reads.confirm(read) }
