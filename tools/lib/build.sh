@@ -6,6 +6,7 @@
 build_directory=$package_root/.build
 build_stamps=$build_directory/aion-stamps
 source "$package_root/tools/lib/cxx-headers.sh"
+source "$package_root/tools/lib/cold-libraries.sh"
 
 build_product() {
   local product=$1
@@ -34,6 +35,7 @@ build() {
   # Without debugging information, which takes a sixth of the time (Docs/Decisions/0001).
   local command=(
     with_faster_memory swift build --package-path "$package_root" -c release -debug-info-format none "$@")
+  if prepare_cold_libraries; then command+=("${cold_libraries_options[@]}"); fi
   say "Building $what …"
   if precompile_cxx_headers; then
     run_build "${command[@]}" "${cxx_headers_options[@]}" ||

@@ -13,8 +13,7 @@ cxx_headers_options=(-Xcxx -include-pch -Xcxx "$cxx_headers" -Xcxx -include -Xcx
 precompile_cxx_headers() {
   local info clang triple made=$cxx_headers.made-by version
   # SwiftPM compiles with CC where that is set.
-  [[ -z ${CC:-} ]] && info=$(swiftc -print-target-info) || return 1
-  clang=$(sed -n 's|.*"runtimeResourcePath": "\(.*\)/lib/swift".*|\1/bin/clang|p' <<<"$info")
+  [[ -z ${CC:-} ]] && info=$(swiftc -print-target-info) && clang=$(toolchain_program clang) || return 1
   triple=$(sed -n 's|.*"unversionedTriple": "\(.*\)".*|\1|p' <<<"$info")
   [[ $triple == *-linux-* ]] && version=$clang$("$clang" --version 2>/dev/null) || return 1
   if [[ ! -e $made || $(<"$made") != "$version" ]] || cxx_headers_are_stale; then
