@@ -6,6 +6,7 @@ import ArgumentParser
 
 struct Diff: ParsableCommand {
   static let configuration = CommandConfiguration(
+    commandName: "diff",
     abstract: "Show what changed between two moments, or where two members differ.",
     discussion: """
       With two directories of one group, prints the first index at which the members differ: in an \

@@ -21,6 +21,7 @@ import ArgumentParser
 
 struct Dump: ParsableCommand {
   static let configuration = CommandConfiguration(
+    commandName: "dump",
     abstract: "Print the entries of the log: index, term, time and commands.",
     discussion: """
       The log has every proposed command, also those that were refused. --outcomes shows the \

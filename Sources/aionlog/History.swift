@@ -6,6 +6,7 @@ import ArgumentParser
 
 struct History: ParsableCommand {
   static let configuration = CommandConfiguration(
+    commandName: "history",
     abstract: "Show every change to one shard, node, database or role.",
     discussion: """
       The output begins with the oldest state in the directory. It includes refused commands, and \

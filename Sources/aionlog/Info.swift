@@ -3,6 +3,7 @@ import ArgumentParser
 
 struct Info: ParsableCommand {
   static let configuration = CommandConfiguration(
+    commandName: "info",
     abstract: "Show what a directory contains and what the next start would do.",
     discussion: """
       `aionlog DIR` runs this command. It reads as much as a starting server would.

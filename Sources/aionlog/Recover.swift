@@ -8,6 +8,7 @@ import ArgumentParser
 
 struct Recover: ParsableCommand {
   static let configuration = CommandConfiguration(
+    commandName: "recover",
     abstract: "Found a new group from what is left after a majority was lost.",
     discussion: """
       Use this only if a majority of the members is lost for good. Stop the remaining members \

@@ -6,6 +6,7 @@ import ArgumentParser
 
 struct Repair: ParsableCommand {
   static let configuration = CommandConfiguration(
+    commandName: "repair",
     abstract: "Save what is intact in a damaged directory into a new one.",
     discussion: """
       Without --into, nothing is written: the output lists what can be saved and what is lost. The \

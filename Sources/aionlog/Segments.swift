@@ -4,6 +4,7 @@ import ArgumentParser
 
 struct Segments: ParsableCommand {
   static let configuration = CommandConfiguration(
+    commandName: "segments",
     abstract: "List the files of the log and the snapshots, with their sizes.",
     discussion: """
       RAW is the size of the uncompressed records, DISK the compressed size, and FILE the size of \

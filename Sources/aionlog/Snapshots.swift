@@ -12,6 +12,7 @@ struct Snapshots: ParsableCommand {
 
   struct List: ParsableCommand {
     static let configuration = CommandConfiguration(
+      commandName: "list",
       abstract: "List the snapshots.",
       discussion: """
         Example: aionlog snapshot list /var/lib/aion
@@ -37,6 +38,7 @@ struct Snapshots: ParsableCommand {
 
   struct Verify: ParsableCommand {
     static let configuration = CommandConfiguration(
+      commandName: "verify",
       abstract: "Check every byte of the snapshots.",
       discussion: """
         Example: aionlog snapshot verify /var/lib/aion
@@ -60,6 +62,7 @@ struct Snapshots: ParsableCommand {
 
   struct Dump: ParsableCommand {
     static let configuration = CommandConfiguration(
+      commandName: "dump",
       abstract: "Print the records of a snapshot.",
       discussion: """
         Example: aionlog snapshot dump /var/lib/aion 120000 --json | grep '"record":"shard"'
@@ -86,6 +89,7 @@ struct Snapshots: ParsableCommand {
 
   struct Diff: ParsableCommand {
     static let configuration = CommandConfiguration(
+      commandName: "diff",
       abstract: "Show the differences between two saved states.",
       discussion: """
         Each argument is a file from `aionctl snapshot save`, or a data directory. Of a directory, \

@@ -4,6 +4,7 @@ import ArgumentParser
 
 struct Stat: ParsableCommand {
   static let configuration = CommandConfiguration(
+    commandName: "stat",
     abstract: "Count the commands by kind, and show sizes and write times.",
     discussion: """
       Example: aionlog stat /var/lib/aion

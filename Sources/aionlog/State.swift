@@ -6,6 +6,7 @@ import ArgumentParser
 
 struct State: ParsableCommand {
   static let configuration = CommandConfiguration(
+    commandName: "state",
     abstract: "Print the whole catalog as it was after an entry or at a time.",
     discussion: """
       Without --at, prints the newest state that is known to be committed.
@@ -44,6 +45,7 @@ struct State: ParsableCommand {
 
 struct Fingerprint: ParsableCommand {
   static let configuration = CommandConfiguration(
+    commandName: "fingerprint",
     abstract: "Print a digest of the catalog, to compare members.",
     discussion: """
       Members that agree have the same digest at the same index. Snapshots contain it, too.

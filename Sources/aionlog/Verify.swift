@@ -11,6 +11,7 @@ import ArgumentParser
 
 struct Verify: ParsableCommand {
   static let configuration = CommandConfiguration(
+    commandName: "verify",
     abstract: "Check every byte of the log and of the snapshots.",
     discussion: """
       Reports each damaged place, which entries are lost there, and which are intact after it.

@@ -6,6 +6,7 @@ import ArgumentParser
 extension Certificates {
   struct List: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+      commandName: "list",
       abstract: "List the certificates in a directory, with their problems.")
 
     @Option(name: .shortAndLong, help: "The directory with the files.", completion: .directory)

@@ -4,6 +4,7 @@ import ArgumentParser
 extension Certificates {
   struct Revoke: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+      commandName: "revoke",
       abstract: "Add a certificate to revoked.txt, the list of revoked certificates.",
       discussion: """
         Copy the file to every member yourself (aiond --tls-revoked), and send each aiond SIGHUP. \

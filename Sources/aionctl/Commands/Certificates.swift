@@ -89,6 +89,7 @@ extension CertificateOrder.KeyType: ExpressibleByArgument {}
 extension Certificates {
   struct CA: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+      commandName: "ca",
       abstract: "Make the authority that certifies the others.")
 
     @Option(help: "The authority's name (default: a new random one).")
@@ -131,6 +132,7 @@ extension Certificates {
 
   struct Node: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+      commandName: "node",
       abstract: "Make a certificate for a node of the database.",
       discussion: """
         With it, the agent can register only the node with this name, and send heartbeats only for \
@@ -153,6 +155,7 @@ extension Certificates {
 
   struct Client: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+      commandName: "client",
       abstract: "Make a certificate for a client: for aionctl, or an application.")
 
     @Argument(help: "The client's name.") var name: CertificateName

@@ -7,6 +7,7 @@ import ArgumentParser
 
 struct Changes: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
+    commandName: "changes",
     abstract: "List changes, one line each.",
     discussion: """
       Without --from the list begins with the next change, so it needs --follow. A server keeps a \

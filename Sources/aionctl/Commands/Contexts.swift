@@ -13,7 +13,9 @@ struct Contexts: AsyncParsableCommand {
     subcommands: [List.self, Set.self, Use.self, Remove.self], defaultSubcommand: List.self)
 
   struct List: ParsableCommand {
-    static let configuration = CommandConfiguration(abstract: "List the contexts.")
+    static let configuration = CommandConfiguration(
+      commandName: "list",
+      abstract: "List the contexts.")
 
     @OptionGroup var printing: Printing
 
@@ -35,6 +37,7 @@ struct Contexts: AsyncParsableCommand {
 
   struct Set: ParsableCommand {
     static let configuration = CommandConfiguration(
+      commandName: "set",
       abstract: "Create or replace a context from the options that are given.",
       discussion: """
         aionctl context set shop -s ha:7400 -s hb:7400 --authority ca.pem --certificate anna.pem \
@@ -58,6 +61,7 @@ struct Contexts: AsyncParsableCommand {
 
   struct Use: ParsableCommand {
     static let configuration = CommandConfiguration(
+      commandName: "use",
       abstract: "Choose the default context.", discussion: "Without a name, there is no default.")
 
     @Argument(help: "Its name.") var name: String?
@@ -71,7 +75,9 @@ struct Contexts: AsyncParsableCommand {
   }
 
   struct Remove: ParsableCommand {
-    static let configuration = CommandConfiguration(abstract: "Delete a context.")
+    static let configuration = CommandConfiguration(
+      commandName: "remove",
+      abstract: "Delete a context.")
 
     @Argument(help: "Its name.") var name: String
 

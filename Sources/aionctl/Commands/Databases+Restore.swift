@@ -7,6 +7,7 @@ import ArgumentParser
 extension Databases {
   struct Restore: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+      commandName: "restore",
       abstract: "Restore one database from a backup.",
       discussion: """
         Restores the catalog's records of the database and its shards, with replicas on existing \

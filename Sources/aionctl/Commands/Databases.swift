@@ -5,6 +5,7 @@ import ArgumentParser
 
 struct Databases: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
+    commandName: "databases",
     abstract: "Show and change databases.",
     subcommands: [List.self, Create.self, Rename.self, Drop.self, Restore.self],
     defaultSubcommand: List.self)
@@ -22,7 +23,9 @@ struct Databases: AsyncParsableCommand {
   }
 
   struct List: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(abstract: "List the databases.")
+    static let configuration = CommandConfiguration(
+      commandName: "list",
+      abstract: "List the databases.")
 
     @OptionGroup var connection: Connection
 
@@ -32,7 +35,9 @@ struct Databases: AsyncParsableCommand {
   }
 
   struct Create: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(abstract: "Create a database.")
+    static let configuration = CommandConfiguration(
+      commandName: "create",
+      abstract: "Create a database.")
 
     @Argument(help: "Its name.") var name: String
     @Option(help: "The role that owns it.") var owner = "postgres"
@@ -49,7 +54,9 @@ struct Databases: AsyncParsableCommand {
   }
 
   struct Rename: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(abstract: "Rename a database.")
+    static let configuration = CommandConfiguration(
+      commandName: "rename",
+      abstract: "Rename a database.")
 
     @Argument(help: "Its name.") var name: String
     @Argument(help: "Its new name.") var newName: String
@@ -66,6 +73,7 @@ struct Databases: AsyncParsableCommand {
 
   struct Drop: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+      commandName: "drop",
       abstract: "Drop a database with all its shards.",
       discussion: "Asks first if the database has shards and the command was typed at a terminal.")
 

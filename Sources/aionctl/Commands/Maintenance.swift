@@ -4,6 +4,7 @@ import ArgumentParser
 
 struct Maintenance: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
+    commandName: "maintenance",
     abstract: "Repair shards and balance their leaders.",
     discussion: """
       Shows what one maintenance pass would do, and why. With --apply the leader makes the pass, \

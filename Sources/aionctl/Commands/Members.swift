@@ -5,6 +5,7 @@ import ArgumentParser
 
 struct Members: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
+    commandName: "members",
     abstract: "Show and change the members of the group.",
     subcommands: [List.self, Add.self, Promote.self, Remove.self, Transfer.self],
     defaultSubcommand: List.self)
@@ -22,7 +23,9 @@ struct Members: AsyncParsableCommand {
   }
 
   struct List: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(abstract: "List the members.")
+    static let configuration = CommandConfiguration(
+      commandName: "list",
+      abstract: "List the members.")
 
     @OptionGroup var connection: Connection
 
@@ -33,6 +36,7 @@ struct Members: AsyncParsableCommand {
 
   struct Add: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+      commandName: "add",
       abstract: "Add a member, as a learner.",
       discussion: "The group must never have had a member with this id.")
 
@@ -48,7 +52,9 @@ struct Members: AsyncParsableCommand {
   }
 
   struct Promote: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(abstract: "Make a learner a voter.")
+    static let configuration = CommandConfiguration(
+      commandName: "promote",
+      abstract: "Make a learner a voter.")
 
     @Argument(help: "The member's id.") var member: UInt64
     @OptionGroup var connection: Connection
@@ -62,6 +68,7 @@ struct Members: AsyncParsableCommand {
 
   struct Remove: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+      commandName: "remove",
       abstract: "Remove a member from the group.")
 
     @Argument(help: "The member's id.") var member: UInt64
@@ -76,6 +83,7 @@ struct Members: AsyncParsableCommand {
 
   struct Transfer: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+      commandName: "transfer",
       abstract: "Transfer the leadership to another voter.",
       discussion: "Without an id, to the voter with the longest log.")
 

@@ -4,11 +4,13 @@ import ArgumentParser
 
 struct Nodes: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
+    commandName: "nodes",
     abstract: "Show and change the nodes that host shards.",
     subcommands: [List.self, Add.self, Mark.self, Remove.self], defaultSubcommand: List.self)
 
   struct List: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+      commandName: "list",
       abstract: "List the nodes.",
       discussion: """
         TTL and REGISTERED are shown for nodes with an agent: the time without a heartbeat after \
@@ -43,6 +45,7 @@ struct Nodes: AsyncParsableCommand {
 
   struct Add: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+      commandName: "add",
       abstract: "Register a node, or change its address.",
       discussion: """
         Two live nodes cannot have the same address. If a machine gets another name, mark the old \
@@ -80,6 +83,7 @@ struct Nodes: AsyncParsableCommand {
     enum Mark: String, ExpressibleByArgument, CaseIterable { case live, down, draining, staying }
 
     static let configuration = CommandConfiguration(
+      commandName: "mark",
       abstract: "Mark a node as live or down, or drain it.",
       discussion: """
         draining lets maintenance move the node's replicas to other nodes; staying ends that. A \
@@ -105,6 +109,7 @@ struct Nodes: AsyncParsableCommand {
 
   struct Remove: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+      commandName: "remove",
       abstract: "Remove a node that has no replicas.")
 
     @Argument(help: "Its name.", transform: { try NodeID($0) }) var node: NodeID

@@ -4,6 +4,7 @@ import ArgumentParser
 
 struct Resolve: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
+    commandName: "resolve",
     abstract: "Show the leaders to which reads of a table, or the write of a key, must go.",
     discussion: """
       Without --certificate, --key means the same as --row-key.

@@ -4,11 +4,13 @@ import ArgumentParser
 
 struct Roles: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
+    commandName: "roles",
     abstract: "List and drop roles.",
     subcommands: [List.self, Drop.self], defaultSubcommand: List.self)
 
   struct List: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+      commandName: "list",
       abstract: "List the roles.", discussion: "Password hashes are not shown.")
 
     @OptionGroup var connection: Connection
@@ -28,7 +30,9 @@ struct Roles: AsyncParsableCommand {
   }
 
   struct Drop: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(abstract: "Drop a role.")
+    static let configuration = CommandConfiguration(
+      commandName: "drop",
+      abstract: "Drop a role.")
 
     @Argument(help: "Its name.") var name: String
     @OptionGroup var connection: Connection

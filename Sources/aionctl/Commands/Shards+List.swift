@@ -6,6 +6,7 @@ import ArgumentParser
 extension Shards {
   struct List: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+      commandName: "list",
       abstract: "List the shards of a database or a table.",
       discussion: """
         With --orphans, lists only shards whose database does not exist, or that have a replica on \

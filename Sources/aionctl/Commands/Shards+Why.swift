@@ -8,6 +8,7 @@ import ArgumentParser
 extension Shards {
   struct Why: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+      commandName: "why",
       abstract: "Show who changed a shard, when and why.",
       discussion: """
         A server keeps a limited number of changes; the index of the first one is printed to \

@@ -4,6 +4,7 @@ import ArgumentParser
 
 struct Shards: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
+    commandName: "shards",
     abstract: "Show and change shards and their replicas.",
     subcommands: [List.self, Show.self, Why.self, Place.self, Lead.self, Remove.self],
     defaultSubcommand: List.self)
@@ -21,6 +22,7 @@ struct Shards: AsyncParsableCommand {
 
   struct Show: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+      commandName: "show",
       abstract: "Show the replicas of one shard.",
       discussion: """
         LEASE is shown if the leader's node has an agent: the minimum time, in milliseconds, \
@@ -53,6 +55,7 @@ struct Shards: AsyncParsableCommand {
 
   struct Place: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+      commandName: "place",
       abstract: "Create a shard, or move its replicas.")
 
     @Argument(help: "The shard, database/relation/number.") var shard: ShardName
@@ -78,6 +81,7 @@ struct Shards: AsyncParsableCommand {
 
   struct Lead: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+      commandName: "lead",
       abstract: "Make another replica the leader of a shard.")
 
     @Argument(help: "The shard, database/relation/number.") var shard: ShardName
@@ -95,6 +99,7 @@ struct Shards: AsyncParsableCommand {
 extension Shards {
   struct Remove: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+      commandName: "remove",
       abstract: "Remove a shard from the catalog.",
       discussion: """
         The nodes keep the data of their replicas. Needs feature level 1 (see aionctl upgrade).

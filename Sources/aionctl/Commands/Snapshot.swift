@@ -12,11 +12,13 @@ import ArgumentParser
 
 struct Snapshot: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
+    commandName: "snapshot",
     abstract: "Save the complete state to a file, and check such files.",
     subcommands: [Save.self, Verify.self])
 
   struct Save: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+      commandName: "save",
       abstract: "Write the complete state to a file.",
       discussion: """
         `aiond --restore FILE` founds a new group from the file. The file is one \
@@ -83,6 +85,7 @@ struct Snapshot: AsyncParsableCommand {
 extension Snapshot {
   struct Verify: ParsableCommand {
     static let configuration = CommandConfiguration(
+      commandName: "verify",
       abstract: "Check that a file from snapshot save can be restored.",
       discussion: """
         Connects to no server. Exit codes: 0 it can be restored; 1 it cannot; 64 wrong options.
@@ -139,6 +142,7 @@ extension CatalogBackup {
 
 struct Compact: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
+    commandName: "compact",
     abstract: "Make every member write a snapshot and delete the log before it.")
 
   @OptionGroup var connection: Connection

@@ -4,6 +4,7 @@ import ArgumentParser
 
 struct Standbys: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
+    commandName: "standbys",
     abstract: "Show the standbys of a PostgreSQL server, by node.",
     discussion: """
       The setting postgres_primary of aiond names the PostgreSQL server. LAG is the part of its \
@@ -39,6 +40,7 @@ struct Standbys: AsyncParsableCommand {
 
 struct Streams: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
+    commandName: "streams",
     abstract: "Show counters of PostgreSQL replication streams, by member.",
     discussion: """
       TO clients: streams to clients that follow the catalog over PostgreSQL's protocol. SUCCEEDED \

@@ -10,6 +10,7 @@ struct Transactions: AsyncParsableCommand {
 
   struct List: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+      commandName: "list",
       abstract: "List the recorded transactions.")
 
     @Flag(help: "Only undecided transactions.") var undecided = false
@@ -32,7 +33,9 @@ struct Transactions: AsyncParsableCommand {
   }
 
   struct Abort: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(abstract: "Abort a transaction.")
+    static let configuration = CommandConfiguration(
+      commandName: "abort",
+      abstract: "Abort a transaction.")
 
     @Argument(help: "Its id.") var txn: UInt64
     @OptionGroup var connection: Connection
@@ -42,6 +45,7 @@ struct Transactions: AsyncParsableCommand {
 
   struct Forget: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+      commandName: "forget",
       abstract: "Delete the record of a decided transaction.")
 
     @Argument(help: "Its id.") var txn: UInt64

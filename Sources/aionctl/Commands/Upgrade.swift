@@ -5,6 +5,7 @@ import ArgumentParser
 
 struct Upgrade: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
+    commandName: "upgrade",
     abstract: "Allow the group to use the features of a new release.",
     discussion: """
       First install the release on all members, one after another. Until --apply, each member can \

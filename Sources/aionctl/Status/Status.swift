@@ -4,6 +4,7 @@ import ArgumentParser
 
 struct Status: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
+    commandName: "status",
     abstract: "Show the state of each member of the group.",
     discussion: """
       REPLICA is the member's number. LAG is the number of committed entries that the member has \
