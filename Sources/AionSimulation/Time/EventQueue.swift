@@ -55,15 +55,12 @@ package struct EventQueue<Event> {
 
   private mutating func sink() {
     var place = 0
-    while true {
-      var least = place
-      for child in [2 * place + 1, 2 * place + 2]
-      where child < heap.count && heap[child].precedes(heap[least]) {
-        least = child
-      }
-      if least == place { return }
-      heap.swapAt(place, least)
-      place = least
+    while 2 * place + 1 < heap.count {
+      var child = 2 * place + 1
+      if child + 1 < heap.count, heap[child + 1].precedes(heap[child]) { child += 1 }
+      guard heap[child].precedes(heap[place]) else { return }
+      heap.swapAt(place, child)
+      place = child
     }
   }
 }

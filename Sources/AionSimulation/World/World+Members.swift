@@ -269,8 +269,8 @@ extension World {
     _ replica: SimulatedMember<Machine>, _ process: MemberProcess<Machine>
   ) throws(Violation) {
     try check(replica, process)
-    var effects = process.effects
-    process.effects.removeAll()
+    var effects = MemberProcess<Machine>.Effects()
+    swap(&effects, &process.effects)
     for envelope in effects.envelopes { try send(envelope, by: process) }
     for reply in effects.replies { answer(reply, of: process) }
     for read in effects.reads { answer(read, of: process) }
@@ -285,7 +285,6 @@ extension World {
       start(preparation, replica, process)
     }
     if let reading = process.node.nextSnapshotReading() { start(reading, replica, process) }
-    effects.removeAll()
     try checkFault(of: replica, process)
   }
 

@@ -55,17 +55,18 @@ public final class World<Load: Workload> {
     case over
   }
 
+  /// The large cases are indirect, so that the queue moves a few words for each event.
   enum Event {
     case tick(ReplicaID, process: Int)
     case wake(ReplicaID, process: Int)
-    case ended(ReplicaID, process: Int, MemberProcess<Machine>.Job)
+    indirect case ended(ReplicaID, process: Int, MemberProcess<Machine>.Job)
     case leave(ReplicaID, process: Int, [Envelope])
-    case deliver(Envelope)
+    indirect case deliver(Envelope)
     case unreachable(ReplicaID, process: Int, ReplicaID)
     case lost(ReplicaID, process: Int, ReplicaID)
     case restart(ReplicaID)
     case request(ClientID, attempt: Int, to: ReplicaID)
-    case answer(ClientID, attempt: Int, Client<Load>.Reply)
+    indirect case answer(ClientID, attempt: Int, Client<Load>.Reply)
     case alarm(ClientID, attempt: Int)
     case injectFault(FaultKind)
     case endFault(FaultKind, ReplicaID?)
