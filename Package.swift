@@ -15,6 +15,8 @@ let optimized = strict + [ownIndex]
 let driver = strict + [.unsafeFlags(["-Onone", "-no-emit-module-separately-wmo"])]
 // For test modules that compute little themselves (Docs/Decisions/0001-tests-run-in-release.md).
 let unoptimized = driver + [ownIndex]
+// For copies with planted mistakes. The tests of the originals check exclusive access.
+let mutated = [SwiftSetting.unsafeFlags(["-enforce-exclusivity=unchecked"])]
 
 let logging = Target.Dependency.product(name: "Logging", package: "swift-log")
 let argumentParser = Target.Dependency.product(
@@ -273,13 +275,12 @@ let package = Package(
       path: "Tests/Mutation/Plugin"),
     .testTarget(
       name: "RaftMutantTests", dependencies: ["AionModel", "AionWire"],
-      exclude: ["Mutants.txt"], swiftSettings: [.swiftLanguageMode(.v6), ownIndex],
-      plugins: ["Mutants"]),
+      exclude: ["Mutants.txt"], swiftSettings: mutated + [ownIndex], plugins: ["Mutants"]),
     .target(
       name: "WorldMutants",
       dependencies: ["AionModel", "AionWire", "AionHistory", "CLZ4", "CCRC32C"],
       path: "Tests/WorldMutants", exclude: ["Mutants.txt"],
-      swiftSettings: [.swiftLanguageMode(.v6)], plugins: ["Mutants"]),
+      swiftSettings: mutated, plugins: ["Mutants"]),
     .testTarget(
       name: "WorldMutantTests", dependencies: ["WorldMutants"], swiftSettings: optimized),
     .testTarget(

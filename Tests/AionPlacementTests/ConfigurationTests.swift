@@ -114,7 +114,7 @@ struct ConfigurationTests {
     #expect(lines.count == ShardingKey.allCases.count + 1)
     #expect(lines.last == "distributed.sharding.default_shard_count = \"1\" # default")
     #expect(
-      lines.prefix(3) == [
+      Array(lines.prefix(3)) == [
         "distributed.sharding.enabled = \"true\" # file /etc/aiondb.conf, "
           + "distributed.sharding.enabled",
         "distributed.sharding.auto_rebalance = \"true\" # default",

@@ -158,6 +158,7 @@ extension RigNetwork.State {
   }
 
   fileprivate mutating func identify() {
+    guard relays.contains(where: { $0.caller == .clients }) else { return }
     let owners = SocketOwners(among: processes)
     for place in relays.indices where relays[place].caller == .clients {
       let ports = relays[place].ports

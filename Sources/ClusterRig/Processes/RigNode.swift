@@ -114,6 +114,12 @@ final class RigNode: Sendable {
   func wait() -> Int32? {
     let child = process.withLock { $0 }
     guard let child else { return nil }
+    // `waitUntilExit` alone keeps a processor busy on some threads.
+    var information = siginfo_t()
+    while child.isRunning,
+      waitid(P_PID, id_t(child.processIdentifier), &information, WEXITED | WNOWAIT) == -1,
+      errno == EINTR
+    {}
     child.waitUntilExit()
     return child.terminationStatus
   }

@@ -100,13 +100,12 @@ struct ReferenceTests {
       let asked = Answer { () throws(ClusterError) in try snapshot.leader(of: .key(shard.key)) }
       #expect(asked == leader, "\(shard.key), \(context())")
       let homonyms = reference.shards.filter { $0.key.shard == shard.key.shard }
+      let byID = Answer { () throws(ClusterError) in try snapshot.leader(of: .id(shard.key.shard)) }
       if homonyms.count == 1 {
-        let byID = Answer { () throws(ClusterError) in
-          try snapshot.leader(of: .id(shard.key.shard))
-        }
         #expect(byID == leader, "\(shard.key), \(context())")
-      } else {
-        #expect(throws: ClusterError.self) { try snapshot.leader(of: .id(shard.key.shard)) }
+      } else if case .leader = byID {
+        // Not `#expect(throws:)`, which describes every error that it catches.
+        Issue.record("\(shard.key) is found by an id that several shards have, \(context())")
       }
       #expect(
         snapshot.shards(of: shard.key.table)

@@ -66,7 +66,10 @@ struct ReferenceCluster {
     }
     var outcomes: [CommandOutcome] = []
     for command in batch.commands {
-      let step = self
+      // Without the sessions, or each of 16,000 commands in a batch would copy them all.
+      var step = self
+      let sessionCount = sessions.count
+      step.sessions = []
       do throws(ClusterError) {
         outcomes.append(try apply(command, at: index))
       } catch {
@@ -80,7 +83,7 @@ struct ReferenceCluster {
         hasChanges = true
       }
       if featureLevel != step.featureLevel { hasChanges = true }
-      if txns != step.txns || sessions.count != step.sessions.count
+      if txns != step.txns || sessions.count != sessionCount
         || lastSession != step.lastSession
       {
         hasChanges = true

@@ -10,7 +10,9 @@ struct Program {
 
   /// Where it is; nil when it is not installed.
   static func find(_ name: String) -> String? {
-    let folders = (ProcessInfo.processInfo.environment["PATH"] ?? "").split(separator: ":")
+    // In Debian's path, each client of PostgreSQL is a Perl script that looks for the one here.
+    let path = "/usr/lib/postgresql/15/bin:" + (ProcessInfo.processInfo.environment["PATH"] ?? "")
+    let folders = path.split(separator: ":")
     return folders.map { "\($0)/\(name)" }.first {
       FileManager.default.isExecutableFile(atPath: $0)
     }

@@ -1,3 +1,5 @@
+import Foundation
+
 /// A Swift file, with its code and its comments told apart.
 ///
 /// All three views have the same lines; what belongs to the other view is blank.
@@ -35,6 +37,9 @@ struct SourceFile: Sendable {
 }
 
 extension String {
+  /// Compares bytes, which takes a small part of the time of a regular expression.
+  func contains(anyOf parts: [String]) -> Bool { parts.contains { strstr(self, $0) != nil } }
+
   var linesKeepingEmpty: [String] {
     var lines = split(separator: "\n", omittingEmptySubsequences: false).map(String.init)
     if lines.last == "" { lines.removeLast() }

@@ -29,7 +29,7 @@ struct BannedTokenRuleTests {
     arguments: [
       "let a = try! b()", "let a = b as! C", "fatalError(\"no\")", "// TODO: later", "/* FIXME */",
       "final class A: @unchecked Sendable {}", "nonisolated(unsafe) var a = 1",
-      "FileHandle.standardError.write(a)", "file.write(Data(a.utf8))",
+      "FileHandle.standardError.write(a)", "file.write(Data(a.utf8))", "// XXX",
     ])
   func everywhere(line: String) {
     for path in ["Sources/AionWire/A.swift", "Sources/aionlog/A.swift", "Tests/RaftTests/A.swift"] {
@@ -47,7 +47,7 @@ struct BannedTokenRuleTests {
 
   @Test("Libraries do not print; programs do")
   func printing() {
-    #expect(found("Sources/AionLog/A.swift", "print(a)").count == 1)
+    #expect(found("Sources/AionLog/A.swift", "print(a)\ndebugPrint(a)\ndump(a)").count == 3)
     #expect(found("Sources/aionlog/A.swift", "print(a)").isEmpty)
     #expect(found("Sources/AionLog/A.swift", "func sprint(a: Int) {}").isEmpty)
   }

@@ -7,7 +7,9 @@ struct BannedTokenRule: Rule {
       guard applies(token, to: file) else { return [] }
       let view = token.view == .code ? file.code : file.comments
       return view.indices.compactMap { line in
-        guard let match = view[line].firstMatch(of: token.pattern) else { return nil }
+        guard view[line].contains(anyOf: token.clues),
+          let match = view[line].firstMatch(of: token.pattern)
+        else { return nil }
         if token.isExcusedByReason, hasReason(above: line, in: file) { return nil }
         return file.finding(at: line, "no `\(view[line][match.range])` here: \(token.instead).")
       }

@@ -10,6 +10,8 @@ struct BannedToken {
 
   enum View: Sendable { case code, comments }
 
+  /// Each match contains one of these. They are far quicker to look for than the pattern.
+  var clues: [String]
   /// Looked for in one line.
   var pattern: Regex<Substring>
   var place: Place
@@ -21,48 +23,62 @@ struct BannedToken {
   static var table: [BannedToken] {
     [
       BannedToken(
+        clues: ["Date()"],
         pattern: #/\bDate\(\)/#, place: .deterministicModules,
         instead: "take a WallTime or a tick as an argument"),
       BannedToken(
+        clues: [".now"],
         pattern: #/\b(?:Date|DispatchTime|\w*[Cc]lock(?:\(\))?|Instant)\.now\b|[=(,:]\s*\.now\b/#,
         place: .deterministicModules,
         instead: "take a WallTime or a tick as an argument"),
       BannedToken(
+        clues: [".random", ".shuffle", "SystemRandom"],
         pattern: #/\.random(?:Element)?\((?!.*using:)|\.shuffled?\(\)|SystemRandomNumberGen/#,
         place: .deterministicModules,
         instead: "draw from a SplitMix64 that is passed in"),
       BannedToken(
+        clues: [".hashValue", "Hasher()"],
         pattern: #/\.hashValue\b|\bHasher\(\)/#, place: .deterministicModules,
         instead: "Swift seeds hashing per process; use a digest of the canonical bytes"),
       BannedToken(
+        clues: ["try!"],
         pattern: #/\btry!/#, place: .everywhere,
         instead: "let the function throw, or handle the error where it means something"),
       BannedToken(
+        clues: ["as!"],
         pattern: #/\bas!/#, place: .everywhere,
         instead: "use `guard let … as?` and say what happens otherwise"),
       BannedToken(
+        clues: ["fatalError("],
         pattern: #/\bfatalError\(/#, place: .everywhere,
         instead: "throw a refusal or a fault; for a bug use precondition with both values"),
       BannedToken(
+        clues: ["@unchecked", "(unsafe)"],
         pattern: #/@unchecked\s+Sendable|nonisolated\(unsafe\)/#, place: .everywhere,
         isExcusedByReason: true,
         instead: "use Mutex or a value type, or write the reason in a comment on the line above"),
       BannedToken(
+        clues: ["rint(", "dump("],
         pattern: #/\bprint\(|\bdebugPrint\(|\bdump\(/#, place: .libraries,
         instead: "return it, or hand it to the caller's report; only programs print"),
       BannedToken(
+        clues: ["FileHandle.standard", ".write(Data("],
         pattern: #/\bFileHandle\.standard(?:Output|Error)|\.write\(Data\(/#, place: .everywhere,
         instead: "it stops the process when writing fails; use StandardOutput or StandardError"),
       BannedToken(
+        clues: ["sleep"],
         pattern: #/\bTask\.sleep\b|\bThread\.sleep\b|\bu?sleep\(/#, place: .tests,
         instead: "wait for the event itself, or drive the clock by hand"),
       BannedToken(
+        clues: ["@test"],
         pattern: #/@(?:testable)\b/#, place: .tests,
         instead: "make it `package`, so that the test runs in release too"),
       BannedToken(
+        clues: ["XCTest"],
         pattern: #/^\s*import\s+XCTest\b/#, place: .tests,
         instead: "write it with Swift Testing"),
       BannedToken(
+        clues: ["TODO", "FIXME", "XXX"],
         pattern: #/\b(?:TODO|FIXME|XXX)\b/#, place: .everywhere, view: .comments,
         instead: "do it now, or open an issue and say here what holds today"),
     ]

@@ -16,7 +16,8 @@ struct FunctionLengthRule: Rule {
 
   /// Nil when no function begins in the line, or when it has no body, as in a protocol.
   private func lastLine(ofFunctionAt start: Int, in code: [String]) -> Int? {
-    guard let beginning = code[start].firstMatch(of: head) else { return nil }
+    guard code[start].contains(anyOf: clues), let beginning = code[start].firstMatch(of: head)
+    else { return nil }
     var nesting = 0
     var isInBody = false
     for line in start..<code.count {
@@ -38,6 +39,7 @@ struct FunctionLengthRule: Rule {
     return nil
   }
 
+  private let clues = ["func", "init", "subscript", "var"]
   private let head =
     #/
       (?: \bfunc\s | (?:^|\s)init[?!]?\s*[(<] | \bdeinit\b | \bsubscript\s*[(<]
