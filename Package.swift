@@ -258,7 +258,7 @@ let package = Package(
     .testTarget(
       name: "AionModelTests", dependencies: ["AionModel", "ErrorSamples"],
       swiftSettings: unoptimized),
-    .testTarget(name: "AionWireTests", dependencies: ["AionWire"], swiftSettings: optimized),
+    .testTarget(name: "AionWireTests", dependencies: ["AionWire"], swiftSettings: unoptimized),
     .testTarget(name: "AionTextTests", dependencies: ["AionText"], swiftSettings: unoptimized),
     .testTarget(
       name: "AionRaftTests",
