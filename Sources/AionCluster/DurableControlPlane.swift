@@ -80,8 +80,14 @@ extension DurableControlPlane {
   ///   `storageFailed` the change may still be applied.
   @discardableResult
   public func propose(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
-    if let raising = raising(for: batch) { _ = try await queue.propose(raising) }
-    return try await queue.propose(Submission(batch))
+    if let level = missingLevel(for: batch) { try await raiseFeatureLevel(to: level) }
+    return try await queue.propose(batch)
+  }
+
+  // Never inlined: every waiting task would hold the memory that it needs.
+  @inline(never)
+  private func raiseFeatureLevel(to level: FeatureLevel) async throws(ClusterError) {
+    _ = try await queue.propose(CommandBatch(.raiseFeatureLevel(to: level)))
   }
 
   /// Does the same as `propose`, but blocks the calling thread until the batch is synced and
@@ -104,15 +110,19 @@ extension DurableControlPlane {
   @discardableResult
   public func proposeAndWait(_ batch: CommandBatch) throws(ClusterError) -> Applied {
     guard let runner else { preconditionFailure("a lone member has a runner to share") }
-    if let raising = raising(for: batch) { _ = try runner.propose(raising, through: queue) }
+    if let level = missingLevel(for: batch) {
+      _ = try runner.propose(
+        Submission(CommandBatch(.raiseFeatureLevel(to: level))), through: queue)
+    }
     return try runner.propose(Submission(batch), through: queue)
   }
 
-  /// The command that raises the feature level, if the batch needs a higher one.
-  private func raising(for batch: CommandBatch) -> Submission<CommandBatch>? {
+  /// The feature level that the batch needs, if the state has a lower one.
+  @inline(never)
+  private func missingLevel(for batch: CommandBatch) -> FeatureLevel? {
     let needed = batch.levels.needed
     guard needed > .first, needed > catalog.snapshot.featureLevel else { return nil }
-    return Submission(CommandBatch(.raiseFeatureLevel(to: needed)))
+    return needed
   }
 
   /// The wall clock of this machine. Log entries store it for people.

@@ -10,7 +10,7 @@ func onThreads<Value: Sendable>(
     try #require(DedicatedThread.start { waiter.resume(.success(body(number))) })
   }
   var values: [Value] = []
-  for waiter in waiters { values.append(try await waiter.wait { _ in }) }
+  for waiter in waiters { values.append(try await waiter.wait()) }
   return values
 }
 

@@ -55,6 +55,20 @@ struct ClosingTests {
     await again.close()
   }
 
+  @Test("A task that is cancelled already writes nothing")
+  func cancelledBefore() async throws {
+    let folder = try DataFolder()
+    let plane = try await folder.open()
+    let writer = Task {
+      withUnsafeCurrentTask { $0?.cancel() }
+      try await plane.upsertRole(ClusterRoleDescriptor(name: "cancelled"))
+    }
+    await #expect(throws: ClusterError.cancelled) { try await writer.value }
+    try await plane.upsertRole(ClusterRoleDescriptor(name: "later"))
+    #expect(plane.snapshot().roles().map(\.name) == ["later"])
+    await plane.close()
+  }
+
   @Test("A cancelled writer stops waiting; the others get their answers")
   func cancellation() async throws {
     let folder = try DataFolder()

@@ -106,7 +106,7 @@ struct SubmissionQueueTests {
       }
     }
     queue.close()
-    _ = try await consumer.wait { _ in }
+    _ = try await consumer.wait()
     #expect(received.withLock { $0.sorted() } == Array(0..<8_000))
   }
 }

@@ -5,35 +5,27 @@ import Testing
 
 @Suite("A caller that waits for the log")
 struct WaiterTests {
-  @Test("A waiting caller gets the answer")
+  @Test("A caller gets the answer, whether it comes before the wait or during it")
   func getsAnswer() async throws {
-    let waiter = Waiter<Int>()
-    let value = try await waiter.wait { $0.resume(.success(7)) }
-    #expect(value == 7)
-  }
-
-  @Test("An error while the caller is queued is its answer")
-  func submitFails() async {
-    let waiter = Waiter<Int>()
-    await #expect(throws: ClusterError.closed) {
-      try await waiter.wait { (_) throws(ClusterError) in throw .closed }
+    for number in 0..<200 {
+      let waiter = Waiter<Int>()
+      Task { waiter.resume(.success(number)) }
+      #expect(try await waiter.wait() == number)
     }
   }
 
   @Test("Only the first answer counts")
   func firstAnswerCounts() async throws {
     let waiter = Waiter<Int>()
-    let value = try await waiter.wait {
-      $0.resume(.success(1))
-      $0.resume(.success(2))
-      $0.resume(.failure(.closed))
-    }
-    #expect(value == 1)
+    waiter.resume(.success(1))
+    waiter.resume(.success(2))
+    waiter.resume(.failure(.closed))
+    #expect(try await waiter.wait() == 1)
   }
 
   @Test("A cancelled caller stops waiting, before or after it began")
   func cancels() async {
-    let waiting = Task { try await Waiter<Int>().wait { _ in } }
+    let waiting = Task { try await Waiter<Int>().wait() }
     waiting.cancel()
     await #expect(throws: ClusterError.cancelled) { try await waiting.value }
   }
@@ -42,8 +34,8 @@ struct WaiterTests {
   func cancellationDisturbsNobody() async throws {
     let first = Waiter<Int>()
     let second = Waiter<Int>()
-    let cancelled = Task { try await first.wait { _ in } }
-    let other = Task { try await second.wait { _ in } }
+    let cancelled = Task { try await first.wait() }
+    let other = Task { try await second.wait() }
     cancelled.cancel()
     await #expect(throws: ClusterError.cancelled) { try await cancelled.value }
     first.resume(.success(1))

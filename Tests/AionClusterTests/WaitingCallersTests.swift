@@ -13,7 +13,7 @@ struct WaitingCallersTests {
   /// The outcome that an answered caller gets.
   private func answer(of caller: Waiter<Applied>) async -> ClusterError? {
     do throws(ClusterError) {
-      _ = try await caller.wait { _ in }
+      _ = try await caller.wait()
       return nil
     } catch {
       return error
@@ -26,7 +26,9 @@ struct WaitingCallersTests {
     let waiters = (0..<10).map { _ in Waiter<Applied>() }
     #expect(callers.add(Array(waiters[0..<4])) == 0)
     #expect(callers.add(Array(waiters[4...])) == 4)
-    for id in [7, 0, 3, 9, 1, 2, 8, 4, 6, 5] as [SubmissionID] { callers.answer(reply(id)) }
+    for ids in [[7, 0, 3], [9], [1, 2, 8, 4, 6, 5]] as [[SubmissionID]] {
+      callers.answer(ids.map(reply))
+    }
     for (number, waiter) in waiters.enumerated() {
       #expect(await answer(of: waiter) == .unknownTransaction(TxnID(UInt64(number))))
     }
@@ -41,7 +43,7 @@ struct WaitingCallersTests {
       let first = callers.add((0..<8).map { _ in Waiter<Applied>() })
       #expect(first == next)
       for offset in 0..<8 as Range<UInt64> where first.rawValue + offset > 0 {
-        callers.answer(reply(SubmissionID(first.rawValue + offset - 1)))
+        callers.answer([reply(SubmissionID(first.rawValue + offset - 1))])
       }
       next = SubmissionID(first.rawValue + 8)
       #expect(callers.slotCount <= 32)

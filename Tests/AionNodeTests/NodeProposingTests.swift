@@ -27,6 +27,8 @@ struct NodeProposingTests {
     let address = submission.encoded.withUnsafeBytes { Int(bitPattern: $0.baseAddress) }
     world.node.propose([submission], from: 0, at: .epoch, effects: &world.effects)
     #expect(try world.effects.replies.map { try $0.outcome.get().hasChanges } == [true])
+    #expect(world.effects.changeCommands == [submission.encoded])
+    world.effects.removeAll()
     // Before an array is changed, it is copied if it has another owner.
     #expect(
       submission.encoded.withUnsafeMutableBytes { Int(bitPattern: $0.baseAddress) } == address)

@@ -6,7 +6,10 @@ public import AionModel
 public struct ChangeHistory: Sendable {
   private struct Slot: Sendable {
     var change: Change?
+    var commandCount = 0
     var encodedSize = ByteCount.zero
+    /// Where the batch is in `batches`, if the change does not have it.
+    var offset: Int?
   }
 
   /// The history has all changes from this index on.
@@ -16,6 +19,7 @@ public struct ChangeHistory: Sendable {
   /// A ring whose size is a power of two. The oldest change is at `head`.
   private var slots = [Slot()]
   private var head = 0
+  private var batches = ByteRing()
   /// The index of the newest change, also if it was dropped.
   private var last: LogIndex
   private var commandCount = 0
@@ -41,16 +45,22 @@ public struct ChangeHistory: Sendable {
   /// - Parameter encodedSize: The encoded size of the change's batch.
   /// - Precondition: The change's index is above the indexes of all earlier changes.
   public mutating func append(_ change: consuming Change, encodedSize: ByteCount = .zero) {
-    let index = change.index
-    precondition(index > last, "change \(index) after \(last)")
-    last = index
-    commandCount += change.batch.commands.count
-    size += encodedSize
-    while count > 0, commandCount > limit || size > sizeLimit { dropOldest() }
-    if count == slots.count { grow() }
-    slots[slot(at: count)] = Slot(change: change, encodedSize: encodedSize)
+    let (index, commands) = (change.index, change.batch.commands.count)
+    guard makeRoom(at: index, commands: commands, size: encodedSize) else { return }
+    slots[slot(at: count)] = Slot(change: change, commandCount: commands, encodedSize: encodedSize)
     count += 1
-    if commandCount > limit { dropOldest() }
+  }
+
+  /// Appends a change like `append(_:encodedSize:)`, but keeps only the bytes of its batch. That
+  /// takes less memory, and each reader decodes them.
+  package mutating func append(_ change: Change, encodedBatch: [UInt8], proposedAt: WallTime) {
+    let (commands, size) = (change.batch.commands.count, ByteCount(encodedBatch.count))
+    guard makeRoom(at: change.index, commands: commands, size: size) else { return }
+    slots[slot(at: count)] = Slot(
+      change: Change(
+        at: change.index, batch: CommandBatch([]), outcome: change.outcome, proposedAt: proposedAt),
+      commandCount: commands, encodedSize: size, offset: batches.append(encodedBatch))
+    count += 1
   }
 
   /// The first changes at `index` and after it, at most `limit`.
@@ -59,20 +69,48 @@ public struct ChangeHistory: Sendable {
   public func changes(
     from index: LogIndex, limit: Int = .max
   ) throws(ClusterError) -> ArraySlice<Change> {
+    try kept(from: index, limit: limit).decoded()[...]
+  }
+
+  /// The same without decoding, which can then be done outside of a lock.
+  package func kept(from index: LogIndex, limit: Int) throws(ClusterError) -> [KeptChange] {
     guard index >= start else { throw .compacted(asked: index, oldest: start) }
     // A copy: a slice would share the ring, and the next change would have to copy all of it.
-    return (place(of: index)..<count).prefix(limit).compactMap { slots[slot(at: $0)].change }[...]
+    return (place(of: index)..<count).prefix(limit).compactMap { place in
+      let slot = slots[slot(at: place)]
+      let encoded = slot.offset.map { batches[$0..<$0 + slot.encodedSize.bytes] }
+      return slot.change.map { KeptChange(change: $0, encodedBatch: encoded) }
+    }
   }
 
   private func slot(at place: Int) -> Int { (head + place) & (slots.count - 1) }
 
+  /// Counts a new change, and drops old ones for it.
+  ///
+  /// - Returns: false if the change alone has more commands than the limit, and is dropped too.
+  private mutating func makeRoom(at index: LogIndex, commands: Int, size added: ByteCount) -> Bool {
+    precondition(index > last, "change \(index) after \(last)")
+    last = index
+    while count > 0, commandCount + commands > limit || size + added > sizeLimit { dropOldest() }
+    guard commands <= limit else {
+      start = index.next
+      return false
+    }
+    commandCount += commands
+    size += added
+    if count == slots.count { grow() }
+    return true
+  }
+
   private mutating func dropOldest() {
-    guard let oldest = slots[head].change.take() else {
+    guard let index = slots[head].change?.index else {
       preconditionFailure("no change at \(head)")
     }
-    commandCount -= oldest.batch.commands.count
+    slots[head].change = nil
+    commandCount -= slots[head].commandCount
     size -= slots[head].encodedSize
-    start = oldest.index.next
+    if slots[head].offset != nil { batches.dropFirst(slots[head].encodedSize.bytes) }
+    start = index.next
     head = slot(at: 1)
     count -= 1
   }

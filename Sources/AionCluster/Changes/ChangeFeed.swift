@@ -6,6 +6,9 @@ import Synchronization
 ///
 /// Readers ask for changes by index, so a slow reader costs nothing. If the next change that it
 /// needs has been dropped, the call throws `compacted`, and the reader starts from a snapshot.
+///
+/// While no reader asks, only the bytes of each batch are kept. They take less memory, and the
+/// proposer can free its batch at once.
 final class ChangeFeed: Sendable {
   private struct State {
     var history: ChangeHistory
@@ -13,6 +16,13 @@ final class ChangeFeed: Sendable {
     var through: LogIndex
     var waiting: [Waiter<Void>] = []
     var isClosed = false
+    /// The number of coming changes to keep decoded, because a reader has asked lately.
+    var decodedAhead = 0
+
+    mutating func read(from index: LogIndex) throws(ClusterError) -> [KeptChange] {
+      decodedAhead = 16 * ChangeFeed.pageLength
+      return try history.kept(from: index, limit: ChangeFeed.pageLength)
+    }
 
     mutating func takeWaiting() -> [Waiter<Void>] {
       defer { waiting = [] }
@@ -49,17 +59,23 @@ final class ChangeFeed: Sendable {
   /// Adds changes in the order in which they were applied, and wakes waiting readers.
   ///
   /// - Parameters:
-  ///   - sizes: The encoded size of each change's batch.
+  ///   - encoded: The encoded batch of each change.
   ///   - times: The time at which each change was proposed.
   ///   - through: The last applied index, with or without a change.
   func publish(
-    _ changes: [Change], sizes: [ByteCount], times: [WallTime], through: LogIndex
+    _ changes: [Change], encoded: [[UInt8]], times: [WallTime], through: LogIndex
   ) {
     let waiting = state.withLock { state -> [Waiter<Void>] in
       for place in changes.indices where changes[place].index > state.through {
+        guard state.decodedAhead > 0 else {
+          state.history.append(
+            changes[place], encodedBatch: encoded[place], proposedAt: times[place])
+          continue
+        }
+        state.decodedAhead -= 1
         var change = changes[place]
         change.proposedAt = times[place]
-        state.history.append(change, encodedSize: sizes[place])
+        state.history.append(change, encodedSize: ByteCount(encoded[place].count))
       }
       guard !changes.isEmpty || through > state.through else { return [] }
       state.through = max(state.through, through)
@@ -84,8 +100,8 @@ final class ChangeFeed: Sendable {
     while true {
       let waiter = Waiter<Void>()
       let page = try pull(from: index, else: waiter)
-      guard page.isEmpty else { return page }
-      try await waiter.wait { _ in }
+      guard page.isEmpty else { return try page.decoded()[...] }
+      try await waiter.wait()
     }
   }
 
@@ -96,17 +112,19 @@ final class ChangeFeed: Sendable {
   func page(from index: LogIndex) async throws(ClusterError) -> ChangePage {
     while true {
       let waiter = Waiter<Void>()
-      if let page = try pullPage(from: index, else: waiter) { return page }
-      try await waiter.wait { _ in }
+      if let (changes, through) = try pullPage(from: index, else: waiter) {
+        return ChangePage(changes: try changes.decoded(), through: through)
+      }
+      try await waiter.wait()
     }
   }
 
   /// Returns nil if the entry at `index` is not applied yet, and resumes `waiter` when it is.
   private func pullPage(
     from index: LogIndex, else waiter: Waiter<Void>
-  ) throws(ClusterError) -> ChangePage? {
+  ) throws(ClusterError) -> (changes: [KeptChange], through: LogIndex)? {
     try state.withLock { state throws(ClusterError) in
-      let changes = try state.history.changes(from: index, limit: Self.pageLength)
+      let changes = try state.read(from: index)
       if changes.isEmpty, state.through < index {
         if state.isClosed { throw .closed }
         state.waiting.removeAll(where: \.isAnswered)
@@ -115,16 +133,16 @@ final class ChangeFeed: Sendable {
       }
       let isLastPage = changes.count < Self.pageLength
       let last = changes.last?.index ?? state.through
-      return ChangePage(changes: Array(changes), through: isLastPage ? state.through : last)
+      return (changes, isLastPage ? state.through : last)
     }
   }
 
   /// Returns the changes from `index` on. If there are none, `waiter` is resumed at the next one.
   private func pull(
     from index: LogIndex, else waiter: Waiter<Void>
-  ) throws(ClusterError) -> ArraySlice<Change> {
+  ) throws(ClusterError) -> [KeptChange] {
     try state.withLock { state throws(ClusterError) in
-      let page = try state.history.changes(from: index, limit: Self.pageLength)
+      let page = try state.read(from: index)
       if page.isEmpty {
         if state.isClosed { throw .closed }
         state.waiting.removeAll(where: \.isAnswered)

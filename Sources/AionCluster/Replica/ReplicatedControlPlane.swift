@@ -119,7 +119,7 @@ extension ReplicatedControlPlane {
   ///   the change may still be applied.
   @discardableResult
   public func propose(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
-    try await queue.propose(Submission(batch))
+    try await queue.propose(batch)
   }
 
   /// Does the same as `propose(_:)`, with a callback, for callers without a task.
@@ -158,9 +158,10 @@ extension ReplicatedControlPlane {
   /// - Throws: `notLeader` when no leader answers, `busy`, `storageFailed`, `closed`, `cancelled`.
   @discardableResult
   public func confirmRead() async throws(ClusterError) -> LogIndex {
-    try await Waiter<LogIndex>().wait { waiter throws(ClusterError) in
-      try self.confirmRead(for: waiter)
-    }
+    if Task.isCancelled { throw .cancelled }
+    let waiter = Waiter<LogIndex>()
+    try confirmRead(for: waiter)
+    return try await waiter.wait()
   }
 
   /// Does the same as `confirmRead()`, with a callback, for callers without a task.

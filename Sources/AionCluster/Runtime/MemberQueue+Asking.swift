@@ -8,11 +8,21 @@ extension SubmissionQueue<Submission<CommandBatch>, Waiter<Applied>, MemberReque
   /// - Throws: The error that the member answers; `limitExceeded`, `busy`, `closed`, `cancelled`.
   @inline(__always)
   nonisolated(nonsending) func propose(
-    _ submission: Submission<CommandBatch>
+    _ batch: CommandBatch
   ) async throws(ClusterError) -> Applied {
-    try await Waiter<Applied>().wait { waiter throws(ClusterError) in
-      try self.propose(submission, from: waiter)
-    }
+    let (caller, encoded) = try begin(batch)
+    // So this task frees the bytes, and its next write gets the same memory.
+    defer { extendLifetime(encoded) }
+    return try await caller.wait()
+  }
+
+  // Never inlined: every waiting task would hold the memory that it needs.
+  @inline(never)
+  private func begin(_ batch: CommandBatch) throws(ClusterError) -> (Waiter<Applied>, [UInt8]) {
+    if Task.isCancelled { throw .cancelled }
+    let (submission, caller) = (Submission(batch), Waiter<Applied>())
+    try propose(submission, from: caller)
+    return (caller, submission.encoded)
   }
 
   /// Queues a write for the member. `caller` gets the outcome.
@@ -37,10 +47,11 @@ extension SubmissionQueue<Submission<CommandBatch>, Waiter<Applied>, MemberReque
   ///
   /// - Throws: The error that the member answers; `closed`, `cancelled`.
   func ask<Answer: Sendable>(
-    _ request: @Sendable (Waiter<Answer>) -> MemberRequest
+    _ request: (Waiter<Answer>) -> MemberRequest
   ) async throws(ClusterError) -> Answer {
-    try await Waiter<Answer>().wait { waiter throws(ClusterError) in
-      try self.submit(request(waiter))
-    }
+    if Task.isCancelled { throw .cancelled }
+    let waiter = Waiter<Answer>()
+    try submit(request(waiter))
+    return try await waiter.wait()
   }
 }

@@ -64,8 +64,6 @@ struct MemberRunner: ~Copyable {
   mutating func doQueued() {
     queue.takeAll(into: &contents)
     if !contents.isEmpty { doRound() }
-    // The batch may be large, and the next one may come late.
-    contents.removeAll()
   }
 
   /// Runs one round on a shared thread, unless there is nothing to do.
@@ -103,7 +101,7 @@ struct MemberRunner: ~Copyable {
     }
     // Answers to other callers, and tasks that ran here, may have brought new writes.
     queue.takeWrites(into: &contents, groupCommit: groupCommit)
-    propose(contents)
+    proposeWrites()
     startCompaction()
     if isInGroup { endRound(isAnyoneWaiting: callers.count > 0 || queue.count > 0) }
   }
@@ -113,7 +111,7 @@ struct MemberRunner: ~Copyable {
 
   /// Proposes the drained writes. The new commit index is piggybacked on them; it is sent alone
   /// only when no writes are expected soon.
-  private mutating func propose(_ contents: MemberQueue.Contents) {
+  private mutating func proposeWrites() {
     if contents.writes.isEmpty, group?.expectsBatch(waiting: queue.count) == true {
       return carryOut()
     }
@@ -123,6 +121,8 @@ struct MemberRunner: ~Copyable {
       group?.willPropose(contents.writes.count, from: first, underWay: underWay)
     }
     member.propose(contents.writes, from: first, at: .now, effects: &effects)
+    // Before the answers, so that callers free on their own threads the memory that they allocated.
+    contents.removeAll()
     carryOut()
   }
 
@@ -146,7 +146,7 @@ struct MemberRunner: ~Copyable {
     }
     publishChanges()
     board.post(DurableStatus(of: member, at: path, disk: disk))
-    for reply in effects.replies { callers.answer(reply) }
+    callers.answer(effects.replies)
     for work in effects.work { background.start(work) }
     if let preparation = member.nextSegmentPreparation() { background.start(preparation) }
     if isInGroup { carryOutForGroup() }
@@ -156,12 +156,14 @@ struct MemberRunner: ~Copyable {
   /// Measures the disk for the next status.
   mutating func measureDisk() { disk = try? DiskUsage(of: directory) }
 
-  private func publishChanges() {
+  private mutating func publishChanges() {
     // Changes that an installed snapshot includes are not published.
     if let installed = effects.installed { feed.beginAgain(after: installed) }
     feed.publish(
-      effects.changes, sizes: effects.changeSizes, times: effects.changeTimes,
+      effects.changes, encoded: effects.changeCommands, times: effects.changeTimes,
       through: member.applied)
+    effects.changes.removeAll(keepingCapacity: true)
+    effects.changeCommands.removeAll(keepingCapacity: true)
   }
 
   private mutating func startCompaction() {

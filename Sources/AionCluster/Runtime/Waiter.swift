@@ -33,25 +33,23 @@ package final class Waiter<Value: Sendable>: Sendable {
     state = .callback(done)
   }
 
-  /// Waits for the answer.
+  /// Waits for the answer, unless it is there already.
   ///
-  /// - Parameter submit: Queues the waiter to be answered; runs once the wait has begun.
-  /// - Throws: The error in the answer, the error of `submit`, or `cancelled`.
+  /// - Throws: The error in the answer, or `cancelled`.
   @inline(__always)
-  package nonisolated(nonsending) func wait(
-    submit: @Sendable (Waiter) throws(ClusterError) -> Void
-  ) async throws(ClusterError) -> Value {
+  package nonisolated(nonsending) func wait() async throws(ClusterError) -> Value {
     let answer = await withTaskCancellationHandler {
-      await withUnsafeContinuation { continuation in
-        if let early = begin(.suspended(continuation)) {
-          return continuation.resume(returning: early)
-        }
-        do throws(ClusterError) { try submit(self) } catch { resume(.failure(error)) }
-      }
+      await withUnsafeContinuation { suspend($0) }
     } onCancel: {
       resume(.failure(.cancelled))
     }
     return try answer.get()
+  }
+
+  // Never inlined: every waiting task would hold the memory that it needs.
+  @inline(never)
+  private func suspend(_ task: UnsafeContinuation<Answer, Never>) {
+    if let early = begin(.suspended(task)) { task.resume(returning: early) }
   }
 
   /// Blocks the calling thread until the answer is there. Use `wait` in a task.
@@ -76,6 +74,15 @@ package final class Waiter<Value: Sendable>: Sendable {
     case .suspended(let continuation): continuation.resume(returning: answer)
     case .callback(let done): done(answer)
     case .idle, .early, .answered: break
+    }
+  }
+
+  /// Hands over the task that waits, if there is one. The caller must resume it.
+  func takeTask() -> UnsafeContinuation<Answer, Never>? {
+    lock.withLock { _ in
+      guard case .suspended(let continuation) = state else { return nil }
+      state = .answered
+      return continuation
     }
   }
 

@@ -9,6 +9,8 @@ package struct WaitingCallers {
   private var callers: [Waiter<Applied>?] = []
   private var firstID: SubmissionID = 0
   private var answered = 0
+  /// Only `answer` fills it; it is kept for its capacity.
+  private var tasks: [(UnsafeContinuation<Waiter<Applied>.Answer, Never>, reply: Int)] = []
 
   package init() {}
 
@@ -23,13 +25,23 @@ package struct WaitingCallers {
     return first
   }
 
-  /// Answers the caller that the reply is for, once.
-  package mutating func answer(_ reply: Reply<Applied>) {
-    let place = Int(reply.id.rawValue - firstID.rawValue)
-    guard let caller = callers[place] else { return }
-    callers[place] = nil
-    answered += 1
-    caller.resume(reply.outcome)
+  /// Answers the callers that the replies are for, each once.
+  ///
+  /// Tasks are resumed last, when this thread has let go of their waiters. A task then frees its
+  /// waiter itself, and its next write gets the same memory.
+  package mutating func answer(_ replies: [Reply<Applied>]) {
+    for number in replies.indices {
+      let place = Int(replies[number].id.rawValue - firstID.rawValue)
+      guard let caller = callers[place].take() else { continue }
+      answered += 1
+      if let task = caller.takeTask() {
+        tasks.append((task, number))
+      } else {
+        caller.resume(replies[number].outcome)
+      }
+    }
+    for (task, number) in tasks { task.resume(returning: replies[number].outcome) }
+    if !tasks.isEmpty { tasks.removeAll(keepingCapacity: true) }
   }
 
   /// Callers that still wait.

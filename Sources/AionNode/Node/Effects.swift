@@ -10,8 +10,8 @@ public struct Effects<Machine: StateMachine> {
   public var membershipReplies: [Reply<Membership>] = []
   /// The changes that were applied, in order.
   public var changes: [Machine.Change] = []
-  /// The encoded size of the command of each change.
-  public var changeSizes: [ByteCount] = []
+  /// The encoded command of each change.
+  public var changeCommands: [[UInt8]] = []
   /// The time at which each change was proposed, by the proposer's clock.
   public var changeTimes: [WallTime] = []
   /// Answers to reads.
@@ -46,7 +46,7 @@ public struct Effects<Machine: StateMachine> {
     replies.removeAllUnlessEmpty()
     membershipReplies.removeAllUnlessEmpty()
     changes.removeAllUnlessEmpty()
-    changeSizes.removeAllUnlessEmpty()
+    changeCommands.removeAllUnlessEmpty()
     changeTimes.removeAllUnlessEmpty()
     reads.removeAllUnlessEmpty()
     envelopes.removeAllUnlessEmpty()

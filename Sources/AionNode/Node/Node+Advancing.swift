@@ -120,7 +120,7 @@ extension Node {
     let (outcome, change) = machine.apply(command, at: entry.index)
     if let change {
       effects.changes.append(change)
-      effects.changeSizes.append(ByteCount(encoded.count))
+      effects.changeCommands.append(encoded)
       effects.changeTimes.append(entry.proposedAt)
     }
     if let proposal { effects.replies.append(Reply(id: proposal.id, outcome: outcome)) }

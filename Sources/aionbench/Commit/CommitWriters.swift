@@ -82,6 +82,6 @@ enum CommitWriters: CustomStringConvertible {
       }
     }
     guard isStarted else { throw BenchmarkFailure("the system refuses another thread") }
-    return try await ending.wait { _ in }
+    return try await ending.wait()
   }
 }

@@ -120,6 +120,32 @@ struct ChangeTests {
     #expect(history.start == 52)
   }
 
+  @Test(
+    "A history gives the same changes whether it keeps their batches or only the bytes",
+    arguments: 0..<6 as Range<UInt64>)
+  func encodedBatches(seed: UInt64) throws {
+    let repeating: Comment = "seed \(seed): tools/test --filter ChangeTests/encodedBatches"
+    var (generator, random) = (CommandGenerator(seed: seed), SplitMix64(seed: seed))
+    var state = ClusterState()
+    var plain = ChangeHistory(after: 0, limit: 40, size: ByteCount(100 << Int(seed)))
+    var mixed = plain
+    for index in (1...1_500 as ClosedRange<UInt64>).map({ LogIndex($0) }) {
+      let batch = generator.batch()
+      let outcome = state.apply(batch, at: index)
+      guard var change = state.change(by: batch, at: index, to: outcome) else { continue }
+      let (encoded, time) = (batch.encoded(), WallTime(nanosecondsSince1970: Int64(index.rawValue)))
+      let isEncoded = Int.random(in: 0..<4, using: &random) > 0
+      if isEncoded { mixed.append(change, encodedBatch: encoded, proposedAt: time) }
+      change.proposedAt = time
+      if !isEncoded { mixed.append(change, encodedSize: ByteCount(encoded.count)) }
+      plain.append(change, encodedSize: ByteCount(encoded.count))
+      try #require(mixed.start == plain.start, repeating)
+      try #require(
+        try mixed.changes(from: mixed.start) == plain.changes(from: plain.start), repeating)
+    }
+    #expect(plain.start > 1_000, repeating)
+  }
+
   private func change(at index: LogIndex, commands: Int) -> Change {
     Change(
       at: index, batch: CommandBatch([Command](repeating: .dropRole(name: "x"), count: commands)),

@@ -129,7 +129,7 @@ struct GroupCommitTests {
       })
     defer { queue.close() }
     for write in 1...3 { try queue.submit(write, from: 0) }
-    _ = try await consumer.wait { _ in }
+    _ = try await consumer.wait()
     #expect(received.withLock { $0 } == [[1, 2, 3]])
   }
 

@@ -1,0 +1,26 @@
+package import AionModel
+
+/// A copy of a change from a `ChangeHistory`, whose batch may still be encoded.
+package struct KeptChange: Sendable {
+  /// Its batch is empty if `encodedBatch` is there.
+  var change: Change
+  var encodedBatch: [UInt8]?
+
+  package var index: LogIndex { change.index }
+}
+
+extension [KeptChange] {
+  /// - Throws: `compacted` for a batch that cannot be decoded: the reader then loads the state.
+  package func decoded() throws(ClusterError) -> [Change] {
+    var names = NodeNames(storingAfter: 8)
+    return try map { kept throws(ClusterError) in
+      guard let encoded = kept.encodedBatch else { return kept.change }
+      guard let batch = try? CommandBatch(decoding: encoded, names: &names) else {
+        throw .compacted(asked: kept.index, oldest: kept.index.next)
+      }
+      var change = kept.change
+      change.batch = batch
+      return change
+    }
+  }
+}
