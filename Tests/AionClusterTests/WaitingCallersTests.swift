@@ -34,6 +34,15 @@ struct WaitingCallersTests {
     }
   }
 
+  @Test("A caller that is no waiting task is reported, and answered all the same")
+  func callback() {
+    var callers = WaitingCallers()
+    let caller = Waiter<Applied> { _ in }
+    let id = callers.add([caller])
+    let wereTasks = callers.answer([reply(id)])
+    #expect(!wereTasks && caller.isAnswered && callers.count == 0)
+  }
+
   @Test("IDs continue after answered callers are removed, and the number of slots stays bounded")
   func bounded() {
     var callers = WaitingCallers()

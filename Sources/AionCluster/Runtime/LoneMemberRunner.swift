@@ -36,7 +36,14 @@ final class LoneMemberRunner: Sendable {
 
   private func run() {
     guard let queue = runner.withLock({ $0?.queue }) else { return }
-    while queue.waitForAny() { runner.withLock { $0?.doQueued() } }
+    var writers = ReturningWriters()
+    while queue.waitForAny() {
+      let begun = SuspendingClock.now
+      let present = runner.withLock { $0?.doQueued() } ?? 0
+      if let expected = writers.expectation(of: present, after: SuspendingClock.now - begun) {
+        writers.waited(inVain: !queue.waitForWrites(expected))
+      }
+    }
     runner.withLock { runner in
       runner?.finish()
       runner = nil
@@ -52,7 +59,7 @@ final class LoneMemberRunner: Sendable {
     let caller = Waiter<Applied>()
     try queue.checkLength(of: submission)
     if try queue.submitStandingIn(submission, from: caller) {
-      runner.withLock { $0?.doQueued() }
+      runner.withLock { _ = $0?.doQueued() }
       queue.handBack()
     }
     return try caller.block()

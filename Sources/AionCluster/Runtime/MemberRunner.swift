@@ -22,6 +22,8 @@ struct MemberRunner: ~Copyable {
   let background: BackgroundWorker
   var effects: CatalogEffects
   private var callers = WaitingCallers()
+  /// The result of `doQueued`.
+  private var returningWriters = 0
   private var compactions: [Waiter<LogIndex>] = []
   /// The state that only groups need; nil for a lone member.
   var group: GroupState?
@@ -61,9 +63,14 @@ struct MemberRunner: ~Copyable {
   }
 
   /// Handles everything in the queue of a lone member in one round.
-  mutating func doQueued() {
+  ///
+  /// - Returns: The writes that were answered, and those that were queued before the answers.
+  ///   It is 0 if a blocked thread was answered, because threads take too long to return.
+  mutating func doQueued() -> Int {
+    returningWriters = 0
     queue.takeAll(into: &contents)
     if !contents.isEmpty { doRound() }
+    return returningWriters
   }
 
   /// Runs one round on a shared thread, unless there is nothing to do.
@@ -141,12 +148,13 @@ struct MemberRunner: ~Copyable {
   /// Acts on the member's output (`effects`): publishes changes, answers callers, starts background
   /// work and sends messages. Everything in it is synced by now.
   mutating func carryOut() {
-    if let last = effects.replies.last {
-      group?.willAnswer(through: last.id, present: callers.count + queue.count)
-    }
+    let present = effects.replies.isEmpty ? 0 : callers.count + queue.count
+    if let last = effects.replies.last { group?.willAnswer(through: last.id, present: present) }
     publishChanges()
     board.post(DurableStatus(of: member, at: path, disk: disk))
-    callers.answer(effects.replies)
+    if !effects.replies.isEmpty {
+      returningWriters = callers.answer(effects.replies) ? present : 0
+    }
     for work in effects.work { background.start(work) }
     if let preparation = member.nextSegmentPreparation() { background.start(preparation) }
     if isInGroup { carryOutForGroup() }

@@ -35,6 +35,8 @@ package final class SubmissionQueue<Write: Sendable, Caller: Sendable, Request: 
     var isClosed = false
     var refusesWrites = false
     var consumer = Parking()
+    /// Whether the consumer is in `waitForWrites`.
+    var isWaitingForWrites = false
     /// The end of the commit delay; nil if no write is being delayed.
     var commitDelayEnd: DispatchTime?
 
@@ -87,8 +89,8 @@ extension SubmissionQueue {
 
   /// Adds a write. If the consumer sleeps, it is not woken: the caller does the consumer's work.
   ///
-  /// The consumer must sleep in `waitForAny`, which only a wake-up ends. A consumer that also wakes
-  /// by itself would drain the queue beside the caller.
+  /// That holds only while the consumer sleeps in `waitForAny`, which only a wake-up ends. Do not
+  /// use it with `drain`: a consumer that wakes by itself would drain the queue beside the caller.
   ///
   /// - Returns: Whether the caller is the consumer now. It must call `takeAll` once, and then
   ///   `handBack`.
@@ -96,7 +98,10 @@ extension SubmissionQueue {
   package func submitStandingIn(
     _ write: Write, from caller: Caller
   ) throws(ClusterError) -> Bool {
-    try append(write, from: caller)
+    guard try append(write, from: caller) else { return false }
+    guard isWaitingForWrites else { return true }
+    wake()
+    return false
   }
 
   /// Returns the role of the consumer to the thread that sleeps. That thread is woken only if
@@ -184,6 +189,29 @@ extension SubmissionQueue {
       semaphore.wait()
     }
   }
+
+  /// Blocks until there are enough writes or a request, and leaves them for `takeAll`.
+  ///
+  /// - Returns: false if the delay ended first.
+  package func waitForWrites(_ groupCommit: GroupCommit) -> Bool {
+    let mustSleep = state.withLock { state in
+      state.consumer.park(for: groupCommit.within(limit).count)
+      state.isWaitingForWrites = !state.takeWake()
+      return state.isWaitingForWrites
+    }
+    guard mustSleep else { return true }
+    defer { state.withLock { $0.isWaitingForWrites = false } }
+    if semaphore.wait(timeout: .now() + groupCommit.delay.dispatchInterval) == .success {
+      return true
+    }
+    if state.withLock({ $0.consumer.takeWake(writes: 0, isUrgent: true) }) { return false }
+    // A caller has taken the wake-up, and its signal must not end a later sleep.
+    semaphore.wait()
+    return true
+  }
+
+  /// Whether the consumer is in `waitForWrites`.
+  package var isWaitingForWrites: Bool { state.withLock { $0.isWaitingForWrites } }
 
   /// Swaps everything that waits into `contents`, and does not block when there is nothing.
   package func takeAll(into contents: inout Contents) {

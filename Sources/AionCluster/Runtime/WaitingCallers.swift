@@ -29,7 +29,10 @@ package struct WaitingCallers {
   ///
   /// Tasks are resumed last, when this thread has let go of their waiters. A task then frees its
   /// waiter itself, and its next write gets the same memory.
-  package mutating func answer(_ replies: [Reply<Applied>]) {
+  ///
+  /// - Returns: Whether all of them were tasks.
+  @discardableResult
+  package mutating func answer(_ replies: [Reply<Applied>]) -> Bool {
     for number in replies.indices {
       let place = Int(replies[number].id.rawValue - firstID.rawValue)
       guard let caller = callers[place].take() else { continue }
@@ -41,7 +44,8 @@ package struct WaitingCallers {
       }
     }
     for (task, number) in tasks { task.resume(returning: replies[number].outcome) }
-    if !tasks.isEmpty { tasks.removeAll(keepingCapacity: true) }
+    defer { if !tasks.isEmpty { tasks.removeAll(keepingCapacity: true) } }
+    return tasks.count == replies.count
   }
 
   /// Callers that still wait.
