@@ -33,11 +33,11 @@ struct ReturningWritersTests {
     #expect(waits(of: &writers, in: 1_000) { _ in false } >= 936)
   }
 
-  @Test("Writers that return every other time delay few rounds; a rare miss costs one round")
+  @Test("Writers that return every other time delay few rounds; a rare miss costs two rounds")
   func mixed() {
     var (unsteady, steady) = (ReturningWriters(), ReturningWriters())
     #expect(waits(of: &unsteady, in: 6_600) { $0.isMultiple(of: 2) } <= 210)
-    #expect(waits(of: &steady, in: 5_100) { $0.isMultiple(of: 50) } == 5_000)
+    #expect(waits(of: &steady, in: 5_200) { $0.isMultiple(of: 50) } == 5_000)
   }
 
   @Test("The wait ends with the last expected write, and no blocking caller drains beside it")

@@ -30,7 +30,7 @@ package struct ReturningWriters: Sendable {
 
   /// Call it when the wait for an expectation has ended.
   package mutating func waited(inVain: Bool) {
-    pause = inVain ? min(4 * pause + 1, Self.longestPause) : pause / 2
+    pause = inVain ? min(4 * pause + 2, Self.longestPause) : pause / 2
     if inVain { roundsToSkip = pause }
   }
 }
