@@ -114,7 +114,9 @@ try:
     compose()
     kubernetes()
 finally:
-    subprocess.run("umount /certificates /run/netns", shell=True, stderr=subprocess.DEVNULL)
+    # Each network is a mount below /run/netns, and `ip` may mount that folder once more.
+    for folder in ("/certificates", "/run/netns", "/run/netns"):
+        subprocess.run(["umount", "--lazy", folder], stderr=subprocess.DEVNULL)
     shutil.rmtree(work)
     for folder in made:
         os.rmdir(folder)
