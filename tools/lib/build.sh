@@ -39,7 +39,8 @@ build() {
   say "Building $what …"
   if precompile_cxx_headers; then
     run_build "${command[@]}" "${cxx_headers_options[@]}" ||
-      { cxx_headers_are_refused && run_build "${command[@]}"; } || fail "the build failed (above)."
+      { cxx_headers_are_refused && run_build "${command[@]}" --disable-build-manifest-caching; } ||
+      fail "the build failed (above)."
   else
     run_build "${command[@]}" || fail "the build failed (above)."
   fi

@@ -7,10 +7,11 @@ cold_toolchain=$build_directory/aion-toolchain
 cold_frontend=$cold_toolchain/bin/swift-frontend
 cold_libraries_options=(-Xswiftc -driver-use-frontend-path -Xswiftc "$cold_frontend")
 
-# Fails where the toolchain is not one for Linux.
+# Fails where the toolchain is not one for Linux, and when the list is empty.
 prepare_cold_libraries() {
   local frontend script
-  [[ $(uname) == Linux ]] && frontend=$(toolchain_program swift-frontend) || return 1
+  [[ $(uname) == Linux && ${#cold_libraries[@]} -gt 0 ]] &&
+    frontend=$(toolchain_program swift-frontend) || return 1
   script=$(cold_frontend_script "$frontend")
   # Another build may be running it.
   [[ ! -x $cold_frontend || $(<"$cold_frontend") != "$script" ]] || return 0
