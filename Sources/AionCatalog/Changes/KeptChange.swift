@@ -1,6 +1,6 @@
 package import AionModel
 
-/// A copy of a change from a `ChangeHistory`, whose batch may still be encoded.
+/// A copy of a change from a `ChangeHistory`. The batch may still be encoded.
 package struct KeptChange: Sendable {
   /// Its batch is empty if `encodedBatch` is there.
   var change: Change

@@ -73,6 +73,7 @@ public enum ReadOutcome: Hashable, Sendable {
 /// The role of a member, and the leader that it knows.
 public struct NodeLeadership: Hashable, Sendable {
   public var role: RoleName
+  /// Nil while the member knows no leader.
   public var leader: ReplicaID?
   public var term: Term
 
