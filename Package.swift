@@ -55,6 +55,7 @@ let package = Package(
     .target(name: "AionModel", swiftSettings: strict),
     .target(name: "AionWire", swiftSettings: strict),
     .target(name: "AionText", swiftSettings: strict),
+    .target(name: "AionHash", swiftSettings: strict),
     .systemLibrary(
       name: "CLZ4", pkgConfig: "liblz4",
       providers: [.apt(["liblz4-dev"]), .brew(["lz4"])]),
@@ -73,8 +74,7 @@ let package = Package(
     .target(
       name: "AionPlacement", dependencies: ["AionModel", "AionText", "AionCatalog"],
       swiftSettings: strict),
-    .target(
-      name: "AionHistory", dependencies: ["AionModel", "AionText"], swiftSettings: strict),
+    .target(name: "AionHistory", dependencies: ["AionModel", "AionText"], swiftSettings: strict),
 
     // Durability
     .target(
@@ -116,7 +116,7 @@ let package = Package(
     .target(
       name: "AionPostgres",
       dependencies: [
-        "AionModel", "AionText", "AionCatalog", "AionRPC", "CSQLite",
+        "AionModel", "AionText", "AionHash", "AionCatalog", "AionRPC", "CSQLite",
         nioCore, nioPosix, nioSSL,
       ],
       swiftSettings: strict),
@@ -143,8 +143,7 @@ let package = Package(
       swiftSettings: strict),
 
     // Programs, with the libraries that only programs and tests use
-    .target(
-      name: "AionFields", dependencies: ["AionModel", "AionCatalog"], swiftSettings: strict),
+    .target(name: "AionFields", dependencies: ["AionModel", "AionCatalog"], swiftSettings: strict),
     .target(
       name: "AionRaftTranscript", dependencies: ["AionModel", "AionText", "AionRaft"],
       swiftSettings: driver),
@@ -330,8 +329,8 @@ let package = Package(
     .testTarget(
       name: "AionPostgresTests",
       dependencies: [
-        "AionModel", "AionCatalog", "AionRPC", "AionPostgres", "ClusterRig", "StockTools", "aiond",
-        "aionctl", nioCore, nioPosix, nioEmbedded,
+        "AionModel", "AionHash", "AionCatalog", "AionRPC", "AionPostgres", "ClusterRig",
+        "StockTools", "aiond", "aionctl", nioCore, nioPosix, nioEmbedded,
       ],
       swiftSettings: unoptimized),
     .testTarget(
@@ -351,8 +350,7 @@ let package = Package(
       dependencies: [
         "AionModel", "AionWire", "AionRaft", "AionCatalog", "AionLog", "AionNode", "AionCluster",
         "AionRPC", "AionServer", "ClusterRig", "StockTools", "aiond", "aionctl", "cluster", "chaos",
-        logging,
-        nioCore, nioPosix, nioSSL,
+        logging, nioCore, nioPosix, nioSSL,
       ],
       swiftSettings: unoptimized),
     .testTarget(

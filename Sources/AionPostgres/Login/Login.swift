@@ -1,4 +1,5 @@
 package import AionCatalog
+import AionHash
 package import AionModel
 package import AionRPC
 

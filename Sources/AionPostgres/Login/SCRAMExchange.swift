@@ -1,3 +1,5 @@
+import AionHash
+
 /// The server's side of SCRAM-SHA-256 and SCRAM-SHA-256-PLUS (RFC 5802, RFC 7677).
 ///
 ///     client   n,,n=,r=<nonce>

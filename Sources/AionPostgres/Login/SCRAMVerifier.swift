@@ -1,3 +1,4 @@
+import AionHash
 package import AionModel
 
 /// The stored form of a password, as PostgreSQL has it:
@@ -30,13 +31,7 @@ package struct SCRAMVerifier: Hashable, Sendable {
     var server: [UInt8]
 
     init(password: String, salt: [UInt8], iterations: Int) {
-      let code = HMAC(key: Array(password.utf8))
-      var round = code.code(salt + [0, 0, 0, 1])
-      var salted = round
-      for _ in 1..<iterations {
-        round = code.code(round)
-        for place in salted.indices { salted[place] ^= round[place] }
-      }
+      let salted = HMAC(key: Array(password.utf8)).derivedKey(salt: salt, iterations: iterations)
       client = HMAC(key: salted).code("Client Key".utf8)
       server = HMAC(key: salted).code("Server Key".utf8)
     }

@@ -1,3 +1,5 @@
+import AionHash
+
 /// The channel binding of SCRAM-SHA-256-PLUS: the hash of the server's certificate
 /// (RFC 5929, section 4.1).
 package enum ServerEndPoint {

@@ -1,3 +1,4 @@
+import AionHash
 import AionPostgres
 import Testing
 

@@ -1,4 +1,5 @@
 import AionCatalog
+import AionHash
 import AionModel
 import AionPostgres
 import AionRPC

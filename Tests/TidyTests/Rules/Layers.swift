@@ -13,7 +13,8 @@ enum Layers {
     Layer(
       name: "vocabulary",
       modules: [
-        "AionModel", "AionWire", "AionText", "CLZ4", "CCRC32C", "CJemalloc", "CEpoll", "CStatx",
+        "AionModel", "AionWire", "AionText", "AionHash", "CLZ4", "CCRC32C", "CJemalloc", "CEpoll",
+        "CStatx",
         "CSQLite", "CWallClock",
       ],
       outside: pure),

@@ -1,19 +1,19 @@
-/// SHA-256 (FIPS 180-4) and HMAC with it (RFC 2104): the primitives of SCRAM-SHA-256. Swift's
-/// toolchain has no such library, and one more copy of BoringSSL would double the build.
+/// SHA-256 (FIPS 180-4), for SCRAM-SHA-256. Swift's toolchain has no such library, and one more
+/// copy of BoringSSL would double the build.
 package struct SHA256: Sendable {
   private var state: [UInt32] = Self.start
   private var block: [UInt8] = []
   private var count = 0
 
-  package init() { block.reserveCapacity(64) }
+  init() { block.reserveCapacity(64) }
 
   package static func hash(_ bytes: some Sequence<UInt8>) -> [UInt8] {
     var hash = SHA256()
-    hash.add(bytes)
+    hash.add(Array(bytes))
     return hash.finish()
   }
 
-  package mutating func add(_ bytes: some Sequence<UInt8>) {
+  mutating func add(_ bytes: some Sequence<UInt8>) {
     for byte in bytes {
       block.append(byte)
       count += 1
@@ -24,7 +24,7 @@ package struct SHA256: Sendable {
     }
   }
 
-  package consuming func finish() -> [UInt8] {
+  consuming func finish() -> [UInt8] {
     let bits = UInt64(count) * 8
     add(CollectionOfOne(0x80))
     while block.count != 56 { add(CollectionOfOne(0)) }
@@ -85,24 +85,4 @@ package struct SHA256: Sendable {
 
 extension UInt32 {
   fileprivate func turned(_ bits: UInt32) -> UInt32 { self >> bits | self << (32 - bits) }
-}
-
-/// HMAC with the key schedule computed once.
-package struct HMAC: Sendable {
-  private var inner = SHA256()
-  private var outer = SHA256()
-
-  package init(key: [UInt8]) {
-    let short = key.count > 64 ? SHA256.hash(key) : key
-    let padded = short + [UInt8](repeating: 0, count: 64 - short.count)
-    inner.add(padded.map { $0 ^ 0x36 })
-    outer.add(padded.map { $0 ^ 0x5C })
-  }
-
-  package func code(_ message: some Sequence<UInt8>) -> [UInt8] {
-    var (inner, outer) = (inner, outer)
-    inner.add(message)
-    outer.add(inner.finish())
-    return outer.finish()
-  }
 }
