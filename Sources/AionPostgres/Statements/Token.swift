@@ -68,7 +68,7 @@ package struct Lexer {
 
   private mutating func skipSpace() throws(PostgresError) {
     while let byte = peek() {
-      if [0x20, 0x09, 0x0A, 0x0D, 0x0C, 0x0B].contains(byte) {
+      if byte == 0x20 || (0x09 <= byte && byte <= 0x0D) {
         place += 1
       } else if byte == UInt8(ascii: "-"), peek(1) == UInt8(ascii: "-") {
         while let byte = peek(), byte != 0x0A { place += 1 }
@@ -200,21 +200,24 @@ package struct Lexer {
     return .number(digits)
   }
 
+  private static let shortSigns = Set("+-*/%^=<>().,;:[]|&~#!@?".utf8)
   private static let signs = [
     "!~~*", "!~~", "~~*", "!~*", "->>", "#>>", "::", "!~", "~~", "~*", "<>", "!=", "<=", ">=", "||",
     "->", "#>", "@>", "<@", "&&", "<<", ">>", ":=", "=>",
   ].map { Array($0.utf8) }
+  /// By their first two bytes, the longest first.
+  private static let longSigns = Dictionary(grouping: signs) { UInt16($0[0]) << 8 | UInt16($0[1]) }
 
   private mutating func sign() throws(PostgresError) -> String {
-    let rest = text[place...]
-    if let long = Self.signs.first(where: { rest.starts(with: $0) }) {
+    let candidates = Self.longSigns[UInt16(text[place]) << 8 | UInt16(peek(1) ?? 0)]
+    if let long = candidates?.first(where: { text[place...].starts(with: $0) }) {
       place += long.count
       return String(decoding: long, as: UTF8.self)
     }
     let start = place
     let byte = text[place]
     place += 1
-    guard "+-*/%^=<>().,;:[]|&~#!@?".utf8.contains(byte) else {
+    guard Self.shortSigns.contains(byte) else {
       throw PostgresError(
         .syntaxError, "syntax error at or near \"\(Character(Unicode.Scalar(byte)))\"",
         position: start)
