@@ -14,26 +14,41 @@ import Foundation
 /// `/proc/PID/fd` the sockets of a process. It needs no cooperation from the caller, so it works
 /// with TLS.
 struct SocketOwners {
-  private struct Ports: Hashable {
-    var local: UInt16
-    var remote: UInt16
-  }
-
-  private let nodes: [Ports: Int]
+  /// The member's number for each of its sockets.
+  private var owners: [UInt64: Int] = [:]
+  /// All TCP connections of this machine, a line each.
+  private var table = Data()
 
   /// - Parameter processes: By the member's number.
   init(among processes: [Int: Int32]) {
-    var owners: [UInt64: Int] = [:]
     for (node, process) in processes {
       for socket in Self.sockets(of: process) { owners[socket] = node }
     }
-    nodes = owners.isEmpty ? [:] : Self.connections().compactMapValues { owners[$0] }
+    guard !owners.isEmpty else { return }
+    // Read to its end: its size is reported as 0.
+    table = (try? FileHandle(forReadingAtPath: "/proc/net/tcp")?.readToEnd()) ?? Data()
   }
 
   /// The member that connects from `local` to `remote`; nil when the caller is not a member.
   func caller(from local: UInt16, to remote: UInt16) -> LinkEnd? {
-    nodes[Ports(local: local, remote: remote)].map { .node($0) }
+    // The table has thousands of lines, so only those with the local port are split.
+    let mark = Data("\(Self.ending(of: local)) ".utf8)
+    var rest = table.startIndex..<table.endIndex
+    while let found = table.range(of: mark, in: rest) {
+      rest = found.upperBound..<table.endIndex
+      // After the local address: remote address, state, …, and the socket as the eighth field.
+      let line = table[rest].prefix { $0 != UInt8(ascii: "\n") }
+      let fields = String(decoding: line, as: UTF8.self).split(separator: " ")
+      guard fields.count > 7, fields[0].hasSuffix(Self.ending(of: remote)),
+        let node = UInt64(fields[7]).flatMap({ owners[$0] })
+      else { continue }
+      return .node(node)
+    }
+    return nil
   }
+
+  /// The end of an address: `0100007F:1F90` has port 8080.
+  private static func ending(of port: UInt16) -> String { String(format: ":%04X", Int(port)) }
 
   /// `/proc/PID/fd/N` is a link to `socket:[INODE]`.
   private static func sockets(of process: Int32) -> [UInt64] {
@@ -46,34 +61,5 @@ struct SocketOwners {
       guard text.hasPrefix("socket:[") else { return nil }
       return UInt64(text.dropFirst(8).dropLast())
     }
-  }
-
-  /// The sockets of all TCP connections of this machine.
-  private static func connections() -> [Ports: UInt64] {
-    // Read to its end: its size is reported as 0.
-    let file = FileHandle(forReadingAtPath: "/proc/net/tcp")
-    let table = (try? file?.readToEnd()) ?? Data()
-    return table.withUnsafeBytes { bytes in
-      var sockets: [Ports: UInt64] = [:]
-      for line in bytes.split(separator: UInt8(ascii: "\n")).dropFirst() {
-        guard let (ports, socket) = connection(in: line) else { continue }
-        sockets[ports] = socket
-      }
-      return sockets
-    }
-  }
-
-  /// Number, local address, remote address, state, …, and the socket as the tenth field.
-  private static func connection(in line: Slice<UnsafeRawBufferPointer>) -> (Ports, UInt64)? {
-    let fields = line.split(separator: UInt8(ascii: " "), maxSplits: 10)
-    guard fields.count > 9, let local = port(fields[1]), let remote = port(fields[2]),
-      let socket = UInt64(String(decoding: fields[9], as: UTF8.self)), socket != 0
-    else { return nil }
-    return (Ports(local: local, remote: remote), socket)
-  }
-
-  /// `0100007F:1F90` is port 8080.
-  private static func port(_ address: Slice<UnsafeRawBufferPointer>) -> UInt16? {
-    UInt16(String(decoding: address.suffix(4), as: UTF8.self), radix: 16)
   }
 }
