@@ -1,5 +1,5 @@
-import AionCatalog
-import AionModel
+package import AionCatalog
+package import AionModel
 import Synchronization
 
 /// The newest applied changes, for readers that follow the state.
@@ -9,7 +9,7 @@ import Synchronization
 ///
 /// While no reader asks, only the bytes of each batch are kept. They take less memory, and the
 /// proposer can free its batch at once.
-final class ChangeFeed: Sendable {
+package final class ChangeFeed: Sendable {
   private struct State {
     var history: ChangeHistory
     /// Every change up to this index has been published.
@@ -39,7 +39,7 @@ final class ChangeFeed: Sendable {
   /// - Parameters:
   ///   - start: The index of the state that the feed begins with; changes up to it are not kept.
   ///   - limit: Commands to keep.
-  init(after start: LogIndex, limit: Int) {
+  package init(after start: LogIndex, limit: Int) {
     self.limit = limit
     state = Mutex(
       State(history: ChangeHistory(after: start, limit: limit), through: start))
@@ -62,7 +62,7 @@ final class ChangeFeed: Sendable {
   ///   - encoded: The encoded batch of each change.
   ///   - times: The time at which each change was proposed.
   ///   - through: The last applied index, with or without a change.
-  func publish(
+  package func publish(
     _ changes: [Change], encoded: [[UInt8]], times: [WallTime], through: LogIndex
   ) {
     let waiting = state.withLock { state -> [Waiter<Void>] in
@@ -96,7 +96,7 @@ final class ChangeFeed: Sendable {
   /// Returns changes from `index` on. Waits until there is at least one.
   ///
   /// - Throws: `compacted` if a change from `index` on has been dropped; `closed`, `cancelled`.
-  func changes(from index: LogIndex) async throws(ClusterError) -> ArraySlice<Change> {
+  package func changes(from index: LogIndex) async throws(ClusterError) -> ArraySlice<Change> {
     while true {
       let waiter = Waiter<Void>()
       let page = try pull(from: index, else: waiter)
