@@ -38,6 +38,7 @@ public struct Effects<Machine: StateMachine> {
   /// Faults that did no harm.
   public var warnings: [LogFault] = []
 
+  /// An empty output.
   public init() {}
 
   /// Removes everything, and keeps the memory for the next round.
@@ -72,9 +73,11 @@ public enum ReadOutcome: Hashable, Sendable {
 
 /// The role of a member, and the leader that it knows.
 public struct NodeLeadership: Hashable, Sendable {
+  /// The role of this member.
   public var role: RoleName
   /// Nil while the member knows no leader.
   public var leader: ReplicaID?
+  /// The term in which the role holds.
   public var term: Term
 
   public init(role: RoleName, leader: ReplicaID?, term: Term) {
@@ -86,7 +89,9 @@ public struct NodeLeadership: Hashable, Sendable {
 
 /// An envelope that was refused.
 public struct Refused: Hashable, Sendable {
+  /// The other member.
   public var replica: ReplicaID
+  /// Why the envelope was refused.
   public var reason: EnvelopeRefusal
   /// Whether another member has refused this one, and not the reverse.
   public var isOwn: Bool
