@@ -14,6 +14,10 @@ enum Program {
       ended.signal()
     }
     ended.wait()
+    if _isDebugAssertConfiguration() {
+      StandardError.print(
+        "aionbench: this build is not optimised, so its figures do not count; run tools/aionbench")
+    }
   }
 }
 

@@ -5,18 +5,40 @@
 
 build_directory=$package_root/.build
 build_stamps=$build_directory/aion-stamps
+source "$package_root/tools/lib/cold-modules.sh"
 source "$package_root/tools/lib/cxx-headers.sh"
-source "$package_root/tools/lib/cold-libraries.sh"
 
-build_product() {
-  local product=$1
-  is_fresh "product-$product" && return
-  # Tests are built with all programs, so a fresh test build serves them too.
-  is_fresh tests && [[ -x $(product_path "$product") ]] && return
-  build "product-$product" "$product" --product "$product"
+# Every module of the product is optimised.
+build_product() { is_fresh "product-$1" || exclusively build_optimized_product "$1"; }
+
+build_optimized_product() {
+  mkdir -p "$build_stamps"
+  : >"$build_stamps/product-$1.begun"
+  discard_unoptimized "$1"
+  build "$1" --product "$1"
+  mv "$build_stamps/product-$1.begun" "$build_stamps/product-$1"
 }
 
-build_tests() { build tests "programs and tests" --build-tests; }
+# build_tests WHAT [optimized]: also builds the programs. Their cold modules are optimised only on request.
+build_tests() { exclusively build_programs_and_tests "$@"; }
+
+build_programs_and_tests() {
+  rm -f "$build_stamps"/product-*
+  if [[ ${2-} == optimized ]]; then discard_unoptimized; else allow_unoptimized; fi
+  build "$1" --build-tests
+}
+
+# Runs a function while no other tool builds. SwiftPM's own lock does not cover the marks of modules.
+exclusively() {
+  mkdir -p "$build_directory"
+  (
+    if command -v flock >/dev/null && ! flock --nonblock 9; then
+      say "Waiting for another build …"
+      flock 9
+    fi
+    "$@" 9>&-
+  ) 9>"$build_directory/aion-lock"
+}
 
 product_path() { echo "$build_directory/release/$1"; }
 
@@ -27,15 +49,14 @@ is_fresh() {
   [[ -z $(find -L "${inputs[@]}" -cnewer "$stamp" -print 2>/dev/null | head -n 1) ]]
 }
 
+# build WHAT OPTION…: the options are those of `swift build`.
 build() {
-  local stamp=$build_stamps/$1 what=$2
-  shift 2
-  mkdir -p "$build_stamps"
-  : >"$stamp.begun"
+  local what=$1
+  shift
   # Without debugging information, which takes a sixth of the time (Docs/Decisions/0001).
   local command=(
     with_faster_memory swift build --package-path "$package_root" -c release -debug-info-format none "$@")
-  if prepare_cold_libraries; then command+=("${cold_libraries_options[@]}"); fi
+  if prepare_cold_frontend; then command+=("${cold_modules_options[@]}"); fi
   say "Building $what …"
   if precompile_cxx_headers; then
     run_build "${command[@]}" "${cxx_headers_options[@]}" ||
@@ -44,7 +65,6 @@ build() {
   else
     run_build "${command[@]}" || fail "the build failed (above)."
   fi
-  mv "$stamp.begun" "$stamp"
 }
 
 # The compilers need less time with jemalloc and huge pages, where the system has them.

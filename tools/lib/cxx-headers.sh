@@ -1,17 +1,21 @@
 # TLS comes with 283 files of C++, each of which reads the same headers, of the standard library and its own:
 # two thirds of what the compiler does there. They are read once (Docs/Decisions/0001-tests-run-in-release.md).
 
-cxx_headers=$build_directory/aion-headers/common.pch
-cxx_prefixes=$build_directory/aion-headers/prefixes.h
+# A file of options, because SwiftPM may keep the plan of a build that had other options.
+cxx_options=$build_directory/aion-headers/options
 tls_package=$build_directory/checkouts/swift-nio-ssl
 # With this revision, the objects were compared with those of a build without its headers. With another
 # revision, only the headers of the standard library are compiled once.
 compared_tls_revision=6a0b72b1711d3852295049005f43632b48a68f84
-cxx_headers_options=(-Xcxx -include-pch -Xcxx "$cxx_headers" -Xcxx -include -Xcxx "$cxx_prefixes")
+cxx_headers_options=(-Xcxx "@$cxx_options")
 
 # Fails where there is no Clang that takes this, and once a build has refused the headers.
 precompile_cxx_headers() {
-  local info clang triple made=$cxx_headers.made-by version
+  local info clang triple made version level=O2
+  if is_unoptimized "$tls_module"; then level=O0; fi
+  cxx_headers=${cxx_options%/*}/$level/common.pch
+  cxx_prefixes=${cxx_options%/*}/$level/prefixes.h
+  made=$cxx_headers.made-by
   # SwiftPM compiles with CC where that is set.
   [[ -z ${CC:-} ]] && info=$(swiftc -print-target-info) && clang=$(toolchain_program clang) || return 1
   triple=$(sed -n 's|.*"unversionedTriple": "\(.*\)".*|\1|p' <<<"$info")
@@ -20,17 +24,18 @@ precompile_cxx_headers() {
     # If this fails, so does the build, and says why.
     swift package --package-path "$package_root" resolve >/dev/null 2>&1 || return 1
     mkdir -p "${cxx_headers%/*}" || return 1
-    write_cxx_headers "$clang" -target "$triple" 2>/dev/null || : >"$cxx_headers"
+    write_cxx_headers "$clang" -target "$triple" "-$level" 2>/dev/null || : >"$cxx_headers"
     echo "$version" >"$made"
   fi
-  [[ -s $cxx_headers ]]
+  [[ -s $cxx_headers ]] &&
+    printf '%q\n' "-$level" -include-pch "$cxx_headers" -include "$cxx_prefixes" >"$cxx_options"
 }
 
 # The arguments are the compiler and its first options.
 write_cxx_headers() {
   local source=${cxx_headers%.pch}.h
   # The options that SwiftPM and the package of SwiftNIO's TLS give to each file.
-  local compile=("$@" -std=c++17 -O2 -fPIC -fblocks -g0 -fno-omit-frame-pointer -w -DSWIFT_PACKAGE=1
+  local compile=("$@" -std=c++17 -fPIC -fblocks -g0 -fno-omit-frame-pointer -w -DSWIFT_PACKAGE=1
     -D_GNU_SOURCE -D_POSIX_C_SOURCE=200112L -D_DARWIN_C_SOURCE
     -I "$tls_package/Sources/CNIOBoringSSL/include" -x c++-header "$source")
   printf '#include <%s>\n' algorithm array atomic bitset functional initializer_list iterator limits \

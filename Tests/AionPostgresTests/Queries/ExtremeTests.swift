@@ -38,11 +38,20 @@ struct ExtremeTests {
     for (start, part) in [("1", " + 1"), ("'a'", " || 'a'")] {
       let group = String(repeating: part, count: 85) + ")"
       let text = String(repeating: "(", count: 9) + start + String(repeating: group, count: 9)
+      let refusal = try reader.rows("SELECT " + text + part)
       #expect(
-        try reader.rows("SELECT " + text + part)
-          == ["error 54001 more than 250 levels of nesting"])
+        refusal == ["error 54001 more than 250 levels of nesting"]
+          || !Self.isOptimized && refusal == [Self.stackIsFull])
     }
   }
+
+  /// Without optimisation a level takes 40 KiB of the stack, which is then full before the limit.
+  private static let isOptimized = !FileManager.default.fileExists(
+    atPath: URL(filePath: #filePath).appending(
+      path: "../../../../.build/aion-unoptimized/AionPostgres"
+    ).standardized.path)
+  private static let stackIsFull =
+    "error 54001 the statement is nested too deeply for this server's stack"
 
   @Test("Parts that are needed several times do not multiply without end")
   func multiplying() throws {
