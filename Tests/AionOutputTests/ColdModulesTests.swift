@@ -20,7 +20,9 @@
       ln -s /bin/echo bin/swift-frontend
       source tools/lib/build.sh
       toolchain_program() { echo "$package_root/bin/$1"; }
-      list() { printf '/%s.build/a.o\\n' "${@:2}" >".build/release/$1.product/Objects.LinkFileList"; }
+      list() {
+        printf '/%s.build/a.o\\n' "${@:2}" >".build/release/$1.product/Objects.LinkFileList"
+      }
       list aiond AionRaft AionPostgres CNIOBoringSSL
       list aionlog AionRaft AionInspection
       build() {
