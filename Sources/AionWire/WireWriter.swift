@@ -16,9 +16,8 @@ public struct WireWriter: Sendable {
   var length = 0
 
   public init(reservingCapacity capacity: Int = 0) {
-    // `Array(repeating:count:)` would look up the type of its storage at run time.
     storage = []
-    storage.append(contentsOf: repeatElement(0, count: max(0, capacity)))
+    appendZeros(capacity)
   }
 
   /// A copy of the bytes written so far.
@@ -248,6 +247,20 @@ extension WireWriter {
   @inline(never)
   private mutating func grow(to needed: Int) {
     let count = max(needed, 2 * storage.count, 32)
-    storage.append(contentsOf: repeatElement(0, count: count - storage.count))
+    appendZeros(count - storage.count)
+  }
+
+  /// `Array(repeating:count:)` would look up the type of its storage at run time, and appending a
+  /// `repeatElement` writes one byte at a time.
+  private mutating func appendZeros(_ count: Int) {
+    guard count > 0 else { return }
+    let end = storage.count + count
+    storage.reserveCapacity(end)
+    withUnsafeTemporaryAllocation(of: UInt8.self, capacity: min(count, 1_024)) { zeros in
+      zeros.initialize(repeating: 0)
+      while storage.count < end {
+        storage.append(contentsOf: UnsafeBufferPointer(rebasing: zeros.prefix(end - storage.count)))
+      }
+    }
   }
 }
