@@ -5,11 +5,21 @@ public import AionModel
 /// Both the number of commands and their size are limited. The oldest changes are dropped first.
 public struct ChangeHistory: Sendable {
   private struct Slot: Sendable {
-    var change: Change?
+    var index = LogIndex.zero
+    var proposedAt = WallTime.epoch
     var commandCount = 0
     var encodedSize = ByteCount.zero
-    /// Where the batch is in `batches`, if the change does not have it.
-    var offset: Int?
+    var content = Content.none
+  }
+
+  /// Short, because every write fills a slot that has left the processor's cache. An offset says
+  /// where the batch is in `batches`.
+  private enum Content: Sendable {
+    case none
+    /// One command has changed something, and has the outcome `done`: most changes.
+    case done(offset: Int, CatalogVersion, PlacementEpoch)
+    indirect case encoded(offset: Int, BatchOutcome)
+    indirect case decoded(Change)
   }
 
   /// The history has all changes from this index on.
@@ -47,7 +57,9 @@ public struct ChangeHistory: Sendable {
   public mutating func append(_ change: consuming Change, encodedSize: ByteCount = .zero) {
     let (index, commands) = (change.index, change.batch.commands.count)
     guard makeRoom(at: index, commands: commands, size: encodedSize) else { return }
-    slots[slot(at: count)] = Slot(change: change, commandCount: commands, encodedSize: encodedSize)
+    slots[slot(at: count)] = Slot(
+      index: index, proposedAt: change.proposedAt, commandCount: commands, encodedSize: encodedSize,
+      content: .decoded(change))
     count += 1
   }
 
@@ -56,10 +68,16 @@ public struct ChangeHistory: Sendable {
   package mutating func append(_ change: Change, encodedBatch: [UInt8], proposedAt: WallTime) {
     let (commands, size) = (change.batch.commands.count, ByteCount(encodedBatch.count))
     guard makeRoom(at: change.index, commands: commands, size: size) else { return }
+    let offset = batches.append(encodedBatch)
+    let content: Content =
+      if case .success(let applied) = change.outcome, applied.isPlain(at: change.index) {
+        .done(offset: offset, applied.catalogVersion, applied.placementEpoch)
+      } else {
+        .encoded(offset: offset, change.outcome)
+      }
     slots[slot(at: count)] = Slot(
-      change: Change(
-        at: change.index, batch: CommandBatch([]), outcome: change.outcome, proposedAt: proposedAt),
-      commandCount: commands, encodedSize: size, offset: batches.append(encodedBatch))
+      index: change.index, proposedAt: proposedAt, commandCount: commands, encodedSize: size,
+      content: content)
     count += 1
   }
 
@@ -76,10 +94,25 @@ public struct ChangeHistory: Sendable {
   package func kept(from index: LogIndex, limit: Int) throws(ClusterError) -> [KeptChange] {
     guard index >= start else { throw .compacted(asked: index, oldest: start) }
     // A copy: a slice would share the ring, and the next change would have to copy all of it.
-    return (place(of: index)..<count).prefix(limit).compactMap { place in
-      let slot = slots[slot(at: place)]
-      let encoded = slot.offset.map { batches[$0..<$0 + slot.encodedSize.bytes] }
-      return slot.change.map { KeptChange(change: $0, encodedBatch: encoded) }
+    return (place(of: index)..<count).prefix(limit).map { kept(in: slots[slot(at: $0)]) }
+  }
+
+  private func kept(in slot: Slot) -> KeptChange {
+    func encoded(_ offset: Int, _ outcome: BatchOutcome) -> KeptChange {
+      KeptChange(
+        change: Change(
+          at: slot.index, batch: CommandBatch([]), outcome: outcome, proposedAt: slot.proposedAt),
+        encodedBatch: batches[offset..<offset + slot.encodedSize.bytes])
+    }
+    switch slot.content {
+    case .none: preconditionFailure("the change at \(slot.index) was dropped")
+    case .done(let offset, let version, let epoch):
+      let applied = Applied(
+        index: slot.index, catalogVersion: version, placementEpoch: epoch, outcomes: [.done],
+        hasChanges: true)
+      return encoded(offset, .success(applied))
+    case .encoded(let offset, let outcome): return encoded(offset, outcome)
+    case .decoded(let change): return KeptChange(change: change, encodedBatch: nil)
     }
   }
 
@@ -103,14 +136,15 @@ public struct ChangeHistory: Sendable {
   }
 
   private mutating func dropOldest() {
-    guard let index = slots[head].change?.index else {
-      preconditionFailure("no change at \(head)")
+    switch slots[head].content {
+    case .done, .encoded: batches.dropFirst(slots[head].encodedSize.bytes)
+    case .decoded: break
+    case .none: preconditionFailure("no change at \(head)")
     }
-    slots[head].change = nil
+    slots[head].content = .none
     commandCount -= slots[head].commandCount
     size -= slots[head].encodedSize
-    if slots[head].offset != nil { batches.dropFirst(slots[head].encodedSize.bytes) }
-    start = index.next
+    start = slots[head].index.next
     head = slot(at: 1)
     count -= 1
   }
@@ -131,9 +165,18 @@ public struct ChangeHistory: Sendable {
     var high = count
     while low < high {
       let middle = (low + high) / 2
-      let found = slots[slot(at: middle)].change?.index ?? index
-      if found < index { low = middle + 1 } else { high = middle }
+      if slots[slot(at: middle)].index < index { low = middle + 1 } else { high = middle }
     }
     return low
+  }
+}
+
+extension Applied {
+  /// Whether only its two versions tell it from the outcome of most changes.
+  fileprivate func isPlain(at index: LogIndex) -> Bool {
+    guard self.index == index, hasChanges, outcomes.count == 1, case .done = outcomes[0] else {
+      return false
+    }
+    return true
   }
 }
