@@ -13,7 +13,7 @@ extension CommandBatch {
 
   /// Appends the payload of a log entry to `writer`.
   public func encode(into writer: inout WireWriter) {
-    for command in commands { writer.message(1) { command.encode(into: &$0) } }
+    for place in commands.indices { writer.message(1) { commands[place].encode(into: &$0) } }
     if let expectedCatalogVersion {
       writer.alwaysVarint(2, expectedCatalogVersion.rawValue)
     }

@@ -31,8 +31,8 @@ public struct CommandBatch: Hashable, Sendable {
   /// The highest feature levels that any of the commands needs.
   public var levels: CommandLevels {
     var highest = CommandLevels.first
-    for command in commands {
-      let levels = command.levels
+    for place in commands.indices {
+      let levels = commands[place].levels
       highest.needed = max(highest.needed, levels.needed)
       highest.known = max(highest.known, levels.known)
     }

@@ -59,6 +59,34 @@ extension ClusterState {
     effects.changedPlacement = true
   }
 
+  /// Like `put` for a shard that exists, with one search of the tree instead of two.
+  ///
+  /// - Parameter replacement: Gets the shard, and returns the new one; nil: it stays as it is.
+  /// - Returns: false if there is no such shard.
+  @inline(__always)
+  mutating func replaceShard(
+    _ key: ShardKey, by replacement: (ShardDescriptor) throws(ClusterError) -> ShardDescriptor?
+  ) throws(ClusterError) -> Bool {
+    var rows: (old: ShardRow, new: ShardRow)?
+    var refusal: ClusterError?
+    let isKnown = snapshot.shardRecords.changeValue(forKey: key) { row in
+      do throws(ClusterError) {
+        guard let shard = try replacement(row.shard(key)) else { return }
+        let new = ShardRow(shard, hash: shard.digest(using: &scratch))
+        rows = (exchange(&row, with: new), new)
+      } catch {
+        refusal = error
+      }
+    }
+    if let refusal { throw refusal }
+    guard let rows else { return isKnown }
+    snapshot.recordDigest.add(rows.new.hash)
+    removeFromDigest(rows.old)
+    countReplicas(from: rows.old.placements, to: rows.new.placements)
+    effects.changedPlacement = true
+    return true
+  }
+
   mutating func remove(_ shard: ShardDescriptor) {
     if let row = snapshot.shardRecords.removeValue(forKey: shard.key) { removeFromDigest(row) }
     snapshot.shardPlaces.removeValue(forKey: ShardPlace(shard.key))

@@ -21,17 +21,18 @@ extension ClusterState {
     of key: ShardKey, to placements: [ShardPlacement], expecting expected: [ShardPlacement]?,
     at index: LogIndex
   ) throws(ClusterError) {
-    let current = try requireShard(key)
     let shard = ShardDescriptor(key: key, placements: placements)
-    try shard.checkPlacements()
-    if let expected {
-      let expectedShard = ShardDescriptor(key: key, placements: expected)
-      guard current.hasSameTopology(as: expectedShard) else {
-        throw .placementChanged(key, expected: expected, current: current.placements)
+    let isKnown = try replaceShard(key) { current throws(ClusterError) in
+      try shard.checkPlacements()
+      if let expected {
+        let expectedShard = ShardDescriptor(key: key, placements: expected)
+        guard current.hasSameTopology(as: expectedShard) else {
+          throw .placementChanged(key, expected: expected, current: current.placements)
+        }
       }
+      return current.hasSameTopology(as: shard) ? nil : shard.stamped(with: PlacementEpoch(index))
     }
-    if current.hasSameTopology(as: shard) { return }
-    put(shard.stamped(with: PlacementEpoch(index)))
+    guard isKnown else { throw .unknownShard(.key(key)) }
   }
 
   mutating func transferLeadership(

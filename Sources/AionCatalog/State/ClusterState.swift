@@ -95,7 +95,7 @@ public struct ClusterState: Sendable {
     // commands can fail halfway.
     if commands.count == 1 {
       let outcome = try apply(commands[0], at: index)
-      return outcome == .done ? Self.done : [outcome]
+      return if case .done = outcome { Self.done } else { [outcome] }
     }
     let before = snapshot
     var outcomes: [CommandOutcome] = []
