@@ -128,6 +128,13 @@ struct MemberRunner: ~Copyable {
       group?.willPropose(contents.writes.count, from: first, underWay: underWay)
     }
     member.propose(contents.writes, from: first, at: .now, effects: &effects)
+    if isInGroup, !contents.writes.isEmpty {
+      // The member shares the array until it applies the writes. The next one gets their number as
+      // its capacity, and not that of the largest batch.
+      let count = contents.writes.count
+      contents.writes = []
+      contents.writes.reserveCapacity(count)
+    }
     // Before the answers, so that callers free on their own threads the memory that they allocated.
     contents.removeAll()
     carryOut()

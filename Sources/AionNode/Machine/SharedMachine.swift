@@ -23,13 +23,14 @@ public final class SharedMachine<Machine: StateMachine>: Sendable {
     try state.withLock { state throws(Failure) in try body(state.view) }
   }
 
-  /// - Returns: The outcome of the command, and the change to publish, if there is one.
+  /// - Parameter changes: Gets the change to publish, if there is one.
   func apply(
-    _ command: Machine.Command, at index: LogIndex
-  ) -> (outcome: Result<Machine.Outcome, ClusterError>, change: Machine.Change?) {
+    _ command: Machine.Command, at index: LogIndex, changes: inout [Machine.Change]
+  ) -> Result<Machine.Outcome, ClusterError> {
     state.withLock { state in
       let outcome = state.apply(command, at: index)
-      return (outcome, state.change(by: command, at: index, to: outcome))
+      if let change = state.change(by: command, at: index, to: outcome) { changes.append(change) }
+      return outcome
     }
   }
 

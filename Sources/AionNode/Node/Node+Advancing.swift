@@ -115,15 +115,29 @@ extension Node {
       return machine.advance(to: entry.index)
     }
     sizeSinceSnapshot += ByteCount(encoded.count)
+    guard let proposal else {
+      let command = try decode(encoded, at: entry.index)
+      _ = apply(command, encoded, of: entry, effects: &effects)
+      return
+    }
     // This process has encoded the command itself, and still has it.
-    let command = if let proposal { proposal.command } else { try decode(encoded, at: entry.index) }
-    let (outcome, change) = machine.apply(command, at: entry.index)
-    if let change {
-      effects.changes.append(change)
+    let outcome = apply(
+      proposal.submissions[proposal.place].command, encoded, of: entry, effects: &effects)
+    effects.replies.append(Reply(id: proposal.id, outcome: outcome))
+  }
+
+  @inline(__always)
+  private func apply(
+    _ command: Machine.Command, _ encoded: [UInt8], of entry: Entry,
+    effects: inout Effects<Machine>
+  ) -> Result<Machine.Outcome, ClusterError> {
+    let count = effects.changes.count
+    let outcome = machine.apply(command, at: entry.index, changes: &effects.changes)
+    if effects.changes.count > count {
       effects.changeCommands.append(encoded)
       effects.changeTimes.append(entry.proposedAt)
     }
-    if let proposal { effects.replies.append(Reply(id: proposal.id, outcome: outcome)) }
+    return outcome
   }
 
   private func decode(_ encoded: [UInt8], at index: LogIndex) throws(NodeFault) -> Machine.Command {

@@ -77,7 +77,7 @@ extension Node {
     var position = LogPosition(term: term, index: indices.lowerBound)
     var id = first
     for place in batch {
-      pending.append(.init(position: position, command: submissions[place].command, id: id))
+      pending.append(.init(position: position, id: id, submissions: submissions, place: place))
       position.index = position.index.next
       id.rawValue += 1
     }

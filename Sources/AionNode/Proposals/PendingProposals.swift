@@ -4,8 +4,11 @@ import AionModel
 struct PendingProposals<Command: Sendable> {
   struct Proposal {
     var position: LogPosition
-    var command: Command
     var id: SubmissionID
+    /// The submissions that were proposed together, and the place of this one. Sharing them costs
+    /// less than a copy of the command.
+    var submissions: [Submission<Command>]
+    var place: Int
   }
 
   private var proposals: [Proposal] = []
