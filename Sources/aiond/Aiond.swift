@@ -66,6 +66,9 @@ struct Aiond: AsyncParsableCommand {
     }
     let logger = Logger.lines(configuration.logFormat, from: configuration.logLevel, as: "aiond")
     for warning in configuration.effective.warnings { logger.warning("\(warning)") }
+    if _isDebugAssertConfiguration() {
+      logger.notice("this build is not optimised; tools/aiond and tools/package make one that is")
+    }
     let endings = await UnixSignalsSequence(trapping: .sigterm, .sigint)
     do {
       let server = try configuration.server.fitting(

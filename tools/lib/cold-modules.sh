@@ -6,8 +6,8 @@
 # again. So a script stands in for the compiler's frontend and adds the option.
 
 cold_modules=(
-  ArgumentParser Configuration SystemPackage NIOEmbedded NIOHTTP1 NIOSSL
-  AionConfiguration AionFields AionInspection AionPostgres ClusterRig
+  ArgumentParser Configuration SystemPackage NIOCore NIOEmbedded NIOHTTP1 NIOPosix NIOSSL
+  AionConfiguration AionFields AionInspection AionPostgres AionRPC AionServer ClusterRig
   aionbench aionctl aiond aionhistory aionlog aionsim
 )
 # In C++: `cxx-headers.sh` passes its option.
