@@ -65,18 +65,21 @@ public struct ChangeHistory: Sendable {
 
   /// Appends a change like `append(_:encodedSize:)`, but keeps only the bytes of its batch. That
   /// takes less memory, and each reader decodes them.
-  package mutating func append(_ change: Change, encodedBatch: [UInt8], proposedAt: WallTime) {
-    let (commands, size) = (change.batch.commands.count, ByteCount(encodedBatch.count))
-    guard makeRoom(at: change.index, commands: commands, size: size) else { return }
+  package mutating func append(
+    encodedBatch: [UInt8], commands: Int, outcome: BatchOutcome, at index: LogIndex,
+    proposedAt: WallTime
+  ) {
+    let size = ByteCount(encodedBatch.count)
+    guard makeRoom(at: index, commands: commands, size: size) else { return }
     let offset = batches.append(encodedBatch)
     let content: Content =
-      if case .success(let applied) = change.outcome, applied.isPlain(at: change.index) {
+      if case .success(let applied) = outcome, applied.isPlain(at: index) {
         .done(offset: offset, applied.catalogVersion, applied.placementEpoch)
       } else {
-        .encoded(offset: offset, change.outcome)
+        .encoded(offset: offset, outcome)
       }
     slots[slot(at: count)] = Slot(
-      index: change.index, proposedAt: proposedAt, commandCount: commands, encodedSize: size,
+      index: index, proposedAt: proposedAt, commandCount: commands, encodedSize: size,
       content: content)
     count += 1
   }

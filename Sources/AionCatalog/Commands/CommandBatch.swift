@@ -29,7 +29,12 @@ public struct CommandBatch: Hashable, Sendable {
   public init(_ command: Command) { self.init([command]) }
 
   /// The highest feature levels that any of the commands needs.
-  public var levels: CommandLevels {
+  @inlinable
+  public var levels: CommandLevels { Self.levels(of: commands) }
+
+  // Takes only the commands, so that a caller need not copy the batch.
+  @usableFromInline
+  static func levels(of commands: [Command]) -> CommandLevels {
     var highest = CommandLevels.first
     for place in commands.indices {
       let levels = commands[place].levels

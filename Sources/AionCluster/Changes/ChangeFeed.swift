@@ -69,7 +69,8 @@ package final class ChangeFeed: Sendable {
       for place in changes.indices where changes[place].index > state.through {
         guard state.decodedAhead > 0 else {
           state.history.append(
-            changes[place], encodedBatch: encoded[place], proposedAt: times[place])
+            encodedBatch: encoded[place], commands: changes[place].batch.commands.count,
+            outcome: changes[place].outcome, at: changes[place].index, proposedAt: times[place])
           continue
         }
         state.decodedAhead -= 1

@@ -7,6 +7,7 @@ public struct Submission<Command: Sendable>: Sendable {
   /// The encoded `command`. The caller's thread encodes it, and not the member's.
   public var encoded: [UInt8]
 
+  @inlinable
   public init(_ command: Command, encoded: [UInt8]) {
     self.command = command
     self.encoded = encoded
@@ -15,6 +16,7 @@ public struct Submission<Command: Sendable>: Sendable {
 
 extension Submission<CommandBatch> {
   /// Encodes a command batch of the catalog.
+  @inlinable
   public init(_ batch: CommandBatch) { self.init(batch, encoded: batch.encoded()) }
 }
 
