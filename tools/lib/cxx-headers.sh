@@ -28,7 +28,7 @@ precompile_cxx_headers() {
     echo "$version" >"$made"
   fi
   [[ -s $cxx_headers ]] &&
-    printf '%q\n' "-$level" -include-pch "$cxx_headers" -include "$cxx_prefixes" >"$cxx_options"
+    printf '"%s"\n' "-$level" -include-pch "$cxx_headers" -include "$cxx_prefixes" >"$cxx_options"
 }
 
 # The arguments are the compiler and its first options.
