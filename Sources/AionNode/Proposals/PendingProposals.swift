@@ -27,6 +27,8 @@ struct PendingProposals<Command: Sendable> {
   ) -> Proposal? {
     while head < proposals.count, proposals[head].position.index <= position.index {
       let first = proposals[head]
+      // A taken proposal may stay in the array for long, and must not hold its commands meanwhile.
+      proposals[head].submissions = []
       advanceHead()
       if first.position == position { return first }
       replaced(first.id)
