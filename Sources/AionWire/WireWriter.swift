@@ -15,6 +15,7 @@ public struct WireWriter: Sendable {
   @usableFromInline
   var length = 0
 
+  /// An empty writer with room for `capacity` bytes. It grows when it needs more.
   public init(reservingCapacity capacity: Int = 0) {
     storage = []
     appendZeros(capacity)

@@ -15,6 +15,7 @@ public struct CommandBatch: Hashable, Sendable {
   /// itself.
   public var origin: ChangeOrigin?
 
+  /// A batch without an origin. It is refused if a given version or epoch is not the current one.
   public init(
     _ commands: [Command], expecting catalogVersion: CatalogVersion? = nil,
     placementEpoch: PlacementEpoch? = nil, stamp: SessionStamp? = nil

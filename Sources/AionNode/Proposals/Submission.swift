@@ -3,6 +3,7 @@ public import AionModel
 
 /// A command of the state machine, with its encoded form.
 public struct Submission<Command: Sendable>: Sendable {
+  /// The command, which this member applies without decoding it.
   public var command: Command
   /// The encoded `command`. The caller's thread encodes it, and not the member's.
   public var encoded: [UInt8]
@@ -34,7 +35,9 @@ public struct SubmissionID: Identity {
 
 /// The reply to a submission.
 public struct Reply<Outcome: Sendable>: Sendable {
+  /// The submission that this answers.
   public var id: SubmissionID
+  /// The result of applying the command, or the reason why there is none.
   public var outcome: Result<Outcome, ClusterError>
 
   public init(id: SubmissionID, outcome: Result<Outcome, ClusterError>) {
