@@ -19,6 +19,7 @@
       ln -s "$0/tools" tools
       ln -s /bin/echo bin/swift-frontend
       source tools/lib/build.sh
+      allocator_header=$package_root/jemalloc.h
       toolchain_program() { echo "$package_root/bin/$1"; }
       list() {
         printf '/%s.build/a.o\\n' "${@:2}" >".build/release/$1.product/Objects.LinkFileList"
@@ -76,6 +77,18 @@
     func optimized() throws {
       let builds = try compiled(by: "build_tests all", "build_tests all optimized")
       #expect(builds.last == "AionInspection,AionPostgres,TLS")
+    }
+
+    @Test(
+      "aiond is compiled again, once, when jemalloc was installed after it was compiled",
+      arguments: ["build_product aiond", "build_tests all optimized"])
+    func allocator(build: String) throws {
+      // The times of files advance in ticks of the kernel.
+      let tick = #"touch a b; until [[ -n $(find b -cnewer a) ]]; do touch b; done"#
+      let builds = try compiled(
+        by: "list aiond aiond", build, tick, "touch jemalloc.h", tick, build, build)
+      #expect(Array(builds.dropFirst().prefix(1)) == ["aiond"])
+      #expect(builds.dropFirst(2).allSatisfy { $0.isEmpty })
     }
   }
 #endif

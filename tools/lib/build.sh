@@ -5,6 +5,7 @@
 
 build_directory=$package_root/.build
 build_stamps=$build_directory/aion-stamps
+allocator_header=/usr/include/jemalloc/jemalloc.h
 source "$package_root/tools/lib/cold-modules.sh"
 source "$package_root/tools/lib/cxx-headers.sh"
 
@@ -15,6 +16,7 @@ build_optimized_product() {
   mkdir -p "$build_stamps"
   : >"$build_stamps/product-$1.begun"
   discard_unoptimized "$1"
+  discard_stale_allocator
   build "$1" --product "$1"
   mv "$build_stamps/product-$1.begun" "$build_stamps/product-$1"
 }
@@ -25,7 +27,15 @@ build_tests() { exclusively build_programs_and_tests "$@"; }
 build_programs_and_tests() {
   rm -f "$build_stamps"/product-*
   if [[ ${2-} == optimized ]]; then discard_unoptimized; else allow_unoptimized; fi
+  discard_stale_allocator
   build "$1" --build-tests
+}
+
+# aiond uses jemalloc if it finds the header. SwiftPM does not notice a header that was installed after aiond was
+# compiled, and other programs compile aiond without needing the header.
+discard_stale_allocator() {
+  [[ -e $allocator_header ]] || return 0
+  objects_of aiond ! -newercc "$allocator_header" -delete
 }
 
 # Runs a function while no other tool builds. SwiftPM's own lock does not cover the marks of modules.
@@ -45,7 +55,7 @@ product_path() { echo "$build_directory/release/$1"; }
 is_fresh() {
   local stamp=$build_stamps/$1
   [[ -e $stamp ]] || return 1
-  local inputs=("$package_root/Package.swift" "$package_root/Sources" "$(command -v swift)")
+  local inputs=("$package_root/Package.swift" "$package_root/Sources" "$(command -v swift)" "$allocator_header")
   [[ -z $(find -L "${inputs[@]}" -cnewer "$stamp" -print 2>/dev/null | head -n 1) ]]
 }
 
