@@ -131,6 +131,7 @@ extension Connection {
 
 extension Connection {
   func channelActive(context: ChannelHandlerContext) {
+    outbox.connectionBegan()
     conversation.began(on: self)
     context.fireChannelActive()
   }
@@ -160,10 +161,13 @@ extension Connection {
   }
 
   func channelInactive(context: ChannelHandlerContext) {
+    outbox.connectionEnded()
     keepAlive?.cancel()
     endLifeCheck(isAlive: false)
-    outbox.connectionEnded()
-    conversation.ended(end ?? .closed)
+    // A failed write may end the connection while received frames are still to be handled.
+    let reason = end ?? .closed
+    end = reason
+    conversation.ended(reason)
     context.fireChannelInactive()
   }
 }

@@ -6,38 +6,61 @@ import Synchronization
 /// limited, so a peer that reads slowly costs a limited amount of memory.
 ///
 /// Frames that are added while the event loop is busy are sent together, in one write, unless a
-/// frame asks to be sent at once.
+/// frame asks to be sent at once. Without TLS they go straight to the socket, and the channel gets
+/// only the bytes that the kernel did not take (Docs/Decisions/0026).
 final class Outbox: Sendable {
   private struct State {
-    var waiting = ByteBuffer()
-    /// Bytes that the channel has and the kernel has not yet; below the channel's high-water mark
-    /// (64 KiB) none are counted.
-    var written = 0
+    var waiting = FrameEncoder()
+    /// Bytes that are being written, or that the channel has and the kernel has not yet. With TLS,
+    /// those below the channel's high-water mark (64 KiB) are not counted.
+    var unsent = 0
+    var socket: PlainSocket?
     var isFlushScheduled = false
     var isClosed = false
   }
 
+  /// Memory up to this size is kept for the next frames.
+  private static let keptRoom = 16 << 10
+
   private let state = Mutex(State())
   private let channel: any Channel
+  private let loop: any EventLoop
   private let limit: ByteCount
 
   init(channel: any Channel, limit: ByteCount) {
     self.channel = channel
+    loop = channel.eventLoop
     self.limit = limit
+  }
+
+  /// Call it on the event loop, before the first frame.
+  func connectionBegan() {
+    let socket = PlainSocket(of: channel)
+    state.withLock { $0.socket = socket }
   }
 
   /// Adds a frame.
   ///
   /// - Parameter atOnce: Whether to write the frame to the socket now, with all frames that wait,
-  ///   if this is the event loop. For callers that then keep the event loop busy.
+  ///   if this is the event loop. For callers that expect no other frame soon, or that then keep
+  ///   the event loop busy.
   /// - Returns: false when there is no room for it, or the connection has ended.
   func send(_ frame: Frame, atOnce: Bool = false) -> Bool {
-    let leavesNow = atOnce && channel.eventLoop.inEventLoop
-    let length = FrameHeader.length + frame.payload.count
+    frame.payload.withUnsafeBytes {
+      send(frame.kind, exchange: frame.exchange, payload: $0, atOnce: atOnce)
+    }
+  }
+
+  /// The same with a payload that the caller keeps.
+  func send(
+    _ kind: FrameKind, exchange: ExchangeID, payload: UnsafeRawBufferPointer, atOnce: Bool
+  ) -> Bool {
+    let leavesNow = atOnce && loop.inEventLoop
+    let length = FrameHeader.length + payload.count
     let outcome = state.withLock { state -> (isTaken: Bool, mustFlush: Bool) in
-      guard !state.isClosed, state.waiting.readableBytes + state.written + length <= limit.bytes
+      guard !state.isClosed, state.waiting.bytes.count + state.unsent + length <= limit.bytes
       else { return (false, false) }
-      state.waiting.writeFrame(frame)
+      state.waiting.add(kind, exchange: exchange, payload: payload)
       if leavesNow { return (true, false) }
       defer { state.isFlushScheduled = true }
       return (true, !state.isFlushScheduled)
@@ -45,44 +68,60 @@ final class Outbox: Sendable {
     if leavesNow {
       flush()
     } else if outcome.mustFlush {
-      channel.eventLoop.execute { self.flush() }
+      loop.execute { self.flush() }
     }
     return outcome.isTaken
   }
 
   /// Sends the waiting frames, then closes the connection.
   func close() {
-    channel.eventLoop.execute {
+    loop.execute {
       self.flush()
       self.channel.close(promise: nil)
     }
   }
 
-  /// Refuses all further frames.
+  /// Refuses all further frames. Call it as soon as the channel is inactive: the descriptor of its
+  /// socket may belong to another file by then.
   func connectionEnded() {
     state.withLock { state in
       state.isClosed = true
-      state.waiting = ByteBuffer()
+      state.socket = nil
+      state.waiting = FrameEncoder()
     }
   }
 
   private func flush() {
-    let waiting = state.withLock { state -> ByteBuffer in
+    var frames = FrameEncoder()
+    let (socket, isChannelEmpty) = state.withLock { state in
       state.isFlushScheduled = false
-      guard !state.isClosed else { return ByteBuffer() }
-      state.written += state.waiting.readableBytes
-      var taken = ByteBuffer()
-      swap(&taken, &state.waiting)
-      return taken
+      if !state.waiting.bytes.isEmpty { swap(&frames, &state.waiting) }
+      defer { state.unsent += frames.bytes.count }
+      return (state.socket, state.unsent == 0)
     }
-    let length = waiting.readableBytes
+    let length = frames.bytes.count
     guard length > 0 else { return }
-    channel.writeAndFlush(waiting, promise: nil)
-    // Usually the kernel has taken all of it. If not, an empty write behind it completes when it
-    // has.
-    guard !channel.isWritable else { return written(length) }
-    channel.writeAndFlush(ByteBuffer()).whenComplete { _ in self.written(length) }
+    let sent: Int
+    if let socket {
+      sent = isChannelEmpty ? socket.write(frames.bytes) : 0
+      // The channel waits until the socket has room, or finds the error again.
+      if sent < length { write(ByteBuffer(bytes: frames.bytes[sent...]), counted: length - sent) }
+    } else {
+      channel.writeAndFlush(ByteBuffer(bytes: frames.bytes), promise: nil)
+      // Usually the kernel has taken all of it. If not, an empty write behind it completes when it
+      // has.
+      sent = channel.isWritable ? length : 0
+      if sent == 0 { write(ByteBuffer(), counted: length) }
+    }
+    if frames.bytes.capacity > Self.keptRoom { frames = FrameEncoder() }
+    frames.removeAll()
+    state.withLock { state in
+      state.unsent -= sent
+      if state.waiting.bytes.isEmpty { swap(&frames, &state.waiting) }
+    }
   }
 
-  private func written(_ length: Int) { state.withLock { $0.written -= length } }
+  private func write(_ bytes: ByteBuffer, counted length: Int) {
+    channel.writeAndFlush(bytes).whenComplete { _ in self.state.withLock { $0.unsent -= length } }
+  }
 }

@@ -54,28 +54,32 @@ package struct FrameDecoder {
   }
 }
 
-/// Frames as bytes, for callers with a socket of their own.
+/// Frames as bytes, one after the other.
 package struct FrameEncoder {
-  private var buffer = ByteBuffer()
+  package private(set) var bytes: [UInt8] = []
 
   package init() {}
 
-  package mutating func add(_ frame: Frame) { buffer.writeFrame(frame) }
+  package mutating func add(_ frame: Frame) {
+    frame.payload.withUnsafeBytes { add(frame.kind, exchange: frame.exchange, payload: $0) }
+  }
+
+  mutating func add(_ kind: FrameKind, exchange: ExchangeID, payload: UnsafeRawBufferPointer) {
+    let end = bytes.count + FrameHeader.length + payload.count
+    if end > bytes.capacity { bytes.reserveCapacity(max(end, 2 * bytes.count)) }
+    FrameHeader(kind, exchange: exchange, payload: payload).append(to: &bytes)
+    bytes.append(contentsOf: payload.assumingMemoryBound(to: UInt8.self))
+  }
+
+  /// Removes all bytes, and keeps the memory.
+  mutating func removeAll() { bytes.removeAll(keepingCapacity: true) }
 
   /// Hands out the bytes added since the last call.
   package mutating func drain<Result>(
     _ body: (UnsafeRawBufferPointer) throws -> Result
   ) rethrows -> Result {
-    defer { buffer.clear() }
-    return try buffer.withUnsafeReadableBytes(body)
-  }
-}
-
-extension ByteBuffer {
-  package mutating func writeFrame(_ frame: Frame) {
-    reserveCapacity(minimumWritableBytes: FrameHeader.length + frame.payload.count)
-    FrameHeader(of: frame).write(to: &self)
-    writeBytes(frame.payload)
+    defer { removeAll() }
+    return try bytes.withUnsafeBytes(body)
   }
 }
 

@@ -26,21 +26,22 @@ struct FrameHeader: Hashable {
 }
 
 extension FrameHeader {
-  init(of frame: Frame) {
-    payloadLength = frame.payload.count
-    kind = frame.kind
-    exchange = frame.exchange
-    payloadChecksum = frame.payload.withUnsafeBytes(checksum)
+  init(_ kind: FrameKind, exchange: ExchangeID, payload: UnsafeRawBufferPointer) {
+    payloadLength = payload.count
+    self.kind = kind
+    self.exchange = exchange
+    payloadChecksum = checksum(payload)
   }
 
-  func write(to buffer: inout ByteBuffer) {
-    buffer.writeWithUnsafeMutableBytes(minimumWritableBytes: Self.length) { bytes in
-      bytes.store(UInt32(payloadLength).littleEndian, at: 0)
-      bytes.store(UInt32(kind.rawValue).littleEndian, at: 4)
-      bytes.store(exchange.rawValue.littleEndian, at: 8)
-      bytes.store(payloadChecksum.littleEndian, at: 16)
-      bytes.store(checksum(UnsafeRawBufferPointer(rebasing: bytes[..<20])).littleEndian, at: 20)
-      return Self.length
+  func append(to bytes: inout [UInt8]) {
+    var header: (UInt64, UInt64, UInt64) = (0, 0, 0)
+    withUnsafeMutableBytes(of: &header) { header in
+      header.store(UInt32(payloadLength).littleEndian, at: 0)
+      header.store(UInt32(kind.rawValue).littleEndian, at: 4)
+      header.store(exchange.rawValue.littleEndian, at: 8)
+      header.store(payloadChecksum.littleEndian, at: 16)
+      header.store(checksum(UnsafeRawBufferPointer(rebasing: header[..<20])).littleEndian, at: 20)
+      bytes.append(contentsOf: UnsafeBufferPointer(header.assumingMemoryBound(to: UInt8.self)))
     }
   }
 

@@ -1,15 +1,6 @@
 import AionModel
 import NIOCore
 import NIOPosix
-import NIOSSL
-
-#if canImport(Glibc)
-  import Glibc
-#elseif canImport(Musl)
-  import Musl
-#else
-  import Darwin
-#endif
 
 /// Moves an accepted connection to another event loop. Which one is right is known only after the
 /// caller's hello.
@@ -27,8 +18,8 @@ struct Relocation: Sendable {
     _ connection: Connection, _ next: @escaping @Sendable () -> any Conversation
   ) -> Bool {
     guard connection.channel.eventLoop !== loop,
-      let slot = connections.slot(of: connection.channel),
-      let socket = connection.copiedSocket()
+      connection.isBetweenFrames, let slot = connections.slot(of: connection.channel),
+      let socket = PlainSocket(of: connection.channel)?.copy()
     else { return false }
     let limits = connection.limits
     ClientBootstrap(group: loop)
@@ -44,19 +35,6 @@ struct Relocation: Sendable {
       .whenFailure { _ in }
     connection.leave()
     return true
-  }
-}
-
-extension Connection {
-  /// Another name for the socket, which keeps it open when the channel is closed.
-  fileprivate func copiedSocket() -> Int32? {
-    guard isBetweenFrames else { return nil }
-    let operations = channel.pipeline.syncOperations
-    if (try? operations.handler(type: NIOSSLServerHandler.self)) != nil { return nil }
-    let copy = try? operations.withUnsafeTransportIfAvailable(of: NIOBSDSocket.Handle.self) {
-      fcntl($0, F_DUPFD_CLOEXEC, 0)
-    }
-    return copy.flatMap { $0 >= 0 ? $0 : nil }
   }
 }
 

@@ -165,9 +165,9 @@ struct StrangerTests {
 
 extension Frame {
   var bytes: [UInt8] {
-    var buffer = ByteBuffer()
-    buffer.writeFrame(self)
-    return Array(buffer.readableBytesView)
+    var encoder = FrameEncoder()
+    encoder.add(self)
+    return encoder.bytes
   }
 
   /// The first frame of what was heard; nil when there is none.
