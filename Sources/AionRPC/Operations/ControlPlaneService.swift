@@ -36,6 +36,11 @@ public protocol ControlPlaneService: Sendable {
     done: @escaping @Sendable (Result<ClusterSnapshot, ClusterError>) -> Void
   ) -> Bool
 
+  /// Whether linearizable reads of this query may share one call of `snapshot(for:_:done:)` with
+  /// other such reads that arrive together. If that call returns false, they are refused with
+  /// `closed`. Only for a host that has a single service.
+  func sharesSnapshot(for query: Query) -> Bool
+
   /// The changes at `index` and after it, as soon as an entry there has been applied, whether it
   /// changed something or not.
   ///
@@ -69,6 +74,9 @@ extension ControlPlaneService {
     for query: Query, _ freshness: Freshness,
     done: @escaping @Sendable (Result<ClusterSnapshot, ClusterError>) -> Void
   ) -> Bool { false }
+
+  /// By default each read has a call of its own.
+  public func sharesSnapshot(for query: Query) -> Bool { false }
 
   /// For services without maintenance.
   public func maintain(

@@ -59,26 +59,30 @@ public struct OperationServer<Service: ControlPlaneService>: Sendable {
     guard operation.isBrief else { return false }
     switch operation {
     case .propose(let batch):
-      let signed: CommandBatch
-      do throws(ClusterError) { signed = try batch.signed(by: client) } catch {
-        answer { .answer(OperationAnswer.refused(error).encoded()) }
+      do throws(ClusterError) {
+        return service.propose(try batch.signed(by: client)) { answer($0) }
+      } catch {
+        answer(.failure(error))
         return true
       }
-      return service.propose(signed) { applied in
-        answer { Self.response(applied.map(OperationAnswer.applied)) }
-      }
-    case .read(let query, let freshness):
-      return service.snapshot(for: query, freshness) { state in
-        answer { Self.response(state.flatMap { $0.read(query) }) }
-      }
+    case .read(let query, let freshness): return begin(query, freshness, answer: answer)
     case .snapshot, .changes, .status, .manage, .heartbeat: return false
     }
   }
 
-  private static func response(_ outcome: Result<OperationAnswer, ClusterError>) -> Response {
-    switch outcome {
-    case .success(let answer): .answer(answer.encoded())
-    case .failure(let error): .answer(OperationAnswer.refused(error).encoded())
+  private func begin(_ query: Query, _ freshness: Freshness, answer: PendingAnswer) -> Bool {
+    if freshness == .linearizable, service.sharesSnapshot(for: query),
+      answer.loop.share(query, of: service, answer: answer)
+    {
+      return true
+    }
+    return service.snapshot(for: query, freshness) { state in
+      answer {
+        switch state {
+        case .success(let state): .answer(state.read(query).encoded())
+        case .failure(let error): .answer(OperationAnswer.refused(error).encoded())
+        }
+      }
     }
   }
 
@@ -266,12 +270,4 @@ private func checkLength(ofCause cause: String) throws(ClusterError) {
     sqlState: "54000",
     message: "a cause may take \(ChangeOrigin.causeLimit), this one takes "
       + "\(ByteCount(cause.utf8.count))")
-}
-
-extension ClusterSnapshot {
-  fileprivate func read(_ query: Query) -> Result<OperationAnswer, ClusterError> {
-    do throws(ClusterError) { return .success(.read(try answer(to: query))) } catch {
-      return .failure(error)
-    }
-  }
 }

@@ -56,6 +56,11 @@ extension Response: WireMessage {
     }
   }
 
+  /// Encodes `.answer(answer.encoded())` without a copy.
+  static func encode(_ answer: OperationAnswer, into writer: inout WireWriter) {
+    writer.message(1) { answer.encode(into: &$0) }
+  }
+
   package init(from reader: inout WireReader) throws(WireError) {
     while let field = try reader.next() {
       switch field.number {

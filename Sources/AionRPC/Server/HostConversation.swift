@@ -172,8 +172,8 @@ final class HostConversation: Conversation {
         keyring.policy.requiresReplicaCertificate
         ? connection.peerCertificate?.claims.isReplica == true : role == .admin
       return RequestConversation(
-        host: host, client: client,
-        frameLimit: hello.frameLimit, tasks: tasks, meters: meters)
+        host: host, client: client, frameLimit: hello.frameLimit, tasks: tasks, meters: meters,
+        on: connection.channel.eventLoop)
     case (.replica(let peer, let lane), _):
       guard let host = host.replicaHost, let caller = caller(of: hello, on: connection) else {
         preconditionFailure("a member was accepted by a process of no group")

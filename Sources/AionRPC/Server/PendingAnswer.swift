@@ -1,13 +1,17 @@
-import NIOCore
+import AionCatalog
+import AionModel
 
 /// Where the answer to one request goes. The client may have stopped waiting: then it goes nowhere.
 public struct PendingAnswer: Sendable {
-  private let executor: LoopExecutor
-  private let send: @Sendable (Response) -> Void
+  let loop: ServingLoop
+  // Used on the event loop only.
+  private nonisolated(unsafe) let conversation: RequestConversation
+  private let exchange: ExchangeID
 
-  init(on executor: LoopExecutor, _ send: @escaping @Sendable (Response) -> Void) {
-    self.executor = executor
-    self.send = send
+  init(to exchange: ExchangeID, of conversation: RequestConversation, on loop: ServingLoop) {
+    self.loop = loop
+    self.conversation = conversation
+    self.exchange = exchange
   }
 
   /// Answers; called once, by any thread.
@@ -15,6 +19,12 @@ public struct PendingAnswer: Sendable {
   /// - Parameter response: Computes the answer, on the event loop of the connection, so that a
   ///   thread with many answers does little for each.
   public func callAsFunction(_ response: @escaping @Sendable () -> Response) {
-    executor.run { [send] in send(response()) }
+    loop.run(.call { conversation.finish(exchange, with: response()) })
   }
+
+  /// Answers a write; called once, by any thread.
+  func callAsFunction(_ outcome: BatchOutcome) { loop.run(.answer(self, outcome)) }
+
+  /// Answers an operation; called once, on the event loop.
+  func finish(with answer: OperationAnswer) { conversation.finish(exchange, with: answer) }
 }

@@ -1,4 +1,5 @@
 import AionModel
+import AionWire
 import NIOCore
 
 /// The server's side of a client's connection. Each request is handled in its own task, unless it
@@ -22,11 +23,15 @@ final class RequestConversation: Conversation {
   private let frameLimit: ByteCount
   private var work: [ExchangeID: Work] = [:]
   private var timer = DeadlineTimer()
+  private let loop: ServingLoop
+  /// nil before the conversation has begun, and after it has ended.
+  private var connection: Connection?
 
   init(
     host: any RequestHost, client: ClientIdentity, frameLimit: ByteCount, tasks: RequestTasks,
-    meters: TransportMeters
+    meters: TransportMeters, on eventLoop: any EventLoop
   ) {
+    loop = tasks.executor(of: eventLoop)
     self.host = host
     self.client = client
     self.frameLimit = frameLimit
@@ -34,7 +39,7 @@ final class RequestConversation: Conversation {
     self.meters = meters
   }
 
-  func began(on connection: Connection) {}
+  func began(on connection: Connection) { self.connection = connection }
 
   func received(_ frame: Frame, on connection: Connection) throws(FrameFault) {
     switch frame.kind {
@@ -50,6 +55,7 @@ final class RequestConversation: Conversation {
     // In any order: each is stopped by itself.
     for exchange in Array(work.keys) { stop(exchange) }
     timer.cancel()
+    connection = nil
   }
 
   private func begin(_ frame: Frame, on connection: Connection) throws(FrameFault) {
@@ -65,11 +71,7 @@ final class RequestConversation: Conversation {
     }
     let deadline = NIODeadline.now() + TimeAmount(request.timeout)
     work[exchange] = Work(deadline: deadline)
-    let loop = connection.channel.eventLoop
-    let bound = NIOLoopBound((conversation: self, connection: connection), eventLoop: loop)
-    let answer = PendingAnswer(on: tasks.executor(of: loop)) { response in
-      bound.value.conversation.finish(exchange, response, on: bound.value.connection)
-    }
+    let answer = PendingAnswer(to: exchange, of: self, on: loop)
     let isBrief = host.servesOnEventLoops && request.payload.count <= Self.briefLength
     if !(isBrief && host.begin(request, for: client, answer: answer)) {
       serve(request, for: client, as: exchange, isBrief: isBrief, on: connection, answer)
@@ -110,15 +112,27 @@ final class RequestConversation: Conversation {
     if let next = work.values.map(\.deadline).min() { watch(next, on: connection) }
   }
 
-  /// Sends the answer, unless the request was answered or cancelled before.
-  private func finish(_ exchange: ExchangeID, _ response: Response, on connection: Connection) {
-    guard let done = work.removeValue(forKey: exchange) else { return }
-    done.items?.end()
+  /// Sends the response, unless the request was answered or cancelled before.
+  func finish(_ exchange: ExchangeID, with response: Response) {
+    guard let connection = end(exchange) else { return }
     switch response {
     case .failure(.forbidden), .failure(.foreignNode): meters.forbiddenRequests.add()
     default: break
     }
     answer(exchange, response, on: connection)
+  }
+
+  /// The same with the answer to an operation, which is encoded in its place in the response.
+  func finish(_ exchange: ExchangeID, with answer: OperationAnswer) {
+    guard let connection = end(exchange) else { return }
+    respond(to: exchange, on: connection) { Response.encode(answer, into: &$0) }
+  }
+
+  /// - Returns: The connection, if the client still waits for the request.
+  private func end(_ exchange: ExchangeID) -> Connection? {
+    guard let done = work.removeValue(forKey: exchange) else { return nil }
+    done.items?.end()
+    return connection
   }
 
   private func stop(_ exchange: ExchangeID) {
@@ -128,13 +142,27 @@ final class RequestConversation: Conversation {
   }
 
   private func answer(_ exchange: ExchangeID, _ response: Response, on connection: Connection) {
-    var payload = response.encoded()
-    if payload.count > frameLimit.bytes {
-      payload = Response.failure(.answerTooLong).encoded()
+    respond(to: exchange, on: connection) { response.encode(into: &$0) }
+  }
+
+  private func respond(
+    to exchange: ExchangeID, on connection: Connection, _ encode: (inout WireWriter) -> Void
+  ) {
+    var writer = WireWriter()
+    swap(&writer, &loop.scratch)
+    encode(&writer)
+    let isLong = writer.count > Self.briefLength
+    if writer.count > frameLimit.bytes {
+      writer.removeAll()
+      Response.failure(.answerTooLong).encode(into: &writer)
     }
+    // No other response can share the write with the last one.
+    let isTaken = writer.withUnsafeBytes {
+      connection.outbox.send(.response, exchange: exchange, payload: $0, atOnce: work.isEmpty)
+    }
+    writer.removeAll(keepingCapacity: !isLong)
+    swap(&writer, &loop.scratch)
     // A client that does not read its answers is not waited for.
-    if !connection.outbox.send(Frame(.response, exchange: exchange, payload: payload)) {
-      connection.close(because: .closed)
-    }
+    if !isTaken { connection.close(because: .closed) }
   }
 }

@@ -8,13 +8,13 @@ final class RequestTasks: Sendable {
     var waiting: [CheckedContinuation<Void, Never>] = []
   }
 
-  private let executors: [ObjectIdentifier: LoopExecutor]
+  private let executors: [ObjectIdentifier: ServingLoop]
   private let state = Mutex(State())
 
   /// - Parameter group: The event loops of all connections.
   init(on group: any EventLoopGroup) {
     executors = Dictionary(
-      uniqueKeysWithValues: group.makeIterator().map { (ObjectIdentifier($0), LoopExecutor($0)) })
+      uniqueKeysWithValues: group.makeIterator().map { (ObjectIdentifier($0), ServingLoop($0)) })
   }
 
   /// Begins a task; called on the event loop of its connection.
@@ -34,7 +34,7 @@ final class RequestTasks: Sendable {
   }
 
   /// The executor of one of the event loops.
-  func executor(of loop: any EventLoop) -> LoopExecutor {
+  func executor(of loop: any EventLoop) -> ServingLoop {
     guard let executor = executors[ObjectIdentifier(loop)] else {
       preconditionFailure("a connection on an event loop of others")
     }

@@ -50,6 +50,8 @@ struct ReplicaService: ControlPlaneService {
     return true
   }
 
+  func sharesSnapshot(for query: Query) -> Bool { !query.needsLeader }
+
   func snapshot(_ freshness: Freshness) async throws(ClusterError) -> ClusterSnapshot {
     let plane = try plane()
     switch freshness {

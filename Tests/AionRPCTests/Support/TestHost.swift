@@ -21,15 +21,21 @@ final class TestHost: Host {
   private let gone = Mutex<[ReplicaID]>([])
   private let doubles = Mutex<[ReplicaTwins]>([])
   private let known = Mutex<[ReplicaID: PeerIdentity]>([:])
-  private let beginning = Mutex<Beginning?>(nil)
-  private let listening = Mutex<(@Sendable () -> Void)?>(nil)
+  private let hooks = Mutex(Hooks())
+
+  // A closure that is itself the value of a `Mutex` is wrapped again by each `withLock`, until a
+  // call of it fills the stack.
+  private struct Hooks {
+    var begins: Beginning?
+    var listens: (@Sendable () -> Void)?
+  }
 
   typealias Beginning = @Sendable (Request, ClientIdentity, PendingAnswer) -> Bool
 
   /// Whether requests are handled on event loops, and which of them need no task.
   var begins: Beginning? {
-    get { beginning.withLock { $0 } }
-    set { beginning.withLock { $0 = newValue } }
+    get { hooks.withLock { $0.begins } }
+    set { hooks.withLock { $0.begins = newValue } }
   }
 
   init(
@@ -57,8 +63,8 @@ final class TestHost: Host {
 
   /// Called for each envelope, on the thread where it arrives.
   var listens: (@Sendable () -> Void)? {
-    get { listening.withLock { $0 } }
-    set { listening.withLock { $0 = newValue } }
+    get { hooks.withLock { $0.listens } }
+    set { hooks.withLock { $0.listens = newValue } }
   }
 
   func received(_ envelope: [UInt8], from peer: ReplicaID) {
