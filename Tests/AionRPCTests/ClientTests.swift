@@ -87,6 +87,59 @@ struct ClientTests {
     await endpoint.close()
   }
 
+  @Test("Frames stay whole and in order when the kernel takes only a part of them")
+  func partialWrites() async throws {
+    let host = TestHost(1)
+    host.begins = { request, _, answer in
+      answer { .answer(request.payload) }
+      return true
+    }
+    let endpoint = try await Endpoint.start(for: host)
+    let client = try await connect(to: endpoint)
+    try await withThrowingTaskGroup { group in
+      // Long frames fill the socket, and short ones follow while the rest waits in the channel.
+      for length in [8 << 20, 1, 1, 1, 50_000] {
+        group.addTask {
+          for round in 0..<(length > 1 << 20 ? 4 : 2_000) {
+            let payload = [UInt8](repeating: UInt8(round % 256), count: length)
+            let isSame = try await client.call(Request(payload, timeout: Self.timeout)) == payload
+            try #require(isSame)
+          }
+        }
+      }
+      try await group.waitForAll()
+    }
+    await endpoint.close()
+  }
+
+  @Test("A client without references closes its connection, also with a deadline still to come")
+  func released() async throws {
+    let endpoint = try await Endpoint.start(for: TestHost(1))
+    _ = try await connect(to: endpoint).call(Request([1], timeout: .seconds(3_600)))
+    while endpoint.meters.openConnections > 0 {
+      try Task.checkCancellation()
+      await Task.yield()
+    }
+    await endpoint.close()
+  }
+
+  @Test("A server keeps nothing of a connection that has ended")
+  func serverReleases() async throws {
+    weak var kept: TestHost?
+    do {
+      let host = TestHost(1)
+      kept = host
+      let endpoint = try await Endpoint.start(for: host)
+      _ = try await connect(to: endpoint).call(Request([1], timeout: Self.timeout))
+      await endpoint.close()
+    }
+    // The conversation of a connection holds the host.
+    while kept != nil {
+      try Task.checkCancellation()
+      await Task.yield()
+    }
+  }
+
   @Test("A cancelled caller stops waiting at once")
   func cancelled() async throws {
     let (endpoint, _, call) = try await unansweredCall()

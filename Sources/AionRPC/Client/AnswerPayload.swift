@@ -10,6 +10,20 @@ struct AnswerPayload: Sendable {
   /// A copy of the payload.
   var bytes: [UInt8] { Array(response[range]) }
 
+  /// The message in the first field, if that has this number and can be decoded.
+  @inline(__always)
+  func first<Message>(
+    _ number: UInt32, _ decode: (inout WireReader) throws(WireError) -> Message
+  ) -> Message? {
+    response.withUnsafeBytes { bytes in
+      var reader = WireReader(unsafe: UnsafeRawBufferPointer(rebasing: bytes[range]))
+      guard let field = try? reader.next(), field.number == number,
+        var nested = try? reader.message(field)
+      else { return nil }
+      return try? decode(&nested)
+    }
+  }
+
   func decoded<Message: WireMessage>() throws(WireError) -> Message {
     let outcome = response.withUnsafeBytes { bytes -> Result<Message, WireError> in
       var reader = WireReader(unsafe: UnsafeRawBufferPointer(rebasing: bytes[range]))
@@ -22,8 +36,18 @@ struct AnswerPayload: Sendable {
 }
 
 extension AnswerPayload {
-  /// How a request ended.
-  typealias Outcome = Result<AnswerPayload, RequestFailure>
+  /// How a request ended. A failure is long and rare, so it has memory of its own.
+  enum Outcome: Sendable {
+    case success(AnswerPayload)
+    indirect case failure(RequestFailure)
+
+    func get() throws(RequestFailure) -> AnswerPayload {
+      switch self {
+      case .success(let payload): return payload
+      case .failure(let failure): throw failure
+      }
+    }
+  }
 
   /// The outcome that a response frame has.
   static func outcome(in frame: Frame) throws(FrameFault) -> Outcome {

@@ -10,28 +10,16 @@ public final class ClientConnection: Sendable {
   /// The server's introduction, and this client's role.
   public let welcome: Welcome
 
-  private struct State {
-    var mailboxes: [ExchangeID: (mailbox: Mailbox, deadline: NIODeadline)] = [:]
-    var timer = DeadlineTimer()
-    var last: ExchangeID = 0
-    var end: ConnectionEnd?
-  }
-
   private let outbox: Outbox
-  private let loop: any EventLoop
-  private let state: Mutex<State>
+  private let requests: OpenRequests
 
-  private init(_ welcome: Welcome, outbox: Outbox, loop: any EventLoop) {
+  private init(_ welcome: Welcome, outbox: Outbox, requests: OpenRequests) {
     self.welcome = welcome
     self.outbox = outbox
-    self.loop = loop
-    state = Mutex(State())
+    self.requests = requests
   }
 
-  deinit {
-    state.withLock { $0.timer.cancel() }
-    outbox.close()
-  }
+  deinit { outbox.close() }
 
   /// Connects, and introduces itself.
   ///
@@ -80,7 +68,7 @@ public final class ClientConnection: Sendable {
   public func close() { outbox.close() }
 
   /// Whether requests can still be sent.
-  public var isOpen: Bool { state.withLock { $0.end == nil } }
+  public var isOpen: Bool { requests.isOpen }
 }
 
 // MARK: - Asking
@@ -104,7 +92,7 @@ extension ClientConnection {
     encoded request: [UInt8], timeout: Duration, credit: Int,
     eachItem item: ([UInt8]) async -> Bool
   ) async throws(RequestFailure) -> AnswerPayload {
-    let sent = try send(encoded: request, timeout: timeout)
+    let sent = send(encoded: request, timeout: timeout)
     let outcome = await withTaskCancellationHandler {
       await self.outcome(from: sent.mailbox, sent.exchange, credit, item)
     } onCancel: {
@@ -121,61 +109,22 @@ extension ClientConnection {
   }
 
   /// Sends a request. If its outcome is a failure, the caller must call `giveUp`.
-  func send(encoded request: [UInt8], timeout: Duration) throws(RequestFailure) -> SentRequest {
+  func send(encoded request: [UInt8], timeout: Duration) -> SentRequest {
     let mailbox = Mailbox()
-    let exchange = try begin(mailbox, until: .now() + TimeAmount(timeout))
-    guard outbox.send(Frame(.request, exchange: exchange, payload: request)) else {
-      throw .disconnected(abandon(exchange) ?? .network("too much waits to be sent"))
+    let exchange = requests.begin(mailbox, until: .now() + TimeAmount(timeout))
+    if !outbox.send(Frame(.request, exchange: exchange, payload: request)) {
+      let end = requests.abandon(exchange) ?? .network("too much waits to be sent")
+      mailbox.put(.failure(.disconnected(end)))
     }
     return SentRequest(exchange: exchange, mailbox: mailbox)
   }
 
   /// Forgets a request that has failed, and cancels it if the server may still work on it.
   func giveUp(_ request: SentRequest, after failure: RequestFailure) {
-    _ = abandon(request.exchange)
+    _ = requests.abandon(request.exchange)
     if failure == .timedOut || failure == .cancelled {
       _ = outbox.send(Frame(.cancel, exchange: request.exchange))
     }
-  }
-
-  private func begin(
-    _ mailbox: Mailbox, until deadline: NIODeadline
-  ) throws(RequestFailure) -> ExchangeID {
-    try state.withLock { state throws(RequestFailure) in
-      if let end = state.end { throw .disconnected(end) }
-      state.last.rawValue += 1
-      state.mailboxes[state.last] = (mailbox, deadline)
-      watch(deadline, &state)
-      return state.last
-    }
-  }
-
-  /// Ignores further answers to a request.
-  ///
-  /// - Returns: Why the connection has ended; nil when it has not.
-  private func abandon(_ exchange: ExchangeID) -> ConnectionEnd? {
-    state.withLock { state in
-      state.mailboxes[exchange] = nil
-      return state.end
-    }
-  }
-
-  private func watch(_ deadline: NIODeadline, _ state: inout State) {
-    // The closure would cost an allocation for every request.
-    if state.timer.covers(deadline) { return }
-    state.timer.cover(deadline, on: loop) { [weak self] in self?.endOverdue() }
-  }
-
-  private func endOverdue() {
-    let now = NIODeadline.now()
-    let overdue = state.withLock { state in
-      state.timer.fired()
-      let overdue = state.mailboxes.values.filter { $0.deadline <= now }
-      let next = state.mailboxes.values.lazy.map(\.deadline).filter { $0 > now }.min()
-      if let next { watch(next, &state) }
-      return overdue
-    }
-    for (mailbox, _) in overdue { mailbox.put(.failure(.timedOut)) }
   }
 
   private nonisolated(nonsending) func outcome(
@@ -200,34 +149,9 @@ extension ClientConnection {
   }
 }
 
-// MARK: - Receiving
+// MARK: - Opening
 
 extension ClientConnection {
-  fileprivate func mailbox(of exchange: ExchangeID) -> Mailbox? {
-    state.withLock { $0.mailboxes[exchange]?.mailbox }
-  }
-
-  /// Hands an answer to its caller, and forgets the request.
-  fileprivate func answered(with frame: Frame) throws(FrameFault) {
-    let asked = state.withLock { $0.mailboxes.removeValue(forKey: frame.exchange) }
-    // An answer without a waiting caller is ignored.
-    guard let mailbox = asked?.mailbox else { return }
-    do throws(FrameFault) { mailbox.put(try AnswerPayload.outcome(in: frame)) } catch {
-      mailbox.put(.failure(.disconnected(.fault(error))))
-      throw error
-    }
-  }
-
-  fileprivate func ended(_ end: ConnectionEnd) {
-    let waiting = state.withLock { state in
-      state.end = end
-      state.timer.cancel()
-      defer { state.mailboxes = [:] }
-      return state.mailboxes.values.map(\.mailbox)
-    }
-    for mailbox in waiting { mailbox.put(.failure(.disconnected(end))) }
-  }
-
   /// Waits for the outcome of an attempt to connect.
   private final class Opening: Sendable {
     typealias Outcome = Result<ClientConnection, ConnectionEnd>
@@ -246,9 +170,9 @@ extension ClientConnection {
         fail(end)
         return nil
       case .admitted(let welcome, let connection):
-        let client = ClientConnection(welcome, outbox: connection.outbox, loop: loop)
-        resume(.success(client))
-        return AnswerConversation(client)
+        let requests = OpenRequests(on: loop)
+        resume(.success(ClientConnection(welcome, outbox: connection.outbox, requests: requests)))
+        return requests
       }
     }
 
@@ -258,24 +182,4 @@ extension ClientConnection {
       continuation.withLock { $0.take() }?.resume(returning: outcome)
     }
   }
-}
-
-/// The client's side of an open connection: passes answers to the waiting callers.
-private final class AnswerConversation: Conversation {
-  /// Weak, because a client without references closes its connection.
-  private weak var client: ClientConnection?
-
-  init(_ client: ClientConnection) { self.client = client }
-
-  func began(on connection: Connection) {}
-
-  func received(_ frame: Frame, on connection: Connection) throws(FrameFault) {
-    switch frame.kind {
-    case .item: client?.mailbox(of: frame.exchange)?.put(item: frame.payload)
-    case .response: try client?.answered(with: frame)
-    default: throw .unexpected(frame.kind)
-    }
-  }
-
-  func ended(_ end: ConnectionEnd) { client?.ended(end) }
 }

@@ -15,56 +15,64 @@ final class Mailbox: Sendable {
     var outcome: AnswerPayload.Outcome?
     // Unsafe, because a checked continuation costs an allocation for every request. It is taken out
     // before it is resumed, so it is never resumed twice.
-    var waiting: UnsafeContinuation<Letter, Never>?
-
-    mutating func takeLetter() -> Letter? {
-      if !items.isEmpty { return .item(items.removeFirst()) }
-      return outcome.map { .outcome($0) }
-    }
+    var waiting: UnsafeContinuation<Void, Never>?
+    /// Whether an item resumes the task that waits.
+    var wantsItems = false
   }
 
   private let state = Mutex(State())
 
+  /// The outcome, if it has come.
+  var outcome: AnswerPayload.Outcome? { state.withLock { $0.outcome } }
+
   /// The next item, or the outcome once there are no more. The outcome stays: it comes again.
   nonisolated(nonsending) func next() async -> Letter {
-    await withUnsafeContinuation { continuation in
+    while true {
       let letter = state.withLock { state -> Letter? in
-        if let letter = state.takeLetter() { return letter }
-        state.waiting = continuation
-        return nil
+        state.items.isEmpty ? state.outcome.map(Letter.outcome) : .item(state.items.removeFirst())
       }
-      if let letter { continuation.resume(returning: letter) }
+      if let letter { return letter }
+      await withUnsafeContinuation { resume($0, afterItem: true) }
     }
   }
 
-  /// The outcome of a request that has no items. If the task is cancelled, that is the outcome.
-  nonisolated(nonsending) func outcome() async -> AnswerPayload.Outcome {
+  /// Waits for the outcome of a request that has no items. If the task is cancelled, that is the
+  /// outcome.
+  @inline(__always)
+  nonisolated(nonsending) func waitForOutcome() async {
     await withTaskCancellationHandler {
-      while true {
-        if case .outcome(let outcome) = await next() { return outcome }
-      }
+      await withUnsafeContinuation { resume($0, afterItem: false) }
     } onCancel: {
       put(.failure(.cancelled))
     }
   }
 
+  /// Resumes the task once the outcome is there, or an item if it wants one.
+  @inline(never)
+  private func resume(_ task: UnsafeContinuation<Void, Never>, afterItem wantsItems: Bool) {
+    let isThere = state.withLock { state in
+      if state.outcome != nil || (wantsItems && !state.items.isEmpty) { return true }
+      (state.waiting, state.wantsItems) = (task, wantsItems)
+      return false
+    }
+    if isThere { task.resume() }
+  }
+
   func put(item: [UInt8]) {
-    deliver { state in if state.outcome == nil { state.items.append(item) } }
+    let waiting = state.withLock { state -> UnsafeContinuation<Void, Never>? in
+      guard state.outcome == nil else { return nil }
+      state.items.append(item)
+      return state.wantsItems ? state.waiting.take() : nil
+    }
+    waiting?.resume()
   }
 
   /// The first outcome counts.
   func put(_ outcome: AnswerPayload.Outcome) {
-    deliver { state in if state.outcome == nil { state.outcome = outcome } }
-  }
-
-  private func deliver(_ change: (inout State) -> Void) {
-    let (waiting, letter) = state.withLock { state in
-      change(&state)
-      guard state.waiting != nil, let letter = state.takeLetter() else {
-        return (nil as UnsafeContinuation<Letter, Never>?, nil as Letter?)
-      }
-      return (state.waiting.take(), letter)
+    let waiting = state.withLock { state in
+      if state.outcome == nil { state.outcome = outcome }
+      return state.waiting.take()
     }
-    if let waiting, let letter { waiting.resume(returning: letter) }
+    waiting?.resume()
   }
 }

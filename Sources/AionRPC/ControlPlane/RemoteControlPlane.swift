@@ -98,33 +98,45 @@ extension RemoteControlPlane {
   public var now: WallTime { link.now }
 
   public func propose(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
-    var batch = batch
-    if let cause, batch.origin?.cause == nil { batch.origin = ChangeOrigin(cause: cause) }
-    guard batch.stamp == nil, let call = ShortCall(over: link, within: timeout),
-      let stamp = writes.beginWrite()
-    else { return try await write(batch) }
-    batch.stamp = stamp
-    let first = await call.attempt(.propose(batch))
-    guard case .answered(.applied(let applied)) = first else {
-      return try await write(batch, stamp, after: first, until: call.deadline)
-    }
+    guard let (call, stamp) = begin(batch) else { return try await write(batch) }
+    await call.wait()
+    guard let applied = call.applied() else { return try await write(batch, stamp, after: call) }
     writes.endWrite(stamp)
     return applied
   }
 
-  // The slower ways are never inlined: every call would hold the memory that they need.
+  // These are never inlined: every waiting call would hold the memory that they need.
+
+  /// Sends the first attempt, if a session and a connection are open.
+  @inline(never)
+  private func begin(_ batch: CommandBatch) -> (ShortCall, SessionStamp)? {
+    guard batch.stamp == nil, let member = link.directory.connected,
+      let stamp = writes.beginWrite()
+    else { return nil }
+    let operation = Operation.propose(completed(batch, with: stamp))
+    return (ShortCall(operation, to: member, over: link, within: timeout), stamp)
+  }
+
+  /// The batch with this control plane's cause, unless it has its own, and with the stamp.
+  private func completed(_ batch: CommandBatch, with stamp: SessionStamp?) -> CommandBatch {
+    var batch = batch
+    if let cause, batch.origin?.cause == nil { batch.origin = ChangeOrigin(cause: cause) }
+    batch.stamp = stamp
+    return batch
+  }
 
   @inline(never)
   private func write(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
-    try await timed { () async throws(ClusterError) in try await self.writes.propose(batch) }
+    let batch = completed(batch, with: batch.stamp)
+    return try await timed { () async throws(ClusterError) in try await self.writes.propose(batch) }
   }
 
   @inline(never)
   private func write(
-    _ batch: CommandBatch, _ stamp: SessionStamp, after first: GroupLink.Attempt,
-    until deadline: ContinuousClock.Instant
+    _ batch: CommandBatch, _ stamp: SessionStamp, after call: ShortCall
   ) async throws(ClusterError) -> Applied {
-    try await timed(until: deadline) { () async throws(ClusterError) in
+    let (batch, first) = (completed(batch, with: stamp), call.attempt())
+    return try await timed(until: call.deadline) { () async throws(ClusterError) in
       let outcome: BatchOutcome
       do throws(ClusterError) {
         let answer = try await self.link.answer(to: .propose(batch), after: first)
@@ -153,19 +165,25 @@ extension RemoteControlPlane {
   /// Answers one query. If the answer is longer than a frame, it is computed here from the complete
   /// state.
   public func answer(to query: Query) async throws(ClusterError) -> ReadAnswer {
-    guard let call = ShortCall(over: link, within: timeout) else {
-      return try await answer(to: query, after: nil, until: nil)
-    }
-    let first = await call.attempt(.read(query, freshness))
-    if case .answered(.read(let answer)) = first { return answer }
-    return try await answer(to: query, after: first, until: call.deadline)
+    guard let call = begin(query) else { return try await answer(to: query, after: nil) }
+    await call.wait()
+    if let answer = call.readAnswer() { return answer }
+    return try await answer(to: query, after: call)
+  }
+
+  /// Sends the first attempt, if a connection is open.
+  @inline(never)
+  private func begin(_ query: Query) -> ShortCall? {
+    guard let member = link.directory.connected else { return nil }
+    return ShortCall(.read(query, freshness), to: member, over: link, within: timeout)
   }
 
   @inline(never)
   private func answer(
-    to query: Query, after first: GroupLink.Attempt?, until deadline: ContinuousClock.Instant?
+    to query: Query, after call: ShortCall?
   ) async throws(ClusterError) -> ReadAnswer {
-    try await timed(until: deadline) { () async throws(ClusterError) in
+    let first = call?.attempt()
+    return try await timed(until: call?.deadline) { () async throws(ClusterError) in
       do throws(ClusterError) {
         return try await self.link.answer(to: query, self.freshness, after: first)
       } catch {

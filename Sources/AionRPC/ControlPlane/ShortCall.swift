@@ -1,10 +1,12 @@
+import AionCatalog
 import AionModel
 
 /// The first attempt at a write or a read, over a connection that is open.
 ///
 /// Most calls need no other attempt. This one suspends the caller's task in one place, and needs no
 /// task-local deadline. `GroupLink.answer` takes several nested calls, whose memory every waiting
-/// task would hold and touch again when it is resumed.
+/// task would hold and touch again when it is resumed. For the same reason the methods here are
+/// never inlined.
 struct ShortCall {
   /// The end of the whole call, with all further attempts.
   let deadline: ContinuousClock.Instant
@@ -12,43 +14,53 @@ struct ShortCall {
   private let begun: ContinuousClock.Instant
   private let address: Address
   private let connection: ClientConnection
+  private let sent: ClientConnection.SentRequest
 
-  /// nil if there is no connection to the member that is to be asked.
-  init?(over link: GroupLink, within timeout: Duration) {
-    guard let member = link.directory.connected else { return nil }
+  /// Sends the operation to the member that `ReplicaDirectory.connected` has named.
+  @inline(never)
+  init(
+    _ operation: Operation, to member: (address: Address, connection: ClientConnection),
+    over link: GroupLink, within timeout: Duration
+  ) {
     (address, connection) = member
     self.link = link
     begun = link.time()
     deadline = CallDeadline.earlier(than: begun + timeout)
-  }
-
-  nonisolated(nonsending) func attempt(_ operation: Operation) async -> GroupLink.Attempt {
-    let sent: ClientConnection.SentRequest
-    do throws(RequestFailure) { sent = try send(operation) } catch {
-      return link.attempt(at: address, failedBecause: error)
-    }
-    return attempt(sent, endedWith: await sent.mailbox.outcome())
-  }
-
-  @inline(never)
-  private func send(
-    _ operation: Operation
-  ) throws(RequestFailure) -> ClientConnection.SentRequest {
     let time = min(max(.zero, deadline - begun), link.configuration.attemptTimeout)
     let request = link.request(within: time, isForAnyMember: true)
-    return try connection.send(encoded: request.encoded(with: operation), timeout: time)
+    sent = connection.send(encoded: request.encoded(with: operation), timeout: time)
   }
 
+  /// Waits until the attempt has ended. The other methods are for the time after that.
+  @inline(__always)
+  nonisolated(nonsending) func wait() async { await sent.mailbox.waitForOutcome() }
+
+  /// The answer to a read; nil if the attempt had another result.
   @inline(never)
-  private func attempt(
-    _ sent: ClientConnection.SentRequest, endedWith outcome: AnswerPayload.Outcome
-  ) -> GroupLink.Attempt {
+  func readAnswer() -> ReadAnswer? {
+    guard case .success(let payload) = sent.mailbox.outcome, let answer = payload.readAnswer
+    else { return nil }
+    link.discover(at: begun)
+    return answer
+  }
+
+  /// The result of a write that was applied; nil if the attempt had another result.
+  @inline(never)
+  func applied() -> Applied? {
+    guard case .success(let payload) = sent.mailbox.outcome, let applied = payload.applied
+    else { return nil }
+    link.directory.led(address)
+    link.discover(at: begun)
+    return applied
+  }
+
+  /// Any other result, for `GroupLink.answer(to:after:)`.
+  @inline(never)
+  func attempt() -> GroupLink.Attempt {
+    guard let outcome = sent.mailbox.outcome else { preconditionFailure("the attempt goes on") }
     if case .failure(let failure) = outcome { connection.giveUp(sent, after: failure) }
     do throws(RequestFailure) {
-      let answer = try link.decode(try outcome.get(), from: address)
-      if case .refused = answer { return .answered(answer) }
-      link.discover(at: begun)
-      return .answered(answer)
+      return .answered(try link.decode(try outcome.get(), from: address))
     } catch {
       return link.attempt(at: address, failedBecause: error)
     }

@@ -29,7 +29,7 @@ extension Operation: WireMessage {
         var nested = try reader.message(field)
         var names = NodeNames()
         self = .propose(try CommandBatch(from: &nested, names: &names))
-      case 2: self = try Self.read(MessageFields(try reader.message(field)), reader)
+      case 2: self = try Self.read(try reader.message(field), in: reader)
       case 3: self = .snapshot(try Freshness(MessageFields(try reader.message(field))))
       case 4: self = .changes(from: LogIndex(try reader.uint64(field)))
       case 5:
@@ -49,13 +49,20 @@ extension Operation: WireMessage {
   }
 
   private static func read(
-    _ fields: MessageFields, _ reader: WireReader
+    _ message: WireReader, in outer: WireReader
   ) throws(WireError) -> Operation {
-    guard var query = try fields.messages(1).last else { throw reader.missing(1) }
-    let freshness = try fields.message(2).map { fields throws(WireError) in
-      try Freshness(fields)
+    var reader = message
+    var query: WireReader?
+    var freshness = Freshness.linearizable
+    while let field = try reader.next() {
+      switch field.number {
+      case 1: query = try reader.message(field)
+      case 2: freshness = try Freshness(MessageFields(try reader.message(field)))
+      default: try reader.skip(field)
+      }
     }
-    return .read(try Query(from: &query), freshness ?? .linearizable)
+    guard var query else { throw outer.missing(1) }
+    return .read(try Query(from: &query), freshness)
   }
 }
 
@@ -141,6 +148,16 @@ extension OperationAnswer: WireMessage {
       return
     }
     throw reader.missing(1)
+  }
+}
+
+extension AnswerPayload {
+  // The most frequent answers, without an `OperationAnswer`, which is as long as its longest case.
+
+  var applied: Applied? { first(1) { reader throws(WireError) in try Applied(from: &reader) } }
+
+  var readAnswer: ReadAnswer? {
+    first(3) { reader throws(WireError) in try ReadAnswer(from: &reader) }
   }
 }
 
