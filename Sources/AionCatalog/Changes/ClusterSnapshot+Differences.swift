@@ -29,11 +29,11 @@ extension ClusterSnapshot {
   }
 
   private static func differences<Key, Record: Equatable>(
-    _ new: OrderedTree<Key, Record>, _ old: OrderedTree<Key, Record>
+    _ new: RecordTree<Key, Record>, _ old: RecordTree<Key, Record>
   ) -> [Difference<Record>] {
     var differences: [Difference<Record>] = []
     new.compare(with: old) { _, old, new in
-      if old != new { differences.append((old, new)) }
+      if old?.record != new?.record { differences.append((old?.record, new?.record)) }
     }
     return differences
   }

@@ -27,7 +27,7 @@ extension Applied {
       case 5:
         let count = try reader.uint64(field)
         guard count <= Limits.commandsPerBatch else { throw reader.outOfRange(field) }
-        outcomes = [CommandOutcome](repeating: .done, count: Int(count))
+        outcomes = count == 1 ? ClusterState.done : Array(repeating: .done, count: Int(count))
       default: try reader.skip(field)
       }
     }

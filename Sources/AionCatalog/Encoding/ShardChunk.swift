@@ -53,7 +53,7 @@ package struct ShardChunkReader: Sendable {
       } else {
         shards.reserveCapacity(chunk.count / record.count + 1)
       }
-      let hash = StateDigest(of: record)
+      let hash = RecordHash(of: record)
       shards.append((shard.key, ShardRow(shard, hash: hash)))
       digest.add(hash)
     }

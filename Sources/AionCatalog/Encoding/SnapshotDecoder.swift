@@ -12,11 +12,11 @@ public import AionWire
 public struct SnapshotDecoder: Sendable {
   private var snapshot = ClusterSnapshot()
   private var hasCounters = false
-  private var databases = OrderedTree<DatabaseID, DatabaseDescriptor>.Builder()
-  private var roles = OrderedTree<FoldedName, ClusterRoleDescriptor>.Builder()
-  private var nodes = OrderedTree<NodeID, NodeDescriptor>.Builder()
+  private var databases = RecordTree<DatabaseID, DatabaseDescriptor>.Builder()
+  private var roles = RecordTree<FoldedName, ClusterRoleDescriptor>.Builder()
+  private var nodes = RecordTree<NodeID, NodeDescriptor>.Builder()
   private var shards = ShardTree.Builder()
-  private var txns = OrderedTree<TxnID, TxnRecord>.Builder()
+  private var txns = RecordTree<TxnID, TxnRecord>.Builder()
   private var sessions = SessionReading()
   private var places: [ShardPlace] = []
   /// The replicas on each node. `finish` puts them into a tree.
@@ -101,8 +101,8 @@ public struct SnapshotDecoder: Sendable {
       case SnapshotField.node: try readNode(field, from: &reader)
       case SnapshotField.shard: try readShard(field, from: &reader)
       case SnapshotField.txn: try readTxn(field, from: &reader)
-      case SnapshotField.session: addToDigest(try sessions.readSession(field, from: &reader))
-      case SnapshotField.sessionReply: addToDigest(try sessions.readReply(field, from: &reader))
+      case SnapshotField.session: try readSession(field, from: &reader)
+      case SnapshotField.sessionReply: try readReply(field, from: &reader)
       default: try reader.skip(field)
       }
     }
@@ -135,9 +135,8 @@ public struct SnapshotDecoder: Sendable {
     let database = try DatabaseDescriptor(from: &nested)
     let name = FoldedName(database.name)
     guard snapshot.databaseNames.updateValue(database.id, forKey: name) == nil,
-      databases.append(database.id, database)
+      databases.append(database.id, digested(database))
     else { throw reader.outOfRange(field) }
-    addToDigest(database)
   }
 
   private mutating func readRole(
@@ -145,8 +144,9 @@ public struct SnapshotDecoder: Sendable {
   ) throws(WireError) {
     var nested = try reader.message(field)
     let role = try ClusterRoleDescriptor(from: &nested)
-    guard roles.append(FoldedName(role.name), role) else { throw reader.outOfRange(field) }
-    addToDigest(role)
+    guard roles.append(FoldedName(role.name), digested(role)) else {
+      throw reader.outOfRange(field)
+    }
   }
 
   private mutating func readNode(
@@ -154,8 +154,7 @@ public struct SnapshotDecoder: Sendable {
   ) throws(WireError) {
     var nested = try reader.message(field)
     let node = try NodeDescriptor(from: &nested, names: &shardChunks.names)
-    guard nodes.append(node.id, node) else { throw reader.outOfRange(field) }
-    addToDigest(node)
+    guard nodes.append(node.id, digested(node)) else { throw reader.outOfRange(field) }
   }
 
   private mutating func readShard(
@@ -163,7 +162,7 @@ public struct SnapshotDecoder: Sendable {
   ) throws(WireError) {
     var nested = try reader.message(field)
     let shard = try ShardDescriptor(from: &nested, names: &shardChunks.names)
-    let row = ShardRow(shard, hash: shard.digest(using: &scratch))
+    let row = ShardRow(shard, hash: shard.hash(using: &scratch))
     guard shard.placementProblem == nil, shards.append(shard.key, row)
     else { throw reader.outOfRange(field) }
     places.append(ShardPlace(shard.key))
@@ -178,12 +177,30 @@ public struct SnapshotDecoder: Sendable {
   ) throws(WireError) {
     var nested = try reader.message(field)
     let txn = try TxnRecord(from: &nested, names: &shardChunks.names)
-    guard txns.append(txn.id, txn) else { throw reader.outOfRange(field) }
+    guard txns.append(txn.id, digested(txn)) else { throw reader.outOfRange(field) }
     if !txn.status.isDecided { snapshot.undecidedTxns.updateValue((), forKey: txn.id) }
-    addToDigest(txn)
   }
 
-  private mutating func addToDigest(_ record: some StateRecord) {
-    snapshot.recordDigest.add(record.digest(using: &scratch))
+  private mutating func readSession(
+    _ field: WireReader.Field, from reader: inout WireReader
+  ) throws(WireError) {
+    var nested = try reader.message(field)
+    let session = digested(try SessionRecord(from: &nested))
+    guard sessions.append(session) else { throw reader.outOfRange(field) }
+  }
+
+  private mutating func readReply(
+    _ field: WireReader.Field, from reader: inout WireReader
+  ) throws(WireError) {
+    var nested = try reader.message(field)
+    let reply = digested(try SessionReply(from: &nested))
+    guard sessions.append(reply) else { throw reader.outOfRange(field) }
+  }
+
+  /// Adds a record to the digest.
+  private mutating func digested<Record>(_ record: Record) -> Digested<Record> {
+    let digested = Digested(record, using: &scratch)
+    snapshot.recordDigest.add(digested.hash)
+    return digested
   }
 }

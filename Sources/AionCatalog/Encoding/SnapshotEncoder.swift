@@ -42,13 +42,13 @@ public struct SnapshotEncoder: Sendable {
         recordCount += 1
         stage = .databases(rank: 0)
       case .databases(let rank):
-        let next = append(snapshot.databaseRecords, from: rank, to: &writer, upTo: limit) { $1 }
+        let next = append(snapshot.databaseRecords, from: rank, to: &writer, upTo: limit)
         stage = next.map { .databases(rank: $0) } ?? .roles(rank: 0)
       case .roles(let rank):
-        let next = append(snapshot.roleRecords, from: rank, to: &writer, upTo: limit) { $1 }
+        let next = append(snapshot.roleRecords, from: rank, to: &writer, upTo: limit)
         stage = next.map { .roles(rank: $0) } ?? .nodes(rank: 0)
       case .nodes(let rank):
-        let next = append(snapshot.nodeRecords, from: rank, to: &writer, upTo: limit) { $1 }
+        let next = append(snapshot.nodeRecords, from: rank, to: &writer, upTo: limit)
         stage = next.map { .nodes(rank: $0) } ?? .shards(rank: 0)
       case .shards(let rank):
         let next = append(snapshot.shardRecords, from: rank, to: &writer, upTo: limit) {
@@ -56,19 +56,25 @@ public struct SnapshotEncoder: Sendable {
         }
         stage = next.map { .shards(rank: $0) } ?? .txns(rank: 0)
       case .txns(let rank):
-        let next = append(snapshot.txnRecords, from: rank, to: &writer, upTo: limit) { $1 }
+        let next = append(snapshot.txnRecords, from: rank, to: &writer, upTo: limit)
         stage = next.map { .txns(rank: $0) } ?? .sessions(rank: 0)
       case .sessions(let rank):
-        let next = append(snapshot.sessionRecords, from: rank, to: &writer, upTo: limit) { $1 }
+        let next = append(snapshot.sessionRecords, from: rank, to: &writer, upTo: limit)
         stage = next.map { .sessions(rank: $0) } ?? .sessionReplies(rank: 0)
       case .sessionReplies(let rank):
-        let next = append(snapshot.sessionReplies, from: rank, to: &writer, upTo: limit) { $1 }
+        let next = append(snapshot.sessionReplies, from: rank, to: &writer, upTo: limit)
         stage = next.map { .sessionReplies(rank: $0) } ?? .end
       case .end:
         return writer.count > start
       }
     }
     return true
+  }
+
+  private mutating func append<Key, Record>(
+    _ records: RecordTree<Key, Record>, from rank: Int, to writer: inout WireWriter, upTo limit: Int
+  ) -> Int? {
+    append(records, from: rank, to: &writer, upTo: limit) { $1.record }
   }
 
   /// - Parameter record: Makes the record of a key and its value.

@@ -14,13 +14,11 @@ extension StateRecord {
     writer.message(Self.field) { encode(into: &$0) }
   }
 
-  /// The digest of this record alone.
-  ///
   /// - Parameter scratch: A buffer, which is reused to save allocations.
-  func digest(using scratch: inout WireWriter) -> StateDigest {
+  func hash(using scratch: inout WireWriter) -> RecordHash {
     scratch.removeAll()
     encodeField(into: &scratch)
-    return scratch.withUnsafeBytes { StateDigest(of: $0) }
+    return scratch.withUnsafeBytes { RecordHash(of: $0) }
   }
 }
 

@@ -7,34 +7,43 @@ extension OrderedTree {
     return removed
   }
 
-  /// Removes the lowest key of a range, both ends included; nil if there is none.
+  /// Removes the keys of a range, both ends included.
   ///
-  /// To remove a whole range, call this until it returns nil. An iterator would share the nodes of
-  /// the tree, and each removal would have to copy them.
-  package mutating func removeFirst(in range: ClosedRange<Key>) -> Element? {
-    guard let removed = root.removeFirst(in: range) else { return nil }
-    if root.children.count == 1 { root = root.children[0].node }
-    return removed
+  /// - Parameter removed: Called with each of their values, in the order of the keys.
+  package mutating func removeAll(in range: ClosedRange<Key>, _ removed: (Value) -> Void) {
+    while true {
+      let run = root.removeRun(in: range, removed)
+      if root.children.count == 1 { root = root.children[0].node }
+      if run.count == 0 || run.isLast { return }
+    }
   }
 }
 
 extension OrderedTree.Node {
-  fileprivate mutating func removeFirst(in range: ClosedRange<Key>) -> OrderedTree.Element? {
+  /// Removes the keys of a range from the first leaf that has any.
+  ///
+  /// - Returns: Their number, and whether that leaf has a key above the range.
+  fileprivate mutating func removeRun(
+    in range: ClosedRange<Key>, _ removed: (Value) -> Void
+  ) -> (count: Int, isLast: Bool) {
     guard !isLeaf else {
-      let index = lowerBound(of: range.lowerBound)
-      guard index < entries.count, entries[index].key <= range.upperBound else { return nil }
-      let removed = entries.remove(at: index)
-      return (removed.key, removed.value)
+      let start = lowerBound(of: range.lowerBound)
+      var end = start
+      while end < entries.count, entries[end].key <= range.upperBound {
+        removed(entries[end].value)
+        end += 1
+      }
+      defer { if end > start { entries.removeSubrange(start..<end) } }
+      return (end - start, end < entries.count)
     }
     var index = childIndex(for: range.lowerBound)
     while index < children.count, index == 0 || children[index].lowest <= range.upperBound {
-      if let removed = children[index].node.removeFirst(in: range) {
-        noteRemoval(fromChild: index)
-        return removed
-      }
+      let run = children[index].node.removeRun(in: range, removed)
+      if run.count > 0 { noteRemoval(of: run.count, fromChild: index) }
+      if run.count > 0 || run.isLast { return run }
       index += 1
     }
-    return nil
+    return (0, false)
   }
 
   mutating func removeValue(forKey key: Key) -> Value? {
@@ -47,12 +56,12 @@ extension OrderedTree.Node {
   private mutating func removeFromChild(_ key: Key) -> Value? {
     let index = childIndex(for: key)
     guard let removed = children[index].node.removeValue(forKey: key) else { return nil }
-    noteRemoval(fromChild: index)
+    noteRemoval(of: 1, fromChild: index)
     return removed
   }
 
-  private mutating func noteRemoval(fromChild index: Int) {
-    children[index].count -= 1
+  private mutating func noteRemoval(of count: Int, fromChild index: Int) {
+    children[index].count -= count
     if children[index].node.isTooSmall { mergeChild(at: index) }
   }
 

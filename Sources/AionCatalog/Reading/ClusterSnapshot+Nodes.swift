@@ -2,16 +2,16 @@ public import AionModel
 
 extension ClusterSnapshot {
   /// The node with this id; nil if it is not registered.
-  public func node(_ id: NodeID) -> NodeDescriptor? { nodeRecords[id] }
+  public func node(_ id: NodeID) -> NodeDescriptor? { nodeRecords[id]?.record }
 
   /// All registered nodes, in the order of their ids.
-  public func nodes() -> [NodeDescriptor] { nodeRecords.elements.map(\.value) }
+  public func nodes() -> [NodeDescriptor] { nodeRecords.elements.map(\.value.record) }
 
   /// The nodes that are registered and live, in the order of their ids.
   public func liveNodes() -> [NodeDescriptor] { nodes().filter(\.isLive) }
 
   /// Whether the node is live. A node that is not registered counts as live.
-  public func isLive(_ node: NodeID) -> Bool { nodeRecords[node]?.isLive ?? true }
+  public func isLive(_ node: NodeID) -> Bool { nodeRecords[node]?.record.isLive ?? true }
 
   /// The number of placements on the node, learners included.
   public func placementCount(on node: NodeID) -> Int { replicaCounts(on: node).total }

@@ -23,13 +23,13 @@ public struct ClusterSnapshot: Sendable {
   /// The highest id ever given to a session.
   package var lastSessionID = SessionID(0)
 
-  package var databaseRecords = OrderedTree<DatabaseID, DatabaseDescriptor>()
-  package var roleRecords = OrderedTree<FoldedName, ClusterRoleDescriptor>()
-  package var nodeRecords = OrderedTree<NodeID, NodeDescriptor>()
+  package var databaseRecords = RecordTree<DatabaseID, DatabaseDescriptor>()
+  package var roleRecords = RecordTree<FoldedName, ClusterRoleDescriptor>()
+  package var nodeRecords = RecordTree<NodeID, NodeDescriptor>()
   package var shardRecords = ShardTree()
-  package var txnRecords = OrderedTree<TxnID, TxnRecord>()
-  package var sessionRecords = OrderedTree<SessionID, SessionRecord>()
-  package var sessionReplies = OrderedTree<SessionReplyKey, SessionReply>()
+  package var txnRecords = RecordTree<TxnID, TxnRecord>()
+  package var sessionRecords = RecordTree<SessionID, SessionRecord>()
+  package var sessionReplies = RecordTree<SessionReplyKey, SessionReply>()
 
   // Derived from the records above, and never encoded.
   package var databaseNames = OrderedTree<FoldedName, DatabaseID>()

@@ -5,58 +5,48 @@ import AionWire
 
 extension ClusterState {
   mutating func put(_ database: DatabaseDescriptor) {
-    if let old = snapshot.databaseRecords.updateValue(database, forKey: database.id) {
-      removeFromDigest(old)
-      snapshot.databaseNames.removeValue(forKey: FoldedName(old.name))
+    if let old = snapshot.databaseRecords.updateValue(digested(database), forKey: database.id) {
+      removeFromDigest(old.hash)
+      snapshot.databaseNames.removeValue(forKey: FoldedName(old.record.name))
     }
     snapshot.databaseNames.updateValue(database.id, forKey: FoldedName(database.name))
-    addToDigest(database)
     effects.changedCatalog = true
   }
 
   mutating func remove(_ database: DatabaseDescriptor) {
-    snapshot.databaseRecords.removeValue(forKey: database.id)
+    removeFromDigest(snapshot.databaseRecords.removeValue(forKey: database.id)?.hash)
     snapshot.databaseNames.removeValue(forKey: FoldedName(database.name))
-    removeFromDigest(database)
     effects.changedCatalog = true
   }
 
   mutating func put(_ role: ClusterRoleDescriptor) {
-    let old = snapshot.roleRecords.updateValue(role, forKey: FoldedName(role.name))
-    if let old { removeFromDigest(old) }
-    addToDigest(role)
+    let old = snapshot.roleRecords.updateValue(digested(role), forKey: FoldedName(role.name))
+    removeFromDigest(old?.hash)
     effects.changedCatalog = true
   }
 
   mutating func remove(_ role: ClusterRoleDescriptor) {
-    snapshot.roleRecords.removeValue(forKey: FoldedName(role.name))
-    removeFromDigest(role)
+    removeFromDigest(snapshot.roleRecords.removeValue(forKey: FoldedName(role.name))?.hash)
     effects.changedCatalog = true
   }
 
   mutating func put(_ node: NodeDescriptor) {
-    if let old = snapshot.nodeRecords.updateValue(node, forKey: node.id) { removeFromDigest(old) }
-    addToDigest(node)
+    removeFromDigest(snapshot.nodeRecords.updateValue(digested(node), forKey: node.id)?.hash)
     effects.changedPlacement = true
   }
 
   mutating func remove(_ node: NodeDescriptor) {
-    snapshot.nodeRecords.removeValue(forKey: node.id)
-    removeFromDigest(node)
+    removeFromDigest(snapshot.nodeRecords.removeValue(forKey: node.id)?.hash)
     effects.changedPlacement = true
   }
 
   mutating func put(_ shard: ShardDescriptor) {
-    let row = ShardRow(shard, hash: addToDigest(shard))
-    if let old = snapshot.shardRecords.updateValue(row, forKey: shard.key) {
-      countReplicas(from: old.placements, to: shard.placements)
-      removeFromDigest(old)
-    } else {
-      snapshot.shardPlaces.updateValue((), forKey: ShardPlace(shard.key))
-      countReplicas(from: [], to: shard.placements)
-      effects.changedCatalog = true
-    }
-    effects.changedPlacement = true
+    let row = ShardRow(shard, hash: shard.hash(using: &scratch))
+    let old = snapshot.shardRecords.updateValue(row, forKey: shard.key)
+    noteChange(from: old, to: row)
+    guard old == nil else { return }
+    snapshot.shardPlaces.updateValue((), forKey: ShardPlace(shard.key))
+    effects.changedCatalog = true
   }
 
   /// Like `put` for a shard that exists, with one search of the tree instead of two.
@@ -72,23 +62,27 @@ extension ClusterState {
     let isKnown = snapshot.shardRecords.changeValue(forKey: key) { row in
       do throws(ClusterError) {
         guard let shard = try replacement(row.shard(key)) else { return }
-        let new = ShardRow(shard, hash: shard.digest(using: &scratch))
+        let new = ShardRow(shard, hash: shard.hash(using: &scratch))
         rows = (exchange(&row, with: new), new)
       } catch {
         refusal = error
       }
     }
     if let refusal { throw refusal }
-    guard let rows else { return isKnown }
-    snapshot.recordDigest.add(rows.new.hash)
-    removeFromDigest(rows.old)
-    countReplicas(from: rows.old.placements, to: rows.new.placements)
+    if let rows { noteChange(from: rows.old, to: rows.new) }
+    return isKnown
+  }
+
+  @inline(__always)
+  private mutating func noteChange(from old: ShardRow?, to new: ShardRow) {
+    addToDigest(new.hash)
+    removeFromDigest(old?.hash)
+    countReplicas(from: old?.placements ?? [], to: new.placements)
     effects.changedPlacement = true
-    return true
   }
 
   mutating func remove(_ shard: ShardDescriptor) {
-    if let row = snapshot.shardRecords.removeValue(forKey: shard.key) { removeFromDigest(row) }
+    removeFromDigest(snapshot.shardRecords.removeValue(forKey: shard.key)?.hash)
     snapshot.shardPlaces.removeValue(forKey: ShardPlace(shard.key))
     countReplicas(from: shard.placements, to: [])
     effects.changedCatalog = true
@@ -96,43 +90,38 @@ extension ClusterState {
   }
 
   mutating func put(_ txn: TxnRecord) {
-    if let old = snapshot.txnRecords.updateValue(txn, forKey: txn.id) { removeFromDigest(old) }
+    removeFromDigest(snapshot.txnRecords.updateValue(digested(txn), forKey: txn.id)?.hash)
     if txn.status.isDecided {
       snapshot.undecidedTxns.removeValue(forKey: txn.id)
     } else {
       snapshot.undecidedTxns.updateValue((), forKey: txn.id)
     }
-    addToDigest(txn)
   }
 
   mutating func remove(_ txn: TxnRecord) {
-    snapshot.txnRecords.removeValue(forKey: txn.id)
+    removeFromDigest(snapshot.txnRecords.removeValue(forKey: txn.id)?.hash)
     snapshot.undecidedTxns.removeValue(forKey: txn.id)
-    removeFromDigest(txn)
   }
 
   mutating func put(_ session: SessionRecord) {
-    if let old = snapshot.sessionRecords.updateValue(session, forKey: session.id) {
-      snapshot.sessionUses.removeValue(forKey: SessionUse(old))
-      removeFromDigest(old)
+    if let old = snapshot.sessionRecords.updateValue(digested(session), forKey: session.id) {
+      snapshot.sessionUses.removeValue(forKey: SessionUse(old.record))
+      removeFromDigest(old.hash)
     }
     snapshot.sessionUses.updateValue((), forKey: SessionUse(session))
-    addToDigest(session)
   }
 
   mutating func remove(_ session: SessionRecord) {
-    snapshot.sessionRecords.removeValue(forKey: session.id)
+    removeFromDigest(snapshot.sessionRecords.removeValue(forKey: session.id)?.hash)
     snapshot.sessionUses.removeValue(forKey: SessionUse(session))
-    removeFromDigest(session)
   }
 
-  mutating func keep(_ reply: SessionReply, in session: SessionRecord) {
-    snapshot.sessionReplies.updateValue(reply, forKey: reply.key)
-    var changed = session
-    changed.keptLength += ByteCount(reply.encoded.count)
-    // `keptLength` is not encoded, so the digest stays the same.
-    snapshot.sessionRecords.updateValue(changed, forKey: session.id)
-    addToDigest(reply)
+  /// Does nothing if the reply's session is not open.
+  mutating func keep(_ reply: SessionReply) {
+    let isOpen = snapshot.sessionRecords.changeValue(forKey: reply.key.session) {
+      $0.record.keptLength += ByteCount(reply.encoded.count)
+    }
+    if isOpen { snapshot.sessionReplies.updateValue(digested(reply), forKey: reply.key) }
   }
 
   /// - Returns: The length of the outcomes that were removed.
@@ -140,12 +129,13 @@ extension ClusterState {
   mutating func forgetReplies(
     of session: SessionID, through last: SequenceNumber
   ) -> ByteCount {
-    var freed = ByteCount.zero
-    let keys = SessionReplyKey.all(of: session, through: last)
-    while let (_, reply) = snapshot.sessionReplies.removeFirst(in: keys) {
-      freed += ByteCount(reply.encoded.count)
-      removeFromDigest(reply)
+    var (freed, digest) = (ByteCount.zero, snapshot.recordDigest)
+    snapshot.sessionReplies.removeAll(in: SessionReplyKey.all(of: session, through: last)) {
+      freed += ByteCount($0.record.encoded.count)
+      digest.subtract($0.hash)
+      effects.changedRecords = true
     }
+    snapshot.recordDigest = digest
     return freed
   }
 
@@ -208,22 +198,22 @@ extension ClusterState {
 }
 
 extension ClusterState {
-  /// - Returns: The digest of the record alone.
-  @discardableResult
-  private mutating func addToDigest(_ record: some StateRecord) -> StateDigest {
+  /// Adds a record to the digest. The caller must store the result.
+  private mutating func digested<Record>(_ record: Record) -> Digested<Record> {
+    let digested = Digested(record, using: &scratch)
+    addToDigest(digested.hash)
+    return digested
+  }
+
+  private mutating func addToDigest(_ hash: RecordHash) {
     effects.changedRecords = true
-    let hash = record.digest(using: &scratch)
     snapshot.recordDigest.add(hash)
-    return hash
   }
 
-  private mutating func removeFromDigest(_ record: some StateRecord) {
+  /// - Parameter hash: That of a record which was replaced or removed; nil if there was none.
+  mutating func removeFromDigest(_ hash: RecordHash?) {
+    guard let hash else { return }
     effects.changedRecords = true
-    snapshot.recordDigest.subtract(record.digest(using: &scratch))
-  }
-
-  mutating func removeFromDigest(_ row: ShardRow) {
-    effects.changedRecords = true
-    snapshot.recordDigest.subtract(row.hash)
+    snapshot.recordDigest.subtract(hash)
   }
 }

@@ -6,7 +6,7 @@ extension ClusterState {
     guard let first = run.first?.key, let last = run.last?.key else { return }
     var removed: [NodeID: ReplicaCounts] = [:]
     for (_, row) in run {
-      removeFromDigest(row)
+      removeFromDigest(row.hash)
       for placement in row.placements {
         removed[placement.node, default: ReplicaCounts()].count(placement.role, by: 1)
       }

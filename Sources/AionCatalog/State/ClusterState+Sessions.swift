@@ -12,7 +12,7 @@ extension ClusterState {
     let used: SessionRecord
     do throws(ClusterError) {
       let session = try requireOpen(stamp)
-      if let reply = snapshot.sessionReplies[stamp.replyKey] { return reply.outcome }
+      if let reply = snapshot.sessionReplies[stamp.replyKey] { return reply.record.outcome }
       used = try use(session, by: stamp, at: index)
     } catch {
       return .failure(error)
@@ -20,9 +20,7 @@ extension ClusterState {
     put(used)
     let outcome = execute(batch, at: index)
     // The batch may have closed its own session.
-    if let session = snapshot.sessionRecords[stamp.session] {
-      keep(SessionReply(outcome, key: stamp.replyKey), in: session)
-    }
+    keep(SessionReply(outcome, key: stamp.replyKey))
     effects.changedRecords = true
     return outcome
   }
@@ -40,13 +38,13 @@ extension ClusterState {
 
   /// Does nothing if the session is not open.
   mutating func closeSession(_ id: SessionID) {
-    guard let session = snapshot.sessionRecords[id] else { return }
+    guard let session = snapshot.session(id) else { return }
     forgetReplies(of: id, through: SequenceNumber(.max))
     remove(session)
   }
 
   private func requireOpen(_ stamp: SessionStamp) throws(ClusterError) -> SessionRecord {
-    guard let session = snapshot.sessionRecords[stamp.session] else {
+    guard let session = snapshot.session(stamp.session) else {
       throw .sessionExpired(stamp.session)
     }
     guard stamp.sequence >= session.answeredBelow else {
@@ -87,7 +85,7 @@ extension ClusterState {
     let limit = Limits.unansweredOutcomesLength
     guard session.keptLength >= limit else { return }
     let freed = snapshot.replies(of: session.id, through: last).reduce(ByteCount.zero) {
-      $0 + ByteCount($1.value.encoded.count)
+      $0 + ByteCount($1.value.record.encoded.count)
     }
     let kept = session.keptLength - freed
     guard kept >= limit else { return }

@@ -110,7 +110,7 @@ public struct ClusterState: Sendable {
   }
 
   /// The usual outcomes, allocated once.
-  private static let done: [CommandOutcome] = [.done]
+  static let done: [CommandOutcome] = [.done]
 
   private mutating func apply(
     _ command: Command, at index: LogIndex

@@ -13,21 +13,21 @@ extension ClusterSnapshot {
   package func forEachChange(
     to other: ClusterSnapshot, _ body: (RecordChange) throws -> Void
   ) rethrows {
-    try databaseRecords.merge(other.databaseRecords, { .database($1) }, body)
-    try roleRecords.merge(other.roleRecords, { .role($1) }, body)
-    try nodeRecords.merge(other.nodeRecords, { .node($1) }, body)
+    try databaseRecords.merge(other.databaseRecords, { .database($1.record) }, body)
+    try roleRecords.merge(other.roleRecords, { .role($1.record) }, body)
+    try nodeRecords.merge(other.nodeRecords, { .node($1.record) }, body)
     try shardRecords.merge(other.shardRecords, { .shard($1.shard($0)) }, body)
-    try txnRecords.merge(other.txnRecords, { .txn($1) }, body)
+    try txnRecords.merge(other.txnRecords, { .txn($1.record) }, body)
   }
 
   /// Calls `body` for all records, in the order of a snapshot.
   package func forEachRecord(_ body: (CatalogRecord) throws -> Void) rethrows {
-    for (_, database) in databaseRecords.elements { try body(.database(database)) }
-    for (_, role) in roleRecords.elements { try body(.role(role)) }
-    for (_, node) in nodeRecords.elements { try body(.node(node)) }
+    for (_, database) in databaseRecords.elements { try body(.database(database.record)) }
+    for (_, role) in roleRecords.elements { try body(.role(role.record)) }
+    for (_, node) in nodeRecords.elements { try body(.node(node.record)) }
     for shard in shards() { try body(.shard(shard)) }
-    for (_, txn) in txnRecords.elements { try body(.txn(txn)) }
-    for (_, session) in sessionRecords.elements { try body(.session(session)) }
+    for (_, txn) in txnRecords.elements { try body(.txn(txn.record)) }
+    for (_, session) in sessionRecords.elements { try body(.session(session.record)) }
   }
 }
 

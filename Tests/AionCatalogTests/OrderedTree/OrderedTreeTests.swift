@@ -74,16 +74,13 @@ struct OrderedTreeTests {
       let lower = Int.random(in: -2...keys, using: &generator)
       let range = lower...Int.random(in: lower...(lower + keys / 4), using: &generator)
       var removed: [Int] = []
-      while let (key, value) = tree.removeFirst(in: range) {
-        #expect(value == -key)
-        removed.append(key)
-      }
+      tree.removeAll(in: range) { removed.append(-$0) }
       #expect(removed == reference.filter(range.contains), "seed \(seed), range \(range)")
       reference.removeAll(where: range.contains)
       tree.checkInvariants()
       #expect(tree.elements.map(\.key) == reference, "seed \(seed), range \(range)")
     }
-    #expect(tree.removeFirst(in: 0...keys) == nil)
+    tree.removeAll(in: 0...keys) { Issue.record("an empty tree has \($0)") }
   }
 
   @Test("A copy does not see later changes of the other")

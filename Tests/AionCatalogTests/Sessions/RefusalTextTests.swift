@@ -52,7 +52,8 @@ struct RefusalTextTests {
       $0.string(1, sample.sqlState)
       $0.string(2, sample.message)
     }
-    #expect(machine.snapshot.replies(of: 1, through: 1).map(\.value.encoded) == [stored.bytes], why)
+    let kept = machine.snapshot.replies(of: 1, through: 1).map(\.value.record.encoded)
+    #expect(kept == [stored.bytes], why)
   }
 
   @Test("Every refusal of this kind is among the samples")
