@@ -22,8 +22,13 @@ package struct GroupCommit: Sendable {
   ///   - writers: The expected writers, with the commit delay. A delay of 0 turns group commit off.
   package init(underWay: Int, writers: ExpectedWriters) {
     let count = writers.areMany ? writers.count : max(1, underWay * 2)
-    self.init(count: writers.delay > .zero ? count : 1, delay: writers.delay)
+    self.init(
+      count: writers.delay > .zero ? min(count, Self.largestCount) : 1, delay: writers.delay)
   }
+
+  /// A batch never waits for more writes. Its fixed cost is small by then, and the next batch is
+  /// received while this one is replicated.
+  package static let largestCount = 512
 
   /// No write is delayed. Writes that are queued together still share a sync.
   package static let none = GroupCommit(count: 1, delay: .zero)

@@ -35,6 +35,12 @@ struct GroupCommitTests {
     #expect(GroupCommit(underWay: 7, writers: writers(many, delay: .zero)).count == 1)
   }
 
+  @Test(
+    "No batch waits for more than 512 writes", arguments: [(511, 511), (512, 512), (4_096, 512)])
+  func countsAtMost(expected: Int, count: Int) {
+    #expect(GroupCommit(underWay: 0, writers: writers(expected)).count == count)
+  }
+
   /// The number of writers that were seen.
   private func writers(
     _ count: Int, delay: Duration = .milliseconds(1)
