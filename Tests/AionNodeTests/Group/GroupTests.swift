@@ -19,6 +19,26 @@ struct GroupTests {
     #expect(group.ids.allSatisfy { group[$0].status.leader == leader.node.identity.replica })
   }
 
+  @Test("A leader lets go of an applied command while a later one is still in flight")
+  func releasesCommands() throws {
+    let group = try Group.founded(3)
+    let leader = try #require(group.leader)
+    let id = leader.node.identity.replica
+    var batch = CommandBatch(write(1))
+    let address = batch.commands.withUnsafeBytes { Int(bitPattern: $0.baseAddress) }
+    group.with(id) {
+      $0.node.propose([Submission(batch)], from: 1_000, at: .epoch, effects: &$0.effects)
+    }
+    let appends = group.network
+    let later = group.submit(write(2), at: id)
+    group.network = appends
+    while leader.outcomes[1_000] == nil { try #require(group.deliverOne()) }
+    #expect(leader.outcomes[later] == nil)
+    // Before an array is changed, it is copied if it has another owner.
+    #expect(batch.commands.withUnsafeMutableBytes { Int(bitPattern: $0.baseAddress) } == address)
+    withExtendedLifetime(group) {}
+  }
+
   @Test("A follower refuses writes with the leader's name and address")
   func refuses() throws {
     let group = try Group.founded(3)
