@@ -4,7 +4,9 @@ import AionRaft
 
 /// The state of a member that only groups need: its clock, received envelopes, linearizable reads,
 /// membership changes and leadership transfers.
-struct GroupState {
+///
+/// A class, because reading a property of an optional struct would copy all of it.
+final class GroupState {
   let delegate: any ReplicaDelegate
   let room: EnvelopeRoom
   private var schedule: TickSchedule<SuspendingClock.Instant>
@@ -79,18 +81,18 @@ struct GroupState {
   /// - Parameters:
   ///   - last: The newest write that is answered.
   ///   - present: Writes in flight, including those, and writes in the queue.
-  mutating func willAnswer(through last: SubmissionID, present: Int) {
+  func willAnswer(through last: SubmissionID, present: Int) {
     guard report.role == .leader else { return writers.forgetBatch() }
     writers.willAnswer(through: last, present: present, at: SuspendingClock.now)
   }
 
   /// Call it when a batch is proposed, or when the delay has ended without a write.
-  mutating func willPropose(_ count: Int, from first: SubmissionID, underWay: Int) {
+  func willPropose(_ count: Int, from first: SubmissionID, underWay: Int) {
     writers.willPropose(count, from: first, underWay: underWay, at: SuspendingClock.now)
   }
 
   /// Queues an envelope, and records whether its sender is recovering.
-  mutating func receive(_ envelope: Envelope) {
+  func receive(_ envelope: Envelope) {
     envelopes.append(envelope)
     guard envelope.isRecovering != report.recoveringMembers.contains(envelope.from) else { return }
     if envelope.isRecovering {
@@ -101,27 +103,27 @@ struct GroupState {
   }
 
   /// Counts the elections that this member wins.
-  mutating func note(_ leadership: NodeLeadership) {
+  func note(_ leadership: NodeLeadership) {
     let isLeader = leadership.role == .leader
     if isLeader, !isLeading { report.wonElections += 1 }
     isLeading = isLeader
   }
 
-  mutating func began(transferFor waiter: Waiter<Void>) {
+  func began(transferFor waiter: Waiter<Void>) {
     transfers.append(waiter)
     transferTicksLeft = transferTicks
   }
 
-  mutating func beganLeaving() {
+  func beganLeaving() {
     if leaving == .no { leaving = .answering(ticksLeft: leavingTicks) }
   }
 
-  mutating func beganHandingOver() { leaving = .handingOver(ticksLeft: leavingTicks) }
+  func beganHandingOver() { leaving = .handingOver(ticksLeft: leavingTicks) }
 
   /// Whether it is time to measure the disk. If so, schedules the next time.
-  mutating func takeDiskCheck() -> Bool { diskChecks.takeTick(at: SuspendingClock.now) }
+  func takeDiskCheck() -> Bool { diskChecks.takeTick(at: SuspendingClock.now) }
 
-  mutating func takeTick() -> Bool { schedule.takeTick(at: SuspendingClock.now) }
+  func takeTick() -> Bool { schedule.takeTick(at: SuspendingClock.now) }
 }
 
 /// Callers that wait for a change of the members.

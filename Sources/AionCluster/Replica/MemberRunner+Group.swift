@@ -156,9 +156,9 @@ extension MemberRunner {
   }
 
   private mutating func tickTransfer() {
-    guard group?.transfers.isEmpty == false, let group else { return }
-    self.group?.transferTicksLeft -= 1
-    if group.transferTicksLeft <= 1 { answerTransfers(.failure(.busy(.transferringLeadership))) }
+    guard let group, !group.transfers.isEmpty else { return }
+    group.transferTicksLeft -= 1
+    if group.transferTicksLeft <= 0 { answerTransfers(.failure(.busy(.transferringLeadership))) }
   }
 
   private mutating func answerTransfers(_ answer: Result<Void, ClusterError>) {

@@ -26,9 +26,8 @@ struct MemberRunner: ~Copyable {
   private var returningWriters = 0
   private var compactions: [Waiter<LogIndex>] = []
   /// The state that only groups need; nil for a lone member.
-  var group: GroupState?
-  /// Whether there is a `group`. Comparing that with nil would copy it.
-  private let isInGroup: Bool
+  let group: GroupState?
+  private var isInGroup: Bool { group != nil }
   /// The contents of the last drain.
   private var contents = MemberQueue.Contents()
   /// On a shared thread only: how long there is nothing to do, unless something is queued.
@@ -48,7 +47,6 @@ struct MemberRunner: ~Copyable {
     self.board = board
     self.background = background
     self.group = group
-    isInGroup = group != nil
   }
 
   /// Runs a member of a larger group on its own thread, until the queue is closed and empty.
@@ -163,7 +161,9 @@ struct MemberRunner: ~Copyable {
       returningWriters = callers.answer(effects.replies) ? present : 0
     }
     for work in effects.work { background.start(work) }
-    if let preparation = member.nextSegmentPreparation() { background.start(preparation) }
+    if member.isNextSegmentDue, let preparation = member.nextSegmentPreparation() {
+      background.start(preparation)
+    }
     if isInGroup { carryOutForGroup() }
     effects.removeAll()
   }

@@ -24,9 +24,9 @@ package final class SubmissionQueue<Write: Sendable, Caller: Sendable, Request: 
 
     /// Removes everything and keeps the memory for the next drain.
     package mutating func removeAll() {
-      writes.removeAll(keepingCapacity: true)
-      callers.removeAll(keepingCapacity: true)
-      requests.removeAll(keepingCapacity: true)
+      if !writes.isEmpty { writes.removeAll(keepingCapacity: true) }
+      if !callers.isEmpty { callers.removeAll(keepingCapacity: true) }
+      if !requests.isEmpty { requests.removeAll(keepingCapacity: true) }
     }
   }
 

@@ -1,7 +1,9 @@
 public import AionModel
 
 /// A failure of the file system, or damage of the stored data.
-public enum LogFault: Error, Hashable, Sendable, CustomStringConvertible {
+///
+/// It is `indirect`, so that results which may hold it are short, and cheap to copy.
+public indirect enum LogFault: Error, Hashable, Sendable, CustomStringConvertible {
   /// The operating system refused an operation. No data was lost.
   case file(FileError)
   /// The disk is full. Nothing was written. Reads go on, and writes work again once there is room.

@@ -32,12 +32,12 @@ final class BatchEncoder {
     if let hardState {
       rare.removeAll()
       rare.message(2) { hardState.encode(into: &$0) }
-      writer.append(rare.bytes)
+      rare.withUnsafeBytes { writer.append($0) }
     }
     for entry in entries where !writer.append(entry) {
       rare.removeAll()
       rare.message(1) { entry.encode(into: &$0) }
-      writer.append(rare.bytes)
+      rare.withUnsafeBytes { writer.append($0) }
     }
     return pack(writer.written)
   }

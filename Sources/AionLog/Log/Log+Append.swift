@@ -154,7 +154,7 @@ extension Log {
   ///
   /// This only makes syncs faster. If it fails, the new zeros are cut off and the batch is a plain
   /// append.
-  private func growZeros(of segment: inout OpenSegment<Directory.File>, past end: ByteCount) {
+  private func growZeros(of segment: inout OpenSegment, past end: ByteCount) {
     guard limits.preallocation > .zero, end > segment.zeroedEnd else { return }
     let target = min(end + limits.growth, max(limits.segmentSize, end))
     guard target > end else { return }
@@ -171,7 +171,7 @@ extension Log {
   /// The cut is synced before the next write. Otherwise a crash could leave a mixture of the old
   /// and the new bytes, which would look like damage.
   private func cutBack(
-    to before: OpenSegment<Directory.File>?, after error: LogFault
+    to before: OpenSegment?, after error: LogFault
   ) throws(LogFault) {
     guard case .diskFull = error, var segment = before else { return }
     do throws(FileError) {

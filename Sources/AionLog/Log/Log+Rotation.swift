@@ -121,7 +121,7 @@ extension Log {
 
 /// A segment that has its header but still has a temporary name.
 struct NextSegment<Directory: LogDirectory> {
-  var segment: OpenSegment<Directory.File>
+  var segment: OpenSegment
   var temporaryName: String
 }
 
@@ -180,7 +180,7 @@ extension Log {
   }
 
   private func seal(
-    _ closing: OpenSegment<Directory.File>, lastIndex: LogIndex? = nil,
+    _ closing: OpenSegment, lastIndex: LogIndex? = nil,
     abandoning next: NextSegment<Directory>
   ) throws(LogFault) {
     let seal = closing.tally.seal(

@@ -42,7 +42,7 @@ public final class Log<Directory: LogDirectory> {
   public internal(set) var poison: FileError?
 
   /// The segment that is being written; nil until there is room for one.
-  var current: OpenSegment<Directory.File>?
+  var current: OpenSegment?
   var closed: [ClosedSegment]
   var prepared: PreparedSegment<Directory>?
   var isPreparing = false
@@ -111,9 +111,10 @@ struct ClosedSegment: Hashable, Sendable {
   var chain: UInt32
 }
 
-/// The segment that is being written.
-struct OpenSegment<File: LogFile> {
-  let file: File
+/// The segment that is being written. It is not generic, because its type would then be looked up
+/// at run time for every write.
+struct OpenSegment {
+  let file: any LogFile
   let number: SegmentNumber
   /// The offset of the next record.
   var offset: ByteCount

@@ -32,15 +32,13 @@ struct RecordWriter {
     field(0x18, zigZag)
     byte(0x22)
     varint(UInt64(command.count))
-    append(command)
+    command.withBytes { append($0) }
     return true
   }
 
-  mutating func append(_ bytes: [UInt8]) {
-    bytes.withBytes { source in
-      let target = UnsafeMutableRawBufferPointer(rebasing: memory[count..<(count + source.count)])
-      target.copyMemory(from: source)
-    }
+  mutating func append(_ bytes: UnsafeRawBufferPointer) {
+    let target = UnsafeMutableRawBufferPointer(rebasing: memory[count..<(count + bytes.count)])
+    target.copyMemory(from: bytes)
     count += bytes.count
   }
 

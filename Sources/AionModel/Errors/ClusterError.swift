@@ -3,7 +3,9 @@
 /// It has a stable code for programs (`sqlState`), and a message that names the object and the
 /// remedy. The enum gains no cases. Damaged files are reported by another type (`LogFault` in
 /// AionLog).
-public enum ClusterError: Error, Hashable, Sendable {
+///
+/// It is `indirect`, so that results which may hold it are short, and cheap to copy.
+public indirect enum ClusterError: Error, Hashable, Sendable {
   // Names and values
   case invalidName(NameKind, String, NameProblem)
   /// A request that exceeds a limit of the replicated state.

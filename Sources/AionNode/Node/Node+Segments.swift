@@ -7,6 +7,9 @@ extension Node {
     log.isNextSegmentDue ? log.nextPreparation() : nil
   }
 
+  /// Whether `nextSegmentPreparation` may have a job. Asking this first costs less.
+  package var isNextSegmentDue: Bool { log.isNextSegmentDue }
+
   /// Takes the result of a preparation; nil if it failed.
   public mutating func adopt(_ segment: PreparedSegment<Directory>?) { log.adopt(segment) }
 

@@ -4,7 +4,9 @@ public import AionRaft
 public import AionWire
 
 /// Why a member cannot start or continue.
-public enum NodeFault: Error, Hashable, Sendable, CustomStringConvertible {
+///
+/// It is `indirect`, because a member checks for it, and so copies it, in every round.
+public indirect enum NodeFault: Error, Hashable, Sendable, CustomStringConvertible {
   /// A fault of the disk or of the files of the log.
   case log(LogFault)
   /// This release cannot decode a committed entry: a newer release wrote it, or there is a bug.

@@ -57,11 +57,13 @@ extension RaftCore {
   /// accepted, because a leader needs them to begin its term and to leave a joint configuration.
   private mutating func reserveQuota(_ size: ByteCount) throws(RaftRefusal) {
     let limit = options.maximumUncommittedSize
-    let present = updateLeader { leader -> ByteCount in leader.uncommittedSize } ?? .zero
-    if present > .zero, size > .zero, present.bytes > limit.bytes - size.bytes {
-      throw .busy(uncommitted: present, limit: limit)
+    let refusedAt = updateLeader { leader -> ByteCount? in
+      let present = leader.uncommittedSize
+      if present > .zero, size > .zero, present.bytes > limit.bytes - size.bytes { return present }
+      leader.uncommittedSize += size
+      return nil
     }
-    updateLeader { $0.uncommittedSize += size }
+    if case let present?? = refusedAt { throw .busy(uncommitted: present, limit: limit) }
   }
 
   mutating func releaseQuota(_ indices: Range<LogIndex>) {

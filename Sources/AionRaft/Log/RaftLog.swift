@@ -110,7 +110,7 @@ extension RaftLog {
 
   /// Whether there are committed entries to hand out. There are none while a snapshot is being
   /// installed, since the order of the two would be undefined.
-  var hasUnapplied: Bool { incoming == nil && !applyingIsPaused && applying < committed }
+  var hasUnapplied: Bool { applying < committed && !applyingIsPaused && incoming == nil }
 
   /// Returns committed entries to apply. The size limit includes earlier entries that are not yet
   /// applied. A single larger entry is still returned.
