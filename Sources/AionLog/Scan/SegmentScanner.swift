@@ -77,16 +77,33 @@ struct SegmentScanner<File: LogFile> {
 
 extension SegmentScanner {
   /// Reads the next record. Verifies it by itself and by the chain.
+  ///
+  /// A writer may be in the middle of an invalid record, and may finish it while it is judged. So
+  /// the last segment is damaged only if two readings in a row find the same damage.
   mutating func next() throws(LogFault) -> Record {
-    var failure: RecordFailure
-    do throws(RecordFailure) { return try read() } catch { failure = error }
-    // A writer may be in the middle of this record. Read it again before judging it.
-    window.refresh()
-    do throws(RecordFailure) { return try read() } catch { failure = error }
+    if let record = try? read() { return record }
+    var earlier: [LogFault] = []
+    while true {
+      window.refresh()
+      let failure: RecordFailure
+      do throws(RecordFailure) { return try read() } catch { failure = error }
+      do throws(LogFault) { return .torn(try judge(failure)) } catch {
+        // Another attempt at bytes that the disk has lost may take seconds.
+        if case .file = failure { throw error }
+        guard isLast, error != earlier.last, earlier.count < Self.verdictLimit else { throw error }
+        earlier.append(error)
+      }
+    }
+  }
+
+  /// Limits the readings of a record whose bytes keep changing.
+  private static var verdictLimit: Int { 8 }
+
+  private func judge(_ failure: RecordFailure) throws(LogFault) -> TornTail {
     switch failure {
     case .file(let error): throw LogFault(reading: name, at: offset, after: lastIntact, error)
     case .certain(let finding): throw damage(finding)
-    case .finding(let finding, let record): return .torn(try judge(finding, record))
+    case .finding(let finding, let record): return try judge(finding, record)
     }
   }
 
@@ -95,10 +112,14 @@ extension SegmentScanner {
   }
 
   private mutating func read() throws(RecordFailure) -> Record {
-    let start = try bytes(PayloadHeader.length)
+    var start = try bytes(PayloadHeader.length)
     if start.isEmpty { return .end }
     if seal != nil { return try readAfterSeal() }
-    if start.isAllZero, try isZeroToTheEnd(from: offset) { return .end }
+    if start.isAllZero {
+      if try isZeroToTheEnd(from: offset) { return .end }
+      // The window may have moved.
+      start = try bytes(PayloadHeader.length)
+    }
     return HeaderFrame.kind(of: start) == .seal
       ? .seal(try readSeal()) : .batch(try readBatch(start))
   }
