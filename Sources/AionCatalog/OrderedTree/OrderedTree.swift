@@ -16,9 +16,12 @@ package struct OrderedTree<Key: Comparable & Sendable, Value: Sendable>: Sendabl
   package var count: Int { root.count }
   package var isEmpty: Bool { root.count == 0 }
 
-  package subscript(key: Key) -> Value? { root.value(for: key) }
+  package subscript(key: Key) -> Value? { root.read(key) { $0 } }
 
-  package func contains(_ key: Key) -> Bool { root.value(for: key) != nil }
+  package func contains(_ key: Key) -> Bool { root.read(key) { _ in } != nil }
+
+  /// A part of the value under `key`. The value is not copied for it.
+  func read<Part>(_ key: Key, _ part: (Value) -> Part) -> Part? { root.read(key, part) }
 }
 
 extension OrderedTree {
@@ -58,14 +61,15 @@ extension OrderedTree.Node {
     isLeaf ? entries.count : children.reduce(0) { $0 + $1.count }
   }
 
-  func value(for key: Key) -> Value? {
+  func read<Part>(_ key: Key, _ part: (Value) -> Part) -> Part? {
     guard isLeaf else {
       // The child is read in place: copying it would cost two reference counts for each level.
-      return children.withUnsafeBufferPointer { $0[childIndex(for: key)].node.value(for: key) }
+      return children.withUnsafeBufferPointer { $0[childIndex(for: key)].node.read(key, part) }
     }
     let index = lowerBound(of: key)
-    guard index < entries.count, entries[index].key == key else { return nil }
-    return entries[index].value
+    return entries.withUnsafeBufferPointer {
+      index < $0.count && $0[index].key == key ? part($0[index].value) : nil
+    }
   }
 
   /// The number of entries of this leaf whose key is less than `key`.

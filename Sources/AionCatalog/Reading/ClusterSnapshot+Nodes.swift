@@ -11,7 +11,7 @@ extension ClusterSnapshot {
   public func liveNodes() -> [NodeDescriptor] { nodes().filter(\.isLive) }
 
   /// Whether the node is live. A node that is not registered counts as live.
-  public func isLive(_ node: NodeID) -> Bool { nodeRecords[node]?.record.isLive ?? true }
+  public func isLive(_ node: NodeID) -> Bool { nodeRecords.read(node) { $0.record.isLive } ?? true }
 
   /// The number of placements on the node, learners included.
   public func placementCount(on node: NodeID) -> Int { replicaCounts(on: node).total }
