@@ -74,6 +74,36 @@ struct HostilePeerTests {
     await endpoint.close()
   }
 
+  @Test("Nothing is kept of callers that reset their connections right after the hello")
+  func resets() async throws {
+    weak var kept: TestHost?
+    do {
+      let host = TestHost(1)
+      kept = host
+      let endpoint = try await Endpoint.start(for: host)
+      for _ in 0..<200 { try await sendHelloAndReset(to: endpoint) }
+      try await checkAlive(endpoint)
+      await endpoint.close()
+    }
+    // The conversation of a connection holds the host.
+    while kept != nil {
+      try Task.checkCancellation()
+      await Task.yield()
+    }
+  }
+
+  private func sendHelloAndReset(to endpoint: Endpoint) async throws {
+    let hello = Hello(
+      cluster: nil, caller: .client(name: "x", token: nil), frameLimit: ByteCount(1 << 20))
+    let channel = try await ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton)
+      .connect(host: endpoint.address.host, port: endpoint.address.port).get()
+    let socket = try #require(channel as? any SocketOptionProvider)
+    let linger: (isOn: CInt, seconds: CInt) = (1, 0)
+    try await socket.unsafeSetSocketOption(level: .socket, name: .so_linger, value: linger).get()
+    let frame = ByteBuffer(bytes: bytes(Frame(.hello, payload: hello.encoded())))
+    try await channel.writeAndFlush(frame).flatMap { channel.close() }.get()
+  }
+
   @Test("A silent caller is disconnected")
   func silent() async throws {
     let endpoint = try await Endpoint.start(for: TestHost(1)) {

@@ -72,7 +72,8 @@ final class HostConversation: Conversation {
     // Sent before the connection moves, since the other event loop may be blocked by a disk.
     let answer = Frame(.welcome, payload: welcome.encoded())
     _ = connection.outbox.send(answer, atOnce: true)
-    if relocate(connection, hello) { return }
+    // The write ends the connection if the caller has reset it.
+    if hasEnded || relocate(connection, hello) { return }
     connection.converse(next(after: hello, welcome, on: connection))
   }
 
