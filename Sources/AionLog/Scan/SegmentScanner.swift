@@ -96,7 +96,7 @@ extension SegmentScanner {
     }
   }
 
-  /// Limits the readings of a record whose bytes keep changing.
+  /// The maximum number of differing verdicts on one record. A writer may keep changing its bytes.
   private static var verdictLimit: Int { 8 }
 
   private func judge(_ failure: RecordFailure) throws(LogFault) -> TornTail {

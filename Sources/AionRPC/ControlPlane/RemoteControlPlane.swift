@@ -95,8 +95,14 @@ public final class RemoteControlPlane: ControlPlane, ClusterCatalog, TxnCoordina
 // MARK: - Proposing
 
 extension RemoteControlPlane {
+  /// The wall clock of this machine.
   public var now: WallTime { link.now }
 
+  /// Sends the batch to the leader, and repeats it until there is an answer or the time is over. It
+  /// applies at most once.
+  ///
+  /// - Throws: The refusal of the state machine. After `outcomeUnknown` and `cancelled` the write
+  ///   may have taken effect.
   public func propose(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
     guard let (call, stamp) = begin(batch) else { return try await write(batch) }
     await call.wait()

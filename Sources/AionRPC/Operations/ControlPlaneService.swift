@@ -66,10 +66,12 @@ public protocol ControlPlaneService: Sendable {
 }
 
 extension ControlPlaneService {
+  /// By default every write has a task.
   public func propose(
     _ batch: CommandBatch, done: @escaping @Sendable (Result<Applied, ClusterError>) -> Void
   ) -> Bool { false }
 
+  /// By default every read has a task.
   public func snapshot(
     for query: Query, _ freshness: Freshness,
     done: @escaping @Sendable (Result<ClusterSnapshot, ClusterError>) -> Void
