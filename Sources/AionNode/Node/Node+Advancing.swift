@@ -84,6 +84,7 @@ extension Node {
         return fail(error, effects: &effects)
       }
       applied = entry.index
+      kept.count(entry)
     }
     let before = raft.membership
     raft.applied(through: last.index)
@@ -96,7 +97,10 @@ extension Node {
     }
     answerMembershipChange(effects: &effects)
     // No other member needs these entries: a new one begins with a snapshot.
-    if raft.membership.hasOnly(raft.id) { raft.forgetApplied() }
+    if raft.membership.hasOnly(raft.id) { return raft.forgetApplied() }
+    if last.index == applied, kept.isMarkDue(limit: options.keptSize) {
+      forgetOldEntries(applied: last.position)
+    }
   }
 
   // Inlined, because the generic types would otherwise be looked up for each entry.

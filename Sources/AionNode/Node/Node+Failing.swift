@@ -60,12 +60,12 @@ extension Node {
     let start = known.start
     let first = start.position.index.next
     let end = min(failed ?? known.firstUnwritten, known.firstUnwritten, log.last.index.next)
-    let kept = known.entries(first..<max(first, end))
+    let written = known.entries(first..<max(first, end))
     unsavedHardState = nil
     do throws(RaftStartError) {
       raft = try RaftCore(
         id: raft.id, options: options.raft, seed: generator.next(), snapshot: known.snapshot,
-        origin: start, hardState: log.hardState, entries: kept,
+        origin: start, hardState: log.hardState, entries: written,
         isRecovering: log.group?.recovery != nil)
     } catch {
       return fail(.inconsistent(error), effects: &effects)

@@ -12,7 +12,8 @@ public struct NodeOptions: Hashable, Sendable {
   public var snapshotAfter: ByteCount
   /// The number of entries before the newest snapshot that stay in memory, for members that lag.
   public var keptEntries: Int
-  /// The size of these entries. Fewer are kept if they are large.
+  /// The size in memory of these entries, and of the applied ones after that snapshot. Older ones
+  /// are removed, except those after the snapshot that a leader's followers lack.
   public var keptSize = ByteCount.mebibytes(64)
   /// The size of the log entries in memory while a directory is opened. For a short time it can be
   /// twice as much.

@@ -40,10 +40,10 @@ extension Node {
     let before = log.snapshotIndex
     raft.snapshotTaken(metadata)
     let oldest = LogIndex(index.rawValue - min(index.rawValue, keptEntries))
-    let kept = raft.newestEntries(through: index, after: oldest, within: options.keptSize)
+    let unkept = raft.newestEntries(through: index, after: oldest, within: options.keptSize)
     // A follower that is receiving an older snapshot continues from these entries, and needs no
     // second snapshot.
-    raft.compact(through: min(kept, raft.oldestSnapshotOnItsWay ?? kept))
+    raft.compact(through: min(unkept, raft.oldestSnapshotOnItsWay ?? unkept))
     do throws(LogFault) {
       try log.noteSnapshot(at: index, keeping: pinnedSnapshots)
       try log.removeSegments(below: before.next)
@@ -51,6 +51,15 @@ extension Node {
       // Files that could not be deleted only take space. The next snapshot tries again.
       effects.warnings.append(error)
     }
+  }
+
+  /// Removes applied entries from memory, except the newest `keptSize`. A leader also keeps those
+  /// that a member lacks, until the next snapshot.
+  mutating func forgetOldEntries(applied position: LogPosition) {
+    kept.mark(SnapshotMetadata(position: position, membership: raft.membership))
+    let unneeded = max(raft.storedByAll ?? position.index, raft.firstIndex.previous)
+    guard let start = kept.takeMark(through: unneeded, limit: options.keptSize) else { return }
+    raft.forget(through: start)
   }
 
   private var keptEntries: UInt64 { UInt64(max(0, options.keptEntries)) }

@@ -24,13 +24,23 @@ extension RaftCore {
   /// Removes the applied entries from memory, also those that no snapshot covers. A follower that
   /// lacks one of them then needs a new snapshot.
   package mutating func forgetApplied() {
-    guard log.applied >= log.first, let term = log.entries.term(at: log.applied) else { return }
-    if log.applied > snapshot.position.index {
-      let position = LogPosition(term: term, index: log.applied)
-      origin = SnapshotMetadata(position: position, membership: membership)
-    }
-    log.compact(through: log.applied)
+    guard let term = log.entries.term(at: log.applied) else { return }
+    let position = LogPosition(term: term, index: log.applied)
+    forget(through: SnapshotMetadata(position: position, membership: membership))
   }
+
+  /// The same for the entries up to an applied one. Does nothing if that is not in memory.
+  ///
+  /// - Parameter start: The position of that entry, and the membership there.
+  package mutating func forget(through start: SnapshotMetadata) {
+    let index = start.position.index
+    guard index >= log.first, index <= log.applied else { return }
+    if index > snapshot.position.index { origin = start }
+    log.compact(through: index)
+  }
+
+  /// On a leader, the last entry that all members have acknowledged, learners included.
+  package var storedByAll: LogIndex? { leaderState?.progress.lazy.map(\.match).min() }
 
   /// On a leader, the oldest snapshot that was sent to a follower and is not yet acknowledged.
   /// Followers that have not been heard from since the last quorum check are ignored.

@@ -29,8 +29,8 @@ public struct RaftCore: Hashable, Sendable {
 
   /// The newest snapshot that may be sent to a follower that needs one.
   public internal(set) var snapshot: SnapshotMetadata
-  /// The position that this member was started at, or of `forgetApplied`, while it is later than
-  /// the newest snapshot. Entries up to it are applied and not in memory.
+  /// The position that this member was started at, or of `forget(through:)`, while it is later
+  /// than the newest snapshot. Entries up to it are applied and not in memory.
   var origin: SnapshotMetadata?
 
   // Parts of the next output
