@@ -8,13 +8,14 @@ struct RecordChain {
   private(set) var value: UInt32
   /// The checksum of the file's first header. Every record repeats it.
   let tag: UInt32
-  private var previous: [UInt8]
+  /// The CRC-32C of the previous record's header.
+  private var previous: UInt32
 
   /// Begins the chain of a file whose first header is `segmentHeader` and that continues a file
   /// whose chain ended with `value`.
   init(segmentHeader: [UInt8], _ value: UInt32) {
     self.value = value
-    previous = segmentHeader
+    previous = segmentHeader.withUnsafeBytes { aion_crc32c(0, $0.baseAddress, $0.count) }
     tag = segmentHeader.withUnsafeBytes { $0.load(UInt32.self, at: 8) }
   }
 
@@ -22,20 +23,18 @@ struct RecordChain {
   /// that header.
   init(tag: UInt32) {
     value = 0
-    previous = []
+    previous = 0
     self.tag = tag
   }
 
   /// The chain value to store in the header before `frame`.
   func value(for frame: UnsafeRawBufferPointer) -> UInt32 {
-    let first = previous.withUnsafeBytes { aion_crc32c(0, $0.baseAddress, $0.count) }
-    return aion_crc32c(first, frame.baseAddress, frame.count)
+    aion_crc32c(previous, frame.baseAddress, frame.count)
   }
 
   /// Advances to `record`, which begins with its header and has the chain value `value`.
   mutating func advance(to record: UnsafeRawBufferPointer, _ value: UInt32) {
     self.value = value
-    previous.removeAll(keepingCapacity: true)
-    previous.append(contentsOf: record.prefix(PayloadHeader.length))
+    previous = aion_crc32c(0, record.baseAddress, min(record.count, PayloadHeader.length))
   }
 }
