@@ -106,11 +106,14 @@ extension RaftLog {
     return incoming
   }
 
-  var hasIncomingToHandOut: Bool { incoming != nil && !incomingIsHandedOut }
+  var hasIncomingToHandOut: Bool { hasIncoming && !incomingIsHandedOut }
+
+  /// Comparing `incoming` with nil would copy it.
+  private var hasIncoming: Bool { if case .none = incoming { false } else { true } }
 
   /// Whether there are committed entries to hand out. There are none while a snapshot is being
   /// installed, since the order of the two would be undefined.
-  var hasUnapplied: Bool { applying < committed && !applyingIsPaused && incoming == nil }
+  var hasUnapplied: Bool { applying < committed && !applyingIsPaused && !hasIncoming }
 
   /// Returns committed entries to apply. The size limit includes earlier entries that are not yet
   /// applied. A single larger entry is still returned.
