@@ -37,8 +37,7 @@ extension OrderedTree.Node {
     guard isLeaf else { return updateChild(value, forKey: key, replaced: &replaced) }
     let index = lowerBound(of: key)
     if index < entries.count, entries[index].key == key {
-      replaced = entries[index].value
-      entries[index].value = value
+      replaced = exchange(&entries[index].value, with: value)
       return nil
     }
     entries.insert(OrderedTree.Entry(key: key, value: value), at: index)
