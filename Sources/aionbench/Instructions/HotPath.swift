@@ -9,6 +9,8 @@ enum HotPath: String, CaseIterable, ExpressibleByArgument {
   /// Writes of 64 concurrent tasks.
   case write64 = "write-64"
   case write1024 = "write-1024"
+  /// Encodes, decodes and applies the writes of a client's session, without a log.
+  case applySession = "apply-session"
   /// Finds the shard of a key, and its leader.
   case resolve
   /// Opens a directory whose snapshot has this number of shards.
@@ -25,7 +27,7 @@ enum HotPath: String, CaseIterable, ExpressibleByArgument {
     case .writeAlone: (1_000, 5_000)
     case .write64: (64 * 50, 64 * 250)
     case .write1024: (1_024 * 5, 1_024 * 25)
-    case .resolve: (10_000, 50_000)
+    case .applySession, .resolve: (10_000, 50_000)
     case .openShards, .openEntries: (10_000, 50_000)
     }
   }
@@ -35,7 +37,7 @@ enum HotPath: String, CaseIterable, ExpressibleByArgument {
     switch self {
     case .openShards: try await RecoverWorkload.fill(path, shards: count, entries: 0)
     case .openEntries: try await RecoverWorkload.fill(path, shards: 1_000, entries: count)
-    case .writeAlone, .write64, .write1024, .resolve: break
+    case .writeAlone, .write64, .write1024, .applySession, .resolve: break
     }
   }
 
@@ -46,6 +48,7 @@ enum HotPath: String, CaseIterable, ExpressibleByArgument {
     case .writeAlone: try await write(count, by: .threads(1), to: plane)
     case .write64: try await write(count, by: .tasks(64), to: plane)
     case .write1024: try await write(count, by: .tasks(1_024), to: plane)
+    case .applySession: try applyInSession(count)
     case .resolve: try await resolve(count, in: plane)
     case .openShards, .openEntries: break
     }
@@ -59,6 +62,23 @@ enum HotPath: String, CaseIterable, ExpressibleByArgument {
     let each = count / writers.count
     let written = try await writers.write(to: shards, of: plane) { $0 < each }
     guard written == count else { throw BenchmarkFailure("\(written) of \(count) writes") }
+  }
+
+  /// The session has 16 writes in flight, beside 63 other sessions.
+  private func applyInSession(_ count: Int) throws {
+    var state = ClusterState()
+    state.apply(CommandBatch(Array(repeating: .openSession, count: 64)), at: 1)
+    let record = BenchmarkRecord()
+    for number in 1...UInt64(count) {
+      var batch = record.nextChange()
+      batch.stamp = SessionStamp(
+        session: 1, sequence: SequenceNumber(number),
+        answeredBelow: SequenceNumber(max(number, 16) - 15))
+      let decoded = try CommandBatch(decoding: batch.encoded())
+      guard try state.apply(decoded, at: LogIndex(number + 1)).get().hasChanges else {
+        throw BenchmarkFailure("a write changed nothing")
+      }
+    }
   }
 
   private func resolve(_ count: Int, in plane: DurableControlPlane) async throws {
