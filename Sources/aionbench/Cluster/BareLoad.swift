@@ -17,6 +17,8 @@ struct BareLoad {
   /// - Throws: `BenchmarkFailure` if an answer was no success.
   func run() throws -> [UInt32] {
     let share = clients.tasks / clients.connections
+    let room = UnsafeMutableRawBufferPointer.allocate(byteCount: 16 << 10, alignment: 16)
+    defer { room.deallocate() }
     var connections: [BareConnection] = []
     defer { for connection in connections { connection.close() } }
     var readiness = Readiness()
@@ -26,7 +28,8 @@ struct BareLoad {
       let requests = (0..<2 * share).map { _ in
         Request(operation().encoded(), timeout: .seconds(60)).encoded()
       }
-      let connection = try BareConnection(to: port, tls: BareTLS(security), requests: requests)
+      let connection = try BareConnection(
+        to: port, tls: BareTLS(security), requests: requests, room: room)
       connections.append(connection)
       try readiness.watch(connection.descriptor, as: place)
     }
@@ -52,13 +55,16 @@ private final class BareConnection {
   private static let limit = ByteCount.mebibytes(1)
   private var decoder = FrameDecoder(limit: limit)
   private var encoder = FrameEncoder()
-  private var room = [UInt8](repeating: 0, count: 16 << 10)
+  /// For reading. All connections share it, so it stays in the processor's cache.
+  private let room: UnsafeMutableRawBufferPointer
   private var last: ExchangeID = 0
   /// Oldest first; answers come mostly in the order of requests.
   private var underWay: [(exchange: ExchangeID, begun: ContinuousClock.Instant)] = []
 
   /// Connects, and waits until the server accepts the client.
-  init(to port: Int, tls: BareTLS?, requests: [[UInt8]]) throws {
+  init(
+    to port: Int, tls: BareTLS?, requests: [[UInt8]], room: UnsafeMutableRawBufferPointer
+  ) throws {
     guard let descriptor = LoopbackSocket.open(), LoopbackSocket.connect(descriptor, to: port)
     else { throw BenchmarkFailure("aiond takes no connection") }
     // Otherwise each handshake waits 40 ms, and the first connections time out before the last.
@@ -66,6 +72,7 @@ private final class BareConnection {
     self.descriptor = descriptor
     self.tls = tls
     self.requests = requests
+    self.room = room
     let hello = Hello(
       cluster: nil, caller: .client(name: "bare", token: nil), frameLimit: Self.limit)
     encoder.add(Frame(.hello, payload: hello.encoded()))
@@ -138,11 +145,10 @@ private final class BareConnection {
   }
 
   private func fill() throws {
-    let count = Foundation.read(descriptor, &room, room.count)
+    let count = Foundation.read(descriptor, room.baseAddress, room.count)
     guard count > 0 else { throw BenchmarkFailure("aiond ended a connection") }
-    try room[..<count].withUnsafeBytes { bytes in
-      guard let tls else { return decoder.add(bytes) }
-      try tls.decrypt(bytes) { decoder.add($0) }
-    }
+    let bytes = UnsafeRawBufferPointer(rebasing: room[..<count])
+    guard let tls else { return decoder.add(bytes) }
+    try tls.decrypt(bytes) { decoder.add($0) }
   }
 }
