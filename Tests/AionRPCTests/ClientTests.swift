@@ -116,27 +116,16 @@ struct ClientTests {
   func released() async throws {
     let endpoint = try await Endpoint.start(for: TestHost(1))
     _ = try await connect(to: endpoint).call(Request([1], timeout: .seconds(3_600)))
-    while endpoint.meters.openConnections > 0 {
-      try Task.checkCancellation()
-      await Task.yield()
-    }
+    try await until { endpoint.meters.openConnections == 0 }
     await endpoint.close()
   }
 
   @Test("A server keeps nothing of a connection that has ended")
   func serverReleases() async throws {
-    weak var kept: TestHost?
-    do {
-      let host = TestHost(1)
-      kept = host
+    try await untilReleased { host in
       let endpoint = try await Endpoint.start(for: host)
       _ = try await connect(to: endpoint).call(Request([1], timeout: Self.timeout))
       await endpoint.close()
-    }
-    // The conversation of a connection holds the host.
-    while kept != nil {
-      try Task.checkCancellation()
-      await Task.yield()
     }
   }
 

@@ -14,13 +14,9 @@ struct HostilePeerTests {
     try await channel.closeFuture.get()
   }
 
-  /// An endpoint counts a fault only after it has closed the connection. One that never does fails
-  /// the test by its time limit.
+  /// An endpoint counts a fault only after it has closed the connection.
   private func faults(of endpoint: Endpoint, atLeast count: Int) async throws -> Int {
-    while endpoint.meters.faults.value < count {
-      try Task.checkCancellation()
-      await Task.yield()
-    }
+    try await until { endpoint.meters.faults.value >= count }
     return Int(endpoint.meters.faults.value)
   }
 
@@ -76,19 +72,11 @@ struct HostilePeerTests {
 
   @Test("Nothing is kept of callers that reset their connections right after the hello")
   func resets() async throws {
-    weak var kept: TestHost?
-    do {
-      let host = TestHost(1)
-      kept = host
+    try await untilReleased { host in
       let endpoint = try await Endpoint.start(for: host)
       for _ in 0..<200 { try await sendHelloAndReset(to: endpoint) }
       try await checkAlive(endpoint)
       await endpoint.close()
-    }
-    // The conversation of a connection holds the host.
-    while kept != nil {
-      try Task.checkCancellation()
-      await Task.yield()
     }
   }
 

@@ -10,7 +10,7 @@ struct PeerTests {
     let (left, right) = (TestHost(1), TestHost(2))
     let (from, to) = (try await Endpoint.start(for: left), try await Endpoint.start(for: right))
     from.connect(to: 2, at: to.address)
-    await from.untilConnected(to: 2)
+    try await from.untilConnected(to: 2)
     let envelopes = (0..<1_000).map { [UInt8($0 & 0xFF), UInt8($0 >> 8)] }
     for envelope in envelopes { from.send(envelope, to: 2) }
     let heard = await right.next(1_000)
@@ -31,12 +31,12 @@ struct PeerTests {
     let first = try await Endpoint.start(for: TestHost(2))
     let address = first.address
     from.connect(to: 2, at: address)
-    await from.untilConnected(to: 2)
+    try await from.untilConnected(to: 2)
     #expect(from.meters.failedSessions.value == 0 && from.meters.reconnects.value == 0)
     await first.close()
-    while from.meters.failedSessions.value == 0 { await Task.yield() }
+    try await until { from.meters.failedSessions.value > 0 }
     let second = try await Endpoint.start(for: TestHost(2)) { $0.address = address }
-    while from.meters.reconnects.value == 0 { await Task.yield() }
+    try await until { from.meters.reconnects.value > 0 }
     await from.close()
     await second.close()
     let (begun, made) = (from.meters.startedSessions.value, from.meters.succeededSessions.value)
@@ -48,7 +48,7 @@ struct PeerTests {
     let from = try await Endpoint.start(for: TestHost(1, cluster: 7))
     let to = try await Endpoint.start(for: TestHost(2, cluster: 8))
     from.connect(to: 2, at: to.address)
-    #expect(await from.untilRefused(by: 2) == .refused(.cluster(asked: 7, found: 8)))
+    #expect(try await from.untilRefused(by: 2) == .refused(.cluster(asked: 7, found: 8)))
     #expect(to.meters.refusedHellos.value >= 1)
     await from.close()
     await to.close()
@@ -60,7 +60,8 @@ struct PeerTests {
     let to = try await Endpoint.start(for: TestHost(2))
     from.connect(to: 3, at: to.address)
     #expect(
-      await from.untilRefused(by: 3) == .refused(.addressee(asked: .replica(3), found: .replica(2)))
+      try await from.untilRefused(by: 3)
+        == .refused(.addressee(asked: .replica(3), found: .replica(2)))
     )
     await from.close()
     await to.close()
@@ -83,7 +84,7 @@ struct PeerTests {
     let from = try await Endpoint.start(for: TestHost(1)) { $0.limits.peerOutbox = 1_000 }
     let to = try await Endpoint.start(for: TestHost(2))
     from.connect(to: 2, at: to.address)
-    await from.untilConnected(to: 2)
+    try await from.untilConnected(to: 2)
     from.send(Array(repeating: 0, count: 2_000), to: 2)
     #expect(from.meters.droppedEnvelopes.value == 1)
     #expect(from.meters.sentEnvelopes.value == 0)
@@ -99,7 +100,7 @@ struct PeerTests {
     let to = try await Endpoint.start(for: host)
     from.connect(to: 2, at: to.address)
     // One connection for messages, and one for snapshots.
-    while from.meters.succeededSessions.value < 2 { await Task.yield() }
+    try await until { from.meters.succeededSessions.value >= 2 }
     let chunk = [UInt8](repeating: 7, count: 5_000)
     for _ in 0..<2 { from.send(chunk, to: 2, over: .snapshots) }
     from.send([1], to: 2)
@@ -118,10 +119,10 @@ struct PeerTests {
     let address = first.address
     await first.close()
     from.connect(to: 2, at: address)
-    _ = await from.untilRefused(by: 2)
+    _ = try await from.untilRefused(by: 2)
     let second = try await Endpoint.start(for: TestHost(2)) { $0.address = address }
     from.connectNow(to: 2)
-    await from.untilConnected(to: 2)
+    try await from.untilConnected(to: 2)
     await from.close()
     await second.close()
   }
@@ -136,9 +137,9 @@ struct PeerTests {
       try await Endpoint.start(for: TestHost(1)) { $0.process = 1 }
     )
     old.connect(to: 2, at: to.address)
-    await old.untilConnected(to: 2)
+    try await old.untilConnected(to: 2)
     new.connect(to: 2, at: to.address)
-    await new.untilConnected(to: 2)
+    try await new.untilConnected(to: 2)
     await old.close()
     for number in 0..<100 as Range<UInt8> {
       new.send([number], to: 2)
@@ -157,12 +158,12 @@ struct PeerTests {
     let first = try await Endpoint.start(for: TestHost(2))
     let address = first.address
     from.connect(to: 2, at: address)
-    await from.untilConnected(to: 2)
+    try await from.untilConnected(to: 2)
     await first.close()
-    _ = await from.untilRefused(by: 2)
+    _ = try await from.untilRefused(by: 2)
     let again = TestHost(2)
     let second = try await Endpoint.start(for: again) { $0.address = address }
-    await from.untilConnected(to: 2)
+    try await from.untilConnected(to: 2)
     from.send([42], to: 2)
     #expect(await again.next(1).map(\.envelope) == [[42]])
     await from.close()

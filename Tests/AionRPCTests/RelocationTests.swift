@@ -40,7 +40,7 @@ struct RelocationTests {
     let to = try await start(host, noting: places)
     let from = try await Endpoint.start(for: TestHost(1))
     from.connect(to: 2, at: to.address)
-    await from.untilConnected(to: 2)
+    try await from.untilConnected(to: 2)
     let envelopes = (0..<100 as Range<UInt8>).map { [$0] }
     for envelope in envelopes { from.send(envelope, to: 2) }
     #expect(await host.next(100).map(\.envelope) == envelopes)
@@ -70,15 +70,15 @@ struct RelocationTests {
     let to = try await start(host, noting: places)
     let from = try await Endpoint.start(for: TestHost(1))
     from.connect(to: 2, at: to.address)
-    await from.untilConnected(to: 2)
+    try await from.untilConnected(to: 2)
     from.send([1], to: 2)
     _ = await host.next(1)
     #expect(places.all == [true])
     // The connection for snapshots may come later.
-    while to.meters.acceptedConnections.value < 2 { await Task.yield() }
+    try await until { to.meters.acceptedConnections.value >= 2 }
     #expect(to.meters.acceptedConnections.value == 2 && to.meters.openConnections == 2)
     await from.close()
-    while to.meters.openConnections > 0 { await Task.yield() }
+    try await until { to.meters.openConnections == 0 }
     #expect(host.losses == [1])
     #expect(to.meters.endedConnections.value == 2 && to.meters.refusedHellos.value == 0)
     await to.close()
@@ -93,7 +93,7 @@ struct RelocationTests {
     let own = try authority.replica("node-1")
     let from = try await Endpoint.start(for: TestHost(1)) { $0.security = own }
     from.connect(to: 2, at: to.address)
-    await from.untilConnected(to: 2)
+    try await from.untilConnected(to: 2)
     from.send([1], to: 2)
     #expect(await host.next(1).map(\.envelope) == [[1]])
     #expect(places.all == [false])
@@ -110,7 +110,7 @@ struct RelocationTests {
     let listener = TestHost(2)
     let to = try await Endpoint.start(for: listener)
     from.connect(to: 2, at: to.address)
-    await from.untilConnected(to: 2)
+    try await from.untilConnected(to: 2)
     let arrived = DispatchSemaphore(value: 0)
     listener.listens = { arrived.signal() }
     // The loop is blocked until the other side has received it.
@@ -132,7 +132,7 @@ struct RelocationTests {
     let goOn = DispatchSemaphore(value: 0)
     loop.execute { goOn.wait() }
     from.connect(to: 2, at: to.address)
-    await from.untilConnected(to: 2)
+    try await from.untilConnected(to: 2)
     from.send([1], to: 2)
     goOn.signal()
     #expect(await host.next(1).map(\.envelope) == [[1]])

@@ -16,12 +16,12 @@ struct TwinTests {
     let to = try await Endpoint.start(for: host) { $0.limits.helloTime = Self.hour }
     let first = try await Endpoint.start(for: TestHost(1, address: "ha:1"))
     first.connect(to: 2, at: to.address)
-    await first.untilConnected(to: 2)
+    try await first.untilConnected(to: 2)
     let second = try await Endpoint.start(for: TestHost(1, address: "hb:1")) {
       ($0.limits.helloTime, $0.limits.redialPauses) = (Self.hour, Self.hour...Self.hour)
     }
     second.connect(to: 2, at: to.address)
-    #expect(await second.untilRefused(by: 2) == .refused(.sameReplica(1)))
+    #expect(try await second.untilRefused(by: 2) == .refused(.sameReplica(1)))
     let twins = ReplicaTwins(replica: 1, address: "ha:1", refused: "hb:1")
     #expect(!host.twins.isEmpty && host.twins.allSatisfy { $0 == twins }, "\(host.twins)")
     first.send([7], to: 2)
@@ -30,9 +30,9 @@ struct TwinTests {
 
     // After the first process has ended, the second one may be the member.
     await first.close()
-    while host.losses.isEmpty { await Task.yield() }
+    try await until { !host.losses.isEmpty }
     second.connectNow(to: 2)
-    await second.untilConnected(to: 2)
+    try await second.untilConnected(to: 2)
     await second.close()
     await to.close()
   }
@@ -46,7 +46,7 @@ struct TwinTests {
       try await Endpoint.start(for: TestHost(1, address: "hb:1")),
     ]
     for endpoint in both { endpoint.connect(to: 2, at: to.address) }
-    while host.twins.isEmpty { await Task.yield() }
+    try await until { !host.twins.isEmpty }
     #expect(host.twins.first.map { [$0.address, $0.refused].sorted() } == ["ha:1", "hb:1"])
     for endpoint in both { await endpoint.close() }
     await to.close()
@@ -72,14 +72,14 @@ struct TwinTests {
       return channel
     }
     var dead = try await call()
-    while host.peers.isEmpty {
+    try await until {
       // The hello came too late on a busy machine.
-      if !dead.isActive { dead = try await call() }
-      await Task.yield()
+      if host.peers.isEmpty, !dead.isActive { dead = try await call() }
+      return !host.peers.isEmpty
     }
     let again = try await Endpoint.start(for: TestHost(1, address: "ha:1"))
     again.connect(to: 2, at: to.address)
-    await again.untilConnected(to: 2)
+    try await again.untilConnected(to: 2)
     #expect(host.twins.isEmpty)
     await again.close()
     // The host has given up the connection.

@@ -77,7 +77,7 @@ struct RenewalTests {
     let first = try await ClientConnection.open(to: endpoint.address, as: "x", security: anna)
     let second = try await ClientConnection.open(to: endpoint.address, as: "x", security: bert)
     try endpoint.renew(server, try revoking(anna))
-    while first.isOpen { await Task.yield() }
+    try await until { !first.isOpen }
     try await call(second)
     let end = await #expect(throws: ConnectionEnd.self) {
       _ = try await ClientConnection.open(to: endpoint.address, as: "x", security: anna)
@@ -97,17 +97,17 @@ struct RenewalTests {
     let own = try authority.replica("node-1")
     let (from, to) = (try await start(TestHost(1), own), try await start(TestHost(2), server))
     from.connect(to: 2, at: to.address)
-    await from.untilConnected(to: 2)
+    try await from.untilConnected(to: 2)
     try from.renew(own, try revoking(server))
-    guard case .tls(let text) = await from.untilNot(connectedTo: 2) else {
+    guard case .tls(let text) = try await from.untilNot(connectedTo: 2) else {
       Issue.record("\(from.standings)")
       return
     }
     #expect(text.contains("replica node-2") && text.contains("was revoked"), "\(text)")
     try from.renew(own, policy)
-    await from.untilConnected(to: 2)
+    try await from.untilConnected(to: 2)
     try to.renew(server, try revoking(own))
-    guard case .refused(.unauthenticated) = await from.untilNot(connectedTo: 2) else {
+    guard case .refused(.unauthenticated) = try await from.untilNot(connectedTo: 2) else {
       Issue.record("\(from.standings)")
       return
     }
@@ -150,13 +150,14 @@ struct RenewalTests {
 extension Endpoint {
   /// Waits until there is no connection to a member because of the new certificates. That the
   /// earlier connection has ended is not enough.
-  fileprivate func untilNot(connectedTo peer: ReplicaID) async -> ConnectionEnd {
-    while true {
-      let standing = standings.first { $0.replica == peer }
-      if let standing, !standing.isConnected, let end = standing.lastEnd, end != .closed {
-        if case .network = end {} else { return end }
+  fileprivate func untilNot(connectedTo peer: ReplicaID) async throws -> ConnectionEnd {
+    try await until(found: {
+      guard let standing = standings.first(where: { $0.replica == peer }), !standing.isConnected
+      else { return nil }
+      switch standing.lastEnd {
+      case .closed, .network: return nil
+      default: return standing.lastEnd
       }
-      await Task.yield()
-    }
+    })
   }
 }

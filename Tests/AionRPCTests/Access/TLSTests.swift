@@ -47,7 +47,7 @@ struct TLSTests {
     let from = try await start(TestHost(1), authority.replica("node-1"))
     let to = try await start(right, server)
     from.connect(to: 2, at: to.address)
-    await from.untilConnected(to: 2)
+    try await from.untilConnected(to: 2)
     from.send([1, 2, 3], to: 2)
     #expect(await right.next(1).map(\.envelope) == [[1, 2, 3]])
     await from.close()
@@ -65,7 +65,7 @@ struct TLSTests {
     for (security, reason) in others {
       let from = try await start(TestHost(1), security)
       from.connect(to: 2, at: to.address)
-      guard case .refused(.unauthenticated(let text)) = await from.untilRefused(by: 2) else {
+      guard case .refused(.unauthenticated(let text)) = try await from.untilRefused(by: 2) else {
         Issue.record("let in: \(from.standings)")
         return
       }
@@ -87,7 +87,7 @@ struct TLSTests {
       let right = TestHost(2)
       let to = try await start(right, security)
       from.connect(to: 2, at: to.address)
-      guard case .tls(let text) = await from.untilRefused(by: 2) else {
+      guard case .tls(let text) = try await from.untilRefused(by: 2) else {
         Issue.record("connected: \(from.standings)")
         return
       }

@@ -61,7 +61,7 @@ struct NodeAgentTests {
     let agent = try await NodeAgent.start(configuration(hour), on: patientPlane(to: endpoint))
     shared.holdAnswers(true)
     async let status = agent.report()
-    await shared.untilHeard(2)
+    try await shared.untilHeard(2)
     // The heartbeat was sent before this, however late the task began.
     let heard = ContinuousClock.now
     let delay = Duration.milliseconds(50)
@@ -82,7 +82,7 @@ struct NodeAgentTests {
     await endpoints[1].close()
     let before = shared.heartbeats.count
     shared.lead(1)
-    await shared.untilHeard(before + 2)
+    try await shared.untilHeard(before + 2)
     #expect(agent.isLive)
     await agent.stop(.silence)
     await endpoints[0].close()
@@ -98,7 +98,7 @@ struct NodeAgentTests {
     #expect(try await agent.report().standing == .heldDown)
     #expect(!agent.isLive)
     shared.tellAgents(.live(for: .seconds(60)))
-    while !agent.isLive { await Task.yield() }
+    try await until { agent.isLive }
     shared.tellAgents(.superseded(rpcEndpoint: "b:1"))
     #expect(await agent.untilEnded() == .superseded(rpcEndpoint: "b:1"))
     #expect(!agent.isLive)
@@ -128,12 +128,12 @@ struct NodeAgentTests {
     let agent = try await NodeAgent.start(
       configuration(.seconds(1)), on: RemoteControlPlane(to: endpoint))
     shared.lead(nil)
-    while agent.isLive || agent.status.lastFailure == nil { await Task.yield() }
+    try await until { !agent.isLive && agent.status.lastFailure != nil }
     #expect(agent.status.failures > 0)
     // Long enough for the test to see it, however slow this machine is.
     shared.tellAgents(.live(for: hour))
     shared.lead(1)
-    while !agent.isLive { await Task.yield() }
+    try await until { agent.isLive }
     shared.lead(nil)
     #expect(await !agent.stop(.goodbye))
     await endpoint.close()
@@ -149,11 +149,11 @@ struct NodeAgentTests {
       kept = engine
       let agent = try await NodeAgent.start(
         configuration { engine.progress }, on: RemoteControlPlane(to: endpoint))
-      await shared.untilHeard(2)
+      try await shared.untilHeard(2)
       withExtendedLifetime(agent) {}
     }
     // An agent that still sent heartbeats would retain the engine.
-    while kept != nil { await Task.yield() }
+    try await until { kept == nil }
     await endpoint.close()
   }
 

@@ -133,7 +133,7 @@ struct CachedControlPlaneTests {
     }
     let plane = try await CachedControlPlane.start(remote)
     await endpoint.close()
-    while plane.activity.interruptions == 0 { await Task.yield() }
+    try await until { plane.activity.interruptions > 0 }
     let before = plane.staleness
     #expect(plane.staleness > before)
     plane.close()

@@ -144,9 +144,7 @@ struct RemoteControlPlaneTests {
     let plane = RemoteControlPlane(to: endpoints[0], endpoints[1])
     async let write = plane.begin(.local)
     async let version = plane.catalogVersion
-    while endpoints[0].meters.requests.value + endpoints[1].meters.requests.value < 6 {
-      await Task.yield()
-    }
+    try await until { endpoints[0].meters.requests.value + endpoints[1].meters.requests.value >= 6 }
     shared.lead(2)
     #expect(try await write == 1)
     #expect(try await version == 0)
@@ -295,7 +293,7 @@ struct RemoteControlPlaneTests {
     let plane = RemoteControlPlane(to: endpoint)
     for _ in 0..<earlierCalls { _ = try await plane.databases() }
     let task = Task { try await plane.reading(.local(atLeast: 1_000)).databases() }
-    while endpoint.meters.requests.value == earlierCalls { await Task.yield() }
+    try await until { endpoint.meters.requests.value != earlierCalls }
     task.cancel()
     await #expect(throws: ClusterError.cancelled) { try await task.value }
     await endpoint.close()

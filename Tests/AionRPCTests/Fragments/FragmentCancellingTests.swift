@@ -15,11 +15,11 @@ struct FragmentCancellingTests {
     let gate = Gate()
     let rig = try await rig(gate)
     let (one, other) = (rig.begin(1), rig.begin(2))
-    await gate.untilHeld(2)
+    try await gate.untilHeld(2)
     try await rig.executor.cancel(
       on: "node-a", query: rig.options().queryID, fragment: 1)
     #expect(await one.value == .failure(.cancelled))
-    await gate.untilCancelled(1)
+    try await gate.untilCancelled(1)
     gate.open()
     #expect(await other.value == .success([]))
     #expect(gate.cancelled == 1)
@@ -32,7 +32,7 @@ struct FragmentCancellingTests {
     let rig = try await rig(gate)
     let other = FragmentRig.executor(on: rig.plane)
     let task = rig.begin(1)
-    await gate.untilHeld(1)
+    try await gate.untilHeld(1)
     try await other.cancel(on: "node-a", query: rig.options().queryID, fragment: 1)
     #expect(await task.value == .failure(.cancelled))
     #expect(gate.cancelled == 1 && rig.server.activity.cancelled == 1)
@@ -57,10 +57,10 @@ struct FragmentCancellingTests {
     let gate = Gate()
     let rig = try await rig(gate)
     let task = rig.begin(1)
-    await gate.untilHeld(1)
+    try await gate.untilHeld(1)
     task.cancel()
     #expect(await task.value == .failure(.cancelled))
-    await gate.untilCancelled(1)
+    try await gate.untilCancelled(1)
     await rig.close()
   }
 
@@ -69,9 +69,9 @@ struct FragmentCancellingTests {
     let gate = Gate()
     let rig = try await rig(gate)
     let task = rig.begin(1)
-    await gate.untilHeld(1)
+    try await gate.untilHeld(1)
     rig.executor.close()
-    await gate.untilCancelled(1)
+    try await gate.untilCancelled(1)
     #expect(await task.value == .failure(.outcomeUnknown))
     await rig.close()
   }
@@ -89,7 +89,7 @@ struct FragmentCancellingTests {
     }
     let expected = ClusterError.fragmentTimedOut(label: "scan orders", after: timeout)
     #expect(outcome == .failure(expected))
-    await gate.untilCancelled(1)
+    try await gate.untilCancelled(1)
     await rig.close()
   }
 
@@ -109,7 +109,7 @@ struct FragmentCancellingTests {
     let channel = try await ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton)
       .connect(host: rig.server.address.host, port: rig.server.address.port).get()
     try await channel.writeAndFlush(buffer).get()
-    while rig.server.activity.cancelled == 0 { await Task.yield() }
+    try await until { rig.server.activity.cancelled > 0 }
     #expect(channel.isActive && rig.server.activity.running == 0)
     try await channel.close().get()
     await rig.close()
@@ -120,7 +120,7 @@ struct FragmentCancellingTests {
     let gate = Gate()
     let rig = try await rig(gate)
     let task = rig.begin(1)
-    await gate.untilHeld(1)
+    try await gate.untilHeld(1)
     await rig.server.close()
     #expect(gate.cancelled == 1)
     // The answer may have been on its way when the connection was closed.
@@ -136,7 +136,7 @@ struct FragmentCancellingTests {
       let gate = Gate()
       let rig = try await rig(gate)
       let kept = rig.begin(1)
-      await gate.untilHeld(1)
+      try await gate.untilHeld(1)
       let closing = Task { await rig.server.close(grace: .seconds(60)) }
       gate.open()
       await closing.value

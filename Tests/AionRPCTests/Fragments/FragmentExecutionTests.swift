@@ -141,7 +141,7 @@ struct FragmentExecutionTests {
       try await gate.pass()
     }
     let held = [rig.begin(1), rig.begin(2)]
-    await gate.untilHeld(2)
+    try await gate.untilHeld(2)
     #expect(rig.server.activity.running == 2)
     await #expect(throws: ClusterError.busy(.fragments(limit: 2))) { try await rig.execute(3) }
     gate.open()
@@ -160,7 +160,7 @@ struct FragmentExecutionTests {
       try await gate.pass()
     }
     let held = rig.begin(1)
-    await gate.untilHeld(1)
+    try await gate.untilHeld(1)
     #expect(rig.server.activity.planBytes == 3)
     await #expect(throws: ClusterError.busy(.fragmentBytes(limit: 5))) { try await rig.execute(2) }
     gate.open()
@@ -175,7 +175,7 @@ struct FragmentExecutionTests {
     let gate = Gate()
     let rig = try await FragmentRig { _, _ throws(ClusterError) in try await gate.pass() }
     let held = rig.begin(1)
-    await gate.untilHeld(1)
+    try await gate.untilHeld(1)
     let refusal = await #expect(throws: ClusterError.self) { try await rig.execute(1) }
     #expect(refusal?.sqlState == "42710")
     gate.open()

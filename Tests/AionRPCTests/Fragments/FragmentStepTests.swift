@@ -36,7 +36,7 @@ struct FragmentStepTests {
     let epoch = try await rig.plane.upsertNode(
       NodeDescriptor(id: "node-c", rpcEndpoint: "127.0.0.1:2"))
     let task = rig.begin()
-    await rig.catalog.untilAwaited()
+    try await rig.catalog.untilAwaited()
     #expect(rig.server.activity.begun == 0 && rig.server.activity.running == 1)
     rig.catalog.learn(rig.plane.snapshot())
     #expect(await task.value == .success([]))
@@ -53,7 +53,7 @@ struct FragmentStepTests {
     let rig = try await FragmentRig(limits: limits) { _, _ in }
     try await rig.plane.upsertNode(NodeDescriptor(id: "node-c", rpcEndpoint: "127.0.0.1:2"))
     let task = rig.begin()
-    await rig.catalog.untilAwaited()
+    try await rig.catalog.untilAwaited()
     rig.catalog.learn(rig.plane.snapshot())
     #expect(await task.value == .success([]))
     #expect(rig.catalog.waits.first == .seconds(3))
@@ -86,7 +86,7 @@ struct FragmentStepTests {
     try await rig.plane.upsertNode(NodeDescriptor(id: "node-c", rpcEndpoint: "127.0.0.1:2"))
     let other = FragmentRig.executor(on: rig.plane)
     let task = rig.begin()
-    await rig.catalog.untilAwaited()
+    try await rig.catalog.untilAwaited()
     try await other.cancel(on: "node-a", query: rig.options().queryID, fragment: 1)
     rig.catalog.learn(rig.plane.snapshot())
     #expect(await task.value == .failure(.cancelled))

@@ -32,7 +32,7 @@ struct NodeLinkTests {
     }
     let asked = rig.options()
     let task = Task { try await rig.executor.execute(on: "node-b", plan, options: asked) }
-    guard case .network = await rig.executor.failure(to: "node-b") else {
+    guard case .network = try await rig.executor.failure(to: "node-b") else {
       Issue.record("\(rig.executor.connections)")
       return
     }
@@ -85,7 +85,7 @@ struct NodeLinkTests {
     try await rig.plane.upsertNode(NodeDescriptor(id: "node-a", rpcEndpoint: "\(address)"))
     rig.catalog.learn(rig.plane.snapshot())
     let task = rig.begin()
-    _ = await rig.executor.failure(to: "node-a")
+    _ = try await rig.executor.failure(to: "node-a")
     let late = try await FragmentRig.serve("node-a", rig.catalog, at: address) { _, _ in }
     #expect(await task.value == .success([]))
     await late.close()
@@ -100,7 +100,7 @@ struct NodeLinkTests {
     let asked = rig.options()
     let task = Task { try await rig.executor.execute(on: "node-b", plan, options: asked) }
     #expect(
-      await rig.executor.failure(to: "node-b")
+      try await rig.executor.failure(to: "node-b")
         == .refused(.addressee(asked: .node("node-b"), found: .node("node-c"))))
     task.cancel()
     await #expect(throws: ClusterError.cancelled) { try await task.value }
@@ -115,7 +115,7 @@ struct NodeLinkTests {
     let endpoint = try await Endpoint.start(for: TestHost(1))
     endpoint.connect(to: 2, at: rig.server.address)
     #expect(
-      await endpoint.untilRefused(by: 2)
+      try await endpoint.untilRefused(by: 2)
         == .refused(.addressee(asked: .replica(2), found: .node("node-a"))))
     await #expect(
       throws: ConnectionEnd.refused(.addressee(asked: nil, found: .node("node-a")))
@@ -144,7 +144,7 @@ struct NodeLinkTests {
       let task = Task {
         try await rig.executor.execute(on: "node-a", plan, options: asked)
       }
-      await gate.untilHeld(1)
+      try await gate.untilHeld(1)
       rig.executor.close()
       await #expect(throws: expected) { try await task.value }
       await rig.close()
@@ -154,10 +154,7 @@ struct NodeLinkTests {
 
 extension FragmentExecutor {
   /// Waits until an attempt to connect to a node has failed.
-  fileprivate func failure(to node: NodeID) async -> ConnectionEnd {
-    while true {
-      if let end = connections.first(where: { $0.node == node })?.lastFailure { return end }
-      await Task.yield()
-    }
+  fileprivate func failure(to node: NodeID) async throws -> ConnectionEnd {
+    try await until(found: { connections.first { $0.node == node }?.lastFailure })
   }
 }

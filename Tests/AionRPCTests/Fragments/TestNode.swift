@@ -2,6 +2,7 @@ import AionCatalog
 import AionModel
 import AionRPC
 import Synchronization
+import Testing
 
 /// A node's view of the catalog, which the test sets.
 final class TestCatalog: CatalogView {
@@ -32,7 +33,7 @@ final class TestCatalog: CatalogView {
   func cutOff() { state.withLock { $0.isCutOff = true } }
 
   /// Waits until a call waits.
-  func untilAwaited() async { while waits.isEmpty { await Task.yield() } }
+  func untilAwaited() async throws { try await until { !waits.isEmpty } }
 
   func waitFor(_ index: LogIndex, within timeout: Duration?) async throws(ClusterError) {
     while snapshot().applied < index {
@@ -112,12 +113,12 @@ final class Gate: Sendable {
   }
 
   /// Waits until `count` fragments have been held.
-  func untilHeld(_ count: Int) async {
-    while held < count { await Task.yield() }
+  func untilHeld(_ count: Int) async throws {
+    try await until { held >= count }
   }
 
   /// Waits until `count` fragments have been cancelled.
-  func untilCancelled(_ count: Int) async { while cancelled < count { await Task.yield() } }
+  func untilCancelled(_ count: Int) async throws { try await until { cancelled >= count } }
 }
 
 /// A node that executes fragments, the catalog, and a client that sends fragments.

@@ -2,6 +2,7 @@ import AionCatalog
 import AionModel
 import AionRPC
 import Synchronization
+import Testing
 
 /// One state that several endpoints serve, of which one is the leader. Clients see a group, but
 /// there is no Raft behind it.
@@ -111,8 +112,8 @@ final class SharedPlane: Sendable {
   fileprivate var holdsAnswers: Bool { contents.withLock { $0.holdsAnswers } }
 
   /// Waits until the leader has received `count` heartbeats.
-  func untilHeard(_ count: Int) async {
-    while heartbeats.count < count { await Task.yield() }
+  func untilHeard(_ count: Int) async throws {
+    try await until { heartbeats.count >= count }
   }
 
   fileprivate func hear(_ heartbeat: Heartbeat) -> HeartbeatAnswer {

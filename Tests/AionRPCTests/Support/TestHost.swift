@@ -1,6 +1,7 @@
 import AionModel
 import AionRPC
 import Synchronization
+import Testing
 
 /// A process that records messages, and answers requests as the test specifies.
 final class TestHost: Host {
@@ -112,17 +113,12 @@ extension Endpoint {
   }
 
   /// Waits until there is a connection to `peer`.
-  func untilConnected(to peer: ReplicaID) async {
-    while !standings.contains(where: { $0.replica == peer && $0.isConnected }) {
-      await Task.yield()
-    }
+  func untilConnected(to peer: ReplicaID) async throws {
+    try await until { standings.contains { $0.replica == peer && $0.isConnected } }
   }
 
   /// Waits until a connection to `peer` was tried and failed, and says why.
-  func untilRefused(by peer: ReplicaID) async -> ConnectionEnd {
-    while true {
-      if let end = standings.first(where: { $0.replica == peer })?.lastEnd { return end }
-      await Task.yield()
-    }
+  func untilRefused(by peer: ReplicaID) async throws -> ConnectionEnd {
+    try await until(found: { standings.first { $0.replica == peer }?.lastEnd })
   }
 }
