@@ -13,7 +13,7 @@ public struct NodeOptions: Hashable, Sendable {
   /// The number of entries before the newest snapshot that stay in memory, for members that lag.
   public var keptEntries: Int
   /// The size in memory of these entries, and of the applied ones after that snapshot. Older ones
-  /// are removed, except those after the snapshot that a leader's followers lack.
+  /// are removed, unless this member leads and a follower that answers lacks them.
   public var keptSize = ByteCount.mebibytes(64)
   /// The size of the log entries in memory while a directory is opened. For a short time it can be
   /// twice as much.

@@ -10,6 +10,8 @@ struct KeptEntries {
     var start: SnapshotMetadata
     /// The value of `total` at this position.
     var total: ByteCount
+    /// The last entry that no active member lacked at that time.
+    var stored: LogIndex
   }
 
   /// The marks within the limit. With more of them, fewer entries are freed at a time.
@@ -29,13 +31,19 @@ struct KeptEntries {
   }
 
   /// Adds a mark at the entry that was counted last.
-  mutating func mark(_ start: SnapshotMetadata) { marks.append(Mark(start: start, total: total)) }
+  mutating func mark(_ start: SnapshotMetadata, stored: LogIndex) {
+    marks.append(Mark(start: start, total: total, stored: stored))
+  }
 
-  /// Removes the marks up to `index` after which at least `limit` was applied.
+  /// Removes the marks after which at least `limit` was applied, unless a member needs entries
+  /// before them. A member counts if it was active at any mark within the limit.
   ///
-  /// - Returns: The newest of them.
-  mutating func takeMark(through index: LogIndex, limit: ByteCount) -> SnapshotMetadata? {
-    let due = marks.prefix { $0.start.position.index <= index && total - $0.total >= limit }
+  /// - Parameter first: The oldest entry in memory.
+  /// - Returns: The newest of the removed marks.
+  mutating func takeMark(limit: ByteCount, first: LogIndex) -> SnapshotMetadata? {
+    let old = marks.dropLast().prefix { total - $0.total >= limit }
+    let stored = marks[old.count...].lazy.map(\.stored).min() ?? .zero
+    let due = old.prefix { $0.start.position.index <= max(stored, first.previous) }
     marks.removeFirst(due.count)
     return due.last?.start
   }

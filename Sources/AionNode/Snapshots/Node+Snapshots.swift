@@ -54,11 +54,12 @@ extension Node {
   }
 
   /// Removes applied entries from memory, except the newest `keptSize`. A leader also keeps those
-  /// that a member lacks, until the next snapshot.
+  /// that a member lacks, while that member answers.
   mutating func forgetOldEntries(applied position: LogPosition) {
-    kept.mark(SnapshotMetadata(position: position, membership: raft.membership))
-    let unneeded = max(raft.storedByAll ?? position.index, raft.firstIndex.previous)
-    guard let start = kept.takeMark(through: unneeded, limit: options.keptSize) else { return }
+    kept.mark(
+      SnapshotMetadata(position: position, membership: raft.membership),
+      stored: raft.storedByActive ?? position.index)
+    guard let start = kept.takeMark(limit: options.keptSize, first: raft.firstIndex) else { return }
     raft.forget(through: start)
   }
 

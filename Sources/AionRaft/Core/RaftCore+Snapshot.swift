@@ -39,8 +39,11 @@ extension RaftCore {
     log.compact(through: index)
   }
 
-  /// On a leader, the last entry that all members have acknowledged, learners included.
-  package var storedByAll: LogIndex? { leaderState?.progress.lazy.map(\.match).min() }
+  /// On a leader, the last entry that all active members have acknowledged, learners included. A
+  /// member is inactive from each quorum check until its next answer.
+  package var storedByActive: LogIndex? {
+    leaderState?.progress.lazy.filter(\.isActive).map(\.match).min()
+  }
 
   /// On a leader, the oldest snapshot that was sent to a follower and is not yet acknowledged.
   /// Followers that have not been heard from since the last quorum check are ignored.

@@ -32,33 +32,42 @@ struct GroupMemoryTests {
     try write(0..<100, to: group)
     for id in group.ids {
       #expect(group[id].status.snapshot == .zero)
-      #expect((2_048..<2_300).contains(keptSize(of: group[id]).bytes), "member \(id)")
+      #expect((2_048..<2_500).contains(keptSize(of: group[id]).bytes), "member \(id)")
     }
   }
 
-  @Test("A leader keeps the entries that a member lacks, until that member has them")
+  @Test("A leader keeps the entries that a member lacks while that member answers")
   func lagging() throws {
     let group = try founded(3)
-    group.crash(3)
+    group.loses = { envelope in
+      guard case .raft(let message) = envelope.body, case .append = message.body else {
+        return false
+      }
+      return envelope.to == 3
+    }
     try write(0..<100, to: group)
-    try group.reopen(3, of: 3)
+    group.heal()
     group.settle()
     #expect(group[3].installed.isEmpty)
     #expect(group.digests.count == 1)
-    try write(100..<101, to: group)
-    #expect(keptSize(of: group[1]).bytes < 2_300)
+    try write(100..<120, to: group)
+    #expect(keptSize(of: group[1]).bytes < 2_500)
   }
 
-  @Test("A new leader writes a snapshot for a member that lacks entries which it has removed")
-  func newLeader() throws {
+  @Test("A leader keeps nothing for a member that is down, and one slow snapshot brings that back")
+  func down() throws {
     let group = try founded(3)
     group.crash(3)
     try write(0..<100, to: group)
-    group.lead(by: 2)
+    #expect(keptSize(of: group[1]).bytes < 2_500)
+    group.loses = { if case .snapshotChunk = $0.body { true } else { false } }
     try group.reopen(3, of: 3)
+    group.run(ticks: 3)
+    let snapshot = group[1].status.snapshot
+    try write(100..<200, to: group)
+    group.heal()
     group.settle()
-    #expect(group[2].status.role == .leader)
-    #expect(group[3].installed.count == 1)
+    #expect(group[3].installed == [snapshot])
     #expect(group.digests.count == 1)
   }
 
@@ -68,16 +77,19 @@ struct GroupMemoryTests {
     try write(0..<50, to: group)
     _ = try #require(group.change(.remove(4))).get()
     group.crash(4)
-    for (number, voters) in [(50, [1, 2, 3, 4]), (100, [1, 2, 3])] as [(Int, [ReplicaID])] {
-      if voters.count == 3 { try write(60..<number, to: group) }
-      #expect(group[2].node.core.start.membership.voters == voters)
-      group.disks[2]?.faults.capacity = .zero
-      try write(number..<number + 1, to: group)
-      #expect(group[2].status.isDiskFull)
-      group.disks[2]?.faults.capacity = nil
-      group.settle()
-      #expect(group[2].status.membership.voters == [1, 2, 3])
-      #expect(group.digests.count == 1)
-    }
+    try checkFullDisk(at: 50, in: group, startsWith: [1, 2, 3, 4])
+    try write(51..<100, to: group)
+    try checkFullDisk(at: 100, in: group, startsWith: [1, 2, 3])
+  }
+
+  private func checkFullDisk(at number: Int, in group: Group, startsWith old: [ReplicaID]) throws {
+    #expect(group[2].node.core.start.membership.voters == old)
+    group.disks[2]?.faults.capacity = .zero
+    try write(number..<number + 1, to: group)
+    #expect(group[2].status.isDiskFull)
+    group.disks[2]?.faults.capacity = nil
+    group.settle()
+    #expect(group[2].status.membership.voters == [1, 2, 3])
+    #expect(group.digests.count == 1)
   }
 }
