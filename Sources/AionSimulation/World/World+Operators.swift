@@ -70,8 +70,9 @@ extension World {
       switchOff(replica)
     }
     guard !members.isJoint else { return }
-    let haveAllApplied = members.members.allSatisfy {
-      replica($0).process?.node.membership == members
+    let haveAllApplied = members.members.allSatisfy { member in
+      // A crash may still lose what the disk is busy with.
+      replica(member).process.map { $0.freeAt <= now && $0.node.membership == members } ?? false
     }
     guard haveAllApplied else { return }
     for replica in replicas where !replica.isRetired && !members.contains(replica.id) {
