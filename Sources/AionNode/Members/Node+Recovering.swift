@@ -37,10 +37,18 @@ extension Node {
     guard ticksSinceAsked >= options.raft.electionTicks else { return }
     ticksSinceAsked = 0
     let readmission = Readmission(formers: recovery.formers, term: raft.term)
-    let others = raft.leader.map { [$0] } ?? group.lives.map(\.replica)
-    for other in others where other != raft.id {
+    for other in possibleLeaders where other != raft.id {
       send(.readmission(readmission), to: other, effects: &effects)
     }
+  }
+
+  /// This member does not follow a leader of an earlier term than its own, and its disk may not
+  /// know that leader at all.
+  private var possibleLeaders: [ReplicaID] {
+    if let leader = raft.leader { return [leader] }
+    let known = group.lives.map(\.replica)
+    guard let heartbeatSender, !known.contains(heartbeatSender) else { return known }
+    return known + [heartbeatSender]
   }
 
   /// This member has applied the entry that readmits it. The recovery ends once that is saved.

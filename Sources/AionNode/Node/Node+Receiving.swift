@@ -46,7 +46,9 @@ extension Node {
     }
     guard isIntroduced else { return introduce(to: envelope.from, effects: &effects) }
     switch envelope.body {
-    case .raft(let message): step(.message(message), effects: &effects)
+    case .raft(let message):
+      if case .heartbeat = message.body { heartbeatSender = envelope.from }
+      step(.message(message), effects: &effects)
     case .snapshotOffer(let offer): handle(offer, from: envelope.from, effects: &effects)
     case .snapshotChunk(let chunk): handle(chunk, from: envelope.from, effects: &effects)
     case .snapshotProgress(let progress):

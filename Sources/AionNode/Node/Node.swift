@@ -47,6 +47,8 @@ public struct Node<Directory: LogDirectory, Machine: StateMachine>: ~Copyable {
   var readmissions: [PendingReadmission] = []
   /// Ticks since this member last asked to be readmitted.
   var ticksSinceAsked = Int.max
+  /// The sender of the last heartbeat, of any term.
+  var heartbeatSender: ReplicaID?
 
   /// The feature levels that other members have reported.
   var knownLevels = KnownLevels()

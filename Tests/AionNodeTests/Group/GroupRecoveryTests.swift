@@ -8,7 +8,7 @@ import Testing
 @Suite("Members that recover from damage")
 struct GroupRecoveryTests {
   /// A group in which member 3 is a follower, with a snapshot and some log segments.
-  private static func worked(_ count: Int = 3, seed: UInt64 = 42) throws -> Group {
+  static func worked(_ count: Int = 3, seed: UInt64 = 42) throws -> Group {
     let group = try Group.founded(count, seed: seed)
     if group.leader?.node.identity.replica == 3 { group.lead(by: 1) }
     for number in 1...12 { #expect((try? group.propose(write(number))?.get()) != nil) }
@@ -19,7 +19,7 @@ struct GroupRecoveryTests {
     return group
   }
 
-  private static func expectEverything(
+  static func expectEverything(
     _ group: Group, _ comment: Comment = "", through count: Int = 20
   ) throws {
     #expect(group.ids.allSatisfy { !group.isRecovering($0) }, comment)
@@ -364,28 +364,5 @@ struct GroupRecoveryTests {
     #expect(!group[other].node.recoveryReport.setAside.isEmpty)
     #expect((try? group.propose(write(2))?.get()) == nil)
     #expect(group[leader].snapshot.role(named: "role-1") != nil)
-  }
-
-  @Test("A recovering member with a later term than the leader's is repaired: the leader adopts it")
-  func termAhead() throws {
-    let group = try Self.worked()
-    group.lead(by: 1)
-    group.isolate([3])
-    let term = group[3].status.term
-    for ahead in [5, 6] as [UInt64] {
-      let vote = Message(
-        from: 2, to: 3,
-        .vote(Term(term.rawValue + ahead), last: .zero, committed: .zero, isTransfer: true))
-      let envelope = Envelope(
-        from: 2, to: 3, cluster: Group.cluster, incarnation: group[2].node.incarnation, .raft(vote))
-      group.with(3) { $0.node.receive(envelope, effects: &$0.effects) }
-    }
-    try group.rot(3, .newestBatch)
-    try group.reopen(3, of: 3)
-    #expect(group.isRecovering(3))
-    #expect(group[3].status.term == Term(term.rawValue + 5))
-    group.heal()
-    group.settle()
-    try Self.expectEverything(group)
   }
 }
