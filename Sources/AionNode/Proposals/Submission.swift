@@ -27,6 +27,7 @@ extension Submission<CommandBatch> {
 /// and its code is the same in a service and in a simulation.
 @frozen
 public struct SubmissionID: Identity {
+  /// Submissions that are proposed together have consecutive numbers.
   public var rawValue: UInt64
 
   @inlinable
@@ -40,6 +41,7 @@ public struct Reply<Outcome: Sendable>: Sendable {
   /// The result of applying the command, or the reason why there is none.
   public var outcome: Result<Outcome, ClusterError>
 
+  /// The reply to the submission `id`.
   public init(id: SubmissionID, outcome: Result<Outcome, ClusterError>) {
     self.id = id
     self.outcome = outcome
