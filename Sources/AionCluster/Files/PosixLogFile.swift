@@ -1,6 +1,9 @@
 public import AionLog
 public import AionModel
 
+#if os(Linux)
+  import CStatx
+#endif
 #if canImport(Glibc)
   import Glibc
 #elseif canImport(Musl)
@@ -70,6 +73,15 @@ public final class PosixLogFile: LogFile {
       let result = fdatasync(descriptor)
     #endif
     if result == -1 { throw FileError(errno, .sync, path: path) }
+  }
+
+  /// Begins to write complete pages to the disk (`sync_file_range`); only on Linux.
+  public func beginWriteback(before end: ByteCount) {
+    #if os(Linux)
+      // The next write would change the last page again. A length of 0 would mean the whole file.
+      let length = end.bytes - end.bytes % 4_096
+      if length > 0 { aion_begin_writeback(descriptor, 0, Int64(length)) }
+    #endif
   }
 
   /// Changes the size of the file (`ftruncate`).

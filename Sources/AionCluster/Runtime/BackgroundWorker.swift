@@ -25,7 +25,8 @@ final class BackgroundWorker: Sendable {
       run(isUrgent: false) { [store] in
         .snapshotEnded(
           Result { () throws(LogFault) in
-            try ClusterState.write(snapshot, metadata, to: store, now: .now)
+            try ClusterState.write(
+              snapshot, metadata, to: store, now: .now, afterChunk: DedicatedThread.yield)
             return metadata
           })
       }

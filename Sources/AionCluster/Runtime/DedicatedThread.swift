@@ -40,6 +40,10 @@ package enum DedicatedThread {
       _ = pthread_set_qos_class_self_np(QOS_CLASS_UTILITY, 0)
     #endif
   }
+
+  /// Lets threads that wait for this processor run. Once a thread runs, it keeps the processor for
+  /// milliseconds, whatever its priority.
+  static func yield() { sched_yield() }
 }
 
 private final class Start: Sendable {

@@ -23,9 +23,18 @@ public protocol LogFile: AnyObject, Sendable {
   /// After a failure, the state of those writes on the disk is unknown. Callers do not retry.
   func sync() throws(FileError)
 
+  /// Begins to move the bytes before `end` to the disk, so that the next `sync` has less to do. It
+  /// makes nothing durable, and leaves errors to that sync. By default it does nothing.
+  func beginWriteback(before end: ByteCount)
+
   /// Cuts the file, or extends it with zeros. Durable after `sync`.
   func truncate(to size: ByteCount) throws(FileError)
 
   /// The size of the file, including preallocated zeros.
   func size() throws(FileError) -> ByteCount
+}
+
+extension LogFile {
+  /// Does nothing.
+  public func beginWriteback(before end: ByteCount) {}
 }

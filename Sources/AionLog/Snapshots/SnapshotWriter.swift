@@ -59,6 +59,8 @@ public final class SnapshotWriter<Directory: LogDirectory> {
       tag: chain.tag)
     let record = encoder.record(.chunk, header)
     try write(record)
+    // Syncs of the log would wait behind one sync of the whole snapshot.
+    file.beginWriteback(before: offset)
     chain.advance(to: record, header.chain)
     chunks += 1
     records += count

@@ -16,6 +16,13 @@ extension StateMachine {
     _ view: View, _ metadata: SnapshotMetadata, to store: SnapshotStore<Directory>,
     now: WallTime = .epoch
   ) throws(LogFault) {
+    try write(view, metadata, to: store, now: now, afterChunk: {})
+  }
+
+  package static func write<Directory: LogDirectory>(
+    _ view: View, _ metadata: SnapshotMetadata, to store: SnapshotStore<Directory>, now: WallTime,
+    afterChunk: () -> Void
+  ) throws(LogFault) {
     let summary = summary(of: view)
     let writer = try store.write(
       SnapshotDescription(
@@ -23,6 +30,7 @@ extension StateMachine {
         createdAt: now))
     try encode(view) { (records, count) throws(LogFault) in
       try writer.append(records: records, count: count)
+      afterChunk()
     }
     _ = try writer.finish(digest: summary.digest)
   }
