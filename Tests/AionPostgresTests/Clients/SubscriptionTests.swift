@@ -38,7 +38,7 @@ struct SubscriptionTests {
     try await database.wait(until: "SELECT count(*) = 12 FROM replicas")
     #expect(server.meters.copies.value == 0)
 
-    // Nothing changed meanwhile, so nothing is copied again.
+    // The same member. It copies only if the change comes before the PostgreSQL does.
     await server.close()
     server = try await PostgresServer.start(for: source) {
       $0.address = address
@@ -46,14 +46,16 @@ struct SubscriptionTests {
     }
     try source.apply(CommandBatch(.dropRole(name: "anna")))
     try await database.wait(until: "SELECT count(*) = 1 FROM roles")
-    let copies = server.meters.copies.value
+    // A stream that ends before its copy is committed leaves the copy to the next stream.
+    #expect(server.meters.copies.value <= server.meters.sessionsStarted.value, "\(database.log)")
 
     // Another member, which knows neither the slot nor what the PostgreSQL has.
     await server.close()
     try source.apply(CommandBatch(.role("bob", password: nil)))
     server = try await PostgresServer.start(for: source) { $0.address = address }
     try await database.wait(until: "SELECT count(*) = 2 FROM roles")
-    #expect(copies <= 1 && server.meters.copies.value == 1)
+    #expect(server.meters.copies.value > 0)
+    #expect(server.meters.copies.value <= server.meters.sessionsStarted.value, "\(database.log)")
     #expect(try await database.query("SELECT count(*) FROM replicas") == "12")
 
     try await database.query("DROP SUBSCRIPTION aion")
