@@ -74,6 +74,7 @@ public struct Node<Directory: LogDirectory, Machine: StateMachine>: ~Copyable {
   public internal(set) var applied: LogIndex
   /// The encoded size of the commands that were applied since the newest snapshot.
   var sizeSinceSnapshot = ByteCount.zero
+  /// Decides which applied entries stay in memory.
   var kept = KeptEntries()
   /// Membership changes that opening has applied, and that `start` has yet to record.
   var replayedChanges: [ConfigurationChange] = []
