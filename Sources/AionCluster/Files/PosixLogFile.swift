@@ -15,6 +15,7 @@ public import AionModel
 /// An open file of the operating system.
 public final class PosixLogFile: LogFile {
   let descriptor: Int32
+  /// The path at which the file was opened, for messages.
   public let path: String
   private let syncs: SyncHistogram?
   private let reserve: DescriptorReserve?

@@ -41,8 +41,8 @@ package enum DedicatedThread {
     #endif
   }
 
-  /// Lets threads that wait for this processor run. Once a thread runs, it keeps the processor for
-  /// milliseconds, whatever its priority.
+  /// Lets threads that wait for this processor run. A running thread keeps the processor for
+  /// milliseconds, even with a low priority.
   static func yield() { sched_yield() }
 }
 

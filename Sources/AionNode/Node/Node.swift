@@ -14,6 +14,7 @@ public import AionRaft
 /// It writes to its disk through `LogDirectory`, and returns everything else in `Effects`. It uses
 /// no clock and no threads. The simulator and `DurableControlPlane` both run this type.
 public struct Node<Directory: LogDirectory, Machine: StateMachine>: ~Copyable {
+  /// The options that the member was opened with.
   public let options: NodeOptions
 
   /// The applied state, which any thread may read.

@@ -4,7 +4,9 @@ public import AionRaft
 
 /// The options of a member.
 public struct NodeOptions: Hashable, Sendable {
+  /// The timeouts and limits of the Raft core.
   public var raft: RaftOptions
+  /// The sizes of segments and batches, and the number of snapshots to keep.
   public var log: LogLimits
   /// The encoded size of the commands in one log batch. A single larger command is still written.
   public var batchSize: ByteCount
@@ -33,6 +35,7 @@ public struct NodeOptions: Hashable, Sendable {
   /// Ticks after which a read is given up: the request or its answer may have been lost.
   var readTimeout: Int { raft.electionTicks + raft.electionJitterTicks }
 
+  /// Turns `raft.forwardsProposals` off: a follower refuses proposals and names the leader.
   public init(
     raft: RaftOptions = RaftOptions(), log: LogLimits = LogLimits(),
     batchSize: ByteCount = .mebibytes(4), snapshotAfter: ByteCount = .mebibytes(256),

@@ -3,8 +3,8 @@ import AionRaft
 
 /// Finds the applied entries that a member may remove from memory without a snapshot.
 ///
-/// A Raft core can start only at a position whose membership is known. So entries are removed up to
-/// a mark, which has both.
+/// To start again, a Raft core needs a position and the membership there. A mark records both, so
+/// entries are removed only up to a mark.
 struct KeptEntries {
   private struct Mark {
     var start: SnapshotMetadata

@@ -8,7 +8,9 @@ public import AionModel
 /// Each part of the protocol has a file: election, replication (the leader's side), following (the
 /// follower's side), commit, membership, snapshots, reads, transfer, recovery, invariants.
 public struct RaftCore: Hashable, Sendable {
+  /// The ID of this member; above 0.
   public let id: ReplicaID
+  /// The options that the core was started with.
   public let options: RaftOptions
 
   // Persistent state
@@ -119,6 +121,7 @@ public struct RaftCore: Hashable, Sendable {
 // MARK: - State
 
 extension RaftCore {
+  /// The leader of the current term; `nil` while this member knows none.
   public var leader: ReplicaID? {
     switch role {
     case .follower(let leader): leader
@@ -127,8 +130,11 @@ extension RaftCore {
     }
   }
 
+  /// This member's role in the current term.
   public var roleName: RoleName { role.name }
+  /// The commit index, as far as this member knows it.
   public var committed: LogIndex { log.committed }
+  /// The last entry that the state machine has applied, or that its snapshot includes.
   public var applied: LogIndex { log.applied }
   /// The position of the newest entry, written or not.
   public var lastPosition: LogPosition { log.last }
