@@ -35,8 +35,8 @@ struct AionBench: AsyncParsableCommand {
       """,
     subcommands: [
       AgentsBenchmark.self, CatalogBenchmark.self, ClusterBenchmark.self, CommitBenchmark.self,
-      HotPathRun.self, InstructionsBenchmark.self, PeerRun.self, PeersBenchmark.self,
-      PlacementBenchmark.self, QueriesBenchmark.self, RaftBenchmark.self, RecoverBenchmark.self,
-      SnapshotBenchmark.self,
+      FollowerBenchmark.self, HotPathRun.self, InstructionsBenchmark.self, PeerRun.self,
+      PeersBenchmark.self, PlacementBenchmark.self, QueriesBenchmark.self, RaftBenchmark.self,
+      RecoverBenchmark.self, SnapshotBenchmark.self,
     ])
 }

@@ -18,7 +18,13 @@ struct BareAiondService: MeasuredService {
   func run(
     _ request: ServiceRequest, by clients: ClientNumbers, for seconds: Int
   ) async throws -> ServiceFigures {
-    let leader = try await rig.leader()
+    try await run(request, at: rig.leader(), by: clients, for: seconds)
+  }
+
+  /// The same without a question to any member but the leader.
+  func run(
+    _ request: ServiceRequest, at leader: Int, by clients: ClientNumbers, for seconds: Int
+  ) async throws -> ServiceFigures {
     let before = try await applied(at: leader)
     let load = BareLoad(
       operation: { operation(for: request) }, port: rig.addresses[leader - 1].port,
@@ -41,7 +47,8 @@ struct BareAiondService: MeasuredService {
     }
   }
 
-  private func applied(at number: Int) async throws -> Int {
+  /// The last entry that a member has applied.
+  func applied(at number: Int) async throws -> Int {
     guard let index = await rig.metric("aion_raft_applied_index", of: number) else {
       throw BenchmarkFailure("aiond shows no metrics")
     }
