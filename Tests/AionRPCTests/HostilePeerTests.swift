@@ -1,5 +1,7 @@
 import AionModel
 import AionRPC
+import ClusterRig
+import Foundation
 import NIOCore
 import NIOPosix
 import Testing
@@ -78,6 +80,38 @@ struct HostilePeerTests {
       try await checkAlive(endpoint)
       await endpoint.close()
     }
+  }
+
+  @Test("Nothing is kept of a caller that resets its connection before an immediate answer")
+  func resetBeforeAnswer() async throws {
+    let socket = try #require(LoopbackSocket.open())
+    let (answers, answered) = AsyncStream<PendingAnswer>.makeStream()
+    let host = TestHost(1)
+    host.begins = { _, _, answer in
+      // The welcome is unread, so this resets the connection.
+      LoopbackSocket.close(socket)
+      answer { .answer([]) }
+      answered.yield(answer)
+      answered.finish()
+      return true
+    }
+    let endpoint = try await Endpoint.start(for: host)
+    let hello = Hello(
+      cluster: nil, caller: .client(name: "x", token: nil), frameLimit: ByteCount(1 << 20))
+    let request = Request([], timeout: .seconds(3_600))
+    let frames = bytes(
+      Frame(.hello, payload: hello.encoded()),
+      Frame(.request, exchange: 1, payload: request.encoded()))
+    try #require(LoopbackSocket.connect(socket, to: endpoint.address.port))
+    try #require(write(socket, frames, frames.count) == frames.count)
+    // The host cannot show it: closing the endpoint ends the timers, which releases the host.
+    weak var conversation: AnyObject?
+    for await answer in answers {
+      conversation =
+        try #require(Mirror(reflecting: answer).descendant("conversation")) as AnyObject
+    }
+    try await until { conversation == nil }
+    await endpoint.close()
   }
 
   private func sendHelloAndReset(to endpoint: Endpoint) async throws {

@@ -76,7 +76,8 @@ final class RequestConversation: Conversation {
     if !(isBrief && host.begin(request, for: client, answer: answer)) {
       serve(request, for: client, as: exchange, isBrief: isBrief, on: connection, answer)
     }
-    if !timer.covers(deadline) { watch(deadline, on: connection) }
+    // An immediate answer may have ended the connection, which a new timer would keep in memory.
+    if !timer.covers(deadline), work[exchange] != nil { watch(deadline, on: connection) }
   }
 
   private func serve(
