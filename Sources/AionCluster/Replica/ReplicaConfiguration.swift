@@ -34,6 +34,11 @@ public struct ReplicaConfiguration: Hashable, Sendable {
   /// The default of `leavingTicks`.
   public static let leavingTicks = 20
 
+  /// The size of the commands that a leader sends to a follower before it waits for an
+  /// acknowledgement. With one more command of the greatest length, they must fit into the queues
+  /// on the way: after a dropped message the leader encodes and sends all of them again.
+  static let window = ByteCount.mebibytes(4)
+
   /// Defaults fit disks and networks of one site.
   public init(
     identity: LogIdentity, beginning: NodeBeginning,

@@ -87,6 +87,7 @@ public final class ReplicatedControlPlane: ControlPlane, ClusterCatalog, TxnCoor
     var options = configuration.storage.nodeOptions
     options.raft.electionTicks = configuration.electionTicks
     options.raft.electionJitterTicks = configuration.electionTicks
+    options.raft.maximumInflightSize = ReplicaConfiguration.window
     options.isMoved = configuration.isMoved
     let setup = MemberSetup(
       path: path, storage: configuration.storage, options: options,

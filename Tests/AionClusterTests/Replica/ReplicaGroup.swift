@@ -12,6 +12,8 @@ final class ReplicaGroup: Sendable {
     var leaderships: [ReplicaID: NodeLeadership] = [:]
     var isolated: Set<ReplicaID> = []
     var withholdsEntries = false
+    /// The size of the commands that isolation has lost, for each term.
+    var lostCommands: [Term: ByteCount] = [:]
     var faults: [ReplicaID: NodeFault] = [:]
     var waiting: [Watch] = []
   }
@@ -97,6 +99,9 @@ final class ReplicaGroup: Sendable {
   /// heartbeats.
   func withholdEntries(_ withholds: Bool) { state.withLock { $0.withholdsEntries = withholds } }
 
+  /// The most bytes of commands that one leader has sent across an isolation.
+  var lostCommands: ByteCount { state.withLock { $0.lostCommands.values.max() ?? .zero } }
+
   /// The leader, as soon as there is one.
   func leader(otherThan old: ReplicaID? = nil) async -> ReplicatedControlPlane {
     await withCheckedContinuation { continuation in
@@ -153,6 +158,9 @@ final class ReplicaGroup: Sendable {
   private func pass(_ envelope: Envelope) {
     let receiver = state.withLock { state -> ReplicatedControlPlane? in
       let isCut = state.isolated.contains(envelope.from) != state.isolated.contains(envelope.to)
+      if isCut, let (term, size) = envelope.commands {
+        state.lostCommands[term, default: .zero] += size
+      }
       let isWithheld = state.withholdsEntries && envelope.hasEntries
       return isCut || isWithheld ? nil : state.planes[envelope.to]
     }
@@ -176,6 +184,15 @@ extension ReplicaGroup.State {
 }
 
 extension Envelope {
+  /// The term of an append, and the size of its commands.
+  fileprivate var commands: (term: Term, size: ByteCount)? {
+    guard case .raft(let message) = body, case .append(let term, _, let entries, _) = message.body
+    else { return nil }
+    var size = ByteCount.zero
+    for case .command(let bytes) in entries.map(\.payload) { size += ByteCount(bytes.count) }
+    return (term, size)
+  }
+
   fileprivate var hasEntries: Bool {
     guard case .raft(let message) = body, case .append(_, _, let entries, _) = message.body else {
       return false

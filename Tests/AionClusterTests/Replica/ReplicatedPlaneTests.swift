@@ -35,6 +35,23 @@ struct ReplicatedPlaneTests {
     }
   }
 
+  @Test("A leader sends about 4 MiB to a follower before it waits for an acknowledgement")
+  func window() async throws {
+    let group = try await ReplicaGroup.founded(3)
+    try await group.write(0)
+    // A leader sends no more than one message to a follower that has acknowledged nothing yet.
+    for id in group.ids { try await retrying { try await group[id]?.confirmRead() } }
+    try await group.write(1)
+    let leader = await group.leader().status().storage.replicaID
+    group.isolate([leader == 1 ? 2 : 1])
+    let hash = PasswordHash(String(repeating: "x", count: 1_000))
+    let role = ClusterRoleDescriptor(name: "large", passwordHash: hash)
+    let mebibyte = CommandBatch(Array(repeating: .upsertRole(role), count: 1_000))
+    for _ in 0..<10 { try await retrying { try await group.leader().propose(mebibyte) } }
+    #expect(group.lostCommands < .mebibytes(6))
+    await group.closeAll()
+  }
+
   @Test("Concurrent writes share log batches, and concurrent reads share rounds")
   func manyTasks() async throws {
     let group = try await ReplicaGroup.founded(3)
