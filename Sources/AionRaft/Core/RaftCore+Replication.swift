@@ -123,8 +123,16 @@ extension RaftCore {
     return log.entries.entries(log.entries.page(missing, limit: options.maximumMessageSize))
   }
 
+  /// Sends the periodic heartbeats.
   mutating func broadcastHeartbeat() {
-    broadcastHeartbeat(updateLeader { $0.reads.latestRound } ?? nil)
+    let round = updateLeader { $0.reads.latestRound } ?? nil
+    // The replies will have this round, so they will not end the pauses.
+    if round != nil {
+      for follower in followers {
+        updateProgress(of: follower) { if $0.isActive { $0.isFlowPaused = false } }
+      }
+    }
+    broadcastHeartbeat(round)
   }
 
   /// Sends heartbeats. Their commit index never exceeds what the follower has acknowledged.
@@ -210,11 +218,15 @@ extension RaftCore {
     }
   }
 
+  /// Sends a follower what it lacks, and counts its answer for reads.
+  ///
+  /// Only periodic heartbeats end a pause. Reads cause thousands of others a second, and each would
+  /// repeat a whole append or snapshot for a follower that cannot store it.
   mutating func handleHeartbeatReply(from follower: ReplicaID, round: ReadRound?) {
     guard isLeader, progress(of: follower) != nil else { return }
     updateProgress(of: follower) {
       $0.isActive = true
-      $0.isFlowPaused = false
+      if round == nil { $0.isFlowPaused = false }
     }
     if let progress = progress(of: follower),
       progress.match < log.last.index || progress.phase == .probing
