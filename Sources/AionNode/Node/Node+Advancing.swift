@@ -21,8 +21,6 @@ extension Node {
         try persist(output, effects: &effects)
       } catch {
         fail(error, writing: output, effects: &effects)
-        // The restarted core has to take the applied entries again, because its membership depends
-        // on them.
         if fault == nil { continue }
         return
       }
@@ -35,7 +33,7 @@ extension Node {
       if !output.committed.isEmpty { apply(output.committed, effects: &effects) }
       if let change = output.leadership { note(change, effects: &effects) }
       for read in output.reads { reads.confirm(read) }
-      if output.wantsSnapshot { requestSnapshot(effects: &effects) }
+      if output.wantsSnapshot, snapshotPause == 0 { requestSnapshot(effects: &effects) }
     }
     reads.answer(applied: applied, into: &effects.reads)
     askForSnapshotIfDue(effects: &effects)
@@ -62,7 +60,7 @@ extension Node {
       guard !output.entries.isEmpty else { return }
     }
     let changesMembership = output.committed.contains { entry in
-      if case .configuration = entry.payload { entry.index > applied } else { false }
+      if case .configuration = entry.payload { true } else { false }
     }
     guard output.requiresSync || changesMembership else { return }
     try log.append(hardState: unsavedHardState, entries: output.entries)
@@ -76,8 +74,8 @@ extension Node {
   @_specialize(kind:partial,where Machine == ClusterState)
   private mutating func apply(_ entries: [Entry], effects: inout Effects<Machine>) {
     guard let last = entries.last else { return }
-    // After `restartCore` the core hands out entries again that are already applied.
-    for entry in entries where entry.index > applied {
+    precondition(entries[0].index == applied.next, "entry \(entries[0].index) after \(applied)")
+    for entry in entries {
       do throws(NodeFault) {
         try apply(entry, effects: &effects)
       } catch {
@@ -90,17 +88,12 @@ extension Node {
     raft.applied(through: last.index)
     let hasChanged = raft.membership != before
     if hasChanged { noteMembership(effects: &effects) }
-    // A member that was added and removed in one batch does not change the membership. After
-    // `restartCore` the core has an old membership until it has caught up with `applied`.
-    if last.index == applied, hasChanged || effects.contacts != nil {
-      forgetContacts(effects: &effects)
-    }
+    // A member that was added and removed in one batch does not change the membership.
+    if hasChanged || effects.contacts != nil { forgetContacts(effects: &effects) }
     answerMembershipChange(effects: &effects)
     // No other member needs these entries: a new one begins with a snapshot.
     if raft.membership.hasOnly(raft.id) { return raft.forgetApplied() }
-    if last.index == applied, kept.isMarkDue(limit: options.keptSize) {
-      forgetOldEntries(applied: last.position)
-    }
+    if kept.isMarkDue(limit: options.keptSize) { forgetOldEntries(applied: last.position) }
   }
 
   // Inlined, because the generic types would otherwise be looked up for each entry.

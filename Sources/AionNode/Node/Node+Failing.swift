@@ -15,6 +15,7 @@ extension Node {
     _ fault: LogFault, writing output: Output, effects: inout Effects<Machine>
   ) {
     guard fault.isPassing else { return fail(.log(fault), effects: &effects) }
+    if shortage == nil { effects.warnings.append(fault) }
     shortage = fault
     let first = output.entries.first?.index
     if let first, output.messages.isEmpty {
@@ -47,7 +48,7 @@ extension Node {
     }
   }
 
-  /// Restarts the Raft core from the content of the disk, as a restart of the process would.
+  /// Restarts the Raft core from the content of the disk. Applied entries stay applied.
   ///
   /// The entries that could not be written are dropped. The log has already removed the part that
   /// it had written. Older entries that they were to replace are still on disk, until the leader
@@ -57,19 +58,20 @@ extension Node {
   mutating func restartCore(writtenBefore failed: LogIndex?, effects: inout Effects<Machine>) {
     // A snapshot that could not be written has replaced only the core's memory.
     let known = coreBeforeSnapshot ?? raft
-    let start = known.start
-    let first = start.position.index.next
     let end = min(failed ?? known.firstUnwritten, known.firstUnwritten, log.last.index.next)
-    let written = known.entries(first..<max(first, end))
     unsavedHardState = nil
     do throws(RaftStartError) {
-      raft = try RaftCore(
-        id: raft.id, options: options.raft, seed: generator.next(), snapshot: known.snapshot,
-        origin: start, hardState: log.hardState, entries: written,
+      raft = try known.restarted(
+        hardState: log.hardState, writtenBefore: end, seed: generator.next(),
         isRecovering: log.group?.recovery != nil)
     } catch {
       return fail(.inconsistent(error), effects: &effects)
     }
-    note(Output.Leadership(leader: nil, role: .follower), effects: &effects)
+    // The new core does not know the reads, and the failed output may have had their answers.
+    reads.failUnconfirmed(notLeader, into: &effects.reads)
+    guard leadership != NodeLeadership(role: .follower, leader: raft.leader, term: raft.term) else {
+      return
+    }
+    note(Output.Leadership(leader: raft.leader, role: .follower), effects: &effects)
   }
 }

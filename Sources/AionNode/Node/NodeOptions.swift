@@ -24,7 +24,8 @@ public struct NodeOptions: Hashable, Sendable {
   public var snapshotChunk = ByteCount.kibibytes(256)
   /// The size of the chunks that are sent and not yet synced by the receiver.
   public var snapshotWindow = ByteCount.mebibytes(1)
-  /// Ticks without progress after which the receiver of a snapshot counts as unreachable.
+  /// Ticks without progress after which the receiver of a snapshot counts as unreachable. After a
+  /// snapshot that could not be written, a leader waits as long before it tries again.
   public var snapshotTimeout = 60
   /// Whether the directory was moved while no process had it open. It is not a copy then.
   public var isMoved = false

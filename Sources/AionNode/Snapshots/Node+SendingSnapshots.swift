@@ -72,6 +72,7 @@ extension Node {
   }
 
   mutating func tickSnapshots(effects: inout Effects<Machine>) {
+    snapshotPause = max(0, snapshotPause - 1)
     guard !outgoing.isEmpty else { return }
     dropSuperseded()
     for follower in outgoing.map(\.follower) {

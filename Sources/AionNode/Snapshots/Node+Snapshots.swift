@@ -35,6 +35,11 @@ extension Node {
     _ outcome: Result<SnapshotMetadata, LogFault>, effects: inout Effects<Machine>
   ) {
     isWritingSnapshot = false
+    if case .failure(let error) = outcome {
+      effects.warnings.append(error)
+      // Each attempt takes the room that the log needs.
+      snapshotPause = options.snapshotTimeout
+    }
     guard case .success(let metadata) = outcome, fault == nil else { return }
     let index = metadata.position.index
     let before = log.snapshotIndex

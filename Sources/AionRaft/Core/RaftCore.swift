@@ -6,7 +6,8 @@ public import AionModel
 /// the same inputs in the same order give the same outputs. A copy is an independent member.
 ///
 /// Each part of the protocol has a file: election, replication (the leader's side), following (the
-/// follower's side), commit, membership, snapshots, reads, transfer, recovery, invariants.
+/// follower's side), commit, membership, snapshots, reads, transfer, recovery, restart,
+/// invariants.
 public struct RaftCore: Hashable, Sendable {
   /// The ID of this member; above 0.
   public let id: ReplicaID

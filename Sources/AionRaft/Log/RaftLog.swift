@@ -50,6 +50,15 @@ struct RaftLog: Hashable, Sendable {
     self.committed = max(self.committed, committed)
   }
 
+  /// Takes the entries of a log that has all of this one's, and may have older and newer ones. The
+  /// newer ones are left out.
+  mutating func shareEntries(of other: RaftLog) {
+    let last = last
+    entries = other.entries
+    entries.truncate(after: last.index)
+    precondition(entries.last == last, "the entries end at \(entries.last), not at \(last)")
+  }
+
   mutating func append(_ entry: Entry) { entries.append(entry) }
 
   mutating func truncate(after index: LogIndex) {

@@ -3,6 +3,7 @@ import AionLog
 import AionModel
 import AionNode
 import AionRaft
+import Testing
 
 /// Several members and a network between them, on one thread and from one seed.
 final class Group {
@@ -152,6 +153,11 @@ extension Group {
     return leader.outcomes[name]
   }
 
+  /// Makes the writes with these numbers, one after the other; each must succeed.
+  func write(_ numbers: Range<Int>) throws {
+    for number in numbers { _ = try #require(propose(AionNodeTests.write(number))).get() }
+  }
+
   /// Changes the membership at the leader and waits for the outcome.
   func change(_ steps: ConfigurationChange.Step...) -> Result<Membership, ClusterError>? {
     guard let leader else { return nil }
@@ -174,6 +180,14 @@ extension NodeOptions {
   static var grouped: NodeOptions {
     var options = NodeOptions.small
     options.keptEntries = 5
+    return options
+  }
+
+  /// A member keeps about 15 writes in memory, and has no room in advance.
+  static var forgetful: NodeOptions {
+    var options = NodeOptions.grouped
+    options.keptSize = .kibibytes(2)
+    options.log.preallocation = .zero
     return options
   }
 }

@@ -9,16 +9,9 @@ import Testing
 struct GroupMemoryTests {
   /// Member 1 leads, and each member keeps about 15 writes.
   private func founded(_ count: Int) throws -> Group {
-    var options = NodeOptions.grouped
-    options.keptSize = .kibibytes(2)
-    options.log.preallocation = .zero
-    let group = try Group.founded(count, options: options)
+    let group = try Group.founded(count, options: .forgetful)
     group.lead(by: 1)
     return group
-  }
-
-  private func write(_ numbers: Range<Int>, to group: Group) throws {
-    for number in numbers { _ = try #require(group.propose(AionNodeTests.write(number))).get() }
   }
 
   private func keptSize(of member: Member) -> ByteCount {
@@ -29,7 +22,7 @@ struct GroupMemoryTests {
   @Test("Without a snapshot, each member keeps the newest entries, and little more than the limit")
   func limit() throws {
     let group = try founded(3)
-    try write(0..<100, to: group)
+    try group.write(0..<100)
     for id in group.ids {
       #expect(group[id].status.snapshot == .zero)
       #expect((2_048..<2_500).contains(keptSize(of: group[id]).bytes), "member \(id)")
@@ -45,12 +38,12 @@ struct GroupMemoryTests {
       }
       return envelope.to == 3
     }
-    try write(0..<100, to: group)
+    try group.write(0..<100)
     group.heal()
     group.settle()
     #expect(group[3].installed.isEmpty)
     #expect(group.digests.count == 1)
-    try write(100..<120, to: group)
+    try group.write(100..<120)
     #expect(keptSize(of: group[1]).bytes < 2_500)
   }
 
@@ -58,38 +51,16 @@ struct GroupMemoryTests {
   func down() throws {
     let group = try founded(3)
     group.crash(3)
-    try write(0..<100, to: group)
+    try group.write(0..<100)
     #expect(keptSize(of: group[1]).bytes < 2_500)
     group.loses = { if case .snapshotChunk = $0.body { true } else { false } }
     try group.reopen(3, of: 3)
     group.run(ticks: 3)
     let snapshot = group[1].status.snapshot
-    try write(100..<200, to: group)
+    try group.write(100..<200)
     group.heal()
     group.settle()
     #expect(group[3].installed == [snapshot])
-    #expect(group.digests.count == 1)
-  }
-
-  @Test("After a full disk, a member starts again from the membership at its oldest entry")
-  func membership() throws {
-    let group = try founded(4)
-    try write(0..<50, to: group)
-    _ = try #require(group.change(.remove(4))).get()
-    group.crash(4)
-    try checkFullDisk(at: 50, in: group, startsWith: [1, 2, 3, 4])
-    try write(51..<100, to: group)
-    try checkFullDisk(at: 100, in: group, startsWith: [1, 2, 3])
-  }
-
-  private func checkFullDisk(at number: Int, in group: Group, startsWith old: [ReplicaID]) throws {
-    #expect(group[2].node.core.start.membership.voters == old)
-    group.disks[2]?.faults.capacity = .zero
-    try write(number..<number + 1, to: group)
-    #expect(group[2].status.isDiskFull)
-    group.disks[2]?.faults.capacity = nil
-    group.settle()
-    #expect(group[2].status.membership.voters == [1, 2, 3])
     #expect(group.digests.count == 1)
   }
 }

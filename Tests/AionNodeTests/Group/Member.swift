@@ -17,6 +17,7 @@ final class Member {
   var memberships: [SubmissionID: Result<Membership, ClusterError>] = [:]
   var reads: [ReadOutcome] = []
   var refusals: [Refused] = []
+  var warnings: [LogFault] = []
   var leadership: NodeLeadership?
   var recoveries: [RecoveryChange] = []
   var installed: [LogIndex] = []
@@ -54,6 +55,7 @@ final class Member {
     for reply in effects.membershipReplies { memberships[reply.id] = reply.outcome }
     reads += effects.reads
     refusals += effects.refusals
+    warnings += effects.warnings
     if let change = effects.leadership { leadership = change }
     if let news = effects.contacts { contacts = news }
     if let change = effects.recovery { recoveries.append(change) }
