@@ -26,6 +26,7 @@ final class Switchboard: Host, ReplicaDelegate {
     var loggedRefusals: Set<ReplicaID> = []
     /// Limits the log lines about refused connections.
     var turnedAway = LogThrottle(interval: .seconds(10))
+    var warnings = WarningThrottle()
     var twins = TwinRecord()
   }
 
@@ -343,7 +344,9 @@ extension Switchboard {
     giveUp(.strangeDirectory(identity.replica, path: directory))
   }
 
-  func warned(_ fault: LogFault) { logger.warning("\(fault)") }
+  func warned(_ fault: LogFault) {
+    if state.withLock({ $0.warnings.passes(fault, at: .now) }) { logger.warning("\(fault)") }
+  }
 
   func failed(_ fault: NodeFault) {
     state.withLock { $0.fault = fault }

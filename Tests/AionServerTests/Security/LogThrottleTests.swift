@@ -1,3 +1,4 @@
+import AionLog
 import AionServer
 import Testing
 
@@ -13,5 +14,14 @@ struct LogThrottleTests {
     #expect(throttle.pass(at: start + .seconds(19)) == nil)
     #expect(throttle.pass(at: start + .seconds(60)) == 1)
     #expect(throttle.pass(at: start + .seconds(70)) == 0)
+  }
+
+  @Test("A warning that repeats is logged once a minute, and another one at once")
+  func warnings() {
+    var throttle = WarningThrottle()
+    let start = ContinuousClock.now
+    let warnings = [("a", 0), ("a", 59), ("a", 60), ("b", 61), ("b", 62)]
+    let logged = warnings.map { throttle.passes(.diskFull(path: $0), at: start + .seconds($1)) }
+    #expect(logged == [true, false, true, true, false])
   }
 }
