@@ -50,6 +50,31 @@ struct ClientTests {
     await endpoint.close()
   }
 
+  @Test("Items wait for room if their requests have more credit than the outbox holds")
+  func itemsBeyondOutbox() async throws {
+    let host = TestHost(1) { _, _, items in
+      let item = [UInt8](repeating: 1, count: 300_000)
+      for _ in 0..<32 where await !items.send(item) { return .answer([0]) }
+      return .answer([1])
+    }
+    let endpoint = try await Endpoint.start(for: host) { $0.limits.clientOutbox = 500_000 }
+    let client = try await connect(to: endpoint)
+    try await withThrowingTaskGroup(of: Void.self) { group in
+      for _ in 0..<8 {
+        group.addTask {
+          var count = 0
+          let answer = try await client.call(Request([], timeout: Self.timeout, credit: 64)) { _ in
+            count += 1
+            return true
+          }
+          #expect(answer == [1] && count == 32)
+        }
+      }
+      try await group.waitForAll()
+    }
+    await endpoint.close()
+  }
+
   @Test("When a client takes no more items, the service is notified and its task cancelled")
   func leaving() async throws {
     let (told, tell) = AsyncStream<Bool>.makeStream()

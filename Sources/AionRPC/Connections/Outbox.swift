@@ -17,6 +17,10 @@ final class Outbox: Sendable {
     var socket: PlainSocket?
     var isFlushScheduled = false
     var isClosed = false
+    /// The streams that wait for room, in the order of their arrival.
+    var streams: [(exchange: ExchangeID, wake: @Sendable () -> Void)] = []
+
+    var queued: Int { waiting.bytes.count + unsent }
   }
 
   /// Memory up to this size is kept for the next frames.
@@ -58,8 +62,7 @@ final class Outbox: Sendable {
     let leavesNow = atOnce && loop.inEventLoop
     let length = FrameHeader.length + payload.count
     let outcome = state.withLock { state -> (isTaken: Bool, mustFlush: Bool) in
-      guard !state.isClosed, state.waiting.bytes.count + state.unsent + length <= limit.bytes
-      else { return (false, false) }
+      guard !state.isClosed, state.queued + length <= limit.bytes else { return (false, false) }
       state.waiting.add(kind, exchange: exchange, payload: payload)
       if leavesNow { return (true, false) }
       defer { state.isFlushScheduled = true }
@@ -71,6 +74,38 @@ final class Outbox: Sendable {
       loop.execute { self.flush() }
     }
     return outcome.isTaken
+  }
+
+  /// What became of an item.
+  enum ItemOutcome {
+    case taken
+    /// It is longer than the limit, or the connection has ended.
+    case refused
+    case mustWait
+  }
+
+  /// Adds an item of a stream. Items leave half of the limit to responses, which cannot wait.
+  ///
+  /// - Parameter wake: After `mustWait`, it is called once when the item is worth another try.
+  func send(item: Frame, orWake wake: @escaping @Sendable () -> Void) -> ItemOutcome {
+    let length = FrameHeader.length + item.payload.count
+    let (outcome, mustFlush) = state.withLock { state -> (ItemOutcome, Bool) in
+      guard !state.isClosed, length <= limit.bytes else { return (.refused, false) }
+      guard state.queued == 0 || state.queued + length <= limit.bytes / 2 else {
+        state.streams.append((item.exchange, wake))
+        return (.mustWait, false)
+      }
+      state.waiting.add(item)
+      defer { state.isFlushScheduled = true }
+      return (.taken, !state.isFlushScheduled)
+    }
+    if mustFlush { loop.execute { self.flush() } }
+    return outcome
+  }
+
+  /// Forgets a stream that waits for room.
+  func stopWaiting(_ exchange: ExchangeID) {
+    state.withLock { $0.streams.removeAll { $0.exchange == exchange } }
   }
 
   /// Sends the waiting frames, then closes the connection.
@@ -115,13 +150,27 @@ final class Outbox: Sendable {
     }
     if frames.bytes.capacity > Self.keptRoom { frames = FrameEncoder() }
     frames.removeAll()
-    state.withLock { state in
+    let hasStreams = state.withLock { state in
       state.unsent -= sent
       if state.waiting.bytes.isEmpty { swap(&frames, &state.waiting) }
+      return !state.streams.isEmpty
     }
+    if hasStreams { wakeStreams() }
   }
 
   private func write(_ bytes: ByteBuffer, counted length: Int) {
-    channel.writeAndFlush(bytes).whenComplete { _ in self.state.withLock { $0.unsent -= length } }
+    channel.writeAndFlush(bytes).whenComplete { _ in
+      self.state.withLock { $0.unsent -= length }
+      self.wakeStreams()
+    }
+  }
+
+  private func wakeStreams() {
+    let streams = state.withLock { state in
+      guard state.queued <= limit.bytes / 4 else { return state.streams[..<0] }
+      defer { state.streams = [] }
+      return state.streams[...]
+    }
+    for stream in streams { stream.wake() }
   }
 }

@@ -2,11 +2,14 @@ import AionModel
 import Synchronization
 
 /// Sends the answers before the last one. The client gives credit for a number of items. Without
-/// credit the service waits, so a slow client costs no memory.
+/// credit, or room in the connection's outbox, the service waits. So a slow client costs no memory.
 public final class ItemStream: Sendable {
   private struct State {
     var credit: Int
+    /// The sender, while it waits for credit.
     var waiting: CheckedContinuation<Bool, Never>?
+    /// The sender, while it waits for room in the outbox.
+    var sending: CheckedContinuation<Outbox.ItemOutcome, Never>?
     var isEnded = false
   }
 
@@ -20,13 +23,35 @@ public final class ItemStream: Sendable {
     state = Mutex(State(credit: credit))
   }
 
-  /// Sends one item, once there is credit for it. Called by one task at a time.
+  /// Sends one item, once there is credit and room for it. Called by one task at a time.
   ///
   /// - Returns: false when the client no longer waits for items.
   public func send(_ payload: [UInt8]) async -> Bool {
     guard await takeCredit() else { return false }
-    return outbox.send(Frame(.item, exchange: exchange, payload: payload))
+    let item = Frame(.item, exchange: exchange, payload: payload)
+    while true {
+      switch await offer(item) {
+      case .taken: return true
+      case .refused: return false
+      case .mustWait: continue
+      }
+    }
   }
+
+  /// - Returns: `mustWait` after the wait.
+  private func offer(_ item: Frame) async -> Outbox.ItemOutcome {
+    await withCheckedContinuation { continuation in
+      let outcome = state.withLock { state -> Outbox.ItemOutcome in
+        if state.isEnded { return .refused }
+        let outcome = outbox.send(item: item) { self.wake() }
+        if outcome == .mustWait { state.sending = continuation }
+        return outcome
+      }
+      if outcome != .mustWait { continuation.resume(returning: outcome) }
+    }
+  }
+
+  private func wake() { state.withLock { $0.sending.take() }?.resume(returning: .mustWait) }
 
   private func takeCredit() async -> Bool {
     await withCheckedContinuation { continuation in
@@ -55,10 +80,13 @@ public final class ItemStream: Sendable {
   }
 
   func end() {
-    let waiting = state.withLock { state -> CheckedContinuation<Bool, Never>? in
+    let (waiting, sending) = state.withLock { state in
       state.isEnded = true
-      return state.waiting.take()
+      return (state.waiting.take(), state.sending.take())
     }
     waiting?.resume(returning: false)
+    guard let sending else { return }
+    outbox.stopWaiting(exchange)
+    sending.resume(returning: .refused)
   }
 }
