@@ -14,7 +14,7 @@ package final class ChangeFeed: Sendable {
     var history: ChangeHistory
     /// Every change up to this index has been published.
     var through: LogIndex
-    var waiting: [Waiter<Void>] = []
+    var waiting = WaitingReaders()
     var isClosed = false
     /// The number of coming changes to keep decoded, because a reader has asked lately.
     var decodedAhead = 0
@@ -22,11 +22,6 @@ package final class ChangeFeed: Sendable {
     mutating func read(from index: LogIndex) throws(ClusterError) -> [KeptChange] {
       decodedAhead = 16 * ChangeFeed.pageLength
       return try history.kept(from: index, limit: ChangeFeed.pageLength)
-    }
-
-    mutating func takeWaiting() -> [Waiter<Void>] {
-      defer { waiting = [] }
-      return waiting
     }
   }
 
@@ -51,7 +46,7 @@ package final class ChangeFeed: Sendable {
     let waiting = state.withLock { state in
       state.history = ChangeHistory(after: index, limit: limit)
       state.through = index
-      return state.takeWaiting()
+      return state.waiting.takeAll()
     }
     for waiter in waiting { waiter.resume(.success(())) }
   }
@@ -80,7 +75,7 @@ package final class ChangeFeed: Sendable {
       }
       guard !changes.isEmpty || through > state.through else { return [] }
       state.through = max(state.through, through)
-      return state.takeWaiting()
+      return state.waiting.takeAll()
     }
     for waiter in waiting { waiter.resume(.success(())) }
   }
@@ -89,7 +84,7 @@ package final class ChangeFeed: Sendable {
   func close() {
     let waiting = state.withLock { state in
       state.isClosed = true
-      return state.takeWaiting()
+      return state.waiting.takeAll()
     }
     for waiter in waiting { waiter.resume(.failure(.closed)) }
   }
@@ -128,8 +123,7 @@ package final class ChangeFeed: Sendable {
       let changes = try state.read(from: index)
       if changes.isEmpty, state.through < index {
         if state.isClosed { throw .closed }
-        state.waiting.removeAll(where: \.isAnswered)
-        state.waiting.append(waiter)
+        state.waiting.add(waiter)
         return nil
       }
       let isLastPage = changes.count < Self.pageLength
@@ -146,8 +140,7 @@ package final class ChangeFeed: Sendable {
       let page = try state.read(from: index)
       if page.isEmpty {
         if state.isClosed { throw .closed }
-        state.waiting.removeAll(where: \.isAnswered)
-        state.waiting.append(waiter)
+        state.waiting.add(waiter)
       }
       return page
     }
