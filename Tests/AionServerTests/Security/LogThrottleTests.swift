@@ -20,8 +20,8 @@ struct LogThrottleTests {
   func warnings() {
     var throttle = WarningThrottle()
     let start = ContinuousClock.now
-    let warnings = [("a", 0), ("a", 59), ("a", 60), ("b", 61), ("b", 62)]
+    let warnings = [("a", 0), ("b", 1), ("a", 59), ("b", 59), ("a", 60)]
     let logged = warnings.map { throttle.passes(.diskFull(path: $0), at: start + .seconds($1)) }
-    #expect(logged == [true, false, true, true, false])
+    #expect(logged == [true, true, false, false, true])
   }
 }
