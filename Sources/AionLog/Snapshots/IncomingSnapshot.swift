@@ -10,6 +10,8 @@ public final class IncomingSnapshot<Directory: LogDirectory> {
   /// The number of bytes that are received and synced.
   public private(set) var synced: ByteCount
   private var written: ByteCount
+  /// Whether a sync has failed, after which the file is gone.
+  package private(set) var isLost = false
 
   private let store: SnapshotStore<Directory>
   private let name: String
@@ -68,7 +70,9 @@ public final class IncomingSnapshot<Directory: LogDirectory> {
       } catch {
         throw error.cause
       }
+      isLost = true
       try Self.sync(file, name, in: store)
+      isLost = false
     } catch {
       throw LogFault(error)
     }

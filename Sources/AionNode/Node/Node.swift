@@ -75,7 +75,7 @@ public struct Node<Directory: LogDirectory, Machine: StateMachine>: ~Copyable {
   public internal(set) var applied: LogIndex
   /// The encoded size of the commands that were applied since the newest snapshot.
   var sizeSinceSnapshot = ByteCount.zero
-  /// Ticks until the next snapshot for a follower, after a snapshot that could not be written.
+  /// Ticks until the next snapshot for a follower, after one that failed or was replaced.
   var snapshotPause = 0
   /// Decides which applied entries stay in memory.
   var kept = KeptEntries()

@@ -51,7 +51,8 @@ extension Node {
     do throws(LogFault) {
       guard try current.file.append(chunk.bytes, at: chunk.offset) else { return }
     } catch {
-      received = nil
+      // The next offer then continues without verifying the received part again.
+      if current.file.isLost || !error.isPassing { received = nil }
       return refuse(chunk.file, from: leader, error, effects: &effects)
     }
     continueReceiving(effects: &effects)

@@ -17,7 +17,7 @@ extension Node {
     do throws(LogFault) {
       file = try log.snapshots.file(at: metadata.position)
     } catch {
-      effects.warnings.append(error)
+      report(error, reading: metadata, effects: &effects)
       return step(.snapshotStatus(follower, delivered: false), effects: &effects)
     }
     let offer = SnapshotOffer(
@@ -37,7 +37,12 @@ extension Node {
     else { return }
     switch progress.state {
     case .done: endSnapshot(at: place, delivered: true, effects: &effects)
-    case .refused: endSnapshot(at: place, delivered: false, effects: &effects)
+    case .refused:
+      // A follower verifies the file once it has all of it.
+      if outgoing[place].acknowledged == progress.file.size {
+        replaceSnapshot(at: progress.file.position.index, effects: &effects)
+      }
+      endSnapshot(at: place, delivered: false, effects: &effects)
     case .wants(let offset):
       guard offset <= progress.file.size else { return }
       outgoing[place].acknowledge(offset)
@@ -53,9 +58,16 @@ extension Node {
         send(.snapshotChunk(chunk), to: outgoing[place].follower, effects: &effects)
       }
     } catch {
-      effects.warnings.append(error)
+      report(error, reading: outgoing[place].offer.metadata, effects: &effects)
       endSnapshot(at: place, delivered: false, effects: &effects)
     }
+  }
+
+  private mutating func report(
+    _ fault: LogFault, reading snapshot: SnapshotMetadata, effects: inout Effects<Machine>
+  ) {
+    effects.warnings.append(fault)
+    if !fault.isPassing { replaceSnapshot(at: snapshot.position.index, effects: &effects) }
   }
 
   private mutating func endSnapshot(

@@ -8,9 +8,21 @@ extension Node {
   /// - Returns: Whether it was requested. It is not if nothing was applied since the newest one.
   @discardableResult
   public mutating func requestSnapshot(effects: inout Effects<Machine>) -> Bool {
-    guard !isWritingSnapshot, !isGroupUnsaved, applied > snapshotIndex,
-      let term = raft.term(at: applied)
-    else {
+    applied > snapshotIndex && startSnapshot(effects: &effects)
+  }
+
+  /// Writes a snapshot in place of one that could not be sent, because its file may be damaged. If
+  /// nothing was applied since, the new file replaces the old one.
+  mutating func replaceSnapshot(at index: LogIndex, effects: inout Effects<Machine>) {
+    guard index == snapshotIndex, snapshotPause == 0, startSnapshot(effects: &effects) else {
+      return
+    }
+    // The follower's disk may be the cause, and fail again.
+    snapshotPause = options.snapshotTimeout
+  }
+
+  private mutating func startSnapshot(effects: inout Effects<Machine>) -> Bool {
+    guard !isWritingSnapshot, !isGroupUnsaved, let term = raft.term(at: applied) else {
       return false
     }
     isWritingSnapshot = true
@@ -43,6 +55,8 @@ extension Node {
     guard case .success(let metadata) = outcome, fault == nil else { return }
     let index = metadata.position.index
     let before = log.snapshotIndex
+    // It has replaced the file of the same index.
+    if index == before { return }
     raft.snapshotTaken(metadata)
     let oldest = LogIndex(index.rawValue - min(index.rawValue, keptEntries))
     let unkept = raft.newestEntries(through: index, after: oldest, within: options.keptSize)

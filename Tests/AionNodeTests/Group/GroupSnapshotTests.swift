@@ -135,6 +135,49 @@ struct GroupSnapshotTests {
     #expect(group.digests.count == 1)
   }
 
+  @Test("A follower with room for a part of a snapshot receives that part once")
+  func roomForPart() throws {
+    let group = try Self.lagging()
+    try group.open(3, .bootstrap([1, 2, 3]))
+    let disk = try #require(group.disks[3])
+    var offsets: [ByteCount] = []
+    group.loses = { envelope in
+      guard case .snapshotChunk(let chunk) = envelope.body else { return false }
+      if offsets.isEmpty {
+        let used = disk.paths.reduce(0) { $0 + (disk.contents(of: $1)?.count ?? 0) }
+        disk.faults.capacity = ByteCount(used + 5 * 48)
+      }
+      offsets.append(chunk.offset)
+      return false
+    }
+    group.settle()
+    #expect(offsets.count > 30)
+    #expect(offsets.suffix(20).min() == ByteCount(5 * 48))
+    disk.faults.capacity = nil
+    group.settle()
+    #expect(group[3].installed.count == 1)
+    #expect(group.digests.count == 1)
+  }
+
+  @Test(
+    "A leader writes its snapshot again if the file is damaged or gone, and keeps its log",
+    arguments: [false, true])
+  func damagedAtLeader(isGone: Bool) throws {
+    let group = try Self.lagging()
+    let disk = try #require(group.leader?.disk)
+    let path = try #require(disk.paths.first { $0.hasSuffix(".snap") })
+    var bytes = try #require(disk.contents(of: path))
+    bytes[bytes.count / 2] ^= 1
+    if isGone { disk.removeFile(at: path) } else { disk.setContents(of: path, to: bytes) }
+    let segments = disk.paths.filter { $0.hasSuffix(".log") }
+    try #require(segments.count > 1)
+    try group.open(3, .bootstrap([1, 2, 3]))
+    group.settle()
+    #expect(group[3].installed.count == 1)
+    #expect(group.digests.count == 1)
+    #expect(Set(segments).isSubset(of: disk.paths))
+  }
+
   @Test("A follower whose disk becomes full while it installs a snapshot keeps its old state")
   func fullDiskAtTheEnd() throws {
     var options = Self.options
