@@ -17,6 +17,8 @@ extension Node {
     guard fault.isPassing else { return fail(.log(fault), effects: &effects) }
     if shortage == nil { effects.warnings.append(fault) }
     shortage = fault
+    // Entries may have been applied since that copy, if the core did not need the snapshot.
+    if output.snapshot == nil { coreBeforeSnapshot = nil }
     let first = output.entries.first?.index
     if let first, output.messages.isEmpty {
       answerPending(from: first, ClusterError(fault, at: path), effects: &effects)

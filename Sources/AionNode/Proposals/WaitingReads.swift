@@ -16,9 +16,10 @@ struct WaitingReads {
 
   private var waiting: [Waiting] = []
   private var next: UInt64
-  /// Ticks after which an unconfirmed read is given up: the request or its answer may have been
-  /// lost.
+  /// Ticks without progress after which a read is given up. The request or its answer may have been
+  /// lost, or the member may be unable to store the entries that the read needs.
   private let timeout: Int
+  private var appliedAtLastTick = LogIndex.zero
 
   init(first: UInt64, timeout: Int) {
     next = first
@@ -50,9 +51,15 @@ struct WaitingReads {
     }
   }
 
-  mutating func tick(_ error: ClusterError, into outcomes: inout [ReadOutcome]) {
-    for place in waiting.indices { waiting[place].age += 1 }
-    fail(error, into: &outcomes) { [timeout] in $0.index == nil && $0.age > timeout }
+  /// Fails the reads that have timed out. A confirmed read waits as long as entries are applied.
+  mutating func tick(applied: LogIndex, _ error: ClusterError, into outcomes: inout [ReadOutcome]) {
+    let hasProgressed = applied > appliedAtLastTick
+    appliedAtLastTick = applied
+    for place in waiting.indices {
+      let isCloser = hasProgressed && waiting[place].index != nil
+      waiting[place].age = isCloser ? 0 : waiting[place].age + 1
+    }
+    fail(error, into: &outcomes) { [timeout] in $0.age > timeout }
   }
 
   mutating func failUnconfirmed(_ error: ClusterError, into outcomes: inout [ReadOutcome]) {

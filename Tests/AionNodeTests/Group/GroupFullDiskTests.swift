@@ -55,6 +55,49 @@ struct GroupFullDiskTests {
     #expect((8...10).contains(appends))
   }
 
+  @Test("A read at a follower that applies nothing ends, and names the leader")
+  func readAtFollower() throws {
+    let group = try withFullFollower()
+    group.with(3) {
+      $0.node.names = [1: PeerName(node: "one")]
+      $0.node.read(1, effects: &$0.effects)
+    }
+    group.settle()
+    #expect(group[3].reads == [.failed(1, .notLeader(leader: "one", address: nil))])
+  }
+
+  @Test("A follower applies nothing twice if its disk is full right after a needless offer")
+  func needlessOffer() throws {
+    var options = NodeOptions.forgetful
+    options.raft.maximumApplyingSize = 1
+    let group = try Group.founded(4, options: options)
+    group.lead(by: 1)
+    let start = group[1].node.core.start
+    // Member 3 stores a write and a membership change, and gets no commit index.
+    group.submit(write(1), at: 1)
+    group.with(1) {
+      $0.node.changeMembership(.init(steps: [.remove(4)]), 99, at: .epoch, effects: &$0.effects)
+    }
+    group.loses = { $0.to == 3 && !$0.hasEntries }
+    group.deliverAll()
+    group.tick()
+    let heartbeat = try #require(group.network.first { $0.to == 3 })
+    var offer = heartbeat
+    offer.body = .snapshotOffer(
+      SnapshotOffer(
+        file: SnapshotFileID(position: start.position, size: 1, checksum: 0),
+        term: group[1].status.term, metadata: start, instances: []))
+    group.disks[3]?.faults.capacity = .zero
+    group.with(3) { $0.node.receive([heartbeat, offer], effects: &$0.effects) }
+    try #require(group[3].status.isDiskFull)
+    #expect(group[3].node.core.applied == group[3].status.applied)
+    group.disks[3]?.faults.capacity = nil
+    group.heal()
+    group.crash(4)
+    group.settle()
+    #expect(group.digests.count == 1)
+  }
+
   @Test("A member starts again from the membership at its oldest entry")
   func membership() throws {
     let group = try founded(4)
