@@ -43,7 +43,7 @@ struct CommitBenchmark: AsyncParsableCommand {
     let writers =
       threads.map(CommitWriters.threads) + tasks.map(CommitWriters.tasks)
       + tasks.map(CommitWriters.tasksOnLogThread)
-    var sides = writers.map { Sample(name: "\($0)") }
+    var sides = (["plain loop with the catalog"] + writers.map(\.description)).map(Sample.init)
     try await measure(&plain, writers, &sides)
     try report(plain: plain, sides: sides)
   }
@@ -54,11 +54,13 @@ struct CommitBenchmark: AsyncParsableCommand {
     let folder = try WorkFolder(at: directory + "/commit", of: "aionbench")
     defer { folder.remove() }
     let duration = Duration.milliseconds(milliseconds)
-    let loop = PlainLoop(path: folder.path + "/plain", record: [UInt8](repeating: 7, count: 256))
+    let loop = PlainLoop(path: folder.path + "/plain")
     for round in 1...rounds {
       StandardError.print("round \(round) of \(rounds)")
       plain.add(try loop.run(for: duration))
-      for (side, writers) in writers.enumerated() {
+      var writer = try CatalogOnlyWriter()
+      sides[0].add(try loop.run(for: duration) { try writer.next() })
+      for (side, writers) in zip(1..., writers) {
         sides[side].add(try await writesPerSecond(writers, in: folder, for: duration))
       }
     }

@@ -7,15 +7,17 @@ enum CommitWorkload {
   static func prepare(
     _ plane: DurableControlPlane, writers: Int
   ) async throws -> [ShardKey] {
-    for node in nodes {
-      try await plane.upsertNode(NodeDescriptor(id: node, rpcEndpoint: "\(node):7000"))
-    }
     let shards = (0..<writers).map(shard)
-    for shard in shards {
-      try await plane.upsertShard(
-        ShardDescriptor(key: shard, placements: placements(of: shard, leader: 0)))
-    }
+    for command in preparation(of: shards) { try await plane.propose(CommandBatch(command)) }
     return shards
+  }
+
+  /// The commands that make the nodes and the shards.
+  static func preparation(of shards: [ShardKey]) -> [Command] {
+    nodes.map { .upsertNode(NodeDescriptor(id: $0, rpcEndpoint: "\($0):7000")) }
+      + shards.map {
+        .upsertShard(ShardDescriptor(key: $0, placements: placements(of: $0, leader: 0)))
+      }
   }
 
   /// The shard of a writer.

@@ -8,10 +8,17 @@ import Foundation
 /// of the file were filled with zeros before.
 struct PlainLoop {
   let path: String
-  let record: [UInt8]
 
+  /// Writes records of 256 bytes.
+  ///
   /// - Returns: synced records per second.
   func run(for duration: Duration) throws -> Double {
+    let record = [UInt8](repeating: 7, count: 256)
+    return try run(for: duration) { record }
+  }
+
+  /// The same with records that `next` makes, one for each write.
+  func run(for duration: Duration, next: () throws -> [UInt8]) throws -> Double {
     let descriptor = open(path, O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, 0o600)
     guard descriptor >= 0 else { throw POSIXError(.init(rawValue: errno) ?? .EIO) }
     defer {
@@ -29,6 +36,7 @@ struct PlainLoop {
     var offset = 0
     var count = 0
     while clock.now - start < duration {
+      let record = try next()
       if offset + record.count > room { offset = 0 }
       try write(record, to: descriptor, at: offset)
       offset += record.count

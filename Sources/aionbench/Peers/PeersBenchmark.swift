@@ -65,7 +65,7 @@ struct PeersBenchmark: AsyncParsableCommand {
   }
 
   private func write(_ peers: [Peer], in folder: String, _ report: inout PeersReport) throws {
-    let loop = PlainLoop(path: folder + "/plain", record: [UInt8](repeating: 7, count: 256))
+    let loop = PlainLoop(path: folder + "/plain")
     report.plain.add(try loop.run(for: .milliseconds(milliseconds)))
     for (place, count) in writers.enumerated() {
       let records = folder + "/records"
