@@ -63,7 +63,7 @@ let package = Package(
     .systemLibrary(name: "CJemalloc"),
     .systemLibrary(name: "CSQLite"),
     .systemLibrary(name: "CEpoll"),
-    .systemLibrary(name: "CStatx"),
+    .systemLibrary(name: "CLinuxFiles"),
     .systemLibrary(name: "CWallClock"),
 
     // Decisions
@@ -92,7 +92,7 @@ let package = Package(
       name: "AionCluster",
       dependencies: [
         "AionModel", "AionRaft", "AionCatalog", "AionPlacement", "AionLog", "AionNode",
-        .target(name: "CStatx", condition: .when(platforms: [.linux])),
+        .target(name: "CLinuxFiles", condition: .when(platforms: [.linux])),
       ],
       swiftSettings: strict),
 

@@ -1,7 +1,7 @@
 public import AionLog
 
 #if os(Linux)
-  import CStatx
+  import CLinuxFiles
 #endif
 #if canImport(Glibc)
   import Glibc

@@ -2,7 +2,7 @@ public import AionLog
 public import AionModel
 
 #if os(Linux)
-  import CStatx
+  import CLinuxFiles
 #endif
 #if canImport(Glibc)
   import Glibc

@@ -14,7 +14,7 @@ enum Layers {
       name: "vocabulary",
       modules: [
         "AionModel", "AionWire", "AionText", "AionHash", "CLZ4", "CCRC32C", "CJemalloc", "CEpoll",
-        "CStatx",
+        "CLinuxFiles",
         "CSQLite", "CWallClock",
       ],
       outside: pure),
