@@ -75,6 +75,20 @@ struct ClientTests {
     await endpoint.close()
   }
 
+  @Test("A sender that waits for credit stops waiting when its task is cancelled")
+  func cancelledSender() async throws {
+    let host = TestHost(1) { _, _, items in
+      let sender = Task { await items.send([1]) }
+      await Task.yield()
+      sender.cancel()
+      return .answer([await sender.value ? 1 : 0])
+    }
+    let endpoint = try await Endpoint.start(for: host)
+    let client = try await connect(to: endpoint)
+    #expect(try await client.call(Request([], timeout: Self.timeout, credit: 0)) == [0])
+    await endpoint.close()
+  }
+
   @Test("When a client takes no more items, the service is notified and its task cancelled")
   func leaving() async throws {
     let (told, tell) = AsyncStream<Bool>.makeStream()

@@ -25,10 +25,18 @@ public final class ItemStream: Sendable {
 
   /// Sends one item, once there is credit and room for it. Called by one task at a time.
   ///
-  /// - Returns: false when the client no longer waits for items.
+  /// - Returns: false when the client no longer waits for items, or the task is cancelled before
+  ///   there is credit and room.
   public func send(_ payload: [UInt8]) async -> Bool {
+    await withTaskCancellationHandler {
+      await send(Frame(.item, exchange: exchange, payload: payload))
+    } onCancel: {
+      stopWaiting(isEnd: false)
+    }
+  }
+
+  private func send(_ item: Frame) async -> Bool {
     guard await takeCredit() else { return false }
-    let item = Frame(.item, exchange: exchange, payload: payload)
     while true {
       switch await offer(item) {
       case .taken: return true
@@ -44,8 +52,13 @@ public final class ItemStream: Sendable {
       let outcome = state.withLock { state -> Outbox.ItemOutcome in
         if state.isEnded { return .refused }
         let outcome = outbox.send(item: item) { self.wake() }
-        if outcome == .mustWait { state.sending = continuation }
-        return outcome
+        guard outcome == .mustWait else { return outcome }
+        if Task.isCancelled {
+          outbox.stopWaiting(exchange)
+          return .refused
+        }
+        state.sending = continuation
+        return .mustWait
       }
       if outcome != .mustWait { continuation.resume(returning: outcome) }
     }
@@ -58,6 +71,7 @@ public final class ItemStream: Sendable {
       let answer = state.withLock { state -> Bool? in
         if state.isEnded { return false }
         guard state.credit > 0 else {
+          if Task.isCancelled { return false }
           state.waiting = continuation
           return nil
         }
@@ -79,9 +93,11 @@ public final class ItemStream: Sendable {
     waiting?.resume(returning: true)
   }
 
-  func end() {
+  func end() { stopWaiting(isEnd: true) }
+
+  private func stopWaiting(isEnd: Bool) {
     let (waiting, sending) = state.withLock { state in
-      state.isEnded = true
+      if isEnd { state.isEnded = true }
       return (state.waiting.take(), state.sending.take())
     }
     waiting?.resume(returning: false)
