@@ -10,7 +10,7 @@ struct MirrorUpdater {
     var failures = 0
     while !Task.isCancelled {
       let before = mirror.activity.changes
-      let end = await follow()
+      let end = await followWhileFresh()
       if mirror.activity.changes > before { failures = 0 }
       failures += 1
       mirror.interrupted()
@@ -20,6 +20,39 @@ struct MirrorUpdater {
   }
 
   private enum End { case snapshotNeeded, lost }
+
+  /// Follows one member, until that ends or the member falls behind its group.
+  private func followWhileFresh() async -> End {
+    await withTaskGroup(of: End.self) { tasks in
+      tasks.addTask { await follow() }
+      tasks.addTask {
+        await waitUntilBehind()
+        return .lost
+      }
+      defer { tasks.cancelAll() }
+      return await tasks.next() ?? .lost
+    }
+  }
+
+  /// Returns when the group has applied entries and the mirror gets none, or on cancellation.
+  ///
+  /// A member with a full disk or without its leader looks like one of an idle group. A
+  /// linearizable read shows the difference, and leaves the client at a member that could answer it.
+  private func waitUntilBehind() async {
+    let timeout = remote.link.configuration.attemptTimeout
+    while !Task.isCancelled {
+      let applied = mirror.snapshot.applied
+      guard await stays(at: applied, for: timeout * 2),
+        let newest = try? await remote.reading(.linearizable).answer(to: .versions).index
+      else { continue }
+      if newest > applied, await stays(at: applied, for: timeout / 2) { return }
+    }
+  }
+
+  private func stays(at index: LogIndex, for time: Duration) async -> Bool {
+    try? await Task.sleep(for: time)
+    return !Task.isCancelled && mirror.snapshot.applied == index
+  }
 
   private func follow() async -> End {
     var fits = true

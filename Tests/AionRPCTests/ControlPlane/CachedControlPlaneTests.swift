@@ -81,6 +81,21 @@ struct CachedControlPlaneTests {
     await endpoints[1].close()
   }
 
+  @Test("It leaves a member that answers and no longer gets the changes of its group")
+  func leavesStuckMember() async throws {
+    let (group, stuck) = (SharedPlane(), SharedPlane())
+    for shared in [group, stuck] { shared.apply(CommandBatch(node(0))) }
+    let (follower, leader) = (try await stuck.serve(2), try await group.serve(1))
+    let plane = try await CachedControlPlane.start(
+      RemoteControlPlane(to: follower, leader) { $0.attemptTimeout = .milliseconds(50) })
+    stuck.hang(2)
+    group.apply(CommandBatch(node(1)))
+    try await until { plane.snapshot().digest == group.snapshot.digest }
+    #expect(plane.activity.snapshots == 1)
+    plane.close()
+    for endpoint in [follower, leader] { await endpoint.close() }
+  }
+
   @Test("If the members no longer have the missing changes, it fetches the complete state")
   func compacted() async throws {
     let shared = SharedPlane(historyLimit: 10)
