@@ -7,6 +7,9 @@ public struct ChangePage: Hashable, Sendable {
   /// There are no further changes up to this index.
   public var through: LogIndex
 
+  /// The most changes that a member returns at a time.
+  package static var longest: Int { 256 }
+
   public init(changes: [Change], through: LogIndex) {
     self.changes = changes
     self.through = through

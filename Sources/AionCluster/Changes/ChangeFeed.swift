@@ -20,16 +20,13 @@ package final class ChangeFeed: Sendable {
     var decodedAhead = 0
 
     mutating func read(from index: LogIndex) throws(ClusterError) -> [KeptChange] {
-      decodedAhead = 16 * ChangeFeed.pageLength
-      return try history.kept(from: index, limit: ChangeFeed.pageLength)
+      decodedAhead = 16 * ChangePage.longest
+      return try history.kept(from: index, limit: ChangePage.longest)
     }
   }
 
   private let state: Mutex<State>
   private let limit: Int
-
-  /// The most changes that one pull returns.
-  private static var pageLength: Int { 256 }
 
   /// - Parameters:
   ///   - start: The index of the state that the feed begins with; changes up to it are not kept.
@@ -126,7 +123,7 @@ package final class ChangeFeed: Sendable {
         state.waiting.add(waiter)
         return nil
       }
-      let isLastPage = changes.count < Self.pageLength
+      let isLastPage = changes.count < ChangePage.longest
       let last = changes.last?.index ?? state.through
       return (changes, isLastPage ? state.through : last)
     }

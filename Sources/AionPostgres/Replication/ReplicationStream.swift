@@ -166,8 +166,11 @@ package final class ReplicationStream: Sendable {
       }
       let isEmpty = progress.writer.rowCount == 0
       try await flush(&progress)
-      // Entries without rows may come by the thousand, and each page is told of.
-      if isEmpty { try? await Task.sleep(for: .milliseconds(20)) }
+      // Entries without rows may come by the thousand, and each page causes a message. After a full
+      // page more changes wait, and pauses would let the stream fall out of the history.
+      if isEmpty, page.changes.count < ChangePage.longest {
+        try? await Task.sleep(for: .milliseconds(20))
+      }
     }
   }
 
