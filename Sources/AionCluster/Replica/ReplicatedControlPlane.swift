@@ -156,8 +156,8 @@ extension ReplicatedControlPlane {
   /// Waits until this member has applied every write acknowledged before the call, by any member.
   ///
   /// - Returns: The index that it had to apply.
-  /// - Throws: `notLeader` when no leader answers, or when this member lags and applies nothing for
-  ///   two election timeouts; `busy`, `storageFailed`, `closed`, `cancelled`.
+  /// - Throws: `notLeader` when no leader answers, or when this member cannot catch up
+  ///   (Docs/Operations.md); `busy`, `storageFailed`, `closed`, `cancelled`.
   @discardableResult
   public func confirmRead() async throws(ClusterError) -> LogIndex {
     if Task.isCancelled { throw .cancelled }

@@ -13,7 +13,7 @@ extension Node {
     step(.tick, effects: &effects)
     shareContacts(effects: &effects)
     askForReadmission(effects: &effects)
-    reads.tick(applied: applied, notLeader, into: &effects.reads)
+    reads.tick(applied: applied, canStore: shortage == nil, notLeader, into: &effects.reads)
     tickSnapshots(effects: &effects)
     advance(effects: &effects)
   }

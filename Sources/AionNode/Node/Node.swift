@@ -77,6 +77,8 @@ public struct Node<Directory: LogDirectory, Machine: StateMachine>: ~Copyable {
   var sizeSinceSnapshot = ByteCount.zero
   /// Ticks until the next snapshot for a follower, after one that failed or was replaced.
   var snapshotPause = 0
+  /// The snapshot that may be damaged, while another one is written in its place.
+  var replacedSnapshot: LogIndex?
   /// Decides which applied entries stay in memory.
   var kept = KeptEntries()
   /// Membership changes that opening has applied, and that `start` has yet to record.

@@ -16,9 +16,12 @@ struct WaitingReads {
 
   private var waiting: [Waiting] = []
   private var next: UInt64
-  /// Ticks without progress after which a read is given up. The request or its answer may have been
-  /// lost, or the member may be unable to store the entries that the read needs.
+  /// Ticks after which an unconfirmed read is given up: the request or its answer may have been
+  /// lost.
   private let timeout: Int
+  /// Ticks without progress after which a confirmed read is given up. The leader may first have to
+  /// write a snapshot, and this member to read it.
+  private var confirmedTimeout: Int { 30 * timeout }
   private var appliedAtLastTick = LogIndex.zero
 
   init(first: UInt64, timeout: Int) {
@@ -51,15 +54,24 @@ struct WaitingReads {
     }
   }
 
-  /// Fails the reads that have timed out. A confirmed read waits as long as entries are applied.
-  mutating func tick(applied: LogIndex, _ error: ClusterError, into outcomes: inout [ReadOutcome]) {
-    let hasProgressed = applied > appliedAtLastTick
+  /// Starts the timeout of confirmed reads again, because the member is catching up.
+  mutating func noteProgress() {
+    for place in waiting.indices where waiting[place].index != nil { waiting[place].age = 0 }
+  }
+
+  /// Fails the reads that have timed out.
+  ///
+  /// - Parameter canStore: If not, confirmed reads have the short timeout too.
+  mutating func tick(
+    applied: LogIndex, canStore: Bool, _ error: ClusterError, into outcomes: inout [ReadOutcome]
+  ) {
+    if applied > appliedAtLastTick { noteProgress() }
     appliedAtLastTick = applied
-    for place in waiting.indices {
-      let isCloser = hasProgressed && waiting[place].index != nil
-      waiting[place].age = isCloser ? 0 : waiting[place].age + 1
+    for place in waiting.indices { waiting[place].age += 1 }
+    let limits = (unconfirmed: timeout, confirmed: canStore ? confirmedTimeout : timeout)
+    fail(error, into: &outcomes) {
+      $0.age > ($0.index == nil ? limits.unconfirmed : limits.confirmed)
     }
-    fail(error, into: &outcomes) { [timeout] in $0.age > timeout }
   }
 
   mutating func failUnconfirmed(_ error: ClusterError, into outcomes: inout [ReadOutcome]) {

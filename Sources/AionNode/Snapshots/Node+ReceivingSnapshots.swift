@@ -55,6 +55,7 @@ extension Node {
       if current.file.isLost || !error.isPassing { received = nil }
       return refuse(chunk.file, from: leader, error, effects: &effects)
     }
+    reads.noteProgress()
     continueReceiving(effects: &effects)
   }
 

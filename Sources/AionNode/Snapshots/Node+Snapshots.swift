@@ -17,6 +17,7 @@ extension Node {
     guard index == snapshotIndex, snapshotPause == 0, startSnapshot(effects: &effects) else {
       return
     }
+    replacedSnapshot = index
     // The follower's disk may be the cause, and fail again.
     snapshotPause = options.snapshotTimeout
   }
@@ -47,6 +48,7 @@ extension Node {
     _ outcome: Result<SnapshotMetadata, LogFault>, effects: inout Effects<Machine>
   ) {
     isWritingSnapshot = false
+    let replaced = replacedSnapshot.take()
     if case .failure(let error) = outcome {
       effects.warnings.append(error)
       // Each attempt takes the room that the log needs.
@@ -63,9 +65,11 @@ extension Node {
     // A follower that is receiving an older snapshot continues from these entries, and needs no
     // second snapshot.
     raft.compact(through: min(unkept, raft.oldestSnapshotOnItsWay ?? unkept))
+    if let replaced { log.noteDamagedSnapshot(at: replaced) }
     do throws(LogFault) {
       try log.noteSnapshot(at: index, keeping: pinnedSnapshots)
-      try log.removeSegments(below: before.next)
+      // Otherwise the snapshot before the replaced one is the fallback, and needs its entries.
+      if replaced == nil { try log.removeSegments(below: before.next) }
     } catch {
       // Files that could not be deleted only take space. The next snapshot tries again.
       effects.warnings.append(error)

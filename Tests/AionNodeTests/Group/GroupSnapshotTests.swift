@@ -178,6 +178,53 @@ struct GroupSnapshotTests {
     #expect(Set(segments).isSubset(of: disk.paths))
   }
 
+  @Test("A later snapshot replaces a damaged one; the one before and its log stay as the fallback")
+  func fallback() throws {
+    let group = try Self.lagging()
+    let leader = try #require(group.leader)
+    let id = leader.node.identity.replica
+    func snapshots() -> [String] { leader.disk.paths.filter { $0.hasSuffix(".snap") }.sorted() }
+    func damageNewest() throws {
+      let path = try #require(snapshots().last)
+      var bytes = try #require(leader.disk.contents(of: path))
+      bytes[bytes.count / 2] ^= 1
+      leader.disk.setContents(of: path, to: bytes)
+    }
+    try group.write(61..<160)
+    group.with(id) { $0.node.requestSnapshot(effects: &$0.effects) }
+    try group.write(160..<161)
+    try damageNewest()
+    try group.reopen(3, of: 3)
+    group.settle()
+    try #require(group[3].installed == [leader.status.applied])
+    try damageNewest()
+    group.crash(id)
+    try group.reopen(id, of: 3)
+    #expect(!group.isRecovering(id))
+    #expect(group[id].snapshot.role(named: "role-159") != nil)
+  }
+
+  @Test("A read waits at a follower that receives a snapshot, however long that takes")
+  func readDuringTransfer() throws {
+    let group = try Self.lagging()
+    try group.open(3, .bootstrap([1, 2, 3]))
+    var chunks: [Envelope] = []
+    group.loses = { envelope in
+      guard case .snapshotChunk = envelope.body else { return false }
+      if !chunks.contains(envelope) { chunks.append(envelope) }
+      return true
+    }
+    group.run(ticks: 5)
+    group.with(3) { $0.node.read(1, effects: &$0.effects) }
+    for place in 0..<4 {
+      group.run(ticks: 400)
+      group.with(3) { $0.node.receive(chunks[place], effects: &$0.effects) }
+    }
+    group.heal()
+    group.settle()
+    #expect(group[3].reads == [.ready(1, index: group[3].status.applied)])
+  }
+
   @Test("A follower whose disk becomes full while it installs a snapshot keeps its old state")
   func fullDiskAtTheEnd() throws {
     var options = Self.options
