@@ -37,7 +37,7 @@ struct MirrorUpdater {
   /// Returns when the group has applied entries and the mirror gets none, or on cancellation.
   ///
   /// A member with a full disk or without its leader looks like one of an idle group. A
-  /// linearizable read shows the difference, and leaves the client at a member that could answer it.
+  /// linearizable read shows the difference, and leaves the client at a member that answered it.
   private func waitUntilBehind() async {
     let timeout = remote.link.configuration.attemptTimeout
     while !Task.isCancelled {
