@@ -75,7 +75,8 @@ extension CachedControlPlane {
 
   /// The time since the last contact with the member that is followed; one comes about every
   /// second. A member that is cut off from its group still answers, with the state that it has. The
-  /// cache leaves it within about five `attemptTimeout`s once the group has newer changes.
+  /// cache leaves it some `attemptTimeout`s after the group has newer changes, unless it
+  /// `isRelayed`.
   public var staleness: Duration { .now - mirror.lastContact }
 
   /// Counts since the cache was started.

@@ -41,8 +41,9 @@ struct MirrorUpdater {
   private func waitUntilBehind() async {
     let timeout = remote.link.configuration.attemptTimeout
     while !Task.isCancelled {
-      let applied = mirror.snapshot.applied
-      guard await stays(at: applied, for: timeout * 2),
+      let (applied, contact) = (mirror.snapshot.applied, mirror.lastContact)
+      // Without an empty page meanwhile, a long one may be on its way over a slow link.
+      guard await stays(at: applied, for: timeout * 2), mirror.lastContact > contact,
         let newest = try? await remote.reading(.linearizable).answer(to: .versions).index
       else { continue }
       if newest > applied, await stays(at: applied, for: timeout / 2) { return }

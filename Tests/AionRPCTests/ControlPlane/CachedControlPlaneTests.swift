@@ -85,7 +85,8 @@ struct CachedControlPlaneTests {
   func leavesStuckMember() async throws {
     let (group, stuck) = (SharedPlane(), SharedPlane())
     for shared in [group, stuck] { shared.apply(CommandBatch(node(0))) }
-    let (follower, leader) = (try await stuck.serve(2), try await group.serve(1))
+    let follower = try await stuck.serve(2, heartbeat: .milliseconds(10))
+    let leader = try await group.serve(1)
     let plane = try await CachedControlPlane.start(
       RemoteControlPlane(to: follower, leader) { $0.attemptTimeout = .milliseconds(50) })
     stuck.hang(2)
