@@ -16,10 +16,6 @@ extension Log {
     try snapshots.removeOlder(than: index, damaged: damagedSnapshots, keeping: pinned + history)
   }
 
-  /// Records that a snapshot may be damaged, so that it does not count as a fallback. Call it only
-  /// once a later snapshot is durable: the file is removed with the next old ones.
-  package func noteDamagedSnapshot(at index: LogIndex) { damagedSnapshots.append(index) }
-
   /// Removes whole segments without entries at or after `index`, oldest first.
   ///
   /// Entries after the newest intact snapshot are always kept. To be able to fall back to an older

@@ -75,10 +75,10 @@ public struct Node<Directory: LogDirectory, Machine: StateMachine>: ~Copyable {
   public internal(set) var applied: LogIndex
   /// The encoded size of the commands that were applied since the newest snapshot.
   var sizeSinceSnapshot = ByteCount.zero
-  /// Ticks until the next snapshot for a follower, after one that failed or was replaced.
+  /// Ticks until the next snapshot for a follower, after one that could not be written.
   var snapshotPause = 0
-  /// The snapshot that may be damaged, while another one is written in its place.
-  var replacedSnapshot: LogIndex?
+  /// The newest snapshot that is or was written in place of one that may be damaged.
+  var replacementSnapshot: LogIndex?
   /// Decides which applied entries stay in memory.
   var kept = KeptEntries()
   /// Membership changes that opening has applied, and that `start` has yet to record.

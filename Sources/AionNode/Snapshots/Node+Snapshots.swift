@@ -13,13 +13,11 @@ extension Node {
 
   /// Writes a snapshot in place of one that could not be sent, because its file may be damaged. If
   /// nothing was applied since, the new file replaces the old one.
+  ///
+  /// A replacement is not replaced again: if it fails too, the follower is the likely cause.
   mutating func replaceSnapshot(at index: LogIndex, effects: inout Effects<Machine>) {
-    guard index == snapshotIndex, snapshotPause == 0, startSnapshot(effects: &effects) else {
-      return
-    }
-    replacedSnapshot = index
-    // The follower's disk may be the cause, and fail again.
-    snapshotPause = options.snapshotTimeout
+    guard index == snapshotIndex, index != replacementSnapshot, snapshotPause == 0 else { return }
+    if startSnapshot(effects: &effects) { replacementSnapshot = applied }
   }
 
   private mutating func startSnapshot(effects: inout Effects<Machine>) -> Bool {
@@ -48,11 +46,11 @@ extension Node {
     _ outcome: Result<SnapshotMetadata, LogFault>, effects: inout Effects<Machine>
   ) {
     isWritingSnapshot = false
-    let replaced = replacedSnapshot.take()
     if case .failure(let error) = outcome {
       effects.warnings.append(error)
       // Each attempt takes the room that the log needs.
       snapshotPause = options.snapshotTimeout
+      replacementSnapshot = nil
     }
     guard case .success(let metadata) = outcome, fault == nil else { return }
     let index = metadata.position.index
@@ -65,11 +63,13 @@ extension Node {
     // A follower that is receiving an older snapshot continues from these entries, and needs no
     // second snapshot.
     raft.compact(through: min(unkept, raft.oldestSnapshotOnItsWay ?? unkept))
-    if let replaced { log.noteDamagedSnapshot(at: replaced) }
     do throws(LogFault) {
+      // If the replaced snapshot is damaged, the one before it is the fallback: nothing is removed.
+      if index == replacementSnapshot {
+        return try log.noteSnapshot(at: index, keeping: log.snapshots.indexes())
+      }
       try log.noteSnapshot(at: index, keeping: pinnedSnapshots)
-      // Otherwise the snapshot before the replaced one is the fallback, and needs its entries.
-      if replaced == nil { try log.removeSegments(below: before.next) }
+      try log.removeSegments(below: before.next)
     } catch {
       // Files that could not be deleted only take space. The next snapshot tries again.
       effects.warnings.append(error)

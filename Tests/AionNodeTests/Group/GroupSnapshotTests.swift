@@ -204,6 +204,26 @@ struct GroupSnapshotTests {
     #expect(group[id].snapshot.role(named: "role-159") != nil)
   }
 
+  @Test("A leader replaces its snapshot only once for a follower that can verify none")
+  func replacesOnce() throws {
+    var options = Self.options
+    options.snapshotTimeout = 10
+    let group = try Self.lagging(options: options)
+    let leader = try #require(group.leader)
+    try group.open(3, .bootstrap([1, 2, 3])).readsSnapshots = false
+    var snapshots: Set = [leader.status.snapshot]
+    for number in 61..<90 {
+      try group.write(number..<number + 1)
+      for path in group[3].disk.paths where path.hasSuffix(".part") {
+        group[3].disk.setContents(of: path, to: [])
+      }
+      group.with(3) { $0.read() }
+      snapshots.insert(leader.status.snapshot)
+    }
+    #expect(group[3].warnings.count > 10)
+    #expect(snapshots.count == 2)
+  }
+
   @Test("A read waits at a follower that receives a snapshot, however long that takes")
   func readDuringTransfer() throws {
     let group = try Self.lagging()
