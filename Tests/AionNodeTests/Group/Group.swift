@@ -36,6 +36,13 @@ final class Group {
     return group
   }
 
+  /// Founds a group that member 1 leads, with `NodeOptions.forgetful`.
+  static func forgetful(_ count: Int) throws(NodeFault) -> Group {
+    let group = try founded(count, options: .forgetful)
+    group.lead(by: 1)
+    return group
+  }
+
   /// Opens the directory of a member that is not running.
   @discardableResult
   func open(_ id: ReplicaID, _ beginning: NodeBeginning) throws(NodeFault) -> Member {

@@ -7,16 +7,9 @@ import Testing
 
 @Suite("A group with a member that has a full disk for a long time")
 struct GroupFullDiskTests {
-  /// Member 1 leads, and each member keeps about 15 writes.
-  private func founded(_ count: Int) throws -> Group {
-    let group = try Group.founded(count, options: .forgetful)
-    group.lead(by: 1)
-    return group
-  }
-
   /// Member 3 has no room for the last write.
   private func withFullFollower() throws -> Group {
-    let group = try founded(3)
+    let group = try Group.forgetful(3)
     try group.write(0..<10)
     group.disks[3]?.faults.capacity = .zero
     try group.write(10..<11)
@@ -100,7 +93,7 @@ struct GroupFullDiskTests {
 
   @Test("A member starts again from the membership at its oldest entry")
   func membership() throws {
-    let group = try founded(4)
+    let group = try Group.forgetful(4)
     try group.write(0..<50)
     _ = try #require(group.change(.remove(4))).get()
     group.crash(4)
@@ -122,7 +115,7 @@ struct GroupFullDiskTests {
 
   @Test("A former leader can send a snapshot to the only other member that runs")
   func snapshotForMajority() throws {
-    let group = try founded(3)
+    let group = try Group.forgetful(3)
     group.crash(3)
     try group.write(0..<100)
     group.crash(2)
@@ -138,7 +131,7 @@ struct GroupFullDiskTests {
 
   @Test("A leader without room for a snapshot that a member needs warns, and pauses between tries")
   func failingSnapshot() throws {
-    let group = try founded(3)
+    let group = try Group.forgetful(3)
     group.crash(3)
     try group.write(0..<100)
     try group.reopen(3, of: 3)

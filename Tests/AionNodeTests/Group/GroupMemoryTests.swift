@@ -7,13 +7,6 @@ import Testing
 
 @Suite("The applied entries that members of a group keep in memory")
 struct GroupMemoryTests {
-  /// Member 1 leads, and each member keeps about 15 writes.
-  private func founded(_ count: Int) throws -> Group {
-    let group = try Group.founded(count, options: .forgetful)
-    group.lead(by: 1)
-    return group
-  }
-
   private func keptSize(of member: Member) -> ByteCount {
     let core = member.node.core
     return core.entries(core.firstIndex..<core.applied.next).reduce(.zero) { $0 + $1.heldSize }
@@ -21,7 +14,7 @@ struct GroupMemoryTests {
 
   @Test("Without a snapshot, each member keeps the newest entries, and little more than the limit")
   func limit() throws {
-    let group = try founded(3)
+    let group = try Group.forgetful(3)
     try group.write(0..<100)
     for id in group.ids {
       #expect(group[id].status.snapshot == .zero)
@@ -31,7 +24,7 @@ struct GroupMemoryTests {
 
   @Test("A leader keeps the entries that a member lacks while that member answers")
   func lagging() throws {
-    let group = try founded(3)
+    let group = try Group.forgetful(3)
     group.loses = { envelope in
       guard case .raft(let message) = envelope.body, case .append = message.body else {
         return false
@@ -49,7 +42,7 @@ struct GroupMemoryTests {
 
   @Test("A leader keeps nothing for a member that is down, and one slow snapshot brings that back")
   func down() throws {
-    let group = try founded(3)
+    let group = try Group.forgetful(3)
     group.crash(3)
     try group.write(0..<100)
     #expect(keptSize(of: group[1]).bytes < 2_500)
