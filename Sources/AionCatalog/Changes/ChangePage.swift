@@ -10,6 +10,7 @@ public struct ChangePage: Hashable, Sendable {
   /// The most changes that a member returns at a time.
   package static var longest: Int { 256 }
 
+  /// `through` must not be before the last of the changes; that is not checked.
   public init(changes: [Change], through: LogIndex) {
     self.changes = changes
     self.through = through

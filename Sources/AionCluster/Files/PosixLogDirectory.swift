@@ -14,6 +14,7 @@ public import AionLog
 /// A directory of the operating system. Files are created with mode 0600, directories with 0700.
 public struct PosixLogDirectory: LogDirectory {
   private let handle: PosixLogFile
+  /// The path by which the directory was opened, for messages.
   public var path: String { handle.path }
 
   private let syncs: SyncHistogram?

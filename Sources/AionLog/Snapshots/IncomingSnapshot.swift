@@ -6,6 +6,7 @@ import AionRaft
 /// Synced chunks survive a crash, and `SnapshotStore.receive` continues after them. The snapshot
 /// has no effect until `Log.install` has put it in place.
 public final class IncomingSnapshot<Directory: LogDirectory> {
+  /// The position, size and checksum of the file that the sender has offered.
   public let id: SnapshotFileID
   /// The number of bytes that are received and synced.
   public private(set) var synced: ByteCount
@@ -118,6 +119,7 @@ public final class IncomingSnapshot<Directory: LogDirectory> {
 /// A snapshot that is received completely but not yet in place.
 public struct ReceivedContents<Directory: LogDirectory>: Sendable {
   fileprivate let store: SnapshotStore<Directory>
+  /// The file as it was offered; its bytes are not verified yet.
   public let id: SnapshotFileID
 
   /// Opens the snapshot. The reader verifies every byte.

@@ -64,6 +64,7 @@ extension CachedControlPlane {
   /// The local copy at its current version, unaffected by later changes.
   public func snapshot() -> ClusterSnapshot { mirror.snapshot }
 
+  /// Runs `body` on the local copy, without a request to the group.
   public func read<Answer: Sendable>(
     _ body: (ClusterSnapshot) throws(ClusterError) -> Answer
   ) throws(ClusterError) -> Answer {
@@ -120,6 +121,7 @@ extension CachedControlPlane {
 // MARK: - Writing
 
 extension CachedControlPlane {
+  /// The wall clock of this machine.
   public var now: WallTime { remote.now }
 
   /// Proposes, and returns once the change is here too. When it does not come here in time the
