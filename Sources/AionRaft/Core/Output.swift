@@ -31,8 +31,6 @@ public struct Output: Hashable, Sendable {
   /// follower as a member. Take a snapshot and call `snapshotTaken(_:)`.
   public var wantsSnapshot = false
 
-  init(receipt: Receipt) { self.receipt = receipt }
-
   /// Identifies an output until it is persisted.
   public struct Receipt: Hashable, Comparable, Sendable {
     let number: UInt64

@@ -42,32 +42,24 @@ extension RaftCore {
   /// Returns the work that the caller must do now. Each piece of work is returned once.
   public mutating func takeOutput() -> Output {
     let number = (outstanding.last?.number ?? 0) + 1
-    var output = Output(receipt: Output.Receipt(number: number))
-    output.entries = log.takeUnwritten()
-    output.committed = log.takeUnapplied()
-    takeChanges(into: &output, hasEntries: !output.entries.isEmpty)
-    output.snapshot = log.takeIncoming()
-    swap(&output.messages, &messages)
-    swap(&output.messagesAfterSync, &messagesAfterSync)
-    swap(&output.reads, &reads)
-    swap(&output.wantsSnapshot, &wantsSnapshot)
+    let (entries, committed) = (log.takeUnwritten(), log.takeUnapplied())
+    let snapshot = log.takeIncoming()
+    let new = HandedOut(hardState: hardState, leadership: leadership)
+    let old = exchange(&lastHandedOut, with: new)
     outstanding.append(
       Outstanding(
-        number: number, acknowledgements: ownAcknowledgements,
-        snapshot: output.snapshot?.position.index))
-    ownAcknowledgements = []
-    return output
-  }
-
-  private mutating func takeChanges(into output: inout Output, hasEntries: Bool) {
-    let old = lastHandedOut
-    let new = HandedOut(hardState: hardState, leadership: leadership)
-    if new.leadership != old.leadership { output.leadership = new.leadership }
-    if new.hardState != old.hardState { output.hardState = new.hardState }
-    output.requiresSync =
-      hasEntries || new.hardState.term != old.hardState.term
-      || new.hardState.vote != old.hardState.vote
-    lastHandedOut = new
+        number: number, acknowledgements: exchange(&ownAcknowledgements, with: []),
+        snapshot: snapshot?.position.index))
+    let hasVoted =
+      new.hardState.term != old.hardState.term || new.hardState.vote != old.hardState.vote
+    return Output(
+      receipt: Output.Receipt(number: number),
+      leadership: new.leadership == old.leadership ? nil : new.leadership,
+      hardState: new.hardState == old.hardState ? nil : new.hardState,
+      requiresSync: !entries.isEmpty || hasVoted, snapshot: snapshot, entries: entries,
+      messages: exchange(&messages, with: []),
+      messagesAfterSync: exchange(&messagesAfterSync, with: []), committed: committed,
+      reads: exchange(&reads, with: []), wantsSnapshot: exchange(&wantsSnapshot, with: false))
   }
 
   /// Reports that this output and all earlier ones are durable, and their snapshots installed.

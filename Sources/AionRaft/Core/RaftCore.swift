@@ -192,8 +192,10 @@ extension RaftCore {
   /// Changes the leader's state in place. Does nothing in another role.
   @discardableResult
   mutating func updateLeader<Result>(_ body: (inout Leader) -> Result) -> Result? {
-    guard case .leader(var leader) = role else { return nil }
-    role = .follower(leader: nil)  // gives up the second reference, so that nothing is copied
+    // Takes the state out of the role, so that nothing is copied.
+    guard isLeader, case .leader(var leader) = exchange(&role, with: .follower(leader: nil)) else {
+      return nil
+    }
     defer { role = .leader(leader) }
     return body(&leader)
   }
