@@ -156,7 +156,7 @@ struct MemberRunner: ~Copyable {
     let present = effects.replies.isEmpty ? 0 : callers.count + queue.count
     if let last = effects.replies.last { group?.willAnswer(through: last.id, present: present) }
     publishChanges()
-    board.post(DurableStatus(of: member, at: path, disk: disk))
+    board.post(member.status, versions: member.catalog.versions, disk: disk)
     if !effects.replies.isEmpty {
       returningWriters = callers.answer(effects.replies) ? present : 0
     }

@@ -35,7 +35,9 @@ final class StatusBoard: Sendable {
 
   init(_ status: DurableStatus) { state = Mutex(State(storage: status)) }
 
-  func post(_ status: DurableStatus) { state.withLock { $0.storage = status } }
+  func post(_ status: NodeStatus, versions: (CatalogVersion, PlacementEpoch), disk: DiskUsage?) {
+    state.withLock { $0.storage.update(status, versions: versions, disk: disk) }
+  }
 
   func post(_ report: GroupReport, at now: SuspendingClock.Instant) {
     state.withLock { ($0.group, $0.reported) = (report, now) }
