@@ -31,10 +31,12 @@ extension Log {
     try checkLock(before: entries, hardState)
     if hasOldNames { try renewNames() }
     checkOrder(of: entries)
-    let slices = try slices(of: entries)
-    try makeRoom(for: hardState, slices[0])
+    let splits = try splits(of: entries)
+    try makeRoom()
     let before = current
-    for slice in slices {
+    for batch in 0...splits.count {
+      let start = batch > 0 ? splits[batch - 1] : 0
+      let slice = entries[start..<(batch < splits.count ? splits[batch] : entries.count)]
       do throws(LogFault) {
         try write(hardState?.clamped(to: slice.last?.index ?? last.index), slice)
       } catch {
@@ -93,10 +95,9 @@ extension Log {
 // MARK: One batch
 
 extension Log {
-  /// Splits entries into slices that each fit into a batch; usually there is one slice.
-  private func slices(of entries: [Entry]) throws(LogFault) -> [ArraySlice<Entry>] {
-    var slices: [ArraySlice<Entry>] = []
-    var start = 0
+  /// The places of the entries that begin a further batch; usually there is none.
+  private func splits(of entries: [Entry]) throws(LogFault) -> [Int] {
+    var splits: [Int] = []
     var size = HardState.longestEncoding
     for (place, entry) in entries.enumerated() {
       let length = entry.longestEncoding
@@ -105,25 +106,20 @@ extension Log {
           index: entry.index, size: ByteCount(length), limit: limits.maximumBatch)
       }
       if size + length > limits.maximumBatch.bytes {
-        slices.append(entries[start..<place])
-        start = place
+        splits.append(place)
         size = HardState.longestEncoding
       }
       size += length
     }
-    slices.append(entries[start...])
-    return slices
+    return splits
   }
 
   /// Begins a segment if there is none, or if the current one has reached `LogLimits.segmentSize`.
   /// The size of the new batch does not matter.
-  private func makeRoom(
-    for hardState: HardState?, _ entries: ArraySlice<Entry>
-  ) throws(LogFault) {
+  private func makeRoom() throws(LogFault) {
     try finishStartingOver()
-    guard let segment = current else { return try beginSegment() }
-    guard segment.offset >= limits.segmentSize else { return }
-    try rotate()
+    guard let offset = current?.offset else { return try beginSegment() }
+    if offset >= limits.segmentSize { try rotate() }
   }
 
   private func write(_ hardState: HardState?, _ entries: ArraySlice<Entry>) throws(LogFault) {

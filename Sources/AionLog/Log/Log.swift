@@ -29,20 +29,23 @@ public final class Log<Directory: LogDirectory> {
   let lock: Directory.Lock
   let encoder: BatchEncoder
 
+  // Each batch reads the unchecked properties several times, and a check at run time costs more than
+  // the access. No call that could reach the log is made during an access to them.
+
   /// The position of the newest entry.
-  public internal(set) var last: LogPosition
+  @exclusivity(unchecked) public internal(set) var last: LogPosition
   /// The newest hard state.
-  public internal(set) var hardState: HardState
+  @exclusivity(unchecked) public internal(set) var hardState: HardState
   /// The index of the newest snapshot that is known to be intact.
-  public internal(set) var snapshotIndex: LogIndex
+  @exclusivity(unchecked) public internal(set) var snapshotIndex: LogIndex
   /// The damaged snapshots. They are removed once a newer snapshot is durable, unless an intact one
   /// has replaced them.
   var damagedSnapshots: [LogIndex]
   /// The failure after which the log writes nothing more; nil if there was none.
-  public internal(set) var poison: FileError?
+  @exclusivity(unchecked) public internal(set) var poison: FileError?
 
   /// The segment that is being written; nil until there is room for one.
-  var current: OpenSegment?
+  @exclusivity(unchecked) var current: OpenSegment?
   var closed: [ClosedSegment]
   var prepared: PreparedSegment<Directory>?
   var isPreparing = false
