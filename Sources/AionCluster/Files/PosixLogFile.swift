@@ -1,5 +1,6 @@
 public import AionLog
 public import AionModel
+import Synchronization
 
 #if os(Linux)
   import CLinuxFiles
@@ -19,6 +20,13 @@ public final class PosixLogFile: LogFile {
   public let path: String
   private let syncs: SyncHistogram?
   private let reserve: DescriptorReserve?
+  private let writeback = Mutex(Writeback())
+
+  private struct Writeback {
+    /// The bytes of the last `beginSync`, until the next sync.
+    var range: Range<ByteCount>?
+    var polling = WritebackPolling()
+  }
 
   /// Takes over an open descriptor.
   init(
@@ -67,6 +75,7 @@ public final class PosixLogFile: LogFile {
   }
 
   private func syncNow() throws(FileError) {
+    pollWriteback()
     // Not repeated after EINTR either: an interrupted sync may have lost data.
     #if canImport(Darwin)
       let result = fcntl(descriptor, F_FULLFSYNC)
@@ -74,6 +83,30 @@ public final class PosixLogFile: LogFile {
       let result = fdatasync(descriptor)
     #endif
     if result == -1 { throw FileError(errno, .sync, path: path) }
+  }
+
+  /// Begins to write these bytes to the disk (`sync_file_range`); only on Linux. From Linux 6.5 on,
+  /// the next `sync` polls for the end of that write, for at most 50 µs.
+  public func beginSync(of range: Range<ByteCount>) {
+    #if os(Linux)
+      guard !range.isEmpty else { return }
+      aion_begin_writeback(descriptor, range.fileOffset, range.fileLength)
+      writeback.withLock { $0.range = range }
+    #endif
+  }
+
+  private func pollWriteback() {
+    #if os(Linux)
+      writeback.withLock { writeback in
+        guard let range = writeback.range.take(), !SystemCallFilter.isPresent else { return }
+        writeback.polling.poll {
+          let pages = aion_pages_in_writeback(descriptor, range.fileOffset, range.fileLength)
+          return pages < 0 ? nil : pages > 0
+        } now: {
+          SuspendingClock.now
+        }
+      }
+    #endif
   }
 
   /// Begins to write complete pages to the disk (`sync_file_range`); only on Linux.
@@ -96,4 +129,9 @@ public final class PosixLogFile: LogFile {
     _ = try retrying(.size, path) { Int(fstat(descriptor, &status)) }
     return ByteCount(Int(status.st_size))
   }
+}
+
+extension Range<ByteCount> {
+  fileprivate var fileOffset: Int64 { Int64(lowerBound.bytes) }
+  fileprivate var fileLength: Int64 { Int64(upperBound.bytes - lowerBound.bytes) }
 }

@@ -23,6 +23,11 @@ public protocol LogFile: AnyObject, Sendable {
   /// After a failure, the state of those writes on the disk is unknown. Callers do not retry.
   func sync() throws(FileError)
 
+  /// Begins to move the bytes that were written since the last sync to the disk. The caller syncs
+  /// within microseconds, and other threads do not need its processor meanwhile. It makes nothing
+  /// durable, and leaves errors to that sync. By default it does nothing.
+  func beginSync(of range: Range<ByteCount>)
+
   /// Begins to move the bytes before `end` to the disk, so that the next `sync` has less to do. It
   /// makes nothing durable, and leaves errors to that sync. By default it does nothing.
   func beginWriteback(before end: ByteCount)
@@ -35,6 +40,9 @@ public protocol LogFile: AnyObject, Sendable {
 }
 
 extension LogFile {
+  /// Does nothing.
+  public func beginSync(of range: Range<ByteCount>) {}
+
   /// Does nothing.
   public func beginWriteback(before end: ByteCount) {}
 }

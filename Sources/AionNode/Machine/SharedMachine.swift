@@ -6,9 +6,21 @@ import Synchronization
 ///
 /// The lock is held for one command or one read, and never during a sync.
 public final class SharedMachine<Machine: StateMachine>: Sendable {
-  private let state: Mutex<Machine>
+  private struct State {
+    var machine: Machine
+    /// The state machine at the last `hideChanges`.
+    var earlier: Machine?
+    var areChangesHidden = false
 
-  init(_ state: Machine) { self.state = Mutex(state) }
+    /// The state that readers see.
+    var view: Machine.View {
+      if areChangesHidden, let earlier { earlier.view } else { machine.view }
+    }
+  }
+
+  private let state: Mutex<State>
+
+  init(_ machine: Machine) { state = Mutex(State(machine: machine)) }
 
   /// The current state. Taking it costs the same, whatever the size of the state.
   public var view: Machine.View { state.withLock { $0.view } }
@@ -28,17 +40,41 @@ public final class SharedMachine<Machine: StateMachine>: Sendable {
     _ command: Machine.Command, at index: LogIndex, changes: inout [Machine.Change]
   ) -> Result<Machine.Outcome, ClusterError> {
     state.withLock { state in
-      let outcome = state.apply(command, at: index)
-      if let change = state.change(by: command, at: index, to: outcome) { changes.append(change) }
+      let outcome = state.machine.apply(command, at: index)
+      if let change = state.machine.change(by: command, at: index, to: outcome) {
+        changes.append(change)
+      }
       return outcome
     }
   }
 
   /// Records that the entry at `index` is not for the state machine.
-  func advance(to index: LogIndex) { state.withLock { $0.advance(to: index) } }
+  func advance(to index: LogIndex) { state.withLock { $0.machine.advance(to: index) } }
 
   /// Replaces the state by one that came in a snapshot.
-  func replace(by view: Machine.View) { state.withLock { $0 = Machine(view) } }
+  func replace(by view: Machine.View) { state.withLock { $0 = State(machine: Machine(view)) } }
+
+  /// Readers see the present state until `showChanges` or `undoChanges`.
+  func hideChanges() {
+    state.withLock { state in
+      state.earlier = state.machine
+      state.areChangesHidden = true
+    }
+  }
+
+  /// Shows the changes since `hideChanges`, and does not free the earlier state yet.
+  func showChanges() { state.withLock { $0.areChangesHidden = false } }
+
+  /// Returns to the state that readers see.
+  func undoChanges() {
+    state.withLock { state in
+      guard state.areChangesHidden, let earlier = state.earlier else { return }
+      state = State(machine: earlier)
+    }
+  }
+
+  /// Frees the state that `showChanges` has left.
+  func forgetEarlierState() { state.withLock { $0.earlier = nil } }
 }
 
 /// The applied state of the catalog.
@@ -48,8 +84,9 @@ extension SharedMachine<ClusterState> {
   /// The current state. Taking it costs the same, whatever the size of the state.
   public var snapshot: ClusterSnapshot { view }
 
-  /// The current versions, without a copy of the state.
+  /// The current versions, without a copy of the state. Only for the member's thread, between two
+  /// calls of the member: they include hidden changes.
   package var versions: (catalog: CatalogVersion, placement: PlacementEpoch) {
-    state.withLock { ($0.snapshot.catalogVersion, $0.snapshot.placementEpoch) }
+    state.withLock { ($0.machine.snapshot.catalogVersion, $0.machine.snapshot.placementEpoch) }
   }
 }

@@ -33,6 +33,11 @@ public protocol StateMachine: Sendable {
   /// The feature level of a state.
   static func featureLevel(of view: View) -> FeatureLevel
 
+  /// Whether a member that is alone may apply a few entries to a copy while the disk writes them.
+  /// It drops the copy if the sync fails. A copy and its first change must be cheap, whatever the
+  /// size of the state, and must leave the original as it was.
+  static var mayApplyBeforeSync: Bool { get }
+
   /// Applies the entry at `index`. A refused command changes nothing except the record of its
   /// proposer's session, if the state has one.
   ///
@@ -77,6 +82,9 @@ extension StateMachine {
 
   /// The default, for a state machine without feature levels.
   public static func featureLevel(of view: View) -> FeatureLevel { .first }
+
+  /// The default: entries are applied once they are durable.
+  public static var mayApplyBeforeSync: Bool { false }
 
   /// Decodes a command like a release that knows feature levels up to `level`.
   static func decode(
@@ -125,6 +133,9 @@ extension ClusterState: StateMachine {
   public static func levels(of batch: CommandBatch) -> CommandLevels { batch.levels }
 
   public static func featureLevel(of view: ClusterSnapshot) -> FeatureLevel { view.featureLevel }
+
+  /// True: a change copies only the tree nodes that it touches.
+  public static var mayApplyBeforeSync: Bool { true }
 
   public var view: ClusterSnapshot { snapshot }
 

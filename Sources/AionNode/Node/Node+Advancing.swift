@@ -12,11 +12,16 @@ extension Node {
   /// After a crash at any point, each log batch is complete or absent. No write of an absent one
   /// was acknowledged.
   @_specialize(kind:partial,where Machine == ClusterState)
-  mutating func advance(effects: inout Effects<Machine>) {
+  mutating func advance(effects: inout Effects<Machine>) { advanceInline(effects: &effects) }
+
+  /// The body of `advance`, for callers that know the state machine's type. A call would look up
+  /// generic types at run time.
+  @inline(__always)
+  mutating func advanceInline(effects: inout Effects<Machine>) {
     while fault == nil, raft.hasOutput {
       let output = raft.takeOutput()
       send(output.messages, effects: &effects)
-      if output.requiresSync { flushEnvelopes(&effects) }
+      if output.requiresSync, !effects.envelopes.isEmpty { flushEnvelopes(&effects) }
       do throws(LogFault) {
         try persist(output, effects: &effects)
       } catch {
@@ -29,12 +34,12 @@ extension Node {
       send(output.messagesAfterSync, effects: &effects)
       // Other members continue while this one applies.
       if !output.messagesAfterSync.isEmpty, !output.committed.isEmpty { flushEnvelopes(&effects) }
-      // `apply` looks up its generic types before it finds that there are no entries.
-      if !output.committed.isEmpty { apply(output.committed, effects: &effects) }
+      apply(output.committed, effects: &effects)
       if let change = output.leadership { note(change, effects: &effects) }
       for read in output.reads { reads.confirm(read) }
       if output.wantsSnapshot, snapshotPause == 0 { requestSnapshot(effects: &effects) }
     }
+    if let before = early.take() { endSync(before, effects: &effects) }
     reads.answer(applied: applied, into: &effects.reads)
     askForSnapshotIfDue(effects: &effects)
   }
@@ -49,6 +54,7 @@ extension Node {
   /// written with the next batch: a restart that finds an older one applies the same entries again.
   /// A membership change is the exception: its commit index is synced, because a removed member may
   /// be shut down once the change is applied.
+  @inline(__always)
   private mutating func persist(
     _ output: Output, effects: inout Effects<Machine>
   ) throws(LogFault) {
@@ -63,15 +69,23 @@ extension Node {
       if case .configuration = entry.payload { true } else { false }
     }
     guard output.requiresSync || changesMembership else { return }
+    precondition(early == nil, "a write before the sync of the entries through \(applied)")
+    let last = log.last
     try log.append(hardState: unsavedHardState, entries: output.entries)
-    try log.sync()
     unsavedHardState = nil
-    shortage = nil
-    syncedBatches += 1
-    syncedEntries += output.entries.count
+    if mayApplyEarly(output) { return beginSync(after: last, effects: effects) }
+    machine.forgetEarlierState()
+    try log.sync()
+    countSync(entries: output.entries.count)
   }
 
-  @_specialize(kind:partial,where Machine == ClusterState)
+  mutating func countSync(entries: Int) {
+    shortage = nil
+    syncedBatches += 1
+    syncedEntries += entries
+  }
+
+  @inline(__always)
   private mutating func apply(_ entries: [Entry], effects: inout Effects<Machine>) {
     guard let last = entries.last else { return }
     precondition(entries[0].index == applied.next, "entry \(entries[0].index) after \(applied)")

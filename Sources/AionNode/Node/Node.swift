@@ -71,6 +71,9 @@ public struct Node<Directory: LogDirectory, Machine: StateMachine>: ~Copyable {
   /// it.
   var unsavedHardState: HardState?
 
+  /// Set while entries are applied whose sync has not ended; never between two calls.
+  var early: EarlyApplication?
+
   /// The last entry that the state machine has applied.
   public internal(set) var applied: LogIndex
   /// The encoded size of the commands that were applied since the newest snapshot.

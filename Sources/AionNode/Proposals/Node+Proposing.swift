@@ -1,4 +1,4 @@
-import AionCatalog
+public import AionCatalog
 public import AionModel
 import AionRaft
 
@@ -14,8 +14,15 @@ extension Node {
   /// - Parameters:
   ///   - first: The ID of the first submission. The others have the IDs that follow.
   ///   - now: The proposer's wall clock. The entries store it for people.
-  @_specialize(kind:partial,where Machine == ClusterState)
   public mutating func propose(
+    _ submissions: [Submission<Machine.Command>], from first: SubmissionID, at now: WallTime,
+    effects: inout Effects<Machine>
+  ) {
+    proposeInline(submissions, from: first, at: now, effects: &effects)
+  }
+
+  @inline(__always)
+  private mutating func proposeInline(
     _ submissions: [Submission<Machine.Command>], from first: SubmissionID, at now: WallTime,
     effects: inout Effects<Machine>
   ) {
@@ -30,7 +37,7 @@ extension Node {
         refuse(batch.count, from: batchID, error, effects: &effects)
       }
       raft.sendDeferredCommit()
-      advance(effects: &effects)
+      advanceInline(effects: &effects)
     }
     // Without submissions, this call only sends the deferred commit index.
     guard submissions.isEmpty else { return }
@@ -101,5 +108,15 @@ extension Node {
     }
     if let fault { throw .storageFailed(path: path, reason: "\(fault)") }
     if let shortage { throw ClusterError(shortage, at: path) }
+  }
+}
+
+extension Node where Machine == ClusterState {
+  /// The same as for any state machine, compiled for the catalog: it looks up no type at run time.
+  public mutating func propose(
+    _ submissions: [Submission<CommandBatch>], from first: SubmissionID, at now: WallTime,
+    effects: inout CatalogEffects
+  ) {
+    proposeInline(submissions, from: first, at: now, effects: &effects)
   }
 }

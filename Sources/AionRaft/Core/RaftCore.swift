@@ -175,6 +175,9 @@ extension RaftCore {
   /// recovering.
   var isElectable: Bool { membership.isVoter(id) && log.incoming == nil && !isRecovering }
 
+  /// Whether this member leads a group without other members. Its own disk then commits an entry.
+  package var isLeadingAlone: Bool { isLeader && membership.hasOnly(id) }
+
   var isLeader: Bool {
     if case .leader = role { return true }
     return false

@@ -63,6 +63,9 @@ public struct Watched<Base: StateMachine>: StateMachine {
     Base.featureLevel(of: view.base)
   }
 
+  /// As `Base` says.
+  public static var mayApplyBeforeSync: Bool { Base.mayApplyBeforeSync }
+
   public mutating func apply(
     _ command: Base.Command, at index: LogIndex
   ) -> Result<Outcome, ClusterError> {
