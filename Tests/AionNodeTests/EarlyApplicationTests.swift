@@ -103,6 +103,18 @@ struct EarlyApplicationTests {
     #expect(world.node.catalog.snapshot.roles().map(\.name) == ["role-0", "role-1"])
   }
 
+  @Test("A member whose sync has failed does not campaign when it refuses writes")
+  func noCampaign() throws {
+    var options = NodeOptions()
+    options.raft.preVote = false
+    let world = try World(options: options)
+    let term = world.node.status.term
+    world.disk.faults.failsSync = true
+    for number in 1...3 { world.propose([write(number)]) }
+    #expect(world.failures == [true, true, true])
+    #expect(world.node.status.term == term)
+  }
+
   @Test("No snapshot is taken of entries whose sync fails")
   func noSnapshotOfUndoneEntries() throws {
     let world = try World(options: NodeOptions(snapshotAfter: 40))
@@ -143,7 +155,14 @@ struct EarlyApplicationTests {
     node.start(effects: &effects)
     directory.observer.handler.withLock { $0 = { Self.applications.append("\($0)") } }
     node.propose([Submission((), encoded: [1])], from: 0, at: .epoch, effects: &effects)
-    #expect(Self.applications.elements == ["sync", "apply"])
+    #expect(Self.applications.elements == ["beginSync", "sync", "apply"])
+  }
+
+  @Test("Batches that may change much of the catalog are not applied early")
+  func largeChanges() {
+    let batches = [(1...16).map(write), (1...17).map(write), [write(1), .dropDatabase(.default)]]
+    #expect(
+      batches.map { ClusterState.mayApplyBeforeSync(CommandBatch($0)) } == [true, false, false])
   }
 
   @Test("It happens for up to four commands, and not once the group has a learner")

@@ -25,6 +25,8 @@ public final class PosixLogFile: LogFile {
   private struct Writeback {
     /// The bytes of the last `beginSync`, until the next sync.
     var range: Range<ByteCount>?
+    /// When that call began, if syncs are measured.
+    var start: SuspendingClock.Instant?
     var polling = WritebackPolling()
   }
 
@@ -69,7 +71,7 @@ public final class PosixLogFile: LogFile {
   /// `fsync` leaves the data in the drive's cache there.
   public func sync() throws(FileError) {
     guard let syncs else { return try syncNow() }
-    let start = SuspendingClock.now
+    let start = writeback.withLock { $0.start.take() } ?? .now
     defer { syncs.add(start.duration(to: .now)) }
     try syncNow()
   }
@@ -90,8 +92,8 @@ public final class PosixLogFile: LogFile {
   public func beginSync(of range: Range<ByteCount>) {
     #if os(Linux)
       guard !range.isEmpty else { return }
+      writeback.withLock { ($0.range, $0.start) = (range, syncs == nil ? nil : .now) }
       aion_begin_writeback(descriptor, range.fileOffset, range.fileLength)
-      writeback.withLock { $0.range = range }
     #endif
   }
 

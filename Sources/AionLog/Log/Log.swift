@@ -29,8 +29,8 @@ public final class Log<Directory: LogDirectory> {
   let lock: Directory.Lock
   let encoder: BatchEncoder
 
-  // Each batch reads the unchecked properties several times, and a check at run time costs more than
-  // the access. No call that could reach the log is made during an access to them.
+  // Each batch reads the unchecked properties several times, and a check at run time costs more
+  // than the access. No call that could reach the log is made during an access to them.
 
   /// The position of the newest entry.
   @exclusivity(unchecked) public internal(set) var last: LogPosition

@@ -24,8 +24,8 @@ public protocol LogFile: AnyObject, Sendable {
   func sync() throws(FileError)
 
   /// Begins to move the bytes that were written since the last sync to the disk. The caller syncs
-  /// within microseconds, and other threads do not need its processor meanwhile. It makes nothing
-  /// durable, and leaves errors to that sync. By default it does nothing.
+  /// within microseconds, and that sync may poll for a short time before it sleeps. This call makes
+  /// nothing durable, and leaves errors to the sync. By default it does nothing.
   func beginSync(of range: Range<ByteCount>)
 
   /// Begins to move the bytes before `end` to the disk, so that the next `sync` has less to do. It

@@ -8,14 +8,12 @@ import Synchronization
 public final class SharedMachine<Machine: StateMachine>: Sendable {
   private struct State {
     var machine: Machine
-    /// The state machine at the last `hideChanges`.
-    var earlier: Machine?
+    /// The state at the last `hideChanges`.
+    var earlier: Machine.View?
     var areChangesHidden = false
 
     /// The state that readers see.
-    var view: Machine.View {
-      if areChangesHidden, let earlier { earlier.view } else { machine.view }
-    }
+    var view: Machine.View { if areChangesHidden, let earlier { earlier } else { machine.view } }
   }
 
   private let state: Mutex<State>
@@ -56,9 +54,10 @@ public final class SharedMachine<Machine: StateMachine>: Sendable {
 
   /// Readers see the present state until `showChanges` or `undoChanges`.
   func hideChanges() {
-    state.withLock { state in
-      state.earlier = state.machine
+    // The state that this replaces is freed outside the lock.
+    _ = state.withLock { state in
       state.areChangesHidden = true
+      return exchange(&state.earlier, with: state.machine.view)
     }
   }
 
@@ -66,15 +65,10 @@ public final class SharedMachine<Machine: StateMachine>: Sendable {
   func showChanges() { state.withLock { $0.areChangesHidden = false } }
 
   /// Returns to the state that readers see.
-  func undoChanges() {
-    state.withLock { state in
-      guard state.areChangesHidden, let earlier = state.earlier else { return }
-      state = State(machine: earlier)
-    }
-  }
+  func undoChanges() { replace(by: view) }
 
   /// Frees the state that `showChanges` has left.
-  func forgetEarlierState() { state.withLock { $0.earlier = nil } }
+  func forgetEarlierState() { _ = state.withLock { $0.earlier.take() } }
 }
 
 /// The applied state of the catalog.

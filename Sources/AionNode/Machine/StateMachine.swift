@@ -33,10 +33,10 @@ public protocol StateMachine: Sendable {
   /// The feature level of a state.
   static func featureLevel(of view: View) -> FeatureLevel
 
-  /// Whether a member that is alone may apply a few entries to a copy while the disk writes them.
-  /// It drops the copy if the sync fails. A copy and its first change must be cheap, whatever the
-  /// size of the state, and must leave the original as it was.
-  static var mayApplyBeforeSync: Bool { get }
+  /// Whether a member that is alone may apply this command while the disk writes it. The member
+  /// holds the earlier view meanwhile and until its next write, and returns to it by `init(_:)` if
+  /// the sync fails. So allow it only if the command copies little of a state whose view is held.
+  static func mayApplyBeforeSync(_ command: Command) -> Bool
 
   /// Applies the entry at `index`. A refused command changes nothing except the record of its
   /// proposer's session, if the state has one.
@@ -84,7 +84,7 @@ extension StateMachine {
   public static func featureLevel(of view: View) -> FeatureLevel { .first }
 
   /// The default: entries are applied once they are durable.
-  public static var mayApplyBeforeSync: Bool { false }
+  public static func mayApplyBeforeSync(_ command: Command) -> Bool { false }
 
   /// Decodes a command like a release that knows feature levels up to `level`.
   static func decode(
@@ -134,8 +134,17 @@ extension ClusterState: StateMachine {
 
   public static func featureLevel(of view: ClusterSnapshot) -> FeatureLevel { view.featureLevel }
 
-  /// True: a change copies only the tree nodes that it touches.
-  public static var mayApplyBeforeSync: Bool { true }
+  /// True for up to 16 commands, unless one of them removes the shards of a table or a database.
+  /// Other commands copy only a few tree nodes.
+  public static func mayApplyBeforeSync(_ batch: CommandBatch) -> Bool {
+    batch.commands.count <= 16
+      && batch.commands.allSatisfy { command in
+        switch command {
+        case .dropDatabase, .removeShards: false
+        default: true
+        }
+      }
+  }
 
   public var view: ClusterSnapshot { snapshot }
 

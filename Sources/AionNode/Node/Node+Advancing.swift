@@ -11,19 +11,18 @@ extension Node {
   ///
   /// After a crash at any point, each log batch is complete or absent. No write of an absent one
   /// was acknowledged.
+  ///
+  /// - Parameter appliesEarly: The result of `mayApplyEarly`; it holds for the first output.
   @_specialize(kind:partial,where Machine == ClusterState)
-  mutating func advance(effects: inout Effects<Machine>) { advanceInline(effects: &effects) }
-
-  /// The body of `advance`, for callers that know the state machine's type. A call would look up
-  /// generic types at run time.
-  @inline(__always)
-  mutating func advanceInline(effects: inout Effects<Machine>) {
+  mutating func advance(appliesEarly: Bool = false, effects: inout Effects<Machine>) {
+    var appliesEarly = appliesEarly
     while fault == nil, raft.hasOutput {
+      defer { appliesEarly = false }
       let output = raft.takeOutput()
       send(output.messages, effects: &effects)
-      if output.requiresSync, !effects.envelopes.isEmpty { flushEnvelopes(&effects) }
+      if output.requiresSync { flushEnvelopes(&effects) }
       do throws(LogFault) {
-        try persist(output, effects: &effects)
+        try persist(output, appliesEarly: appliesEarly, effects: &effects)
       } catch {
         fail(error, writing: output, effects: &effects)
         if fault == nil { continue }
@@ -34,7 +33,8 @@ extension Node {
       send(output.messagesAfterSync, effects: &effects)
       // Other members continue while this one applies.
       if !output.messagesAfterSync.isEmpty, !output.committed.isEmpty { flushEnvelopes(&effects) }
-      apply(output.committed, effects: &effects)
+      // `apply` looks up its generic types before it finds that there are no entries.
+      if !output.committed.isEmpty { apply(output.committed, effects: &effects) }
       if let change = output.leadership { note(change, effects: &effects) }
       for read in output.reads { reads.confirm(read) }
       if output.wantsSnapshot, snapshotPause == 0 { requestSnapshot(effects: &effects) }
@@ -56,7 +56,7 @@ extension Node {
   /// be shut down once the change is applied.
   @inline(__always)
   private mutating func persist(
-    _ output: Output, effects: inout Effects<Machine>
+    _ output: Output, appliesEarly: Bool, effects: inout Effects<Machine>
   ) throws(LogFault) {
     if let hardState = output.hardState { unsavedHardState = hardState }
     if let snapshot = output.snapshot {
@@ -73,7 +73,9 @@ extension Node {
     let last = log.last
     try log.append(hardState: unsavedHardState, entries: output.entries)
     unsavedHardState = nil
-    if mayApplyEarly(output) { return beginSync(after: last, effects: effects) }
+    // Members of a larger group do not poll for the disk: their processors have other work.
+    if appliesEarly || raft.isLeadingAlone { log.beginSync() }
+    if appliesEarly { return beginEarlyApplication(after: last, effects: effects) }
     machine.forgetEarlierState()
     try log.sync()
     countSync(entries: output.entries.count)
@@ -85,7 +87,7 @@ extension Node {
     syncedEntries += entries
   }
 
-  @inline(__always)
+  @_specialize(kind:partial,where Machine == ClusterState)
   private mutating func apply(_ entries: [Entry], effects: inout Effects<Machine>) {
     guard let last = entries.last else { return }
     precondition(entries[0].index == applied.next, "entry \(entries[0].index) after \(applied)")

@@ -22,19 +22,19 @@ struct EarlyApplication: Equatable {
 }
 
 extension Node {
-  /// Whether the output has only a few commands of a member that is alone, and all entries before
-  /// them are applied. Applying them then writes no file and sends no message.
+  /// Whether these submissions, which the core has just accepted, may be applied before their sync.
+  /// They are few, and all entries before them are applied. So the next output has only them, and
+  /// applying them writes no file and sends no message.
   @inline(__always)
-  func mayApplyEarly(_ output: borrowing Output) -> Bool {
-    Machine.mayApplyBeforeSync && output.entries.count <= EarlyApplication.limit
-      && output.entries.first?.index == applied.next && raft.isLeadingAlone
-      && output.entries.allSatisfy { if case .command = $0.payload { true } else { false } }
+  func mayApplyEarly(_ batch: Range<Int>, of submissions: [Submission<Machine.Command>]) -> Bool {
+    batch.count <= EarlyApplication.limit && raft.isLeadingAlone(with: batch.count)
+      && batch.allSatisfy { Machine.mayApplyBeforeSync(submissions[$0].command) }
   }
 
-  /// Lets the disk begin to write, and hides the entries that are applied until `endSync`.
+  /// Hides the entries that are applied until `endSync`.
   @inline(__always)
-  mutating func beginSync(after last: LogPosition, effects: borrowing Effects<Machine>) {
-    log.beginSync()
+  mutating func beginEarlyApplication(after last: LogPosition, effects: borrowing Effects<Machine>)
+  {
     machine.hideChanges()
     early = EarlyApplication(
       last: last, sizeSinceSnapshot: sizeSinceSnapshot, replies: effects.replies.count,

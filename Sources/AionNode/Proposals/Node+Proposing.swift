@@ -1,4 +1,4 @@
-public import AionCatalog
+import AionCatalog
 public import AionModel
 import AionRaft
 
@@ -14,15 +14,8 @@ extension Node {
   /// - Parameters:
   ///   - first: The ID of the first submission. The others have the IDs that follow.
   ///   - now: The proposer's wall clock. The entries store it for people.
+  @_specialize(kind:partial,where Machine == ClusterState)
   public mutating func propose(
-    _ submissions: [Submission<Machine.Command>], from first: SubmissionID, at now: WallTime,
-    effects: inout Effects<Machine>
-  ) {
-    proposeInline(submissions, from: first, at: now, effects: &effects)
-  }
-
-  @inline(__always)
-  private mutating func proposeInline(
     _ submissions: [Submission<Machine.Command>], from first: SubmissionID, at now: WallTime,
     effects: inout Effects<Machine>
   ) {
@@ -31,13 +24,15 @@ extension Node {
       let batch = batch(of: submissions, from: start)
       let batchID = SubmissionID(first.rawValue + UInt64(start))
       start = batch.upperBound
+      var appliesEarly = false
       do throws(ClusterError) {
         try propose(batch, of: submissions, from: batchID, at: now, effects: &effects)
+        appliesEarly = mayApplyEarly(batch, of: submissions)
       } catch {
         refuse(batch.count, from: batchID, error, effects: &effects)
       }
       raft.sendDeferredCommit()
-      advanceInline(effects: &effects)
+      advance(appliesEarly: appliesEarly, effects: &effects)
     }
     // Without submissions, this call only sends the deferred commit index.
     guard submissions.isEmpty else { return }
@@ -102,21 +97,11 @@ extension Node {
   /// Checks that this member can write. After a temporary fault a single voter first has to become
   /// the leader again, which also needs a write.
   mutating func requireWritable(effects: inout Effects<Machine>) throws(ClusterError) {
-    if raft.leader == nil {
+    if fault == nil, raft.leader == nil {
       campaignIfAlone()
       advance(effects: &effects)
     }
     if let fault { throw .storageFailed(path: path, reason: "\(fault)") }
     if let shortage { throw ClusterError(shortage, at: path) }
-  }
-}
-
-extension Node where Machine == ClusterState {
-  /// The same as for any state machine, compiled for the catalog: it looks up no type at run time.
-  public mutating func propose(
-    _ submissions: [Submission<CommandBatch>], from first: SubmissionID, at now: WallTime,
-    effects: inout CatalogEffects
-  ) {
-    proposeInline(submissions, from: first, at: now, effects: &effects)
   }
 }

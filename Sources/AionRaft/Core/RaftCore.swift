@@ -178,6 +178,11 @@ extension RaftCore {
   /// Whether this member leads a group without other members. Its own disk then commits an entry.
   package var isLeadingAlone: Bool { isLeader && membership.hasOnly(id) }
 
+  /// Whether it also has applied all entries but the newest `count`.
+  package func isLeadingAlone(with count: Int) -> Bool {
+    log.applied.advanced(by: count) == log.last.index && isLeadingAlone
+  }
+
   var isLeader: Bool {
     if case .leader = role { return true }
     return false

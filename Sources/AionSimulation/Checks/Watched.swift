@@ -44,7 +44,10 @@ public struct Watched<Base: StateMachine>: StateMachine {
 
   public init() { self.init(Base()) }
 
-  public init(_ view: View) { self.init(Base(view.base)) }
+  public init(_ view: View) {
+    self.init(Base(view.base))
+    trail = view.trail
+  }
 
   private init(_ base: Base) {
     self.base = base
@@ -64,7 +67,9 @@ public struct Watched<Base: StateMachine>: StateMachine {
   }
 
   /// As `Base` says.
-  public static var mayApplyBeforeSync: Bool { Base.mayApplyBeforeSync }
+  public static func mayApplyBeforeSync(_ command: Base.Command) -> Bool {
+    Base.mayApplyBeforeSync(command)
+  }
 
   public mutating func apply(
     _ command: Base.Command, at index: LogIndex
