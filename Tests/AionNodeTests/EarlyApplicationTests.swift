@@ -155,7 +155,7 @@ struct EarlyApplicationTests {
     node.start(effects: &effects)
     directory.observer.handler.withLock { $0 = { Self.applications.append("\($0)") } }
     node.propose([Submission((), encoded: [1])], from: 0, at: .epoch, effects: &effects)
-    #expect(Self.applications.elements == ["beginSync", "sync", "apply"])
+    #expect(Self.applications.elements == ["sync", "apply"])
   }
 
   @Test("Batches that may change much of the catalog are not applied early")

@@ -33,14 +33,15 @@ extension Log {
     checkOrder(of: entries)
     let splits = try splits(of: entries)
     try makeRoom()
-    let before = current
+    // A batch that fails does not move the offset. So only several batches need a copy.
+    let before = splits.isEmpty ? nil : current
     for batch in 0...splits.count {
       let start = batch > 0 ? splits[batch - 1] : 0
       let slice = entries[start..<(batch < splits.count ? splits[batch] : entries.count)]
       do throws(LogFault) {
         try write(hardState?.clamped(to: slice.last?.index ?? last.index), slice)
       } catch {
-        try cutBack(to: before, after: error)
+        try cutBack(to: before ?? current, after: error)
         throw error
       }
     }

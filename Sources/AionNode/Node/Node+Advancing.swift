@@ -73,8 +73,6 @@ extension Node {
     let last = log.last
     try log.append(hardState: unsavedHardState, entries: output.entries)
     unsavedHardState = nil
-    // Members of a larger group do not poll for the disk: their processors have other work.
-    if appliesEarly || raft.isLeadingAlone { log.beginSync() }
     if appliesEarly { return beginEarlyApplication(after: last, effects: effects) }
     machine.forgetEarlierState()
     try log.sync()

@@ -31,10 +31,11 @@ extension Node {
       && batch.allSatisfy { Machine.mayApplyBeforeSync(submissions[$0].command) }
   }
 
-  /// Hides the entries that are applied until `endSync`.
+  /// Lets the disk begin to write, and hides the entries that are applied until `endSync`.
   @inline(__always)
   mutating func beginEarlyApplication(after last: LogPosition, effects: borrowing Effects<Machine>)
   {
+    log.beginSync()
     machine.hideChanges()
     early = EarlyApplication(
       last: last, sizeSinceSnapshot: sizeSinceSnapshot, replies: effects.replies.count,
