@@ -78,6 +78,14 @@ extension SharedMachine<ClusterState> {
   /// The current state. Taking it costs the same, whatever the size of the state.
   public var snapshot: ClusterSnapshot { view }
 
+  /// Runs a short read on the current state, under the lock. Unlike the one for any state machine,
+  /// it looks up no type at run time.
+  public func read<Answer: Sendable, Failure: Error>(
+    _ body: (ClusterSnapshot) throws(Failure) -> Answer
+  ) throws(Failure) -> Answer {
+    try state.withLock { state throws(Failure) in try body(state.view) }
+  }
+
   /// The current versions, without a copy of the state. Only for the member's thread, between two
   /// calls of the member: they include hidden changes.
   package var versions: (catalog: CatalogVersion, placement: PlacementEpoch) {
