@@ -32,14 +32,17 @@ struct WritebackPollingTests {
     #expect([500, 30, 500, 30].map { polls(&polling, writing: $0) } == [50, 30, 50, 30])
   }
 
-  @Test(
-    "With a slow disk, or a system that does not tell, one sync in 1,024 polls",
-    arguments: [500, nil])
-  func pauses(microseconds: Int?) {
+  @Test("A system that does not tell is asked once")
+  func unsupported() {
     var polling = WritebackPolling()
-    for _ in 0..<2_048 { _ = polls(&polling, writing: microseconds) }
-    #expect((0..<10_240).count { _ in polls(&polling, writing: microseconds) > 0 } == 10)
-    // The disk becomes quick.
+    #expect((0..<5_000).reduce(0) { sum, _ in sum + polls(&polling, writing: nil) } == 1)
+  }
+
+  @Test("With a slow disk one sync in 1,024 polls, until the disk becomes quick")
+  func pauses() {
+    var polling = WritebackPolling()
+    for _ in 0..<2_048 { _ = polls(&polling, writing: 500) }
+    #expect((0..<10_240).count { _ in polls(&polling, writing: 500) > 0 } == 10)
     for _ in 0..<1_024 { _ = polls(&polling, writing: 30) }
     #expect((0..<100).allSatisfy { _ in polls(&polling, writing: 30) == 30 })
   }

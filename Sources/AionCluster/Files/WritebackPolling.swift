@@ -19,17 +19,18 @@ package struct WritebackPolling: Sendable {
   /// Returns once the write has ended or `limit` has passed; during a pause at once.
   ///
   /// - Parameters:
-  ///   - isWriting: Whether the disk still writes; nil if the system does not tell.
+  ///   - isWriting: Whether the disk still writes; nil if the system does not tell, which ends
+  ///     the polling for good.
   ///   - now: Reads a clock.
   package mutating func poll<Instant: InstantProtocol<Duration>>(
     while isWriting: () -> Bool?, now: () -> Instant
   ) {
     guard pause == 0 else { return pause -= 1 }
     let end = now().advanced(by: Self.limit)
-    while let isWriting = isWriting() {
+    repeat {
+      guard let isWriting = isWriting() else { return pause = .max }
       guard isWriting else { return nextPause /= 2 }
-      guard now() < end else { break }
-    }
+    } while now() < end
     pause = nextPause
     nextPause = min(2 * nextPause + 1, Self.longestPause)
   }

@@ -14,10 +14,13 @@ struct Callgrind {
     let file = "\(folder)/\(name).callgrind"
     let process = Process()
     process.executableURL = URL(fileURLWithPath: "/usr/bin/env")
+    // Shown only after a failure: valgrind warns of each system call that is newer than itself.
+    let messages = file + ".log"
+    defer { try? FileManager.default.removeItem(atPath: messages) }
     // With fair scheduling, threads run in the order of their requests, so that runs are alike.
     process.arguments =
       [
-        "valgrind", "--quiet", "--tool=callgrind", "--fair-sched=try",
+        "valgrind", "--quiet", "--tool=callgrind", "--fair-sched=try", "--log-file=\(messages)",
         "--callgrind-out-file=\(file)", OwnProgram.path,
       ] + arguments
     try process.run()
@@ -27,6 +30,7 @@ struct Callgrind {
       throw BenchmarkFailure("valgrind is not installed; tools/aionbench instructions installs it")
     }
     guard process.terminationStatus == 0 else {
+      FileHandle.standardError.write(FileManager.default.contents(atPath: messages) ?? Data())
       throw BenchmarkFailure(
         "\(name) ended with \(process.terminationStatus) under valgrind (above)")
     }
