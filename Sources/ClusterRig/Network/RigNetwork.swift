@@ -162,8 +162,8 @@ extension RigNetwork.State {
     let owners = SocketOwners(among: processes)
     for place in relays.indices where relays[place].caller == .clients {
       let ports = relays[place].ports
-      if let node = owners.caller(from: ports.caller, to: ports.proxy) {
-        relays[place].caller = node
+      if let node = owners.member(from: ports.caller, to: ports.proxy) {
+        relays[place].caller = .node(node)
       }
     }
   }

@@ -13,42 +13,59 @@ import Foundation
 /// A proxy sees only the caller's port. `/proc/net/tcp` has the socket of that port, and
 /// `/proc/PID/fd` the sockets of a process. It needs no cooperation from the caller, so it works
 /// with TLS.
-struct SocketOwners {
-  /// The member's number for each of its sockets.
-  private var owners: [UInt64: Int] = [:]
-  /// All TCP connections of this machine, a line each.
-  private var table = Data()
+///
+/// No bytes pass the proxies meanwhile, and the table can have tens of thousands of closed
+/// connections. So it is read once, and not searched for each caller.
+package struct SocketOwners {
+  private struct Ports: Hashable {
+    var local: UInt16
+    var remote: UInt16
+  }
+
+  /// The member's number for each of its connections.
+  private var members: [Ports: Int] = [:]
 
   /// - Parameter processes: By the member's number.
   init(among processes: [Int: Int32]) {
+    var owners: [UInt64: Int] = [:]
     for (node, process) in processes {
       for socket in Self.sockets(of: process) { owners[socket] = node }
     }
-    guard !owners.isEmpty else { return }
     // Read to its end: its size is reported as 0.
-    table = (try? FileHandle(forReadingAtPath: "/proc/net/tcp")?.readToEnd()) ?? Data()
+    let table = owners.isEmpty ? nil : try? FileHandle(forReadingAtPath: Self.table)?.readToEnd()
+    self.init(table: Array(table ?? Data()), owners: owners)
   }
 
-  /// The member that connects from `local` to `remote`; nil when the caller is not a member.
-  func caller(from local: UInt16, to remote: UInt16) -> LinkEnd? {
-    // The table has thousands of lines, so only those with the local port are split.
-    let mark = Data("\(Self.ending(of: local)) ".utf8)
-    var rest = table.startIndex..<table.endIndex
-    while let found = table.range(of: mark, in: rest) {
-      rest = found.upperBound..<table.endIndex
-      // After the local address: remote address, state, …, and the socket as the eighth field.
-      let line = table[rest].prefix { $0 != UInt8(ascii: "\n") }
-      let fields = String(decoding: line, as: UTF8.self).split(separator: " ")
-      guard fields.count > 7, fields[0].hasSuffix(Self.ending(of: remote)),
-        let node = UInt64(fields[7]).flatMap({ owners[$0] })
+  /// - Parameters:
+  ///   - table: The text of `/proc/net/tcp`.
+  ///   - owners: The member's number for each of its sockets.
+  package init(table: [UInt8], owners: [UInt64: Int]) {
+    for line in table.split(separator: UInt8(ascii: "\n")) {
+      // Number, local address, remote address, state; a closed connection has no socket.
+      let start = line.split(separator: UInt8(ascii: " "), maxSplits: 4)
+      guard start.count == 5, !start[3].elementsEqual(Self.closed.utf8) else { continue }
+      let rest = start[4].split(separator: UInt8(ascii: " "))
+      guard rest.count > 5, let socket = UInt64(String(decoding: rest[5], as: UTF8.self)),
+        let member = owners[socket], let local = Self.port(of: start[1]),
+        let remote = Self.port(of: start[2])
       else { continue }
-      return .node(node)
+      members[Ports(local: local, remote: remote)] = member
     }
-    return nil
   }
 
-  /// The end of an address: `0100007F:1F90` has port 8080.
-  private static func ending(of port: UInt16) -> String { String(format: ":%04X", Int(port)) }
+  /// The number of the member that connects from `local` to `remote`; nil for another caller.
+  package func member(from local: UInt16, to remote: UInt16) -> Int? {
+    members[Ports(local: local, remote: remote)]
+  }
+
+  private static let table = "/proc/net/tcp"
+  /// The state TIME_WAIT.
+  private static let closed = "06"
+
+  /// `0100007F:1F90` has port 8080.
+  private static func port(of address: ArraySlice<UInt8>) -> UInt16? {
+    UInt16(String(decoding: address.suffix(4), as: UTF8.self), radix: 16)
+  }
 
   /// `/proc/PID/fd/N` is a link to `socket:[INODE]`.
   private static func sockets(of process: Int32) -> [UInt64] {
