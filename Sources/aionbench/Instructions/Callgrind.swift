@@ -1,3 +1,4 @@
+import AionOutput
 import Foundation
 
 /// Counts the instructions of a program with callgrind, a tool of valgrind.
@@ -30,7 +31,7 @@ struct Callgrind {
       throw BenchmarkFailure("valgrind is not installed; tools/aionbench instructions installs it")
     }
     guard process.terminationStatus == 0 else {
-      FileHandle.standardError.write(FileManager.default.contents(atPath: messages) ?? Data())
+      StandardError.print((try? String(contentsOfFile: messages, encoding: .utf8)) ?? "")
       throw BenchmarkFailure(
         "\(name) ended with \(process.terminationStatus) under valgrind (above)")
     }
