@@ -42,7 +42,7 @@ struct EarlyApplicationTests {
     func append(_ element: Element) { kept.withLock { $0.append(element) } }
   }
 
-  @Test("Readers see a write only after its sync", arguments: 1...6)
+  @Test("Checklist 5: readers see a write only after its sync", arguments: 1...6)
   func hiddenUntilSynced(count: Int) throws {
     let world = try World()
     let catalog = world.node.catalog
@@ -60,7 +60,7 @@ struct EarlyApplicationTests {
     #expect(world.disk.isSynced)
   }
 
-  @Test("A failed sync leaves no trace of its writes, and keeps the earlier ones", arguments: 1...6)
+  @Test("Checklist 5: a failed sync leaves no trace of its writes", arguments: 1...6)
   func undone(count: Int) throws {
     let world = try World()
     let (state, before) = (world.node.catalog.snapshot, world.node.status)

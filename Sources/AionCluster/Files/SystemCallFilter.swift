@@ -6,7 +6,7 @@
   #endif
 
   /// A filter of system calls (seccomp) may kill the process for a call that is newer than the
-  /// filter. So calls that only save time are left out under any filter.
+  /// filter. So the log does not call `cachestat` (Linux 6.5) under any filter.
   package enum SystemCallFilter {
     /// Whether the thread that asks first has a filter; true if the system does not tell.
     package static let isPresent = isPresent(inStatus: status())

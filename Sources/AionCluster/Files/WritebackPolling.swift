@@ -20,7 +20,7 @@ package struct WritebackPolling: Sendable {
   ///
   /// - Parameters:
   ///   - isWriting: Whether the disk still writes; nil if the system does not tell, which ends
-  ///     the polling for good.
+  ///     all polling by this value.
   ///   - now: Reads a clock.
   package mutating func poll<Instant: InstantProtocol<Duration>>(
     while isWriting: () -> Bool?, now: () -> Instant

@@ -78,8 +78,8 @@ extension SharedMachine<ClusterState> {
   /// The current state. Taking it costs the same, whatever the size of the state.
   public var snapshot: ClusterSnapshot { view }
 
-  /// Runs a short read on the current state, under the lock. Unlike the one for any state machine,
-  /// it looks up no type at run time.
+  /// Runs a short read on the current state, under the lock. Unlike the generic `read`, it looks up
+  /// no type at run time.
   public func read<Answer: Sendable, Failure: Error>(
     _ body: (ClusterSnapshot) throws(Failure) -> Answer
   ) throws(Failure) -> Answer {
@@ -87,7 +87,7 @@ extension SharedMachine<ClusterState> {
   }
 
   /// The current versions, without a copy of the state. Only for the member's thread, between two
-  /// calls of the member: they include hidden changes.
+  /// calls of the member: the versions include hidden changes.
   package var versions: (catalog: CatalogVersion, placement: PlacementEpoch) {
     state.withLock { ($0.machine.snapshot.catalogVersion, $0.machine.snapshot.placementEpoch) }
   }

@@ -21,6 +21,7 @@ public protocol StateMachine: Sendable {
 
   /// The state before the first entry.
   init()
+  /// The state that a view shows: that of a snapshot, or the one before a failed sync.
   init(_ view: View)
 
   /// - Throws: `WireError` if the bytes are not a command. A member that finds such an entry in its
@@ -35,7 +36,8 @@ public protocol StateMachine: Sendable {
 
   /// Whether a member that is alone may apply this command while the disk writes it. The member
   /// holds the earlier view meanwhile and until its next write, and returns to it by `init(_:)` if
-  /// the sync fails. So allow it only if the command copies little of a state whose view is held.
+  /// the sync fails. So allow it only if the command has no effect outside the state, and copies
+  /// little of a state whose view is held.
   static func mayApplyBeforeSync(_ command: Command) -> Bool
 
   /// Applies the entry at `index`. A refused command changes nothing except the record of its
@@ -134,13 +136,13 @@ extension ClusterState: StateMachine {
 
   public static func featureLevel(of view: ClusterSnapshot) -> FeatureLevel { view.featureLevel }
 
-  /// True for up to 16 commands, unless one of them removes the shards of a table or a database.
-  /// Other commands copy only a few tree nodes.
+  /// True for up to 16 commands, unless one of them removes or searches shards without a limit. The
+  /// others change a bounded number of records.
   public static func mayApplyBeforeSync(_ batch: CommandBatch) -> Bool {
     batch.commands.count <= 16
       && batch.commands.allSatisfy { command in
         switch command {
-        case .dropDatabase, .removeShards: false
+        case .dropDatabase, .removeShards, .removeNode: false
         default: true
         }
       }

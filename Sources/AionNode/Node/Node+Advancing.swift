@@ -7,7 +7,8 @@ import AionWire
 extension Node {
   /// Does the work that the Raft core asks for, until it asks for none: sends the messages that
   /// need no sync, saves and syncs, sends the other messages, applies, and answers
-  /// (Docs/Architecture.md, "The way of one write").
+  /// (Docs/Architecture.md, "The way of one write"). With `appliesEarly` the sync comes after the
+  /// entries are applied, and still before the answers.
   ///
   /// After a crash at any point, each log batch is complete or absent. No write of an absent one
   /// was acknowledged.
@@ -28,7 +29,8 @@ extension Node {
         if fault == nil { continue }
         return
       }
-      // From here on this member's own copy counts for the majority.
+      // From here on this member's own copy counts for the majority. After an early application
+      // it is not synced yet, and `endSync` undoes everything if that fails.
       raft.persisted(through: output.receipt)
       send(output.messagesAfterSync, effects: &effects)
       // Other members continue while this one applies.
@@ -54,6 +56,8 @@ extension Node {
   /// written with the next batch: a restart that finds an older one applies the same entries again.
   /// A membership change is the exception: its commit index is synced, because a removed member may
   /// be shut down once the change is applied.
+  ///
+  /// - Parameter appliesEarly: Leaves the sync to `endSync`.
   @inline(__always)
   private mutating func persist(
     _ output: Output, appliesEarly: Bool, effects: inout Effects<Machine>

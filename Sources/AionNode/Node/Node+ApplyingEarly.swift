@@ -7,8 +7,8 @@ import AionRaft
 // (Docs/Decisions/0003-one-thread-drains-and-answers.md). All of this happens within one call of
 // `advance`: callers get `Effects` afterwards, and readers see the earlier state meanwhile.
 
-/// The member before it applied entries that were not synced yet.
-struct EarlyApplication: Equatable {
+/// The member's state before it applied unsynced entries.
+struct EarlyApplication {
   /// The most entries that are applied early. Each copies the part of the state that it changes;
   /// for more entries, that takes longer than the disk's write.
   static let limit = 4

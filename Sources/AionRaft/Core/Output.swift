@@ -22,10 +22,15 @@ public struct Output: Hashable, Sendable {
   public var requiresSync = false
   /// The leader's snapshot, which replaces the state machine and the complete log.
   public var snapshot: SnapshotMetadata?
+  /// The entries to append to the log.
   public var entries: [Entry] = []
+  /// The messages that may be sent before the sync.
   public var messages: [Message] = []
+  /// Votes and acknowledgements, which must wait for the sync.
   public var messagesAfterSync: [Message] = []
+  /// The entries to apply, in order.
   public var committed: [Entry] = []
+  /// The reads that are confirmed.
   public var reads: [SafeRead] = []
   /// A follower needs a snapshot, and the newest one does not exist or does not include the
   /// follower as a member. Take a snapshot and call `snapshotTaken(_:)`.

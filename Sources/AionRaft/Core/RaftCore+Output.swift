@@ -22,6 +22,7 @@ struct HandedOut: Hashable, Sendable {
 }
 
 extension RaftCore {
+  /// The current term, vote and commit index, saved or not.
   public var hardState: HardState { HardState(term: term, vote: vote, commit: log.committed) }
 
   /// Whether `takeOutput()` would return any work.
@@ -63,6 +64,9 @@ extension RaftCore {
   }
 
   /// Reports that this output and all earlier ones are durable, and their snapshots installed.
+  ///
+  /// A member that is alone may report entries during their sync, if it reveals nothing before the
+  /// sync has ended, and does not go on with this core after a failed one.
   public mutating func persisted(through receipt: Output.Receipt) {
     while let done = outstanding.first, done.number <= receipt.number {
       outstanding.removeFirst()

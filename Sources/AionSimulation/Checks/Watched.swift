@@ -44,6 +44,7 @@ public struct Watched<Base: StateMachine>: StateMachine {
 
   public init() { self.init(Base()) }
 
+  /// Keeps the steps of the view: after a failed sync they may not be checked yet.
   public init(_ view: View) {
     self.init(Base(view.base))
     trail = view.trail
@@ -66,7 +67,7 @@ public struct Watched<Base: StateMachine>: StateMachine {
     Base.featureLevel(of: view.base)
   }
 
-  /// As `Base` says.
+  /// Whether `Base` allows an early application of the command.
   public static func mayApplyBeforeSync(_ command: Base.Command) -> Bool {
     Base.mayApplyBeforeSync(command)
   }

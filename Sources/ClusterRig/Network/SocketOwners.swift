@@ -14,8 +14,8 @@ import Foundation
 /// `/proc/PID/fd` the sockets of a process. It needs no cooperation from the caller, so it works
 /// with TLS.
 ///
-/// No bytes pass the proxies meanwhile, and the table can have tens of thousands of closed
-/// connections. So it is read once, and not searched for each caller.
+/// The proxies forward no bytes while the table is read, and it can have tens of thousands of
+/// closed connections. So it is parsed once, and not searched for each caller.
 package struct SocketOwners {
   private struct Ports: Hashable {
     var local: UInt16
