@@ -37,7 +37,7 @@ public protocol StateMachine: Sendable {
   /// Whether a member that is alone may apply this command while the disk writes it. The member
   /// holds the earlier view meanwhile and until its next write, and returns to it by `init(_:)` if
   /// the sync fails. So allow it only if the command has no effect outside the state, and copies
-  /// little of a state whose view is held.
+  /// little of the state while a view is held.
   static func mayApplyBeforeSync(_ command: Command) -> Bool
 
   /// Applies the entry at `index`. A refused command changes nothing except the record of its
@@ -104,10 +104,12 @@ extension StateMachine {
 public struct StateSummary: Hashable, Sendable {
   /// Equal states have equal digests, and states that differ have different ones.
   public var digest: SnapshotDigest
+  /// The catalog version of the state, for people; 0 for another state machine.
   public var catalogVersion: CatalogVersion
   /// The number of records of each kind, for people.
   public var counts: [SnapshotDescription.RecordCount]
 
+  /// The summary of a state with this digest.
   public init(
     digest: SnapshotDigest, catalogVersion: CatalogVersion = .zero,
     counts: [SnapshotDescription.RecordCount] = []
@@ -126,6 +128,7 @@ public typealias CatalogNode<Directory: LogDirectory> = Node<Directory, ClusterS
 public typealias CatalogEffects = Effects<ClusterState>
 
 extension ClusterState: StateMachine {
+  /// The empty catalog.
   public init() { self.init(ClusterSnapshot()) }
 
   public static func decode(_ bytes: [UInt8]) throws(WireError) -> CommandBatch {
@@ -148,6 +151,7 @@ extension ClusterState: StateMachine {
       }
   }
 
+  /// The same as `snapshot`.
   public var view: ClusterSnapshot { snapshot }
 
   public static func summary(of view: ClusterSnapshot) -> StateSummary {

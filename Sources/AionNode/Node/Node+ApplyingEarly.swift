@@ -3,7 +3,7 @@ import AionModel
 import AionRaft
 
 // A member that is alone commits every entry that it has synced. So it can commit and apply a few
-// entries while the disk writes them, if nobody sees the result before the sync has ended
+// entries while the disk writes them, if the result stays hidden until the sync has ended
 // (Docs/Decisions/0003-one-thread-drains-and-answers.md). All of this happens within one call of
 // `advance`: callers get `Effects` afterwards, and readers see the earlier state meanwhile.
 

@@ -71,7 +71,7 @@ public struct Node<Directory: LogDirectory, Machine: StateMachine>: ~Copyable {
   /// it.
   var unsavedHardState: HardState?
 
-  /// Set while entries are applied whose sync has not ended; never between two calls.
+  /// Set from an early application until the end of its sync; never between two calls.
   var early: EarlyApplication?
 
   /// The last entry that the state machine has applied.

@@ -45,9 +45,12 @@ public struct Output: Hashable, Sendable {
 
   /// The leader that this member knows of, and this member's own role.
   public struct Leadership: Hashable, Sendable {
+    /// Nil while this member knows no leader.
     public var leader: ReplicaID?
+    /// The role of this member.
     public var role: RoleName
 
+    /// The leadership as one member knows it.
     public init(leader: ReplicaID?, role: RoleName) {
       self.leader = leader
       self.role = role
@@ -56,9 +59,12 @@ public struct Output: Hashable, Sendable {
 
   /// A read that is linearizable once the state machine has applied `index`.
   public struct SafeRead: Hashable, Sendable {
+    /// The ID that the caller gave the read.
     public var read: ReadID
+    /// The entry that must be applied before the answer.
     public var index: LogIndex
 
+    /// The confirmation of one read.
     public init(read: ReadID, index: LogIndex) {
       self.read = read
       self.index = index

@@ -30,18 +30,22 @@ public struct Watched<Base: StateMachine>: StateMachine {
 
   /// The outcome of a command with its index. A refused command has an index, too.
   public struct Outcome: Sendable {
+    /// The index of the command's entry.
     public var index: LogIndex
+    /// The outcome or the refusal of `Base`.
     public var result: Result<Base.Outcome, ClusterError>
   }
 
   /// The state, with the steps that led to it.
   public struct View: Sendable {
+    /// The state of `Base`.
     public var base: Base.View
     var trail: [Step]
   }
 
   static var longestTrail: Int { 512 }
 
+  /// The initial state of `Base`, without steps.
   public init() { self.init(Base()) }
 
   /// Keeps the steps of the view: after a failed sync they may not be checked yet.
@@ -95,6 +99,7 @@ public struct Watched<Base: StateMachine>: StateMachine {
         index: index, digest: digest, entry: entry, isUnreported: digest != before && !isReported))
   }
 
+  /// The change that `Base` reports for the command.
   public func change(
     by command: Base.Command, at index: LogIndex, to outcome: Result<Outcome, ClusterError>
   ) -> Base.Change? {
