@@ -80,7 +80,9 @@ public struct Node<Directory: LogDirectory, Machine: StateMachine>: ~Copyable {
   var sizeSinceSnapshot = ByteCount.zero
   /// Ticks until the next snapshot for a follower, after one that could not be written.
   var snapshotPause = 0
-  /// The newest snapshot that is or was written in place of one that may be damaged.
+  /// A snapshot that may be damaged, until the next one is durable.
+  var suspectSnapshot: LogIndex?
+  /// The newest snapshot that was written in place of such a snapshot.
   var replacementSnapshot: LogIndex?
   /// Decides which applied entries stay in memory.
   var kept = KeptEntries()

@@ -12,12 +12,14 @@ extension Node {
   }
 
   /// Writes a snapshot in place of one that could not be sent, because its file may be damaged. If
-  /// nothing was applied since, the new file replaces the old one.
+  /// nothing was applied since, the new file replaces the old one. A snapshot that is being written
+  /// already is the replacement.
   ///
   /// A replacement is not replaced again: if it fails too, the follower is the likely cause.
   mutating func replaceSnapshot(at index: LogIndex, effects: inout Effects<Machine>) {
-    guard index == snapshotIndex, index != replacementSnapshot, snapshotPause == 0 else { return }
-    if startSnapshot(effects: &effects) { replacementSnapshot = applied }
+    guard index == snapshotIndex, index != replacementSnapshot else { return }
+    suspectSnapshot = index
+    if snapshotPause == 0 { _ = startSnapshot(effects: &effects) }
   }
 
   private mutating func startSnapshot(effects: inout Effects<Machine>) -> Bool {
@@ -50,11 +52,11 @@ extension Node {
       effects.warnings.append(error)
       // Each attempt takes the room that the log needs.
       snapshotPause = options.snapshotTimeout
-      replacementSnapshot = nil
     }
     guard case .success(let metadata) = outcome, fault == nil else { return }
     let index = metadata.position.index
     let before = log.snapshotIndex
+    if suspectSnapshot.take() == before { replacementSnapshot = index }
     // It has replaced the file of the same index.
     if index == before { return }
     raft.snapshotTaken(metadata)

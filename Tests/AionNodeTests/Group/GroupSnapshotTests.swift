@@ -178,8 +178,10 @@ struct GroupSnapshotTests {
     #expect(Set(segments).isSubset(of: disk.paths))
   }
 
-  @Test("A later snapshot replaces a damaged one; the one before and its log stay as the fallback")
-  func fallback() throws {
+  @Test(
+    "A later snapshot replaces a damaged one; the one before and its log stay as the fallback",
+    arguments: [false, true])
+  func fallback(isBeingWritten: Bool) throws {
     let group = try Self.lagging()
     let leader = try #require(group.leader)
     let id = leader.node.identity.replica
@@ -194,7 +196,14 @@ struct GroupSnapshotTests {
     group.with(id) { $0.node.requestSnapshot(effects: &$0.effects) }
     try group.write(160..<161)
     try damageNewest()
+    group.writesSnapshots = !isBeingWritten
+    if isBeingWritten { group.with(id) { $0.node.requestSnapshot(effects: &$0.effects) } }
     try group.reopen(3, of: 3)
+    if isBeingWritten {
+      group.run(ticks: 10)
+      try #require(!group[3].warnings.isEmpty && leader.node.isWritingSnapshot)
+      group.writesSnapshots = true
+    }
     group.settle()
     try #require(group[3].installed == [leader.status.applied])
     try damageNewest()
