@@ -89,6 +89,23 @@ struct ClientTests {
     await endpoint.close()
   }
 
+  @Test("An item that is not sent uses no credit")
+  func refusedItem() async throws {
+    let host = TestHost(1) { _, _, items in
+      let isSent = await items.send([UInt8](repeating: 1, count: 600_000))
+      // A cancelled task sends only if it need not wait for credit.
+      let next = Task {
+        withUnsafeCurrentTask { $0?.cancel() }
+        return await items.send([2])
+      }
+      return .answer([isSent ? 1 : 0, await next.value ? 1 : 0])
+    }
+    let endpoint = try await Endpoint.start(for: host) { $0.limits.clientOutbox = 500_000 }
+    let client = try await connect(to: endpoint)
+    #expect(try await client.call(Request([], timeout: Self.timeout, credit: 1)) == [0, 1])
+    await endpoint.close()
+  }
+
   @Test("When a client takes no more items, the service is notified and its task cancelled")
   func leaving() async throws {
     let (told, tell) = AsyncStream<Bool>.makeStream()

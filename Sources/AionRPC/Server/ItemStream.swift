@@ -40,7 +40,9 @@ public final class ItemStream: Sendable {
     while true {
       switch await offer(item) {
       case .taken: return true
-      case .refused: return false
+      case .refused:
+        add(credit: 1)
+        return false
       case .mustWait: continue
       }
     }
