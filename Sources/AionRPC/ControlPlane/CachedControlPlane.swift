@@ -76,8 +76,7 @@ extension CachedControlPlane {
 
   /// The time since the last contact with the member that is followed; one comes about every
   /// second. A member that is cut off from its group still answers, with the state that it has. The
-  /// cache leaves it some `attemptTimeout`s after the group has newer changes, unless it
-  /// `isRelayed`.
+  /// cache leaves it some `attemptTimeout`s after the group has newer changes.
   public var staleness: Duration { .now - mirror.lastContact }
 
   /// Counts since the cache was started.

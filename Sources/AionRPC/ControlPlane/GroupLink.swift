@@ -13,16 +13,16 @@ final class GroupLink: CommandProposer {
   let directory: ReplicaDirectory
   let configuration: RemoteConfiguration
   let time: @Sendable () -> ContinuousClock.Instant
+  private let sleep: @Sendable (Duration) async -> Void
   private let generator: Mutex<SplitMix64>
 
-  /// - Parameter time: The clock for the deadlines of calls, the pauses before a member is tried
-  ///   again, and discovery.
   init(
-    _ configuration: RemoteConfiguration,
-    time: @escaping @Sendable () -> ContinuousClock.Instant = { .now }
+    _ configuration: RemoteConfiguration, time: @escaping @Sendable () -> ContinuousClock.Instant,
+    sleep: @escaping @Sendable (Duration) async -> Void
   ) {
     self.configuration = configuration
     self.time = time
+    self.sleep = sleep
     directory = ReplicaDirectory(configuration, now: time)
     generator = Mutex(SplitMix64(seed: configuration.seed))
   }
@@ -55,7 +55,7 @@ final class GroupLink: CommandProposer {
     guard timeLeft > .zero, !Task.isCancelled else { return false }
     let most = min(5 << min(attempt, 10), 500)
     let milliseconds = generator.withLock { Int.random(in: most / 2...most, using: &$0) }
-    try? await Task.sleep(for: min(.milliseconds(milliseconds), timeLeft))
+    await sleep(min(.milliseconds(milliseconds), timeLeft))
     return timeLeft > .zero && !Task.isCancelled
   }
 

@@ -8,18 +8,24 @@ struct MirrorUpdater {
 
   func run() async {
     var failures = 0
+    var hasFetched = false
     while !Task.isCancelled {
       let before = mirror.activity.changes
+      let member = remote.link.directory.next
       let end = await followWhileFresh()
-      if mirror.activity.changes > before { failures = 0 }
+      if mirror.activity.changes > before { (failures, hasFetched) = (0, false) }
       failures += 1
       mirror.interrupted()
-      if end == .snapshotNeeded, await beginAgain() { continue }
-      _ = await remote.link.pause(before: failures)
+      if end == .behind, let member { remote.link.directory.failed(member) }
+      // If the members forget changes faster than a fetch takes, one fetch follows the other.
+      if end != .snapshotNeeded || hasFetched { _ = await remote.link.pause(before: failures) }
+      guard end == .snapshotNeeded else { continue }
+      hasFetched = true
+      await beginAgain()
     }
   }
 
-  private enum End { case snapshotNeeded, lost }
+  private enum End { case snapshotNeeded, lost, behind }
 
   /// Follows one member, until that ends or the member falls behind its group.
   private func followWhileFresh() async -> End {
@@ -27,7 +33,7 @@ struct MirrorUpdater {
       tasks.addTask { await follow() }
       tasks.addTask {
         await waitUntilBehind()
-        return .lost
+        return Task.isCancelled ? .lost : .behind
       }
       defer { tasks.cancelAll() }
       return await tasks.next() ?? .lost
@@ -37,7 +43,7 @@ struct MirrorUpdater {
   /// Returns when the group has applied entries and the mirror gets none, or on cancellation.
   ///
   /// A member with a full disk or without its leader looks like one of an idle group. A
-  /// linearizable read shows the difference, and leaves the client at a member that answered it.
+  /// linearizable read shows the difference.
   private func waitUntilBehind() async {
     let timeout = remote.link.configuration.attemptTimeout
     while !Task.isCancelled {
@@ -69,11 +75,11 @@ struct MirrorUpdater {
     }
   }
 
-  private func beginAgain() async -> Bool {
+  private func beginAgain() async {
     let least = mirror.snapshot.applied
-    guard let snapshot = try? await remote.reading(.local(atLeast: least)).snapshot()
-    else { return false }
+    guard let snapshot = try? await remote.reading(.local(atLeast: least)).snapshot() else {
+      return
+    }
     mirror.begin(from: snapshot)
-    return true
   }
 }

@@ -28,13 +28,18 @@ public final class RemoteControlPlane: ControlPlane, ClusterCatalog, TxnCoordina
     self.init(configuration, time: { .now })
   }
 
-  /// - Parameter time: The clock for the deadlines of calls, the pauses before a member is tried
-  ///   again, and discovery; a test can pass its own.
+  /// A test can pass its own clock.
+  ///
+  /// - Parameters:
+  ///   - time: The clock for the deadlines of calls, for avoiding a silent member, and for
+  ///     discovery.
+  ///   - sleep: Makes the pause before another attempt.
   package convenience init(
     _ configuration: RemoteConfiguration,
-    time: @escaping @Sendable () -> ContinuousClock.Instant
+    time: @escaping @Sendable () -> ContinuousClock.Instant,
+    sleep: @escaping @Sendable (Duration) async -> Void = { try? await Task.sleep(for: $0) }
   ) {
-    let link = GroupLink(configuration, time: time)
+    let link = GroupLink(configuration, time: time, sleep: sleep)
     let writes = SessionProposer(link) { attempt in await link.pause(before: attempt.number) }
     self.init(link, writes, timeout: configuration.timeout, freshness: .linearizable)
   }

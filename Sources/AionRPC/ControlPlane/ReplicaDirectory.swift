@@ -67,8 +67,8 @@ package final class ReplicaDirectory: Sendable {
   /// leader that has just failed to answer is not accepted.
   package func noteLeader(_ leader: Address?, from address: Address) {
     let now = now()
-    // Behind the address of a load balancer another connection may reach another member.
-    if configuration.isRelayed { return leave(address) }
+    // The member can neither handle the request nor relay it.
+    if configuration.isRelayed { return failed(address) }
     state.withLock { state in
       state.silent[address] = nil
       state.leader = leader.flatMap { $0 == address || state.isSilent($0, at: now) ? nil : $0 }
@@ -118,22 +118,15 @@ package final class ReplicaDirectory: Sendable {
     state.withLock { $0.silent[address] = end }
   }
 
-  /// The member did not answer.
+  /// The member did not answer, or cannot help. Other requests go on waiting for its answer.
   func failed(_ address: Address) {
     state.withLock { state in
       if state.leader == address { state.leader = nil }
       state.leave(address)
-      if state.open[address]?.isOpen == false { state.open[address] = nil }
-    }
-  }
-
-  /// The member can neither handle the request nor relay it. Other requests go on waiting for its
-  /// answer.
-  private func leave(_ address: Address) {
-    state.withLock { state in
-      state.leader = nil
-      state.open[address] = nil
-      state.leave(address)
+      // Behind the address of a load balancer, another connection may reach another member.
+      if configuration.isRelayed || state.open[address]?.isOpen == false {
+        state.open[address] = nil
+      }
     }
   }
 

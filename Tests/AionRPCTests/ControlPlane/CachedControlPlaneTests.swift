@@ -81,15 +81,19 @@ struct CachedControlPlaneTests {
     await endpoints[1].close()
   }
 
-  @Test("It leaves a member that answers and no longer gets the changes of its group")
-  func leavesStuckMember() async throws {
+  @Test(
+    "It leaves a member that answers and no longer gets the changes of its group",
+    arguments: [false, true])
+  func leavesStuckMember(isRelayed: Bool) async throws {
     let (group, stuck) = (SharedPlane(), SharedPlane())
     for shared in [group, stuck] { shared.apply(CommandBatch(node(0))) }
     let follower = try await stuck.serve(2, heartbeat: .milliseconds(10))
     let leader = try await group.serve(1)
     let plane = try await CachedControlPlane.start(
-      RemoteControlPlane(to: follower, leader) { $0.attemptTimeout = .milliseconds(50) })
-    stuck.hang(2)
+      RemoteControlPlane(to: follower, leader) {
+        ($0.attemptTimeout, $0.isRelayed) = (.milliseconds(50), isRelayed)
+      })
+    if isRelayed { stuck.relayReads(to: group) } else { stuck.hang(2) }
     group.apply(CommandBatch(node(1)))
     try await until { plane.snapshot().digest == group.snapshot.digest }
     #expect(plane.activity.snapshots == 1)
@@ -114,6 +118,30 @@ struct CachedControlPlaneTests {
     #expect(plane.activity.snapshots >= 2 && plane.activity.divergences == 0)
     plane.close()
     await again.close()
+  }
+
+  @Test("If the history does not last for a fetch, it pauses before each further fetch")
+  func repeatedFetches() async throws {
+    let shared = SharedPlane(historyLimit: 2)
+    let server = OperationServer(SharedReplica(plane: shared, replica: 1))
+    let host = TestHost(1) { request, client, items in
+      let response = await server.serve(request, for: client, through: items)
+      if case .snapshot = try? Operation(decoding: request.payload), shared.snapshot.applied < 40 {
+        for number in 0..<10 { shared.apply(CommandBatch(node(number))) }
+      }
+      return response
+    }
+    let endpoint = try await Endpoint.start(for: host)
+    let pauses = Mutex(0)
+    var configuration = RemoteConfiguration(addresses: [endpoint.address], name: "test", seed: 1)
+    configuration.timeout = .seconds(60)
+    let plane = try await CachedControlPlane.start(
+      RemoteControlPlane(configuration, time: { .now }, sleep: { _ in pauses.withLock { $0 += 1 } })
+    )
+    try await plane.waitFor(40)
+    #expect(plane.activity.snapshots == 5 && pauses.withLock { $0 } == 3)
+    plane.close()
+    await endpoint.close()
   }
 
   @Test("Stamped writes, their refusals and duplicates lead to the same state here")

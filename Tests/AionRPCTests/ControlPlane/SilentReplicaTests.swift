@@ -45,4 +45,25 @@ struct SilentReplicaTests {
     await plane.close()
     for endpoint in [silent, other] { await endpoint.close() }
   }
+
+  @Test("A client behind a load balancer connects again, which may reach another member")
+  func loadBalancer() async throws {
+    let host = TestHost(1) { _, _, _ in
+      await untilCancelled()
+      return .answer([])
+    }
+    let balancer = try await Endpoint.start(for: host)
+    let found = OperationAnswer.read(try ClusterState().snapshot.answer(to: .databases))
+    host.begins = { [meters = balancer.meters] _, _, answer in
+      let isFirstConnection = meters.acceptedConnections.value == 1
+      if !isFirstConnection { answer { .answer(found.encoded()) } }
+      return !isFirstConnection
+    }
+    let plane = RemoteControlPlane(to: balancer) {
+      ($0.attemptTimeout, $0.isRelayed) = (.milliseconds(50), true)
+    }
+    #expect(try await plane.databases().isEmpty)
+    await plane.close()
+    await balancer.close()
+  }
 }
