@@ -80,4 +80,24 @@ struct BenchmarkProgramTests {
     #expect(slower.errors.contains("more than 3.0 % above the baseline: resolve"))
     #expect(try instructions(cost: 104, "--tolerance", "5").exitCode == 0)
   }
+
+  @Test("cluster has a figure for each load generator, with --tasks also for the bare one's tasks")
+  func measuresCluster() throws {
+    defer {
+      for path in [folder, folder + ".json"] { try? FileManager.default.removeItem(atPath: path) }
+    }
+    let ended = try Outcome(
+      of: "aionbench",
+      [
+        "cluster", "--alone", "--tasks", "--only", "read", "--clients", "4", "--sharing", "2",
+        "--rounds", "1", "--seconds", "1", "--directory", folder, "--json",
+      ], into: folder + ".json")
+    #expect(ended.exitCode == 0, "\(ended.errors)")
+    let report = try JSONSerialization.jsonObject(
+      with: Data(contentsOf: URL(filePath: folder + ".json")))
+    let samples = try #require((report as? [String: Any])?["samples"] as? [[String: Any]])
+    #expect(
+      samples.map { $0["service"] as? String }
+        == ["aiond", "aiond, bare", "aiond, bare with tasks"])
+  }
 }

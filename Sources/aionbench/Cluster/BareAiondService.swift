@@ -9,10 +9,12 @@ import Foundation
 ///
 /// Writes have no session, because the other service does not detect repeated requests either.
 struct BareAiondService: MeasuredService {
-  let name = "aiond, bare"
   let rig: ClusterRig
   let record: BenchmarkRecord
+  /// Whether each client is a task, as with the shipped client.
+  var hasTasks = false
 
+  var name: String { hasTasks ? "aiond, bare with tasks" : "aiond, bare" }
   var processes: [Int32] { rig.processIdentifiers }
 
   func run(
@@ -28,7 +30,7 @@ struct BareAiondService: MeasuredService {
     let before = try await applied(at: leader)
     let load = BareLoad(
       operation: { operation(for: request) }, port: rig.addresses[leader - 1].port,
-      security: rig.security, clients: clients, seconds: Double(seconds))
+      security: rig.security, clients: clients, seconds: Double(seconds), hasTasks: hasTasks)
     let latencies = try await withCheckedThrowingContinuation { continuation in
       Thread.detachNewThread { continuation.resume(with: Result { try load.run() }) }
     }

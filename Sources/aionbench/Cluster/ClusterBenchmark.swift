@@ -38,6 +38,9 @@ struct ClusterBenchmark: AsyncParsableCommand {
   @Flag(help: "Measure aiond only.")
   var alone = false
 
+  @Flag(help: "Also measure the bare generator with a task for each client, to show their cost.")
+  var tasks = false
+
   @Flag(help: "Use TLS for clients and between members, for both services.")
   var tls = false
 
@@ -82,9 +85,10 @@ struct ClusterBenchmark: AsyncParsableCommand {
     let record = BenchmarkRecord()
     try rig.startAll()
     _ = try await rig.leader()
-    let aiond: [any MeasuredService] = [
+    var aiond: [any MeasuredService] = [
       AiondService(rig: rig, record: record), BareAiondService(rig: rig, record: record),
     ]
+    if tasks { aiond.append(BareAiondService(rig: rig, record: record, hasTasks: true)) }
     var report = ClusterReport()
     if alone {
       report.samples = try await measure(aiond)

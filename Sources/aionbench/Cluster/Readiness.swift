@@ -21,9 +21,9 @@ import Foundation
       }
     }
 
-    /// The sockets that have something to read. Waits for one, at most 100 ms.
-    mutating func wait() -> [Int] {
-      let count = epoll_wait(descriptor, &events, Int32(events.count), 100)
+    /// The sockets that have something to read. Waits for one, at most for this time.
+    mutating func wait(milliseconds: Int32 = 100) -> [Int] {
+      let count = epoll_wait(descriptor, &events, Int32(events.count), milliseconds)
       return events.prefix(max(0, Int(count))).map { Int($0.data.u64) }
     }
   }
@@ -39,9 +39,9 @@ import Foundation
       places.append(place)
     }
 
-    /// The sockets that have something to read. Waits for one, at most 100 ms.
-    mutating func wait() -> [Int] {
-      guard poll(&sockets, nfds_t(sockets.count), 100) > 0 else { return [] }
+    /// The sockets that have something to read. Waits for one, at most for this time.
+    mutating func wait(milliseconds: Int32 = 100) -> [Int] {
+      guard poll(&sockets, nfds_t(sockets.count), milliseconds) > 0 else { return [] }
       return sockets.indices.filter { sockets[$0].revents != 0 }.map { places[$0] }
     }
   }
