@@ -10,11 +10,11 @@ final class AgentPulse: Sendable {
     var failures = 0
     var lastFailure: ClusterError?
     var isStopping = false
-    /// The pause between two heartbeats.
-    var pause: Task<Void, Never>?
+    /// The pause between two heartbeats, and the wait for the node's progress after it.
+    var pause: Task<NodeProgress?, Never>?
   }
 
-  let timeToLive: TimeToLive
+  private let timeToLive: TimeToLive
   private let configuration: NodeAgent.Configuration
   private let plane: RemoteControlPlane
   private let agent: AgentID
@@ -42,13 +42,27 @@ final class AgentPulse: Sendable {
     }
   }
 
+  /// Sends a heartbeat at once.
+  func report() async throws(ClusterError) {
+    let progress = await configuration.progress()
+    if state.withLock({ $0.isStopping }) { throw .closed }
+    try await beat(progress, timeout: nil)
+  }
+
+  /// Signs off. The leader needs no progress for that, and the node may be unable to report one.
+  func sayGoodbye() async throws(ClusterError) {
+    try await beat(NodeProgress(), timeout: timeToLive.duration, isGoodbye: true)
+  }
+
   /// Sends one heartbeat and handles the answer.
   ///
   /// - Parameter timeout: How long it may take; nil: as long as a call.
-  func beat(timeout: Duration?, isGoodbye: Bool = false) async throws(ClusterError) {
+  private func beat(
+    _ progress: NodeProgress, timeout: Duration?, isGoodbye: Bool = false
+  ) async throws(ClusterError) {
     var heartbeat = Heartbeat(
       node: configuration.node, rpcEndpoint: configuration.rpcEndpoint, agent: agent,
-      timeToLive: timeToLive, progress: await configuration.progress(), isGoodbye: isGoodbye)
+      timeToLive: timeToLive, progress: progress, isGoodbye: isGoodbye)
     let sent = ContinuousClock.now
     heartbeat.registration = state.withLock { state in
       state.heartbeats += 1
@@ -68,7 +82,7 @@ final class AgentPulse: Sendable {
   }
 
   private func handle(_ answer: HeartbeatAnswer, sent: ContinuousClock.Instant) {
-    let pause = state.withLock { state -> Task<Void, Never>? in
+    let pause = state.withLock { state -> Task<NodeProgress?, Never>? in
       state.lastFailure = nil
       state.lease.handle(answer, sent: sent)
       // The answer to a heartbeat from before the end must not renew the lease.
@@ -83,11 +97,11 @@ final class AgentPulse: Sendable {
   /// - Returns: Why; nil when it was stopped.
   func beatOn() async -> NodeStanding? {
     while true {
-      await pause()
+      let progress = await nextProgress()
       let (isStopping, standing) = state.withLock { ($0.isStopping, $0.lease.standing) }
       if Task.isCancelled || isStopping { return nil }
       if let standing, standing.isFinal { return standing }
-      try? await beat(timeout: interval)
+      if let progress { try? await beat(progress, timeout: interval) }
     }
   }
 
@@ -105,8 +119,10 @@ final class AgentPulse: Sendable {
 
   /// Waits until the next heartbeat is due: a third of the time to live after the last answered one
   /// was sent, less a random bit, so that nodes that started together spread out.
-  private func pause() async {
-    let pause = state.withLock { state -> Task<Void, Never>? in
+  ///
+  /// - Returns: The node's progress at that time; nil if the agent ends before it is known.
+  private func nextProgress() async -> NodeProgress? {
+    let pause = state.withLock { state -> Task<NodeProgress?, Never>? in
       guard !state.isStopping, state.lease.standing?.isFinal != true else { return nil }
       let permille = Int.random(in: 850...1_000, using: &state.generator)
       let time: Duration
@@ -115,12 +131,15 @@ final class AgentPulse: Sendable {
       } else {
         time = interval / 10 * permille / 1_000
       }
-      let pause = Task { _ = try? await Task.sleep(for: time) }
+      let pause = Task<NodeProgress?, Never> { [progress = configuration.progress] in
+        guard (try? await Task.sleep(for: time)) != nil else { return nil }
+        return await FirstOf.wait(atMost: nil, for: progress)
+      }
       state.pause = pause
       return pause
     }
-    guard let pause else { return }
-    await withTaskCancellationHandler {
+    guard let pause else { return nil }
+    return await withTaskCancellationHandler {
       await pause.value
     } onCancel: {
       pause.cancel()

@@ -93,7 +93,7 @@ public final class NodeAgent: Sendable {
         "\(configuration.timeToLive)", allowed: "1 ms to \(TimeToLive.longest) are possible")
     }
     let pulse = AgentPulse(configuration, timeToLive, plane)
-    try await pulse.beat(timeout: nil)
+    try await pulse.report()
     return NodeAgent(pulse)
   }
 
@@ -108,10 +108,10 @@ public final class NodeAgent: Sendable {
 
   /// Sends a heartbeat at once, for instance to report progress that others wait for.
   ///
-  /// - Throws: `unreachable` when no leader answers in time.
+  /// - Throws: `unreachable` when no leader answers in time; `closed` after `stop`.
   @discardableResult
   public func report() async throws(ClusterError) -> Status {
-    try await pulse.beat(timeout: nil)
+    try await pulse.report()
     return pulse.status
   }
 
@@ -119,8 +119,7 @@ public final class NodeAgent: Sendable {
   ///
   /// - Returns: Why it ended by itself; nil after `stop`, and when the waiting task is cancelled.
   public func untilEnded() async -> NodeStanding? {
-    // More than a century: as long as it takes.
-    await FirstOf.wait(atMost: .seconds(1 << 32)) { [beating] in await beating.value } ?? nil
+    await FirstOf.wait(atMost: nil) { [beating] in await beating.value } ?? nil
   }
 
   /// Ends the agent. `isLive` is false from then on.
@@ -133,7 +132,7 @@ public final class NodeAgent: Sendable {
     _ = await beating.value
     guard farewell == .goodbye else { return false }
     do throws(ClusterError) {
-      try await pulse.beat(timeout: pulse.timeToLive.duration, isGoodbye: true)
+      try await pulse.sayGoodbye()
       return true
     } catch {
       return false

@@ -10,18 +10,21 @@ final class FirstOf<Value: Sendable>: Sendable {
 
   private let state = Mutex(State())
 
+  /// - Parameter time: nil for no limit.
   /// - Returns: nil when there is nothing yet.
   static func wait(
-    atMost time: Duration, for work: @escaping @Sendable () async -> Value
+    atMost time: Duration?, for work: @escaping @Sendable () async -> Value
   ) async -> Value? {
     let first = FirstOf()
     let working = Task { first.put(await work()) }
-    let timer = Task {
-      // When there is a value, the sleep is cancelled, and this nil comes second and is ignored.
-      try? await Task.sleep(for: time)
-      first.put(nil)
+    let timer = time.map { time in
+      Task {
+        // When there is a value, the sleep is cancelled, and this nil comes second and is ignored.
+        try? await Task.sleep(for: time)
+        first.put(nil)
+      }
     }
-    defer { timer.cancel() }
+    defer { timer?.cancel() }
     return await withTaskCancellationHandler {
       await first.value()
     } onCancel: {

@@ -173,6 +173,40 @@ struct NodeAgentTests {
     #expect(refused?.message.contains("0.0 seconds") == true, "\(String(describing: refused))")
     await endpoint.close()
   }
+
+  @Test("It stops and says goodbye although the node's engine does not report its progress")
+  func hangingEngine() async throws {
+    let shared = SharedPlane()
+    let endpoint = try await shared.serve(1)
+    let calls = Mutex(0)
+    let engine = Task { await untilCancelled() }
+    let agent = try await NodeAgent.start(
+      configuration {
+        if calls.withLock({
+          $0 += 1; return $0
+        }) > 1 {
+          await engine.value
+        }
+        return NodeProgress()
+      }, on: patientPlane(to: endpoint))
+    try await until { calls.withLock { $0 > 1 } }
+    await agent.stop(.goodbye)
+    #expect(await agent.untilEnded() == nil)
+    #expect(calls.withLock { $0 } == 2)
+    engine.cancel()
+    await endpoint.close()
+  }
+
+  @Test("After its goodbye it sends no report, which would register the node again")
+  func reportAfterGoodbye() async throws {
+    let shared = SharedPlane()
+    let endpoint = try await shared.serve(1)
+    let agent = try await NodeAgent.start(configuration(hour), on: patientPlane(to: endpoint))
+    #expect(await agent.stop(.goodbye))
+    await #expect(throws: ClusterError.closed) { try await agent.report() }
+    #expect(shared.heartbeats.map(\.isGoodbye) == [false, true])
+    await endpoint.close()
+  }
 }
 
 private final class Engine: Sendable {
