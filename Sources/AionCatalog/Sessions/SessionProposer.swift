@@ -20,22 +20,38 @@ public final class SessionProposer<Base: CommandProposer>: CommandProposer, Cont
     public var error: ClusterError
   }
 
+  /// An attempt to open a session.
+  package typealias Opening = Task<Result<SessionID, ClusterError>, Never>
+
+  /// Waits for an opening, which this call or another one has begun.
+  package typealias Wait =
+    @Sendable (Opening, _ isOwn: Bool) async -> Result<SessionID, ClusterError>
+
   private struct State {
     var session: ClientSession?
     /// The task that opens a session. All writes wait for the same one.
-    var opening: Task<SessionID, any Error>?
+    var opening: Opening?
   }
 
   /// The proposer that receives the batches.
   public let base: Base
   private let pause: @Sendable (Attempt) async -> Bool
+  private let wait: Wait
   private let state = Mutex(State())
 
   /// - Parameter pause: Waits before the next attempt. If it returns false, there is no further
   ///   attempt, and the caller gets the last error.
-  public init(_ base: Base, pause: @escaping @Sendable (Attempt) async -> Bool) {
+  public convenience init(_ base: Base, pause: @escaping @Sendable (Attempt) async -> Bool) {
+    self.init(base, pause: pause, wait: { opening, _ in await opening.value })
+  }
+
+  /// - Parameter wait: May end before the opening does, if the call has a deadline.
+  package init(
+    _ base: Base, pause: @escaping @Sendable (Attempt) async -> Bool, wait: @escaping Wait
+  ) {
     self.base = base
     self.pause = pause
+    self.wait = wait
   }
 
   public var now: WallTime { base.now }
@@ -98,7 +114,7 @@ extension SessionProposer {
   ) async throws(ClusterError) -> Applied {
     while true {
       let session = try await openSession(&progress)
-      guard let sequence = try begin(in: session) else { continue }
+      guard let sequence = try await begin(in: session, &progress) else { continue }
       if let applied = try await write(batch, sequence, in: session, &progress) { return applied }
     }
   }
@@ -139,7 +155,7 @@ extension SessionProposer {
     /// last one must not suggest that nothing has changed.
     func result(_ outcome: BatchOutcome) throws(ClusterError) -> Applied {
       if case .failure(let error) = outcome, mayHaveTakenEffect, !error.leavesChangeOpen,
-        ClientSession.retry(after: error) != .never
+        ClientSession.retry(after: error) != .never || error.isOfConnection
       {
         throw .outcomeUnknown
       }
@@ -187,44 +203,59 @@ extension SessionProposer {
   private func openSession(_ progress: inout Progress) async throws(ClusterError) -> SessionID {
     while true {
       if let session { return session }
-      do throws(ClusterError) {
-        return try await openedSession()
-      } catch {
+      let (opening, isOwn) = opening()
+      switch await wait(opening, isOwn) {
+      case .success(let session): return session
+      case .failure(let error):
         let retry = ClientSession.retry(after: error)
-        guard retry == .again || retry == .elsewhere, await mayRetry(&progress, after: error)
+        // The call that has begun the opening may have had less time than this one.
+        let hasTimedOut = if case .unreachable = error { !isOwn } else { false }
+        guard retry == .again || retry == .elsewhere || hasTimedOut,
+          await mayRetry(&progress, after: error)
         else { throw error }
       }
     }
   }
 
-  /// Makes one attempt to open a session. If the answer is lost, the state drops the unused session
-  /// when it needs room.
-  private func openedSession() async throws(ClusterError) -> SessionID {
-    let base = base
-    let opening = state.withLock { state -> Task<SessionID, any Error> in
-      if let opening = state.opening { return opening }
-      let opening = Task<SessionID, any Error> {
-        guard case .opened(let session) = try await base.outcome(of: .openSession) else {
-          preconditionFailure("opening a session answered something else")
-        }
-        return session
-      }
-      state.opening = opening
-      return opening
-    }
-    let opened = await opening.result
+  /// The attempt that is in progress, or a new one. It goes on if no write waits for it any more.
+  private func opening() -> (Opening, isOwn: Bool) {
     state.withLock { state in
-      guard state.opening == opening else { return }
-      state.opening = nil
-      if case .success(let session) = opened { state.session = ClientSession(id: session) }
+      if let opening = state.opening { return (opening, false) }
+      let opening = Opening { await self.open() }
+      state.opening = opening
+      return (opening, true)
     }
-    do { return try opened.get() } catch { throw error as? ClusterError ?? .cancelled }
   }
 
-  /// nil if the session was given up in the meantime.
-  private func begin(in session: SessionID) throws(ClusterError) -> SequenceNumber? {
-    try state.withLock { state throws(ClusterError) in
-      state.session?.id == session ? try state.session?.begin() : nil
+  /// Makes one attempt to open a session. If the answer is lost, the state drops the unused session
+  /// when it needs room.
+  private func open() async -> Result<SessionID, ClusterError> {
+    defer { state.withLock { $0.opening = nil } }
+    if let session { return .success(session) }
+    do throws(ClusterError) {
+      guard case .opened(let session) = try await base.outcome(of: .openSession) else {
+        preconditionFailure("opening a session answered something else")
+      }
+      state.withLock { $0.session = ClientSession(id: session) }
+      return .success(session)
+    } catch {
+      return .failure(error)
+    }
+  }
+
+  /// Begins a write. If the session has no room for it, pauses instead.
+  ///
+  /// - Returns: nil after such a pause, and if the session was given up in the meantime.
+  private func begin(
+    in session: SessionID, _ progress: inout Progress
+  ) async throws(ClusterError) -> SequenceNumber? {
+    do throws(ClusterError) {
+      return try state.withLock { state throws(ClusterError) in
+        state.session?.id == session ? try state.session?.begin() : nil
+      }
+    } catch {
+      guard await mayRetry(&progress, after: error) else { throw error }
+      return nil
     }
   }
 
@@ -238,5 +269,13 @@ extension SessionProposer {
 
   private func forget(_ session: SessionID) {
     state.withLock { if $0.session?.id == session { $0.session = nil } }
+  }
+}
+
+extension ClusterError {
+  /// Whether no member was reached, or the members did not accept the client. Such an error says
+  /// nothing about earlier attempts.
+  fileprivate var isOfConnection: Bool {
+    sqlState.hasPrefix("08") || sqlState.hasPrefix("28") || sqlState == "42501"
   }
 }

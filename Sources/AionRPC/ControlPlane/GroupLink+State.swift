@@ -23,6 +23,8 @@ extension GroupLink {
   func snapshot(_ freshness: Freshness) async throws(ClusterError) -> ClusterSnapshot {
     var attempts = 0
     while true {
+      // A fetch has no limit for one attempt, so a short read first finds a member that answers.
+      _ = try await answer(to: .versions, freshness)
       let failure: ClusterError
       do throws(ClusterError) { return try await snapshotOnce(freshness) } catch {
         failure = error

@@ -1,7 +1,6 @@
 import AionCatalog
 import AionModel
 import AionWire
-import NIOSSL
 import Synchronization
 
 /// Sends requests to a group: finds the leader, follows redirects, and repeats requests that had no
@@ -59,6 +58,15 @@ final class GroupLink: CommandProposer {
     return timeLeft > .zero && !Task.isCancelled
   }
 
+  /// Waits for the opening of a session, until the call is cancelled or its time is over. The
+  /// call's own opening has the same deadline, and gives a better reason.
+  func wait(
+    for opening: SessionProposer<GroupLink>.Opening, isOwn: Bool
+  ) async -> Result<SessionID, ClusterError> {
+    await FirstOf.wait(atMost: isOwn ? nil : timeLeft) { await opening.value }
+      ?? .failure(Task.isCancelled ? .cancelled : .unreachable(reason: "no session in time"))
+  }
+
   /// The remaining time of the call.
   private var timeLeft: Duration { CallDeadline.left(at: time(), else: configuration.timeout) }
 }
@@ -92,8 +100,7 @@ extension GroupLink {
     to operation: some GroupRequest, at address: Address? = nil, isTriedOnce: Bool = false,
     timeout: Duration? = nil, eachItem item: ([UInt8]) async -> Bool = { _ in true }
   ) async throws(ClusterError) -> OperationAnswer {
-    let limit = address == nil ? attemptTimeout(of: operation, after: 0) : nil
-    let first = await attempt(operation, at: address, timeout, limit, eachItem: item)
+    let first = await attempt(operation, at: address, timeout, after: 0, eachItem: item)
     switch first {
     case .answered(.refused), .notDone, .notReached, .turnedAway, .notKnown:
       return try await retry(
@@ -123,8 +130,8 @@ extension GroupLink {
       if let made = first.take() {
         attempt = made
       } else {
-        let limit = address == nil ? attemptTimeout(of: operation, after: attempts) : nil
-        attempt = await self.attempt(operation, at: address, timeout, limit, eachItem: item)
+        attempt = await self.attempt(
+          operation, at: address, timeout, after: attempts, eachItem: item)
       }
       switch attempt {
       case .answered(.refused(let error)):
@@ -141,13 +148,16 @@ extension GroupLink {
           throw error
         }
         // Another member may be reachable. All of them are tried before the next pause.
-        if address == nil, !isTriedOnce, !misses.isMultiple(of: directory.addresses.count) {
+        if address == nil, !isTriedOnce, !misses.isMultiple(of: directory.addresses.count),
+          timeLeft > .zero
+        {
           continue
         }
         failure = error
       case .turnedAway(let error):
         refusals += 1
         guard address == nil, refusals < directory.addresses.count else { throw error }
+        if timeLeft > .zero { continue }
         failure = .unreachable(reason: error.message)
       case .notKnown(let error):
         guard operation.mayBeRepeated else { throw error == .cancelled ? error : .outcomeUnknown }
@@ -171,35 +181,30 @@ extension GroupLink {
     }
   }
 
-  /// The timeout of one attempt, where asking another member is safe and may help; nil: all the
-  /// time of the call.
-  private func attemptTimeout(of operation: some GroupRequest, after attempts: Int) -> Duration? {
-    operation.isShort ? configuration.attemptTimeout * (1 << min(attempts, 10)) : nil
-  }
-
   private nonisolated(nonsending) func attempt(
-    _ operation: some GroupRequest, at fixed: Address?, _ timeout: Duration?, _ limit: Duration?,
+    _ operation: some GroupRequest, at fixed: Address?, _ timeout: Duration?, after attempts: Int,
     eachItem item: ([UInt8]) async -> Bool
   ) async -> Attempt {
-    let address: Address
-    let connection: ClientConnection
-    if fixed == nil, let member = directory.connected {
-      (address, connection) = member
+    // Where another member can be asked, one member does not get all the time of the call.
+    let limit = fixed == nil ? configuration.attemptTimeout * (1 << min(attempts, 10)) : nil
+    let member: ReplicaDirectory.Member
+    if fixed == nil, let connected = directory.connected {
+      member = connected
     } else {
-      do throws(Attempt) { (address, connection) = try await connect(to: fixed) } catch {
+      do throws(Attempt) { member = try await connect(to: fixed, within: limit) } catch {
         return error
       }
     }
     let left = timeLeft
-    let time = timeout ?? min(left, limit ?? left)
+    let time = timeout ?? (operation.isShort ? min(left, limit ?? left) : left)
     let request = request(within: time, isForAnyMember: fixed == nil)
     do throws(RequestFailure) {
-      let payload = try await connection.call(
+      let payload = try await member.connection.call(
         encoded: request.encoded(with: operation), timeout: time, credit: request.credit,
         eachItem: item)
-      return .answered(try decode(payload, from: address))
+      return .answered(try decode(payload, from: member))
     } catch {
-      return attempt(at: address, failedBecause: error)
+      return attempt(at: member, failedBecause: error)
     }
   }
 
@@ -215,32 +220,38 @@ extension GroupLink {
   /// - Throws: The result of the attempt, if there is no connection.
   @inline(never)
   private func connect(
-    to fixed: Address?
-  ) async throws(Attempt) -> (Address, ClientConnection) {
+    to fixed: Address?, within limit: Duration?
+  ) async throws(Attempt) -> ReplicaDirectory.Member {
     guard let address = fixed ?? directory.next else {
       throw .notDone(.unreachable(reason: "no address of a member is known"))
     }
-    do throws(ConnectionEnd) { return (address, try await directory.connection(to: address)) } catch
-    {
-      directory.failed(address)
-      if Task.isCancelled { throw .notDone(.cancelled) }
-      let failure = ClusterError(error, at: address)
-      throw error.isFinal ? .turnedAway(failure) : .notReached(failure, isHangUp: error.isHangUp)
+    let left = timeLeft
+    let opened = await directory.connection(to: address, within: min(left, limit ?? left))
+    if case .success(let connection) = opened { return (address, connection) }
+    if Task.isCancelled { throw .notDone(.cancelled) }
+    guard case .failure(let end) = opened else {
+      directory.unanswered(address)
+      throw .notReached(
+        ClusterError(.network("no connection in time"), at: address), isHangUp: false)
     }
+    directory.failed(address)
+    let failure = ClusterError(end, at: address)
+    throw end.isFinal ? .turnedAway(failure) : .notReached(failure, isHangUp: end.isHangUp)
   }
 
   func decode(
-    _ payload: AnswerPayload, from address: Address
+    _ payload: AnswerPayload, from member: ReplicaDirectory.Member
   ) throws(RequestFailure) -> OperationAnswer {
+    let (address, connection) = member
     let answer: OperationAnswer
     do throws(WireError) { answer = try payload.decoded() } catch {
       throw .disconnected(.fault(.undecodable(.response, error)))
     }
     switch answer {
     case .refused(.notLeader(_, let leader)):
-      directory.noteLeader(leader.flatMap { Address($0) }, from: address)
+      directory.noteLeader(leader.flatMap { Address($0) }, from: address, over: connection)
     case .refused(.closed), .refused(.storageFailed), .refused(.diskFull):
-      directory.failed(address)
+      directory.failed(address, over: connection)
     case .applied, .heartbeat: directory.led(address)
     default: break
     }
@@ -248,74 +259,25 @@ extension GroupLink {
   }
 
   func attempt(
-    at address: Address, failedBecause failure: RequestFailure
+    at member: ReplicaDirectory.Member, failedBecause failure: RequestFailure
   ) -> Attempt {
+    let (address, connection) = member
     switch failure {
     case .cancelled: return .notKnown(.cancelled)
     case .disconnected(let end):
-      directory.failed(address)
+      directory.failed(address, over: connection)
       return .notKnown(ClusterError(end, at: address))
     case .timedOut:
-      directory.unanswered(address)
+      directory.unanswered(address, over: connection)
       return .notKnown(.unreachable(reason: "\(address): \(failure)"))
     case .tooManyRequests(let limit): return .notDone(.busy(.queueFull(limit: limit)))
     case .forbidden, .foreignNode:
       return .notDone(.other(sqlState: "42501", message: failure.description))
     case .notUnderstood:
       // In a group that is being upgraded another member may know it.
-      directory.failed(address)
+      directory.failed(address, over: connection)
       return .turnedAway(.requestUnknown(at: address))
     case .answerTooLong: return .notKnown(.answerTooLong)
-    }
-  }
-}
-
-extension ConnectionEnd {
-  /// Whether the other side hung up at once, as it does when one of the two speaks TLS alone.
-  fileprivate var isHangUp: Bool { self == .unanswered || self == Self.hungUpBeforeTLS }
-
-  private static let hungUpBeforeTLS = ConnectionEnd(
-    NIOSSLError.handshakeFailed(.sslError([.eofDuringHandshake])))
-
-  /// Whether another attempt at the same member would fail alike.
-  var isFinal: Bool {
-    switch self {
-    case .refused(.unauthenticated), .refused(.cluster), .refused(.version), .tls: true
-    case .refused, .closed, .unanswered, .fault, .network: false
-    }
-  }
-}
-
-extension ClusterError {
-  static let unreadable = ClusterError.other(
-    sqlState: "08P01", message: "the server answered something else than was asked; upgrade it")
-
-  fileprivate static func requestUnknown(at address: Address) -> ClusterError {
-    .other(
-      sqlState: "0A000",
-      message: "the server at \(address) is of an older release, which does not know this request; "
-        + "upgrade it")
-  }
-
-  static let answerTooLong = ClusterError.other(
-    sqlState: "54000", message: RequestFailure.answerTooLong.description)
-
-  init(_ end: ConnectionEnd, at address: Address) {
-    let reason = "\(address): \(end)"
-    self =
-      switch end {
-      case .refused(.unauthenticated): .other(sqlState: "28000", message: reason)
-      // This is not `unreachable`, because that is retried.
-      case .tls: .other(sqlState: "08001", message: reason)
-      default: .unreachable(reason: reason)
-      }
-  }
-
-  /// Whether another attempt may succeed, perhaps at another member.
-  var isWorthAnother: Bool {
-    switch self {
-    case .notLeader, .closed, .unreachable, .busy, .storageFailed, .diskFull: true
-    default: false
     }
   }
 }

@@ -40,7 +40,8 @@ public final class RemoteControlPlane: ControlPlane, ClusterCatalog, TxnCoordina
     sleep: @escaping @Sendable (Duration) async -> Void = { try? await Task.sleep(for: $0) }
   ) {
     let link = GroupLink(configuration, time: time, sleep: sleep)
-    let writes = SessionProposer(link) { attempt in await link.pause(before: attempt.number) }
+    let writes = SessionProposer(
+      link, pause: { await link.pause(before: $0.number) }, wait: link.wait(for:isOwn:))
     self.init(link, writes, timeout: configuration.timeout, freshness: .linearizable)
   }
 

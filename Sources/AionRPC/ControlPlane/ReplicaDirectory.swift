@@ -10,7 +10,9 @@ package final class ReplicaDirectory: Sendable {
     var leader: Address? { didSet { current = nil } }
     var open: [Address: ClientConnection] = [:] { didSet { current = nil } }
     /// The last value of `nextConnected`, kept because most requests go to the same member.
-    var current: (address: Address, connection: ClientConnection)?
+    var current: Member?
+    /// All connections, also those that have left `open` and still have requests.
+    var made: [Reference] = []
     var opening: [Address: Task<Opened, Never>] = [:]
     /// The position of the next member in `addresses`. It rises when a member did not answer.
     var position = 0 { didSet { current = nil } }
@@ -21,6 +23,9 @@ package final class ReplicaDirectory: Sendable {
     var isClosed = false
   }
 
+  fileprivate struct Reference: Sendable { weak var connection: ClientConnection? }
+
+  typealias Member = (address: Address, connection: ClientConnection)
   typealias Opened = Result<ClientConnection, ConnectionEnd>
 
   private let configuration: RemoteConfiguration
@@ -53,7 +58,7 @@ package final class ReplicaDirectory: Sendable {
   }
 
   /// The member to ask next, if there is a connection to it and it has not been silent.
-  var connected: (address: Address, connection: ClientConnection)? {
+  var connected: Member? {
     state.withLock { state in
       if state.current == nil { state.current = state.nextConnected }
       return state.current?.connection.isOpen == true ? state.current : nil
@@ -65,10 +70,12 @@ package final class ReplicaDirectory: Sendable {
 
   /// A member named the leader; nil: it knows none, and is asked again only after the others. A
   /// leader that has just failed to answer is not accepted.
-  package func noteLeader(_ leader: Address?, from address: Address) {
+  package func noteLeader(
+    _ leader: Address?, from address: Address, over connection: ClientConnection? = nil
+  ) {
     let now = now()
     // The member can neither handle the request nor relay it.
-    if configuration.isRelayed { return failed(address) }
+    if configuration.isRelayed { return failed(address, over: connection) }
     state.withLock { state in
       state.silent[address] = nil
       state.leader = leader.flatMap { $0 == address || state.isSilent($0, at: now) ? nil : $0 }
@@ -111,22 +118,21 @@ package final class ReplicaDirectory: Sendable {
     }
   }
 
-  /// The member did not answer in time, although there is a connection to it.
-  package func unanswered(_ address: Address) {
-    failed(address)
+  /// The member did not answer in time.
+  package func unanswered(_ address: Address, over connection: ClientConnection? = nil) {
     let end = now() + configuration.attemptTimeout
-    state.withLock { $0.silent[address] = end }
+    state.withLock { state in
+      guard !state.hasReplaced(connection, to: address) else { return }
+      state.giveUp(address, isRelayed: configuration.isRelayed)
+      state.silent[address] = end
+    }
   }
 
   /// The member did not answer, or cannot help. Other requests go on waiting for its answer.
-  func failed(_ address: Address) {
+  func failed(_ address: Address, over connection: ClientConnection? = nil) {
     state.withLock { state in
-      if state.leader == address { state.leader = nil }
-      state.leave(address)
-      // Behind the address of a load balancer, another connection may reach another member.
-      if configuration.isRelayed || state.open[address]?.isOpen == false {
-        state.open[address] = nil
-      }
+      guard !state.hasReplaced(connection, to: address) else { return }
+      state.giveUp(address, isRelayed: configuration.isRelayed)
     }
   }
 
@@ -135,7 +141,7 @@ package final class ReplicaDirectory: Sendable {
     let open = state.withLock { state in
       state.isClosed = true
       defer { state.open = [:] }
-      return Array(state.open.values)
+      return state.made.compactMap(\.connection)
     }
     for connection in open { connection.close() }
   }
@@ -147,7 +153,7 @@ extension ReplicaDirectory.State {
     addresses.indices.lazy.map { addresses[(position + $0) % addresses.count] }
   }
 
-  fileprivate var nextConnected: (address: Address, connection: ClientConnection)? {
+  fileprivate var nextConnected: ReplicaDirectory.Member? {
     guard let address = leader ?? inTurn.first(where: { _ in true }),
       leader != nil || silent[address] == nil
     else { return nil }
@@ -156,6 +162,19 @@ extension ReplicaDirectory.State {
 
   fileprivate func isSilent(_ address: Address, at now: ContinuousClock.Instant) -> Bool {
     silent[address].map { now < $0 } ?? false
+  }
+
+  /// Whether there is a newer connection, about which a failure of this one says nothing.
+  fileprivate func hasReplaced(_ connection: ClientConnection?, to address: Address) -> Bool {
+    guard let connection, let newest = open[address] else { return false }
+    return newest !== connection
+  }
+
+  fileprivate mutating func giveUp(_ address: Address, isRelayed: Bool) {
+    if leader == address { leader = nil }
+    leave(address)
+    // Behind the address of a load balancer, another connection may reach another member.
+    if isRelayed || open[address]?.isOpen == false { open[address] = nil }
   }
 
   fileprivate mutating func leave(_ address: Address) {
@@ -174,17 +193,14 @@ extension ReplicaDirectory.State {
 extension ReplicaDirectory {
   /// The connection to a member; connects when there is none.
   ///
-  /// - Throws: Why there is none; `network` when connecting takes longer than the call may.
-  func connection(to address: Address) async throws(ConnectionEnd) -> ClientConnection {
+  /// - Returns: nil if connecting takes longer. It goes on then, for later requests.
+  func connection(to address: Address, within time: Duration) async -> Opened? {
     let (open, opening) = state.withLock { state in
       state.connection(to: address) { Task { await self.open(address) } }
     }
-    if let open { return open }
-    guard let opening else { throw .closed }
-    let left = CallDeadline.left(at: now(), else: configuration.timeout)
-    let opened = await FirstOf.wait(atMost: left) { await opening.value }
-    guard let opened else { throw .network("no connection in time") }
-    return try opened.get()
+    if let open { return .success(open) }
+    guard let opening else { return .failure(.closed) }
+    return await FirstOf.wait(atMost: time) { await opening.value }
   }
 
   private func open(_ address: Address) async -> Opened {
@@ -224,6 +240,7 @@ extension ReplicaDirectory.State {
       return .failure(.closed)
     }
     open[address] = connection
+    made = made.filter { $0.connection != nil } + [.init(connection: connection)]
     add(connection.welcome.peers.compactMap { Address($0.address) }, limit: limit)
     return opened
   }

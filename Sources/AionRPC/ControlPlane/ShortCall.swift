@@ -12,23 +12,22 @@ struct ShortCall {
   let deadline: ContinuousClock.Instant
   private let link: GroupLink
   private let begun: ContinuousClock.Instant
-  private let address: Address
-  private let connection: ClientConnection
+  private let member: ReplicaDirectory.Member
   private let sent: ClientConnection.SentRequest
 
   /// Sends the operation to the member that `ReplicaDirectory.connected` has named.
   @inline(never)
   init(
-    _ operation: Operation, to member: (address: Address, connection: ClientConnection),
+    _ operation: Operation, to member: ReplicaDirectory.Member,
     over link: GroupLink, within timeout: Duration
   ) {
-    (address, connection) = member
+    self.member = member
     self.link = link
     begun = link.time()
     deadline = CallDeadline.earlier(than: begun + timeout)
     let time = min(max(.zero, deadline - begun), link.configuration.attemptTimeout)
     let request = link.request(within: time, isForAnyMember: true)
-    sent = connection.send(encoded: request.encoded(with: operation), timeout: time)
+    sent = member.connection.send(encoded: request.encoded(with: operation), timeout: time)
   }
 
   /// Waits until the attempt has ended. The other methods are for the time after that.
@@ -49,7 +48,7 @@ struct ShortCall {
   func applied() -> Applied? {
     guard case .success(let payload) = sent.mailbox.outcome, let applied = payload.applied
     else { return nil }
-    link.directory.led(address)
+    link.directory.led(member.address)
     link.discover(at: begun)
     return applied
   }
@@ -58,11 +57,11 @@ struct ShortCall {
   @inline(never)
   func attempt() -> GroupLink.Attempt {
     guard let outcome = sent.mailbox.outcome else { preconditionFailure("the attempt goes on") }
-    if case .failure(let failure) = outcome { connection.giveUp(sent, after: failure) }
+    if case .failure(let failure) = outcome { member.connection.giveUp(sent, after: failure) }
     do throws(RequestFailure) {
-      return .answered(try link.decode(try outcome.get(), from: address))
+      return .answered(try link.decode(try outcome.get(), from: member))
     } catch {
-      return link.attempt(at: address, failedBecause: error)
+      return link.attempt(at: member, failedBecause: error)
     }
   }
 }

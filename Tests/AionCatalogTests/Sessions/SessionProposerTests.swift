@@ -88,12 +88,44 @@ struct SessionProposerTests {
     _ = try await other.begin(.local)
     #expect(refusing.log.snapshot().session(1)?.answeredBelow == 2)
   }
+
+  @Test(
+    "After an open attempt, an error of the connection does not say that nothing has changed",
+    arguments: [
+      ClusterError.unreachable(reason: "refused"), .other(sqlState: "08001", message: "TLS"),
+      .other(sqlState: "28000", message: "token"), .other(sqlState: "42501", message: "role"),
+    ])
+  func connectionError(error: ClusterError) async throws {
+    let way = LossyWay(seed: 0, script: [.take, .fail(error), .loseAnswer, .fail(error)])
+    let plane = SessionProposer(way) { _ in true }
+    await #expect(throws: error) { try await plane.begin(.local) }
+    await #expect(throws: ClusterError.outcomeUnknown) { try await plane.begin(.local) }
+    #expect(way.log.snapshot().transactions().count == 1)
+  }
+
+  @Test("A write waits for room in its session while an older write is unanswered")
+  func fullSession() async throws {
+    let log = InMemoryLog()
+    let oldest = Mutex<(@Sendable () -> Void)?>(nil)
+    let plane = SessionProposer(log) { attempt in
+      oldest.withLock { $0.take() }?()
+      return attempt.number == 1
+    }
+    _ = try await plane.begin(.local)
+    let stamp = try #require(plane.beginWrite())
+    oldest.withLock { $0 = { plane.endWrite(stamp) } }
+    for _ in 0..<Limits.unansweredPerSession { _ = try await plane.begin(.local) }
+    #expect(oldest.withLock { $0 == nil })
+  }
 }
 
 /// A log in memory behind an unreliable connection, on which writes and answers are lost and writes
 /// are repeated.
 private final class LossyWay: CommandProposer {
-  enum Fate { case take, loseWrite, loseAnswer, refuse, repeatLater, closeSessionFirst }
+  enum Fate: Equatable {
+    case take, loseWrite, loseAnswer, refuse, repeatLater, closeSessionFirst
+    case fail(ClusterError)
+  }
 
   let log = InMemoryLog()
   fileprivate struct State {
@@ -129,6 +161,7 @@ private final class LossyWay: CommandProposer {
       _ = try? log.propose(batch)
       throw .outcomeUnknown
     case .refuse: throw .notLeader(leader: nil, address: nil)
+    case .fail(let error): throw error
     case .closeSessionFirst:
       if let stamp = batch.stamp { _ = try log.propose(CommandBatch(.closeSession(stamp.session))) }
       return try log.propose(batch)

@@ -101,6 +101,20 @@ struct CachedControlPlaneTests {
     for endpoint in [follower, leader] { await endpoint.close() }
   }
 
+  @Test("It leaves a member that sends nothing while the group has changes")
+  func leavesSilentMember() async throws {
+    let (group, frozen) = (SharedPlane(), SharedPlane())
+    let follower = try await frozen.serve(2, heartbeat: .seconds(3_600))
+    let leader = try await group.serve(1)
+    let plane = try await CachedControlPlane.start(
+      RemoteControlPlane(to: follower, leader) { $0.attemptTimeout = .milliseconds(50) })
+    frozen.hang(2)
+    group.apply(CommandBatch(node(1)))
+    try await plane.waitFor(1, within: .seconds(20))
+    plane.close()
+    for endpoint in [follower, leader] { await endpoint.close() }
+  }
+
   @Test("If the members no longer have the missing changes, it fetches the complete state")
   func compacted() async throws {
     let shared = SharedPlane(historyLimit: 10)

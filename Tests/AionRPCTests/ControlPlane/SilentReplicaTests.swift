@@ -1,6 +1,8 @@
 import AionCatalog
 import AionModel
 import AionRPC
+import NIOCore
+import NIOPosix
 import Synchronization
 import Testing
 
@@ -65,5 +67,65 @@ struct SilentReplicaTests {
     #expect(try await plane.databases().isEmpty)
     await plane.close()
     await balancer.close()
+  }
+
+  @Test("A failure on an old connection to a load balancer does not end the new one")
+  func lateFailure() async throws {
+    let host = TestHost(1)
+    let held = Mutex<[PendingAnswer]>([])
+    let found = OperationAnswer.read(try ClusterState().snapshot.answer(to: .databases))
+    let balancer = try await Endpoint.start(for: host)
+    host.begins = { [meters = balancer.meters] _, _, answer in
+      if meters.acceptedConnections.value == 1 {
+        held.withLock { $0.append(answer) }
+      } else {
+        answer { .answer(found.encoded()) }
+      }
+      return true
+    }
+    let plane = RemoteControlPlane(to: balancer) {
+      ($0.attemptTimeout, $0.isRelayed) = (.seconds(60), true)
+    }
+    try await withThrowingTaskGroup { reads in
+      for _ in 0..<2 { reads.addTask { try await plane.databases() } }
+      try await until { held.withLock { $0.count == 2 } }
+      for answer in held.withLock({ $0 }) {
+        answer { .answer(OperationAnswer.refused(.closed).encoded()) }
+        _ = try await reads.next()
+      }
+    }
+    #expect(balancer.meters.acceptedConnections.value == 2)
+    await plane.close()
+    await balancer.close()
+  }
+
+  @Test("A member that accepts a connection and sends no welcome does not use up the call")
+  func noWelcome() async throws {
+    let mute = try await ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton)
+      .bind(host: "127.0.0.1", port: 0).get()
+    let port = try #require(mute.localAddress?.port)
+    let other = try await SharedPlane().serve(1)
+    let plane = RemoteControlPlane(to: other) {
+      $0.addresses.insert(Address(host: "127.0.0.1", port: port), at: 0)
+      ($0.attemptTimeout, $0.timeout) = (.milliseconds(50), .seconds(20))
+      $0.limits.helloTime = .seconds(3_600)
+    }
+    #expect(try await plane.databases().isEmpty)
+    await plane.close()
+    await other.close()
+    try await mute.close()
+  }
+
+  @Test("The complete state is fetched from another member")
+  func completeState() async throws {
+    let shared = SharedPlane()
+    let endpoints = try await [shared.serve(1), shared.serve(2)]
+    shared.hang(1)
+    let plane = RemoteControlPlane(to: endpoints[0], endpoints[1]) {
+      ($0.attemptTimeout, $0.timeout) = (.milliseconds(50), .seconds(20))
+    }
+    #expect(try await plane.snapshot().digest == shared.snapshot.digest)
+    await plane.close()
+    for endpoint in endpoints { await endpoint.close() }
   }
 }
