@@ -71,10 +71,11 @@ struct NodeSnapshotTests {
   func failedSnapshot() throws {
     let world = try NodeWorld()
     for number in 1...20 { _ = try world.propose(write(number)).get() }
+    let size = world.status.sizeSinceSnapshot
     world.node.requestSnapshot(effects: &world.effects)
     world.disk.faults.capacity = .zero
     world.runBackgroundWork()
-    #expect(world.status.snapshot == .zero)
+    #expect(world.status.snapshot == .zero && world.status.sizeSinceSnapshot == size)
     #expect(!world.status.isWritingSnapshot)
     world.disk.faults.capacity = nil
     #expect((try? world.propose(write(21)).get()) != nil)

@@ -131,6 +131,14 @@ public struct ReceivedContents<Directory: LogDirectory>: Sendable {
 extension SnapshotFileID {
   static let partialExtension = ".part"
 
+  /// Whether a file is the received part of a snapshot at this index or an earlier one.
+  static func isPart(_ name: String, through index: LogIndex) -> Bool {
+    guard name.hasSuffix(partialExtension),
+      let number = numberInFileName(String(name.prefix { $0 != "-" }), "")
+    else { return false }
+    return number <= index.rawValue
+  }
+
   /// A file name that no other snapshot of the same index has.
   var partialName: String {
     let words = [position.term.rawValue, UInt64(size.bytes), UInt64(checksum)]

@@ -76,6 +76,9 @@ public struct SnapshotStore<Directory: LogDirectory>: Sendable {
       for index in older where !kept.contains(index) && !pinned.contains(index) {
         try directory.remove(Self.fileName(index))
       }
+      for name in try directory.names() where SnapshotFileID.isPart(name, through: newest) {
+        try directory.remove(name)
+      }
       try directory.sync()
     } catch {
       throw LogFault(error)

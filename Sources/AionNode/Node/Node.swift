@@ -76,8 +76,10 @@ public struct Node<Directory: LogDirectory, Machine: StateMachine>: ~Copyable {
 
   /// The last entry that the state machine has applied.
   public internal(set) var applied: LogIndex
-  /// The encoded size of the commands that were applied since the newest snapshot.
+  /// The encoded size of the commands that were applied since a snapshot was last begun.
   var sizeSinceSnapshot = ByteCount.zero
+  /// The same from the newest snapshot until then; zero unless that attempt goes on or has failed.
+  var sizeBeforeAttempt = ByteCount.zero
   /// Ticks until the next snapshot for a follower, after one that could not be written.
   var snapshotPause = 0
   /// A snapshot that may be damaged, until the next one is durable.

@@ -15,7 +15,7 @@ public struct NodeStatus: Hashable, Sendable {
   /// The last entry that the newest snapshot includes.
   public var snapshot: LogIndex
   public var isWritingSnapshot: Bool
-  /// The encoded size of the commands that were applied since the newest snapshot was begun.
+  /// The encoded size of the commands that were applied after the newest snapshot.
   public var sizeSinceSnapshot: ByteCount
   /// The number of syncs of new log batches since the opening: usually one batch each, above 16 MiB
   /// several.
@@ -48,7 +48,8 @@ extension Node {
       leader: fault == nil ? raft.leader : nil, membership: raft.membership,
       committed: raft.committed, applied: applied,
       last: raft.lastPosition.index, snapshot: snapshotIndex,
-      isWritingSnapshot: isWritingSnapshot, sizeSinceSnapshot: sizeSinceSnapshot,
+      isWritingSnapshot: isWritingSnapshot,
+      sizeSinceSnapshot: sizeBeforeAttempt + sizeSinceSnapshot,
       syncedBatches: syncedBatches, syncedEntries: syncedEntries,
       refusedEnvelopes: refusedEnvelopes,
       isIntroduced: isIntroduced, recovery: recovery, isDiskFull: isDiskFull,

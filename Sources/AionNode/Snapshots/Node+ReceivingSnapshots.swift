@@ -160,9 +160,19 @@ extension Node {
     try log.install(current.file, hardState: hardState)
     machine.replace(by: view)
     applied = metadata.position.index
-    sizeSinceSnapshot = .zero
+    (sizeSinceSnapshot, sizeBeforeAttempt) = (.zero, .zero)
     effects.installed = applied
     noteMembership(effects: &effects)
+    // A history stays until this member's next snapshot, which applies its limits.
+    guard options.log.historySize == .zero else { return }
+    do throws(LogFault) { try log.removeSuperseded() } catch { effects.warnings.append(error) }
+  }
+
+  /// Removes the received part of a snapshot if the log has come instead, as from a new leader.
+  mutating func discardCoveredSnapshot() {
+    guard let left = received, left.offer.metadata.position.index <= applied else { return }
+    left.file.discard()
+    received = nil
   }
 }
 

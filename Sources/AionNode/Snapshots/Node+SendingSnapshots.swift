@@ -36,7 +36,10 @@ extension Node {
       outgoing[place].offer.file == progress.file
     else { return }
     switch progress.state {
-    case .done: endSnapshot(at: place, delivered: true, effects: &effects)
+    case .done:
+      // If this file fails later, it has a new damage.
+      if replacementSnapshot == progress.file.position.index { replacementSnapshot = nil }
+      endSnapshot(at: place, delivered: true, effects: &effects)
     case .refused:
       // A follower verifies the file once it has all of it.
       if outgoing[place].acknowledged == progress.file.size {
@@ -85,6 +88,7 @@ extension Node {
 
   mutating func tickSnapshots(effects: inout Effects<Machine>) {
     snapshotPause = max(0, snapshotPause - 1)
+    discardCoveredSnapshot()
     guard !outgoing.isEmpty else { return }
     dropSuperseded()
     for follower in outgoing.map(\.follower) {

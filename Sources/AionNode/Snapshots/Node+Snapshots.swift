@@ -15,7 +15,8 @@ extension Node {
   /// nothing was applied since, the new file replaces the old one. A snapshot that is being written
   /// already is the replacement.
   ///
-  /// A replacement is not replaced again: if it fails too, the follower is the likely cause.
+  /// A replacement is not replaced again before a follower has accepted it: if it fails too, the
+  /// follower is the likely cause.
   mutating func replaceSnapshot(at index: LogIndex, effects: inout Effects<Machine>) {
     guard index == snapshotIndex, index != replacementSnapshot else { return }
     suspectSnapshot = index
@@ -27,6 +28,7 @@ extension Node {
       return false
     }
     isWritingSnapshot = true
+    sizeBeforeAttempt += sizeSinceSnapshot
     sizeSinceSnapshot = .zero
     let metadata = SnapshotMetadata(
       position: LogPosition(term: term, index: applied), membership: raft.membership)
@@ -54,6 +56,7 @@ extension Node {
       snapshotPause = options.snapshotTimeout
     }
     guard case .success(let metadata) = outcome, fault == nil else { return }
+    sizeBeforeAttempt = .zero
     let index = metadata.position.index
     let before = log.snapshotIndex
     if suspectSnapshot.take() == before { replacementSnapshot = index }
