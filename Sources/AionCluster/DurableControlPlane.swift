@@ -159,8 +159,8 @@ extension DurableControlPlane {
 // MARK: Upkeep
 
 extension DurableControlPlane {
-  /// Writes a snapshot, and deletes the part of the log that is no longer needed. Writes continue
-  /// meanwhile.
+  /// Writes a snapshot with everything that is applied, and deletes the part of the log that is no
+  /// longer needed. Writes continue meanwhile.
   ///
   /// - Returns: The last index that the newest snapshot includes.
   /// - Throws: `diskFull`, `storageFailed`, `closed`, `cancelled`. The log stays as it was.

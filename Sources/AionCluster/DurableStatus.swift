@@ -36,6 +36,9 @@ public struct DurableStatus: Hashable, Sendable {
   /// The last entry that the newest snapshot includes; 0 without a snapshot.
   public var snapshotIndex: LogIndex
   public var isWritingSnapshot: Bool
+  /// Why the last snapshot could not be written; nil if it was. The log grows until one succeeds.
+  /// The next attempt comes after `snapshotAfter` more commands, or with `compact()`.
+  public var snapshotFailure: ClusterError?
   /// The encoded size of the commands after the newest snapshot.
   public var sizeSinceSnapshot: ByteCount
   /// The used and the free disk space. A member of a larger group measures it every few seconds, a

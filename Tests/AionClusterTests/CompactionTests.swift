@@ -36,6 +36,38 @@ struct CompactionTests {
     await plane.close()
   }
 
+  @Test("compact() includes all earlier writes, also if an older snapshot is being written")
+  func compactsAgain() async throws {
+    let folder = try DataFolder()
+    let plane = try await folder.open()
+    for number in 0..<20 {
+      async let older = plane.compact()
+      for name in ["a-\(number)", "b-\(number)"] {
+        try await plane.upsertRole(ClusterRoleDescriptor(name: name))
+      }
+      #expect(try await plane.compact() == plane.snapshot().applied)
+      _ = try await older
+    }
+    await plane.close()
+  }
+
+  @Test("The status has the reason why a snapshot was not written, until one is")
+  func failure() async throws {
+    let folder = try DataFolder()
+    let plane = try await folder.open()
+    try await plane.upsertRole(ClusterRoleDescriptor(name: "ada"))
+    let snapshots = folder.path + "/snapshots"
+    let name = "\(snapshots)/\(String(format: "%020d", plane.snapshot().applied.rawValue)).snap"
+    // A directory has the snapshot's name.
+    try FileManager.default.createDirectory(atPath: name, withIntermediateDirectories: false)
+    let error = await #expect(throws: ClusterError.self) { try await plane.compact() }
+    #expect(plane.status().snapshotFailure == error)
+    try FileManager.default.removeItem(atPath: name)
+    try await plane.compact()
+    #expect(plane.status().snapshotFailure == nil)
+    await plane.close()
+  }
+
   @Test("Snapshots are written in the background by size, while writes continue")
   func automatic() async throws {
     let folder = try DataFolder()

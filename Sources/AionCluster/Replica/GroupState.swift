@@ -24,7 +24,7 @@ final class GroupState {
   var writers: ExpectedWriters
   var reads = ReadRounds()
   var changes = MembershipChanges()
-  var transfers: [Waiter<Void>] = []
+  var transfers: [(caller: Waiter<Void>, target: ReplicaID)] = []
   /// Ticks left for the leadership transfer in progress.
   var transferTicksLeft = 0
   var leaving = Leaving.no
@@ -109,8 +109,8 @@ final class GroupState {
     isLeading = isLeader
   }
 
-  func began(transferFor waiter: Waiter<Void>) {
-    transfers.append(waiter)
+  func began(transferTo target: ReplicaID, for waiter: Waiter<Void>) {
+    transfers.append((waiter, target))
     transferTicksLeft = transferTicks
   }
 

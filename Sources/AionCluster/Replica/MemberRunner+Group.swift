@@ -91,7 +91,7 @@ extension MemberRunner {
   private mutating func note(_ leadership: NodeLeadership) {
     group?.note(leadership)
     postReport()
-    if leadership.role != .leader { answerTransfers(.success(())) }
+    if leadership.role != .leader, let leader = leadership.leader { endTransfers(leader: leader) }
     group?.delegate.leadershipChanged(leadership)
   }
 
@@ -121,7 +121,7 @@ extension MemberRunner {
   mutating func failGroupCallers() {
     group?.reads.failAll(.closed)
     group?.changes.failAll(.outcomeUnknown)
-    answerTransfers(.failure(.closed))
+    endTransfers(leader: nil, else: .closed)
   }
 }
 
@@ -137,7 +137,7 @@ extension MemberRunner {
     }
     do throws(ClusterError) {
       try member.transferLeadership(to: target, effects: &effects)
-      group?.began(transferFor: waiter)
+      group?.began(transferTo: target, for: waiter)
     } catch {
       waiter.resume(.failure(error))
     }
@@ -158,13 +158,18 @@ extension MemberRunner {
   private mutating func tickTransfer() {
     guard let group, !group.transfers.isEmpty else { return }
     group.transferTicksLeft -= 1
-    if group.transferTicksLeft <= 0 { answerTransfers(.failure(.busy(.transferringLeadership))) }
+    if group.transferTicksLeft <= 0 { endTransfers(leader: nil) }
   }
 
-  private mutating func answerTransfers(_ answer: Result<Void, ClusterError>) {
+  /// Answers all transfers: those to the new leader have succeeded.
+  private mutating func endTransfers(
+    leader: ReplicaID?, else error: ClusterError = .busy(.transferringLeadership)
+  ) {
     guard let transfers = group?.transfers, !transfers.isEmpty else { return }
     group?.transfers = []
-    for waiter in transfers { waiter.resume(answer) }
+    for (caller, target) in transfers {
+      caller.resume(target == leader ? .success(()) : .failure(error))
+    }
   }
 }
 

@@ -70,7 +70,8 @@ extension ReplicatedControlPlane {
     try await queue.ask { .add(contact, $0) }
   }
 
-  /// Hands the leadership to another voter; with nil, to the one with the longest log.
+  /// Hands the leadership to another voter; with nil, to the one with the longest log. Returns
+  /// once that voter leads.
   ///
   /// - Throws: `notLeader`, `membershipRefused`, `busy` when that voter does not lead in time.
   public func transferLeadership(to replica: ReplicaID?) async throws(ClusterError) {

@@ -241,8 +241,8 @@ extension ReplicatedControlPlane {
 // MARK: Upkeep
 
 extension ReplicatedControlPlane {
-  /// Writes a snapshot, and deletes the part of the log that is no longer needed. Writes continue
-  /// meanwhile.
+  /// Writes a snapshot with everything that is applied, and deletes the part of the log that is no
+  /// longer needed. Writes continue meanwhile.
   ///
   /// - Returns: The last index that the newest snapshot includes.
   /// - Throws: `diskFull`, `storageFailed`, `closed`, `cancelled`. The log stays as it was.

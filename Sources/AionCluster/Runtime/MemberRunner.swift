@@ -24,7 +24,8 @@ struct MemberRunner: ~Copyable {
   private var callers = WaitingCallers()
   /// The result of `doQueued`.
   private var returningWriters = 0
-  private var compactions: [Waiter<LogIndex>] = []
+  /// The callers of `compact`, each with the last entry that its snapshot must include.
+  private var compactions: [(caller: Waiter<LogIndex>, index: LogIndex)] = []
   /// The state that only groups need; nil for a lone member.
   let group: GroupState?
   private var isInGroup: Bool { group != nil }
@@ -140,7 +141,7 @@ struct MemberRunner: ~Copyable {
 
   private mutating func handle(_ request: MemberRequest) {
     switch request {
-    case .compact(let waiter): compactions.append(waiter)
+    case .compact(let waiter): compactions.append((waiter, member.applied))
     case .snapshotEnded(let outcome): finishSnapshot(outcome)
     case .segmentPrepared(let segment):
       member.adopt(segment)
@@ -185,21 +186,32 @@ struct MemberRunner: ~Copyable {
     guard !compactions.isEmpty, !member.isWritingSnapshot else { return }
     if !member.requestSnapshot(effects: &effects) {
       answerCompactions(.success(member.snapshotIndex))
+      // The member takes no snapshot while it cannot save the record of its group.
+      answerCompactions(
+        .failure(
+          member.fault.map { .storageFailed(path: path, reason: "\($0)") } ?? .diskFull(path: path))
+      )
     }
     carryOut()
   }
 
   private mutating func finishSnapshot(_ outcome: Result<SnapshotMetadata, LogFault>) {
     member.snapshotEnded(outcome, effects: &effects)
+    let answer = outcome.map(\.position.index).mapError { [path] in ClusterError($0, at: path) }
+    board.post(snapshot: answer)
     measureDisk()
     carryOut()
-    answerCompactions(
-      outcome.map(\.position.index).mapError { [path] in ClusterError($0, at: path) })
+    answerCompactions(answer)
   }
 
+  /// Answers the callers for which the snapshot is new enough; all of them after a failure.
   private mutating func answerCompactions(_ outcome: Result<LogIndex, ClusterError>) {
-    for waiter in compactions { waiter.resume(outcome) }
-    compactions = []
+    let reached = try? outcome.get()
+    compactions.removeAll { caller, index in
+      if let reached, reached < index { return false }
+      caller.resume(outcome)
+      return true
+    }
   }
 
   /// Answers all callers that still wait, and closes the files.

@@ -39,6 +39,11 @@ final class StatusBoard: Sendable {
     state.withLock { $0.storage.update(status, versions: versions, disk: disk) }
   }
 
+  func post(snapshot outcome: Result<LogIndex, ClusterError>) {
+    let failure: ClusterError? = if case .failure(let error) = outcome { error } else { nil }
+    state.withLock { $0.storage.snapshotFailure = failure }
+  }
+
   func post(_ report: GroupReport, at now: SuspendingClock.Instant) {
     state.withLock { ($0.group, $0.reported) = (report, now) }
   }

@@ -102,8 +102,8 @@ struct Members: AsyncParsableCommand {
 }
 
 extension RemoteControlPlane {
-  /// The status of the leader after a transfer. The former leader answers when it has stepped down,
-  /// which may be before the next one is elected.
+  /// The status of the leader after a transfer. A former leader of release 0.1.0 answers when it
+  /// has stepped down, which may be before the next one is elected.
   ///
   /// - Returns: That of another member if the leader is known but not reached; nil, and says so, if
   ///   no leader is known before the time for a call is over.

@@ -96,6 +96,29 @@ struct ReplicatedPlaneTests {
     await group.closeAll()
   }
 
+  @Test("A transfer fails if the leader steps down and the other voter does not lead")
+  func failedTransfer() async throws {
+    let group = try await ReplicaGroup.founded(3)
+    try await group.write(0)
+    let leader = await group.leader()
+    let own = leader.identity.replica
+    group.isolate([own])
+    // While one caller waits, the other begins a transfer during which the leader steps down.
+    await withTaskGroup { callers in
+      for _ in 0..<2 {
+        callers.addTask {
+          while await #expect(
+            throws: ClusterError.self,
+            performing: {
+              try await leader.transferLeadership(to: own == 1 ? 2 : 1)
+            }) == .busy(.transferringLeadership)
+          {}
+        }
+      }
+    }
+    await group.closeAll()
+  }
+
   @Test("A leader that closes answers its accepted writes and hands over; no write is lost")
   func leaves() async throws {
     let group = try await ReplicaGroup.founded(3)
