@@ -10,6 +10,8 @@ final class AgentPulse: Sendable {
     var failures = 0
     var lastFailure: ClusterError?
     var isStopping = false
+    /// The reports that are being sent.
+    var reports: Set<Task<ClusterError?, Never>> = []
     /// The pause between two heartbeats, and the wait for the node's progress after it.
     var pause: Task<NodeProgress?, Never>?
   }
@@ -45,12 +47,32 @@ final class AgentPulse: Sendable {
   /// Sends a heartbeat at once.
   func report() async throws(ClusterError) {
     let progress = await configuration.progress()
-    if state.withLock({ $0.isStopping }) { throw .closed }
-    try await beat(progress, timeout: nil)
+    let report = state.withLock { state -> Task<ClusterError?, Never>? in
+      guard !state.isStopping else { return nil }
+      let report = Task<ClusterError?, Never> {
+        do throws(ClusterError) { try await beat(progress, timeout: nil) } catch { return error }
+        return nil
+      }
+      state.reports.insert(report)
+      return report
+    }
+    guard let report else { throw .closed }
+    defer { state.withLock { _ = $0.reports.remove(report) } }
+    let failure = await withTaskCancellationHandler {
+      await report.value
+    } onCancel: {
+      report.cancel()
+    }
+    if let failure { throw failure }
   }
 
   /// Signs off. The leader needs no progress for that, and the node may be unable to report one.
   func sayGoodbye() async throws(ClusterError) {
+    // A report that is repeated after the goodbye would register the node again.
+    for report in state.withLock({ $0.reports }) {
+      report.cancel()
+      _ = await report.value
+    }
     try await beat(NodeProgress(), timeout: timeToLive.duration, isGoodbye: true)
   }
 

@@ -197,6 +197,30 @@ struct NodeAgentTests {
     await endpoint.close()
   }
 
+  @Test("A report that waits for a leader ends with the goodbye")
+  func reportDuringGoodbye() async throws {
+    let shared = SharedPlane()
+    let endpoint = try await shared.serve(1)
+    let pauses = Mutex(0)
+    var remote = RemoteConfiguration(addresses: [endpoint.address], name: "test", seed: 1)
+    (remote.timeout, remote.attemptTimeout) = (hour, hour)
+    let plane = RemoteControlPlane(
+      remote, time: { .now },
+      sleep: { _ in
+        pauses.withLock { $0 += 1 }
+        while !Task.isCancelled, shared.heartbeats.count < 2 { await Task.yield() }
+      })
+    let agent = try await NodeAgent.start(configuration(hour), on: plane)
+    shared.lead(nil)
+    let report = Task { try await agent.report() }
+    try await until { pauses.withLock { $0 > 0 } }
+    shared.lead(1)
+    #expect(await agent.stop(.goodbye))
+    await #expect(throws: ClusterError.cancelled) { try await report.value }
+    #expect(shared.heartbeats.map(\.isGoodbye) == [false, true])
+    await endpoint.close()
+  }
+
   @Test("After its goodbye it sends no report, which would register the node again")
   func reportAfterGoodbye() async throws {
     let shared = SharedPlane()
