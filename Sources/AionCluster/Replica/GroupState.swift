@@ -24,7 +24,8 @@ final class GroupState {
   var writers: ExpectedWriters
   var reads = ReadRounds()
   var changes = MembershipChanges()
-  var transfers: [(caller: Waiter<Void>, target: ReplicaID)] = []
+  /// The callers of transfers; without a target, any other leader will do.
+  var transfers: [(caller: Waiter<Void>, target: ReplicaID?)] = []
   /// Ticks left for the leadership transfer in progress.
   var transferTicksLeft = 0
   var leaving = Leaving.no
@@ -109,7 +110,7 @@ final class GroupState {
     isLeading = isLeader
   }
 
-  func began(transferTo target: ReplicaID, for waiter: Waiter<Void>) {
+  func began(transferTo target: ReplicaID?, for waiter: Waiter<Void>) {
     transfers.append((waiter, target))
     transferTicksLeft = transferTicks
   }

@@ -91,7 +91,9 @@ extension MemberRunner {
   private mutating func note(_ leadership: NodeLeadership) {
     group?.note(leadership)
     postReport()
-    if leadership.role != .leader, let leader = leadership.leader { endTransfers(leader: leader) }
+    if leadership.role != .leader, let leader = leadership.leader {
+      endTransfers(leader: leader, else: .outcomeUnknown)
+    }
     group?.delegate.leadershipChanged(leadership)
   }
 
@@ -128,8 +130,8 @@ extension MemberRunner {
 // MARK: - Handing over
 
 extension MemberRunner {
-  private mutating func transfer(to target: ReplicaID?, _ waiter: Waiter<Void>) {
-    guard let target = target ?? successor else {
+  private mutating func transfer(to named: ReplicaID?, _ waiter: Waiter<Void>) {
+    guard let target = named ?? successor else {
       return waiter.resume(.failure(.membershipRefused(.noVoterLeft)))
     }
     guard target != member.identity.replica || member.status.role != .leader else {
@@ -137,7 +139,7 @@ extension MemberRunner {
     }
     do throws(ClusterError) {
       try member.transferLeadership(to: target, effects: &effects)
-      group?.began(transferTo: target, for: waiter)
+      group?.began(transferTo: named, for: waiter)
     } catch {
       waiter.resume(.failure(error))
     }
@@ -158,17 +160,19 @@ extension MemberRunner {
   private mutating func tickTransfer() {
     guard let group, !group.transfers.isEmpty else { return }
     group.transferTicksLeft -= 1
-    if group.transferTicksLeft <= 0 { endTransfers(leader: nil) }
+    guard group.transferTicksLeft <= 0 else { return }
+    // Once this member has stepped down, the other voter may still be elected.
+    let leads = member.status.role == .leader
+    endTransfers(leader: nil, else: leads ? .busy(.transferringLeadership) : .outcomeUnknown)
   }
 
-  /// Answers all transfers: those to the new leader have succeeded.
-  private mutating func endTransfers(
-    leader: ReplicaID?, else error: ClusterError = .busy(.transferringLeadership)
-  ) {
+  /// Answers all transfers. Those to the new leader have succeeded; the others get the error.
+  private mutating func endTransfers(leader: ReplicaID?, else error: ClusterError) {
     guard let transfers = group?.transfers, !transfers.isEmpty else { return }
     group?.transfers = []
     for (caller, target) in transfers {
-      caller.resume(target == leader ? .success(()) : .failure(error))
+      let isMet = leader != nil && (target ?? leader) == leader
+      caller.resume(isMet ? .success(()) : .failure(error))
     }
   }
 }

@@ -74,6 +74,7 @@ extension ReplicatedControlPlane {
   /// once that voter leads.
   ///
   /// - Throws: `notLeader`, `membershipRefused`, `busy` when that voter does not lead in time.
+  ///   `outcomeUnknown` if this member has stepped down and that voter is not known to lead.
   public func transferLeadership(to replica: ReplicaID?) async throws(ClusterError) {
     try await queue.ask { .transferLeadership(replica, $0) }
   }

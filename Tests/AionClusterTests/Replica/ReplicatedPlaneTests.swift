@@ -107,12 +107,12 @@ struct ReplicatedPlaneTests {
     await withTaskGroup { callers in
       for _ in 0..<2 {
         callers.addTask {
-          while await #expect(
-            throws: ClusterError.self,
-            performing: {
+          while true {
+            let error = await #expect(throws: ClusterError.self) {
               try await leader.transferLeadership(to: own == 1 ? 2 : 1)
-            }) == .busy(.transferringLeadership)
-          {}
+            }
+            guard error == .busy(.transferringLeadership) else { return }
+          }
         }
       }
     }
