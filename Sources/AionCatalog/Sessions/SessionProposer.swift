@@ -254,7 +254,9 @@ extension SessionProposer {
         state.session?.id == session ? try state.session?.begin() : nil
       }
     } catch {
-      guard await mayRetry(&progress, after: error) else { throw error }
+      guard !Task.isCancelled, await mayRetry(&progress, after: error) else { throw error }
+      // A pause need not suspend, and the oldest write needs a thread to end.
+      await Task.yield()
       return nil
     }
   }

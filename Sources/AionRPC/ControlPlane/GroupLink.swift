@@ -186,7 +186,9 @@ extension GroupLink {
     eachItem item: ([UInt8]) async -> Bool
   ) async -> Attempt {
     // Where another member can be asked, one member does not get all the time of the call.
-    let limit = fixed == nil ? configuration.attemptTimeout * (1 << min(attempts, 10)) : nil
+    // A stream, which has a timeout of its own, is tried only once.
+    let limit =
+      fixed == nil && timeout == nil ? configuration.attemptTimeout * (1 << min(attempts, 10)) : nil
     let member: ReplicaDirectory.Member
     if fixed == nil, let connected = directory.connected {
       member = connected

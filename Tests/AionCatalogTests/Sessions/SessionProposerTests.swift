@@ -117,6 +117,23 @@ struct SessionProposerTests {
     for _ in 0..<Limits.unansweredPerSession { _ = try await plane.begin(.local) }
     #expect(oldest.withLock { $0 == nil })
   }
+
+  @Test("A cancelled write does not wait for room in its session")
+  func cancelledInFullSession() async throws {
+    let plane = SessionProposer(InMemoryLog()) { _ in
+      Issue.record("it paused")
+      return false
+    }
+    _ = try await plane.begin(.local)
+    while plane.beginWrite() != nil {}
+    let write = Task {
+      withUnsafeCurrentTask { $0?.cancel() }
+      return try await plane.begin(.local)
+    }
+    await #expect(throws: ClusterError.busy(.queueFull(limit: Limits.unansweredPerSession))) {
+      try await write.value
+    }
+  }
 }
 
 /// A log in memory behind an unreliable connection, on which writes and answers are lost and writes
