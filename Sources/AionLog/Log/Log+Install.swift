@@ -1,4 +1,4 @@
-import AionModel
+package import AionModel
 public import AionRaft
 
 extension Log {
@@ -49,5 +49,16 @@ extension Log {
       throw .file(error)
     }
     try snapshots.removeOlder(than: snapshotIndex, damaged: damagedSnapshots)
+  }
+
+  /// The same for a log that may keep a history, which stays within its limits.
+  ///
+  /// - Parameter before: The newest snapshot before the installed one.
+  package func removeSuperseded(after before: LogIndex) throws(LogFault) {
+    guard limits.historySize > .zero else { return try removeSuperseded() }
+    guard superseded == nil else { return }
+    let history = LogHistory(of: self).snapshots
+    try snapshots.removeOlder(than: snapshotIndex, damaged: damagedSnapshots, keeping: history)
+    try removeSegments(below: before.next)
   }
 }

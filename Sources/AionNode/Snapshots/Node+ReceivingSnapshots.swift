@@ -157,15 +157,16 @@ extension Node {
       case .done(let view) = current.reading
     else { preconditionFailure("snapshot \(metadata) was not received") }
     received = nil
+    let before = log.snapshotIndex
     try log.install(current.file, hardState: hardState)
     machine.replace(by: view)
     applied = metadata.position.index
     (sizeSinceSnapshot, sizeBeforeAttempt) = (.zero, .zero)
     effects.installed = applied
     noteMembership(effects: &effects)
-    // A history stays until this member's next snapshot, which applies its limits.
-    guard options.log.historySize == .zero else { return }
-    do throws(LogFault) { try log.removeSuperseded() } catch { effects.warnings.append(error) }
+    do throws(LogFault) { try log.removeSuperseded(after: before) } catch {
+      effects.warnings.append(error)
+    }
   }
 
   /// Removes the received part of a snapshot if the log has come instead, as from a new leader.

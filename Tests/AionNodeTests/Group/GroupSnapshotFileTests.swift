@@ -28,8 +28,8 @@ struct GroupSnapshotFileTests {
   }
 
   @Test(
-    "A follower removes the files that an installed snapshot supersedes, unless it keeps a history",
-    arguments: [ByteCount.zero, .mebibytes(1)])
+    "A follower removes the files that an installed snapshot supersedes, except for its history",
+    arguments: [ByteCount.zero, 1, .mebibytes(1)])
   func superseded(history: ByteCount) throws {
     let group = try founded(history: history)
     let first = try #require(files(".log", of: group[3]).first)
@@ -39,8 +39,8 @@ struct GroupSnapshotFileTests {
       group.settle()
       try #require(group[3].installed.last == group[1].status.snapshot)
     }
-    #expect(files(".snap", of: group[3]).count == (history == .zero ? 2 : 4))
-    #expect(files(".log", of: group[3]).contains(first) == (history > .zero))
+    #expect(files(".snap", of: group[3]).count == (history > 1 ? 4 : 2))
+    #expect(files(".log", of: group[3]).contains(first) == (history > 1))
     group.crash(3)
     try group.reopen(3, of: 3)
     #expect(!group.isRecovering(3) && group.digests.count == 1)
