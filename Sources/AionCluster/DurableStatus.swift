@@ -20,12 +20,14 @@ public struct DurableStatus: Hashable, Sendable {
   public var replicaID: ReplicaID
   /// The member's name in messages.
   public var nodeName: String
+  /// Whether the member takes writes, and if not, why.
   public var health: Health
   /// The data that this member's disk has lost. The member does not vote until a majority of the
   /// others has repaired it. Nil while the member is intact.
   public var recovery: String?
 
   // The log
+  /// The newest Raft term that this member knows.
   public var term: Term
   /// The last entry that is applied.
   public var appliedIndex: LogIndex
@@ -35,6 +37,7 @@ public struct DurableStatus: Hashable, Sendable {
   public var lastIndex: LogIndex
   /// The last entry that the newest snapshot includes; 0 without a snapshot.
   public var snapshotIndex: LogIndex
+  /// Whether a snapshot is being written in the background; writes continue meanwhile.
   public var isWritingSnapshot: Bool
   /// Why the last snapshot could not be written; nil if it was. The log grows until one succeeds.
   /// The next attempt comes after `snapshotAfter` more commands, or with `compact()`.

@@ -54,17 +54,20 @@ public final class SessionProposer<Base: CommandProposer>: CommandProposer, Cont
     self.wait = wait
   }
 
+  /// The clock of the other proposer.
   public var now: WallTime { base.now }
 
   /// The current session; nil before the first write.
   public var session: SessionID? { state.withLock { $0.session?.id } }
 
+  /// Reads through the other proposer, once and without a session.
   public func read<Answer: Sendable>(
     _ body: (ClusterSnapshot) throws(ClusterError) -> Answer
   ) async throws(ClusterError) -> Answer {
     try await base.read(body)
   }
 
+  /// The state of the other proposer.
   public func snapshot() async throws(ClusterError) -> ClusterSnapshot {
     try await base.snapshot()
   }

@@ -4,16 +4,23 @@ public import AionRaft
 
 /// The state of a member at one moment.
 public struct NodeStatus: Hashable, Sendable {
+  /// The newest Raft term that this member knows.
   public var term: Term
+  /// Its role in that term.
   public var role: RoleName
+  /// Nil while the member knows no leader.
   public var leader: ReplicaID?
+  /// The voters and learners in force at this member.
   public var membership: Membership
+  /// The last entry that is known to be committed.
   public var committed: LogIndex
+  /// The last entry that the state machine has applied.
   public var applied: LogIndex
   /// The last entry of the log, committed or not.
   public var last: LogIndex
   /// The last entry that the newest snapshot includes.
   public var snapshot: LogIndex
+  /// True from the request for a snapshot until `snapshotEnded`.
   public var isWritingSnapshot: Bool
   /// The encoded size of the commands that were applied after the newest snapshot.
   public var sizeSinceSnapshot: ByteCount

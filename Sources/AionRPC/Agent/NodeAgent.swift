@@ -31,6 +31,7 @@ public final class NodeAgent: Sendable {
     /// answers is marked down.
     public var progress: @Sendable () async -> NodeProgress
 
+    /// A configuration with the default time to live. Without `progress`, no progress is reported.
     public init(
       node: NodeID, rpcEndpoint: String,
       progress: @escaping @Sendable () async -> NodeProgress = { NodeProgress() }

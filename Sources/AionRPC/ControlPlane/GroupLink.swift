@@ -186,7 +186,7 @@ extension GroupLink {
     eachItem item: ([UInt8]) async -> Bool
   ) async -> Attempt {
     // Where another member can be asked, one member does not get all the time of the call.
-    // A stream, which has a timeout of its own, is tried only once.
+    // A stream of changes has no such limit: it has a timeout of its own, and only one attempt.
     let limit =
       fixed == nil && timeout == nil ? configuration.attemptTimeout * (1 << min(attempts, 10)) : nil
     let member: ReplicaDirectory.Member

@@ -106,6 +106,7 @@ public struct Watched<Base: StateMachine>: StateMachine {
     base.change(by: command, at: index, to: outcome.flatMap(\.result))
   }
 
+  /// The view of the watched state machine, together with its trail.
   public var view: View { View(base: base.view, trail: trail) }
 
   public static func summary(of view: View) -> StateSummary { Base.summary(of: view.base) }
