@@ -316,7 +316,9 @@ let package = Package(
     .testTarget(
       name: "AionSimulationTests",
       dependencies: [
-        "AionModel", "AionWire", "AionRaft", "AionLog", "AionNode", "AionSimulation", "aionsim",
+        "AionModel", "AionWire", "AionRaft", "AionPlacement", "AionLog", "AionNode",
+        "AionSimulation",
+        "aionsim",
       ],
       swiftSettings: optimized),
     .testTarget(

@@ -98,6 +98,20 @@ groups:
         annotations:
           summary: "{{ $value }} shards have no live majority: they accept no writes."
 
+      - alert: AiondShardsWithoutLeader
+        expr: max(aiondb_distributed_replication_shards_without_leader) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $value }} shards have no leader: aionctl shards list --problems."
+
+      - alert: AiondShardsStuck
+        expr: max(aiondb_distributed_replication_stuck_shards) > 0
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $value }} shards are not being repaired: aionctl shards list --problems."
+
       - alert: AiondShardsUnderReplicated
         expr: max(aiondb_distributed_replication_shards_without_all_voters_live) > 0
         for: 30m

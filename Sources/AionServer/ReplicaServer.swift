@@ -107,13 +107,12 @@ public final class ReplicaServer: Sendable {
   ) async throws(ServerFault) -> ReplicaServer {
     let start = try await ServerStart(configuration, at: listeners.address.address, logger: logger)
     let (failures, fail) = AsyncStream<ServerFault>.makeStream()
+    let watch = NodeWatch(configuration, logger: logger)
     let switchboard = Switchboard(
       start.peer, of: start.identity.cluster, in: configuration.directory, book: start.book,
-      watch: configuration.nodeWatch(logger),
+      watch: watch, settings: PeerSettings(configuration),
       relay: LeaderRelay(configuration, of: start.identity.cluster, logger: logger),
-      replication: ReplicationRecord(
-        configuration.sharding, maintains: configuration.maintenanceInterval != nil,
-        needsAgents: configuration.postgresPrimary == nil),
+      replication: ReplicationRecord(configuration.sharding, watch),
       followers: listeners.postgres?.meters, logger: logger,
       giveUp: { fail.yield($0) })
     let loop = ReplicaLoop()
@@ -258,14 +257,6 @@ public final class ReplicaServer: Sendable {
 }
 
 extension ServerConfiguration {
-  fileprivate func nodeWatch(_ logger: Logger) -> NodeWatch {
-    NodeWatch(
-      nodes, sharding: sharding,
-      standbys: postgresPrimary.map {
-        StandbyWatch($0, permittedLag: postgresStandbyLag, logger: logger)
-      }, logger: logger)
-  }
-
   fileprivate func nodeTasks(of switchboard: Switchboard, _ logger: Logger) -> NodeTasks {
     NodeTasks(
       switchboard: switchboard, watch: switchboard.watch, lookInterval: nodes.lookInterval,

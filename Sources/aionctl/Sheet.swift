@@ -10,13 +10,15 @@ struct Sheet {
     case size(ByteCount)
     case flag(Bool)
     case list([String])
+    /// For JSON only.
+    case object([(String, Cell)])
 
     init(stringLiteral value: String) { self = .text(value) }
     init(_ size: ByteCount?) { self = size.map { .size($0) } ?? .none }
     init(_ value: (some CustomStringConvertible)?) { self = value.map { .text("\($0)") } ?? .none }
   }
 
-  let columns: [String]
+  private(set) var columns: [String]
   private(set) var rows: [[Cell]] = []
 
   init(_ columns: String...) { self.columns = columns }
@@ -25,17 +27,29 @@ struct Sheet {
     precondition(row.count == columns.count, "\(row.count) cells under \(columns)")
     rows.append(row)
   }
+
+  /// Adds a column, with a cell for each row.
+  mutating func add(column: String, _ cells: [Cell]) {
+    precondition(cells.count == rows.count, "\(cells.count) cells beside \(rows.count) rows")
+    columns.append(column)
+    for (row, cell) in cells.enumerated() { rows[row].append(cell) }
+  }
 }
 
 // MARK: - For people
 
 extension Sheet {
   /// A table with aligned columns. Numbers are aligned to the right.
-  var table: String {
+  var table: String { table(atLeast: columns.map { _ in 0 }, hasHeader: true) }
+
+  /// A part of a table that is printed while it grows.
+  ///
+  /// - Parameter least: The minimum width of each column.
+  func table(atLeast least: [Int], hasHeader: Bool) -> String {
     let header = columns.map { ShownCell($0.uppercased()) }
     let shown = rows.map { row in row.map { ShownCell($0.shown) } }
     let widths = columns.indices.map { column in
-      shown.reduce(header[column].width) { max($0, $1[column].width) }
+      shown.reduce(max(least[column], header[column].width)) { max($0, $1[column].width) }
     }
     let isNumber = columns.indices.map { column in
       // Unknown values do not matter for the alignment.
@@ -44,7 +58,7 @@ extension Sheet {
     }
     var text: [UInt8] = []
     text.reserveCapacity((widths.reduce(0, +) + 2 * widths.count) * (rows.count + 1))
-    for line in CollectionOfOne(header) + shown {
+    for line in (hasHeader ? [header] : []) + shown {
       if !text.isEmpty { text.append(UInt8(ascii: "\n")) }
       for (column, cell) in line.enumerated() {
         if column > 0 { text.append(contentsOf: [space, space]) }
@@ -60,6 +74,11 @@ extension Sheet {
 }
 
 private let space = UInt8(ascii: " ")
+
+extension String {
+  /// The text on one line, with its control characters escaped.
+  var shown: String { ShownCell(self).text }
+}
 
 /// A cell's text on one line.
 private struct ShownCell {
@@ -87,7 +106,7 @@ private struct ShownCell {
 extension Sheet.Cell {
   fileprivate var shown: String {
     switch self {
-    case .none: "-"
+    case .none, .object: "-"
     case .text(let text): text.isEmpty ? "\"\"" : text
     case .number(let number): String(number)
     case .size(let size): size.description
@@ -102,7 +121,7 @@ extension Sheet.Cell {
   fileprivate var isNumber: Bool {
     switch self {
     case .number, .size: true
-    case .none, .text, .flag, .list: false
+    case .none, .text, .flag, .list, .object: false
     }
   }
 }
@@ -130,6 +149,7 @@ extension Sheet.Cell {
     case .size(let size): text.raw(String(size.bytes))
     case .flag(let flag): text.raw(flag ? "true" : "false")
     case .list(let list): text.array(list) { $1.string($0) }
+    case .object(let members): text.object(members) { $1.encode(into: &$0) }
     }
   }
 }

@@ -87,6 +87,9 @@ struct ShardingOptions: SettingOptions {
   @Option(ShardingSettings.requiredAttributes) var requiredAttributes: GivenSetting?
   @Option(ShardingSettings.leasePreferences) var leasePreferences: GivenSetting?
   @Option(ShardingSettings.spreadAttributes) var spreadAttributes: GivenSetting?
+  @Option(ShardingSettings.replaceAfter) var replaceAfter: GivenSetting?
+  @Option(ShardingSettings.settlingTime) var settlingTime: GivenSetting?
+  @Option(ShardingSettings.learnerTimeout) var learnerTimeout: GivenSetting?
   @Option(ShardingSettings.defaultShardCount) var defaultShardCount: GivenSetting?
 }
 

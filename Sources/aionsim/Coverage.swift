@@ -4,6 +4,8 @@ import AionSimulation
 struct Coverage {
   let rows: [(name: String, count: Int)]
 
+  init(rows: [(name: String, count: Int)]) { self.rows = rows }
+
   init(_ marks: CoverageMarks) {
     rows =
       FaultKind.allCases.map { ("fault: \($0.rawValue)", marks[$0]) }

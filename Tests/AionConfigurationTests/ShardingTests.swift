@@ -54,7 +54,20 @@ struct ShardingTests {
         "distributed.sharding.max_learners_per_node: flags, "
           + "--distributed-sharding-max-learners-per-node"))
     #expect(origins.contains("distributed.sharding.auto_rebalance: default"))
-    #expect(origins.count == ShardingKey.allCases.count + 1)
+    #expect(origins.count == ShardingKey.allCases.count + TimingKey.allCases.count + 1)
+  }
+
+  @Test("The times of maintenance come from every source; 0 needs no unit")
+  func times() async throws {
+    let (sharding, _) = try read(
+      .flags(["distributed.sharding.replace_after": "0"]),
+      environment(["AIONDB_SHARDING_SETTLING_TIME": "2m"]),
+      try await fileLayer(#"{"distributed.sharding.learner_timeout": "1h"}"#))
+    #expect(sharding.replaceAfter == .zero && sharding.settlingTime == .seconds(120))
+    #expect(sharding.learnerTimeout == .seconds(3_600))
+    #expect(throws: SettingsRefusal.self) {
+      try read(environment(["AIONDB_SHARDING_REPLACE_AFTER": "5"]))
+    }
   }
 
   @Test("The number of shards of a new table is a setting; virtual nodes do nothing and say so")

@@ -87,7 +87,12 @@ struct DrainStatusTests {
     let nodes: [NodeID] = ["a", "b", "c", "d", "e"]
     #expect(try drains(nodes: nodes, mute: nodes) == status(.noAgent(shards: 5, on: "d")))
     #expect(try drains(nodes: nodes, mute: ["a", "c", "d"]) == status(nil), "e can take them")
-    #expect(try drains(nodes: nodes, mute: nodes, needsAgents: false) == status(nil))
+    #expect(
+      try drains(nodes: nodes, mute: nodes, voters: ["b", "a", "c"], needsAgents: false)
+        == status(nil))
+    #expect(
+      try drains(nodes: nodes, mute: nodes, needsAgents: false)
+        == status(.leadsUnreported(shards: 5)), "only PostgreSQL can promote a standby")
   }
 
   @Test("If a learner is staged already, only its own node matters")

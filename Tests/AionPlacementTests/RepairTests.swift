@@ -101,7 +101,9 @@ struct RepairTests {
     #expect(plan.placements.contains { $0.node == "us-c" && $0.role == .follower })
   }
 
-  @Test("The limit of learners on a node", arguments: [0, 1, 2, 3])
+  @Test(
+    "The limit of learners on a node delays repairs, and sends none to another region",
+    arguments: [0, 1, 2, 3])
   func learnersPerNode(limit: Int) {
     let shards = (0..<12).map {
       ShardDescriptor.voters(["ap-a", "eu-a", "us-a"], number: UInt32($0))
@@ -111,7 +113,7 @@ struct RepairTests {
     let policy = NineNodes.policy(spread: ["region"])
     let plans = repairs(of: shards, down: ["us-a"], policy, options)
     let hosts = plans.flatMap { $0.placements.filter { $0.role == .learner }.map(\.node) }
-    #expect(plans.count == min(12, 6 * limit))
+    #expect(plans.count == 2 * limit && hosts.allSatisfy { $0.name.hasPrefix("us") })
     for node in NineNodes.ids { #expect(hosts.count { $0 == node } <= limit, "\(node)") }
   }
 

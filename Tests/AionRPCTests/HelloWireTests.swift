@@ -24,6 +24,7 @@ struct HelloWireTests {
   private static var ofProcess: Hello {
     var hello = Hello(cluster: cluster, caller: .replica(peer, .messages), frameLimit: 5)
     hello.process = .max
+    hello.settings = ["enabled": 0, "replication_factor": .max]
     return hello
   }
   static let welcomes = [

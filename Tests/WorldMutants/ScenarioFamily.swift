@@ -23,11 +23,15 @@ package enum ScenarioFamily: String, Sendable, CaseIterable {
   case changing
   /// Machines move, backups are restored, and processes join at the same time.
   case moving
+  /// Nodes with agents come and go, and their shards are maintained (`MaintenanceWorld`).
+  case maintaining
 
   /// Runs one seed, with a mutant or without, and returns the violated safety property.
   package func violation(seed: UInt64, mutant: Mutant?) -> String? {
     Mutant.$current.withValue(mutant) {
-      World<CatalogWorkload>(scenario(seed)).run().violation.map { "\($0)" }
+      self == .maintaining
+        ? MaintenanceWorld(MaintenanceScenario(seed: seed)).run().violation
+        : World<CatalogWorkload>(scenario(seed)).run().violation.map { "\($0)" }
     }
   }
 
@@ -96,6 +100,7 @@ package enum ScenarioFamily: String, Sendable, CaseIterable {
       scenario.upkeep = true
       set(.frequent, .membership, .crash)
       set(.rare, .wipe, .partition, .crashOfAll)
+    case .maintaining: break
     }
     return scenario
   }

@@ -14,6 +14,14 @@ extension CommandProposer {
     _ name: String, from backup: CatalogBackup,
     _ options: DatabaseRestoration.Options = DatabaseRestoration.Options()
   ) async throws(ClusterError) -> DatabaseRestoration {
+    try await restoreDatabase(name, from: backup, options, afterEachEntry: {})
+  }
+
+  /// The same, for a caller that must know whether a failure has left a part of the database.
+  package func restoreDatabase(
+    _ name: String, from backup: CatalogBackup, _ options: DatabaseRestoration.Options,
+    afterEachEntry: () -> Void
+  ) async throws(ClusterError) -> DatabaseRestoration {
     // The catalog can change between the snapshot and the write. Then a new plan is made.
     var attemptsLeft = 10
     while true {
@@ -21,7 +29,7 @@ extension CommandProposer {
       let plan = try DatabaseRestoration(
         of: name, from: backup, into: try await snapshot(), options)
       do throws(ClusterError) {
-        try await carryOut(plan)
+        try await carryOut(plan, afterEachEntry)
         return plan
       } catch {
         switch error {
@@ -32,7 +40,9 @@ extension CommandProposer {
     }
   }
 
-  private func carryOut(_ plan: DatabaseRestoration) async throws(ClusterError) {
+  private func carryOut(
+    _ plan: DatabaseRestoration, _ afterEachEntry: () -> Void
+  ) async throws(ClusterError) {
     var done = 0
     for batch in plan.batches {
       do throws(ClusterError) { _ = try await propose(batch) } catch {
@@ -43,6 +53,7 @@ extension CommandProposer {
             + "shards only: drop it, and restore it again")
       }
       done += 1
+      afterEachEntry()
     }
   }
 }

@@ -83,6 +83,11 @@ package struct ConfigurationReading: Sendable {
           summary: ShardingSettings.summary(of: key), value: sharding.value(of: key),
           origin: sharding.origin(of: key), isSecret: false)
       }
+      rows += TimingKey.allCases.map { key in
+        EffectiveSetting(
+          summary: ShardingSettings.setting(key).summary, value: sharding.value(of: key),
+          origin: sharding.origin(of: key), isSecret: false)
+      }
       rows.append(
         EffectiveSetting(
           summary: ShardingSettings.defaultShardCount.summary,
@@ -155,6 +160,7 @@ private let redacted = "<redacted>"
 
 private let shardingNames =
   ShardingKey.allCases.map { SettingName($0) } + NewTableKey.allCases.map { SettingName($0) }
+  + TimingKey.allCases.map { SettingName($0) }
 
 extension Setting {
   fileprivate var names: [SettingName] { [name] + synonyms }
@@ -164,12 +170,14 @@ extension ConfigurationLayer {
   fileprivate var shardingSource: ConfigurationSource {
     let byOwnName = Dictionary(
       shardingNames.map { (ownName($0), $0) }, uniquingKeysWith: { first, _ in first })
-    return ConfigurationSource(
+    var source = ConfigurationSource(
       name: name, nameOf: { ownName(SettingName($0)) },
       nameOfNewTableKey: { ownName(SettingName($0)) }
     ) { name in
       byOwnName[name].flatMap { text(of: $0) }
     }
+    source.nameOfTimingKey = { ownName(SettingName($0)) }
+    return source
   }
 }
 

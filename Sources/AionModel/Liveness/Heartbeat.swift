@@ -14,6 +14,7 @@ public struct Heartbeat: Hashable, Sendable {
   public var progress: NodeProgress
   /// Whether this is the agent's last heartbeat: the node is then marked down at once.
   public var isGoodbye: Bool
+  package var turn = ReportTurn()
 
   public init(
     node: NodeID, rpcEndpoint: String, agent: AgentID, timeToLive: TimeToLive,

@@ -2,11 +2,11 @@
 public struct NodeProgress: Hashable, Sendable {
   /// The applied position in the log that all shards share; nil if there is no such log.
   public var applied: ApplyPosition?
-  /// The applied positions in shards that have their own logs. Only shards for which the node is
-  /// the leader or a learner are needed.
+  /// The applied positions in shards that have their own logs. Report every replica of the node:
+  /// without the positions of followers, a failover cannot choose the voter that is furthest.
   public var shards: [ShardKey: ApplyPosition]
 
-  /// The maximum number of shards in one report. Of more, the ones with the lowest keys are sent.
+  /// The maximum number of shards in one heartbeat. An agent sends more in several heartbeats.
   public static let shardLimit = 16_384
 
   public init(applied: ApplyPosition? = nil, shards: [ShardKey: ApplyPosition] = [:]) {
@@ -14,7 +14,7 @@ public struct NodeProgress: Hashable, Sendable {
     self.shards = shards
   }
 
-  /// The shards that are sent, by ascending key.
+  /// The shards that fit into one heartbeat, by ascending key.
   public var reportedShards: [(shard: ShardKey, applied: ApplyPosition)] {
     shards.sorted { $0.key < $1.key }.prefix(Self.shardLimit)
       .map { (shard: $0.key, applied: $0.value) }

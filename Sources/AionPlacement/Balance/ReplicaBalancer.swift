@@ -1,7 +1,20 @@
 import AionModel
 
+/// The reasons for which replicas of shards that need no repair change.
+struct BalanceGoals: OptionSet {
+  let rawValue: Int
+
+  /// Even load. The spread of the shards that may move for load is always widened.
+  static let load = BalanceGoals(rawValue: 1)
+  /// The spread of all shards, also of those with two voters, surplus voters or unneeded learners.
+  static let everySpread = BalanceGoals(rawValue: 2)
+  /// No more voters than the replication factor.
+  static let noSurplus = BalanceGoals(rawValue: 4)
+}
+
 /// Moves replicas of shards that need no repair. First, caught-up learners replace the followers
-/// for which they were added. Then the spread is widened, and then the load is evened out.
+/// for which they were added, and surplus voters go. Then the spread is widened, and then the load
+/// is evened out.
 struct ReplicaBalancer {
   var pass: ReplicaPass
   let delta: Int
@@ -13,12 +26,20 @@ struct ReplicaBalancer {
     self.pass = pass
     self.caughtUp = caughtUp
     delta = max(minLoadDelta, 2)
-    isOpen = pass.table.shards.indices.map { pass.needsNoRepair($0) }
+    isOpen = pass.table.shards.indices.map {
+      pass.goals == .load ? pass.needsNoRepair($0) : pass.isSound($0)
+    }
   }
 
   mutating func plans() -> [ReplicaRepairPlan] {
+    guard !pass.nodes.awaitsReports else { return [] }
     letLearnersTakeOver()
+    if pass.goals.contains(.noSurplus) { dropSurplus() }
     widenSpread()
+    guard pass.goals.contains(.load) else { return pass.plans }
+    if pass.goals != .load {
+      for shard in isOpen.indices where isOpen[shard] { isOpen[shard] = pass.needsNoRepair(shard) }
+    }
     evenLoad()
     return pass.plans
   }
@@ -32,7 +53,7 @@ struct ReplicaBalancer {
     let node = pass.describe(choice)
     let moved: Bool
     if replica.isVoting, pass.options.repairMode == .learnerFirst {
-      guard pass.table.tally(shard).learners < pass.options.maxLearnersPerShard,
+      guard learners(of: shard, inWayOf: cause) < pass.options.maxLearnersPerShard,
         edit.replicas.count < PlacementLimits.placementsPerShard
       else { return false }
       edit.add(choice.node, as: .learner)
@@ -52,54 +73,55 @@ struct ReplicaBalancer {
     return moved
   }
 
+  /// The learners that count against the shard's limit. Those of a shard that is still open are
+  /// unneeded, and must not keep its spread narrow.
+  private func learners(of shard: Int, inWayOf cause: RepairCause) -> Int {
+    if case .narrowSpread = cause, pass.goals.contains(.everySpread) { return 0 }
+    return pass.table.tally(shard).learners
+  }
+
   /// Has caught-up learners replace followers. A learner that is not caught up yet counts as if it
   /// had, so that no second one is added for the same reason.
   private mutating func letLearnersTakeOver() {
     for shard in pass.table.shards.indices where isOpen[shard] {
-      guard pass.table.tally(shard).learners > 0, let change = takeOver(in: shard) else { continue }
-      let node = pass.nodes.ids[change.learner]
-      let key = ReplicaCatchupKey(shard: pass.table.shards[shard].key, node: node)
+      guard pass.table.tally(shard).learners > 0, let change = pass.takeOver(in: shard) else {
+        continue
+      }
+      let key = pass.key(of: change.learner, in: shard)
       isOpen[shard] = false
-      guard caughtUp.contains(key), !pass.isFull else {
+      guard caughtUp.contains(key), pass.nodes.isLive[change.learner], !pass.isFull else {
         pass.anticipateLeave(of: change.follower)
         continue
       }
       var edit = ShardEdit(pass.table[shard])
       edit.setRole(.follower, of: change.learner)
       edit.remove(change.follower)
-      pass.emit(shard, edit, .promoteLearnerInPlace(node, because: change.cause))
+      pass.emit(shard, edit, .promoteLearnerInPlace(key.node, because: change.cause))
     }
   }
 
-  private mutating func takeOver(
-    in shard: Int
-  ) -> (learner: Int, follower: Int, cause: RepairCause)? {
-    for learner in pass.table[shard] where pass.isPromotable(learner) {
-      guard let (follower, cause) = relieved(by: learner.node, in: shard) else { continue }
-      return (learner.node, follower, cause)
+  /// Removes the follower that is closest to the other voters, else the one on the most loaded
+  /// node.
+  private mutating func dropSurplus() {
+    for shard in pass.table.shards.indices where isOpen[shard] && !pass.isFull {
+      let voters = pass.table.tally(shard).voters
+      guard voters > pass.factor else { continue }
+      isOpen[shard] = false
+      var followers: [(conflicts: NodeChooser.Conflicts, load: Int, node: Int)] = []
+      for replica in pass.table[shard] where replica.role == .follower {
+        let conflicts = pass.conflicts(of: replica.node, in: shard, apartFrom: .voters)
+        followers.append((conflicts, pass.load.replicas[replica.node], replica.node))
+      }
+      for (conflicts, load, node) in followers.sorted(by: >) {
+        let id = pass.nodes.ids[node]
+        var edit = ShardEdit(pass.table[shard])
+        edit.remove(node)
+        let reason = ReplicaRepairReason.dropVoter(
+          id, because: conflicts > 0 ? .narrowSpread(id) : .unevenLoad(id, replicas: load),
+          voters: voters, asked: pass.factor)
+        if pass.emit(shard, edit, reason) { break }
+      }
     }
-    return nil
-  }
-
-  /// The follower that the learner replaces: the one whose removal widens the spread most, else the
-  /// one on the most loaded node. That node must have more replicas than the learner's, so that
-  /// each replacement evens the load, and repeated passes come to an end.
-  private mutating func relieved(by learner: Int, in shard: Int) -> (Int, RepairCause)? {
-    var best: (gain: NodeChooser.Conflicts, load: Int, node: Int, cause: RepairCause)?
-    for replica in pass.table[shard] where replica.role == .follower {
-      let node = replica.node
-      let own = pass.conflicts(of: node, in: shard, apartFrom: .voters)
-      let other = pass.conflicts(of: learner, in: shard, apartFrom: .voters, moving: node)
-      let load = pass.load.replicas[node]
-      guard other < own || (other == own && load > pass.load.replicas[learner]),
-        pass.canReplace(node, in: shard)
-      else { continue }
-      let gain = other < own ? own : 0
-      if let best, (best.gain, best.load) >= (gain, load) { continue }
-      let id = pass.nodes.ids[node]
-      best = (gain, load, node, other < own ? .narrowSpread(id) : .unevenLoad(id, replicas: load))
-    }
-    return best.map { ($0.node, $0.cause) }
   }
 
   private mutating func widenSpread() {
@@ -109,8 +131,8 @@ struct ReplicaBalancer {
       for replica in pass.table[shard] where replica.role == .follower {
         let own = pass.conflicts(of: replica.node, in: shard, apartFrom: .voters)
         guard own > 0,
-          let choice = pass.choose(for: shard, apartFrom: .voters, moving: replica.node),
-          choice.conflicts < own
+          let choice = pass.choose(
+            for: shard, apartFrom: .voters, moving: replica.node, conflictsBelow: own)
         else { continue }
         if move(
           replica, of: shard, to: choice, because: .narrowSpread(pass.nodes.ids[replica.node]))
@@ -119,14 +141,5 @@ struct ReplicaBalancer {
         }
       }
     }
-  }
-}
-
-extension ReplicaPass {
-  /// Whether the shard needs no repair, and has enough voters to lose one for a moment.
-  func needsNoRepair(_ shard: Int) -> Bool {
-    let tally = table.tally(shard)
-    return tally.isWellFormed && tally.voters == max(factor, 3) && tally.downVoters == 0
-      && !table[shard].contains { nodes.isVacating[$0.node] }
   }
 }

@@ -11,20 +11,32 @@ public import AionModel
 /// - Parameters:
 ///   - load: The load of each node by all shards of the cluster; nil if `shards` has all of them.
 ///   - repair: How replicas are replaced, and the limits on learners.
+///   - observed: The positions and ages of the nodes.
 /// - Returns: At most `maxMoves` plans, at most one for each shard. The order of the input does not
 ///   matter.
 public func planReplicaBalance(
   of shards: [ShardDescriptor], on nodes: [NodeDescriptor], caughtUp: Set<ReplicaCatchupKey> = [],
   load: [NodeID: ReplicaCounts]? = nil, policy: ReplicaPlacementPolicy = ReplicaPlacementPolicy(),
   repair: ReplicaRepairOptions = ReplicaRepairOptions(),
-  options: ReplicaBalanceOptions = ReplicaBalanceOptions()
+  options: ReplicaBalanceOptions = ReplicaBalanceOptions(),
+  observed: ClusterObservations = ClusterObservations()
 ) -> [ReplicaRepairPlan] {
   guard options.maxMoves > 0 else { return [] }
-  var passOptions = repair
-  passOptions.maxRepairs = options.maxMoves
-  let pass = ReplicaPass(shards, on: nodes, policy: policy, load: load, options: passOptions)
-  var balancer = ReplicaBalancer(pass, caughtUp: caughtUp, minLoadDelta: options.minLoadDelta)
-  return balancer.plans()
+  let pass = ReplicaPass(
+    shards, on: nodes, policy: policy, load: load, options: repair, observed: observed)
+  return pass.moves(for: .load, caughtUp: caughtUp, within: options)
+}
+
+extension ReplicaPass {
+  func moves(
+    for goals: BalanceGoals, caughtUp: Set<ReplicaCatchupKey>, within limits: ReplicaBalanceOptions
+  ) -> [ReplicaRepairPlan] {
+    var pass = self
+    pass.goals = goals
+    pass.options.maxRepairs = limits.maxMoves
+    var balancer = ReplicaBalancer(pass, caughtUp: caughtUp, minLoadDelta: limits.minLoadDelta)
+    return balancer.plans()
+  }
 }
 
 /// Limits of one pass that moves followers and learners from hot nodes to cold ones.

@@ -6,6 +6,7 @@ public struct ConfigurationSource: Sendable {
   public let name: String
   private let nameOf: @Sendable (ShardingKey) -> String
   private let nameOfNewTableKey: @Sendable (NewTableKey) -> String
+  package var nameOfTimingKey: @Sendable (TimingKey) -> String
   private let lookup: @Sendable (String) -> String?
   /// Names in this source that have the prefix of sharding but are no keys; sorted.
   let unknownNames: [String]
@@ -14,7 +15,8 @@ public struct ConfigurationSource: Sendable {
   public static func environment(_ values: [String: String]) -> ConfigurationSource {
     ConfigurationSource(
       name: "environment", prefix: ShardingKey.environmentPrefix, values: values,
-      nameOf: \.environmentName, nameOfNewTableKey: \.environmentName)
+      nameOf: \.environmentName, nameOfNewTableKey: \.environmentName,
+      nameOfTimingKey: \.environmentName)
   }
 
   /// - Parameter values: The values by full name, such as `distributed.sharding.enabled`. Other
@@ -22,10 +24,11 @@ public struct ConfigurationSource: Sendable {
   public static func file(_ path: String, _ values: [String: String]) -> ConfigurationSource {
     ConfigurationSource(
       name: "file \(path)", prefix: ShardingKey.filePrefix, values: values, nameOf: \.fileName,
-      nameOfNewTableKey: \.fileName)
+      nameOfNewTableKey: \.fileName, nameOfTimingKey: \.fileName)
   }
 
-  /// A source that looks up one key at a time. It cannot report misspelled names.
+  /// A source that looks up one key at a time. It cannot report misspelled names. It is asked for
+  /// `replace_after`, `settling_time` and `learner_timeout` by their names in a file.
   ///
   /// - Parameter nameOfNewTableKey: The source's names for the keys that concern new tables.
   public init(
@@ -36,6 +39,7 @@ public struct ConfigurationSource: Sendable {
     self.name = name
     self.nameOf = nameOf
     self.nameOfNewTableKey = nameOfNewTableKey
+    nameOfTimingKey = \.fileName
     self.lookup = lookup
     unknownNames = []
   }
@@ -43,14 +47,17 @@ public struct ConfigurationSource: Sendable {
   private init(
     name: String, prefix: String, values: [String: String],
     nameOf: @escaping @Sendable (ShardingKey) -> String,
-    nameOfNewTableKey: @escaping @Sendable (NewTableKey) -> String
+    nameOfNewTableKey: @escaping @Sendable (NewTableKey) -> String,
+    nameOfTimingKey: @escaping @Sendable (TimingKey) -> String
   ) {
     self.name = name
     self.nameOf = nameOf
     self.nameOfNewTableKey = nameOfNewTableKey
+    self.nameOfTimingKey = nameOfTimingKey
     lookup = { values[$0] }
     let known = Set(
-      ShardingKey.allCases.map(nameOf) + NewTableKey.allCases.map(nameOfNewTableKey))
+      ShardingKey.allCases.map(nameOf) + NewTableKey.allCases.map(nameOfNewTableKey)
+        + TimingKey.allCases.map(nameOfTimingKey))
     unknownNames = values.keys.filter { $0.hasPrefix(prefix) && !known.contains($0) }.sorted()
   }
 
@@ -58,6 +65,7 @@ public struct ConfigurationSource: Sendable {
     let key = String(setting.key.dropFirst(ShardingKey.filePrefix.count))
     let ownName =
       ShardingKey(rawValue: key).map(nameOf) ?? NewTableKey(rawValue: key).map(nameOfNewTableKey)
+      ?? TimingKey(rawValue: key).map(nameOfTimingKey)
     guard let ownName, let text = lookup(ownName) else { return nil }
     return ConfiguredValue(text: text, origin: .source(name, as: ownName))
   }

@@ -21,9 +21,22 @@ extension ShardingConfiguration {
     }
   }
 
+  package func value(of key: TimingKey) -> String {
+    let time =
+      switch key {
+      case .replaceAfter: replaceAfter
+      case .settlingTime: settlingTime
+      case .learnerTimeout: learnerTimeout
+      }
+    return ShardingSettings.setting(key).form.written(time)
+  }
+
   /// A line for each key, with its current value and the origin, for people.
   public var rendered: String {
     var rows = ShardingKey.allCases.map { key in
+      (left: "\(key.fileName) = \"\(value(of: key))\"", origin: origin(of: key))
+    }
+    rows += TimingKey.allCases.map { key in
       (left: "\(key.fileName) = \"\(value(of: key))\"", origin: origin(of: key))
     }
     let count = NewTableKey.defaultShardCount

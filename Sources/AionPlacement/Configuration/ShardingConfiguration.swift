@@ -19,9 +19,9 @@ public struct ShardingConfiguration: Hashable, Sendable {
   public private(set) var leadershipMaxTransfers = ShardingSettings.leadershipMaxTransfers.standard
   /// The difference between two nodes, in leaders or in replicas, from which on one moves.
   public private(set) var leadershipMinLoadDelta = ShardingSettings.leadershipMinLoadDelta.standard
-  /// Whether maintenance also moves replicas to even out load.
+  /// Whether maintenance also moves replicas to even out load, and removes surplus voters.
   public private(set) var replicaBalance = ShardingSettings.replicaBalance.standard
-  /// Replicas that one maintenance pass moves to even out load.
+  /// Replicas that one maintenance pass moves to widen the spread or even out load.
   public private(set) var replicaBalanceMaxMoves = ShardingSettings.replicaBalanceMaxMoves.standard
   /// The attributes of each node, such as its region, zone and disk.
   public private(set) var nodeAttributes = ShardingSettings.nodeAttributes.standard
@@ -31,6 +31,12 @@ public struct ShardingConfiguration: Hashable, Sendable {
   public private(set) var leasePreferences = ShardingSettings.leasePreferences.standard
   /// Attributes in which the replicas of a shard should differ, the most important first.
   public private(set) var spreadAttributes = ShardingSettings.spreadAttributes.standard
+  /// How long a node may be silent before its replicas are replaced.
+  public private(set) var replaceAfter = ShardingSettings.replaceAfter.standard
+  /// How long a node must be live before it takes a shard from a leader that works.
+  public private(set) var settlingTime = ShardingSettings.settlingTime.standard
+  /// How long a learner may make no progress before a server tries another node.
+  package private(set) var learnerTimeout = ShardingSettings.learnerTimeout.standard
   /// The number of shards of a new table (`planNewTable`).
   public private(set) var defaultShardCount = ShardingSettings.defaultShardCount.standard
   private var virtualNodesPerShard = ShardingSettings.virtualNodesPerShard.standard
@@ -58,6 +64,9 @@ public struct ShardingConfiguration: Hashable, Sendable {
     reading.set(\.requiredAttributes, ShardingSettings.requiredAttributes, in: &self)
     reading.set(\.leasePreferences, ShardingSettings.leasePreferences, in: &self)
     reading.set(\.spreadAttributes, ShardingSettings.spreadAttributes, in: &self)
+    reading.set(\.replaceAfter, ShardingSettings.replaceAfter, in: &self)
+    reading.set(\.settlingTime, ShardingSettings.settlingTime, in: &self)
+    reading.set(\.learnerTimeout, ShardingSettings.learnerTimeout, in: &self)
     reading.set(\.defaultShardCount, ShardingSettings.defaultShardCount, in: &self)
     reading.set(\.virtualNodesPerShard, ShardingSettings.virtualNodesPerShard, in: &self)
     reading.checkReplicas(of: self)
@@ -75,6 +84,10 @@ public struct ShardingConfiguration: Hashable, Sendable {
     origins[key.fileName] ?? .standard
   }
 
+  package func origin(of key: TimingKey) -> ConfigurationOrigin {
+    origins[key.fileName] ?? .standard
+  }
+
   /// A warning for each key that is set but has no effect.
   public var warnings: [String] {
     guard case .source(let source, let name) = origin(of: .virtualNodesPerShard) else { return [] }
@@ -89,9 +102,9 @@ public struct ShardingConfiguration: Hashable, Sendable {
       spreadAttributes: spreadAttributes)
   }
 
-  /// The options of a maintenance pass. Repairs add learners first.
+  /// The options of a maintenance pass. Repairs add learners first, and a narrow spread is mended.
   public var maintenance: ReplicationMaintenanceOptions {
-    ReplicationMaintenanceOptions(
+    var options = ReplicationMaintenanceOptions(
       repair: ReplicaRepairOptions(
         repairMode: .learnerFirst, maxLearnersPerShard: maxLearnersPerShard,
         maxLearnersPerNode: maxLearnersPerNode),
@@ -100,5 +113,17 @@ public struct ShardingConfiguration: Hashable, Sendable {
       replicaBalance: replicaBalance
         ? ReplicaBalanceOptions(
           maxMoves: replicaBalanceMaxMoves, minLoadDelta: leadershipMinLoadDelta) : nil)
+    options.maxSpreadMoves = replicaBalanceMaxMoves
+    return options
+  }
+
+  package var rules: MaintenanceRules {
+    var rules = MaintenanceRules()
+    rules.policy = policy
+    rules.options = maintenance
+    rules.replaceAfter = replaceAfter
+    rules.settlingTime = settlingTime
+    rules.learnerTimeout = learnerTimeout
+    return rules
   }
 }

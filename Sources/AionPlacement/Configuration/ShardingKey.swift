@@ -39,3 +39,15 @@ public enum NewTableKey: String, Hashable, Sendable, CaseIterable {
 
   public var environmentName: String { ShardingKey.environmentPrefix + rawValue.uppercased() }
 }
+
+/// The keys of sharding's configuration for the times of maintenance. They have the same prefixes
+/// as those of `ShardingKey`.
+package enum TimingKey: String, Hashable, Sendable, CaseIterable {
+  case replaceAfter = "replace_after"
+  case settlingTime = "settling_time"
+  case learnerTimeout = "learner_timeout"
+
+  package var fileName: String { ShardingKey.filePrefix + rawValue }
+
+  package var environmentName: String { ShardingKey.environmentPrefix + rawValue.uppercased() }
+}

@@ -15,7 +15,8 @@ struct ShardingReading {
         problems.append(
           ConfigurationRefusal.Problem(
             name: name, source: source.name, value: "…", complaint: "there is no such key",
-            allowed: (ShardingKey.allCases.map(\.rawValue) + NewTableKey.allCases.map(\.rawValue))
+            allowed: (ShardingKey.allCases.map(\.rawValue) + TimingKey.allCases.map(\.rawValue)
+              + NewTableKey.allCases.map(\.rawValue))
               .joined(separator: ", ")))
       }
     }

@@ -6,6 +6,7 @@ package enum ShardingSettings {
   private static let repair = ReplicaRepairOptions()
   private static let leadership = LeadershipBalanceOptions()
   private static let balance = ReplicaBalanceOptions()
+  private static let rules = MaintenanceRules()
 
   package static let enabled = Setting(
     name(.enabled), .flag, standard: false,
@@ -38,10 +39,10 @@ package enum ShardingSettings {
       """)
   package static let replicaBalance = Setting(
     name(.replicaBalance), .flag, standard: false,
-    help: "Whether maintenance also moves replicas to even out load.")
+    help: "Whether maintenance also moves replicas to even out load, and removes surplus voters.")
   package static let replicaBalanceMaxMoves = Setting(
     name(.replicaBalanceMaxMoves), .number(1...1_000_000), standard: balance.maxMoves,
-    help: "Replicas that one maintenance pass moves to even out load.")
+    help: "Replicas that one maintenance pass moves to widen the spread or even out load.")
   package static let nodeAttributes = Setting(
     name(.nodeAttributes), .nodeAttributes, standard: [:],
     help: "What is known of each node, such as its region, zone and disk.")
@@ -54,6 +55,20 @@ package enum ShardingSettings {
   package static let spreadAttributes = Setting(
     name(.spreadAttributes), .attributeNames, standard: [],
     help: "Attributes in which a shard's replicas should differ, the most important first.")
+
+  package static let replaceAfter = Setting(
+    name(.replaceAfter), .duration(.zero ... .seconds(30 * 86_400)), standard: rules.replaceAfter,
+    help: """
+      How long a node may be silent before its replicas are replaced; those of a node that is \
+      marked down are replaced at once.
+      """)
+  package static let settlingTime = Setting(
+    name(.settlingTime), .duration(.zero ... .seconds(86_400)), standard: rules.settlingTime,
+    help: "How long a node must be live before it takes a shard from a leader that works.")
+  package static let learnerTimeout = Setting(
+    name(.learnerTimeout), .duration(.seconds(1) ... .seconds(30 * 86_400)),
+    standard: rules.learnerTimeout,
+    help: "How long a learner may make no progress before another node is tried.")
 
   package static let defaultShardCount = Setting(
     name(.defaultShardCount), .number(1...PlacementLimits.shardsPerNewTable), standard: 1,
@@ -82,6 +97,16 @@ package enum ShardingSettings {
     }
   }
 
+  package static func setting(_ key: TimingKey) -> Setting<Duration> {
+    switch key {
+    case .replaceAfter: replaceAfter
+    case .settlingTime: settlingTime
+    case .learnerTimeout: learnerTimeout
+    }
+  }
+
+  private static func name(_ key: TimingKey) -> SettingName { SettingName(key) }
+
   private static func name(_ key: ShardingKey) -> SettingName { SettingName(key) }
 
   private static func name(_ key: NewTableKey) -> SettingName { SettingName(key) }
@@ -89,6 +114,10 @@ package enum ShardingSettings {
 
 extension SettingName {
   package init(_ key: ShardingKey) {
+    self.init(key: key.fileName, environment: key.environmentName)
+  }
+
+  package init(_ key: TimingKey) {
     self.init(key: key.fileName, environment: key.environmentName)
   }
 

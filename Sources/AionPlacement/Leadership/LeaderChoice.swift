@@ -16,7 +16,30 @@ public enum LeaderChoice: Hashable, Sendable, CustomStringConvertible {
   }
 }
 
+/// The reported positions that a change of leaders rests on.
+struct LeaderEvidence: Hashable, Sendable {
+  /// The position of the new leader.
+  var position: ApplyPosition?
+  /// How the old leader has fallen back, if it is replaced for that.
+  var fall: String?
+
+  /// The state of an old leader that is failed over.
+  var failure: String { fall.map { "may have lost data (\($0))" } ?? "is down" }
+
+  var suffix: String {
+    position.map { "; no ready voter is beyond its position \($0.rawValue)" } ?? ""
+  }
+}
+
 extension NodeTable {
+  /// Whether this is a live follower that may become the leader. No process may run under the name
+  /// of an unregistered node, so such a node leads only if no registered voter is live.
+  func mayLead(_ replica: Replica, among replicas: ArraySlice<Replica>) -> Bool {
+    guard replica.role == .follower, isLive[replica.node] else { return false }
+    return isRegistered(replica.node)
+      || !replicas.contains { $0.isVoting && isRegistered($0.node) && isLive[$0.node] }
+  }
+
   /// The live voter that should lead. Draining and unregistered nodes come last. Of the others, the
   /// lease preference decides, then the lowest number of leaders.
   func bestLeader(among replicas: some Sequence<Replica>, leaders: [Int]) -> Int? {

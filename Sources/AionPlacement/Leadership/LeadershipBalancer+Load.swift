@@ -60,7 +60,7 @@ extension LeadershipBalancer {
         offers.takers.insert(taker)
         return false
       }
-      while !taker.left.isEmpty, leaderOf[Int(offers.choices[taker.left.lowerBound].shard)] < 0 {
+      while let next = taker.left.first, !mayMove(Int(offers.choices[next].shard), to: taker.node) {
         taker.left.removeFirst()
       }
       guard let next = taker.left.first else { continue }

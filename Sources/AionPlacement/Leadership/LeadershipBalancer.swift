@@ -1,7 +1,7 @@
 import AionModel
 
-/// Transfers leadership in three steps: from leaders that are down, to preferred nodes, and from
-/// nodes with many leaders to nodes with few.
+/// Transfers leadership in three steps: from leaders that are down or suspect, to preferred nodes,
+/// and from nodes with many leaders to nodes with few.
 struct LeadershipBalancer {
   let table: ReplicaTable
   let options: LeadershipBalanceOptions
@@ -25,7 +25,7 @@ struct LeadershipBalancer {
 
   mutating func balance() -> [LeadershipTransferPlan] {
     failOver()
-    if options.maxTransfers > 0 {
+    if options.maxTransfers > 0, !table.nodes.awaitsReports {
       moveToPreferred()
       moveToCold()
     }
@@ -42,21 +42,37 @@ struct LeadershipBalancer {
     leaders[node] += 1
     leaderOf[shard] = -1
     if isBalancing { balancing += 1 }
-    plans.append(
-      LeadershipTransferPlan(
-        shard: table.shards[shard].key, from: table.nodes.ids[from], to: table.nodes.ids[node],
-        expected: table.shards[shard].placements, reason: reason))
+    var plan = LeadershipTransferPlan(
+      shard: table.shards[shard].key, from: table.nodes.ids[from], to: table.nodes.ids[node],
+      expected: table.shards[shard].placements, reason: reason)
+    if isObserved { plan.evidence = table.positions(of: shard).evidence(for: node) }
+    plans.append(plan)
   }
 
-  /// Replaces leaders that are down, in all shards with a live quorum. There is no limit.
+  private var isObserved: Bool { !table.nodes.observed.nodes.isEmpty }
+
+  /// Whether this pass may hand the shard to the follower on this node.
+  func mayMove(_ shard: Int, to node: Int) -> Bool {
+    guard leaderOf[shard] >= 0 else { return false }
+    if !isObserved, table.nodes.isRegistered(node) { return true }
+    return table.positions(of: shard).volunteers.contains { $0.node == node }
+  }
+
+  /// Replaces leaders that are down or suspect, in all shards with a live quorum. There is no
+  /// limit.
   private mutating func failOver() {
     for shard in table.shards.indices {
       let tally = table.tally(shard)
       guard tally.isWellFormed, tally.hasLiveQuorum else { continue }
       leaderOf[shard] = Int32(tally.leader)
-      guard !tally.isLeaderLive,
-        let successor = table.nodes.bestLeader(among: table[shard], leaders: leaders)
-      else { continue }
+      guard !tally.isLeaderLive || table.nodes.isSuspect(tally.leader) else { continue }
+      let positions = table.positions(of: shard)
+      guard !tally.isLeaderLive || positions.isLeaderSuspect else { continue }
+      guard let successor = table.nodes.bestLeader(among: positions.successors, leaders: leaders)
+      else {
+        leaderOf[shard] = -1
+        continue
+      }
       let choice = table.nodes.leaderChoice(of: successor, leaders: leaders[successor])
       transfer(shard, to: successor, .leaderDown(choice), isBalancing: false)
     }
@@ -68,7 +84,9 @@ struct LeadershipBalancer {
     for shard in table.shards.indices where leaderOf[shard] >= 0 {
       if isFull { return }
       let leader = Int(leaderOf[shard])
-      guard let better = table.nodes.bestLeader(among: table[shard], leaders: leaders),
+      guard table[shard].contains(where: { $0.isVoting && ranks[$0.node] < ranks[leader] }),
+        let better = table.nodes.bestLeader(
+          among: table.positions(of: shard).volunteers, leaders: leaders),
         let reason = preference(for: better, over: leader)
       else { continue }
       transfer(shard, to: better, reason, isBalancing: true)

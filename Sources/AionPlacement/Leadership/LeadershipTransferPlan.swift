@@ -9,6 +9,7 @@ public struct LeadershipTransferPlan: Hashable, Sendable, CustomStringConvertibl
   /// The shard's replicas when the plan was made.
   public let expected: [ShardPlacement]
   public let reason: LeadershipTransferReason
+  var evidence: LeaderEvidence?
 
   public init(
     shard: ShardKey, from: NodeID, to: NodeID, expected: [ShardPlacement],
@@ -34,11 +35,18 @@ public struct LeadershipTransferPlan: Hashable, Sendable, CustomStringConvertibl
     }
   }
 
-  public var description: String { "\(shard): \(from) hands over to \(to): \(reason)" }
+  public var description: String {
+    var why = reason.description
+    if case .leaderDown(let choice) = reason, let evidence {
+      why = "the leader \(evidence.failure); the new one \(choice)"
+    }
+    return "\(shard): \(from) hands over to \(to): \(why)\(evidence?.suffix ?? "")"
+  }
 }
 
 /// Why the leadership of a shard is transferred.
 public enum LeadershipTransferReason: Hashable, Sendable, CustomStringConvertible {
+  /// The leader's node is down, or the leader may have lost data.
   case leaderDown(LeaderChoice)
   case leaderDraining(LeaderChoice)
   /// The new leader satisfies a more important lease preference than the old one.

@@ -6,17 +6,24 @@ public import AionModel
 /// A shard without a live quorum keeps its leader. Only a live voter becomes leader. A transfer for
 /// load never violates a lease preference.
 ///
-/// - Parameter load: The load of each node by all shards of the cluster; nil if `shards` has all of
-///   them.
+/// If followers report positions, a failover takes the voter that is furthest, and a leader that
+/// has fallen back is failed over. Other transfers go only to a voter that is as far as every other
+/// one, on a node that has settled.
+///
+/// - Parameters:
+///   - load: The load of each node by all shards of the cluster; nil if `shards` has all of them.
+///   - observed: The positions and ages of the nodes.
 /// - Returns: All failovers, then at most `maxTransfers` other transfers; at most one plan for each
 ///   shard. The order of the input does not matter.
 public func planLeadershipBalance(
   of shards: [ShardDescriptor], on nodes: [NodeDescriptor],
   load: [NodeID: ReplicaCounts]? = nil, policy: ReplicaPlacementPolicy = ReplicaPlacementPolicy(),
-  options: LeadershipBalanceOptions = LeadershipBalanceOptions()
+  options: LeadershipBalanceOptions = LeadershipBalanceOptions(),
+  observed: ClusterObservations = ClusterObservations()
 ) -> [LeadershipTransferPlan] {
   var balancer = LeadershipBalancer(
-    ReplicaTable(shards, on: nodes, policy: policy, load: load), options: options)
+    ReplicaTable(shards, on: nodes, policy: policy, load: load, observed: observed),
+    options: options)
   return balancer.balance()
 }
 

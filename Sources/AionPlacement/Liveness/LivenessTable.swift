@@ -1,3 +1,4 @@
+public import AionCatalog
 public import AionModel
 
 /// The last contact with each node that has an agent, and its progress, as the leader of a control
@@ -16,12 +17,13 @@ public struct LivenessTable: Sendable {
     var lastContact: Instant
     /// Whether the node was silent for too long, and the log has not yet recorded that it is down.
     var isExpiring = false
-    var reports = ReportPair()
 
     var deadline: Instant { lastContact + registration.timeToLive.duration }
   }
 
   private var entries: [NodeID: Entry] = [:]
+  /// Of all nodes in the catalog that have reported, watched or not.
+  var reports: [NodeID: NodeReports] = [:]
   private var lastLook: Instant
   private let longestLook: Duration
 
@@ -52,8 +54,11 @@ public struct LivenessTable: Sendable {
     entries[node].map { max(.zero, now - $0.lastContact) }
   }
 
-  /// The last two reports of a node; nil when it is not watched.
-  func reports(of node: NodeID) -> ReportPair? { entries[node]?.reports }
+  /// The reports of a node that is watched, if the newest is from its present registration.
+  func currentReports(of node: NodeID) -> NodeReports? {
+    guard let entry = entries[node], let reports = reports[node] else { return nil }
+    return reports.newest?.registration == entry.registration ? reports : nil
+  }
 }
 
 // MARK: - Looking
@@ -78,6 +83,8 @@ extension LivenessTable {
         ? known : Entry(registration: registration, lastContact: now)
     }
     entries = watched
+    let known = Set(nodes.lazy.map(\.id))
+    for node in reports.keys.filter({ !known.contains($0) }) { reports[node] = nil }
   }
 
   /// The nodes that were silent for longer than their time to live, by ascending id. They are
@@ -151,19 +158,33 @@ extension LivenessTable {
 
   /// Notes a heartbeat.
   ///
-  /// - Parameter received: When the heartbeat arrived.
+  /// - Parameters:
+  ///   - received: When the heartbeat arrived.
+  ///   - state: The catalog at that time. Without it, a report also counts for learners that were
+  ///     placed later, and a node that has fallen back is suspect until it is as far as before.
   /// - Returns: Whether the node's time to live begins anew at that time; false if the node is
   ///   expiring.
   public mutating func heard(
-    _ heartbeat: Heartbeat, as registration: NodeRegistration, received: Instant
+    _ heartbeat: Heartbeat, as registration: NodeRegistration, received: Instant,
+    in state: ClusterSnapshot? = nil
   ) -> Bool {
+    let node = heartbeat.node
+    guard extend(node, as: registration, received: received) else { return false }
+    _ = reports[node, default: NodeReports()]
+      .add(heartbeat, as: registration, at: received, in: state)
+    if let state { _ = review(node, in: state) }
+    return true
+  }
+
+  /// As `heard`, without the progress.
+  mutating func extend(_ node: NodeID, as registration: NodeRegistration, received: Instant) -> Bool
+  {
     var entry =
-      entries[heartbeat.node].flatMap { $0.registration.epoch < registration.epoch ? nil : $0 }
+      entries[node].flatMap { $0.registration.epoch < registration.epoch ? nil : $0 }
       ?? Entry(registration: registration, lastContact: received)
     guard entry.registration == registration, !entry.isExpiring else { return false }
     entry.lastContact = max(entry.lastContact, received)
-    entry.reports.add(heartbeat.progress, at: received)
-    entries[heartbeat.node] = entry
+    entries[node] = entry
     return true
   }
 }

@@ -1,8 +1,16 @@
 import AionModel
 
+/// The outcome of a plan.
+protocol PlanStatus: Sendable, CustomStringConvertible {
+  var isApplied: Bool { get }
+}
+
+extension ReplicaRepairStatus: PlanStatus {}
+extension LeadershipTransferStatus: PlanStatus {}
+
 /// A plan that replaces the placements of one shard.
 protocol PlacementPlan: Sendable, CustomStringConvertible {
-  associatedtype Status: Sendable
+  associatedtype Status: PlanStatus
 
   var shard: ShardKey { get }
   var expected: [ShardPlacement] { get }
@@ -23,7 +31,9 @@ protocol PlacementPlan: Sendable, CustomStringConvertible {
 
 extension ReplicaRepairPlan: PlacementPlan {
   typealias Status = ReplicaRepairStatus
+}
 
+extension PlacementPlan where Status == ReplicaRepairStatus {
   static func applied(_ epoch: PlacementEpoch) -> Status { .applied(epoch) }
   static var lostQuorum: Status { .skippedLostQuorum }
   static var unfitNode: Status { .skippedUnfitNode }

@@ -36,7 +36,11 @@ struct PlanApplier<Plane: ControlPlane> {
 
   init(plane: Plane) { self.plane = plane }
 
-  func apply<Plan: PlacementPlan>(_ plans: [Plan]) async throws(ClusterError) -> [Plan.Status] {
+  /// - Parameter progress: Called with each batch of plans and their statuses.
+  func apply<Plan: PlacementPlan>(
+    _ plans: [Plan],
+    progress: ([Plan], [Plan.Status]) async throws(ClusterError) -> Void = { _, _ in }
+  ) async throws(ClusterError) -> [Plan.Status] {
     var statuses: [Plan.Status] = []
     for start in stride(from: 0, to: plans.count, by: batchLimit) {
       let batch = Array(plans[start..<min(start + batchLimit, plans.count)])
@@ -45,6 +49,7 @@ struct PlanApplier<Plane: ControlPlane> {
       } else {
         statuses += try await applySingly(batch)
       }
+      try await progress(batch, Array(statuses[start...]))
     }
     return statuses
   }

@@ -16,14 +16,20 @@ public struct ReplicationMaintainer<Plane: ControlPlane>: Sendable {
 
   /// Runs one pass over a database, whether or not sharding is enabled.
   ///
+  /// - Parameter observed: The positions and ages of the nodes. The configuration's `replaceAfter`
+  ///   and `settlingTime` apply only to these nodes.
   /// - Throws: As `maintainReplication`.
   @discardableResult
   public func maintain(
-    _ database: DatabaseID, caughtUpLearners: Set<ReplicaCatchupKey> = []
+    _ database: DatabaseID, caughtUpLearners: Set<ReplicaCatchupKey> = [],
+    observed: [NodeID: NodeObservation] = [:]
   ) async throws(ClusterError) -> ReplicationMaintenanceOutcome {
     try await maintainReplication(
       of: database, on: plane, caughtUpLearners: caughtUpLearners,
-      policy: configuration.policy, options: configuration.maintenance)
+      policy: configuration.policy, options: configuration.maintenance,
+      observed: ClusterObservations(
+        nodes: observed, replaceAfter: configuration.replaceAfter,
+        settlingTime: configuration.settlingTime))
   }
 
   /// Runs one pass in which the learners on these nodes count as caught up. Unknown nodes and nodes

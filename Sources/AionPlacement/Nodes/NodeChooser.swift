@@ -59,10 +59,6 @@ struct NodeChooser {
 
   mutating func withdraw(_ node: Int) { write(Self.absent, at: leaves[node]) }
 
-  func isOffered(_ node: Int) -> Bool {
-    leaves[node] >= 0 && branches[Int(leaves[node])].least != Self.absent
-  }
-
   /// The lowest load of the available nodes; nil if there is none.
   var leastLoad: Int? {
     guard let root = branches.last, root.least != Self.absent else { return nil }

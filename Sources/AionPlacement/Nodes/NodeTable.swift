@@ -9,6 +9,10 @@ struct NodeTable {
   private(set) var ids: [NodeID] = []
   /// An unregistered node is assumed to be live.
   private(set) var isLive: [Bool] = []
+  /// Whether the node is down, and has been for so long that its replicas are to be replaced.
+  private(set) var isLost: [Bool] = []
+  /// Whether the node is silent together with so many others that nothing is staged for it.
+  private(set) var isWithheld: [Bool] = []
   private(set) var isDraining: [Bool] = []
   private(set) var satisfiesRequired: [Bool] = []
   /// Whether all replicas must leave the node: it is being drained, or it is registered and lacks a
@@ -21,19 +25,33 @@ struct NodeTable {
   /// The nodes with lower numbers are registered.
   private(set) var registeredCount = 0
   let policy: ReplicaPlacementPolicy
+  let observed: ClusterObservations
+  let awaitsReports: Bool
+  /// Of the registered nodes; empty if nothing is observed.
+  private var observations: [NodeObservation?] = []
   private var numbers: [NodeID: Int] = [:]
 
-  init(_ nodes: [NodeDescriptor], policy: ReplicaPlacementPolicy) {
+  init(
+    _ nodes: [NodeDescriptor], policy: ReplicaPlacementPolicy,
+    observed: ClusterObservations = ClusterObservations()
+  ) {
     self.policy = policy
+    self.observed = observed
+    awaitsReports = observed.awaitsReports
     spread = SpreadTable(attributes: policy.spreadAttributes)
     // If a node is in the input twice, the less fit descriptor counts.
     let sorted = nodes.sorted { $0.id != $1.id ? $0.id < $1.id : $0.fitness < $1.fitness }
+    let withholds = observed.followsOutage || nodes.areManySilent
     numbers.reserveCapacity(sorted.count)
     for node in sorted where ids.last != node.id {
       append(node.id, isLive: node.isLive, isDraining: node.isDraining)
+      guard node.isSilent, let age = observed.nodes[node.id]?.age else { continue }
+      isLost[count - 1] = age >= observed.replaceAfter
+      isWithheld[count - 1] = withholds
     }
     registeredCount = ids.count
     isVacating = ids.indices.map { isDraining[$0] || !satisfiesRequired[$0] }
+    if !observed.nodes.isEmpty { observations = ids.map { observed.nodes[$0] } }
   }
 
   var count: Int { ids.count }
@@ -53,8 +71,18 @@ struct NodeTable {
   func isMisplaced(_ node: Int) -> Bool { isRegistered(node) && !satisfiesRequired[node] }
 
   /// Whether a new voter, or a learner that is to become one, may be placed on the node.
-  func isCandidate(_ node: Int) -> Bool {
-    isRegistered(node) && isLive[node] && satisfiesRequired[node] && !isDraining[node]
+  func isCandidate(_ node: Int) -> Bool { isLive[node] && isFit(node) }
+
+  /// Whether the node is a candidate whenever it is live.
+  func isFit(_ node: Int) -> Bool { isRegistered(node) && !isVacating[node] }
+
+  func observation(of node: Int) -> NodeObservation? {
+    node < observations.count ? observations[node] : nil
+  }
+
+  /// Whether the node has fallen back in any log.
+  func isSuspect(_ node: Int) -> Bool {
+    node < observations.count && observations[node]?.fallenFrom.isEmpty == false
   }
 
   /// The first required attribute that the node lacks.
@@ -66,6 +94,8 @@ struct NodeTable {
     numbers[id] = ids.count
     ids.append(id)
     isLive.append(live)
+    isLost.append(!live)
+    isWithheld.append(false)
     isDraining.append(draining)
     satisfiesRequired.append(policy.hasRequiredAttributes(id))
     leaseRank.append(

@@ -29,11 +29,11 @@ struct PromotionPlanner {
     edit.setRole(.follower, of: learner)
     let node = pass.nodes.ids[learner]
     if let voter = pass.node(of: cause), pass.canReplace(voter, in: shard) {
-      edit.remove(voter)
-      pass.emit(shard, edit, .promoteLearnerInPlace(node, because: cause))
-    } else {
-      pass.emit(shard, edit, .promoteLearner(node, because: cause))
+      var replaced = edit
+      replaced.remove(voter)
+      if pass.emit(shard, replaced, .promoteLearnerInPlace(node, because: cause)) { return }
     }
+    pass.emit(shard, edit, .promoteLearner(node, because: cause))
   }
 }
 
@@ -42,12 +42,9 @@ extension ReplicaPass {
   /// the least loaded node.
   mutating func bestCaughtUpLearner(of shard: Int, _ caughtUp: Set<ReplicaCatchupKey>) -> Int? {
     var best: (conflicts: NodeChooser.Conflicts, load: UInt64, node: Int)?
-    let key = table.shards[shard].key
     for replica in table[shard] where isPromotable(replica) {
       let node = replica.node
-      guard caughtUp.contains(ReplicaCatchupKey(shard: key, node: nodes.ids[node])) else {
-        continue
-      }
+      guard caughtUp.contains(key(of: node, in: shard)) else { continue }
       let conflicts = conflicts(of: node, in: shard, apartFrom: .stayingVoters)
       let load = NodeChooser.key(of: node, load: load.replicas[node])
       if let best, (best.conflicts, best.load, best.node) <= (conflicts, load, node) { continue }

@@ -5,19 +5,23 @@ public import AionModel
 /// attributes.
 ///
 /// A missing voter comes first. Otherwise the learner replaces the voter that is down or draining.
-/// If the remaining voters would be no quorum without that voter, it stays for one more pass.
+/// If the remaining voters would be no quorum without that voter, or none of them can take over its
+/// leadership yet, it stays until a later pass.
 ///
-/// - Parameter load: The load of each node by all shards of the cluster; nil if `shards` has all of
-///   them.
+/// - Parameters:
+///   - load: The load of each node by all shards of the cluster; nil if `shards` has all of them.
+///   - observed: The positions and ages of the nodes.
 /// - Returns: At most `maxRepairs` plans, at most one for each shard, in the order of the shards'
 ///   keys.
 public func planLearnerPromotions(
   of shards: [ShardDescriptor], on nodes: [NodeDescriptor], caughtUp: Set<ReplicaCatchupKey>,
   load: [NodeID: ReplicaCounts]? = nil, policy: ReplicaPlacementPolicy = ReplicaPlacementPolicy(),
-  options: ReplicaRepairOptions = ReplicaRepairOptions()
+  options: ReplicaRepairOptions = ReplicaRepairOptions(),
+  observed: ClusterObservations = ClusterObservations()
 ) -> [ReplicaRepairPlan] {
   guard !caughtUp.isEmpty else { return [] }
-  let pass = ReplicaPass(shards, on: nodes, policy: policy, load: load, options: options)
+  let pass = ReplicaPass(
+    shards, on: nodes, policy: policy, load: load, options: options, observed: observed)
   var planner = PromotionPlanner(pass, caughtUp: caughtUp)
   return planner.plans()
 }

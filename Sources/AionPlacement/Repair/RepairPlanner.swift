@@ -42,7 +42,9 @@ struct RepairPlanner {
     {
       return
     }
-    let causes = pass.causes(of: shard, tally)
+    let causes = pass.causes(of: shard, tally).filter { cause in
+      pass.node(of: cause).map { !pass.nodes.isWithheld[$0] } ?? true
+    }
     switch pass.options.repairMode {
     case .directVoter: if let cause = causes.first, addVoter(shard, because: cause) { return }
     case .learnerFirst: if stageLearner(shard, tally, causes) { return }
@@ -78,17 +80,16 @@ struct RepairPlanner {
   private mutating func stageLearner(
     _ shard: Int, _ tally: ShardTally, _ causes: [RepairCause]
   ) -> Bool {
-    let staged = pass.table[shard].count { pass.isPromotable($0) }
-    guard staged < causes.count else { return false }
+    let staged = pass.table[shard].count { pass.isPending($0, in: shard) }
+    guard staged < causes.count, pass.options.maxLearnersPerShard > 0 else { return false }
     var edit = ShardEdit(pass.table[shard])
-    var dropped: Int?
-    if tally.learners >= pass.options.maxLearnersPerShard {
-      guard let useless = uselessLearner(of: shard), pass.options.maxLearnersPerShard > 0 else {
-        return false
-      }
-      edit.remove(useless)
-      dropped = useless
+    var dropped = pass.table[shard].first { !$0.isVoting && pass.isOverdue($0.node, in: shard) }?
+      .node
+    if dropped == nil, tally.learners >= pass.options.maxLearnersPerShard {
+      dropped = uselessLearner(of: shard)
+      guard dropped != nil else { return false }
     }
+    if let dropped { edit.remove(dropped) }
     guard edit.replicas.count < PlacementLimits.placementsPerShard,
       let choice = choose(for: shard)
     else { return false }
@@ -100,17 +101,20 @@ struct RepairPlanner {
       ))
   }
 
-  /// A learner that can never be promoted. Its node is down, else draining, else unregistered or
+  /// A learner that can never be promoted. Its node is lost, else draining, else unregistered or
   /// without a required attribute.
   private func uselessLearner(of shard: Int) -> Int? {
-    let useless = pass.table[shard].filter { !$0.isVoting && !pass.isPromotable($0) }
+    let useless = pass.table[shard].filter { !$0.isVoting && !pass.isPending($0, in: shard) }
     return
       (useless.first { !pass.nodes.isLive[$0.node] }
       ?? useless.first { pass.nodes.isDraining[$0.node] } ?? useless.first)?.node
   }
 
   private mutating func moveLeavingLearner(_ shard: Int) {
-    let learners = pass.table[shard].filter { !$0.isVoting && pass.nodes.isVacating[$0.node] }
+    // A learner that maintenance has staged is removed instead.
+    let learners = pass.table[shard].filter {
+      !$0.isVoting && pass.nodes.isVacating[$0.node] && !pass.isStaged($0.node, in: shard)
+    }
     guard isAnyNodeVacating, let learner = learners.first?.node, let choice = choose(for: shard)
     else {
       return

@@ -25,14 +25,7 @@ extension ReplicaPass {
   }
 
   /// The number of the node that the cause names.
-  func node(of cause: RepairCause) -> Int? {
-    switch cause {
-    case .missingVoter: nil
-    case .downVoter(let node), .drainingVoter(let node), .drainingLearner(let node),
-      .unevenLoad(let node, _), .narrowSpread(let node):
-      nodes.number(of: node)
-    }
-  }
+  func node(of cause: RepairCause) -> Int? { cause.node.flatMap { nodes.number(of: $0) } }
 
   /// The required attribute that the cause's node lacks; nil if replicas leave it because of a
   /// drain.

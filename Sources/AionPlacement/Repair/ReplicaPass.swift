@@ -4,17 +4,22 @@ import AionModel
 /// far, and the nodes that can take another replica.
 struct ReplicaPass {
   let table: ReplicaTable
-  let options: ReplicaRepairOptions
+  var options: ReplicaRepairOptions
+  var goals: BalanceGoals = []
   let factor: Int
   private(set) var load: NodeLoad
   private(set) var chooser: NodeChooser
   private(set) var plans: [ReplicaRepairPlan] = []
+  /// By node: the learners that do not count against its limit.
+  private let idle: [Int]
 
   init(
     _ shards: [ShardDescriptor], on nodes: [NodeDescriptor], policy: ReplicaPlacementPolicy,
-    load totals: [NodeID: ReplicaCounts]?, options: ReplicaRepairOptions
+    load totals: [NodeID: ReplicaCounts]?, options: ReplicaRepairOptions,
+    observed: ClusterObservations
   ) {
-    table = ReplicaTable(shards, on: nodes, policy: policy, load: totals)
+    table = ReplicaTable(shards, on: nodes, policy: policy, load: totals, observed: observed)
+    idle = table.nodes.ids.map { observed.learners.idle[$0] ?? 0 }
     self.options = options
     factor = options.factor(under: policy)
     load = table.load
@@ -35,41 +40,57 @@ struct ReplicaPass {
     case stayingVotersAndLearnersToBePromoted
   }
 
-  func counts(_ replica: Replica, as neighbours: Neighbours) -> Bool {
+  private func counts(_ replica: Replica, of shard: Int, as neighbours: Neighbours) -> Bool {
     switch neighbours {
     case .voters: replica.isVoting
     case .stayingVoters: replica.isVoting && stays(replica)
     case .stayingVotersAndLearnersToBePromoted:
-      replica.isVoting ? stays(replica) : isPromotable(replica)
+      replica.isVoting ? stays(replica) : isPending(replica, in: shard)
     }
   }
 
   /// Whether the voter is to stay on its node.
   func stays(_ replica: Replica) -> Bool {
-    !(options.replaceDownVoters && !nodes.isLive[replica.node]) && !nodes.isVacating[replica.node]
+    !(options.replaceDownVoters && nodes.isLost[replica.node]) && !nodes.isVacating[replica.node]
   }
 
-  /// Whether this is a learner that can be promoted once it is caught up.
-  func isPromotable(_ replica: Replica) -> Bool {
-    !replica.isVoting && nodes.isCandidate(replica.node)
-  }
-
-  /// The best node without a replica of the shard.
+  /// The best node without a replica of the shard; nil also if the move must wait, because that
+  /// node has too many learners. Nodes on which a learner of the shard has failed come last.
   ///
-  /// - Parameter moving: A node whose replica is to go and so does not count.
+  /// - Parameters:
+  ///   - moving: A node whose replica is to go and so does not count.
+  ///   - bound: Only a node with fewer conflicts is chosen.
   mutating func choose(
-    for shard: Int, apartFrom neighbours: Neighbours, moving: Int? = nil
+    for shard: Int, apartFrom neighbours: Neighbours, moving: Int? = nil,
+    conflictsBelow bound: NodeChooser.Conflicts = .max
   ) -> NodeChooser.Choice? {
     for replica in table[shard] {
       chooser.withdraw(replica.node)
-      if replica.node != moving, counts(replica, as: neighbours) { chooser.occupy(replica.node) }
+      if replica.node != moving, counts(replica, of: shard, as: neighbours) {
+        chooser.occupy(replica.node)
+      }
     }
-    let choice = chooser.choose()
+    var choice = chooser.choose()
+    if choice != nil, let untried = chooseUntried(for: shard), untried.conflicts < bound {
+      choice = untried
+    }
     for replica in table[shard] {
       offer(replica.node)
-      if replica.node != moving, counts(replica, as: neighbours) { chooser.vacate(replica.node) }
+      if replica.node != moving, counts(replica, of: shard, as: neighbours) {
+        chooser.vacate(replica.node)
+      }
     }
-    return choice
+    return choice.flatMap { $0.conflicts < bound && !isFullOfLearners($0.node) ? $0 : nil }
+  }
+
+  /// nil if no learner of the shard has failed, or no other node is left.
+  private mutating func chooseUntried(for shard: Int) -> NodeChooser.Choice? {
+    let failures = nodes.observed.learners.failed
+    guard !failures.isEmpty, let failed = failures[table.shards[shard].key] else { return nil }
+    let tried = failed.compactMap { nodes.number(of: $0) }
+    for node in tried { chooser.withdraw(node) }
+    defer { for node in tried { offer(node) } }
+    return chooser.choose()
   }
 
   func describe(_ choice: NodeChooser.Choice) -> NodeChoice {
@@ -85,7 +106,7 @@ struct ReplicaPass {
     of node: Int, in shard: Int, apartFrom neighbours: Neighbours, moving: Int? = nil
   ) -> NodeChooser.Conflicts {
     func isCounted(_ replica: Replica) -> Bool {
-      replica.node != node && replica.node != moving && counts(replica, as: neighbours)
+      replica.node != node && replica.node != moving && counts(replica, of: shard, as: neighbours)
     }
     for replica in table[shard] where isCounted(replica) { chooser.occupy(replica.node) }
     let conflicts = chooser.conflicts(of: node)
@@ -93,27 +114,36 @@ struct ReplicaPass {
     return conflicts
   }
 
-  /// Adds a plan. If the leader is down or leaves, the plan includes a new one.
+  /// Adds a plan. If the leader is down, is suspect or leaves, the plan includes a new one.
   ///
-  /// - Returns: false if the shard would have no live quorum, or no voter that can lead. There is
-  ///   no plan then.
+  /// - Returns: false if the shard would have no live quorum, no voter that can lead, or lose a
+  ///   replica that it cannot do without. There is no plan then.
   @discardableResult
   mutating func emit(_ shard: Int, _ edit: ShardEdit, _ reason: ReplicaRepairReason) -> Bool {
     var edit = edit
     let before = table.tally(shard)
+    var isFailover = !before.isLeaderLive
+    if !nodes.observed.nodes.isEmpty {
+      let positions = table.positions(of: shard)
+      guard positions.allows(edit) else { return false }
+      isFailover = isFailover || positions.isLeaderSuspect
+    }
     var handover: LeaderHandover?
-    if edit.leader != before.leader || !before.isLeaderLive {
-      guard let moved = handOver(&edit, from: before.leader, of: shard) else { return false }
-      handover = moved
+    if edit.leader != before.leader || isFailover {
+      handover = handOver(&edit, from: before.leader, of: shard, isFailover: isFailover)
+      guard handover != nil else { return false }
     }
     guard edit.hasLiveQuorum(in: nodes) else { return false }
     settle(from: table[shard], to: edit.replicas)
     let descriptor = table.shards[shard]
-    plans.append(
-      ReplicaRepairPlan(
-        shard: descriptor.key, expected: descriptor.placements,
-        placements: edit.placements(of: descriptor.key, in: nodes), reason: reason,
-        handover: handover, missingAttribute: missingAttribute(reason.cause)))
+    var plan = ReplicaRepairPlan(
+      shard: descriptor.key, expected: descriptor.placements,
+      placements: edit.placements(of: descriptor.key, in: nodes), reason: reason,
+      handover: handover, missingAttribute: missingAttribute(reason.cause))
+    if case .stageLearner(_, _, let dropped?) = reason, let node = nodes.number(of: dropped) {
+      plan.givesUpLearner = isOverdue(node, in: shard)
+    }
+    plans.append(plan)
     return true
   }
 
@@ -125,22 +155,21 @@ struct ReplicaPass {
   }
 
   private func handOver(
-    _ edit: inout ShardEdit, from leader: Int, of shard: Int
+    _ edit: inout ShardEdit, from leader: Int, of shard: Int, isFailover: Bool
   ) -> LeaderHandover? {
-    let isLive = nodes.isLive[leader]
     // Only voters of before can lead: a new one may lack committed data of the shard.
-    let successors = table[shard].filter { replica in
-      replica.isVoting && replica.node != leader
-        && edit.replicas.contains { $0.node == replica.node && $0.isVoting }
-    }
+    let positions = table.positions(of: shard)
+    let successors = (isFailover ? positions.successors : positions.volunteers)
+      .filter { edit.role(of: $0.node) == .follower }
     guard let successor = nodes.bestLeader(among: successors, leaders: load.leaders) else {
       return nil
     }
     edit.makeLeader(successor)
     return LeaderHandover(
       from: nodes.ids[leader], to: nodes.ids[successor],
-      cause: isLive ? .leaderLeaves : .leaderDown,
-      choice: nodes.leaderChoice(of: successor, leaders: load.leaders[successor]))
+      cause: isFailover ? .leaderDown : .leaderLeaves,
+      choice: nodes.leaderChoice(of: successor, leaders: load.leaders[successor]),
+      evidence: positions.evidence(for: successor))
   }
 
   private mutating func settle(from old: ArraySlice<Replica>, to new: [Replica]) {
@@ -150,13 +179,14 @@ struct ReplicaPass {
     for replica in new { offer(replica.node) }
   }
 
+  private func isFullOfLearners(_ node: Int) -> Bool {
+    options.repairMode == .learnerFirst
+      && load.learners[node] - idle[node] >= options.maxLearnersPerNode
+  }
+
+  /// A node that is full of learners stays a candidate, behind all others of the same spread. So
+  /// the limit never sends a replica to a node that is closer to the other voters.
   private mutating func offer(_ node: Int) {
-    let isFullOfLearners =
-      options.repairMode == .learnerFirst && load.learners[node] >= options.maxLearnersPerNode
-    if isFullOfLearners {
-      chooser.withdraw(node)
-    } else {
-      chooser.offer(node, load: load.replicas[node])
-    }
+    chooser.offer(node, load: load.replicas[node] + (isFullOfLearners(node) ? 1 << 30 : 0))
   }
 }

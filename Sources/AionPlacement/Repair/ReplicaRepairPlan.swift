@@ -14,6 +14,8 @@ public struct ReplicaRepairPlan: Hashable, Sendable, CustomStringConvertible {
   /// The required attribute that the node of the reason's cause lacks; nil if its replica goes for
   /// another reason, such as a drain.
   public let missingAttribute: NodeAttributeConstraint?
+  /// Whether the learner that the plan drops goes because it has made no progress.
+  var givesUpLearner = false
 
   public init(
     shard: ShardKey, expected: [ShardPlacement], placements: [ShardPlacement],
@@ -38,7 +40,8 @@ public struct ReplicaRepairPlan: Hashable, Sendable, CustomStringConvertible {
   }
 
   public var description: String {
-    "\(shard): \(reason.text(missingAttribute))" + (handover.map { "; \($0)" } ?? "")
+    "\(shard): \(reason.text(missingAttribute))" + (givesUpLearner ? ", it made no progress" : "")
+      + (handover.map { "; \($0)" } ?? "")
   }
 }
 
@@ -102,6 +105,16 @@ public enum RepairCause: Hashable, Sendable, CustomStringConvertible {
   /// The node is closer to the other voters than another node would be.
   case narrowSpread(NodeID)
 
+  /// The node whose replica is to go.
+  var node: NodeID? {
+    switch self {
+    case .missingVoter: nil
+    case .downVoter(let node), .drainingVoter(let node), .drainingLearner(let node),
+      .unevenLoad(let node, _), .narrowSpread(let node):
+      node
+    }
+  }
+
   public var description: String {
     switch self {
     case .missingVoter(let has, let asked): "\(has) of \(asked) voters"
@@ -129,6 +142,7 @@ public enum RepairCause: Hashable, Sendable, CustomStringConvertible {
 public struct LeaderHandover: Hashable, Sendable, CustomStringConvertible {
   /// Why the leader does not stay.
   public enum Cause: Hashable, Sendable {
+    /// The leader's node is down, or the leader may have lost data.
     case leaderDown
     /// The change removes the leader's replica.
     case leaderLeaves
@@ -138,12 +152,15 @@ public struct LeaderHandover: Hashable, Sendable, CustomStringConvertible {
   public let to: NodeID
   public let cause: Cause
   public let choice: LeaderChoice
+  let evidence: LeaderEvidence?
 
   public var description: String {
-    switch cause {
-    case .leaderDown: "\(to) leads, \(from) is down (\(choice))"
-    case .leaderLeaves: "\(to) leads, \(from) leaves (\(choice))"
-    }
+    let state =
+      switch cause {
+      case .leaderDown: evidence?.failure ?? "is down"
+      case .leaderLeaves: "leaves"
+      }
+    return "\(to) leads, \(from) \(state) (\(choice)\(evidence?.suffix ?? ""))"
   }
 }
 

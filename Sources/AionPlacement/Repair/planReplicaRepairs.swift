@@ -5,22 +5,26 @@ public import AionModel
 ///
 /// Shards without a live quorum do not change, and no plan removes a quorum. New replicas go to
 /// live registered nodes with the required attributes: as far apart as the spread attributes allow,
-/// then to the least loaded node. If the leader is down or leaves, the same plan makes a live voter
+/// then to the least loaded node. If all nodes that are furthest apart have `maxLearnersPerNode`
+/// learners, the repair waits. If the leader is down or leaves, the same plan makes a live voter
 /// the leader. A learner is removed only if it can never be promoted and blocks a repair by
 /// `maxLearnersPerShard`: its node is down, draining, unregistered or without a required attribute.
 /// Learners on draining nodes move.
 ///
-/// - Parameter load: The load of each node by all shards of the cluster; nil if `shards` has all of
-///   them.
+/// - Parameters:
+///   - load: The load of each node by all shards of the cluster; nil if `shards` has all of them.
+///   - observed: The positions and ages of the nodes.
 /// - Returns: At most `maxRepairs` plans. The shards closest to losing their quorum come first. The
 ///   order of the input does not matter.
 public func planReplicaRepairs(
   of shards: [ShardDescriptor], on nodes: [NodeDescriptor],
   load: [NodeID: ReplicaCounts]? = nil, policy: ReplicaPlacementPolicy = ReplicaPlacementPolicy(),
-  options: ReplicaRepairOptions = ReplicaRepairOptions()
+  options: ReplicaRepairOptions = ReplicaRepairOptions(),
+  observed: ClusterObservations = ClusterObservations()
 ) -> [ReplicaRepairPlan] {
   var planner = RepairPlanner(
-    ReplicaPass(shards, on: nodes, policy: policy, load: load, options: options))
+    ReplicaPass(shards, on: nodes, policy: policy, load: load, options: options, observed: observed)
+  )
   return planner.plans()
 }
 

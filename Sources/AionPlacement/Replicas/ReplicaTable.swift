@@ -11,10 +11,11 @@ struct ReplicaTable {
 
   init(
     _ shards: [ShardDescriptor], on nodes: [NodeDescriptor], policy: ReplicaPlacementPolicy,
-    load totals: [NodeID: ReplicaCounts]? = nil
+    load totals: [NodeID: ReplicaCounts]? = nil,
+    observed: ClusterObservations = ClusterObservations()
   ) {
     self.shards = shards.areInKeyOrder ? shards : shards.sorted { $0.key < $1.key }
-    var table = NodeTable(nodes, policy: policy)
+    var table = NodeTable(nodes, policy: policy, observed: observed)
     ends.reserveCapacity(shards.count)
     replicas.reserveCapacity(shards.count * 3)
     for shard in self.shards {
@@ -34,6 +35,10 @@ struct ReplicaTable {
   @inline(__always)
   subscript(shard: Int) -> ArraySlice<Replica> {
     replicas[(shard == 0 ? 0 : Int(ends[shard - 1]))..<Int(ends[shard])]
+  }
+
+  func positions(of shard: Int) -> ShardPositions {
+    ShardPositions(shards[shard].key, self[shard], on: nodes)
   }
 
   func tally(_ shard: Int) -> ShardTally {

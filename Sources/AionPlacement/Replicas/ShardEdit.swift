@@ -10,6 +10,8 @@ struct ShardEdit {
 
   var leader: Int? { replicas.first { $0.isLeader }?.node }
 
+  func role(of node: Int) -> ReplicaRole? { replicas.first { $0.node == node }?.role }
+
   mutating func add(_ node: Int, as role: ReplicaRole) {
     replicas.append(Replica(node: node, role: role))
   }

@@ -28,6 +28,9 @@ package indirect enum DrainObstacle: Equatable, Sendable, CustomStringConvertibl
   /// Learners are promoted only after the agents of their node and of the leader's have reported
   /// that they are caught up. `node` is the first node that lacks one.
   case noAgent(shards: Int, on: NodeID)
+  /// The node leads these shards, and has no agent. With a PostgreSQL primary, maintenance moves no
+  /// such leader.
+  case leadsUnreported(shards: Int)
 
   /// Whether the engine or an operator may be moving the replicas.
   package var isManual: Bool { if case .maintenanceOff = self { true } else { false } }
@@ -35,8 +38,9 @@ package indirect enum DrainObstacle: Equatable, Sendable, CustomStringConvertibl
   package var description: String {
     switch self {
     case .maintenanceOff(let other):
-      "nothing moves its replicas automatically: sharding.enabled, sharding.auto_rebalance or "
-        + "maintenance.interval is off; turn it on, or run aionctl maintenance DATABASE --apply"
+      "nothing moves its replicas automatically: distributed.sharding.enabled, "
+        + "distributed.sharding.auto_rebalance or maintenance.interval is off; turn it on, or run "
+        + "aionctl maintenance DATABASE --apply"
         + (other.map { "; that alone will not do: \($0)" } ?? "")
     case .withoutQuorum(let shards):
       "\(shards) of its shards have no live quorum; bring back the nodes that are down"
@@ -44,7 +48,11 @@ package indirect enum DrainObstacle: Equatable, Sendable, CustomStringConvertibl
       "no other node can take \(shards) of its shards; add a live node, or stop draining one"
     case .noAgent(let shards, let node):
       "nothing reports whether the new replicas of \(shards) of its shards have caught up; start "
-        + "agents on the nodes that have none, such as \(node)"
+        + "agents on the nodes that have none, such as \(node), or say so yourself: aionctl "
+        + "maintenance DATABASE --apply --caught-up NODE"
+    case .leadsUnreported(let shards):
+      "it leads \(shards) of its shards; promote a standby of PostgreSQL, and say so with aionctl "
+        + "shards lead"
     }
   }
 }
@@ -76,10 +84,11 @@ extension ReplicationTotals {
   }
 
   private func obstacle(to node: NodeID, _ takers: ReplicaTakers) -> DrainObstacle? {
-    var (withoutQuorum, withoutNode, withoutAgent) = (0, 0, 0)
+    var (withoutQuorum, withoutNode, withoutAgent, led) = (0, 0, 0, 0)
     var nodeWithoutAgent: NodeID?
     forEachGroup(onDraining: node) { replicas, tally, count in
       guard tally.hasLiveQuorum else { return withoutQuorum += count }
+      if replicas.voters.first == node, takers.keepsLeader(on: node) { led += count }
       switch takers.prospect(of: replicas, leaving: node) {
       case .good: break
       case .noNode: withoutNode += count
@@ -90,6 +99,7 @@ extension ReplicationTotals {
     }
     if withoutQuorum > 0 { return .withoutQuorum(shards: withoutQuorum) }
     if withoutNode > 0 { return .noNodeLeft(shards: withoutNode) }
+    if led > 0 { return .leadsUnreported(shards: led) }
     return nodeWithoutAgent.map { .noAgent(shards: withoutAgent, on: $0) }
   }
 }
@@ -100,8 +110,9 @@ private struct ReplicaTakers {
   /// By ascending id, so that the answers do not depend on the order of a set.
   private let candidates: [NodeID]
   private let candidateSet: Set<NodeID>
-  /// Live nodes without an agent; empty if agents are not needed.
+  /// Live nodes without an agent.
   private let nodesWithoutAgent: Set<NodeID>
+  private let needsAgents: Bool
 
   enum Prospect {
     case good
@@ -115,12 +126,17 @@ private struct ReplicaTakers {
       node.isLive && !node.isDraining && policy.hasRequiredAttributes(node.id)
     }.map(\.id)
     candidateSet = Set(candidates)
-    let withoutAgent = nodes.filter { $0.isLive && $0.registration == nil }.map(\.id)
-    nodesWithoutAgent = needsAgents ? Set(withoutAgent) : []
+    nodesWithoutAgent = Set(nodes.filter { $0.isLive && $0.registration == nil }.map(\.id))
+    self.needsAgents = needsAgents
   }
 
   /// Whether a live node has an agent; true for all nodes if agents are not needed.
-  private func hasAgent(_ node: NodeID) -> Bool { !nodesWithoutAgent.contains(node) }
+  private func hasAgent(_ node: NodeID) -> Bool {
+    !needsAgents || !nodesWithoutAgent.contains(node)
+  }
+
+  /// Whether only an operator moves the leaderships of a live node.
+  func keepsLeader(on node: NodeID) -> Bool { !needsAgents && nodesWithoutAgent.contains(node) }
 
   /// Whether the replica on `node` can move away, given the other replicas of the shard.
   func prospect(of replicas: ReplicaNodes, leaving node: NodeID) -> Prospect {

@@ -14,9 +14,7 @@ package struct ReplicationTotals: Sendable {
 
   private let policy: ReplicaPlacementPolicy
   private var counted = ShardVersion()
-  private var downNodes: Set<NodeID> = []
-  /// Registered nodes that lack a required attribute.
-  private var unfitNodes: Set<NodeID> = []
+  private var judge: ShardJudge
   /// The number of shards for each set of nodes with their replicas. When a node goes down, each
   /// set is counted again, not each shard.
   private var shardsByNodes: [ReplicaNodes: Int] = [:]
@@ -31,36 +29,47 @@ package struct ReplicationTotals: Sendable {
     package fileprivate(set) var withoutAllVotersLive = 0
     package fileprivate(set) var withDownVoters = 0
     package fileprivate(set) var withMisplacedVoters = 0
+    package fileprivate(set) var withLeaderDown = 0
+    package fileprivate(set) var overReplicated = 0
+    package fileprivate(set) var badlySpread = 0
+    /// Shards that need a voter, which no node can take.
+    package fileprivate(set) var withoutNode = 0
 
     package init() {}
 
     fileprivate mutating func count(
-      _ tally: ShardTally, by change: Int, _ replicationFactor: Int
+      _ findings: ShardJudge.Findings, by change: Int, _ replicationFactor: Int
     ) {
+      let tally = findings.tally
       all += change
       if tally.hasLiveQuorum { withLiveQuorum += change }
       if tally.voters < replicationFactor { underReplicated += change }
       if tally.liveVoters < replicationFactor { withoutAllVotersLive += change }
       if tally.downVoters > 0 { withDownVoters += change }
       if tally.misplacedVoters > 0 { withMisplacedVoters += change }
+      if !tally.isLeaderLive { withLeaderDown += change }
+      if tally.voters > replicationFactor { overReplicated += change }
+      if findings.isBadlySpread { badlySpread += change }
+      if findings.lacksNode { withoutNode += change }
     }
   }
 
-  package init(policy: ReplicaPlacementPolicy) { self.policy = policy }
+  package init(policy: ReplicaPlacementPolicy) {
+    self.policy = policy
+    judge = ShardJudge(ShardJudge.Facts([], lost: []), policy: policy)
+  }
 
   /// Counts the changes since the last update.
-  package mutating func update(to snapshot: ClusterSnapshot) {
+  ///
+  /// - Parameter lost: The silent nodes whose replicas are to be replaced.
+  package mutating func update(to snapshot: ClusterSnapshot, lost: Set<NodeID> = []) {
     let nodes = snapshot.nodes()
-    let down = Set(nodes.lazy.filter { !$0.isLive }.map(\.id))
-    let unfit =
-      policy.requiredAttributes.isEmpty
-      ? [] : Set(nodes.map(\.id).filter { !policy.hasRequiredAttributes($0) })
-    if down != downNodes || unfit != unfitNodes {
-      downNodes = down
-      unfitNodes = unfit
+    let facts = ShardJudge.Facts(nodes, lost: lost)
+    if facts != judge.facts {
+      judge = ShardJudge(facts, policy: policy)
       shards = ShardTotals()
       for (replicas, count) in shardsByNodes {
-        shards.count(tally(of: replicas.voters), by: count, policy.replicationFactor)
+        shards.count(judge.findings(of: replicas), by: count, policy.replicationFactor)
       }
     }
     snapshot.forEachShardChanged(since: counted) { old, new in
@@ -83,7 +92,7 @@ package struct ReplicationTotals: Sendable {
 
   private mutating func count(_ shard: ShardDescriptor, by change: Int) {
     let replicas = ReplicaNodes(shard.placements)
-    shards.count(tally(of: replicas.voters), by: change, policy.replicationFactor)
+    shards.count(judge.findings(of: replicas), by: change, policy.replicationFactor)
     let count = shardsByNodes[replicas, default: 0] + change
     shardsByNodes[replicas] = count == 0 ? nil : count
     if !shardsByDrainingNode.isEmpty {
@@ -102,17 +111,10 @@ package struct ReplicationTotals: Sendable {
     onDraining node: NodeID,
     _ body: (_ replicas: ReplicaNodes, _ tally: ShardTally, _ count: Int) -> Void
   ) {
+    var judge = judge
     for (replicas, count) in shardsByDrainingNode[node] ?? [:] {
-      body(replicas, tally(of: replicas.voters), count)
+      body(replicas, judge.findings(of: replicas).tally, count)
     }
-  }
-
-  private func tally(of voters: [NodeID]) -> ShardTally {
-    var tally = ShardTally()
-    tally.voters = voters.count
-    tally.liveVoters = voters.count { !downNodes.contains($0) }
-    tally.misplacedVoters = unfitNodes.isEmpty ? 0 : voters.count { unfitNodes.contains($0) }
-    return tally
   }
 }
 

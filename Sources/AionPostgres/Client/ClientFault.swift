@@ -16,7 +16,6 @@ package enum ClientFault: Error, Hashable, Sendable, CustomStringConvertible {
     switch self {
     case .unreachable(let reason): reason
     case .silent(let time):
-      // Several hosts share the time.
       time < .seconds(1)
         ? "no answer within \(Int(time / .milliseconds(1))) ms"
         : "no answer within \(Int(time / .seconds(1))) s"

@@ -1,116 +1,74 @@
 import AionRPC
 
-/// Asks a PostgreSQL primary for its standbys, again and again, over one connection.
-///
-/// Nobody waits for a primary that failed to answer: it is asked again in the background, after a
-/// pause that is longer each time.
+/// Asks all hosts of a PostgreSQL cluster, and takes the report of the primary with the highest
+/// timeline. Each promotion begins a new timeline, so a former primary that is back has a lower
+/// one.
 package actor PrimaryReader {
-  private let target: PostgresTarget
-  private let timeLimit: Duration
-  private var client: PostgresClient?
-  private var backoff: Backoff
-  private var failure: (fault: ClientFault, until: ContinuousClock.Instant)?
-  private var replies = StandbyReplies()
-  private var reading: Task<Result<PrimaryReport, ClientFault>, Never>?
-  /// Whether a connection that is being made is still wanted.
-  private var isWanted = false
+  private let addresses: [Address]
+  private let hosts: [HostReader]
+  /// By host: its timeline, if it was a primary when it answered last.
+  private var timelines: [UInt32?]
 
-  /// - Parameter timeLimit: For connecting, for the login and for the answer each, of all hosts
-  ///   together.
+  /// - Parameter timeLimit: For connecting, for the login and for the answer each.
   package init(_ target: PostgresTarget, timeLimit: Duration = .seconds(3), seed: UInt64) {
-    self.target = target
-    self.timeLimit = timeLimit
-    backoff = Backoff(seed: seed, within: .seconds(1) ... .seconds(30))
+    addresses = target.addresses
+    hosts = addresses.map { HostReader(target, at: $0, timeLimit: timeLimit, seed: seed) }
+    timelines = addresses.map { _ in nil }
   }
 
-  /// - Parameter now: Decides whether a primary that failed is asked again.
-  /// - Throws: Why there is no report; the same as before until the primary has answered again.
+  private typealias Answer = HostReader.Answer
+
+  /// - Parameter now: Decides whether a host that failed is asked again.
+  /// - Throws: Why there is no report; the same as before until a host has answered again.
   package func read(
     at now: ContinuousClock.Instant = .now
   ) async throws(ClientFault) -> PrimaryReport {
-    let start = ContinuousClock.now
-    // What the primary is saying may be older than this question.
-    while failure == nil, let other = reading { _ = await other.value }
-    if let failure {
-      if reading == nil, now >= failure.until { ask(at: now, since: start) }
-      throw failure.fault
+    let answers = await withTaskGroup(of: (Int, Answer).self) { group in
+      for (place, host) in hosts.enumerated() {
+        group.addTask { (place, await host.read(at: now)) }
+      }
+      var answers: [(Int, Answer)] = []
+      for await answer in group { answers.append(answer) }
+      return answers.sorted { $0.0 < $1.0 }.map(\.1)
     }
-    return try await ask(at: now, since: start).value.get()
+    var primaries: [(address: Address, report: PrimaryReport)] = []
+    for (place, answer) in answers.enumerated() {
+      guard case .success(let report) = answer else { continue }
+      timelines[place] = report?.timeline
+      // Two addresses may lead to one server.
+      guard let report, !primaries.contains(where: { $0.report.started == report.started }) else {
+        continue
+      }
+      primaries.append((addresses[place], report))
+    }
+    guard var best = primaries.max(by: { $0.report.timeline < $1.report.timeline }) else {
+      throw fault(of: answers)
+    }
+    if let newer = timelines.firstIndex(where: { $0 ?? 0 > best.report.timeline }) {
+      throw .unfit(
+        "\(best.address) is a former primary, on timeline \(best.report.timeline); the primary "
+          + "\(addresses[newer]), on timeline \(timelines[newer] ?? 0), does not answer")
+    }
+    if primaries.count > 1 {
+      let all = primaries.map { "\($0.address) on timeline \($0.report.timeline)" }
+      best.report.conflict =
+        "\(primaries.count == 2 ? "two" : "\(primaries.count)") primaries take writes: "
+        + "\(all.joined(separator: ", ")); stop all but one, or make them standbys"
+    }
+    return best.report
   }
 
-  @discardableResult
-  private func ask(
-    at now: ContinuousClock.Instant, since start: ContinuousClock.Instant
-  ) -> Task<Result<PrimaryReport, ClientFault>, Never> {
-    isWanted = true
-    let own = Task {
-      let result = await self.attempt()
-      return self.finish(result, at: now + (ContinuousClock.now - start))
+  private func fault(of answers: [Answer]) -> ClientFault {
+    let faults = answers.map { answer -> ClientFault in
+      if case .failure(let fault) = answer { return fault }
+      return .unfit("this PostgreSQL is a standby; name the primary, or all of them: host=a,b,c")
     }
-    reading = own
-    return own
-  }
-
-  private func finish(
-    _ result: Result<PrimaryReport, ClientFault>, at end: ContinuousClock.Instant
-  ) -> Result<PrimaryReport, ClientFault> {
-    reading = nil
-    switch result {
-    case .success(var report):
-      failure = nil
-      backoff.succeeded()
-      replies.correct(&report, at: end)
-      return .success(report)
-    case .failure(let fault):
-      failure = (fault, end + backoff.next())
-      return result
-    }
+    guard faults.count > 1 else { return faults[0] }
+    return .unfit(zip(addresses, faults).map { "\($0): \($1)" }.joined(separator: "; "))
   }
 
   /// Hangs up; the next reading connects again.
-  package func close() {
-    isWanted = false
-    client?.close()
-    client = nil
-  }
-
-  private func attempt() async -> Result<PrimaryReport, ClientFault> {
-    if let client {
-      do throws(ClientFault) { return .success(try await report(over: client)) } catch {
-        client.close()
-        self.client = nil
-        // A machine that is gone does not answer to a new connection either.
-        if case .silent = error { return .failure(error) }
-      }
-    }
-    var faults: [String] = []
-    for address in target.addresses {
-      do throws(ClientFault) { return .success(try await report(at: address)) } catch {
-        if target.addresses.count == 1 { return .failure(error) }
-        faults.append("\(address): \(error)")
-      }
-    }
-    return .failure(.unfit(faults.joined(separator: "; ")))
-  }
-
-  private func report(at address: Address) async throws(ClientFault) -> PrimaryReport {
-    let client = try await PostgresClient.open(
-      target, at: address, timeLimit: timeLimit / target.addresses.count)
-    do throws(ClientFault) {
-      let report = try await report(over: client)
-      if isWanted { self.client = client } else { client.close() }
-      return report
-    } catch {
-      client.close()
-      throw error
-    }
-  }
-
-  private func report(over client: PostgresClient) async throws(ClientFault) -> PrimaryReport {
-    guard client.settings["aion.freshness"] == nil else {
-      throw .unfit(
-        "this is an aiond, not a PostgreSQL: what its clients have read is no data of a node")
-    }
-    return try PrimaryReport(await client.rows(of: PrimaryReport.query), user: target.user)
+  package func close() async {
+    for host in hosts { await host.close() }
   }
 }

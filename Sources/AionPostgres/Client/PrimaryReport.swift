@@ -48,6 +48,11 @@ package struct PrimaryReport: Hashable, Sendable {
   /// The end of its log.
   package var position: LogSequenceNumber
   package var standbys: [Standby]
+  package var timeline: UInt32 = 1
+  /// When its process started, in PostgreSQL's form. It tells two servers apart.
+  var started = ""
+  /// The other servers that are primaries too, in words; nil if there are none.
+  package var conflict: String?
 
   package init(name: String, position: LogSequenceNumber, standbys: [Standby]) {
     self.name = name
@@ -60,9 +65,12 @@ package struct PrimaryReport: Hashable, Sendable {
     standby.replayed.map { position.rawValue - min(position.rawValue, $0.rawValue) }
   }
 
-  /// Whether a standby is there, streams and lacks no more than that.
+  /// Whether a standby is there, streams and lacks no more than that. While there are two
+  /// primaries none is, because it is not known which log will count.
   package func isCaughtUp(_ standby: Standby, within limit: ByteCount) -> Bool {
-    guard standby.isStreaming, !standby.isSilent, let lag = lag(of: standby) else { return false }
+    guard conflict == nil, standby.isStreaming, !standby.isSilent, let lag = lag(of: standby) else {
+      return false
+    }
     return lag <= UInt64(limit.bytes)
   }
 }
@@ -79,25 +87,31 @@ extension PrimaryReport {
     CASE WHEN NOT pg_catalog.pg_is_in_recovery() THEN pg_catalog.pg_current_wal_lsn() END, \
     coalesce(nullif(r.application_name, ''), s.slot_name, ''), \
     r.pid || ' ' || r.backend_start, r.state, r.write_lsn, r.replay_lsn, r.reply_time, \
-    extract(epoch FROM pg_catalog.now() - r.reply_time)::bigint \
+    extract(epoch FROM pg_catalog.now() - r.reply_time)::bigint, \
+    CASE WHEN NOT pg_catalog.pg_is_in_recovery() \
+    THEN pg_catalog.pg_walfile_name(pg_catalog.pg_current_wal_lsn()) END, \
+    pg_catalog.pg_postmaster_start_time() \
     FROM (VALUES (1)) AS one \
     LEFT JOIN (pg_catalog.pg_stat_replication r \
     LEFT JOIN pg_catalog.pg_replication_slots s ON s.active_pid = r.pid) \
     ON r.state <> 'backup' AND s.slot_type IS DISTINCT FROM 'logical'
     """
 
+  /// nil for a standby.
+  ///
   /// - Parameter rows: Those of `query`.
   /// - Throws: `unfit`, when they do not tell how far standbys are.
-  package init(_ rows: [PrimarySession.Row], user: String) throws(ClientFault) {
-    guard let first = rows.first, rows.allSatisfy({ $0.count == 11 }) else { throw .malformed }
-    guard first[0] == "f" else {
-      throw .unfit("this PostgreSQL is a standby; name the primary, or all of them: host=a,b,c")
-    }
+  package init?(_ rows: [PrimarySession.Row], user: String) throws(ClientFault) {
+    guard let first = rows.first, rows.allSatisfy({ $0.count == 13 }) else { throw .malformed }
+    guard first[0] == "f" else { return nil }
     guard first[1] == "t" else {
       throw .unfit(
         "role \(user) may not see how far standbys are; GRANT pg_monitor TO \(user)")
     }
-    guard let position = first[3].flatMap(LogSequenceNumber.init) else { throw .malformed }
+    // The name of a file of the log begins with its timeline.
+    guard let position = first[3].flatMap(LogSequenceNumber.init),
+      let timeline = first[11].flatMap({ UInt32($0.prefix(8), radix: 16) })
+    else { throw .malformed }
     self.init(
       name: first[2] ?? "", position: position,
       standbys: rows.compactMap { row in
@@ -107,5 +121,6 @@ extension PrimaryReport {
           replayed: row[8].flatMap(LogSequenceNumber.init), reported: row[9],
           silence: .seconds(row[10].flatMap(Int64.init) ?? 0))
       })
+    (self.timeline, started) = (timeline, first[12] ?? "")
   }
 }

@@ -3,8 +3,12 @@ import Synchronization
 
 /// The heartbeats of one agent.
 final class AgentPulse: Sendable {
+  /// The progress of the node, and the number of the newest report before it was asked for.
+  private typealias Sample = (progress: NodeProgress, askedAfter: UInt64)
+
   private struct State {
     var lease = AgentLease()
+    var counter = ReportCounter()
     var generator: SplitMix64
     var heartbeats = 0
     var failures = 0
@@ -13,7 +17,7 @@ final class AgentPulse: Sendable {
     /// The reports that are being sent.
     var reports: Set<Task<ClusterError?, Never>> = []
     /// The pause between two heartbeats, and the wait for the node's progress after it.
-    var pause: Task<NodeProgress?, Never>?
+    var pause: Task<Sample?, Never>?
   }
 
   private let timeToLive: TimeToLive
@@ -46,11 +50,11 @@ final class AgentPulse: Sendable {
 
   /// Sends a heartbeat at once.
   func report() async throws(ClusterError) {
-    let progress = await configuration.progress()
+    let sample = await sample()
     let report = state.withLock { state -> Task<ClusterError?, Never>? in
       guard !state.isStopping else { return nil }
       let report = Task<ClusterError?, Never> {
-        do throws(ClusterError) { try await beat(progress, timeout: nil) } catch { return error }
+        do throws(ClusterError) { try await send(sample, timeout: nil) } catch { return error }
         return nil
       }
       state.reports.insert(report)
@@ -76,15 +80,33 @@ final class AgentPulse: Sendable {
     try await beat(NodeProgress(), timeout: timeToLive.duration, isGoodbye: true)
   }
 
+  private func sample() async -> Sample {
+    let newest = state.withLock { $0.counter.newest }
+    return (await configuration.progress(), newest)
+  }
+
+  /// Sends a report, in several heartbeats if it has more shards than one holds.
+  private func send(_ sample: Sample, timeout: Duration?) async throws(ClusterError) {
+    let turns = state.withLock {
+      $0.counter.turns(of: sample.progress, askedAfter: sample.askedAfter)
+    }
+    for (turn, progress) in turns {
+      if turn.index > 0, state.withLock({ $0.isStopping }) { return }
+      try await beat(progress, turn, timeout: timeout)
+    }
+  }
+
   /// Sends one heartbeat and handles the answer.
   ///
   /// - Parameter timeout: How long it may take; nil: as long as a call.
   private func beat(
-    _ progress: NodeProgress, timeout: Duration?, isGoodbye: Bool = false
+    _ progress: NodeProgress, _ turn: ReportTurn = ReportTurn(), timeout: Duration?,
+    isGoodbye: Bool = false
   ) async throws(ClusterError) {
     var heartbeat = Heartbeat(
       node: configuration.node, rpcEndpoint: configuration.rpcEndpoint, agent: agent,
       timeToLive: timeToLive, progress: progress, isGoodbye: isGoodbye)
+    heartbeat.turn = turn
     let sent = ContinuousClock.now
     heartbeat.registration = state.withLock { state in
       state.heartbeats += 1
@@ -104,7 +126,7 @@ final class AgentPulse: Sendable {
   }
 
   private func handle(_ answer: HeartbeatAnswer, sent: ContinuousClock.Instant) {
-    let pause = state.withLock { state -> Task<NodeProgress?, Never>? in
+    let pause = state.withLock { state -> Task<Sample?, Never>? in
       state.lastFailure = nil
       state.lease.handle(answer, sent: sent)
       // The answer to a heartbeat from before the end must not renew the lease.
@@ -119,11 +141,11 @@ final class AgentPulse: Sendable {
   /// - Returns: Why; nil when it was stopped.
   func beatOn() async -> NodeStanding? {
     while true {
-      let progress = await nextProgress()
+      let sample = await nextSample()
       let (isStopping, standing) = state.withLock { ($0.isStopping, $0.lease.standing) }
       if Task.isCancelled || isStopping { return nil }
       if let standing, standing.isFinal { return standing }
-      if let progress { try? await beat(progress, timeout: interval) }
+      if let sample { try? await send(sample, timeout: interval) }
     }
   }
 
@@ -143,8 +165,8 @@ final class AgentPulse: Sendable {
   /// was sent, less a random bit, so that nodes that started together spread out.
   ///
   /// - Returns: The node's progress at that time; nil if the agent ends before it is known.
-  private func nextProgress() async -> NodeProgress? {
-    let pause = state.withLock { state -> Task<NodeProgress?, Never>? in
+  private func nextSample() async -> Sample? {
+    let pause = state.withLock { state -> Task<Sample?, Never>? in
       guard !state.isStopping, state.lease.standing?.isFinal != true else { return nil }
       let permille = Int.random(in: 850...1_000, using: &state.generator)
       let time: Duration
@@ -153,9 +175,9 @@ final class AgentPulse: Sendable {
       } else {
         time = interval / 10 * permille / 1_000
       }
-      let pause = Task<NodeProgress?, Never> { [progress = configuration.progress] in
+      let pause = Task<Sample?, Never> {
         guard (try? await Task.sleep(for: time)) != nil else { return nil }
-        return await FirstOf.wait(atMost: nil, for: progress)
+        return await FirstOf.wait(atMost: nil) { await self.sample() }
       }
       state.pause = pause
       return pause

@@ -6,14 +6,15 @@ public import AionModel
 ///       NodeAgent.Configuration(node: "node-7", rpcEndpoint: "10.0.0.7:7000") {
 ///         NodeProgress(applied: ApplyPosition(engine.appliedBytes))
 ///       }, on: plane)
-///     guard agent.isLive else { … }  // before the node acts as a leader
+///     guard agent.isLive else { … }  // the node may be marked down already
 ///     await agent.stop(.goodbye)     // other nodes lead its shards at once
 ///
 /// It registers the node and sends about three heartbeats per time to live to the leader of the
 /// control plane. If none arrives within the time to live, the leader marks the node down; the next
-/// heartbeat marks it live again. Before the node acts as a leader, it must check `validFor`. That
-/// time ends before the control plane can mark the node down, even if messages are lost, as long as
-/// the rates of the clocks differ by less than one percent.
+/// heartbeat marks it live again. `validFor` ends before the control plane can mark the
+/// node down, even if messages are lost, as long as the rates of the clocks differ by less than one
+/// percent. It does not say that the node still leads a shard: the engine must check that itself
+/// (Docs/Leadership.md).
 ///
 /// The agent ends when the node is removed from the catalog, when another process registers under
 /// the node's name, and when the last reference to it is gone. `untilEnded` returns then.

@@ -30,3 +30,8 @@ extension MaintenanceRequest: GroupRequest {
   package var mayBeRepeated: Bool { isDryRun }
   package var isShort: Bool { false }
 }
+
+extension ShardHealthRequest: GroupRequest {
+  package var mayBeRepeated: Bool { true }
+  package var isShort: Bool { false }
+}

@@ -22,26 +22,47 @@ extension RemoteControlPlane {
   ) async throws(ClusterError) -> [MaintenanceStep] {
     var request = MaintenanceRequest(database: database, isDryRun: isDryRun)
     request.cause = cause
-    return try await timed { [request] () async throws(ClusterError) in
-      try await self.link.maintain(request)
+    return try await maintain(request)
+  }
+
+  /// - Parameter progress: Called with the steps as they are carried out; not in a dry run.
+  package func maintain(
+    _ request: MaintenanceRequest, progress: ([MaintenanceStep]) -> Void = { _ in }
+  ) async throws(ClusterError) -> [MaintenanceStep] {
+    try await timed { () async throws(ClusterError) in
+      var steps: [MaintenanceStep] = []
+      let answer = try await self.link.answer(to: request) { payload in
+        guard let page = try? MaintenancePage(decoding: payload), page.start <= steps.count else {
+          return false
+        }
+        // If the leader changes during a pass, the next leader makes another. The steps of both
+        // have taken effect.
+        if request.isDryRun { steps.removeSubrange(page.start...) } else { progress(page.steps) }
+        steps += page.steps
+        return true
+      }
+      guard case .status = answer else { throw .unreadable }
+      return steps
     }
   }
-}
 
-extension GroupLink {
-  fileprivate func maintain(
-    _ request: MaintenanceRequest
-  ) async throws(ClusterError) -> [MaintenanceStep] {
-    var steps: [MaintenanceStep] = []
-    let answer = try await answer(to: request) { payload in
-      guard let page = try? MaintenancePage(decoding: payload), page.start <= steps.count else {
-        return false
+  /// The problems of shards, as the leader knows them.
+  ///
+  /// - Parameter address: The leader's, to ask it once; nil to search for the leader.
+  /// - Throws: Code 0A000 when the leader runs an earlier release.
+  package func shardHealth(
+    _ request: ShardHealthRequest = ShardHealthRequest(), at address: Address? = nil
+  ) async throws(ClusterError) -> (health: ShardHealth, shards: [ShardProblems]) {
+    try await timed { () async throws(ClusterError) in
+      var all = ShardHealthPage()
+      let answer = try await self.link.answer(to: request, at: address, isTriedOnce: address != nil)
+      { payload in
+        guard let page = try? ShardHealthPage(decoding: payload) else { return false }
+        if page.health == nil { all.shards += page.shards } else { all = page }
+        return true
       }
-      steps.removeSubrange(page.start...)
-      steps += page.steps
-      return true
+      guard case .status = answer, let health = all.health else { throw .unreadable }
+      return (health, all.shards)
     }
-    guard case .status = answer else { throw .unreadable }
-    return steps
   }
 }

@@ -1,5 +1,6 @@
 // aion.v1.Hello, Welcome, HelloRefusal (Docs/schema/aion/v1/rpc.proto)
 
+import AionCatalog
 import AionModel
 package import AionWire
 
@@ -45,6 +46,12 @@ extension Hello: WireMessage {
     if case .node(let node) = addressee { writer.string(11, node.name) }
     writer.varint(12, knownLevel.rawValue)
     writer.fixed64(13, process)
+    for (name, digest) in settings.sorted(by: <) {
+      writer.message(14) {
+        $0.string(1, name)
+        $0.varint(2, digest)
+      }
+    }
   }
 
   package init(from reader: inout WireReader) throws(WireError) {
@@ -58,6 +65,7 @@ extension Hello: WireMessage {
     var token: String?
     var knownLevel = FeatureLevel.first
     var process: UInt64 = 0
+    var settings: SettingDigests = [:]
     while let field = try reader.next() {
       switch field.number {
       case 1, 2: try versions.read(field, from: &reader, first: 1)
@@ -75,6 +83,9 @@ extension Hello: WireMessage {
       case 11: addressee = .node(try reader.node(field))
       case 12: knownLevel = FeatureLevel(try reader.uint32(field))
       case 13: process = try reader.fixed64(field)
+      case 14:
+        let setting = MessageFields(try reader.message(field))
+        settings[try setting.text(1)] = try setting.number(2)
       default: try reader.skip(field)
       }
     }
@@ -87,7 +98,7 @@ extension Hello: WireMessage {
     self.init(
       versions: try versions.range(reader), cluster: fields.cluster, addressee: addressee,
       caller: caller, frameLimit: frameLimit)
-    (self.knownLevel, self.process) = (knownLevel, process)
+    (self.knownLevel, self.process, self.settings) = (knownLevel, process, settings)
   }
 }
 
@@ -271,7 +282,7 @@ extension Addressee {
 }
 
 extension WireReader {
-  fileprivate mutating func node(_ field: Field) throws(WireError) -> NodeID {
+  mutating func node(_ field: Field) throws(WireError) -> NodeID {
     guard let node = try? NodeID(try string(field)) else { throw outOfRange(field) }
     return node
   }

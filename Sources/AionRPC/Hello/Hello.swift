@@ -17,6 +17,8 @@ public struct Hello: Hashable, Sendable {
   /// A random number of the caller's process, which tells apart two processes that claim to be the
   /// same member; 0: not given.
   package var process: UInt64 = 0
+  /// Of a member: its settings of placement.
+  package var settings: SettingDigests = [:]
 
   public init(
     versions: ClosedRange<ProtocolVersion> = ProtocolVersion.supported, cluster: ClusterID?,

@@ -53,6 +53,19 @@ extension WireWriter {
 }
 
 extension WireReader {
+  /// The values of a repeated field.
+  func strings(_ number: UInt32) throws(WireError) -> [String] {
+    var (reader, strings) = (self, [String]())
+    while let field = try reader.next() {
+      if field.number == number {
+        strings.append(try reader.string(field))
+      } else {
+        try reader.skip(field)
+      }
+    }
+    return strings
+  }
+
   mutating func byteCount(_ field: Field) throws(WireError) -> ByteCount {
     guard let count = Int(exactly: try uint64(field)) else { throw outOfRange(field) }
     return ByteCount(count)

@@ -19,6 +19,10 @@ extension Heartbeat: WireMessage {
       }
     }
     writer.bool(8, isGoodbye)
+    writer.varint(9, turn.report)
+    guard turn.count > 1 else { return }
+    writer.varint(10, UInt64(turn.index))
+    writer.varint(11, UInt64(turn.count))
   }
 
   package init(from reader: inout WireReader) throws(WireError) {
@@ -27,6 +31,7 @@ extension Heartbeat: WireMessage {
     var timeToLive: TimeToLive?
     var registration: PlacementEpoch?
     var progress = NodeProgress()
+    var turn = ReportTurn()
     var names = NodeNames()
     while let field = try reader.next() {
       switch field.number {
@@ -38,14 +43,22 @@ extension Heartbeat: WireMessage {
       case 6: progress.applied = ApplyPosition(try reader.uint64(field))
       case 7: try progress.read(field, from: &reader)
       case 8: isGoodbye = try reader.bool(field)
+      case 9: turn.report = try reader.uint64(field)
+      case 10: turn.index = Int(try reader.uint32(field))
+      case 11:
+        turn.count = max(1, Int(try reader.uint32(field)))
+        guard turn.count <= ReportTurn.limit else { throw reader.outOfRange(field) }
       default: try reader.skip(field)
       }
     }
     guard let node else { throw reader.missing(1) }
     guard let timeToLive else { throw reader.missing(4) }
+    guard turn.index < turn.count else { throw reader.missing(11) }
+    guard turn.count == 1 || turn.report > 0 else { throw reader.missing(9) }
     self.init(
       node: node, rpcEndpoint: endpoint, agent: agent, timeToLive: timeToLive,
       registration: registration, progress: progress, isGoodbye: isGoodbye)
+    self.turn = turn
   }
 }
 

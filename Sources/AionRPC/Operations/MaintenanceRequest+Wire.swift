@@ -7,27 +7,41 @@ package import AionWire
 extension MaintenanceRequest: WireMessage {
   /// The number of the request among the operations.
   private static var number: UInt32 { 8 }
+  /// That of a request with options, which a server of an earlier release must refuse, not ignore.
+  private static var numberWithOptions: UInt32 { 9 }
 
   package func encode(into writer: inout WireWriter) {
-    writer.message(Self.number) {
+    writer.message(hasOptions ? Self.numberWithOptions : Self.number) {
       $0.varint(1, database.rawValue)
       $0.bool(2, isDryRun)
       $0.string(3, cause ?? "")
+      for node in caughtUpNodes { $0.string(4, node.name) }
+      $0.bool(5, dropsLearners)
+      $0.bool(6, onlyRemoves)
     }
   }
 
   /// - Throws: `missingField` for any other request.
   package init(from reader: inout WireReader) throws(WireError) {
     while let field = try reader.next() {
-      guard field.number == Self.number else {
+      guard field.number == Self.number || field.number == Self.numberWithOptions else {
         try reader.skip(field)
         continue
       }
-      let fields = MessageFields(try reader.message(field))
+      var message = try reader.message(field)
+      let fields = MessageFields(message)
       self.init(
         database: DatabaseID(try fields.number32(1)), isDryRun: try fields.number(2) != 0)
       let cause = try fields.text(3)
       self.cause = cause.isEmpty ? nil : cause
+      (dropsLearners, onlyRemoves) = (try fields.number(5) != 0, try fields.number(6) != 0)
+      while let field = try message.next() {
+        if field.number == 4 {
+          caughtUpNodes.append(try message.node(field))
+        } else {
+          try message.skip(field)
+        }
+      }
       return
     }
     throw reader.missing(Self.number)

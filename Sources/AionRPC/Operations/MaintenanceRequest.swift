@@ -14,6 +14,14 @@ public struct MaintenanceRequest: Hashable, Sendable {
   public var cause: String?
   /// The client, as the server identified it. It is never sent.
   public internal(set) var author: ChangeOrigin.Author?
+  /// The nodes whose replicas the client declares caught up.
+  package var caughtUpNodes: [NodeID] = []
+  /// Whether the pass removes all learners that no shard needs, not only the leader's own.
+  package var dropsLearners = false
+  /// Whether the pass does nothing but remove learners.
+  package var onlyRemoves = false
+
+  var hasOptions: Bool { !caughtUpNodes.isEmpty || dropsLearners || onlyRemoves }
 
   public init(database: DatabaseID, isDryRun: Bool) {
     self.database = database
@@ -26,7 +34,7 @@ public struct MaintenanceRequest: Hashable, Sendable {
 
 /// One plan of a maintenance pass, with its outcome (aion.v1.MaintenancePage.Step).
 public struct MaintenanceStep: Hashable, Sendable {
-  /// The step of the pass: `promote`, `repair`, `move` or `lead`.
+  /// The step of the pass: `promote`, `repair`, `remove`, `move` or `lead`.
   public var kind: String
   /// The shard, the change and its reason, in words.
   public var plan: String

@@ -9,7 +9,7 @@ import AionWire
 ///       await OperationServer(service).serve(request, for: client, through: items)
 ///     }
 public struct OperationServer<Service: ControlPlaneService>: Sendable {
-  private let service: Service
+  let service: Service
   private let heartbeat: Duration
 
   /// - Parameter heartbeat: How often a client that follows changes gets the member's position
@@ -26,10 +26,8 @@ public struct OperationServer<Service: ControlPlaneService>: Sendable {
   ) async -> Response {
     let operation: Operation
     do throws(RequestFailure) { operation = try read(request, of: client) } catch {
-      guard let asked = try? MaintenanceRequest(decoding: request.payload) else {
-        return .failure(error)
-      }
-      return await maintain(asked, for: client, through: items)
+      guard let asked = ShardRequest(request.payload) else { return .failure(error) }
+      return await serve(asked, for: client, through: items)
     }
     do throws(ClusterError) {
       guard !operation.isBrief else {
@@ -52,7 +50,7 @@ public struct OperationServer<Service: ControlPlaneService>: Sendable {
   ) -> Bool {
     let operation: Operation
     do throws(RequestFailure) { operation = try read(request, of: client) } catch {
-      if (try? MaintenanceRequest(decoding: request.payload)) != nil { return false }
+      if ShardRequest(request.payload) != nil { return false }
       answer { .failure(error) }
       return true
     }
@@ -137,44 +135,6 @@ public struct OperationServer<Service: ControlPlaneService>: Sendable {
   }
 }
 
-// MARK: - Maintenance
-
-extension OperationServer {
-  private static var stepsPerPage: Int { 1_000 }
-
-  private func maintain(
-    _ request: MaintenanceRequest, for client: ClientIdentity, through items: ItemStream
-  ) async -> Response {
-    guard client.role >= request.neededRole else {
-      return .failure(.forbidden(needs: request.neededRole, has: client.role))
-    }
-    do throws(ClusterError) {
-      let signed = try request.signed(by: client)
-      // Planning for many shards takes long.
-      let steps = try await withTaskExecutorPreference(globalConcurrentExecutor) {
-        () throws(ClusterError) in try await service.maintain(signed)
-      }
-      try await send(steps, through: items)
-      return .answer(OperationAnswer.status(await service.status()).encoded())
-    } catch {
-      return .answer(OperationAnswer.refused(error).encoded())
-    }
-  }
-
-  /// Sends the steps in at least one page, so that the client drops those of an earlier attempt.
-  private func send(
-    _ steps: [MaintenanceStep], through items: ItemStream
-  ) async throws(ClusterError) {
-    var start = 0
-    repeat {
-      let end = min(start + Self.stepsPerPage, steps.count)
-      let page = MaintenancePage(start: start, steps: Array(steps[start..<end]))
-      guard await items.send(page.encoded()) else { throw .cancelled }
-      start = end
-    } while start < steps.count
-  }
-}
-
 // MARK: - Changes
 
 extension OperationServer {
@@ -256,7 +216,7 @@ extension CommandBatch {
 
 extension MaintenanceRequest {
   /// The request with the client's verified identity as its author.
-  fileprivate func signed(by client: ClientIdentity) throws(ClusterError) -> MaintenanceRequest {
+  func signed(by client: ClientIdentity) throws(ClusterError) -> MaintenanceRequest {
     if let cause { try checkLength(ofCause: cause) }
     var signed = self
     signed.author = client.origin.author

@@ -51,8 +51,8 @@ extension ServiceStatus {
 
   /// The standbys of a PostgreSQL server, as its primary reports them to the leader.
   public struct Primary: Hashable, Sendable {
-    /// The reason why the primary reports nothing; nil if it does, and on members other than the
-    /// leader.
+    /// The reason why the primary reports nothing, or that there are two primaries; nil if there is
+    /// no problem, and on members other than the leader.
     public var problem: String?
     /// The standbys on nodes, by name; empty on members other than the leader.
     public var standbys: [Standby]

@@ -28,6 +28,8 @@ extension ServiceStatus: WireMessage {
     if let followers { writer.message(21) { followers.encode(into: &$0) } }
     if let postgres { writer.message(22) { postgres.encode(into: &$0) } }
     for node in unfitNodes { writer.message(23) { node.encode(into: &$0) } }
+    writer.string(24, maintenanceOff ?? "")
+    writer.string(25, differingSettings ?? "")
   }
 
   package init(from reader: inout WireReader) throws(WireError) {
@@ -64,6 +66,8 @@ extension ServiceStatus: WireMessage {
         var nested = try reader.message(field)
         postgres = try Primary(from: &nested)
       case 23: unfitNodes.append(try UnfitNode(MessageFields(try reader.message(field))))
+      case 24: maintenanceOff = try reader.string(field)
+      case 25: differingSettings = try reader.string(field)
       default: try reader.skip(field)
       }
     }

@@ -107,6 +107,10 @@ public struct ServiceStatus: Hashable, Sendable {
   public var followers: Streams?
   /// A PostgreSQL whose standbys are on nodes; nil where the member asks none.
   public var postgres: Primary?
+  /// The setting that keeps this member from maintaining shards by itself; nil if there is none.
+  package var maintenanceOff: String?
+  /// The settings of placement in which other members differ, in words; nil if there are none.
+  package var differingSettings: String?
 
   public init(cluster: ClusterID, replica: PeerIdentity, role: Role) {
     self.cluster = cluster

@@ -147,6 +147,7 @@ extension PeerLink {
       cluster: terms.host.cluster, addressee: .replica(peer),
       caller: .replica(terms.host.identity, lane), frameLimit: terms.limits.frame)
     hello.process = terms.process
+    hello.settings = (terms.host as? any SettingsHost)?.settings ?? [:]
     let dialer = Dialer(limits: terms.limits, keyring: terms.keyring)
     dialer.dial(address, outbox: terms.limits.peerOutbox, on: loop) {
       [self, hello, revoked = dialer.revoked] in

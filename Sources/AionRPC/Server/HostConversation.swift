@@ -69,6 +69,9 @@ final class HostConversation: Conversation {
   }
 
   private func accept(_ hello: Hello, _ welcome: Welcome, on connection: Connection) {
+    if case .replica(let peer, _) = hello.caller {
+      (host as? any SettingsHost)?.met(peer.replica, with: hello.settings)
+    }
     // Sent before the connection moves, since the other event loop may be blocked by a disk.
     let answer = Frame(.welcome, payload: welcome.encoded())
     _ = connection.outbox.send(answer, atOnce: true)

@@ -17,33 +17,25 @@ final class NodeMeters: Sendable {
   let passes = Meter()
   let failedPasses = Meter()
 
-  /// The purpose of a maintenance plan.
-  enum Step: String, CaseIterable { case promote, repair, move, lead }
+  typealias Step = MaintenancePass.Step
 
   /// The number of plans that were carried out, and of those that were skipped because the state
   /// had changed.
   struct Plans {
     var applied = 0
     var skipped = 0
-
-    fileprivate mutating func count(_ areApplied: [Bool]) {
-      let applied = areApplied.count { $0 }
-      self.applied += applied
-      skipped += areApplied.count - applied
-    }
   }
 
   private let plans = Mutex<[Step: Plans]>([:])
 
   func plans(of step: Step) -> Plans { plans.withLock { $0[step] ?? Plans() } }
 
-  func count(_ outcome: ReplicationMaintenanceOutcome) {
-    passes.add()
+  func count(_ outcomes: [ShardChangeOutcome]) {
     plans.withLock { plans in
-      plans[.promote, default: Plans()].count(outcome.promotions.map(\.status.isApplied))
-      plans[.repair, default: Plans()].count(outcome.repairs.map(\.status.isApplied))
-      plans[.move, default: Plans()].count(outcome.replicaMoves.map(\.status.isApplied))
-      plans[.lead, default: Plans()].count(outcome.transfers.map(\.status.isApplied))
+      for outcome in outcomes {
+        plans[outcome.step, default: Plans()].applied += outcome.isApplied ? 1 : 0
+        plans[outcome.step, default: Plans()].skipped += outcome.isApplied ? 0 : 1
+      }
     }
   }
 }

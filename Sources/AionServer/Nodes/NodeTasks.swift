@@ -47,12 +47,13 @@ extension NodeTasks {
   private func maintain() async {
     let leading: Leading
     do throws(ClusterError) { leading = try switchboard.leading() } catch { return }
-    await watch.standbys?.read(for: leading.plane.snapshot().nodes())
-    guard watch.sharding.isEnabled, watch.sharding.autoRebalance else { return }
+    await watch.standbys?.read(in: leading.plane.snapshot())
+    guard watch.maintenanceOff == nil else { return }
     let databases = Set(leading.plane.snapshot().shards().map(\.key.database)).sorted()
     for database in databases where !leading.isOver && !Task.isCancelled {
       do throws(ClusterError) {
-        try await watch.maintain(database, under: leading)
+        try await watch.maintain(
+          MaintenanceRequest(database: database, isDryRun: false), under: leading)
       } catch {
         watch.meters.failedPasses.add()
         logger.warning(

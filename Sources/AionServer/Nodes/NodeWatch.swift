@@ -1,3 +1,4 @@
+import AionCatalog
 import AionCluster
 import AionModel
 import AionPlacement
@@ -5,34 +6,44 @@ import AionRPC
 import Logging
 import Synchronization
 
-/// Receives the heartbeats of node agents while this process is the leader, and marks silent nodes
-/// down (Docs/Decisions/0020-liveness.md).
+/// Runs a `ClusterWatch` while this process is the leader: gives it the time, the heartbeats and
+/// the catalog, and proposes its decisions (Docs/Decisions/0020-liveness.md).
 final class NodeWatch: Sendable {
   private struct State {
-    var table: LivenessTable?
-    /// The term to which the table belongs.
+    var watch: ClusterWatch?
+    /// The term to which the watch belongs.
     var term = Term.zero
   }
 
   let meters = NodeMeters()
-  /// Yields whenever a node comes or goes.
+  /// Yields whenever a maintenance pass is due.
   let changes: AsyncStream<Void>
   private let changeSignal: AsyncStream<Void>.Continuation
   private let settings: NodeSettings
-  /// The configuration for the maintenance of shards.
-  let sharding: ShardingConfiguration
+  private let rules: MaintenanceRules
+  /// The setting that keeps this process from maintaining shards by itself; nil if there is none.
+  let maintenanceOff: String?
   /// Nil if there is no PostgreSQL primary to ask.
   let standbys: StandbyWatch?
   let logger: Logger
   private let state = Mutex(State())
 
-  init(
-    _ settings: NodeSettings, sharding: ShardingConfiguration, standbys: StandbyWatch?,
-    logger: Logger
-  ) {
-    self.settings = settings
-    self.sharding = sharding
-    self.standbys = standbys
+  init(_ configuration: ServerConfiguration, logger: Logger) {
+    let sharding = configuration.sharding
+    settings = configuration.nodes
+    standbys = configuration.postgresPrimary.map {
+      StandbyWatch($0, permittedLag: configuration.postgresStandbyLag, logger: logger)
+    }
+    var rules = sharding.rules
+    // Only PostgreSQL can make a standby take writes.
+    rules.keepsUnreportedLeaders = standbys != nil
+    self.rules = rules
+    maintenanceOff =
+      [
+        (sharding.isEnabled, ShardingKey.enabled.fileName),
+        (sharding.autoRebalance, ShardingKey.autoRebalance.fileName),
+        (configuration.maintenanceInterval != nil, "maintenance.interval"),
+      ].first { !$0.0 }?.1
     self.logger = logger
     (changes, changeSignal) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
   }
@@ -40,31 +51,50 @@ final class NodeWatch: Sendable {
   /// Starts a maintenance pass.
   func notifyChange() { changeSignal.yield() }
 
-  /// Runs `body` with the table of a leadership term. Each term begins with an empty table.
-  private func withTable<Answer: Sendable>(
-    of leading: Leading, _ body: (inout LivenessTable) -> Answer
+  private var newWatch: ClusterWatch {
+    ClusterWatch(rules, from: .now, longestLook: settings.lookInterval * 4)
+  }
+
+  /// Runs `body` with the watch of a leadership term. Each term begins with a new one. `body` must
+  /// take the catalog's state itself, so that the watch never sees it go back.
+  func withWatch<Answer: Sendable>(
+    of leading: Leading, _ body: (inout ClusterWatch) -> Answer
   ) throws(ClusterError) -> Answer {
     let answer = state.withLock { state -> Answer? in
-      // A call that has waited since an earlier term must not replace the table of a later one.
+      // A call that has waited since an earlier term must not replace the watch of a later one.
       guard leading.term >= state.term else { return nil }
-      if leading.term > state.term { state.table = nil }
+      if leading.term > state.term { state.watch = nil }
       state.term = leading.term
-      var table =
-        state.table.take()
-        ?? LivenessTable(from: .now, longestLook: settings.lookInterval * 4)
-      defer { state.table = table }
-      return body(&table)
+      var watch = state.watch.take() ?? newWatch
+      defer {
+        if watch.takePassDue() { notifyChange() }
+        state.watch = watch
+      }
+      return body(&watch)
     }
     guard let answer else { throw .notLeader(leader: nil, address: nil) }
     return answer
   }
 
-  /// Discards the table because this process is not the leader. Its content would be outdated for
+  /// A copy of the watch, and the catalog that it has just looked at. Work on a million shards must
+  /// not hold the lock that every heartbeat needs.
+  func current(under leading: Leading) throws(ClusterError) -> (ClusterWatch, ClusterSnapshot) {
+    try withWatch(of: leading) { watch in
+      let state = leading.plane.snapshot()
+      watch.look(at: state, now: .now)
+      return (watch, state)
+    }
+  }
+
+  /// Discards the watch because this process is not the leader. Its content would be outdated for
   /// the next term.
-  func forget() { state.withLock { $0.table = nil } }
+  func forget() { state.withLock { $0.watch = nil } }
+
+  /// The watch as of its last look; an empty one while this process is not the leader.
+  var latest: ClusterWatch { state.withLock { $0.watch } ?? newWatch }
 
   /// The current table; nil while this process is not the leader.
-  var table: LivenessTable? { state.withLock { $0.table } }
+  var table: LivenessTable? { state.withLock { $0.watch?.table } }
 }
 
 // MARK: - Heartbeats
@@ -77,33 +107,23 @@ extension NodeWatch {
   func handle(
     _ heartbeat: Heartbeat, under leading: Leading
   ) async throws(ClusterError) -> HeartbeatAnswer {
-    let received = ContinuousClock.now
+    let arrival = (time: ContinuousClock.now, state: leading.plane.snapshot())
     meters.heartbeats.add()
     // No other leader can have begun to measure the silence before the heartbeat arrived.
     try await leading.confirm()
     for _ in 0..<Self.attempts {
-      let snapshot = leading.plane.snapshot()
-      let node = snapshot.node(heartbeat.node)
-      let step = try withTable(of: leading) { $0.step(for: heartbeat, of: node) }
-      func answer(_ standing: NodeStanding, _ registration: PlacementEpoch?) -> HeartbeatAnswer {
-        HeartbeatAnswer(
-          standing, registration: registration, isDraining: node?.isDraining ?? false,
-          catalogVersion: snapshot.catalogVersion, placementEpoch: snapshot.placementEpoch)
+      let response = try withWatch(of: leading) {
+        $0.respond(to: heartbeat, arrival: arrival, in: leading.plane.snapshot())
       }
-      switch step {
-      case .extend(let registration):
-        let isLive = try withTable(of: leading) {
-          $0.heard(heartbeat, as: registration, received: received)
+      switch response {
+      case .answer(let answer):
+        switch answer.standing {
+        case .live, .departed: break
+        case .heldDown, .superseded, .removed: meters.hopelessHeartbeats.add()
         }
-        if isLive {
-          return answer(.live(for: registration.timeToLive.duration), registration.epoch)
-        }
-      case .register(let renewing): try await register(heartbeat, renewing, under: leading)
-      case .depart(let registration):
-        try await depart(heartbeat.node, registration, under: leading)
-      case .tell(let standing):
-        if standing != .departed { meters.hopelessHeartbeats.add() }
-        return answer(standing, nil)
+        return answer
+      case .propose(let command): try await propose(command, for: heartbeat, under: leading)
+      case .retry: continue
       }
     }
     throw .other(
@@ -115,44 +135,29 @@ extension NodeWatch {
   /// the node at the same time.
   private static var attempts: Int { 4 }
 
-  private func register(
-    _ heartbeat: Heartbeat, _ renewing: PlacementEpoch?, under leading: Leading
+  /// Registers the node or, after a goodbye, marks it down.
+  private func propose(
+    _ command: Command, for heartbeat: Heartbeat, under leading: Leading
   ) async throws(ClusterError) {
-    let timeToLive = heartbeat.timeToLive
     // A registered node keeps its time to live, even if the new leader's limits exclude it.
-    if renewing == nil, !settings.allows(timeToLive) {
+    if case .registerNode(_, _, _, let timeToLive, nil) = command, !settings.allows(timeToLive) {
       throw .timeToLive("\(timeToLive)", allowed: settings.allowed)
     }
     do throws(ClusterError) {
-      let applied = try await leading.plane.propose(
-        .registerNode(
-          heartbeat.node, rpcEndpoint: heartbeat.rpcEndpoint, agent: heartbeat.agent,
-          timeToLive: timeToLive, renewing: renewing))
-      guard applied.hasChanges else { return }
+      guard try await leading.plane.propose(command).hasChanges else { return }
     } catch {
       // The node was removed meanwhile. The next attempt reports that.
       if case .unknownNode = error { return }
       throw error
     }
-    meters.registrations.add()
-    logger.info(
-      "node registered",
-      metadata: ["node": "\(heartbeat.node)", "endpoint": "\(heartbeat.rpcEndpoint)"])
-    notifyChange()
-  }
-
-  private func depart(
-    _ node: NodeID, _ registration: PlacementEpoch, under leading: Leading
-  ) async throws(ClusterError) {
-    do throws(ClusterError) {
-      let applied = try await leading.plane.propose(.expireNode(node, registration: registration))
-      guard applied.hasChanges else { return }
-    } catch {
-      if case .unknownNode = error { return }
-      throw error
+    guard heartbeat.isGoodbye else {
+      meters.registrations.add()
+      return logger.info(
+        "node registered",
+        metadata: ["node": "\(heartbeat.node)", "endpoint": "\(heartbeat.rpcEndpoint)"])
     }
     meters.departures.add()
-    logger.info("node announced its shutdown", metadata: ["node": "\(node)"])
+    logger.info("node announced its shutdown", metadata: ["node": "\(heartbeat.node)"])
     notifyChange()
   }
 }
@@ -162,11 +167,12 @@ extension NodeWatch {
 extension NodeWatch {
   /// Marks down the nodes whose heartbeats have stopped.
   func look(under leading: Leading) async throws(ClusterError) {
-    let silent = try withTable(of: leading) { table in
-      // The snapshot is taken here so that it includes every registration in the table.
-      table.look(at: leading.plane.snapshot().nodes(), now: .now)
-      return table.takeSilent(at: .now)
+    let (silent, lost) = try withWatch(of: leading) { watch in
+      watch.look(at: leading.plane.snapshot(), now: .now)
+      return (watch.takeSilent(at: .now), watch.takeLostRegistrations())
     }
+    // If one is refused, its node was removed or this leadership is over.
+    for registration in lost { _ = try? await leading.plane.propose(registration) }
     guard !silent.isEmpty else { return }
     await withTaskGroup(of: Void.self) { group in
       for node in silent { group.addTask { await self.expire(node, under: leading) } }
@@ -188,7 +194,7 @@ extension NodeWatch {
       // If the change may still happen, the node stays marked as expiring. It comes back by
       // registering again.
       guard !error.leavesChangeOpen else { return }
-      _ = try? withTable(of: leading) { $0.settle(silent) }
+      _ = try? withWatch(of: leading) { $0.settle(silent) }
     }
   }
 
@@ -196,19 +202,11 @@ extension NodeWatch {
   ///
   /// - Parameter leading: Confirmed after the request arrived.
   func timeLeft(of lease: EpochLease, under leading: Leading) throws(ClusterError) -> Duration? {
-    try withTable(of: leading) { table in
-      if table.timeLeft(of: lease.leader, at: .now) == nil {
-        table.look(at: leading.plane.snapshot().nodes(), now: .now)
+    try withWatch(of: leading) { watch in
+      if watch.table.timeLeft(of: lease.leader, at: .now) == nil {
+        watch.look(at: leading.plane.snapshot(), now: .now)
       }
-      return table.timeLeft(of: lease.leader, at: .now)
+      return watch.table.timeLeft(of: lease.leader, at: .now)
     }
-  }
-
-  /// The learners that have caught up, according to the reports of their nodes.
-  func caughtUpLearners(
-    among shards: [ShardDescriptor], under leading: Leading
-  ) throws(ClusterError) -> Set<ReplicaCatchupKey> {
-    // There may be a million shards, so this does not hold the lock that every heartbeat needs.
-    try withTable(of: leading) { $0 }.caughtUpLearners(among: shards)
   }
 }

@@ -73,6 +73,36 @@ extension MetricsPage {
     for (name, help, value) in totals { page.single(prefix + name, .gauge, help, value) }
   }
 
+  mutating func add(_ health: ShardHealth) {
+    let totals: [(String, String, Int)] = [
+      (
+        "shards_without_leader", "Shards whose leader is down or may have lost data.",
+        health.withoutLeader
+      ),
+      (
+        "badly_spread_shards", "Shards whose voters could be further apart.", health.badlySpread
+      ),
+      (
+        "stuck_shards", "Shards that need a voter, without a node or with a stalled learner.",
+        health.stuck
+      ),
+      (
+        "over_replicated_shards", "Shards with more voters than the replication factor.",
+        health.overReplicated
+      ),
+      ("unneeded_learners", "Learners that no shard needs; leader only.", health.unneededLearners),
+      (
+        "suspect_replicas", "Replicas that may have lost data; leader only.",
+        health.suspectReplicas
+      ),
+      (
+        "withheld_nodes", "Silent nodes that are not replaced because too many are silent.",
+        health.withheldNodes
+      ),
+    ]
+    for (name, help, value) in totals { page.single(Self.replication + name, .gauge, help, value) }
+  }
+
   mutating func addReplication(of nodes: ArraySlice<NodeReplicationStatus>) {
     let families: [(String, String, (NodeReplicationStatus) -> Int)] = [
       ("node_leaders", "Shards whose leader is on the node.", { $0.leaders }),

@@ -28,6 +28,12 @@ extension MetricsPage {
     }
   }
 
+  mutating func addSettings(differ: Bool) {
+    page.single(
+      "aion_maintenance_settings_differ", .gauge,
+      "1 if another member has other settings of placement, else 0.", differ ? 1 : 0)
+  }
+
   mutating func addTwins(_ twins: [ReplicaTwins]) {
     let name = "aion_raft_member_runs_twice"
     page.family(

@@ -31,6 +31,7 @@ struct MetricsPage {
       "Open client sessions; a session makes each write apply exactly once.",
       snapshot.sessionCount)
     addReplication(replication.totals(of: snapshot))
+    add(replication.health(of: snapshot))
     addReplication(of: NodeReplicationStatus.all(in: snapshot).prefix(Self.sampleLimit))
     addReplication(of: replication.shards(of: snapshot, atMost: Self.sampleLimit))
     add(replication.misplacedVoters(in: snapshot).prefix(Self.sampleLimit))

@@ -7,25 +7,31 @@ import Synchronization
 /// the changes.
 final class ReplicationRecord: Sendable {
   private let sharding: ShardingConfiguration
-  private let maintains: Bool
-  private let needsAgents: Bool
+  private let watch: NodeWatch
   private let counted: Mutex<ReplicationTotals>
 
-  /// - Parameters:
-  ///   - maintains: Whether this process maintains shards periodically when it is the leader.
-  ///   - needsAgents: Whether only agents report which learners have caught up.
-  init(_ sharding: ShardingConfiguration, maintains: Bool, needsAgents: Bool) {
+  init(_ sharding: ShardingConfiguration, _ watch: NodeWatch) {
     self.sharding = sharding
-    self.maintains = maintains
-    self.needsAgents = needsAgents
+    self.watch = watch
     counted = Mutex(ReplicationTotals(policy: sharding.policy))
   }
 
   func totals(of snapshot: ClusterSnapshot) -> ReplicationTotals {
-    counted.withLock { counted in
-      counted.update(to: snapshot)
+    let lost = watch.latest.lostNodes
+    return counted.withLock { counted in
+      counted.update(to: snapshot, lost: lost)
       return counted
     }
+  }
+
+  /// - Parameter observer: The watch that has looked at this state; nil: the latest one.
+  func health(of snapshot: ClusterSnapshot, by observer: ClusterWatch? = nil) -> ShardHealth {
+    var survey = ShardSurvey(of: snapshot, by: observer ?? watch.latest)
+    var health = survey.health(with: totals(of: snapshot))
+    if let problem = watch.standbys?.reading.problem {
+      health.warnings.append("PostgreSQL: \(problem)")
+    }
+    return health
   }
 
   /// The status of the first `limit` shards.
@@ -47,6 +53,7 @@ final class ReplicationRecord: Sendable {
     guard snapshot.nodes().contains(where: \.isDraining) else { return [] }
     return totals(of: snapshot)
       .drains(
-        in: snapshot, configuration: sharding, maintains: maintains, needsAgents: needsAgents)
+        in: snapshot, configuration: sharding, maintains: watch.maintenanceOff == nil,
+        needsAgents: watch.standbys == nil)
   }
 }

@@ -72,6 +72,7 @@ struct ServerPages: Sendable {
       page.followers = postgres.slots.map { StatusPage.Follower($0, of: applied) }
       page.followerSessions = StatusPage.Sessions(ServiceStatus.Streams(postgres.meters))
     }
+    page.differingSettings = switchboard.differingSettings
     page.postgres = switchboard.watch.standbys.map { StatusPage.Primary(ServiceStatus.Primary($0)) }
     return Page(type: "application/json", body: page.json)
   }
@@ -86,6 +87,7 @@ struct ServerPages: Sendable {
       of: plane, health, over: endpoint.meters, watch: switchboard.watch,
       reloads: switchboard.reloads, replication: replication, certificateEnd: certificateEnd())
     if let postgres { page.addFollowers(postgres, of: plane.snapshot().applied) }
+    page.addSettings(differ: switchboard.differingSettings != nil)
     page.add(switchboard.watch.standbys.map { ServiceStatus.Primary($0) } ?? .init())
     return Page(type: MetricsText.contentType, body: page.text)
   }

@@ -12,17 +12,15 @@ extension ServiceStatus.Primary {
         started: meters.sessionsStarted.value, succeeded: meters.sessionsSucceeded.value,
         failed: meters.sessionsFailed.value, reconnects: meters.reconnects.value,
         bytes: meters.bytesReceived.value, statusUpdates: meters.statusUpdates.value))
-    switch watch.reading {
-    case .none: break
-    case .failure(let reason): problem = reason
-    case .report(let report):
-      standbys = report.slowestStandbys(within: watch.permittedLag).compactMap { standby in
-        guard let node = try? NodeID(standby.name) else { return nil }
-        return ServiceStatus.Standby(
-          node: node, state: standby.shownState, lag: report.lag(of: standby),
-          isCaughtUp: report.isCaughtUp(standby, within: watch.permittedLag))
-      }.sorted { $0.node < $1.node }
-    }
+    let reading = watch.reading
+    problem = reading.problem
+    guard case .report(let report, _) = reading else { return }
+    standbys = report.slowestStandbys(within: watch.permittedLag).compactMap { standby in
+      guard let node = try? NodeID(standby.name) else { return nil }
+      return ServiceStatus.Standby(
+        node: node, state: standby.shownState, lag: report.lag(of: standby),
+        isCaughtUp: report.isCaughtUp(standby, within: watch.permittedLag))
+    }.sorted { $0.node < $1.node }
   }
 }
 
@@ -49,7 +47,7 @@ extension StatusPage {
       package var statusUpdates: UInt64
     }
 
-    /// The reason why there is no report.
+    /// The reason why there is no report, or that there are two primaries.
     package var problem: String?
     package var standbys: [Standby]
     package var sessions: Sessions
@@ -93,7 +91,7 @@ extension MetricsPage {
     }
     page.single(
       "aion_postgres_primary_failing", .gauge,
-      "1 if the PostgreSQL primary does not tell how far its standbys are, else 0.",
+      "1 if the PostgreSQL primary does not tell how far its standbys are, or there are two.",
       primary.problem == nil ? 0 : 1)
     let lag = "aion_postgres_standby_lag_bytes"
     page.family(lag, .gauge, "Bytes of the log that a standby has yet to replay; leader only.")

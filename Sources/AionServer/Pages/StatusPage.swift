@@ -1,6 +1,6 @@
 import AionCatalog
 import AionCluster
-import AionModel
+package import AionModel
 import AionPlacement
 import AionRPC
 import AionRaft
@@ -62,6 +62,10 @@ package struct StatusPage: Codable, Equatable {
   /// The nodes with agents, by name; 1,000 at most.
   package var agents: [Agent]
   package var drains: [Drain]?
+  /// Only the leader knows of suspect replicas, of learners and of the time that nodes are down.
+  package var shards: ShardHealth?
+  /// The settings of placement in which other members differ.
+  package var differingSettings: String?
   /// The clients that follow changes through PostgreSQL's replication protocol; nil if that is off.
   package var followers: [Follower]?
   package var followerSessions: Sessions?
@@ -96,6 +100,7 @@ package struct StatusPage: Codable, Equatable {
     reloadFailure = reloads.value.failure
     members = status.membership.members.map { Member($0, own) }
     agents = Agent.all(of: state.nodes(), table)
+    shards = replication.health(of: state)
     drains = replication.drains(in: state).map { drain in
       Drain(
         node: drain.node.name, replicasLeft: drain.replicasLeft,

@@ -33,6 +33,7 @@ final class Switchboard: Host, ReplicaDelegate {
   let cluster: ClusterID
   /// Handles the heartbeats of node agents.
   let watch: NodeWatch
+  let peerSettings: PeerSettings
   let reloads = ReloadRecord()
   let pulse = ReadPulse()
   let relay: LeaderRelay
@@ -47,13 +48,13 @@ final class Switchboard: Host, ReplicaDelegate {
 
   init(
     _ identity: PeerIdentity, of cluster: ClusterID, in directory: String, book: PeerBook,
-    watch: NodeWatch, relay: LeaderRelay, replication: ReplicationRecord,
+    watch: NodeWatch, settings: PeerSettings, relay: LeaderRelay, replication: ReplicationRecord,
     followers: ReplicationMeters?, logger: Logger,
     giveUp: @escaping @Sendable (ServerFault) -> Void
   ) {
     self.cluster = cluster
     self.directory = directory
-    self.watch = watch
+    (self.watch, peerSettings) = (watch, settings)
     (self.relay, self.replication, self.followers) = (relay, replication, followers)
     self.logger = logger
     self.giveUp = giveUp

@@ -116,6 +116,8 @@ struct ReplicaService: ControlPlaneService {
         node: $0.node, voters: $0.count,
         missing: $0.missing.map(\.description).joined(separator: ","))
     }
+    status.maintenanceOff = switchboard.watch.maintenanceOff
+    status.differingSettings = switchboard.differingSettings
     status.followers = switchboard.followers.map { ServiceStatus.Streams($0) }
     status.postgres = switchboard.watch.standbys.map { ServiceStatus.Primary($0) }
     return status

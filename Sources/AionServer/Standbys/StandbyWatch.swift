@@ -1,3 +1,4 @@
+import AionCatalog
 import AionModel
 import AionPlacement
 import AionPostgres
@@ -10,8 +11,18 @@ final class StandbyWatch: Sendable {
   /// The last report of the primary, or the reason why there is none.
   enum Reading: Sendable {
     case none
-    case report(PrimaryReport)
+    /// With the catalog's placement epoch before the primary was asked.
+    case report(PrimaryReport, after: PlacementEpoch)
     case failure(String)
+
+    /// The reason why no learner is promoted by the primary's word.
+    var problem: String? {
+      switch self {
+      case .none: nil
+      case .report(let report, _): report.conflict
+      case .failure(let reason): reason
+      }
+    }
   }
 
   let meters = StandbyMeters()
@@ -30,20 +41,22 @@ final class StandbyWatch: Sendable {
   var reading: Reading { last.withLock { $0 } }
 
   /// Asks the primary. Its answer replaces the previous one.
-  func read(for nodes: [NodeDescriptor]) async {
+  func read(in state: ClusterSnapshot) async {
+    let reading: Reading
     do throws(ClientFault) {
-      let report = try await reader.read().of(nodes)
+      let report = try await reader.read().of(state.nodes())
       meters.note(report.standbys)
-      if case .failure = replace(by: .report(report)) {
-        logger.notice("the PostgreSQL primary reports the progress of its standbys again")
-      }
+      reading = .report(report, after: state.placementEpoch)
     } catch {
-      let reason = "\(error)"
-      if case .failure(reason) = replace(by: .failure(reason)) { return }
-      logger.warning(
-        "the progress of the PostgreSQL standbys is unknown; their learners are not promoted",
-        metadata: ["reason": "\(reason)"])
+      reading = .failure("\(error)")
     }
+    guard replace(by: reading).problem != reading.problem else { return }
+    guard let problem = reading.problem else {
+      return logger.notice("the PostgreSQL primary reports the progress of its standbys again")
+    }
+    logger.warning(
+      "the progress of the PostgreSQL standbys is unknown; their learners are not promoted",
+      metadata: ["reason": "\(problem)"])
   }
 
   /// Closes the connection and discards the report, because this process is not the leader or shuts
@@ -62,13 +75,19 @@ final class StandbyWatch: Sendable {
     }
   }
 
-  /// The learners on nodes whose standbys have caught up.
-  func caughtUpLearners(
-    among shards: [ShardDescriptor], on nodes: [NodeDescriptor]
+  /// The learners that may be promoted: these, and those on nodes whose standbys have caught up.
+  /// None while there are two primaries.
+  func caughtUp(
+    adding others: Set<ReplicaCatchupKey>, among shards: [ShardDescriptor],
+    on nodes: [NodeDescriptor]
   ) -> Set<ReplicaCatchupKey> {
-    guard case .report(let report) = reading else { return [] }
-    return caughtUpLearnerKeys(
-      of: shards.filter { report.concerns($0, on: nodes) }, on: nodes,
-      forLiveNodes: report.caughtUpNodes(within: permittedLag))
+    guard case .report(let report, let epoch) = reading else { return others }
+    guard report.conflict == nil else { return [] }
+    let known = shards.filter { shard in
+      shard.learners.allSatisfy { $0.leaseEpoch <= epoch } && report.concerns(shard, on: nodes)
+    }
+    return others.union(
+      caughtUpLearnerKeys(
+        of: known, on: nodes, forLiveNodes: report.caughtUpNodes(within: permittedLag)))
   }
 }

@@ -96,6 +96,7 @@ extension ValueForm<Duration> {
       allowed: "a time such as 250ms, 5s, 2m or 1h, from \(brief)", brief: brief
     ) { text throws(ValueComplaint) in
       let (number, unit) = try text.numberAndUnit()
+      if number == 0, unit.isEmpty, range.contains(.zero) { return .zero }
       guard let size = units.first(where: { $0.name == unit })?.milliseconds else {
         throw ValueComplaint(unit.isEmpty ? "it has no unit" : "\(unit) is no unit")
       }

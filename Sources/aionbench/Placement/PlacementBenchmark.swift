@@ -19,6 +19,9 @@ struct PlacementBenchmark: AsyncParsableCommand {
   @Option(help: "Rounds; the median counts.")
   var rounds = 3
 
+  @Flag(help: "Give the planners a reported position of every replica.")
+  var positions = false
+
   @Option(help: "Where to write the growth as a picture (SVG).")
   var plot: String?
 
@@ -37,7 +40,7 @@ struct PlacementBenchmark: AsyncParsableCommand {
       var samples = PlacementPass.allCases.map { Sample(name: $0.rawValue) }
       for round in 1...rounds {
         StandardError.print("\(count) shards, round \(round) of \(rounds)")
-        let workload = try PlacementWorkload(shards: count, nodes: nodes)
+        let workload = try PlacementWorkload(shards: count, nodes: nodes, hasPositions: positions)
         for (index, pass) in PlacementPass.allCases.enumerated() {
           samples[index].add(try workload.seconds(of: pass))
         }

@@ -24,8 +24,10 @@ struct PlacementWorkload {
   /// The load of each node, as the catalog counts it: that of this database, and the same again for
   /// other databases.
   private let load: [NodeID: ReplicaCounts]
+  private var observed = ClusterObservations()
 
-  init(shards: Int, nodes count: Int) throws {
+  /// - Parameter hasPositions: Whether all nodes have settled, and report all replicas caught up.
+  init(shards: Int, nodes count: Int, hasPositions: Bool) throws {
     keys = (0..<shards).map { number in
       ShardKey(
         database: .default, relation: RelationID(UInt64(16_384 + number / 100)),
@@ -52,6 +54,13 @@ struct PlacementWorkload {
         options: Self.unlimited(.learnerFirst)), to: placed)
     skewed = placed.map { Self.ledByLowest($0) }
     load = replicaCounts(of: placed).mapValues { $0 + $0 }
+    guard hasPositions else { return }
+    for shard in staged {
+      for placement in shard.placements {
+        observed.nodes[placement.node, default: NodeObservation(age: .seconds(3_600))]
+          .progress.shards[shard.key] = 1_000
+      }
+    }
   }
 
   /// The processor time of a pass. A pass is one thread that only computes, and other work on the
@@ -80,26 +89,29 @@ struct PlacementWorkload {
       return ReplicationStatusSnapshot(of: placed, on: losing, replicationFactor: 3).totalShards
     case .repair:
       return planReplicaRepairs(
-        of: placed, on: losing, load: load, policy: policy, options: Self.unlimited(.directVoter)
+        of: placed, on: losing, load: load, policy: policy, options: Self.unlimited(.directVoter),
+        observed: observed
       ).count
     case .promotion:
       return planLearnerPromotions(
         of: staged, on: losing,
         caughtUp: caughtUpLearnerKeys(
           of: staged, on: losing, forLiveNodes: Set(nodes.map(\.id))), load: load, policy: policy,
-        options: Self.unlimited(.learnerFirst)
+        options: Self.unlimited(.learnerFirst), observed: observed
       ).count
     case .leadership:
-      return planLeadershipBalance(of: placed, on: losing, load: load, policy: policy).count
+      return planLeadershipBalance(
+        of: placed, on: losing, load: load, policy: policy, observed: observed
+      ).count
     case .skewed:
       return planLeadershipBalance(
         of: skewed, on: nodes, policy: policy,
-        options: LeadershipBalanceOptions(maxTransfers: .max)
+        options: LeadershipBalanceOptions(maxTransfers: .max), observed: observed
       ).count
     case .replicas:
       return planReplicaBalance(
         of: placed, on: nodes + [Self.newcomer], policy: policy,
-        options: ReplicaBalanceOptions(maxMoves: .max)
+        options: ReplicaBalanceOptions(maxMoves: .max), observed: observed
       ).count
     }
   }

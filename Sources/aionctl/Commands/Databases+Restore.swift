@@ -22,6 +22,9 @@ extension Databases {
           aionctl databases restore shop --from catalog.aion --as shop-of-monday
 
         If the database still exists, restore the old one under another name with --as.
+
+        Exit code 5: only a part of the shards was restored. Drop the database, and restore it \
+        again.
         """)
 
     @Argument(help: "Its name in the backup.") var name: String
@@ -44,9 +47,11 @@ extension Databases {
         let options = DatabaseRestoration.Options(
           name: newName, cluster: try await plane.status().cluster, takesNewID: takesNewID,
           substitute: substitute)
+        var hasBegun = false
         do throws(ClusterError) {
-          return try await restore(backup, options, on: plane)
+          return try await restore(backup, options, on: plane) { hasBegun = true }
         } catch {
+          if hasBegun { throw ExitCode.doneInPart("\(error)") }
           guard error.sqlState == "0A000", !takesNewID else { throw error }
           throw ClusterError.other(
             sqlState: error.sqlState,
@@ -63,9 +68,13 @@ extension Databases {
     }
 
     private func restore(
-      _ backup: CatalogBackup, _ options: DatabaseRestoration.Options, on plane: RemoteControlPlane
+      _ backup: CatalogBackup, _ options: DatabaseRestoration.Options, on plane: RemoteControlPlane,
+      afterEachEntry: () -> Void
     ) async throws(ClusterError) -> DatabaseRestoration {
-      guard dryRun else { return try await plane.restoreDatabase(name, from: backup, options) }
+      guard dryRun else {
+        return try await plane.restoreDatabase(
+          name, from: backup, options, afterEachEntry: afterEachEntry)
+      }
       let state = try await plane.snapshot()
       let plan = try DatabaseRestoration(of: name, from: backup, into: state, options)
       if let needed = plan.batches.map(\.levels.needed).max(), needed > state.featureLevel {

@@ -1,4 +1,5 @@
 import AionModel
+import AionOutput
 import AionRPC
 import ArgumentParser
 
@@ -8,26 +9,87 @@ struct Maintenance: AsyncParsableCommand {
     abstract: "Repair shards and balance their leaders.",
     discussion: """
       Shows what one maintenance pass would do, and why. With --apply the leader makes the pass, \
-      shard by shard, and skips shards that have changed since they were planned. The pass follows \
-      the policy that the leader is configured with, even if the leader makes no passes by itself. \
-      A new replica begins as a learner, and becomes a voter once its node reports that it has \
-      caught up.
+      and skips shards that have changed since they were planned; each step is printed when it is \
+      done. The pass follows the policy that the leader is configured with, even if the leader \
+      makes no passes by itself. A new replica begins as a learner, and becomes a voter once its \
+      node reports that it has caught up, or --caught-up says so.
+
+      Exit code 5: the pass ended after some of its steps. Run it again.
       """)
 
   @Argument(help: "The database's name, or its id if no database has that name.")
   var database: String
   @Flag(help: "Make the pass.") var apply = false
+  @Option(
+    help: ArgumentHelp(
+      """
+      Count the replicas on this node as caught up: its learners may be promoted, and it is no \
+      longer suspected of having lost data. If that is not true, writes may be lost. May be \
+      repeated.
+      """, valueName: "node"),
+    transform: { try NodeID($0) })
+  var caughtUp: [NodeID] = []
+  @Flag(
+    help: """
+      Remove the learners that no shard needs, which shards list --problems shows. Without \
+      --apply, do only that.
+      """)
+  var dropLearners = false
   @OptionGroup var connection: Connection
 
-  func run() async throws {
-    try await connection.show { plane in
-      let id = try await id(on: plane)
-      var sheet = Sheet("step", "status", "plan")
-      for step in try await plane.maintain(id, isDryRun: !apply, because: connection.because) {
-        sheet.add(.text(step.kind), .text(step.status), .text(step.plan))
-      }
-      return sheet
+  private var isDryRun: Bool { !apply && !dropLearners }
+
+  func validate() throws {
+    guard apply || !dropLearners || caughtUp.isEmpty else {
+      throw ValidationError("--caught-up together with --drop-learners needs --apply")
     }
+  }
+
+  func run() async throws {
+    // A JSON array is of no use before its end.
+    let isStreamed = !isDryRun && connection.printing.format == .table
+    var done: [MaintenanceStep] = []
+    let ending = try await connection.run { plane -> Result<[MaintenanceStep], ClusterError> in
+      let request = request(for: try await id(on: plane))
+      do throws(ClusterError) {
+        let steps = try await plane.maintain(request) { steps in
+          if isStreamed { Self.print(steps, isFirst: done.isEmpty) }
+          done += steps
+        }
+        return .success(steps)
+      } catch {
+        guard done.contains(where: \.isApplied) else { throw error }
+        return .failure(error)
+      }
+    }
+    if !isStreamed || done.isEmpty {
+      connection.printing.print(Self.sheet(of: (try? ending.get()) ?? done))
+    }
+    guard case .failure(let error) = ending else { return }
+    throw ExitCode.doneInPart(
+      "the pass ended after \(done.count(where: \.isApplied)) of its steps, and a few more may "
+        + "have been applied; run it again. The cause: \(error)")
+  }
+
+  private func request(for database: DatabaseID) -> MaintenanceRequest {
+    var request = MaintenanceRequest(database: database, isDryRun: isDryRun)
+    request.cause = connection.because
+    request.caughtUpNodes = caughtUp
+    request.dropsLearners = dropLearners
+    request.onlyRemoves = dropLearners && !apply
+    return request
+  }
+
+  private static func sheet(of steps: [MaintenanceStep]) -> Sheet {
+    var sheet = Sheet("step", "status", "plan")
+    for step in steps { sheet.add(.text(step.kind), .text(step.status), .text(step.plan)) }
+    return sheet
+  }
+
+  private static func print(_ steps: [MaintenanceStep], isFirst: Bool) {
+    guard !steps.isEmpty else { return }
+    let widths = ["promote".count, "applied at epoch 1000000".count, 0]
+    StandardOutput.print(sheet(of: steps).table(atLeast: widths, hasHeader: isFirst))
   }
 
   private func id(on plane: RemoteControlPlane) async throws(ClusterError) -> DatabaseID {
@@ -37,4 +99,8 @@ struct Maintenance: AsyncParsableCommand {
     }
     return DatabaseID(id)
   }
+}
+
+extension MaintenanceStep {
+  fileprivate var isApplied: Bool { status.hasPrefix("applied") }
 }

@@ -1,4 +1,5 @@
 import AionModel
+import AionOutput
 import AionRPC
 import ArgumentParser
 
@@ -29,7 +30,9 @@ struct Nodes: AsyncParsableCommand {
           "node", "endpoint", "live", "draining", "ttl", "registered", "left", "obstacle")
         let nodes = try await plane.nodes()
         let isDraining = nodes.contains(where: \.isDraining)
-        let drains = isDraining ? try await plane.leadersStatus().drains : []
+        let status = isDraining ? try await plane.leadersStatus() : try? await plane.leadersStatus()
+        if !nodes.isEmpty { status?.warnIfNothingMoves() }
+        let drains = status?.drains ?? []
         for node in nodes {
           let drain = drains.first { $0.node == node.id }
           sheet.add(
@@ -88,7 +91,8 @@ struct Nodes: AsyncParsableCommand {
       discussion: """
         draining lets maintenance move the node's replicas to other nodes; staying ends that. A \
         node that is marked down stays down until it is marked live, even if its agent sends \
-        heartbeats. A node that is down because heartbeats were missing comes back by itself.
+        heartbeats, and its replicas are replaced at once. A node that is down because heartbeats \
+        were missing comes back by itself; its replicas are replaced after replace_after.
         """)
 
     @Argument(help: "Its name.", transform: { try NodeID($0) }) var node: NodeID
@@ -103,6 +107,7 @@ struct Nodes: AsyncParsableCommand {
         case .draining: try await plane.markNode(node, draining: true)
         case .staying: try await plane.markNode(node, draining: false)
         }
+        try? await plane.leadersStatus().warnIfNothingMoves()
       }
     }
   }
@@ -116,5 +121,14 @@ struct Nodes: AsyncParsableCommand {
     @OptionGroup var connection: Connection
 
     func run() async throws { try await connection.run { try await $0.removeNode(node) } }
+  }
+}
+
+extension ServiceStatus {
+  fileprivate func warnIfNothingMoves() {
+    guard let maintenanceOff else { return }
+    StandardError.print(
+      "aionctl: \(maintenanceOff) is off, so nothing will move by itself, neither leaders nor "
+        + "replicas; turn it on, or run aionctl maintenance DATABASE --apply")
   }
 }

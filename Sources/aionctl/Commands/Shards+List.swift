@@ -7,46 +7,92 @@ extension Shards {
   struct List: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
       commandName: "list",
-      abstract: "List the shards of a database or a table.",
+      abstract: "List the shards of all databases, of one, or of a table.",
       discussion: """
+        With --problems, lists only shards that have no leader or no quorum, have too few or too \
+        many voters, are badly spread or stuck, or have a replica that may have lost data or a \
+        learner that they do not need.
+
         With --orphans, lists only shards whose database does not exist, or that have a replica on \
-        a node that is not registered. MISSING names the database and the nodes. Without an \
-        argument, all databases are searched.
+        a node that is not registered. MISSING names the database and the nodes.
         """)
 
-    @Argument(help: "A database by its id or name, or a table as database/relation.")
+    @Argument(help: "A database by its id or name, or a table as database/relation. (default: all)")
     var of: String?
+    @Option(help: "Only shards with a replica on this node.", transform: { try NodeID($0) })
+    var node: NodeID?
+    @Flag(help: "Only shards with problems, and these problems.") var problems = false
     @Flag(help: "Only shards of databases or nodes that do not exist.") var orphans = false
     @OptionGroup var connection: Connection
 
     func validate() throws {
-      guard let of else {
-        guard orphans else { throw ValidationError("name a database or a table, or --orphans") }
-        return
-      }
-      guard !of.contains("/") || TableName(argument: of) != nil else {
-        throw ValidationError("'\(of)' is neither a database nor a table")
-      }
+      guard !(problems && orphans) else { throw ValidationError("give --problems or --orphans") }
+      guard let of, of.contains("/"), TableName(argument: of) == nil else { return }
+      throw ValidationError("'\(of)' is neither a database nor a table")
     }
 
     func run() async throws {
       try await connection.show { plane in
-        guard !orphans else {
-          let state = try await plane.snapshot()
-          let shards = try await of == nil ? Array(state.shards()) : shards(on: plane)
-          return Self.sheet(ofOrphansAmong: shards, in: state)
+        if let node, try await plane.node(node) == nil,
+          try await plane.snapshot().placementCount(on: node) == 0
+        {
+          throw ClusterError.other(
+            sqlState: ClusterError.unknownNode(node).sqlState,
+            message:
+              "node \(node) is not registered and has no replica; aionctl nodes lists the nodes")
         }
-        return Shards.sheet(of: try await shards(on: plane))
+        let scope = try await scope(on: plane)
+        if problems { return try await sheet(ofProblemsIn: scope, on: plane) }
+        if orphans {
+          let state = try await plane.snapshot()
+          return Self.sheet(ofOrphansAmong: state.shards().filter(scope.contains), in: state)
+        }
+        return Shards.sheet(of: try await scope.shards(on: plane).filter(scope.contains))
       }
     }
 
-    private func shards(
-      on plane: RemoteControlPlane
-    ) async throws(ClusterError) -> [ShardDescriptor] {
-      if let table = of.flatMap({ TableName(argument: $0) }) {
-        return try await plane.shards(of: plane.key(of: table))
+    /// The shards that the arguments name.
+    private struct Scope {
+      var database: DatabaseID?
+      var table: TableKey?
+      var node: NodeID?
+
+      func contains(_ shard: ShardDescriptor) -> Bool {
+        database ?? shard.key.database == shard.key.database
+          && table ?? shard.key.table == shard.key.table
+          && node.map { shard.placement(on: $0) != nil } ?? true
       }
-      return try await plane.shards(in: plane.id(of: DatabaseReference(argument: of ?? "")))
+
+      /// These shards, and perhaps others.
+      func shards(on plane: RemoteControlPlane) async throws(ClusterError) -> [ShardDescriptor] {
+        if let table { return try await plane.shards(of: table) }
+        if let database { return try await plane.shards(in: database) }
+        return Array(try await plane.snapshot().shards())
+      }
+    }
+
+    private func scope(on plane: RemoteControlPlane) async throws(ClusterError) -> Scope {
+      guard let of else { return Scope(node: node) }
+      guard let name = TableName(argument: of) else {
+        return Scope(database: try await plane.id(of: DatabaseReference(argument: of)), node: node)
+      }
+      let table = try await plane.key(of: name)
+      return Scope(database: table.database, table: table, node: node)
+    }
+
+    private func sheet(
+      ofProblemsIn scope: Scope, on plane: RemoteControlPlane
+    ) async throws(ClusterError) -> Sheet {
+      let request = ShardHealthRequest(listsShards: true, database: scope.database)
+      let isTable = connection.printing.format == .table
+      var sheet = Sheet("shard", "leader", "replicas", "problems")
+      for entry in try await plane.shardHealth(request).shards where scope.contains(entry.shard) {
+        sheet.add(
+          .text("\(entry.shard.key)"), Sheet.Cell(entry.shard.leader?.node),
+          .list(entry.shard.placements.words),
+          isTable ? .text(entry.problems.joined(separator: "; ")) : .list(entry.problems))
+      }
+      return sheet
     }
 
     private static func sheet(

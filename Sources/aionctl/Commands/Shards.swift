@@ -1,4 +1,5 @@
 import AionModel
+import AionOutput
 import AionRPC
 import ArgumentParser
 
@@ -56,7 +57,11 @@ struct Shards: AsyncParsableCommand {
   struct Place: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
       commandName: "place",
-      abstract: "Create a shard, or move its replicas.")
+      abstract: "Create a shard, or move its replicas.",
+      discussion: """
+        Warns of a node that is not registered, and of a new shard beside others: keys are spread \
+        over the shards by their number, so most keys of the table then belong to another shard.
+        """)
 
     @Argument(help: "The shard, database/relation/number.") var shard: ShardName
     @Argument(
@@ -74,7 +79,14 @@ struct Shards: AsyncParsableCommand {
         guard try await plane.database(key.database) != nil else {
           throw ClusterError.unknownDatabase(.id(key.database))
         }
+        let (nodes, before) = (try await plane.nodes(), try await plane.shards(of: key.table))
         try await plane.upsertShard(ShardDescriptor(key: key, placements: placements))
+        for replica in replicas where !nodes.contains(where: { $0.id == replica.node }) {
+          Shards.warn(ofUnregistered: replica.node)
+        }
+        if !before.contains(where: { $0.key == key }) {
+          Shards.warn(ofKeysOf: key.table, from: before.count, to: before.count + 1)
+        }
       }
     }
   }
@@ -90,13 +102,28 @@ struct Shards: AsyncParsableCommand {
 
     func run() async throws {
       try await connection.run { plane in
+        let isRegistered = try await plane.node(node) != nil
         try await plane.transferLeadership(of: .key(plane.key(of: shard)), to: node)
+        if !isRegistered { Shards.warn(ofUnregistered: node) }
       }
     }
   }
 }
 
 extension Shards {
+  private static func warn(ofUnregistered node: NodeID) {
+    StandardError.print(
+      "aionctl: warning: node \(node.name.shown) is not registered, so it counts as live and has "
+        + "no address; correct the name, start its agent, or run aionctl nodes add")
+  }
+
+  private static func warn(ofKeysOf table: TableKey, from old: Int, to new: Int) {
+    guard old > 0, new > 0 else { return }
+    StandardError.print(
+      "aionctl: warning: table \(table) now has \(new) \(new == 1 ? "shard" : "shards") instead of "
+        + "\(old), which changes where its keys go; rows that exist do not move by themselves")
+  }
+
   struct Remove: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
       commandName: "remove",
@@ -110,7 +137,10 @@ extension Shards {
 
     func run() async throws {
       try await connection.run { plane in
-        try await plane.removeShard(.key(plane.key(of: shard)))
+        let key = try await plane.key(of: shard)
+        let count = try await plane.shards(of: key.table).count
+        try await plane.removeShard(.key(key))
+        Shards.warn(ofKeysOf: key.table, from: count, to: count - 1)
       }
     }
   }

@@ -25,7 +25,8 @@ struct Standbys: AsyncParsableCommand {
       }
       if let problem = primary.problem {
         throw ClusterError.other(
-          sqlState: "55000", message: "the state of the standbys is not known: \(problem)")
+          sqlState: "55000",
+          message: "the state of the standbys is not known, and none is promoted: \(problem)")
       }
       var sheet = Sheet("node", "state", "lag", "caught up")
       for standby in primary.standbys {

@@ -132,6 +132,14 @@ struct Connection: ParsableArguments {
   }
 }
 
+extension ExitCode {
+  /// Prints why a change of several steps has ended early, and returns the exit code for that.
+  static func doneInPart(_ reason: String) -> ExitCode {
+    StandardError.print("aionctl: done in part: \(reason)")
+    return ExitCode(5)
+  }
+}
+
 extension ClusterError {
   /// Whether the error is about the connection, or leaves the outcome open: it is no answer.
   fileprivate var isUnknowable: Bool {

@@ -23,6 +23,8 @@ struct GroupReport {
   let servers: [Server]
   /// The servers that lag and applied nothing while they were watched.
   var stuck: Set<Address> = []
+  /// The counts of shards with problems; nil if the leader has not given them.
+  var shards: ShardHealth?
   /// The cluster that most servers belong to; the first one if several have the same number.
   let cluster: ClusterID?
   /// The statuses of the servers of that cluster.
@@ -42,6 +44,14 @@ struct GroupReport {
     best = statuses.max { $0.weight < $1.weight }
     self.cluster = cluster
   }
+
+  /// The address at which the leader was reached, if it was.
+  var leaderAddress: Address? {
+    best?.role == .leader ? servers.first(where: isBest)?.address : nil
+  }
+
+  /// Whether this is the server that knows most about the group.
+  func isBest(_ server: Server) -> Bool { server.status != nil && server.status == best }
 
   /// The highest commit index that a server reports.
   var committed: LogIndex { statuses.map(\.committed).max() ?? .zero }

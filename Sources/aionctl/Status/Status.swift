@@ -1,4 +1,5 @@
 import AionModel
+import AionOutput
 import AionRPC
 import ArgumentParser
 
@@ -19,8 +20,12 @@ struct Status: AsyncParsableCommand {
       it lacks a required attribute has a line with the ROLE unfit, which is no problem for \
       --check either.
 
-      -o json lists only servers. aionctl members has the members whose addresses are not known, \
-      and aionctl nodes the nodes that are being drained.
+      Below the table stand the numbers of shards with problems, which aionctl shards list \
+      --problems lists, and warnings: that too many nodes are silent to be replaced, that a \
+      learner makes no progress, or that members differ in their settings of placement.
+
+      -o json lists only servers. The leader's object has the numbers as "shards". The "warnings" \
+      of each object have everything that is no problem of that server itself.
 
       Exit codes with --check: 0 no problem; 2 no server was reached; 3 the group takes writes, \
       and PROBLEM says what is wrong; 4 the group takes no writes. Without --check: 0 if any \
@@ -28,12 +33,67 @@ struct Status: AsyncParsableCommand {
       """)
 
   @Flag(help: "Report problems by the exit code.") var check = false
+  @Flag(help: "With --check, also end with 3 if a shard has no leader or no quorum.")
+  var shards = false
   @OptionGroup var connection: Connection
 
   func run() async throws {
-    let report = try await connection.run { try await Self.report(on: $0) }
-    connection.printing.print(sheet(of: report))
-    if check, report.verdict != .well { throw ExitCode(report.verdict.rawValue) }
+    var failure: ClusterError?
+    let report = try await connection.run { plane in
+      var report = try await Self.report(on: plane)
+      guard report.verdict != .down, shards || report.leaderAddress != nil else { return report }
+      let leader = plane.isRelayed ? nil : report.leaderAddress
+      do throws(ClusterError) {
+        report.shards = try await plane.shardHealth(at: leader).health
+      } catch {
+        failure = error
+      }
+      return report
+    }
+    show(report)
+    // Earlier releases do not count shards.
+    if let failure, shards || failure.sqlState != "0A000" {
+      StandardError.print("aionctl: the state of the shards is not known: \(failure)")
+    }
+    guard check else { return }
+    if report.verdict != .well { throw ExitCode(report.verdict.rawValue) }
+    if shards, report.shards?.hasUnavailableShards != false {
+      throw ExitCode(GroupReport.Verdict.impaired.rawValue)
+    }
+  }
+
+  private func show(_ report: GroupReport) {
+    var sheet = sheet(of: report)
+    let others = others(in: report)
+    let warnings = report.shards?.warnings ?? []
+    guard connection.printing.format == .table else {
+      // Programs rely on it that each object is a server with an address.
+      let common = others.map { "\($0.name): \($0.problem)" } + warnings
+      sheet.add(
+        column: "shards",
+        report.servers.map { report.isBest($0) ? report.shards?.cell ?? .none : .none })
+      sheet.add(
+        column: "warnings",
+        report.servers.map { server in
+          .list(
+            [server.status?.differingSettings].compactMap { $0 }
+              + (report.isBest(server) ? common : []))
+        })
+      return connection.printing.print(sheet)
+    }
+    for other in others {
+      sheet.add(
+        .none, other.replica, .text(other.name), other.role, .none, .none, .none, .none, .none,
+        .none,
+        .none, .none, .none, .text(other.problem))
+    }
+    let counts = report.shards.flatMap { $0.total > 0 || shards ? [$0.summary] : nil } ?? []
+    let settings = report.servers.compactMap(\.status).compactMap { status in
+      status.differingSettings.map { "\(status.replica.name): \($0)" }
+    }
+    let notes = (counts + warnings + settings).map(\.shown)
+    StandardOutput.print(
+      ([sheet.table] + (notes.isEmpty ? [] : [""] + notes)).joined(separator: "\n"))
   }
 
   /// The time for which a server that lags is watched.
@@ -84,43 +144,35 @@ struct Status: AsyncParsableCommand {
         Sheet.Cell(status.usedSpace), Sheet.Cell(status.freeSpace),
         status.release.isEmpty ? .none : .text(status.release), problem)
     }
-    // Programs rely on it that each object is a server with an address.
-    if connection.printing.format == .table { addOthers(in: report, to: &sheet) }
     return sheet
   }
 
-  /// Adds members whose addresses are not known, nodes that maintenance does not empty, and
-  /// nodes that lack a required attribute.
-  private func addOthers(in report: GroupReport, to sheet: inout Sheet) {
+  /// A member or node that has not reported a status itself.
+  private typealias Other = (replica: Sheet.Cell, name: String, role: Sheet.Cell, problem: String)
+
+  /// Members whose addresses are not known, nodes that maintenance does not empty, and nodes that
+  /// lack a required attribute.
+  private func others(in report: GroupReport) -> [Other] {
+    var others: [Other] = []
     for member in report.lostMembers {
       // A member whose name is known has found its group, and lacks only an address of its own.
       let option =
         member.peer.name.isEmpty ? "--join HOST:PORT of another member" : "--advertise HOST:PORT"
-      sheet.add(
-        replica: .number(member.peer.replica.rawValue), name: member.peer.name, role: .none,
-        problem: "its address is not known; start it again with \(option)")
+      let problem = "its address is not known; start it again with \(option)"
+      others.append((.number(member.peer.replica.rawValue), member.peer.name, .none, problem))
     }
     for drain in report.haltedDrains {
       let obstacle = drain.obstacle ?? ""
-      sheet.add(
-        replica: .none, name: drain.node.name, role: "draining",
-        problem: drain.isBlocked ? "it does not get empty: \(obstacle)" : obstacle)
+      let problem = drain.isBlocked ? "it does not get empty: \(obstacle)" : obstacle
+      others.append((.none, drain.node.name, "draining", problem))
     }
     for unfit in report.unfitNodes {
       let voters = unfit.voters == 1 ? "1 voter" : "\(unfit.voters) voters"
-      sheet.add(
-        replica: .none, name: unfit.node.name, role: "unfit",
-        problem: "it lacks \(unfit.missing) and has \(voters); maintenance moves voters to nodes "
-          + "that have all required attributes")
+      let problem =
+        "it lacks \(unfit.missing) and has \(voters); maintenance moves voters to nodes that have "
+        + "all required attributes"
+      others.append((.none, unfit.node.name, "unfit", problem))
     }
-  }
-}
-
-extension Sheet {
-  /// Adds a line for a member or node that has not reported a status itself.
-  fileprivate mutating func add(replica: Cell, name: String, role: Cell, problem: String) {
-    add(
-      .none, replica, .text(name), role, .none, .none, .none, .none, .none, .none, .none, .none,
-      .none, .text(problem))
+    return others
   }
 }

@@ -84,7 +84,7 @@ struct StoryTests {
       ["lease_preference_attributes": "region=us"])
     story.chapter("Six shards are placed, led where the preference says")
     try await story.place(NineNodes.keys(6))
-    story.chapter("us-a is drained: learners are staged elsewhere, its leaders move")
+    story.chapter("us-a is drained: learners are staged elsewhere")
     var isEmpty = try await story.drain("us-a")
     try await story.show()
     story.chapter("The learners are caught up and take over")

@@ -6,11 +6,14 @@ import Testing
 
 @Suite("The primary of a PostgreSQL is asked for its standbys", .timeLimit(.minutes(2)))
 struct PrimaryReaderTests {
-  private static func rows(isStandby: Bool = false, maySee: Bool = true) -> [PrimarySession.Row] {
-    let own = [isStandby ? "t" : "f", maySee ? "t" : "f", "node-a", isStandby ? nil : "0/3000100"]
+  private static func rows(
+    isStandby: Bool = false, maySee: Bool = true, name: String = "node-a", timeline: Int = 1
+  ) -> [PrimarySession.Row] {
+    let own = [isStandby ? "t" : "f", maySee ? "t" : "f", name, isStandby ? nil : "0/3000100"]
+    let end = [isStandby ? nil : "0000000\(timeline)0000000000000003", "start of \(name)"]
     return [
-      own + ["node-b", "7 12:00", "streaming", "0/3000100", "0/3000000", "12:01", "3"],
-      own + ["node-c", "8 12:00", "startup", nil, nil, nil, nil],
+      own + ["node-b", "7 12:00", "streaming", "0/3000100", "0/3000000", "12:01", "3"] + end,
+      own + ["node-c", "8 12:00", "startup", nil, nil, nil, nil] + end,
     ]
   }
 
@@ -128,17 +131,44 @@ struct PrimaryReaderTests {
   func hosts() async throws {
     let standby = try await ScriptedPrimary(rows: Self.rows(isStandby: true))
     let primary = try await ScriptedPrimary(rows: Self.rows())
-    let ports = [standby, primary].map { server in
-      server.target.split(separator: " ")[1].dropFirst(5)
-    }
-    let both = try reader(
-      "host=127.0.0.1,127.0.0.1 port=\(ports[0]),\(ports[1]) user=aion sslmode=disable")
-    #expect(try await both.read().name == "node-a")
+    let report = try await reader(of: [standby, primary]).read()
+    #expect(report.name == "node-a" && report.conflict == nil)
     let alone = try reader(standby.target)
     let complaint = await complaint(of: alone)
     #expect(complaint.contains("this PostgreSQL is a standby"))
     try await standby.close()
     try await primary.close()
+  }
+
+  private func reader(of servers: [ScriptedPrimary]) throws -> PrimaryReader {
+    let hosts = servers.map { _ in "127.0.0.1" }.joined(separator: ",")
+    let ports = servers.map { $0.target.split(separator: " ")[1].dropFirst(5) }
+    return try reader(
+      "host=\(hosts) port=\(ports.joined(separator: ",")) user=aion sslmode=disable")
+  }
+
+  @Test("Of two primaries it takes the higher timeline, names both, and has no standby caught up")
+  func twoPrimaries() async throws {
+    let former = try await ScriptedPrimary(rows: Self.rows())
+    let promoted = try await ScriptedPrimary(rows: Self.rows(name: "node-d", timeline: 2))
+    let alone = try await reader(of: [promoted]).read()
+    #expect(alone.caughtUpNodes(within: .mebibytes(1)) == ["node-b"])
+    let reader = try reader(of: [former, promoted])
+    let report = try await reader.read()
+    #expect(report.name == "node-d" && report.timeline == 2)
+    #expect(report.conflict?.contains(/two primaries.*timeline 1.*timeline 2/) == true)
+    #expect(report.caughtUpNodes(within: .mebibytes(1)).isEmpty)
+    // The former primary is not believed just because it is the only one that answers.
+    try await promoted.close()
+    #expect(await complaint(of: reader).contains("is a former primary, on timeline 1"))
+    try await former.close()
+  }
+
+  @Test("One server at two addresses is one primary")
+  func twoAddresses() async throws {
+    let server = try await ScriptedPrimary(rows: Self.rows())
+    #expect(try await reader(of: [server, server]).read().conflict == nil)
+    try await server.close()
   }
 
   private func complaint(of reader: PrimaryReader) async -> String {

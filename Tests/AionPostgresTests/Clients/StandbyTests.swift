@@ -99,6 +99,25 @@ struct StandbyTests {
     for program in [third, second, primary] { try await program.remove() }
   }
 
+  @Test("After a standby is promoted, its timeline counts; both primaries are named")
+  func failover() async throws {
+    let first = try await PostgresProgram()
+    try await first.query("CREATE ROLE aion LOGIN", "GRANT pg_monitor TO aion")
+    let second = try await PostgresProgram("node-b", of: first)
+    let target = try PostgresTarget("host=\(first.host),\(second.host) user=aion")
+    let reader = PrimaryReader(target, timeLimit: .seconds(300), seed: 1)
+    let before = try await reader.read()
+    #expect(before.timeline == 1 && before.conflict == nil)
+    try await second.query("SELECT pg_promote(true, 300)")
+    let during = try await reader.read()
+    #expect(during.timeline == 2 && during.conflict?.hasPrefix("two primaries") == true)
+    try await first.stop()
+    let after = try await reader.read()
+    #expect(after.timeline == 2 && after.conflict == nil)
+    try await first.start()
+    for program in [second, first] { try await program.remove() }
+  }
+
   @Test("The role logs in with its password, and needs pg_monitor")
   func rights() async throws {
     let primary = try await PostgresProgram()

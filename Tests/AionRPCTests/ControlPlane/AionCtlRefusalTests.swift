@@ -122,7 +122,7 @@ struct AionCtlRefusalTests {
       #expect(
         all.dropFirst() == ["2/8/shard-0  x:leader  node x", "9/7/shard-0  a:leader  database 9"])
       #expect(try await run("shards", "list", "--orphans", "shop").output.contains("node x"))
-      #expect(try await run("shards", "list").exitCode == 64)
+      #expect(try await run("shards", "list", "--orphans", "--problems").exitCode == 64)
     }
   }
 }

@@ -36,9 +36,10 @@ struct OperationWireTests {
     let first = Heartbeat(node: "n", rpcEndpoint: "h:1", agent: 0, timeToLive: second)
     let progress = NodeProgress(
       applied: 0, shards: [key: 0, ShardKey(database: 0, relation: 0, shard: 0): 7])
-    let later = Heartbeat(
+    var later = Heartbeat(
       node: "größe", rpcEndpoint: "", agent: .init(.max), timeToLive: second, registration: 0,
       progress: progress, isGoodbye: true)
+    later.turn = ReportTurn(report: 9, index: 1, count: 3)
     return [.heartbeat(first), .heartbeat(later)]
   }()
 
@@ -74,6 +75,7 @@ struct OperationWireTests {
       .init(node: "m", replicasLeft: 0),
     ]
     status.drains[1].isManual = true
+    (status.maintenanceOff, status.differingSettings) = ("maintenance.interval", "b (enabled)")
     status.unfitNodes = [.init(node: "b", voters: 2, missing: "disk=ssd")]
     let streams = ServiceStatus.Streams(
       started: 1, succeeded: 2, failed: 3, reconnects: 4, bytes: 5, statusUpdates: 6)
@@ -136,19 +138,53 @@ struct OperationWireTests {
     var requests = [
       MaintenanceRequest(database: 0, isDryRun: false),
       MaintenanceRequest(database: 7, isDryRun: true),
+      MaintenanceRequest(database: 7, isDryRun: false),
     ]
+    requests[2].caughtUpNodes = ["a", "b"]
+    (requests[2].dropsLearners, requests[2].onlyRemoves) = (true, true)
+    #expect(requests.map { $0.encoded()[0] >> 3 } == [8, 8, 9], "earlier releases refuse options")
     requests[1].cause = "ticket 5"
     for request in requests {
       #expect(try MaintenanceRequest(decoding: request.encoded()) == request)
       #expect((try? Operation(decoding: request.encoded())) == nil)
       try expectKnown(request.encoded(), as: "Operation")
     }
-    #expect(requests.map(\.neededRole) == [.writer, .reader])
+    #expect(requests.map(\.neededRole) == [.writer, .reader, .writer])
     #expect((try? MaintenanceRequest(decoding: Operation.status.encoded())) == nil)
     let step = MaintenanceStep(kind: "lead", plan: "b leads", status: "applied at epoch 7")
     for page in [MaintenancePage(start: 0, steps: []), .init(start: 3, steps: [step, step])] {
       #expect(try MaintenancePage(decoding: page.encoded()) == page)
       try expectKnown(page.encoded(), as: "MaintenancePage")
+    }
+  }
+
+  @Test("A question for the problems of shards, and its pages, come back as they were")
+  func shardHealth() throws {
+    for request in [ShardHealthRequest(), ShardHealthRequest(listsShards: true, database: 0)] {
+      #expect(try ShardHealthRequest(decoding: request.encoded()) == request)
+      try expectKnown(request.encoded(), as: "Operation")
+    }
+    var health = ShardHealth()
+    (health.total, health.stuck, health.withheldNodes, health.warnings) = (9, 2, 3, ["a", "b"])
+    let shard = ShardDescriptor(
+      key: Self.key, placements: [ShardPlacement(shard: 7, node: "n", role: .leader)])
+    let pages = [
+      ShardHealthPage(health: ShardHealth()), ShardHealthPage(health: health),
+      ShardHealthPage(shards: [ShardProblems(shard, ["no leader", "no quorum"])]),
+    ]
+    for page in pages {
+      #expect(try ShardHealthPage(decoding: page.encoded()) == page)
+      try expectKnown(page.encoded(), as: "ShardHealthPage")
+    }
+  }
+
+  @Test("A heartbeat whose turn is outside its report is refused")
+  func turns() throws {
+    var heartbeat = Heartbeat(
+      node: "n", rpcEndpoint: "h:1", agent: 1, timeToLive: try #require(TimeToLive(.seconds(1))))
+    for (report, index, count) in [(1, 2, 2), (0, 0, 2), (1, 0, ReportTurn.limit + 1)] {
+      heartbeat.turn = ReportTurn(report: UInt64(report), index: index, count: count)
+      #expect((try? Heartbeat(decoding: heartbeat.encoded())) == nil)
     }
   }
 

@@ -209,6 +209,7 @@ struct AgentTests {
   func promotion() async throws {
     let settings = [
       "AIONDB_SHARDING_ENABLED": "true", "AIOND_MAINTENANCE_INTERVAL": "100ms",
+      "AIONDB_SHARDING_REPLACE_AFTER": "0",
     ]
     try await ClusterRig.run(founders: 1, settings: settings) { rig in
       let plane = rig.client()

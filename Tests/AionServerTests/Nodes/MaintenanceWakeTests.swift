@@ -52,7 +52,7 @@ struct MaintenanceWakeTests {
       }
       try await plane.upsertNode(NodeDescriptor(id: "c", rpcEndpoint: "c:1"))
       try await place(on: ["a", "b", "c"], by: plane)
-      // Nobody is woken by what is said by hand, and there is no other node yet.
+      // There is no other node yet.
       try await plane.markNode("c", live: false)
       agents.append(try await plane.agent("d", .hour))
       let mended = try await plane.until(key) { $0?.placement(on: "d") != nil }

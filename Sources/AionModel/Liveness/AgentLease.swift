@@ -1,5 +1,3 @@
-package import AionModel
-
 /// How long an agent may regard its node as live, from the answers to its heartbeats.
 ///
 /// That time ends before the leader's does. It begins when the heartbeat is sent, which is before

@@ -1,0 +1,60 @@
+import AionCatalog
+package import AionModel
+
+extension MaintenancePass {
+  /// Runs the steps on a control plane. Each step reads the state anew.
+  ///
+  /// - Parameter progress: Called with the outcomes of the plans of each log entry. It may end the
+  ///   pass by throwing.
+  /// - Returns: The outcomes, without removals of learners.
+  @discardableResult
+  package func run(
+    on plane: some ControlPlane,
+    progress: ([ShardChangeOutcome]) async throws(ClusterError) -> Void = { _ in }
+  ) async throws(ClusterError) -> ReplicationMaintenanceOutcome {
+    var pass = self
+    var outcome = ReplicationMaintenanceOutcome()
+    while let step = pass.nextStep() {
+      switch pass.plans(for: step, in: try await Topology(of: database, on: plane)).kind {
+      case .repairs(let plans):
+        let statuses = try await pass.apply(plans, of: step, on: plane, progress)
+        let outcomes = zip(plans, statuses).map { ReplicaRepairOutcome(plan: $0, status: $1) }
+        if step == .promote { outcome.promotions = outcomes }
+        if step == .repair { outcome.repairs = outcomes }
+        if step == .move { outcome.replicaMoves = outcomes }
+      case .removals(let plans): _ = try await pass.apply(plans, of: step, on: plane, progress)
+      case .transfers(let plans):
+        let statuses = try await pass.apply(plans, of: step, on: plane, progress)
+        outcome.transfers = zip(plans, statuses).map {
+          LeadershipTransferOutcome(plan: $0, status: $1)
+        }
+      }
+    }
+    return outcome
+  }
+
+  private mutating func apply<Plan: PlacementPlan>(
+    _ plans: [Plan], of step: Step, on plane: some ControlPlane,
+    _ progress: ([ShardChangeOutcome]) async throws(ClusterError) -> Void
+  ) async throws(ClusterError) -> [Plan.Status] {
+    try await PlanApplier(plane: plane).apply(plans) { batch, statuses throws(ClusterError) in
+      let outcomes = zip(batch, statuses).map { plan, status in
+        ShardChangeOutcome(
+          step: step, change: ShardChange(plan), isApplied: status.isApplied,
+          status: status.description)
+      }
+      note(outcomes.filter(\.isApplied).map(\.change))
+      try await progress(outcomes)
+    }
+  }
+}
+
+extension Topology {
+  init(of database: DatabaseID, on plane: some ControlPlane) async throws(ClusterError) {
+    if let proposer = plane as? any CommandProposer {
+      self.init(of: database, in: try await proposer.snapshot())
+    } else {
+      self.init(shards: try await plane.shards(in: database), nodes: try await plane.nodes())
+    }
+  }
+}

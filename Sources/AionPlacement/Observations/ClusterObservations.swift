@@ -1,0 +1,122 @@
+public import AionModel
+
+/// The facts about a cluster that are not in the catalog: how far each node is, and for how long it
+/// has been live or down (Docs/Placement.md). Without them the planners know no positions, and
+/// replace the replicas of a node as soon as it is down.
+public struct ClusterObservations: Hashable, Sendable {
+  /// A node that is missing here has no positions, and has been live or down for ever.
+  public var nodes: [NodeID: NodeObservation]
+  /// How long a node must be silent before its replicas are replaced. The replicas of a node that
+  /// was marked down are replaced at once.
+  public var replaceAfter: Duration
+  /// How long a node must be live before it takes the leadership of a shard from a working leader.
+  public var settlingTime: Duration
+
+  /// Whether a shard keeps its leader, even one that is down, if no follower reports a position.
+  var keepsUnreportedLeaders = false
+  /// Whether too many nodes were silent a moment ago. The last of them may be about to return.
+  var followsOutage = false
+  var learners = LearnerObservations()
+
+  public init(
+    nodes: [NodeID: NodeObservation] = [:], replaceAfter: Duration = .seconds(300),
+    settlingTime: Duration = .seconds(30)
+  ) {
+    self.nodes = nodes
+    self.replaceAfter = replaceAfter
+    self.settlingTime = settlingTime
+  }
+
+  /// Whether a new leader of the control plane still waits for the first report of some node.
+  var awaitsReports: Bool { nodes.values.contains(where: \.isUnheard) }
+}
+
+/// The facts about one node.
+public struct NodeObservation: Hashable, Sendable {
+  /// The time since the node came back or, if it is down, since it went down.
+  public var age: Duration
+  /// The newest report since the node came back; the last one if the node is down.
+  public var progress: NodeProgress
+  /// The logs in which the node has fallen back and not caught up again, with its positions before.
+  /// Its replicas of these logs may have lost data.
+  public var fallenFrom: NodeProgress
+
+  /// Positions that the node reported before it came back, also as a follower, and not yet since.
+  var expected = NodeProgress()
+  /// Whether the node has an agent that has not reported to this leader of the control plane yet.
+  var isUnheard = false
+
+  public init(
+    age: Duration, progress: NodeProgress = NodeProgress(),
+    fallenFrom: NodeProgress = NodeProgress()
+  ) {
+    self.age = age
+    self.progress = progress
+    self.fallenFrom = fallenFrom
+  }
+
+  /// Sets the report aside, because the node has come back since.
+  mutating func expectReportAgain() {
+    expected.applied = progress.applied ?? expected.applied
+    expected.shards.merge(progress.shards) { $1 }
+    progress = NodeProgress()
+  }
+}
+
+/// The leader's memory of learners.
+struct LearnerObservations: Hashable, Sendable {
+  /// The learners that this leader of the control plane has staged.
+  var staged: Set<ReplicaCatchupKey> = []
+  /// The learners that have made no progress for so long that another node is tried.
+  var overdue: Set<ReplicaCatchupKey> = []
+  /// The nodes on which a learner of the shard was given up.
+  var failed: [ShardKey: [NodeID]] = [:]
+  /// The learners of each node that no promotion waits for. They do not count against its limit.
+  var idle: [NodeID: Int] = [:]
+}
+
+/// The log that a position belongs to.
+enum ReplicatedLog: Hashable, Sendable {
+  /// The log that all shards of a node share.
+  case common
+  case own(ShardKey)
+}
+
+extension NodeProgress {
+  subscript(log: ReplicatedLog) -> ApplyPosition? {
+    get {
+      switch log {
+      case .common: applied
+      case .own(let shard): shards[shard]
+      }
+    }
+    set {
+      switch log {
+      case .common: applied = newValue
+      case .own(let shard): shards[shard] = newValue
+      }
+    }
+  }
+
+  var isEmpty: Bool { applied == nil && shards.isEmpty }
+
+  /// In no particular order.
+  func forEachPosition(_ body: (ReplicatedLog, ApplyPosition) -> Void) {
+    if let applied { body(.common, applied) }
+    for (shard, position) in shards { body(.own(shard), position) }
+  }
+}
+
+extension [NodeDescriptor] {
+  /// Whether at least a third of the nodes, and at least two, are silent. The cause is then more
+  /// likely a network or a zone than disks, and copying would overload the other nodes.
+  var areManySilent: Bool {
+    let silent = count(where: \.isSilent)
+    return silent >= 2 && silent * 3 >= count
+  }
+}
+
+extension NodeDescriptor {
+  /// Whether the node is down because its heartbeats stopped or its agent said goodbye.
+  var isSilent: Bool { !isLive && registration != nil }
+}

@@ -1,0 +1,150 @@
+import AionModel
+
+/// The reported positions of one shard's replicas. They decide which voters may lead, and which
+/// replicas may be removed.
+struct ShardPositions {
+  /// One replica. All positions of a shard are in the same log.
+  struct Report {
+    let replica: Replica
+    let isLive: Bool
+    var position: ApplyPosition?
+    var expected: ApplyPosition?
+    var fallenFrom: ApplyPosition?
+    var isSettled = true
+    var isUnheard = false
+
+    var isSuspect: Bool { fallenFrom != nil }
+
+    /// The position of a replica that is ready: live, above zero and not suspect.
+    var trusted: ApplyPosition? {
+      isLive && !isSuspect && position != ApplyPosition(0) ? position : nil
+    }
+  }
+
+  /// In the order of the shard's placements.
+  let reports: [Report]
+  /// The live followers that are allowed to lead, whatever their positions.
+  private let followers: [Report]
+  private let keepsUnreportedLeader: Bool
+  private let awaitsReports: Bool
+
+  init(_ key: ShardKey, _ replicas: ArraySlice<Replica>, on nodes: NodeTable) {
+    let hasOwnLog = replicas.contains { nodes.observation(of: $0.node)?.knows(key) == true }
+    let log: ReplicatedLog = hasOwnLog ? .own(key) : .common
+    reports = replicas.map { replica in
+      var report = Report(replica: replica, isLive: nodes.isLive[replica.node])
+      guard let observed = nodes.observation(of: replica.node) else { return report }
+      report.position = observed.progress[log]
+      report.expected = observed.expected[log]
+      report.fallenFrom = observed.fallenFrom[log]
+      report.isSettled = observed.age >= nodes.observed.settlingTime
+      report.isUnheard = observed.isUnheard
+      return report
+    }
+    followers = reports.filter { nodes.mayLead($0.replica, among: replicas) }
+    keepsUnreportedLeader = nodes.observed.keepsUnreportedLeaders
+    awaitsReports = nodes.awaitsReports
+  }
+
+  var leader: Report? { reports.first { $0.replica.isLeader } }
+
+  /// Whether the engine reports the positions of followers. If not, none are compared.
+  private var areFollowersReported: Bool {
+    reports.contains {
+      $0.isLive && $0.replica.role == .follower && ($0.position != nil || $0.expected != nil)
+    }
+  }
+
+  /// Whether the leader is live, but must be failed over because it may have lost data.
+  var isLeaderSuspect: Bool {
+    guard let leader, leader.isLive, leader.isSuspect else { return false }
+    // An engine that reports no followers may report zero while it opens its log.
+    return areFollowersReported || leader.position ?? ApplyPosition(0) > ApplyPosition(0)
+  }
+}
+
+// MARK: - Leaders
+
+extension ShardPositions {
+  /// The voters that may replace a leader that is down or suspect; none while the shard must wait.
+  var successors: [Replica] {
+    guard !followers.contains(where: { $0.isUnheard && !$0.isSettled }) else { return [] }
+    guard areFollowersReported else { return unreportedSuccessors }
+    guard let furthest = followers.compactMap(\.trusted).max() else { return emptySuccessors }
+    let isFurtherOneStarting = followers.contains { follower in
+      !follower.isSettled && !follower.isSuspect && follower.expected ?? furthest > furthest
+    }
+    return isFurtherOneStarting ? [] : followers.filter { $0.trusted == furthest }.map(\.replica)
+  }
+
+  /// The voters that may take over from a leader that works.
+  var volunteers: [Replica] {
+    guard !awaitsReports else { return [] }
+    guard areFollowersReported else { return unreportedSuccessors }
+    guard leader?.trusted != nil else { return [] }
+    let furthest = reports.filter(\.replica.isVoting).compactMap(\.trusted).max()
+    return followers.filter { $0.isSettled && $0.trusted == furthest }.map(\.replica)
+  }
+
+  private var unreportedSuccessors: [Replica] {
+    keepsUnreportedLeader ? [] : followers.filter { !$0.isSuspect }.map(\.replica)
+  }
+
+  /// A shard that was never written has nothing to lose, and cannot be written without a leader.
+  private var emptySuccessors: [Replica] {
+    let zero = ApplyPosition(0)
+    let wasWritten = reports.contains { $0.isSuspect || $0.position ?? $0.expected ?? zero > zero }
+    guard !wasWritten, leader?.position != nil || followers.allSatisfy(\.isSettled) else {
+      return []
+    }
+    return followers.filter { $0.position != nil }.map(\.replica)
+  }
+
+  /// The positions that explain the choice of a new leader; nil if there are none.
+  func evidence(for successor: Int) -> LeaderEvidence? {
+    let evidence = LeaderEvidence(
+      position: reports.first { $0.replica.node == successor }?.trusted,
+      fall: isLeaderSuspect ? leader?.fall : nil)
+    return evidence.position == nil && evidence.fall == nil ? nil : evidence
+  }
+}
+
+// MARK: - Removals
+
+extension ShardPositions {
+  /// Whether the shard can do without the replicas that an edit removes.
+  func allows(_ edit: ShardEdit) -> Bool {
+    let removed = reports.filter { edit.role(of: $0.replica.node) == nil }
+    guard !removed.isEmpty else { return true }
+    let voters = reports.filter { edit.role(of: $0.replica.node)?.isVoting == true }
+    for suspect in voters where suspect.isSuspect && suspect.replica.isVoting {
+      if removed.contains(where: { $0.mayBeAhead(of: suspect) }) { return false }
+    }
+    guard areFollowersReported,
+      removed.contains(where: { $0.replica.isVoting && $0.trusted != nil })
+    else { return true }
+    // A learner that the edit promotes is caught up.
+    return voters.count { $0.trusted != nil || !$0.replica.isVoting } >= quorum(of: edit.voters)
+  }
+}
+
+extension ShardPositions.Report {
+  fileprivate func mayBeAhead(of other: Self) -> Bool {
+    guard let own = position ?? expected else { return replica.isVoting }
+    return own > other.position ?? ApplyPosition(0)
+  }
+
+  /// How a suspect replica has fallen back, in words.
+  var fall: String? {
+    fallenFrom.map { before in
+      (position.map { "position \($0.rawValue)" } ?? "no position") + " after \(before.rawValue)"
+    }
+  }
+}
+
+extension NodeObservation {
+  fileprivate func knows(_ shard: ShardKey) -> Bool {
+    progress.shards[shard] != nil || expected.shards[shard] != nil
+      || fallenFrom.shards[shard] != nil
+  }
+}

@@ -1,0 +1,110 @@
+import AionModel
+
+extension ReplicaPass {
+  /// Whether this is a learner that can be promoted once it is caught up.
+  func isPromotable(_ replica: Replica) -> Bool {
+    !replica.isVoting && nodes.isCandidate(replica.node)
+  }
+
+  /// Whether this is a learner that the shard waits for. Its node may be away for a moment.
+  func isPending(_ replica: Replica, in shard: Int) -> Bool {
+    !replica.isVoting && nodes.isFit(replica.node) && !nodes.isLost[replica.node]
+      && !isOverdue(replica.node, in: shard)
+  }
+
+  func isOverdue(_ learner: Int, in shard: Int) -> Bool {
+    let overdue = nodes.observed.learners.overdue
+    return !overdue.isEmpty && overdue.contains(key(of: learner, in: shard))
+  }
+
+  func isStaged(_ learner: Int, in shard: Int) -> Bool {
+    nodes.observed.learners.staged.contains(key(of: learner, in: shard))
+  }
+
+  func key(of node: Int, in shard: Int) -> ReplicaCatchupKey {
+    ReplicaCatchupKey(shard: table.shards[shard].key, node: nodes.ids[node])
+  }
+
+  /// The learners that would replace no voter if they were caught up. A shard without a live quorum
+  /// has none: its learners may have the last copies.
+  mutating func unneededLearners(of shard: Int) -> [Int] {
+    let tally = table.tally(shard)
+    guard tally.learners > 0, tally.isWellFormed, tally.hasLiveQuorum else { return [] }
+    let learners = table[shard].filter { !$0.isVoting }
+    // A voter that is away may be lost soon, so its learner stays.
+    let wanted = factor - table[shard].count { $0.isVoting && nodes.isLive[$0.node] && stays($0) }
+    guard wanted > 0 else {
+      let helpful = takeOver(in: shard)?.learner
+      return learners.map(\.node).filter { $0 != helpful }
+    }
+    var ranked: [(isOverdue: Int, conflicts: NodeChooser.Conflicts, node: Int)] = []
+    for learner in learners where isPending(learner, in: shard) || isPromotable(learner) {
+      let conflicts = conflicts(of: learner.node, in: shard, apartFrom: .stayingVoters)
+      ranked.append((isOverdue(learner.node, in: shard) ? 1 : 0, conflicts, learner.node))
+    }
+    let needed = ranked.sorted(by: <).prefix(wanted).map(\.node)
+    return learners.map(\.node).filter { !needed.contains($0) }
+  }
+
+  /// Counts, by node, the learners that no promotion waits for: the unneeded ones, and those of
+  /// shards that cannot change.
+  mutating func idleLearners() -> [NodeID: Int] {
+    var idle: [NodeID: Int] = [:]
+    for shard in table.shards.indices {
+      let learners =
+        table.tally(shard).hasLiveQuorum
+        ? unneededLearners(of: shard) : table[shard].filter { !$0.isVoting }.map(\.node)
+      for learner in learners { idle[nodes.ids[learner], default: 0] += 1 }
+    }
+    return idle
+  }
+
+  /// The learner that is to replace a follower: one that widens the spread, else one that evens the
+  /// load.
+  mutating func takeOver(in shard: Int) -> (learner: Int, follower: Int, cause: RepairCause)? {
+    var forLoad: (learner: Int, follower: Int, cause: RepairCause)?
+    for learner in table[shard] where isPending(learner, in: shard) {
+      guard let (follower, cause) = relieved(by: learner.node, in: shard) else { continue }
+      if case .narrowSpread = cause { return (learner.node, follower, cause) }
+      forLoad = forLoad ?? (learner.node, follower, cause)
+    }
+    return forLoad
+  }
+
+  /// The follower that the learner replaces: the one whose removal widens the spread most, else the
+  /// one on the most loaded node. That node must have more replicas than the learner's, so that
+  /// each replacement evens the load, and repeated passes come to an end.
+  private mutating func relieved(by learner: Int, in shard: Int) -> (Int, RepairCause)? {
+    let evensLoad = goals.contains(.load) && needsNoRepair(shard)
+    // A learner has the data, and the leader is in every majority of two voters.
+    let isPair = goals.contains(.everySpread) && table.tally(shard).voters == 2
+    var best: (gain: NodeChooser.Conflicts, load: Int, node: Int, cause: RepairCause)?
+    for replica in table[shard] where replica.role == .follower {
+      let node = replica.node
+      let own = conflicts(of: node, in: shard, apartFrom: .voters)
+      let other = conflicts(of: learner, in: shard, apartFrom: .voters, moving: node)
+      let replicas = load.replicas[node]
+      guard other < own || (evensLoad && other == own && replicas > load.replicas[learner]),
+        isPair || canReplace(node, in: shard)
+      else { continue }
+      let gain = other < own ? own : 0
+      if let best, (best.gain, best.load) >= (gain, replicas) { continue }
+      let id = nodes.ids[node]
+      let cause: RepairCause = other < own ? .narrowSpread(id) : .unevenLoad(id, replicas: replicas)
+      best = (gain, replicas, node, cause)
+    }
+    return best.map { ($0.node, $0.cause) }
+  }
+
+  /// Whether the shard needs no repair, and has enough voters to lose one for a moment.
+  func needsNoRepair(_ shard: Int) -> Bool {
+    table.tally(shard).voters == max(factor, 3) && isSound(shard)
+  }
+
+  /// Whether the shard has all its voters, all are live, and no replica must leave its node.
+  func isSound(_ shard: Int) -> Bool {
+    let tally = table.tally(shard)
+    return tally.isWellFormed && tally.voters >= factor && tally.downVoters == 0
+      && !table[shard].contains { nodes.isVacating[$0.node] }
+  }
+}

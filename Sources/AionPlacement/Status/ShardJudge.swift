@@ -1,0 +1,91 @@
+import AionModel
+
+/// Finds the problems of a shard that follow from the nodes of its replicas alone.
+struct ShardJudge {
+  struct Findings {
+    var tally = ShardTally()
+    /// Whether the nodes that are registered or have attributes, live or not, allow a wider spread.
+    var isBadlySpread = false
+    /// Whether a voter is needed, and all nodes that could take one have a replica.
+    var lacksNode = false
+  }
+
+  /// The facts about the nodes. A judge with equal facts gives equal findings.
+  struct Facts: Equatable {
+    var nodes: [NodeDescriptor]
+    var lost: Set<NodeID>
+
+    /// - Parameter lost: The silent nodes whose replicas are to be replaced.
+    init(_ nodes: [NodeDescriptor], lost: Set<NodeID>) {
+      self.nodes = nodes.map {
+        NodeDescriptor(id: $0.id, rpcEndpoint: "", isLive: $0.isLive, isDraining: $0.isDraining)
+      }
+      self.lost = Set(
+        nodes.filter { $0.isHeldDown || $0.isSilent && lost.contains($0.id) }.map(\.id))
+    }
+  }
+
+  let facts: Facts
+  private var nodes: NodeTable
+  private let isLost: [Bool]
+  private let candidateCount: Int
+  /// The registered nodes, and those that only the policy names.
+  private let places: NodeTable
+  private var chooser: NodeChooser
+
+  init(_ facts: Facts, policy: ReplicaPlacementPolicy) {
+    self.facts = facts
+    let nodes = NodeTable(facts.nodes, policy: policy)
+    self.nodes = nodes
+    isLost = nodes.ids.map(facts.lost.contains)
+    candidateCount = nodes.ids.indices.count(where: nodes.isCandidate)
+    let named = policy.nodeAttributes.keys.map { NodeDescriptor(id: $0, rpcEndpoint: "") }
+    let places = NodeTable(
+      policy.spreadAttributes.isEmpty ? [] : facts.nodes + named, policy: policy)
+    self.places = places
+    let fit = places.ids.indices.filter { places.satisfiesRequired[$0] }
+    chooser = NodeChooser(fit, of: places.count, spread: places.spread)
+    for node in fit { chooser.offer(node, load: 0) }
+  }
+
+  mutating func findings(of replicas: ReplicaNodes) -> Findings {
+    var findings = Findings()
+    var (staying, onCandidates) = (0, 0)
+    func count(_ id: NodeID, as role: ReplicaRole) {
+      let node = nodes.numberAddingUnregistered(id)
+      findings.tally.count(
+        Replica(node: node, role: role), isLive: nodes.isLive[node],
+        isMisplaced: nodes.isMisplaced(node))
+      if nodes.isCandidate(node) { onCandidates += 1 }
+      if nodes.isRegistered(node) ? nodes.isFit(node) && !isLost[node] : role.isVoting {
+        staying += 1
+      }
+    }
+    for (place, id) in replicas.voters.enumerated() {
+      count(id, as: place == 0 ? .leader : .follower)
+    }
+    for id in replicas.learners { count(id, as: .learner) }
+    findings.lacksNode =
+      staying < nodes.policy.replicationFactor && onCandidates == candidateCount
+      && findings.tally.hasLiveQuorum
+    findings.isBadlySpread = places.count > 0 && allowsWiderSpread(replicas.voters)
+    return findings
+  }
+
+  /// Whether another node would be further from the other voters than one of the followers is.
+  private mutating func allowsWiderSpread(_ ids: [NodeID]) -> Bool {
+    let voters = ids.compactMap { places.number(of: $0) }
+    for node in voters { chooser.occupy(node) }
+    defer { for node in voters { chooser.vacate(node) } }
+    for follower in voters where places.ids[follower] != ids.first {
+      chooser.vacate(follower)
+      defer { chooser.occupy(follower) }
+      let own = chooser.conflicts(of: follower)
+      guard own > 0 else { continue }
+      for node in voters { chooser.withdraw(node) }
+      defer { for node in voters { chooser.offer(node, load: 0) } }
+      if let other = chooser.choose(), other.conflicts < own { return true }
+    }
+    return false
+  }
+}

@@ -1,0 +1,82 @@
+package import AionCatalog
+package import AionModel
+
+extension ClusterWatch {
+  /// A maintenance pass by the observations at this moment.
+  ///
+  /// - Parameter state: The catalog of the last call of `look`.
+  package func pass(over database: DatabaseID, in state: ClusterSnapshot) -> MaintenancePass {
+    var pass = MaintenancePass(
+      over: database, policy: rules.policy, options: rules.options,
+      observed: observations(in: state))
+    pass.observedIn = (state.placementEpoch, state.nodes())
+    let shards = learners.shards(in: state)
+    pass.othersWithLearners = shards.filter { $0.key.database != database }
+    pass.caughtUp = table.caughtUpLearners(among: shards.filter { $0.key.database == database })
+    return pass
+  }
+
+  /// The learners that this leader has staged.
+  package var stagedLearners: Set<ReplicaCatchupKey> {
+    var staged: Set<ReplicaCatchupKey> = []
+    for (node, own) in learners.byNode {
+      for (shard, learner) in own where learner.isStaged {
+        staged.insert(ReplicaCatchupKey(shard: shard, node: node))
+      }
+    }
+    return staged
+  }
+
+  /// The silent nodes that have been down for so long that their replicas are to be replaced.
+  package var lostNodes: Set<NodeID> {
+    Set(presences.filter { $0.value.node.isSilent && $0.value.isMature }.keys)
+  }
+
+  func observations(in state: ClusterSnapshot) -> ClusterObservations {
+    var observed = ClusterObservations(
+      replaceAfter: rules.replaceAfter, settlingTime: rules.settlingTime)
+    observed.keepsUnreportedLeaders = rules.keepsUnreportedLeaders
+    observed.followsOutage = outageEnd != nil
+    for (id, presence) in presences {
+      let (node, reports) = (presence.node, table.reports[id] ?? NodeReports())
+      var observation = reports.observation(of: node, age: lookedAt - presence.since)
+      observation.isUnheard = node.isLive && node.registration != nil && reports.newest == nil
+      observed.nodes[id] = observation
+    }
+    observed.learners.staged = stagedLearners
+    observed.learners.failed = learners.failed
+    for (learner, stall) in stalls(in: state) where stall.isOverdue {
+      observed.learners.overdue.insert(learner)
+    }
+    return observed
+  }
+
+  /// A learner on a live node that has made no progress for `stuckAfter` or longer.
+  struct Stall {
+    var duration: Duration
+    /// Whether its node and the node of its leader both report positions.
+    var isReported: Bool
+    var isOverdue: Bool
+  }
+
+  func stalls(in state: ClusterSnapshot) -> [ReplicaCatchupKey: Stall] {
+    var stalls: [ReplicaCatchupKey: Stall] = [:]
+    for (node, own) in learners.byNode {
+      guard let presence = presences[node], presence.node.isLive else { continue }
+      for (key, learner) in own {
+        // Of a node with an agent, only a report can show that there is no progress.
+        let end = presence.node.registration == nil ? lookedAt : learner.reported ?? .zero
+        let duration = end - max(learner.advanced, presence.since)
+        guard duration >= rules.stuckAfter, let shard = state.shard(key) else { continue }
+        let hasMeasure = table.measure(of: shard) != nil
+        // Another source, such as a PostgreSQL primary, knows how far this learner is.
+        if rules.keepsUnreportedLeaders, !hasMeasure { continue }
+        let timeout = rules.learnerTimeout * (1 << min(learners.failed[key]?.count ?? 0, 8))
+        stalls[ReplicaCatchupKey(shard: key, node: node)] = Stall(
+          duration: duration, isReported: hasMeasure && presence.node.registration != nil,
+          isOverdue: hasMeasure && end - max(learner.excused, presence.since) >= timeout)
+      }
+    }
+    return stalls
+  }
+}

@@ -1,0 +1,271 @@
+package import AionCatalog
+package import AionModel
+
+/// Everything that the leader of a control plane knows about nodes and shards beyond the catalog,
+/// and its decisions: the answers to heartbeats, which nodes are silent, and when a maintenance
+/// pass is due (Docs/Decisions/0020-liveness.md). Each leadership begins with a new one.
+///
+/// It reads no clock. The states that it is given must not go back.
+package struct ClusterWatch: Sendable {
+  package typealias Instant = LivenessTable.Instant
+
+  /// A node as it was seen last.
+  struct Presence: Sendable {
+    var node: NodeDescriptor
+    /// When it came back or went down, or else was first seen.
+    var since: Duration
+    /// Whether it has settled or, if it is down, is lost.
+    var isMature = false
+  }
+
+  package private(set) var table: LivenessTable
+  let rules: MaintenanceRules
+  private(set) var presences: [NodeID: Presence] = [:]
+  private(set) var learners = LearnerBook()
+  /// Until when the replicas of silent nodes stay after many nodes were silent.
+  private(set) var outageEnd: Duration?
+  /// The agents that have said goodbye.
+  private var departed: [NodeID: AgentID] = [:]
+  /// The last registration of each node that `takeLostRegistrations` has returned.
+  private var givenBack: [NodeID: PlacementEpoch] = [:]
+  /// The shards that `learners` and the reports know of; nil while there are neither.
+  private var followed: (shards: ShardVersion, epoch: PlacementEpoch)?
+  private var isPassDue = false
+  /// Whether a node that is down or suspect leads a shard. A report may allow its failover.
+  private var isFailoverOpen = false
+  private var clock: (lastLook: Instant, time: Duration)
+  private let longestLook: Duration
+
+  /// - Parameter longestLook: As for `LivenessTable`.
+  package init(_ rules: MaintenanceRules, from start: Instant, longestLook: Duration) {
+    self.rules = rules
+    self.longestLook = longestLook
+    table = LivenessTable(from: start, longestLook: longestLook)
+    clock = (start, .zero)
+  }
+
+  /// The time for which this leader has watched. Its own pauses do not count, because no node could
+  /// come back meanwhile.
+  func time(at now: Instant) -> Duration {
+    clock.time + max(.zero, min(now - clock.lastLook, longestLook))
+  }
+
+  /// The time of the last call of `look`.
+  var lookedAt: Duration { clock.time }
+
+  /// Whether something has happened since the last call that a maintenance pass should act on.
+  package mutating func takePassDue() -> Bool {
+    defer { isPassDue = false }
+    return isPassDue
+  }
+}
+
+// MARK: - Looking
+
+extension ClusterWatch {
+  /// Advances the time, and follows the catalog.
+  package mutating func look(at state: ClusterSnapshot, now: Instant) {
+    clock = (max(clock.lastLook, now), time(at: now))
+    let nodes = state.nodes()
+    table.look(at: nodes, now: now)
+    var current: [NodeID: Presence] = [:]
+    for node in nodes { current[node.id] = presence(of: node) }
+    presences = current
+    departed = departed.filter { current[$0.key] != nil }
+    givenBack = givenBack.filter { current[$0.key] != nil }
+    if nodes.areManySilent {
+      outageEnd = clock.time + min(rules.replaceAfter, rules.settlingTime)
+    } else if let end = outageEnd, end <= clock.time {
+      (outageEnd, isPassDue) = (nil, true)
+    }
+    isFailoverOpen = nodes.contains { node in
+      (!node.isLive || table.reports[node.id]?.fallenFrom.isEmpty == false)
+        && state.replicaCounts(on: node.id).leaders > 0
+    }
+    followShards(in: state)
+  }
+
+  /// The nodes to mark down, as `LivenessTable.takeSilent` finds them.
+  package mutating func takeSilent(at now: Instant) -> [SilentNode] { table.takeSilent(at: now) }
+
+  /// The registrations to give back to nodes that were marked down and then live, and whose agents
+  /// have not registered again within their time to live. Without one, a node whose agent has died
+  /// would stay live for ever. Each is given back once, so an operator can still retire an agent.
+  package mutating func takeLostRegistrations() -> [Command] {
+    let unwatched = presences.values.filter { $0.node.isLive && $0.node.registration == nil }
+    return unwatched.sorted { $0.node.id < $1.node.id }.compactMap { presence in
+      let node = presence.node
+      guard let last = table.reports[node.id]?.newest?.registration,
+        clock.time - presence.since >= last.timeToLive.duration,
+        givenBack.updateValue(last.epoch, forKey: node.id) != last.epoch
+      else { return nil }
+      return .registerNode(
+        node.id, rpcEndpoint: node.rpcEndpoint, agent: last.agent, timeToLive: last.timeToLive,
+        renewing: last.epoch)
+    }
+  }
+
+  /// As `LivenessTable.settle`.
+  package mutating func settle(_ silent: SilentNode) { table.settle(silent) }
+
+  private mutating func presence(of node: NodeDescriptor) -> Presence {
+    let known = presences[node.id]
+    var presence = Presence(node: node, since: clock.time)
+    if let known, known.node.isLive == node.isLive, known.node.registration == node.registration {
+      presence.since = known.since
+    }
+    presence.isMature =
+      clock.time - presence.since >= (node.isLive ? rules.settlingTime : rules.replaceAfter)
+    if known?.node != node || known?.isMature != presence.isMature { isPassDue = true }
+    return presence
+  }
+
+  /// Takes time for the shards that have changed since the last call. Only the first call that
+  /// finds learners goes through all shards.
+  private mutating func followShards(in state: ClusterSnapshot) {
+    guard followed?.epoch != state.placementEpoch else { return }
+    if followed == nil, !state.replicaCounts().contains(where: { $0.counts.learners > 0 }) {
+      if !table.reports.isEmpty { followed = (state.shardVersion, state.placementEpoch) }
+      return
+    }
+    state.forEachShardChanged(since: followed?.shards ?? ShardVersion()) { old, new in
+      guard old != new else { return }
+      learners.note(from: old, to: new, at: clock.time)
+      guard let old else { return }
+      for placement in old.placements where new?.placement(on: placement.node) == nil {
+        table.reports[placement.node]?.forget(old.key)
+      }
+    }
+    let isNeeded = !table.reports.isEmpty || !learners.byNode.isEmpty
+    followed = isNeeded ? (state.shardVersion, state.placementEpoch) : nil
+  }
+}
+
+// MARK: - Heartbeats
+
+extension ClusterWatch {
+  package enum Response: Sendable {
+    case answer(HeartbeatAnswer)
+    /// Propose this command, and then ask again with the state after it.
+    case propose(Command)
+    /// Ask again with a newer state.
+    case retry
+  }
+
+  /// - Parameters:
+  ///   - arrival: The time and the catalog when the heartbeat arrived.
+  ///   - state: The catalog after a linearizable read that began after the heartbeat arrived.
+  package mutating func respond(
+    to heartbeat: Heartbeat, arrival: (time: Instant, state: ClusterSnapshot),
+    in state: ClusterSnapshot
+  ) -> Response {
+    let node = state.node(heartbeat.node)
+    func answer(_ standing: NodeStanding, _ registration: PlacementEpoch? = nil) -> Response {
+      .answer(
+        HeartbeatAnswer(
+          standing, registration: registration, isDraining: node?.isDraining ?? false,
+          catalogVersion: state.catalogVersion, placementEpoch: state.placementEpoch))
+    }
+    // A heartbeat that its own goodbye has overtaken must not bring the node back.
+    if !heartbeat.isGoodbye, departed[heartbeat.node] == heartbeat.agent {
+      return answer(.departed)
+    }
+    if heartbeat.isGoodbye, node?.registration?.agent == heartbeat.agent {
+      departed[heartbeat.node] = heartbeat.agent
+    }
+    switch table.step(for: heartbeat, of: node) {
+    case .extend(let registration):
+      guard table.extend(heartbeat.node, as: registration, received: arrival.time) else {
+        return .retry
+      }
+      noteReport(in: heartbeat, as: registration, arrival: arrival, in: state)
+      return answer(.live(for: registration.timeToLive.duration), registration.epoch)
+    case .register(let renewing):
+      return .propose(
+        .registerNode(
+          heartbeat.node, rpcEndpoint: heartbeat.rpcEndpoint, agent: heartbeat.agent,
+          timeToLive: heartbeat.timeToLive, renewing: renewing))
+    case .depart(let registration):
+      return .propose(.expireNode(heartbeat.node, registration: registration))
+    case .tell(let standing): return answer(standing)
+    }
+  }
+
+  private mutating func noteReport(
+    in heartbeat: Heartbeat, as registration: NodeRegistration,
+    arrival: (time: Instant, state: ClusterSnapshot), in state: ClusterSnapshot
+  ) {
+    let node = heartbeat.node
+    let isFirst = table.reports[node]?.newest?.registration != registration
+    if table.reports[node] == nil { table.reports[node] = NodeReports() }
+    followShards(in: state)
+    guard
+      let news = table.reports[node]?
+        .add(heartbeat, as: registration, at: arrival.time, in: arrival.state)
+    else { return }
+    let isTrustedAgain = table.review(node, in: state)
+    let caughtUp = learners.noteReport(of: node, in: table, state, at: time(at: arrival.time))
+    if isFirst || news.hasFallen || isTrustedAgain || (isFailoverOpen && news.hasNewPosition)
+      || caughtUp.contains(where: { isWaiting($0, for: node, in: state) })
+    {
+      isPassDue = true
+    }
+  }
+
+  /// Whether the shard is likely to promote its learner on this node.
+  private func isWaiting(
+    _ shard: ShardDescriptor, for learner: NodeID, in state: ClusterSnapshot
+  ) -> Bool {
+    if learners.byNode[learner]?[shard.key]?.isStaged == true { return true }
+    let staying = shard.voters.count { voter in
+      guard let node = state.node(voter.node) else { return true }
+      return node.isLive && !node.isDraining && rules.policy.hasRequiredAttributes(node.id)
+    }
+    return staying < rules.options.repair.factor(under: rules.policy)
+  }
+}
+
+// MARK: - Passes
+
+extension ClusterWatch {
+  /// Remembers the learners that a pass has staged or given up.
+  ///
+  /// - Parameter state: The catalog after the changes.
+  package mutating func note(
+    _ applied: [ShardChange], by pass: MaintenancePass, in state: ClusterSnapshot
+  ) {
+    followShards(in: state)
+    let before = pass.observed.learners
+    for change in applied {
+      func key(_ node: NodeID) -> ReplicaCatchupKey {
+        ReplicaCatchupKey(shard: change.shard, node: node)
+      }
+      for old in change.expected
+      where before.overdue.contains(key(old.node))
+        && !change.placements.contains(where: { $0.node == old.node })
+      {
+        learners.noteFailed(key(old.node))
+      }
+      guard let plan = change.plan as? ReplicaRepairPlan else { continue }
+      switch plan.reason.cause {
+      // A repair may allow the next one. Moves that can wait keep the pace of the passes.
+      case .missingVoter, .downVoter, .drainingVoter, .drainingLearner: isPassDue = true
+      case .unevenLoad, .narrowSpread: break
+      }
+      guard case .stageLearner(let choice, let cause, let dropped) = plan.reason else { continue }
+      // A learner that only moves stays a person's if it was one.
+      if let dropped, cause.node == dropped, !before.staged.contains(key(dropped)) { continue }
+      learners.noteStaged(key(choice.node))
+    }
+  }
+
+  /// Takes an operator's word that the replicas of a database on these nodes are caught up.
+  package mutating func vouch(for nodes: [NodeID], in database: DatabaseID) {
+    for node in nodes {
+      table.reports[node]?.fallenFrom.forEachPosition { log, _ in
+        if case .own(let shard) = log, shard.database != database { return }
+        table.reports[node]?.trust(log)
+      }
+    }
+  }
+}

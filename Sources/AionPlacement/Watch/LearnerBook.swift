@@ -1,0 +1,87 @@
+import AionCatalog
+import AionModel
+
+/// The learners of all shards, as one leader of the control plane has seen them. Times are those of
+/// `ClusterWatch.time`.
+struct LearnerBook: Sendable {
+  struct Learner: Sendable {
+    /// When it last made progress or was caught up, or else was first seen.
+    var advanced: Duration
+    /// The same, or when it last had no leader to catch up with.
+    var excused: Duration
+    /// When its node last reported.
+    var reported: Duration?
+    var position: ShardPosition?
+    var isStaged = false
+    /// The epoch of its placement when it was found caught up; nil while it is not.
+    var caughtUpAt: PlacementEpoch?
+  }
+
+  private(set) var byNode: [NodeID: [ShardKey: Learner]] = [:]
+  /// The nodes on which a learner of the shard was given up, since its voters last changed.
+  private(set) var failed: [ShardKey: [NodeID]] = [:]
+
+  /// The shards that have learners, in the order of their keys.
+  func shards(in state: ClusterSnapshot) -> [ShardDescriptor] {
+    Set(byNode.values.flatMap(\.keys)).sorted().compactMap { state.shard($0) }
+  }
+
+  /// Follows a change of a shard. A descriptor is nil if there is no such shard.
+  mutating func note(from old: ShardDescriptor?, to new: ShardDescriptor?, at time: Duration) {
+    if let old {
+      for learner in old.learners where new?.placement(on: learner.node)?.role != .learner {
+        byNode[learner.node]?[old.key] = nil
+        if byNode[learner.node]?.isEmpty == true { byNode[learner.node] = nil }
+      }
+      if failed[old.key] != nil, old.voters.map(\.node) != new?.voters.map(\.node) {
+        failed[old.key] = nil
+      }
+    }
+    guard let new else { return }
+    for learner in new.learners where byNode[learner.node]?[new.key] == nil {
+      byNode[learner.node, default: [:]][new.key] = Learner(advanced: time, excused: time)
+    }
+  }
+
+  mutating func noteStaged(_ learner: ReplicaCatchupKey) {
+    byNode[learner.node]?[learner.shard]?.isStaged = true
+  }
+
+  mutating func noteFailed(_ learner: ReplicaCatchupKey) {
+    failed[learner.shard] = (failed[learner.shard] ?? []).suffix(15) + [learner.node]
+  }
+
+  /// Follows a report of a node.
+  ///
+  /// - Returns: The shards whose learner on this node has just caught up.
+  mutating func noteReport(
+    of node: NodeID, in table: LivenessTable, _ state: ClusterSnapshot, at time: Duration
+  ) -> [ShardDescriptor] {
+    var caughtUp: [ShardDescriptor] = []
+    let progress = table.currentReports(of: node)?.newest?.progress
+    for (key, before) in byNode[node] ?? [:] {
+      guard let shard = state.shard(key), let placement = shard.placement(on: node) else {
+        continue
+      }
+      var learner = before
+      learner.reported = time
+      learner.position = progress?.position(in: key) ?? before.position
+      learner.caughtUpAt = table.isCaughtUp(placement, shard) ? placement.leaseEpoch : nil
+      if learner.caughtUpAt != nil || learner.position?.isBeyond(before.position) == true {
+        (learner.advanced, learner.excused) = (time, time)
+      }
+      if table.measure(of: shard) == nil { learner.excused = time }
+      if learner.caughtUpAt != nil, learner.caughtUpAt != before.caughtUpAt {
+        caughtUp.append(shard)
+      }
+      byNode[node]?[key] = learner
+    }
+    return caughtUp
+  }
+}
+
+extension ShardPosition {
+  fileprivate func isBeyond(_ other: ShardPosition?) -> Bool {
+    other.map { !$0.hasReached(self) } ?? !isZero
+  }
+}

@@ -1,0 +1,116 @@
+package import AionModel
+
+/// A service that watches and maintains shards.
+package protocol ShardService: Sendable {
+  /// As `ControlPlaneService.maintain`, but passes the steps on as they are carried out.
+  ///
+  /// - Parameter steps: Returns false to end the pass.
+  func maintain(
+    _ request: MaintenanceRequest, steps: @escaping @Sendable ([MaintenanceStep]) async -> Bool
+  ) async throws(ClusterError)
+
+  /// The counts, and the shards with problems if the request asks for them.
+  ///
+  /// - Throws: `notLeader` when this member does not lead.
+  func shardHealth(_ request: ShardHealthRequest) async throws(ClusterError) -> ShardHealthPage
+}
+
+/// A request about shards that is no `Operation`.
+enum ShardRequest {
+  case maintain(MaintenanceRequest)
+  case health(ShardHealthRequest)
+
+  init?(_ payload: [UInt8]) {
+    if let request = try? MaintenanceRequest(decoding: payload) {
+      self = .maintain(request)
+    } else if let request = try? ShardHealthRequest(decoding: payload) {
+      self = .health(request)
+    } else {
+      return nil
+    }
+  }
+
+  var neededRole: ClientRole {
+    switch self {
+    case .maintain(let request): request.neededRole
+    case .health: .reader
+    }
+  }
+}
+
+extension OperationServer {
+  func serve(
+    _ request: ShardRequest, for client: ClientIdentity, through items: ItemStream
+  ) async -> Response {
+    guard client.role >= request.neededRole else {
+      return .failure(.forbidden(needs: request.neededRole, has: client.role))
+    }
+    do throws(ClusterError) {
+      // Going through many shards takes long.
+      try await withTaskExecutorPreference(globalConcurrentExecutor) { () throws(ClusterError) in
+        switch request {
+        case .maintain(let request): try await maintain(request.signed(by: client), through: items)
+        case .health(let request): try await sendHealth(request, through: items)
+        }
+      }
+      return .answer(OperationAnswer.status(await service.status()).encoded())
+    } catch {
+      return .answer(OperationAnswer.refused(error).encoded())
+    }
+  }
+
+  private func maintain(
+    _ request: MaintenanceRequest, through items: ItemStream
+  ) async throws(ClusterError) {
+    let pages = StepPages(items)
+    if let service = service as? any ShardService {
+      try await service.maintain(request) { await pages.send($0) }
+    } else {
+      guard !request.hasOptions else { throw .watchesNoShards }
+      guard await pages.send(try await service.maintain(request)) else { throw .cancelled }
+    }
+    guard await pages.finish() else { throw .cancelled }
+  }
+
+  private func sendHealth(
+    _ request: ShardHealthRequest, through items: ItemStream
+  ) async throws(ClusterError) {
+    guard let service = service as? any ShardService else { throw .watchesNoShards }
+    let all = try await service.shardHealth(request)
+    guard await items.send(ShardHealthPage(health: all.health).encoded()) else { throw .cancelled }
+    for start in stride(from: 0, to: all.shards.count, by: entriesPerPage) {
+      let page = ShardHealthPage(shards: Array(all.shards[start...].prefix(entriesPerPage)))
+      guard await items.send(page.encoded()) else { throw .cancelled }
+    }
+  }
+}
+
+private let entriesPerPage = 1_000
+
+/// Sends the steps of one pass.
+private actor StepPages {
+  private let items: ItemStream
+  private var sent = 0
+
+  init(_ items: ItemStream) { self.items = items }
+
+  /// - Returns: false if the client no longer waits.
+  func send(_ steps: [MaintenanceStep]) async -> Bool {
+    for start in stride(from: 0, to: steps.count, by: entriesPerPage) {
+      let page = MaintenancePage(start: sent, steps: Array(steps[start...].prefix(entriesPerPage)))
+      sent += page.steps.count
+      guard await items.send(page.encoded()) else { return false }
+    }
+    return true
+  }
+
+  /// Sends at least one page, so that the client drops the steps of an earlier attempt.
+  func finish() async -> Bool {
+    sent > 0 ? true : await items.send(MaintenancePage(start: 0, steps: []).encoded())
+  }
+}
+
+extension ClusterError {
+  fileprivate static let watchesNoShards = ClusterError.other(
+    sqlState: "0A000", message: "this server does not watch shards")
+}

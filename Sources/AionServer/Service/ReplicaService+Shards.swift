@@ -1,0 +1,51 @@
+import AionCatalog
+import AionCluster
+import AionModel
+import AionPlacement
+import AionRPC
+
+extension ReplicaService: ShardService {
+  func maintain(
+    _ request: MaintenanceRequest, steps: @escaping @Sendable ([MaintenanceStep]) async -> Bool
+  ) async throws(ClusterError) {
+    let leading = try switchboard.leading()
+    // The pass must include every write that was acknowledged before the request.
+    try await leading.confirm()
+    let (state, database) = (leading.plane.snapshot(), request.database)
+    guard state.database(database) != nil || !state.run(in: database).isEmpty else {
+      throw .unknownDatabase(.id(database))
+    }
+    for id in request.caughtUpNodes {
+      guard let node = state.node(id) else { throw .unknownNode(id) }
+      guard node.isLive else { throw .nodeDown(id) }
+    }
+    await switchboard.watch.standbys?.read(in: state)
+    // The PostgreSQL primary may have been slow to answer.
+    if leading.isOver { throw switchboard.notLeader }
+    // In a task of its own, a pass that loses its client ends between two log entries. So the
+    // leader knows of every learner that it has staged.
+    let origin = ChangeOrigin(author: request.author, cause: request.cause)
+    let pass = Task<ClusterError?, Never> { [watch = switchboard.watch] in
+      do throws(ClusterError) {
+        try await watch.maintain(request, under: leading, for: origin, steps: steps)
+        return nil
+      } catch {
+        return error
+      }
+    }
+    if let failure = await pass.value { throw failure }
+  }
+
+  func shardHealth(_ request: ShardHealthRequest) async throws(ClusterError) -> ShardHealthPage {
+    let leading = try switchboard.leading()
+    // Like a status, the counts wait for no other member.
+    if request.listsShards { try await leading.confirm() }
+    let (watch, state) = try switchboard.watch.current(under: leading)
+    var page = ShardHealthPage(health: switchboard.replication.health(of: state, by: watch))
+    guard request.listsShards else { return page }
+    var survey = ShardSurvey(of: state, by: watch)
+    page.shards = survey.problems(
+      among: request.database.map { state.shards(in: $0) } ?? Array(state.shards()))
+    return page
+  }
+}
