@@ -16,7 +16,9 @@ struct ReportCounterTests {
     var counter = ReportCounter()
     let whole = progress(shards: shards)
     let turns = counter.turns(of: whole, askedAfter: 0)
-    #expect(turns.map(\.turn) == (0..<count).map { ReportTurn(report: 1, index: $0, count: count) })
+    #expect(
+      turns.map(\.turn)
+        == (0..<count).reversed().map { ReportTurn(report: 1, index: $0, count: count) })
     #expect(turns.allSatisfy { $0.progress.shards.count <= NodeProgress.shardLimit })
     #expect(Set(turns.flatMap(\.progress.shards.keys)) == Set(whole.shards.keys))
   }

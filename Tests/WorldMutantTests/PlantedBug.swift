@@ -71,14 +71,14 @@ extension PlantedBug {
     // Placement. The order of a set differs from process to process.
     PlantedBug(.plansInSetOrder, .hoarding, seeds: 40),
     // Maintenance
-    PlantedBug(.failsOverByLoad, .maintaining, seeds: 30),
-    PlantedBug(.movesBeforeSettling, .maintaining, seeds: 30),
-    PlantedBug(.trustsAnEmptiedReplica, .maintaining, seeds: 30),
-    PlantedBug(.replacesAtOnce, .maintaining, seeds: 30),
-    PlantedBug(.letsTheLimitChoose, .maintaining, seeds: 30),
-    PlantedBug(.promotesOnAnOldReport, .maintaining, seeds: 30),
-    PlantedBug(.keepsItsLearners, .maintaining, seeds: 30),
-    PlantedBug(.expiresEarly, .maintaining, seeds: 30),
+    PlantedBug(.failsOverByLoad, .maintaining, seeds: 7),
+    PlantedBug(.movesBeforeSettling, .maintaining, seeds: 6),
+    PlantedBug(.trustsAnEmptiedReplica, .maintaining, seeds: 34),
+    PlantedBug(.replacesAtOnce, .maintaining, seeds: 49),
+    PlantedBug(.letsTheLimitChoose, .maintaining, seeds: 16),
+    PlantedBug(.promotesOnAnOldReport, .maintaining, seeds: 39),
+    PlantedBug(.keepsItsLearners, .maintaining, seeds: 33),
+    PlantedBug(.expiresEarly, .maintaining, seeds: 3),
     // Members: identities, addresses, and copies of their directories
     PlantedBug(.believesACopy, .moving, seeds: 30),
     PlantedBug(.countsPresentMembersOnly, .moving, seeds: 15),

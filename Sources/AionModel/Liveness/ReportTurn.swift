@@ -45,7 +45,8 @@ package struct ReportCounter: Sendable {
     guard progress.shards.count > limit else { return [(ReportTurn(report: newest), progress)] }
     let shards = progress.shards.sorted { $0.key < $1.key }
     let count = min((shards.count + limit - 1) / limit, ReportTurn.limit)
-    return (0..<count).map { index in
+    // A leader of an earlier release keeps only the last heartbeat, and knows only the lowest keys.
+    return (0..<count).reversed().map { index in
       let part = shards.dropFirst(index * limit).prefix(limit).map { ($0.key, $0.value) }
       return (
         ReportTurn(report: newest, index: index, count: count),

@@ -65,7 +65,7 @@ struct LeadershipBalancer {
       let tally = table.tally(shard)
       guard tally.isWellFormed, tally.hasLiveQuorum else { continue }
       leaderOf[shard] = Int32(tally.leader)
-      guard !tally.isLeaderLive || table.nodes.isSuspect(tally.leader) else { continue }
+      guard !tally.isLeaderLive || table.nodes.mayBeSuspect(tally.leader) else { continue }
       let positions = table.positions(of: shard)
       guard !tally.isLeaderLive || positions.isLeaderSuspect else { continue }
       guard let successor = table.nodes.bestLeader(among: positions.successors, leaders: leaders)

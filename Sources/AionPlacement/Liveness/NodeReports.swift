@@ -10,17 +10,11 @@ struct NodeReports: Sendable {
     var registration: NodeRegistration
     /// The catalog's placement epoch when the report arrived; nil if it is not known.
     var epoch: PlacementEpoch?
-    /// Whether the engine reports the positions of followers, too.
+    /// Whether it has more own logs than the node has leaders and learners.
+    var hasSurplus = false
+    /// Whether the engine reports the own logs of followers. One surplus does not show that: the
+    /// node may not have heard of a change yet.
     var hasFollowers = false
-  }
-
-  /// A position that the node has stopped reporting.
-  private struct Missing {
-    var position: ApplyPosition
-    /// When it is forgotten, unless the replica leads.
-    var until: LivenessTable.Instant
-    /// Whether the node has come back since, and reported its followers before.
-    var isExpected: Bool
   }
 
   /// The changes by a report that can alter the plans.
@@ -30,18 +24,18 @@ struct NodeReports: Sendable {
     var hasNewPosition = false
   }
 
-  /// How long a position is remembered after the node has stopped reporting it.
-  private static let memory = Duration.seconds(600)
-  /// The same for a suspect follower of an engine that reports no followers. It can never show that
+  /// How long a follower stays suspect if its engine reports no followers. It can never show that
   /// it has caught up.
-  private static let shortMemory = Duration.seconds(60)
+  private static let unreportedSuspicion = Duration.seconds(60)
 
   private(set) var newest: Report?
   /// The report before the newest one, under the same registration.
   private var earlier: Report?
   /// The logs in which the node is suspect, with its highest positions before.
   private(set) var fallenFrom = NodeProgress()
-  private var missing: [ReplicatedLog: Missing] = [:]
+  private var gaps: [ReplicatedLog: PositionGap] = [:]
+  /// Whether the last heartbeat was set aside as overtaken.
+  private var hasSkipped = false
   /// The highest number of a report, and its agent.
   private var counted: (agent: AgentID, report: UInt64)?
   /// A report of which some turns have arrived.
@@ -61,11 +55,15 @@ struct NodeReports: Sendable {
   /// - Parameter node: The node in the catalog.
   func observation(of node: NodeDescriptor, age: Duration) -> NodeObservation {
     var observed = NodeObservation(age: age, fallenFrom: fallenFrom)
-    for (log, gone) in missing where gone.isExpected { observed.expected[log] = gone.position }
     guard let newest else { return observed }
-    let isCurrent = !node.isLive || node.registration == newest.registration
-    if isCurrent || newest.hasFollowers { observed.progress = newest.progress }
-    if !isCurrent { observed.expectReportAgain() }
+    // A node that has been live for so long without a registration runs without its agent now.
+    if node.isLive, node.registration == nil, age > newest.registration.timeToLive.duration * 2 {
+      return NodeObservation(age: age)
+    }
+    observed.progress = newest.progress
+    observed.gaps = gaps
+    observed.reportsFollowers = newest.hasFollowers
+    if node.isLive, node.registration != newest.registration { observed.expectReportAgain() }
     return observed
   }
 
@@ -77,9 +75,9 @@ struct NodeReports: Sendable {
 
   /// Forgets a replica that was removed. The next one on this node begins empty.
   mutating func forget(_ shard: ShardKey) {
-    guard newest?.progress.shards[shard] != nil || missing[.own(shard)] != nil else { return }
+    guard newest?.progress.shards[shard] != nil || gaps[.own(shard)] != nil else { return }
     newest?.progress.shards[shard] = nil
-    missing[.own(shard)] = nil
+    gaps[.own(shard)] = nil
     fallenFrom.shards[shard] = nil
   }
 }
@@ -97,13 +95,18 @@ extension NodeReports {
       progress: heartbeat.progress, time: time, registration: registration,
       epoch: state?.placementEpoch)
     guard var report = complete(part, heartbeat.turn) else { return nil }
+    hasSkipped = !hasSkipped && heartbeat.turn.report == 0 && mayBeOvertaken(report)
+    guard !hasSkipped else { return nil }
     let counts = state?.replicaCounts(on: heartbeat.node) ?? ReplicaCounts()
+    report.hasSurplus = report.progress.shards.count > counts.leaders + counts.learners
     report.hasFollowers =
-      report.progress.applied != nil
-      || report.progress.shards.count > counts.leaders + counts.learners
-      || (counts.followers == 0 && newest?.hasFollowers == true)
+      report.hasSurplus
+      ? newest.map { $0.hasSurplus || $0.hasFollowers } ?? true
+      : counts.followers == 0 && newest?.hasFollowers == true
     let news = compare(report) { log in
-      guard case .own(let shard) = log, let state else { return .follower }
+      guard case .own(let shard) = log, let state else {
+        return counts.leaders > 0 ? .leader : .follower
+      }
       return state.shard(shard)?.placement(on: heartbeat.node)?.role
     }
     earlier = newest?.registration == registration ? newest : nil
@@ -112,6 +115,19 @@ extension NodeReports {
       if let position = report.progress[log], position >= before { trust(log) }
     }
     return news
+  }
+
+  /// Whether a report without a number lies between the last two, as one does that the newest has
+  /// overtaken. If the next one is still behind, that is a fall.
+  private func mayBeOvertaken(_ report: Report) -> Bool {
+    guard let newest, let earlier, newest.registration == report.registration else { return false }
+    var (isBehind, isBetween) = (false, true)
+    report.progress.forEachPosition { log, position in
+      guard position < newest.progress[log] ?? position else { return }
+      isBehind = true
+      if earlier.progress[log].map({ position < $0 }) ?? true { isBetween = false }
+    }
+    return isBehind && isBetween
   }
 
   /// The whole report, once all its turns are there. It is as old as the first of them.
@@ -146,26 +162,42 @@ extension NodeReports {
       if fallenFrom[log] == nil { news.hasFallen = true }
       fallenFrom[log] = max(before, fallenFrom[log] ?? before)
     }
-    func drop(_ log: ReplicatedLog) { (missing[log], fallenFrom[log]) = (nil, nil) }
-    for (log, gone) in missing {
+    for (log, gap) in gaps {
+      gaps[log] = nil
       if let position = report.progress[log] {
-        missing[log] = nil
         news.hasNewPosition = true
-        note(log, position, after: gone.position)
-      } else if report.time > gone.until, role(log) != .leader {
-        drop(log)
+        note(log, position, after: gap.position)
+        continue
       }
+      let elapsed = isBack ? .zero : max(.zero, report.time - (last?.time ?? report.time))
+      age(gap, in: log, by: elapsed, isLeader: role(log) == .leader)
     }
     last?.progress.forEachPosition { log, before in
       if let position = report.progress[log] { return note(log, position, after: before) }
-      guard let role = role(log) else { return drop(log) }
-      let isExpected = isBack && last?.hasFollowers == true
-      let isUnreported = role == .follower && !isBack && !report.hasFollowers
-      guard !isUnreported || fallenFrom[log] != nil else { return }
-      missing[log] = Missing(
-        position: before, until: report.time + (isUnreported ? Self.shortMemory : Self.memory),
-        isExpected: isExpected)
+      guard let role = role(log) else { return fallenFrom[log] = nil }
+      let wasFollowed = log == .common || last?.hasFollowers == true
+      guard wasFollowed || isBack || role != .follower || fallenFrom[log] != nil else { return }
+      gaps[log] = PositionGap(position: before, isAfterReturn: isBack, wasFollowed: wasFollowed)
     }
     return news
+  }
+
+  /// Keeps a gap for as long as the position may come back. That of a replica which is removed goes
+  /// with the replica.
+  private mutating func age(
+    _ gap: PositionGap, in log: ReplicatedLog, by elapsed: Duration, isLeader: Bool
+  ) {
+    var gap = gap
+    gap.duration += elapsed
+    gap.asLeader = isLeader ? gap.asLeader + elapsed : .zero
+    let patience =
+      gap.wasFollowed || gap.isAfterReturn ? PositionGap.patience : Self.unreportedSuspicion
+    if !isLeader, gap.duration >= patience {
+      // Without a position it can never show that it has caught up. A lower one is a fall again.
+      gap.position = max(gap.position, fallenFrom[log] ?? gap.position)
+      fallenFrom[log] = nil
+      guard gap.wasFollowed else { return }
+    }
+    gaps[log] = gap
   }
 }

@@ -80,9 +80,10 @@ struct NodeTable {
     node < observations.count ? observations[node] : nil
   }
 
-  /// Whether the node has fallen back in any log.
-  func isSuspect(_ node: Int) -> Bool {
-    node < observations.count && observations[node]?.fallenFrom.isEmpty == false
+  /// Whether the node has fallen back in any log, or has stopped reporting one.
+  func mayBeSuspect(_ node: Int) -> Bool {
+    guard let observed = observation(of: node) else { return false }
+    return !observed.fallenFrom.isEmpty || !observed.gaps.isEmpty
   }
 
   /// The first required attribute that the node lacks.

@@ -12,7 +12,8 @@ public struct ClusterObservations: Hashable, Sendable {
   /// How long a node must be live before it takes the leadership of a shard from a working leader.
   public var settlingTime: Duration
 
-  /// Whether a shard keeps its leader, even one that is down, if no follower reports a position.
+  /// Whether a shard keeps its leader, even one that is down, if none of its nodes reports a
+  /// position.
   var keepsUnreportedLeaders = false
   /// Whether too many nodes were silent a moment ago. The last of them may be about to return.
   var followsOutage = false
@@ -41,8 +42,10 @@ public struct NodeObservation: Hashable, Sendable {
   /// Its replicas of these logs may have lost data.
   public var fallenFrom: NodeProgress
 
-  /// Positions that the node reported before it came back, also as a follower, and not yet since.
-  var expected = NodeProgress()
+  /// The positions that the node has stopped reporting.
+  var gaps: [ReplicatedLog: PositionGap] = [:]
+  /// Whether the engine reports the own logs of followers, too.
+  var reportsFollowers = false
   /// Whether the node has an agent that has not reported to this leader of the control plane yet.
   var isUnheard = false
 
@@ -57,10 +60,33 @@ public struct NodeObservation: Hashable, Sendable {
 
   /// Sets the report aside, because the node has come back since.
   mutating func expectReportAgain() {
-    expected.applied = progress.applied ?? expected.applied
-    expected.shards.merge(progress.shards) { $1 }
+    progress.forEachPosition { log, position in
+      gaps[log] = PositionGap(
+        position: position, isAfterReturn: true, wasFollowed: log == .common || reportsFollowers)
+    }
     progress = NodeProgress()
   }
+}
+
+/// A position that a node has stopped reporting.
+struct PositionGap: Hashable, Sendable {
+  /// The last one that it reported.
+  var position: ApplyPosition
+  /// Whether the gap began when the node came back.
+  var isAfterReturn: Bool
+  /// Whether the engine reported followers at that time.
+  var wasFollowed: Bool
+  /// The time from the first report without the position to the newest.
+  var duration = Duration.zero
+  /// The part of that time since the replica leads.
+  var asLeader = Duration.zero
+
+  /// How long the engine counts as one that reports this follower. The guess that it does may be
+  /// wrong, and must not hold the shard up for ever.
+  static let patience = Duration.seconds(600)
+
+  /// Whether the position is likely to be reported again.
+  var isTemporary: Bool { wasFollowed && duration < Self.patience }
 }
 
 /// The leader's memory of learners.

@@ -8,12 +8,23 @@ struct ShardPositions {
     let replica: Replica
     let isLive: Bool
     var position: ApplyPosition?
-    var expected: ApplyPosition?
+    var gap: PositionGap?
     var fallenFrom: ApplyPosition?
     var isSettled = true
     var isUnheard = false
+    /// Whether its node has reported any position at all.
+    var isReporting = false
+    /// Whether its engine is known to report it as a follower, although it does not now.
+    var wasFollowed = false
 
     var isSuspect: Bool { fallenFrom != nil }
+
+    /// The position that it had before its node came back, while the node is starting.
+    var expected: ApplyPosition? {
+      gap.flatMap { $0.isAfterReturn && $0.isTemporary ? $0.position : nil }
+    }
+
+    var lastKnown: ApplyPosition? { position ?? gap?.position }
 
     /// The position of a replica that is ready: live, above zero and not suspect.
     var trusted: ApplyPosition? {
@@ -27,6 +38,8 @@ struct ShardPositions {
   private let followers: [Report]
   private let keepsUnreportedLeader: Bool
   private let awaitsReports: Bool
+  private let isLeaderLeaving: Bool
+  private let settlingTime: Duration
 
   init(_ key: ShardKey, _ replicas: ArraySlice<Replica>, on nodes: NodeTable) {
     let hasOwnLog = replicas.contains { nodes.observation(of: $0.node)?.knows(key) == true }
@@ -35,14 +48,22 @@ struct ShardPositions {
       var report = Report(replica: replica, isLive: nodes.isLive[replica.node])
       guard let observed = nodes.observation(of: replica.node) else { return report }
       report.position = observed.progress[log]
-      report.expected = observed.expected[log]
+      report.gap = observed.gaps.isEmpty ? nil : observed.gaps[log]
       report.fallenFrom = observed.fallenFrom[log]
       report.isSettled = observed.age >= nodes.observed.settlingTime
       report.isUnheard = observed.isUnheard
+      report.isReporting = !observed.progress.isEmpty || !observed.gaps.isEmpty
+      report.wasFollowed =
+        report.gap?.isTemporary
+        ?? (report.position != nil && (log == .common || observed.reportsFollowers))
       return report
     }
     followers = reports.filter { nodes.mayLead($0.replica, among: replicas) }
-    keepsUnreportedLeader = nodes.observed.keepsUnreportedLeaders
+    keepsUnreportedLeader =
+      nodes.observed.keepsUnreportedLeaders
+      && reports.allSatisfy { $0.lastKnown == nil }
+    isLeaderLeaving = replicas.contains { $0.isLeader && nodes.isVacating[$0.node] }
+    settlingTime = nodes.observed.settlingTime
     awaitsReports = nodes.awaitsReports
   }
 
@@ -57,7 +78,14 @@ struct ShardPositions {
 
   /// Whether the leader is live, but must be failed over because it may have lost data.
   var isLeaderSuspect: Bool {
-    guard let leader, leader.isLive, leader.isSuspect else { return false }
+    guard let leader, leader.isLive else { return false }
+    // An engine with an empty disk may have no replica to report.
+    if let gap = leader.gap, gap.asLeader >= settlingTime, gap.asLeader > .zero,
+      areFollowersReported
+    {
+      return true
+    }
+    guard leader.isSuspect else { return false }
     // An engine that reports no followers may report zero while it opens its log.
     return areFollowersReported || leader.position ?? ApplyPosition(0) > ApplyPosition(0)
   }
@@ -80,10 +108,17 @@ extension ShardPositions {
   /// The voters that may take over from a leader that works.
   var volunteers: [Replica] {
     guard !awaitsReports else { return [] }
-    guard areFollowersReported else { return unreportedSuccessors }
-    guard leader?.trusted != nil else { return [] }
+    guard areFollowersReported else {
+      let wereReported = reports.contains { $0.replica.role == .follower && $0.wasFollowed }
+      return wereReported ? [] : unreportedSuccessors
+    }
+    // A leader that never reports must still be able to leave a node that is being drained.
+    guard let leader,
+      leader.trusted != nil || (isLeaderLeaving && leader.isSettled && !leader.isReporting)
+    else { return [] }
     let furthest = reports.filter(\.replica.isVoting).compactMap(\.trusted).max()
-    return followers.filter { $0.isSettled && $0.trusted == furthest }.map(\.replica)
+    return followers.filter { $0.isSettled && $0.trusted == furthest && furthest != nil }.map(
+      \.replica)
   }
 
   private var unreportedSuccessors: [Replica] {
@@ -93,7 +128,7 @@ extension ShardPositions {
   /// A shard that was never written has nothing to lose, and cannot be written without a leader.
   private var emptySuccessors: [Replica] {
     let zero = ApplyPosition(0)
-    let wasWritten = reports.contains { $0.isSuspect || $0.position ?? $0.expected ?? zero > zero }
+    let wasWritten = reports.contains { $0.isSuspect || $0.lastKnown ?? zero > zero }
     guard !wasWritten, leader?.position != nil || followers.allSatisfy(\.isSettled) else {
       return []
     }
@@ -123,20 +158,25 @@ extension ShardPositions {
     guard areFollowersReported,
       removed.contains(where: { $0.replica.isVoting && $0.trusted != nil })
     else { return true }
-    // A learner that the edit promotes is caught up.
-    return voters.count { $0.trusted != nil || !$0.replica.isVoting } >= quorum(of: edit.voters)
+    // A learner that the edit promotes is caught up. Of a node that never reports, nothing will be
+    // known later either.
+    let ready = voters.count { voter in
+      voter.trusted != nil || !voter.replica.isVoting
+        || (voter.isLive && voter.isSettled && !voter.isReporting)
+    }
+    return ready >= quorum(of: edit.voters)
   }
 }
 
 extension ShardPositions.Report {
   fileprivate func mayBeAhead(of other: Self) -> Bool {
-    guard let own = position ?? expected else { return replica.isVoting }
+    guard let own = lastKnown else { return replica.isVoting }
     return own > other.position ?? ApplyPosition(0)
   }
 
-  /// How a suspect replica has fallen back, in words.
+  /// How the position has fallen or vanished, in words.
   var fall: String? {
-    fallenFrom.map { before in
+    (fallenFrom ?? gap?.position).map { before in
       (position.map { "position \($0.rawValue)" } ?? "no position") + " after \(before.rawValue)"
     }
   }
@@ -144,7 +184,7 @@ extension ShardPositions.Report {
 
 extension NodeObservation {
   fileprivate func knows(_ shard: ShardKey) -> Bool {
-    progress.shards[shard] != nil || expected.shards[shard] != nil
+    progress.shards[shard] != nil || gaps[.own(shard)] != nil
       || fallenFrom.shards[shard] != nil
   }
 }

@@ -37,10 +37,9 @@ struct RepairPlanner {
 
   private mutating func mend(_ shard: Int) {
     let tally = pass.table.tally(shard)
-    if tally.voters > pass.factor, let cause = pass.leaving(shard).first,
-      drop(shard, tally, because: cause)
-    {
-      return
+    if tally.voters > pass.factor {
+      // One voter may have to stay until another, which is suspect, has gone.
+      for cause in pass.leaving(shard) where drop(shard, tally, because: cause) { return }
     }
     let causes = pass.causes(of: shard, tally).filter { cause in
       pass.node(of: cause).map { !pass.nodes.isWithheld[$0] } ?? true

@@ -28,8 +28,8 @@ package indirect enum DrainObstacle: Equatable, Sendable, CustomStringConvertibl
   /// Learners are promoted only after the agents of their node and of the leader's have reported
   /// that they are caught up. `node` is the first node that lacks one.
   case noAgent(shards: Int, on: NodeID)
-  /// The node leads these shards, and has no agent. With a PostgreSQL primary, maintenance moves no
-  /// such leader.
+  /// The node leads these shards, and reports no position. With a PostgreSQL primary, maintenance
+  /// moves no such leader.
   case leadsUnreported(shards: Int)
 
   /// Whether the engine or an operator may be moving the replicas.
@@ -64,14 +64,17 @@ extension ReplicationTotals {
   ///   - maintains: Whether the leader of the control plane runs maintenance passes automatically.
   ///   - needsAgents: Whether only agents report which learners have caught up. A PostgreSQL
   ///     primary may do so, too.
+  ///   - withoutPositions: The nodes whose agents report no position.
   package func drains(
     in snapshot: ClusterSnapshot, configuration: ShardingConfiguration, maintains: Bool,
-    needsAgents: Bool = true
+    needsAgents: Bool = true, withoutPositions: Set<NodeID> = []
   ) -> [DrainStatus] {
     let nodes = snapshot.nodes()
     let draining = nodes.filter { $0.isDraining && snapshot.placementCount(on: $0.id) > 0 }
     guard !draining.isEmpty else { return [] }
-    let takers = ReplicaTakers(nodes, policy: configuration.policy, needsAgents: needsAgents)
+    let takers = ReplicaTakers(
+      nodes, policy: configuration.policy, needsAgents: needsAgents,
+      withoutPositions: withoutPositions)
     let canMaintain =
       maintains && configuration.isEnabled && configuration.autoRebalance
       && configuration.maxLearnersPerShard > 0 && configuration.maxLearnersPerNode > 0
@@ -110,7 +113,7 @@ private struct ReplicaTakers {
   /// By ascending id, so that the answers do not depend on the order of a set.
   private let candidates: [NodeID]
   private let candidateSet: Set<NodeID>
-  /// Live nodes without an agent.
+  /// Live nodes without an agent or, beside PostgreSQL, without positions.
   private let nodesWithoutAgent: Set<NodeID>
   private let needsAgents: Bool
 
@@ -120,13 +123,17 @@ private struct ReplicaTakers {
     case noAgent(on: NodeID)
   }
 
-  init(_ nodes: [NodeDescriptor], policy: ReplicaPlacementPolicy, needsAgents: Bool) {
+  init(
+    _ nodes: [NodeDescriptor], policy: ReplicaPlacementPolicy, needsAgents: Bool,
+    withoutPositions: Set<NodeID>
+  ) {
     replicationFactor = policy.replicationFactor
     candidates = nodes.filter { node in
       node.isLive && !node.isDraining && policy.hasRequiredAttributes(node.id)
     }.map(\.id)
     candidateSet = Set(candidates)
     nodesWithoutAgent = Set(nodes.filter { $0.isLive && $0.registration == nil }.map(\.id))
+      .union(needsAgents ? [] : withoutPositions)
     self.needsAgents = needsAgents
   }
 

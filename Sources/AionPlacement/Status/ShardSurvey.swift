@@ -97,8 +97,12 @@ package struct ShardSurvey {
   /// The shards that have learners, or replicas that may be suspect.
   private func watchedShards() -> [ShardDescriptor] {
     var keys = Set(watch.learners.byNode.values.flatMap(\.keys))
-    for node in observed.nodes.values { keys.formUnion(node.fallenFrom.shards.keys) }
-    let fallen = Set(observed.nodes.filter { $0.value.fallenFrom.applied != nil }.keys)
+    var fallen: Set<NodeID> = []
+    for (id, node) in observed.nodes {
+      keys.formUnion(node.fallenFrom.shards.keys)
+      for case .own(let shard) in node.gaps.keys { keys.insert(shard) }
+      if node.fallenFrom.applied != nil || node.gaps[.common] != nil { fallen.insert(id) }
+    }
     guard !fallen.isEmpty else { return keys.compactMap { state.shard($0) } }
     return state.shards().filter { shard in
       keys.contains(shard.key) || shard.placements.contains { fallen.contains($0.node) }
@@ -117,11 +121,14 @@ package struct ShardSurvey {
   private func observe(_ shard: Int, in pass: inout ReplicaPass) -> Observed {
     var found = Observed()
     let ids = pass.nodes.ids
-    if pass.table[shard].contains(where: { pass.nodes.isSuspect($0.node) }) {
+    if pass.table[shard].contains(where: { pass.nodes.mayBeSuspect($0.node) }) {
       let positions = pass.table.positions(of: shard)
       found.isLeaderSuspect = positions.isLeaderSuspect
       found.suspects = positions.reports.compactMap { report in
-        report.fall.map { "\(ids[report.replica.node]) may have lost data: \($0)" }
+        guard report.isSuspect || (report.replica.isLeader && found.isLeaderSuspect) else {
+          return nil
+        }
+        return report.fall.map { "\(ids[report.replica.node]) may have lost data: \($0)" }
       }
     }
     let unneeded = pass.unneededLearners(of: shard)

@@ -32,6 +32,11 @@ extension ClusterWatch {
     Set(presences.filter { $0.value.node.isSilent && $0.value.isMature }.keys)
   }
 
+  /// The nodes whose agents report no position.
+  package var nodesWithoutPositions: Set<NodeID> {
+    Set(table.reports.filter { $0.value.newest?.progress.isEmpty == true }.keys)
+  }
+
   func observations(in state: ClusterSnapshot) -> ClusterObservations {
     var observed = ClusterObservations(
       replaceAfter: rules.replaceAfter, settlingTime: rules.settlingTime)
@@ -65,16 +70,16 @@ extension ClusterWatch {
       guard let presence = presences[node], presence.node.isLive else { continue }
       for (key, learner) in own {
         // Of a node with an agent, only a report can show that there is no progress.
-        let end = presence.node.registration == nil ? lookedAt : learner.reported ?? .zero
-        let duration = end - max(learner.advanced, presence.since)
+        let hasAgent = presence.node.registration != nil
+        let duration = hasAgent ? learner.stalled : lookedAt - max(learner.reported, presence.since)
         guard duration >= rules.stuckAfter, let shard = state.shard(key) else { continue }
         let hasMeasure = table.measure(of: shard) != nil
         // Another source, such as a PostgreSQL primary, knows how far this learner is.
         if rules.keepsUnreportedLeaders, !hasMeasure { continue }
         let timeout = rules.learnerTimeout * (1 << min(learners.failed[key]?.count ?? 0, 8))
         stalls[ReplicaCatchupKey(shard: key, node: node)] = Stall(
-          duration: duration, isReported: hasMeasure && presence.node.registration != nil,
-          isOverdue: hasMeasure && end - max(learner.excused, presence.since) >= timeout)
+          duration: duration, isReported: hasMeasure && hasAgent,
+          isOverdue: hasMeasure && (hasAgent ? learner.failing : duration) >= timeout)
       }
     }
     return stalls

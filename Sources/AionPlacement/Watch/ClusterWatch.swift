@@ -28,7 +28,7 @@ package struct ClusterWatch: Sendable {
   private var departed: [NodeID: AgentID] = [:]
   /// The last registration of each node that `takeLostRegistrations` has returned.
   private var givenBack: [NodeID: PlacementEpoch] = [:]
-  /// The shards that `learners` and the reports know of; nil while there are neither.
+  /// The shards that `learners` and the reports know of; nil until there are any.
   private var followed: (shards: ShardVersion, epoch: PlacementEpoch)?
   private var isPassDue = false
   /// Whether a node that is down or suspect leads a shard. A report may allow its failover.
@@ -136,8 +136,7 @@ extension ClusterWatch {
         table.reports[placement.node]?.forget(old.key)
       }
     }
-    let isNeeded = !table.reports.isEmpty || !learners.byNode.isEmpty
-    followed = isNeeded ? (state.shardVersion, state.placementEpoch) : nil
+    followed = (state.shardVersion, state.placementEpoch)
   }
 }
 

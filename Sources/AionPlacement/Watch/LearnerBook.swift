@@ -5,12 +5,13 @@ import AionModel
 /// `ClusterWatch.time`.
 struct LearnerBook: Sendable {
   struct Learner: Sendable {
-    /// When it last made progress or was caught up, or else was first seen.
-    var advanced: Duration
-    /// The same, or when it last had no leader to catch up with.
-    var excused: Duration
-    /// When its node last reported.
-    var reported: Duration?
+    /// When its node last reported, or else when it was first seen.
+    var reported: Duration
+    /// For how long its reports have shown no progress.
+    var stalled = Duration.zero
+    /// The part of that time since it last had no leader to catch up with.
+    var failing = Duration.zero
+    /// The highest one that it has reported.
     var position: ShardPosition?
     var isStaged = false
     /// The epoch of its placement when it was found caught up; nil while it is not.
@@ -39,7 +40,7 @@ struct LearnerBook: Sendable {
     }
     guard let new else { return }
     for learner in new.learners where byNode[learner.node]?[new.key] == nil {
-      byNode[learner.node, default: [:]][new.key] = Learner(advanced: time, excused: time)
+      byNode[learner.node, default: [:]][new.key] = Learner(reported: time)
     }
   }
 
@@ -58,19 +59,22 @@ struct LearnerBook: Sendable {
     of node: NodeID, in table: LivenessTable, _ state: ClusterSnapshot, at time: Duration
   ) -> [ShardDescriptor] {
     var caughtUp: [ShardDescriptor] = []
-    let progress = table.currentReports(of: node)?.newest?.progress
+    guard let report = table.currentReports(of: node)?.newest else { return [] }
     for (key, before) in byNode[node] ?? [:] {
       guard let shard = state.shard(key), let placement = shard.placement(on: node) else {
         continue
       }
       var learner = before
+      // The time for which the node was down does not count.
+      let elapsed = max(.zero, min(time - before.reported, report.registration.timeToLive.duration))
+      let position = report.progress.position(in: key)
+      let hasAdvanced = position?.isBeyond(before.position) == true
       learner.reported = time
-      learner.position = progress?.position(in: key) ?? before.position
+      if hasAdvanced { learner.position = position }
       learner.caughtUpAt = table.isCaughtUp(placement, shard) ? placement.leaseEpoch : nil
-      if learner.caughtUpAt != nil || learner.position?.isBeyond(before.position) == true {
-        (learner.advanced, learner.excused) = (time, time)
-      }
-      if table.measure(of: shard) == nil { learner.excused = time }
+      let isWell = hasAdvanced || learner.caughtUpAt != nil
+      learner.stalled = isWell ? .zero : before.stalled + elapsed
+      learner.failing = isWell || table.measure(of: shard) == nil ? .zero : before.failing + elapsed
       if learner.caughtUpAt != nil, learner.caughtUpAt != before.caughtUpAt {
         caughtUp.append(shard)
       }

@@ -9,7 +9,8 @@ package struct MaintenanceRules: Sendable {
   /// How long a learner may make no progress before another node is tried. It doubles with each
   /// attempt, because some engines report nothing until they have copied a whole shard.
   package var learnerTimeout = Duration.seconds(900)
-  /// Whether a shard keeps its leader, even one that is down, if no follower reports a position.
+  /// Whether a shard keeps its leader, even one that is down, if none of its nodes reports a
+  /// position.
   package var keepsUnreportedLeaders = false
 
   package init() {}

@@ -91,7 +91,7 @@ final class AgentPulse: Sendable {
       $0.counter.turns(of: sample.progress, askedAfter: sample.askedAfter)
     }
     for (turn, progress) in turns {
-      if turn.index > 0, state.withLock({ $0.isStopping }) { return }
+      if turn != turns.first?.turn, state.withLock({ $0.isStopping }) { return }
       try await beat(progress, turn, timeout: timeout)
     }
   }

@@ -54,6 +54,6 @@ final class ReplicationRecord: Sendable {
     return totals(of: snapshot)
       .drains(
         in: snapshot, configuration: sharding, maintains: watch.maintenanceOff == nil,
-        needsAgents: watch.standbys == nil)
+        needsAgents: watch.standbys == nil, withoutPositions: watch.latest.nodesWithoutPositions)
   }
 }

@@ -119,6 +119,65 @@ struct WatchedLeaderTests {
     }
   }
 
+  @Test("Beside PostgreSQL, an engine that reports its leaders is still failed over")
+  func besidePostgres() async throws {
+    let cluster = WatchedCluster { $0.keepsUnreportedLeaders = true }
+    try cluster.start("a", with: at(1_000))
+    try cluster.start("b", "c")
+    try cluster.place(["a", "b", "c"])
+    try cluster.stop("a")
+    #expect(try await cluster.maintain().count == 1)
+  }
+
+  @Test("A follower that stops reporting gets no leadership while the other one is down")
+  func withdrawn() async throws {
+    try settle(cluster, shards: 3)
+    try cluster.stop("c")
+    try cluster.report("b", with: NodeProgress())
+    #expect(try await cluster.maintain().isEmpty)
+  }
+
+  @Test("A leader without an agent leaves a draining node for the furthest voter, and only then")
+  func agentlessLeader() async throws {
+    try cluster.apply(.upsertNode(NodeDescriptor(id: "a", rpcEndpoint: "a:1")))
+    try cluster.start("b", with: at(900))
+    try cluster.start("c", with: at(1_000))
+    try cluster.place(["a", "b", "c"], 0..<3)
+    try cluster.wait(30)
+    #expect(try await cluster.maintain().isEmpty)
+    try cluster.apply(.setNodeDraining("a", to: true))
+    try await cluster.maintain()
+    #expect(cluster.leaders == ["c"])
+  }
+
+  @Test("The reports of agents that were retired hold up no failover")
+  func retired() async throws {
+    try settle(cluster)
+    for _ in 1...2 {
+      for node in ["b", "c"] as [NodeID] {
+        cluster.crash(node)
+        try cluster.apply(.markNode(node, live: false))
+        try cluster.apply(.markNode(node, live: true))
+      }
+      try cluster.wait(25)
+    }
+    try cluster.stop("a")
+    #expect(try await cluster.maintain().count == 1)
+  }
+
+  @Test("An engine without followers' positions is failed over, although one report was outdated")
+  func outdatedReport() async throws {
+    let own = NodeProgress(shards: [WatchedCluster.key(0): 9])
+    try cluster.place(["a", "b", "c"])
+    try cluster.start("a", with: own)
+    try cluster.start("b", "c")
+    try cluster.apply(.transferLeadership(WatchedCluster.key(0), to: "b"))
+    try cluster.beat("a")
+    try cluster.start("a")
+    try cluster.stop("b")
+    #expect(try await cluster.maintain().count == 1)
+  }
+
   @Test("A new leader of the control plane waits for the first reports, and for the settling time")
   func newControlLeader() async throws {
     let cluster = WatchedCluster { $0.settlingTime = .zero }
@@ -203,15 +262,53 @@ struct SuspectReplicaTests {
     #expect(cluster.leaders == ["c"])
   }
 
-  @Test("A position that is missing for a while is still compared")
-  func gap() throws {
+  @Test("A position that is missing for long is still compared", arguments: 0...1)
+  func gap(kind: Int) throws {
+    let at = Self.logs[kind]
     try cluster.start("a", "b", "c", with: at(1_000))
     try cluster.place(["a", "b", "c"])
-    try cluster.start("a")
+    try cluster.start("b")
     try cluster.wait(3_600)
     #expect(cluster.problems.isEmpty)
-    try cluster.report("a", with: at(1))
+    try cluster.report("b", with: at(1))
+    #expect(cluster.health.suspectReplicas == 1)
+  }
+
+  @Test(
+    "A leader that reports no position any more is failed over after the settling time",
+    arguments: 0...1)
+  func vanished(kind: Int) async throws {
+    try cluster.start("a", "b", "c", with: Self.logs[kind](1_000))
+    try cluster.place(["a", "b", "c"])
+    try cluster.start("a")
+    try cluster.wait(29)
+    #expect(try await cluster.maintain().isEmpty)
+    try cluster.wait(1)
+    #expect(cluster.problems == ["no leader", "a may have lost data: no position after 1000"])
     #expect(cluster.health.withoutLeader == 1)
+    #expect(try await cluster.maintain().count == 1)
+  }
+
+  @Test("A suspect voter that is drained goes first, and then the lost one that was ahead of it")
+  func twoLeaving() async throws {
+    try cluster.start("a", "b", "c", "d", "e", with: at(1_000))
+    try cluster.place(["a", "b", "c", "d", "e"])
+    try cluster.start("c", with: at(1))
+    try cluster.apply(.markNode("b", live: false))
+    try cluster.apply(.setNodeDraining("c", to: true))
+    for _ in 1...2 { try await cluster.maintain() }
+    #expect(cluster.replicas() == "a:leader d:follower e:follower")
+  }
+
+  @Test("Of an agent that numbers no reports, one between the last two is no fall; a second is")
+  func overtaken() throws {
+    try cluster.start("a", "b", "c", with: at(1_000))
+    try cluster.place(["a", "b", "c"])
+    try cluster.report("a", with: at(1_002))
+    try cluster.report("a", with: at(1_001))
+    #expect(cluster.problems.isEmpty)
+    try cluster.beat("a")
+    #expect(cluster.health.suspectReplicas == 1)
   }
 
   @Test("A suspect leader is no measure for learners")

@@ -223,6 +223,18 @@ struct WatchedLearnerTests {
     #expect(!cluster.replicas().contains("d:"), "of e and f, one was not tried yet")
   }
 
+  @Test("A learner whose process starts again and again, and gets no further, is stuck")
+  func crashLoop() async throws {
+    try await stage(cluster)
+    for _ in 1...3 {
+      try cluster.start("d", with: at(1))
+      try cluster.wait(20)
+      try cluster.report("d", with: at(500))
+      try cluster.wait(20)
+    }
+    #expect(cluster.health.stuck == 1)
+  }
+
   @Test("A learner that nothing reports on is named, and stays")
   func withoutAgents() async throws {
     for node in ["a", "b", "c", "d"] as [NodeID] {

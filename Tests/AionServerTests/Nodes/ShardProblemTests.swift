@@ -110,7 +110,7 @@ struct ShardProblemTests {
     }
   }
 
-  @Test("A learner beyond the first heartbeat of a report is promoted, without the timer")
+  @Test("A report of more shards than a heartbeat holds promotes a learner, without the timer")
   func manyShards() async throws {
     let settings = ["AIONDB_SHARDING_ENABLED": "true", "AIOND_MAINTENANCE_INTERVAL": "1h"]
     try await ClusterRig.run(founders: 1, settings: settings) { rig in

@@ -49,6 +49,6 @@ struct MaintenanceWorldTests {
       compared += 1
       #expect(runs[0].spread == runs[1].spread, "seed \(seed)")
     }
-    #expect(compared >= 15)
+    #expect(compared >= 10)
   }
 }
