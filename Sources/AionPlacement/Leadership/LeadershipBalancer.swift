@@ -45,16 +45,14 @@ struct LeadershipBalancer {
     var plan = LeadershipTransferPlan(
       shard: table.shards[shard].key, from: table.nodes.ids[from], to: table.nodes.ids[node],
       expected: table.shards[shard].placements, reason: reason)
-    if isObserved { plan.evidence = table.positions(of: shard).evidence(for: node) }
+    if table.nodes.isObserved { plan.evidence = table.positions(of: shard).evidence(for: node) }
     plans.append(plan)
   }
-
-  private var isObserved: Bool { !table.nodes.observed.nodes.isEmpty }
 
   /// Whether this pass may hand the shard to the follower on this node.
   func mayMove(_ shard: Int, to node: Int) -> Bool {
     guard leaderOf[shard] >= 0 else { return false }
-    if !isObserved, table.nodes.isRegistered(node) { return true }
+    if !table.nodes.isObserved, table.nodes.isRegistered(node) { return true }
     return table.positions(of: shard).volunteers.contains { $0.node == node }
   }
 

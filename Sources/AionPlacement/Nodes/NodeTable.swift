@@ -76,6 +76,8 @@ struct NodeTable {
   /// Whether the node is a candidate whenever it is live.
   func isFit(_ node: Int) -> Bool { isRegistered(node) && !isVacating[node] }
 
+  var isObserved: Bool { !observations.isEmpty }
+
   func observation(of node: Int) -> NodeObservation? {
     node < observations.count ? observations[node] : nil
   }

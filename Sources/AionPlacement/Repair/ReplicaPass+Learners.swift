@@ -98,13 +98,15 @@ extension ReplicaPass {
 
   /// Whether the shard needs no repair, and has enough voters to lose one for a moment.
   func needsNoRepair(_ shard: Int) -> Bool {
-    table.tally(shard).voters == max(factor, 3) && isSound(shard)
+    isSound(shard, voters: max(factor, 3)...max(factor, 3))
   }
 
   /// Whether the shard has all its voters, all are live, and no replica must leave its node.
-  func isSound(_ shard: Int) -> Bool {
+  func isSound(_ shard: Int) -> Bool { isSound(shard, voters: factor...Int.max) }
+
+  private func isSound(_ shard: Int, voters: ClosedRange<Int>) -> Bool {
     let tally = table.tally(shard)
-    return tally.isWellFormed && tally.voters >= factor && tally.downVoters == 0
-      && !table[shard].contains { nodes.isVacating[$0.node] }
+    return tally.isWellFormed && voters.contains(tally.voters) && tally.downVoters == 0
+      && !table[shard].contains { table.nodes.isVacating[$0.node] }
   }
 }

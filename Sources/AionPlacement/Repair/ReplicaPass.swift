@@ -40,6 +40,8 @@ struct ReplicaPass {
     case stayingVotersAndLearnersToBePromoted
   }
 
+  // Out of line, each call copies the whole pass.
+  @inline(__always)
   private func counts(_ replica: Replica, of shard: Int, as neighbours: Neighbours) -> Bool {
     switch neighbours {
     case .voters: replica.isVoting
@@ -85,7 +87,7 @@ struct ReplicaPass {
 
   /// nil if no learner of the shard has failed, or no other node is left.
   private mutating func chooseUntried(for shard: Int) -> NodeChooser.Choice? {
-    let failures = nodes.observed.learners.failed
+    let failures = table.nodes.observed.learners.failed
     guard !failures.isEmpty, let failed = failures[table.shards[shard].key] else { return nil }
     let tried = failed.compactMap { nodes.number(of: $0) }
     for node in tried { chooser.withdraw(node) }
@@ -123,7 +125,7 @@ struct ReplicaPass {
     var edit = edit
     let before = table.tally(shard)
     var isFailover = !before.isLeaderLive
-    if !nodes.observed.nodes.isEmpty {
+    if table.nodes.isObserved {
       let positions = table.positions(of: shard)
       guard positions.allows(edit) else { return false }
       isFailover = isFailover || positions.isLeaderSuspect

@@ -22,7 +22,7 @@ extension MaintenanceWorld {
     if scenario.weather == .brief, !change.added.isEmpty {
       fail("a brief absence copies nothing", "\(change)")
     }
-    if step == .repair { checkPlace(in: change) }
+    if step == .repair { checkPlace(in: change, dropped: leader.dropped) }
     checkPromotion(in: change, pass.ledger)
     guard scenario.reportsFollowers else { return }
     checkLeader(in: change, pass.ledger, since: leader.since)
@@ -86,9 +86,8 @@ extension MaintenanceWorld {
 
   /// A repair does not go to a zone that has a voter while a zone without any replica has a
   /// candidate, whatever the limits are.
-  private func checkPlace(in change: ShardChange) {
-    // After a learner has stalled, a node in another zone is better than none.
-    guard scenario.weather != .stalling, change.removed.isEmpty,
+  private func checkPlace(in change: ShardChange, dropped: Set<ReplicaCatchupKey>) {
+    guard change.removed.isEmpty,
       let zone = change.added.first.flatMap({ nodesByID[$0.node]?.zone })
     else { return }
     let candidates = state.snapshot.nodes().filter { $0.isLive && !$0.isDraining }.map(\.id)
@@ -101,6 +100,8 @@ extension MaintenanceWorld {
     }.map { nodesByID[$0.node]?.zone }
     let free = candidates.first { node in
       !taken.contains(nodesByID[node]?.zone) && !change.expected.contains { $0.node == node }
+        // After a learner has stalled there, a node in another zone is better.
+        && !dropped.contains(ReplicaCatchupKey(shard: change.shard, node: node))
     }
     if isShared, let free {
       fail("a limit does not choose", "\(free) is further away, but \(change)")

@@ -12,6 +12,8 @@ extension MaintenanceWorld {
     var isPassDue = false
     /// The learners that its plans have added for the sake of a voter.
     var staged: Set<ReplicaCatchupKey> = []
+    /// The learners that its plans have removed, perhaps because they made no progress.
+    var dropped: Set<ReplicaCatchupKey> = []
 
     init(_ watch: ClusterWatch, since: Moment) {
       self.watch = watch
@@ -165,6 +167,9 @@ extension MaintenanceWorld {
     for change in changes {
       note("plan: \(step.rawValue)", "\(change)")
       pass.changed.insert(change.shard)
+      for learner in change.removed where learner.role == .learner {
+        leader.dropped.insert(ReplicaCatchupKey(shard: change.shard, node: learner.node))
+      }
       // A learner that replaces another one may be a person's that only moves.
       guard change.placements.count > change.expected.count else { continue }
       for added in change.added {
