@@ -40,6 +40,9 @@ public struct ClusterSnapshot: Sendable {
   /// The digest of all records, without that of the counters.
   package var recordDigest = StateDigest.empty
 
+  /// Nil until a `ClusterState` applies changes to this state.
+  var shardRemovals: ShardRemovals?
+
   /// The state of a new, empty cluster.
   public init() {}
 

@@ -15,6 +15,7 @@ extension ClusterState {
   mutating func removeShard(_ key: ShardKey) throws(ClusterError) {
     try requireFeatureLevel(1)
     remove(try requireShard(key))
+    snapshot.shardRemovals?.note(key.table, at: CatalogVersion(snapshot.applied))
   }
 
   mutating func updatePlacement(

@@ -22,7 +22,12 @@ public struct ClusterState: Sendable {
   }
 
   /// - Parameter snapshot: The initial state; by default an empty one.
-  public init(_ snapshot: ClusterSnapshot = ClusterSnapshot()) { self.snapshot = snapshot }
+  public init(_ snapshot: ClusterSnapshot = ClusterSnapshot()) {
+    self.snapshot = snapshot
+    if snapshot.shardRemovals == nil {
+      self.snapshot.shardRemovals = ShardRemovals(after: snapshot.catalogVersion)
+    }
+  }
 
   /// Applies the entry at `index`.
   ///

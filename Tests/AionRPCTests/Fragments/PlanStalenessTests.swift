@@ -108,6 +108,30 @@ struct PlanStalenessTests {
     #expect(isOutdated(error, by: (before.rawValue, after.rawValue)), "\(error as Any)")
   }
 
+  @Test("Its table has a shard less; other tables go on")
+  func shrunk() throws {
+    let before = plane.snapshot().catalogVersion
+    let error = try refusal { try plane.apply(.removeShard(Self.other)) }
+    let after = plane.snapshot().catalogVersion
+    #expect(isOutdated(error, by: (before.rawValue, after.rawValue)), "\(error as Any)")
+    #expect(try refusal { try plane.apply(.removeShard(Self.elsewhere)) } == nil)
+    // A node that has fetched the state since does not know which table it was.
+    let bytes = CatalogBackup(plane.snapshot(), savedAt: nil, cluster: nil).encoded()
+    let fetched = ClusterState(try CatalogBackup(decoding: bytes).snapshot).snapshot
+    #expect(fetched.mayHaveLostShard(of: Self.orders, after: before))
+    #expect(!fetched.mayHaveLostShard(of: Self.orders, after: fetched.catalogVersion))
+  }
+
+  @Test("Of many removals the oldest are forgotten, and still outdate their plans")
+  func manyRemovals() throws {
+    let keys = (1...300).map { ShardKey(database: 1, relation: RelationID($0), shard: 0) }
+    for key in keys { try place(key, "node-a", nil) }
+    let error = try refusal {
+      for key in [Self.other] + keys { try plane.apply(.removeShard(key)) }
+    }
+    #expect(error != nil)
+  }
+
   @Test("Its shard was removed, or removed and created again")
   func dropped() throws {
     let before = plane.snapshot().catalogVersion

@@ -51,7 +51,10 @@ extension ClusterSnapshot {
     // A shard's creation stamps its placements with the catalog's version. So may a later move: a
     // table that only moved while the catalog changed elsewhere is refused too.
     let planned = max(options.catalogVersion.index, options.placementEpoch.index)
-    if isCatalogNewer, shards(of: key.table).contains(where: { $0.stamp.index > planned }) {
+    if isCatalogNewer,
+      mayHaveLostShard(of: key.table, after: options.catalogVersion)
+        || shards(of: key.table).contains(where: { $0.stamp.index > planned })
+    {
       throw .fragmentOutOfStep(
         label: label, .catalogVersion(expected: options.catalogVersion, current: catalogVersion))
     }
