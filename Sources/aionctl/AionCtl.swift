@@ -41,6 +41,7 @@ struct AionCtl: AsyncParsableCommand {
     do {
       try ArgumentCheck.run()
       arguments = try LeadingOptions.moved(Array(CommandLine.arguments.dropFirst()), in: Self.self)
+      try checkSubcommand(in: arguments)
     } catch {
       exit(withError: error)
     }

@@ -1,3 +1,4 @@
+import AionModel
 import ArgumentParser
 
 /// Lets the options of `Connection` stand before the command, as in `aionctl -s host:7400 status`.
@@ -48,6 +49,22 @@ enum LeadingOptions {
 }
 
 extension ParsableCommand {
+  /// Refuses a word that is no subcommand. The parser would pass it to the default subcommand, and
+  /// show the usage of that one.
+  static func checkSubcommand(in arguments: [String]) throws {
+    guard arguments.count > 1, let command = subcommand(named: arguments[0]),
+      command.configuration.defaultSubcommand != nil, !arguments[1].hasPrefix("-"),
+      command.subcommand(named: arguments[1]) == nil
+    else { return }
+    do { _ = try parseAsRoot(arguments) } catch {
+      guard message(for: error).lowercased().contains("unexpected argument") else { return }
+      let names = command.configuration.subcommands.map { $0._commandName }
+      throw ValidationError(
+        "'\(arguments[1].shown)' is no subcommand of \(arguments[0]); there are "
+          + names.joined(separator: ", "))
+    }
+  }
+
   fileprivate static func subcommand(named name: String) -> (any ParsableCommand.Type)? {
     configuration.subcommands.first {
       $0._commandName == name || $0.configuration.aliases.contains(name)

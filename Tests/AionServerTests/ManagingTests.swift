@@ -33,6 +33,51 @@ struct ManagingTests {
     }
   }
 
+  @Test("aionctl shows who is down, takes names, and keeps a live majority unless it is forced")
+  func removal() async throws {
+    try await ClusterRig.run(founders: 3) { rig in
+      func run(_ words: String...) async throws -> Ended {
+        try await Ended("aionctl", words + rig.clientOptions)
+      }
+      let leader = try await rig.leader()
+      let others = rig.numbers.filter { $0 != leader }
+      let (down, live) = ("n\(others[0])", "n\(others[1])")
+      try rig.kill(others[0])
+      try await keepLooking(for: "\(down) to be shown as down") {
+        let lines = try await run("members").output.split(separator: "\n")
+        return lines.filter { $0.hasSuffix("down") }.map { $0.contains(down) } == [true]
+      }
+      let status = try await run("status").output
+      #expect(status.contains(try Regex("\(others[0])  \(down) .*not reached")), "\(status)")
+      let refused = try await run("members", "remove", live)
+      #expect(refused.status == 1 && refused.errors.contains("(\(down)) is down"), "\(refused)")
+      let unknown = try await run("members", "remove", "x")
+      #expect(unknown.status == 1 && unknown.errors.contains("no member is called"), "\(unknown)")
+      _ = try await run("members", "remove", live, "--force")
+      try rig.start(others[0])
+      try await keepLooking(for: "a group of two") {
+        let shown = try await run("members").output
+        return shown.contains(down) && !shown.contains(live)
+      }
+    }
+  }
+
+  @Test("Clients connect to a group whose names are longer than a welcome")
+  func longNames() async throws {
+    try await ClusterRig.run(founders: 1) { rig in
+      _ = try await rig.leader()
+      let group = RemoteControlPlane(rig.client)
+      func peer(_ id: UInt64, _ length: Int) -> PeerIdentity {
+        let name = String(repeating: "n", count: length - 2) + "\(id)"
+        return PeerIdentity(replica: ReplicaID(id), name: name, address: "127.0.0.\(id):1")
+      }
+      await #expect(throws: ClusterError.self) { try await group.manage(.add(peer(10, 5_000))) }
+      for id in 10..<30 as Range<UInt64> { try await group.manage(.add(peer(id, 255))) }
+      #expect(try await rig.connect(as: "test").welcome.peers.count < 21)
+      await group.close()
+    }
+  }
+
   @Test("Whichever member is asked, the leadership goes to the voter with the longest log")
   func transfer() async throws {
     let members = try LoopbackMembers()

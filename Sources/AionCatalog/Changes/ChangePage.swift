@@ -6,6 +6,9 @@ public struct ChangePage: Hashable, Sendable {
   public var changes: [Change]
   /// There are no further changes up to this index.
   public var through: LogIndex
+  /// How current the member is that has sent the page. Nil for a page that has not come over the
+  /// network, and from releases before 0.3.0.
+  public var contact: MemberContact?
 
   /// The most changes that a member returns at a time.
   package static var longest: Int { 256 }
@@ -14,5 +17,20 @@ public struct ChangePage: Hashable, Sendable {
   public init(changes: [Change], through: LogIndex) {
     self.changes = changes
     self.through = through
+  }
+}
+
+/// How current the state of a member is. Without it, a member that is cut off from its group looks
+/// like one of a group in which nothing changes.
+public struct MemberContact: Hashable, Sendable {
+  /// The last entry that the member has applied. It may be before the first one that was asked for.
+  public var applied: LogIndex
+  /// The time since a leader last confirmed that the member had every acknowledged write; about a
+  /// second at most if all is well. Nil if none has since the member started.
+  public var age: Duration?
+
+  package init(applied: LogIndex, age: Duration?) {
+    self.applied = applied
+    self.age = age
   }
 }

@@ -158,7 +158,7 @@ extension SessionProposer {
     /// last one must not suggest that nothing has changed.
     func result(_ outcome: BatchOutcome) throws(ClusterError) -> Applied {
       if case .failure(let error) = outcome, mayHaveTakenEffect, !error.leavesChangeOpen,
-        ClientSession.retry(after: error) != .never || error.isOfConnection
+        ClientSession.retry(after: error) != .never || error.mayPrecedeLog
       {
         throw .outcomeUnknown
       }
@@ -278,9 +278,14 @@ extension SessionProposer {
 }
 
 extension ClusterError {
-  /// Whether no member was reached, or the members did not accept the client. Such an error says
-  /// nothing about earlier attempts.
-  fileprivate var isOfConnection: Bool {
-    sqlState.hasPrefix("08") || sqlState.hasPrefix("28") || sqlState == "42501"
+  /// Whether the error may come from before the log: from the connection, or from a check of the
+  /// server. Such an error says nothing about earlier attempts.
+  fileprivate var mayPrecedeLog: Bool {
+    switch self {
+    // The state machine refuses a reserved id.
+    case .other(let sqlState, _): sqlState != "42939"
+    case .unreachable, .membershipRefused, .limitExceeded(.commandBatchLength, _, _): true
+    default: false
+    }
   }
 }

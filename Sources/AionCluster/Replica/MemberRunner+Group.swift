@@ -35,9 +35,27 @@ extension MemberRunner {
     case .contacts(let contacts): member.contacts = contacts
     case .admit(let newcomer, let waiter): admit(newcomer, waiter)
     case .add(let contact, let waiter):
-      handleGroupRequest(.changeMembership(member.addition(of: contact), waiter))
+      changeMembership(for: waiter) { member throws(ClusterError) in
+        try member.checkAddition(of: contact)
+        return member.addition(of: contact)
+      }
+    case .remove(let replica, let waiter):
+      changeMembership(for: waiter) { member throws(ClusterError) in
+        try member.removal(of: replica)
+      }
     case .leave: startLeaving()
     case .compact, .snapshotEnded, .segmentPrepared, .run: break
+    }
+  }
+
+  private mutating func changeMembership(
+    for waiter: Waiter<Membership>,
+    _ change: (borrowing Member) throws(ClusterError) -> ConfigurationChange
+  ) {
+    do throws(ClusterError) {
+      handleGroupRequest(.changeMembership(try change(member), waiter))
+    } catch {
+      waiter.resume(.failure(error))
     }
   }
 

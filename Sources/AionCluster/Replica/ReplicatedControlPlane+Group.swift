@@ -64,10 +64,20 @@ extension ReplicatedControlPlane {
 
   /// Adds a learner with an id that the operator has chosen.
   ///
-  /// - Throws: As `changeMembership`.
+  /// - Throws: As `changeMembership`; `invalidName`; `other` for an address beyond its limit, and
+  ///   for the name or address of another member.
   @discardableResult
   public func add(_ contact: GroupRecord.Contact) async throws(ClusterError) -> Membership {
     try await queue.ask { .add(contact, $0) }
+  }
+
+  /// Removes a member, unless too few of the other voters are up to be a majority of those that
+  /// stay. `changeMembership` removes it without this check.
+  ///
+  /// - Throws: As `changeMembership`; `other` with the code 55000 if no live majority would stay.
+  @discardableResult
+  public func remove(_ replica: ReplicaID) async throws(ClusterError) -> Membership {
+    try await queue.ask { .remove(replica, $0) }
   }
 
   /// Hands the leadership to another voter; with nil, to the one with the longest log. Returns

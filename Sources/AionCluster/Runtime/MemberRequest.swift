@@ -37,6 +37,8 @@ enum MemberRequest: Sendable {
   case admit(Newcomer, Waiter<ReplicaID>)
   /// Add a learner with an ID that the operator has chosen.
   case add(GroupRecord.Contact, Waiter<Membership>)
+  /// Remove a member, if a live majority stays.
+  case remove(ReplicaID, Waiter<Membership>)
   /// Answer the accepted writes, hand over the leadership, and end.
   case leave
 }

@@ -6,6 +6,8 @@ public import AionWire
 extension GroupRecord {
   static let fileName = "group"
   private static let fixedLength = 32
+  /// Releases 0.1.0 and 0.2.0 wrote names of any length into the file.
+  private static let longestFile = 256 << 20
 
   func encoded() -> [UInt8] {
     var writer = WireWriter()
@@ -29,7 +31,8 @@ extension GroupRecord {
   }
 
   init(decoding bytes: UnsafeRawBufferPointer) throws(LogDamage.Finding) {
-    try HeaderFrame.verifyVersioned(bytes, kind: .group, minimum: Self.fixedLength)
+    try HeaderFrame.verifyVersioned(
+      bytes, kind: .group, minimum: Self.fixedLength, maximum: Self.longestFile)
     let count = Int(bytes.load(UInt32.self, at: 20))
     guard Self.fixedLength + count <= bytes.count else { throw .unfinished }
     let described = bytes[Self.fixedLength..<(Self.fixedLength + count)]
@@ -92,7 +95,7 @@ extension GroupRecord {
   static func kept(
     in directory: some LogDirectory
   ) throws(LogFault) -> KeptTwice<GroupRecord> {
-    try directory.readTwice(fileName, limit: 1 << 16) { (bytes) throws(LogDamage.Finding) in
+    try directory.readTwice(fileName, limit: longestFile) { (bytes) throws(LogDamage.Finding) in
       try GroupRecord(decoding: bytes)
     }
   }

@@ -113,8 +113,10 @@ public struct GroupRecord: Hashable, Sendable {
   }
 
   /// Records the name and address that the log states for a member. The latest statement replaces
-  /// earlier ones.
+  /// earlier ones. A name or address beyond its limit, which earlier releases let into the log, is
+  /// shortened.
   public mutating func note(_ contact: Contact) {
+    let contact = contact.shortened
     let place = contacts.firstIndex { $0.replica >= contact.replica } ?? contacts.endIndex
     if place < contacts.endIndex, contacts[place].replica == contact.replica {
       contacts[place] = contact

@@ -45,12 +45,14 @@ enum HeaderFrame {
 
   /// The length that the header at the start of `bytes` states for itself. Its checksum is not
   /// verified yet.
-  static func statedLength(_ bytes: UnsafeRawBufferPointer) throws(LogDamage.Finding) -> Int {
+  static func statedLength(
+    _ bytes: UnsafeRawBufferPointer, maximum: Int = maximumLength
+  ) throws(LogDamage.Finding) -> Int {
     guard bytes.count >= prefixLength else { throw .unfinished }
     guard bytes.load(UInt32.self, at: 0) == magic else { throw .notAHeader }
     let length = Int(bytes.load(UInt32.self, at: 4)) + 8
-    guard (prefixLength...maximumLength).contains(length) else {
-      throw .lengthOutOfLimits(length: ByteCount(length), limit: ByteCount(maximumLength))
+    guard (prefixLength...maximum).contains(length) else {
+      throw .lengthOutOfLimits(length: ByteCount(length), limit: ByteCount(maximum))
     }
     return length
   }

@@ -112,9 +112,9 @@ extension HeaderFrame {
   /// The header of a newer version may be longer and have any content after the version. A valid
   /// checksum tells it from a damaged header.
   static func verifyVersioned(
-    _ bytes: UnsafeRawBufferPointer, kind: Kind, minimum: Int
+    _ bytes: UnsafeRawBufferPointer, kind: Kind, minimum: Int, maximum: Int = maximumLength
   ) throws(LogDamage.Finding) {
-    let length = try statedLength(bytes)
+    let length = try statedLength(bytes, maximum: maximum)
     try verify(bytes, covered: length)
     guard self.kind(of: bytes) == kind, length >= 20 else { throw .notAHeader }
     let version = FormatVersion(rawValue: bytes.load(UInt32.self, at: 16))

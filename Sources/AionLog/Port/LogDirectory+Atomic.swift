@@ -68,9 +68,10 @@ extension LogDirectory {
   func smallFile(
     _ name: String, limit: Int = HeaderFrame.maximumVersionedLength
   ) throws(LogFault) -> [UInt8]? {
-    var bytes = [UInt8](repeating: 0, count: limit)
     do throws(FileError) {
       let file = try open(name, for: .reading)
+      let isShort = limit <= HeaderFrame.maximumVersionedLength
+      var bytes = [UInt8](repeating: 0, count: isShort ? limit : min(limit, try file.size().bytes))
       let count = try bytes.withMutableBytes { (buffer) throws(FileError) in
         try file.readFully(into: buffer, at: .zero)
       }

@@ -33,7 +33,7 @@ extension ClusterError: CustomStringConvertible {
     switch self {
     case .databaseExists(let name): "database \"\(name)\" already exists; choose another name"
     case .unknownDatabase(let reference):
-      "database \(reference) does not exist; create it or correct the name"
+      "database \(reference) does not exist; list the databases, and correct the name"
     case .protectedDatabase(let id, let operation):
       "cannot \(operation.rawValue) database \(id): it belongs to the cluster itself; "
         + "\(operation.rawValue) another one"
@@ -43,7 +43,8 @@ extension ClusterError: CustomStringConvertible {
 
   private var nodeMessage: String {
     switch self {
-    case .unknownNode(let node): "node \(node) is not registered; register it first"
+    case .unknownNode(let node):
+      "node \(node) is not registered; list the nodes, and correct the name"
     case .nodeDown(let node): "node \(node) is down; choose a live one or mark it live"
     case .nodeHostsReplicas(let node, let count, let example):
       "node \(node) still hosts \(count) replicas, \(example) among them; move them away first"
@@ -54,7 +55,7 @@ extension ClusterError: CustomStringConvertible {
   private var shardMessage: String {
     switch self {
     case .unknownShard(let reference):
-      "\(reference) does not exist; create it, or read the shards of its table again"
+      "\(reference) does not exist; read the shards of its table again"
     case .ambiguousShard(let shard, let tables, let count):
       "\(shard) exists in \(count) tables (\(listed(tables, of: count))); name the table too"
     case .invalidPlacement(let key, let problem): "placements of \(key): \(problem.message)"

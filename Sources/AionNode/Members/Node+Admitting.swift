@@ -30,7 +30,8 @@ extension Node {
   /// because the second is refused until the entry of the first is applied.
   ///
   /// - Throws: `notLeader`; `membershipRefused`, where `changeInProgress` is temporary; `other` if
-  ///   the name is taken, or if the process does not know the group's feature level.
+  ///   the name is taken, if the group is full, or if the process does not know the group's feature
+  ///   level; `invalidName`.
   public func admission(of newcomer: Newcomer) throws(ClusterError) -> Admission {
     guard raft.roleName == .leader else { throw notLeader }
     guard raft.isReadyForConfigurationChange, pendingMembership == nil, applied >= registrationIndex
@@ -48,7 +49,33 @@ extension Node {
     }
     let contact = GroupRecord.Contact(
       unusedID, name: newcomer.name, address: newcomer.address)
+    try checkRoom(for: contact)
     return .new(contact.replica, addition(of: contact))
+  }
+
+  /// Checks a member that an operator adds.
+  ///
+  /// - Throws: `notLeader`, `invalidName`; `other` if the group is full, or if another member has
+  ///   that name or address.
+  package func checkAddition(of contact: GroupRecord.Contact) throws(ClusterError) {
+    guard raft.roleName == .leader else { throw notLeader }
+    try checkRoom(for: contact)
+    for member in raft.membership.members where member != contact.replica {
+      let isNamesake = knownName(of: member) == contact.name
+      guard isNamesake || knownAddress(of: member) == contact.address else { continue }
+      throw .other(
+        sqlState: "42710",  // duplicate_object
+        message: "\(name(of: member)) has this \(isNamesake ? "name" : "address") already; remove "
+          + "that member first, or take another one")
+    }
+  }
+
+  private func checkRoom(for contact: GroupRecord.Contact) throws(ClusterError) {
+    try contact.check()
+    guard raft.membership.members.count >= GroupRecord.maximumMembers else { return }
+    throw .other(
+      sqlState: "54000",  // program_limit_exceeded
+      message: "a group has at most \(GroupRecord.maximumMembers) members; remove one first")
   }
 
   /// The change that adds a member as a learner and records its name and address.
@@ -64,7 +91,7 @@ extension Node {
   private func reclaim(
     _ namesake: ReplicaID, by newcomer: Newcomer
   ) throws(ClusterError) -> ReplicaID {
-    let address = group.contact(of: namesake)?.address ?? names[namesake]?.address
+    let address = knownAddress(of: namesake)
     let isUnheardOf =
       raft.membership.learners.contains(namesake) && group.life(of: namesake) == nil
     guard isUnheardOf, address == newcomer.address else {
@@ -81,12 +108,18 @@ extension Node {
     return group.contact(of: replica)?.name ?? names[replica]?.node.name
   }
 
+  private func knownAddress(of replica: ReplicaID) -> String? {
+    (group.contact(of: replica) ?? contacts.first { $0.replica == replica })?.address
+      ?? names[replica]?.address
+  }
+
   /// An ID above all that members have or had.
   public var unusedID: ReplicaID {
     let used =
       group.lives.map(\.replica) + group.contacts.map(\.replica) + raft.membership.members
       + [group.lastMember, raft.id]
-    return ReplicaID((used.max() ?? raft.id).rawValue + 1)
+    // Earlier releases let an operator choose the highest number.
+    return ReplicaID(min((used.max() ?? raft.id).rawValue, .max - 1) + 1)
   }
 
   /// Whether this member founded its group alone, and no other one has ever joined.

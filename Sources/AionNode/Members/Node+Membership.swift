@@ -50,6 +50,26 @@ extension Node {
       id: id, position: LogPosition(term: term, index: indices.lowerBound))
   }
 
+  /// The change that removes a member, if the voters that stay can still decide. Otherwise the
+  /// group could not even undo the removal.
+  ///
+  /// - Throws: `notLeader`; `other` if too few of them are up.
+  package func removal(of replica: ReplicaID) throws(ClusterError) -> ConfigurationChange {
+    guard raft.roleName == .leader else { throw notLeader }
+    let staying = raft.membership.voters.filter { $0 != replica }
+    let absent = staying.filter { !isResponding($0) || knownLevels.isRecovering($0) }
+    let (live, needed) = (staying.count - absent.count, staying.count / 2 + 1)
+    guard raft.membership.voters.contains(replica), !absent.isEmpty, live < needed else {
+      return ConfigurationChange(steps: [.remove(replica)])
+    }
+    let reasons = absent.map { name(of: $0) + (isResponding($0) ? " is recovering" : " is down") }
+    throw .other(
+      sqlState: "55000",  // object_not_in_prerequisite_state
+      message: "without \(name(of: replica)) the group would take no writes: it would need "
+        + "\(needed) of \(staying.count) voters, and \(reasons.joined(separator: ", ")). "
+        + "Bring back or remove a member that is down first; --force overrides this check")
+  }
+
   mutating func answerMembershipChange(effects: inout Effects<Machine>) {
     guard let change = pendingMembership, change.position.index <= applied,
       !raft.membership.leavesAutomatically

@@ -40,7 +40,7 @@ extension Node {
   private mutating func handle(_ envelope: Envelope, effects: inout Effects<Machine>) {
     guard fault == nil, envelope.to == raft.id, envelope.from != raft.id else { return }
     guard admits(envelope, effects: &effects) else { return }
-    knownLevels.note(envelope.knownLevel, of: envelope.from)
+    knownLevels.note(envelope.knownLevel, of: envelope.from, isRecovering: envelope.isRecovering)
     if case .introduction(let introduction) = envelope.body {
       return handle(introduction, from: envelope.instance, effects: &effects)
     }

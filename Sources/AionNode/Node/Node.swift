@@ -56,7 +56,9 @@ public struct Node<Directory: LogDirectory, Machine: StateMachine>: ~Copyable {
   /// The highest feature level that this leader has proposed.
   var proposedLevel = FeatureLevel.first
   /// The names and addresses that members state for themselves. The owner keeps them up to date.
-  public var contacts: [GroupRecord.Contact] = []
+  public var contacts: [GroupRecord.Contact] = [] {
+    didSet { contacts = contacts.map(\.shortened) }
+  }
 
   /// Sends envelopes that need not wait: messages before the next sync, so that the network works
   /// while the disk does, and acknowledgements before the next entries are applied. If it is nil,

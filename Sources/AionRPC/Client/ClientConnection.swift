@@ -41,7 +41,8 @@ public final class ClientConnection: Sendable {
     }
     let loop = nextLoop()
     let hello = Hello(
-      cluster: cluster, addressee: addressee, caller: .client(name: name, token: token),
+      cluster: cluster, addressee: addressee,
+      caller: .client(name: name.cut(to: Limits.nodeIDLength), token: token),
       frameLimit: limits.frame)
     let outcome = await withCheckedContinuation { continuation in
       let opening = Opening(continuation)
@@ -88,11 +89,13 @@ extension ClientConnection {
   }
 
   /// The same with a request that is encoded already, and an answer that is not decoded yet.
+  ///
+  /// - Parameter isRenewed: Whether the timeout begins anew whenever bytes of items arrive.
   nonisolated(nonsending) func call(
-    encoded request: [UInt8], timeout: Duration, credit: Int,
+    encoded request: [UInt8], timeout: Duration, isRenewed: Bool = false, credit: Int,
     eachItem item: ([UInt8]) async -> Bool
   ) async throws(RequestFailure) -> AnswerPayload {
-    let sent = send(encoded: request, timeout: timeout)
+    let sent = send(encoded: request, timeout: timeout, isRenewed: isRenewed)
     let outcome = await withTaskCancellationHandler {
       await self.outcome(from: sent.mailbox, sent.exchange, credit, item)
     } onCancel: {
@@ -109,9 +112,9 @@ extension ClientConnection {
   }
 
   /// Sends a request. If its outcome is a failure, the caller must call `giveUp`.
-  func send(encoded request: [UInt8], timeout: Duration) -> SentRequest {
+  func send(encoded request: [UInt8], timeout: Duration, isRenewed: Bool = false) -> SentRequest {
     let mailbox = Mailbox()
-    let exchange = requests.begin(mailbox, until: .now() + TimeAmount(timeout))
+    let exchange = requests.begin(mailbox, timeout: TimeAmount(timeout), isRenewed: isRenewed)
     if !outbox.send(Frame(.request, exchange: exchange, payload: request)) {
       let end = requests.abandon(exchange) ?? .network("too much waits to be sent")
       mailbox.put(.failure(.disconnected(end)))

@@ -25,6 +25,9 @@ final class Mailbox: Sendable {
   /// The outcome, if it has come.
   var outcome: AnswerPayload.Outcome? { state.withLock { $0.outcome } }
 
+  /// Whether items wait to be taken.
+  var hasItems: Bool { state.withLock { !$0.items.isEmpty } }
+
   /// The next item, or the outcome once there are no more. The outcome stays: it comes again.
   nonisolated(nonsending) func next() async -> Letter {
     while true {

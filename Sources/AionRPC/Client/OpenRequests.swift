@@ -7,8 +7,26 @@ import Synchronization
 /// This is the client's conversation. It does not hold the `ClientConnection`, because a client
 /// without references closes its connection.
 final class OpenRequests: Sendable {
+  private struct Waiting {
+    var mailbox: Mailbox
+    var deadline: NIODeadline
+    /// The time from each sign of progress to the deadline; nil if the deadline is fixed.
+    var silenceLimit: TimeAmount?
+    /// Whether the caller had items left to take at the last look. The server may wait for credit.
+    var hadBacklog = false
+
+    mutating func renew(at now: NIODeadline, lastPart: NIODeadline) {
+      guard let silenceLimit, deadline <= now else { return }
+      let hasBacklog = mailbox.hasItems
+      deadline = max(deadline, (hasBacklog || hadBacklog ? now : lastPart) + silenceLimit)
+      hadBacklog = hasBacklog
+    }
+  }
+
   private struct State {
-    var mailboxes: [ExchangeID: (mailbox: Mailbox, deadline: NIODeadline)] = [:]
+    var mailboxes: [ExchangeID: Waiting] = [:]
+    /// When a part of a frame last arrived. It may be one of any request.
+    var lastPart = NIODeadline.distantPast
     var timer = DeadlineTimer()
     var last: ExchangeID = 0
     var end: ConnectionEnd?
@@ -23,11 +41,15 @@ final class OpenRequests: Sendable {
   var isOpen: Bool { state.withLock { if case .none = $0.end { true } else { false } } }
 
   /// Names a new request. Once the connection has ended, the request is not kept.
-  func begin(_ mailbox: Mailbox, until deadline: NIODeadline) -> ExchangeID {
-    state.withLock { state in
+  ///
+  /// - Parameter isRenewed: Whether the timeout begins anew whenever bytes of items arrive.
+  func begin(_ mailbox: Mailbox, timeout: TimeAmount, isRenewed: Bool) -> ExchangeID {
+    let deadline = NIODeadline.now() + timeout
+    return state.withLock { state in
       state.last.rawValue += 1
       guard case .none = state.end else { return state.last }
-      state.mailboxes[state.last] = (mailbox, deadline)
+      state.mailboxes[state.last] = Waiting(
+        mailbox: mailbox, deadline: deadline, silenceLimit: isRenewed ? timeout : nil)
       watch(deadline, &state)
       return state.last
     }
@@ -53,12 +75,16 @@ final class OpenRequests: Sendable {
     let now = NIODeadline.now()
     let overdue = state.withLock { state in
       state.timer.fired()
+      let lastPart = state.lastPart
+      for exchange in state.mailboxes.filter({ $0.value.silenceLimit != nil }).keys {
+        state.mailboxes[exchange]?.renew(at: now, lastPart: lastPart)
+      }
       let overdue = state.mailboxes.values.filter { $0.deadline <= now }
       let next = state.mailboxes.values.lazy.map(\.deadline).filter { $0 > now }.min()
       if let next { watch(next, &state) }
       return overdue
     }
-    for (mailbox, _) in overdue { mailbox.put(.failure(.timedOut)) }
+    for waiting in overdue { waiting.mailbox.put(.failure(.timedOut)) }
   }
 }
 
@@ -69,9 +95,19 @@ extension OpenRequests: Conversation {
 
   func received(_ frame: Frame, on connection: Connection) throws(FrameFault) {
     switch frame.kind {
-    case .item: state.withLock { $0.mailboxes[frame.exchange]?.mailbox }?.put(item: frame.payload)
+    case .item: renew(frame.exchange)?.put(item: frame.payload)
     case .response: try answered(with: frame)
     default: throw .unexpected(frame.kind)
+    }
+  }
+
+  func receivedPart() { state.withLock { $0.lastPart = .now() } }
+
+  private func renew(_ exchange: ExchangeID) -> Mailbox? {
+    state.withLock { state in
+      guard let waiting = state.mailboxes[exchange] else { return nil }
+      if let limit = waiting.silenceLimit { state.mailboxes[exchange]?.deadline = .now() + limit }
+      return waiting.mailbox
     }
   }
 

@@ -16,6 +16,8 @@ final class Connection: ChannelInboundHandler {
   private var keepAlive: RepeatedTask?
   /// Rounds of the keep-alive in which nothing was received.
   private var silentRounds = 0
+  /// Whether a part of a frame was received in this round.
+  private var hasReceivedPart = false
   private var lifeCheck: LifeCheck?
 
   /// Callbacks that wait for a sign of life from the other side.
@@ -123,7 +125,11 @@ extension Connection {
       close(because: .fault(.silent))
     } else if silentRounds > 1 {
       _ = outbox.send(Frame(.ping))
+    } else if hasReceivedPart {
+      // On a slow link, a ping of the other side waits behind the frames that it has sent.
+      _ = outbox.send(Frame(.pong))
     }
+    hasReceivedPart = false
   }
 }
 
@@ -139,16 +145,19 @@ extension Connection {
   func channelRead(context: ChannelHandlerContext, data: NIOAny) {
     guard end == nil else { return }
     var bytes = unwrapInboundIn(data)
+    silentRounds = 0
     decoder.add(&bytes)
     do throws(FrameFault) {
       while end == nil, let frame = try decoder.next() { try handle(frame) }
     } catch {
-      close(because: .fault(error))
+      return close(because: .fault(error))
     }
+    guard !decoder.isEmpty else { return }
+    hasReceivedPart = true
+    conversation.receivedPart()
   }
 
   private func handle(_ frame: Frame) throws(FrameFault) {
-    silentRounds = 0
     switch frame.kind {
     case .ping: _ = outbox.send(Frame(.pong, payload: frame.payload))
     case .pong: if frame.payload == Self.question { endLifeCheck(isAlive: true) }

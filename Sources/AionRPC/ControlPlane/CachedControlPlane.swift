@@ -74,9 +74,9 @@ extension CachedControlPlane {
   /// The newest log index that the local copy includes.
   public var applied: LogIndex { mirror.snapshot.applied }
 
-  /// The time since the last contact with the member that is followed; one comes about every
-  /// second. A member that is cut off from its group still answers, with the state that it has. The
-  /// cache leaves it some `attemptTimeout`s after the group has newer changes.
+  /// The time since the last contact with a member that hears its leader; one comes about every
+  /// second. Once a member has been cut off for two `attemptTimeout`s (three seconds at least), all
+  /// of that time counts, and the cache follows another one.
   public var staleness: Duration { .now - mirror.lastContact }
 
   /// Counts since the cache was started.

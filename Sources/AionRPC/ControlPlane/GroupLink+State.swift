@@ -19,14 +19,16 @@ extension GroupLink {
     return status
   }
 
-  /// Fetches the complete state, in chunks.
+  /// Fetches the complete state, in chunks. The time of the call limits the search for a member,
+  /// and each pause in the bytes that it sends, but not the whole transfer.
   func snapshot(_ freshness: Freshness) async throws(ClusterError) -> ClusterSnapshot {
+    let silenceLimit = timeLeft
     var attempts = 0
     while true {
       // A fetch has no limit for one attempt, so a short read first finds a member that answers.
       _ = try await answer(to: .versions, freshness)
       let failure: ClusterError
-      do throws(ClusterError) { return try await snapshotOnce(freshness) } catch {
+      do throws(ClusterError) { return try await snapshotOnce(freshness, silenceLimit) } catch {
         failure = error
       }
       attempts += 1
@@ -35,12 +37,12 @@ extension GroupLink {
   }
 
   private func snapshotOnce(
-    _ freshness: Freshness
+    _ freshness: Freshness, _ silenceLimit: Duration
   ) async throws(ClusterError) -> ClusterSnapshot {
     var reading = SnapshotReading()
-    let answer = try await answer(to: Operation.snapshot(freshness), isTriedOnce: true) {
-      reading.read($0)
-    }
+    let answer = try await answer(
+      to: Operation.snapshot(freshness), isTriedOnce: true, stream: .whileAlive(silenceLimit)
+    ) { reading.read($0) }
     guard case .snapshot(let end) = answer else { throw .unreadable }
     guard let snapshot = reading.finish(end) else {
       throw .unreachable(reason: "the state that came is not the one that was sent")
@@ -53,10 +55,10 @@ extension GroupLink {
   /// - Parameter page: Called with each page as it arrives; returning false ends it.
   /// - Throws: The reason why it ended; `cancelled` when `page` ended it.
   func follow(
-    from index: LogIndex, eachPage page: (ChangePage) async -> Bool
+    from index: LogIndex, for time: StreamTime = .long, eachPage page: (ChangePage) async -> Bool
   ) async throws(ClusterError) {
     let operation = Operation.changes(from: index)
-    _ = try await answer(to: operation, isTriedOnce: true, timeout: .seconds(86_400)) { payload in
+    _ = try await answer(to: operation, isTriedOnce: true, stream: time) { payload in
       guard let changes = try? ChangePage(decoding: payload) else { return false }
       return await page(changes)
     }

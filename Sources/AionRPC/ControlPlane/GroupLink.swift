@@ -68,7 +68,7 @@ final class GroupLink: CommandProposer {
   }
 
   /// The remaining time of the call.
-  private var timeLeft: Duration { CallDeadline.left(at: time(), else: configuration.timeout) }
+  var timeLeft: Duration { CallDeadline.left(at: time(), else: configuration.timeout) }
 }
 
 // MARK: - Asking
@@ -83,8 +83,20 @@ extension GroupLink {
     case notReached(ClusterError, isHangUp: Bool)
     /// The member refuses this client, and will refuse it again; another one may accept it.
     case turnedAway(ClusterError)
+    /// The server belongs to another cluster.
+    case otherCluster(ClusterError, at: Address)
     /// Whether anything was done is not known.
     case notKnown(ClusterError)
+  }
+
+  /// The time of a request whose items may take longer than a call.
+  enum StreamTime {
+    /// A day.
+    case long
+    /// A day, as long as bytes arrive; the request ends after this time without any.
+    case whileAlive(Duration)
+
+    fileprivate static let day = Duration.seconds(86_400)
   }
 
   /// Repeats the request until the answer is not "ask another member".
@@ -98,13 +110,13 @@ extension GroupLink {
   ///   request may have taken effect and the answer was lost.
   nonisolated(nonsending) func answer(
     to operation: some GroupRequest, at address: Address? = nil, isTriedOnce: Bool = false,
-    timeout: Duration? = nil, eachItem item: ([UInt8]) async -> Bool = { _ in true }
+    stream: StreamTime? = nil, eachItem item: ([UInt8]) async -> Bool = { _ in true }
   ) async throws(ClusterError) -> OperationAnswer {
-    let first = await attempt(operation, at: address, timeout, after: 0, eachItem: item)
+    let first = await attempt(operation, at: address, stream, after: 0, eachItem: item)
     switch first {
-    case .answered(.refused), .notDone, .notReached, .turnedAway, .notKnown:
+    case .answered(.refused), .notDone, .notReached, .turnedAway, .otherCluster, .notKnown:
       return try await retry(
-        operation, after: first, at: address, isTriedOnce: isTriedOnce, timeout: timeout,
+        operation, after: first, at: address, isTriedOnce: isTriedOnce, stream: stream,
         eachItem: item)
     case .answered(let answer):
       discover(at: time())
@@ -117,13 +129,11 @@ extension GroupLink {
   @inline(never)
   nonisolated(nonsending) func retry(
     _ operation: some GroupRequest, after first: Attempt, at address: Address?, isTriedOnce: Bool,
-    timeout: Duration?, eachItem item: ([UInt8]) async -> Bool
+    stream: StreamTime?, eachItem item: ([UInt8]) async -> Bool
   ) async throws(ClusterError) -> OperationAnswer {
     var first: Attempt? = first
-    var attempts = 0
-    var refusals = 0
-    var misses = 0
-    var hangUps = 0
+    var (attempts, refusals, misses, hangUps) = (0, 0, 0, 0)
+    var strangers: Set<Address> = []
     while true {
       let failure: ClusterError
       let attempt: Attempt
@@ -131,7 +141,7 @@ extension GroupLink {
         attempt = made
       } else {
         attempt = await self.attempt(
-          operation, at: address, timeout, after: attempts, eachItem: item)
+          operation, at: address, stream, after: attempts, eachItem: item)
       }
       switch attempt {
       case .answered(.refused(let error)):
@@ -159,6 +169,11 @@ extension GroupLink {
         guard address == nil, refusals < directory.addresses.count else { throw error }
         if timeLeft > .zero { continue }
         failure = .unreachable(reason: error.message)
+      case .otherCluster(let error, let stranger):
+        let isNew = strangers.insert(stranger).inserted
+        guard address == nil, !strangers.isSuperset(of: directory.addresses) else { throw error }
+        if isNew, timeLeft > .zero { continue }
+        failure = error
       case .notKnown(let error):
         guard operation.mayBeRepeated else { throw error == .cancelled ? error : .outcomeUnknown }
         failure = error
@@ -182,13 +197,18 @@ extension GroupLink {
   }
 
   private nonisolated(nonsending) func attempt(
-    _ operation: some GroupRequest, at fixed: Address?, _ timeout: Duration?, after attempts: Int,
+    _ operation: some GroupRequest, at fixed: Address?, _ stream: StreamTime?, after attempts: Int,
     eachItem item: ([UInt8]) async -> Bool
   ) async -> Attempt {
     // Where another member can be asked, one member does not get all the time of the call.
-    // A stream of changes has no such limit: it has a timeout of its own, and only one attempt.
+    // A stream has no such limit: it has a time of its own, and only one attempt.
     let limit =
-      fixed == nil && timeout == nil ? configuration.attemptTimeout * (1 << min(attempts, 10)) : nil
+      fixed == nil && stream == nil ? configuration.attemptTimeout * (1 << min(attempts, 10)) : nil
+    if configuration.greetsAllBeforeWriting, !operation.mayBeRepeated,
+      let refusal = await directory.cluster.disagreement()
+    {
+      return .notDone(refusal)
+    }
     let member: ReplicaDirectory.Member
     if fixed == nil, let connected = directory.connected {
       member = connected
@@ -198,12 +218,13 @@ extension GroupLink {
       }
     }
     let left = timeLeft
-    let time = timeout ?? (operation.isShort ? min(left, limit ?? left) : left)
+    let time = stream != nil ? StreamTime.day : operation.isShort ? min(left, limit ?? left) : left
+    let silence: Duration? = if case .whileAlive(let silence) = stream { silence } else { nil }
     let request = request(within: time, isForAnyMember: fixed == nil)
     do throws(RequestFailure) {
       let payload = try await member.connection.call(
-        encoded: request.encoded(with: operation), timeout: time, credit: request.credit,
-        eachItem: item)
+        encoded: request.encoded(with: operation), timeout: silence ?? time,
+        isRenewed: silence != nil, credit: request.credit, eachItem: item)
       return .answered(try decode(payload, from: member))
     } catch {
       return attempt(at: member, failedBecause: error)
@@ -238,6 +259,7 @@ extension GroupLink {
     }
     directory.failed(address)
     let failure = ClusterError(end, at: address)
+    if case .refused(.cluster) = end { throw .otherCluster(failure, at: address) }
     throw end.isFinal ? .turnedAway(failure) : .notReached(failure, isHangUp: end.isHangUp)
   }
 

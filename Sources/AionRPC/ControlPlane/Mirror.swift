@@ -7,6 +7,8 @@ final class Mirror: Sendable {
   fileprivate struct State {
     var cluster: ClusterState
     var lastContact = ContinuousClock.now
+    /// The last time at which the copy is known to have had every acknowledged write.
+    var lastConfirmed = ContinuousClock.now
     var activity = CachedControlPlane.Activity(snapshots: 1)
     var waiting: [UInt64: Waiting] = [:]
     var lastWaiting: UInt64 = 0
@@ -34,10 +36,12 @@ final class Mirror: Sendable {
 
   /// Applies a page of changes.
   ///
+  /// - Parameter contactLimit: The age of its contact from which on a member counts as cut off.
   /// - Returns: false when the changes do not follow on the copy: the complete state is needed.
-  func apply(_ page: ChangePage) -> Bool {
+  func apply(_ page: ChangePage, contactLimit: Duration) -> Bool {
     let (fits, reached) = state.withLock { state in
       let fits = state.apply(page)
+      state.note(page.contact, limit: contactLimit)
       return (fits, state.takeReached())
     }
     for continuation in reached { continuation.resume(returning: true) }
@@ -71,7 +75,6 @@ final class Mirror: Sendable {
 
 extension Mirror.State {
   fileprivate mutating func apply(_ page: ChangePage) -> Bool {
-    lastContact = .now
     // A member that lags repeats changes that the copy has already.
     for change in page.changes where change.index > cluster.snapshot.applied {
       activity.changes += 1
@@ -82,6 +85,15 @@ extension Mirror.State {
     }
     if page.through > cluster.snapshot.applied { cluster.advance(to: page.through) }
     return true
+  }
+
+  fileprivate mutating func note(_ contact: MemberContact?, limit: Duration) {
+    guard let contact else { return lastContact = .now }
+    guard let age = contact.age else { return }
+    if cluster.snapshot.applied >= contact.applied {
+      lastConfirmed = max(lastConfirmed, .now - age)
+    }
+    lastContact = age > limit ? lastConfirmed : .now
   }
 
   fileprivate mutating func takeReached() -> [CheckedContinuation<Bool, Never>] {

@@ -4,8 +4,18 @@ public import AionModel
 public struct RemoteConfiguration: Sendable {
   /// Addresses of members; the first one that answers names the others.
   public var addresses: [Address]
-  /// The cluster that they must be of; nil takes any.
+  /// The cluster that they must be of, for ever. With nil the client keeps to the first cluster
+  /// that it meets. It leaves that one only for a group that was restored from it, once no member
+  /// of the old one answers.
   public var cluster: ClusterID?
+  /// Gets a sentence for the application's log when the client passes over a server of another
+  /// cluster, moves to a restored group, or leaves a member that is cut off. Called by any thread.
+  public var notice: @Sendable (String) -> Void = { _ in }
+  /// The cluster that an earlier run has met, and the addresses of its members then.
+  package var remembered: (cluster: ClusterID, members: [Address])?
+  /// Whether a client that is given no cluster refuses to write if the servers at its addresses
+  /// belong to different ones.
+  package var greetsAllBeforeWriting = false
   /// The client's name in the servers' logs.
   public var name: String
   /// The client's token; nil: none.
@@ -14,7 +24,8 @@ public struct RemoteConfiguration: Sendable {
   public var security = TransportSecurity.plaintext()
   /// The limits of each connection.
   public var limits = ConnectionLimits()
-  /// How long a call may take, with all its retries.
+  /// How long a call may take, with all its retries. The complete state may take longer, as long
+  /// as its bytes never pause for this time.
   public var timeout = Duration.seconds(10)
   /// How long a member may take to answer before another is asked: a member that hangs, or whose
   /// disk does, stays connected. Doubles with each further attempt at a read.

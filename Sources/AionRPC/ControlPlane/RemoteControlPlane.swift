@@ -218,6 +218,10 @@ extension RemoteControlPlane {
   /// The addresses of members that this client knows.
   public var addresses: [Address] { link.directory.addresses }
 
+  /// The cluster that this client keeps to; nil until it has met one. It changes only when the
+  /// client moves to a restored group (`RemoteConfiguration.cluster`).
+  public var cluster: ClusterID? { link.directory.cluster.id }
+
   /// The status of the member at an address; nil: of the leader, as far as it is known.
   public func status(at address: Address? = nil) async throws(ClusterError) -> ServiceStatus {
     try await timed { () async throws(ClusterError) in try await self.link.status(at: address) }
@@ -239,6 +243,17 @@ extension RemoteControlPlane {
     }
   }
 
+  /// Removes a member also if no live majority stays, which `manage(.remove)` refuses. The group
+  /// then takes no writes until enough of the other voters are back.
+  @discardableResult
+  public func forceRemoval(of replica: ReplicaID) async throws(ClusterError) -> ServiceStatus {
+    try await timed { () async throws(ClusterError) in
+      let answer = try await self.link.answer(to: ForcedRemoval(replica))
+      guard case .status(let status) = answer else { throw .unreadable }
+      return status
+    }
+  }
+
   /// Sends one heartbeat of a node to the leader. `NodeAgent` sends them regularly, and keeps track
   /// of the answers.
   ///
@@ -254,7 +269,8 @@ extension RemoteControlPlane {
     }
   }
 
-  /// Follows the changes from an index on, for as long as `page` returns true.
+  /// Follows the changes at one member from an index on, for as long as `page` returns true.
+  /// `ChangePage.contact` shows whether that member is cut off.
   ///
   /// - Throws: `compacted`, `unreachable`, or `cancelled`, also when `page` ended it.
   public func follow(

@@ -28,6 +28,7 @@ package final class ReplicaDirectory: Sendable {
   typealias Member = (address: Address, connection: ClientConnection)
   typealias Opened = Result<ClientConnection, ConnectionEnd>
 
+  let cluster: OwnCluster
   private let configuration: RemoteConfiguration
   private let now: @Sendable () -> ContinuousClock.Instant
   private let state: Mutex<State>
@@ -43,6 +44,7 @@ package final class ReplicaDirectory: Sendable {
   ) {
     self.configuration = configuration
     self.now = now
+    cluster = OwnCluster(configuration)
     state = Mutex(
       State(
         addresses: configuration.addresses, nextDiscovery: now() + configuration.discoveryInterval))
@@ -204,17 +206,11 @@ extension ReplicaDirectory {
   }
 
   private func open(_ address: Address) async -> Opened {
-    let opened: Opened
-    do throws(ConnectionEnd) {
-      opened = .success(
-        try await ClientConnection.open(
-          to: address, cluster: configuration.cluster, as: configuration.name,
-          token: configuration.token, security: configuration.security,
-          limits: configuration.limits))
-    } catch {
-      opened = .failure(error)
+    let opened = await cluster.connect(to: address, among: addresses)
+    return state.withLock { state in
+      state.keep(to: cluster.id)
+      return state.settle(opened, at: address, of: cluster.id, limit: addressLimit)
     }
-    return state.withLock { $0.settle(opened, at: address, limit: addressLimit) }
   }
 }
 
@@ -230,12 +226,23 @@ extension ReplicaDirectory.State {
     return (nil, task)
   }
 
+  /// Ends the connections to a group that the client has left: one that hung may answer again.
+  fileprivate mutating func keep(to cluster: ClusterID?) {
+    for connection in made.compactMap(\.connection) where connection.welcome.cluster != cluster {
+      connection.close()
+    }
+    for (address, connection) in open where connection.welcome.cluster != cluster {
+      open[address] = nil
+      if leader == address { leader = nil }
+    }
+  }
+
   fileprivate mutating func settle(
-    _ opened: ReplicaDirectory.Opened, at address: Address, limit: Int
+    _ opened: ReplicaDirectory.Opened, at address: Address, of cluster: ClusterID?, limit: Int
   ) -> ReplicaDirectory.Opened {
     opening[address] = nil
     guard case .success(let connection) = opened else { return opened }
-    if isClosed {
+    if isClosed || connection.welcome.cluster != cluster {
       connection.close()
       return .failure(.closed)
     }

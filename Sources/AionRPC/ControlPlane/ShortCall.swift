@@ -73,6 +73,6 @@ extension GroupLink {
   ) async throws(ClusterError) -> OperationAnswer {
     guard let first else { return try await answer(to: operation) }
     return try await retry(
-      operation, after: first, at: nil, isTriedOnce: false, timeout: nil, eachItem: { _ in true })
+      operation, after: first, at: nil, isTriedOnce: false, stream: nil, eachItem: { _ in true })
   }
 }

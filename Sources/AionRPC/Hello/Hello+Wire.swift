@@ -168,6 +168,17 @@ extension Welcome: WireMessage {
   }
 }
 
+extension Welcome {
+  /// The welcome with as many peers as the caller can read. It learns the others from a status.
+  func encoded(within limit: ByteCount) -> [UInt8] {
+    var (shortened, bytes) = (self, encoded())
+    while bytes.count > limit.bytes, shortened.peers.popLast() != nil {
+      bytes = shortened.encoded()
+    }
+    return bytes
+  }
+}
+
 extension HelloRefusal: WireMessage {
   package func encode(into writer: inout WireWriter) {
     switch self {

@@ -184,7 +184,17 @@ extension SnapshotEnd {
 extension ChangePage: WireMessage {
   package func encode(into writer: inout WireWriter) {
     for change in changes { writer.message(1) { change.encode(into: &$0) } }
+    encodeEnd(through: through, into: &writer)
+  }
+
+  /// The fields behind the changes.
+  func encodeEnd(through: LogIndex, into writer: inout WireWriter) {
     writer.varint(2, through.rawValue)
+    guard let contact else { return }
+    writer.message(3) { fields in
+      fields.varint(1, contact.applied.rawValue)
+      if let age = contact.age { fields.alwaysVarint(2, UInt64(max(0, age / .milliseconds(1)))) }
+    }
   }
 
   package init(from reader: inout WireReader) throws(WireError) {
@@ -196,6 +206,11 @@ extension ChangePage: WireMessage {
         var nested = try reader.message(field)
         changes.append(try Change(from: &nested, names: &names))
       case 2: through = LogIndex(try reader.uint64(field))
+      case 3:
+        let fields = MessageFields(try reader.message(field))
+        contact = MemberContact(
+          applied: LogIndex(try fields.number(1)),
+          age: try fields.has(2) ? .milliseconds(min(try fields.number(2), 1 << 40)) : nil)
       default: try reader.skip(field)
       }
     }

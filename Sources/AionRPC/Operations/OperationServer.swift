@@ -30,6 +30,12 @@ public struct OperationServer<Service: ControlPlaneService>: Sendable {
       return await serve(asked, for: client, through: items)
     }
     do throws(ClusterError) {
+      if case .manage(.remove(let replica)) = operation, let member = service as? any MemberService,
+        (try? ForcedRemoval(decoding: request.payload)) != nil
+      {
+        try await member.forceRemoval(of: replica)
+        return .answer(OperationAnswer.status(await service.status()).encoded())
+      }
       guard !operation.isBrief else {
         return .answer(try await answer(to: operation, for: client, through: items).encoded())
       }
@@ -140,17 +146,21 @@ public struct OperationServer<Service: ControlPlaneService>: Sendable {
 extension OperationServer {
   /// A page is sent in several when it is long.
   private static var pageLength: Int { 1 << 20 }
+  /// The longest page that fits into a frame, with room for its last fields.
+  private static var longestPage: Int { ConnectionLimits().frame.bytes - 64 }
 
   /// - Throws: The reason why it ended; it does not end by itself.
   private func follow(
     from index: LogIndex, knowing level: FeatureLevel, through items: ItemStream
   ) async throws(ClusterError) -> Never {
     var next = index
+    let member = service as? any MemberService
     while true {
-      let page =
+      var page =
         try await page(from: next) ?? ChangePage(changes: [], through: next.previous)
       try page.requireReadable(at: level, asked: next)
-      guard await send(page, through: items) else { throw .cancelled }
+      page.contact = member?.contact
+      try await send(page, asked: next, through: items)
       next = max(next, page.through.next)
     }
   }
@@ -176,16 +186,23 @@ extension OperationServer {
     return try outcome?.get()
   }
 
-  private func send(_ page: ChangePage, through items: ItemStream) async -> Bool {
+  private func send(
+    _ page: ChangePage, asked index: LogIndex, through items: ItemStream
+  ) async throws(ClusterError) {
     var part = WireWriter()
     for change in page.changes {
       part.message(1) { change.encode(into: &$0) }
+      // A refusal may repeat the longest name of its batch. The client would end its connection at
+      // such a frame, again and again.
+      guard part.count <= Self.longestPage else {
+        throw .compacted(asked: index, oldest: change.index.next)
+      }
       guard part.count >= Self.pageLength else { continue }
-      part.varint(2, change.index.rawValue)
-      guard await items.send(part.take()) else { return false }
+      page.encodeEnd(through: change.index, into: &part)
+      guard await items.send(part.take()) else { throw .cancelled }
     }
-    part.varint(2, page.through.rawValue)
-    return await items.send(part.take())
+    page.encodeEnd(through: page.through, into: &part)
+    guard await items.send(part.take()) else { throw .cancelled }
   }
 }
 

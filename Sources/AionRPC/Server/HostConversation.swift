@@ -73,7 +73,7 @@ final class HostConversation: Conversation {
       (host as? any SettingsHost)?.met(peer.replica, with: hello.settings)
     }
     // Sent before the connection moves, since the other event loop may be blocked by a disk.
-    let answer = Frame(.welcome, payload: welcome.encoded())
+    let answer = Frame(.welcome, payload: welcome.encoded(within: connection.limits.hello))
     _ = connection.outbox.send(answer, atOnce: true)
     // The write ends the connection if the caller has reset it.
     if hasEnded || relocate(connection, hello) { return }

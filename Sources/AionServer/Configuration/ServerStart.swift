@@ -20,6 +20,7 @@ struct ServerStart {
     _ configuration: ServerConfiguration, at listening: Address, logger: Logger
   ) async throws(ServerFault) {
     let own = configuration.ownAddress(at: listening)
+    try configuration.checkAddresses(own: own)
     book = PeerBook(in: configuration.directory)
     if case .founding(let members) = configuration.beginning {
       for member in members { book.note(member.address, of: member.name.name) }
@@ -163,6 +164,21 @@ extension ServerConfiguration {
       return own.address
     }
     return listening
+  }
+
+  /// Checks the addresses that would be written into the log.
+  fileprivate func checkAddresses(own: Address) throws(ServerFault) {
+    let founders =
+      if case .founding(let members) = beginning { members.map(\.address) } else { [own] }
+    guard founders.count <= GroupRecord.maximumMembers else {
+      throw .configuration(
+        "initial cluster: a group has at most \(GroupRecord.maximumMembers) members")
+    }
+    do throws(ClusterError) {
+      for address in founders + [own] { try GroupRecord.Contact.check(address: "\(address)") }
+    } catch {
+      throw .configuration("\(error.message); correct --advertise, --listen or --initial-cluster")
+    }
   }
 
   /// The reason why members that the flags name cannot reach the address at which this process

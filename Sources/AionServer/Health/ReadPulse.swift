@@ -8,7 +8,8 @@ final class ReadPulse: Sendable {
   /// The time without a confirmation after which this is reported.
   private static let timeout = Duration.seconds(5)
 
-  private let lastBeat = Mutex(ContinuousClock.now)
+  private let start = ContinuousClock.now
+  private let lastBeat = Mutex<ContinuousClock.Instant?>(nil)
 
   /// Asks for a confirmation every second, until the task is cancelled.
   func run(_ plane: ReplicatedControlPlane) async {
@@ -23,9 +24,12 @@ final class ReadPulse: Sendable {
     }
   }
 
+  /// The time since the last confirmation; nil before the first one.
+  var age: Duration? { lastBeat.withLock { $0 }.map { .now - $0 } }
+
   /// The time since the last confirmation; nil while it is not unusually long.
   func silence(at now: ContinuousClock.Instant = .now) -> Duration? {
-    let silence = now - lastBeat.withLock { $0 }
+    let silence = now - (lastBeat.withLock { $0 } ?? start)
     return silence > Self.timeout ? silence : nil
   }
 }

@@ -26,12 +26,15 @@ struct JoinCall {
   ) async -> Outcome? {
     var open = addresses
     var asked: Set<Address> = []
+    // Another cluster may have taken over an address that a member names.
+    var cluster: ClusterID?
     while let address = open.first {
       open.removeFirst()
       guard asked.insert(address).inserted, asked.count <= 16 else { continue }
       do {
         let connection = try await ClientConnection.open(
-          to: address, as: name, token: token, security: security, limits: limits)
+          to: address, cluster: cluster, as: name, token: token, security: security, limits: limits)
+        cluster = connection.welcome.cluster
         defer { connection.close() }
         let response = try await answer(to: request, over: connection)
         guard case .elsewhere(let address) = response else {

@@ -25,7 +25,8 @@ struct JoinService {
   ) async -> JoinResponse {
     guard (try? NodeID(newcomer.name)) != nil, let address = Address(newcomer.address) else {
       return .refused(
-        reason: "'\(newcomer.name)' at '\(newcomer.address)' is not a valid name and address")
+        reason: "'\(newcomer.name.cut(to: Limits.nodeIDLength))' at "
+          + "'\(newcomer.address.cut(to: Limits.nodeIDLength))' is not a valid name and address")
     }
     guard !address.isUnspecified else {
       return .refused(reason: ServerFault.unreachable(at: address).description)

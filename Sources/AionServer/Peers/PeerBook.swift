@@ -78,6 +78,7 @@ extension PeerBook {
 
   /// - Returns: Whether this is news.
   package mutating func note(_ peer: PeerIdentity, from source: Source) -> Bool {
+    let peer = GroupRecord.Contact(peer.replica, name: peer.name, address: peer.address).shortened
     let address = Address(peer.address).flatMap { $0.isUnspecified ? nil : $0 }
     if address == nil, source == .itself, callers.count < Self.limit {
       callers[peer.replica] = peer.name

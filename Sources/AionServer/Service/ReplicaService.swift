@@ -145,7 +145,7 @@ struct ReplicaService: ControlPlaneService {
     switch management {
     case .add(let peer): try await add(peer, by: plane)
     case .promote(let replica): try await promote(replica, by: plane)
-    case .remove(let replica): try await change(.remove(replica), by: plane)
+    case .remove(let replica): try await plane.remove(replica)
     case .transferLeadership(let replica):
       // Only the leader knows which voter has the longest log.
       guard replica != nil || plane.status().role == .leader else { throw switchboard.notLeader }
@@ -178,6 +178,18 @@ struct ReplicaService: ControlPlaneService {
     _ step: ConfigurationChange.Step, by plane: ReplicatedControlPlane
   ) async throws(ClusterError) {
     try await plane.changeMembership(ConfigurationChange(steps: [step]))
+  }
+}
+
+extension ReplicaService: MemberService {
+  func forceRemoval(of replica: ReplicaID) async throws(ClusterError) {
+    try await change(.remove(replica), by: try plane())
+  }
+
+  var contact: MemberContact? {
+    // In this order, so that the index is at least the one that the leader has confirmed.
+    let age = switchboard.pulse.age
+    return switchboard.plane.map { MemberContact(applied: $0.snapshot().applied, age: age) }
   }
 }
 

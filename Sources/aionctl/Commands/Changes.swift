@@ -81,15 +81,22 @@ struct Changes: AsyncParsableCommand {
     func isWanted(_ index: LogIndex) -> Bool { last.map { index <= $0 } ?? true }
     // Only the beginning may be missing: a gap in the list is refused.
     var (next, maySkip) = (start, from == 0)
+    var hasLeft = false
     while isWanted(next) {
       do throws(ClusterError) {
-        try await plane.follow(from: next) { page in
+        let reason = try await plane.followWhileCurrent(from: next) { page in
           for change in page.changes where isWanted(change.index) {
             if filter.accepts(change) { print(change) }
           }
+          if page.through >= next { hasLeft = false }
           (next, maySkip) = (max(next, page.through.next), false)
           return isWanted(next)
         }
+        // Without a leader every member is left in turn, which is said once.
+        if !hasLeft { StandardError.print("aionctl: \(reason); trying the other members") }
+        hasLeft = true
+        // A list that has an end does not wait for a leader for ever.
+        if !follow { _ = try await plane.answer(to: .versions) }
       } catch {
         switch error {
         case .compacted(_, let oldest) where maySkip && oldest > next:

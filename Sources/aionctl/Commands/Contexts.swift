@@ -9,6 +9,9 @@ struct Contexts: AsyncParsableCommand {
       Contexts are stored in ~/.config/aionctl/contexts.json, or in the file that AIONCTL_CONTEXTS \
       names. --context NAME or AIONCTL_CONTEXT chooses one; otherwise the default context applies \
       (aionctl context use). Options and variables override a context.
+
+      A context keeps to the cluster that it meets first, and passes over servers of any other. \
+      context set makes it forget that cluster.
       """,
     subcommands: [List.self, Set.self, Use.self, Remove.self], defaultSubcommand: List.self)
 
@@ -56,6 +59,7 @@ struct Contexts: AsyncParsableCommand {
       var file = try ContextFile()
       file.set(name, to: settings)
       try file.save()
+      ContextMemory(of: name, in: file, servers: []).forget()
     }
   }
 
@@ -86,6 +90,7 @@ struct Contexts: AsyncParsableCommand {
       _ = try file.context(name)
       file.set(name, to: nil)
       try file.save()
+      ContextMemory(of: name, in: file, servers: []).forget()
     }
   }
 }

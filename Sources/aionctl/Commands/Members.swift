@@ -10,14 +10,18 @@ struct Members: AsyncParsableCommand {
     subcommands: [List.self, Add.self, Promote.self, Remove.self, Transfer.self],
     defaultSubcommand: List.self)
 
-  static func sheet(of status: ServiceStatus) -> Sheet {
-    var sheet = Sheet("replica", "name", "address", "votes", "leads", "matched")
+  /// - Parameter answering: The members that have answered, where the status is not a leader's.
+  static func sheet(of status: ServiceStatus, answering: Set<ReplicaID>? = nil) -> Sheet {
+    var sheet = Sheet("replica", "name", "address", "votes", "leads", "matched", "state")
     for member in status.members {
+      let isUp =
+        status.tellsWhoIsUp ? member.knownLevel != nil : answering?.contains(member.peer.replica)
       sheet.add(
         .number(member.peer.replica.rawValue), .text(member.peer.name),
         .text(member.peer.address), .flag(member.votes),
         .flag(member.peer.replica == status.leader),
-        member.matched.map { .number($0.rawValue) } ?? .none)
+        member.matched.map { .number($0.rawValue) } ?? .none,
+        Sheet.Cell(isUp.map { $0 ? "up" : "down" }))
     }
     return sheet
   }
@@ -25,12 +29,23 @@ struct Members: AsyncParsableCommand {
   struct List: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
       commandName: "list",
-      abstract: "List the members.")
+      abstract: "List the members.",
+      discussion: """
+        STATE is down for a member that the leader has not heard of for two election timeouts; \
+        without a leader, for one that does not answer aionctl.
+        """)
 
     @OptionGroup var connection: Connection
 
     func run() async throws {
-      try await connection.show { Members.sheet(of: try await $0.leadersStatus()) }
+      try await connection.show { plane in
+        let status = try await plane.leadersStatus()
+        guard !status.tellsWhoIsUp, !plane.isRelayed else { return Members.sheet(of: status) }
+        let addresses = status.members.compactMap { Address($0.peer.address) }
+        let answers = await plane.statuses(at: addresses).compactMap { try? $0.get() }
+        return Members.sheet(
+          of: status, answering: Set((answers + [status]).map(\.replica.replica)))
+      }
     }
   }
 
@@ -45,9 +60,18 @@ struct Members: AsyncParsableCommand {
     @Argument(help: "The address for the other members, host:port.") var address: Address
     @OptionGroup var connection: Connection
 
+    func validate() throws {
+      guard member > 0 else { throw ValidationError("the ids of members begin with 1") }
+    }
+
     func run() async throws {
       let peer = PeerIdentity(replica: ReplicaID(member), name: name, address: "\(address)")
-      try await connection.manage { Members.sheet(of: try await $0.manage(.add(peer))) }
+      try await connection.manage { plane in
+        // Leaders of earlier releases take any name.
+        try NameRule.node.check(name)
+        try NameRule.endpoint.check(peer.address)
+        return Members.sheet(of: try await plane.manage(.add(peer)))
+      }
     }
   }
 
@@ -56,12 +80,12 @@ struct Members: AsyncParsableCommand {
       commandName: "promote",
       abstract: "Make a learner a voter.")
 
-    @Argument(help: "The member's id.") var member: UInt64
+    @Argument(help: "The member's id or name.") var member: String
     @OptionGroup var connection: Connection
 
     func run() async throws {
-      try await connection.manage {
-        Members.sheet(of: try await $0.manage(.promote(ReplicaID(member))))
+      try await connection.manage { plane in
+        Members.sheet(of: try await plane.manage(.promote(plane.id(ofMember: member))))
       }
     }
   }
@@ -69,14 +93,19 @@ struct Members: AsyncParsableCommand {
   struct Remove: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
       commandName: "remove",
-      abstract: "Remove a member from the group.")
+      abstract: "Remove a member from the group.",
+      discussion: "The leader refuses unless a majority of the voters that stay is up.")
 
-    @Argument(help: "The member's id.") var member: UInt64
+    @Argument(help: "The member's id or name.") var member: String
+    @Flag(help: "Remove it all the same. The group takes no writes until a majority is up.")
+    var force = false
     @OptionGroup var connection: Connection
 
     func run() async throws {
-      try await connection.manage {
-        Members.sheet(of: try await $0.manage(.remove(ReplicaID(member))))
+      try await connection.manage { plane in
+        let id = try await plane.id(ofMember: member)
+        return Members.sheet(
+          of: try await force ? plane.forceRemoval(of: id) : plane.manage(.remove(id)))
       }
     }
   }
@@ -85,14 +114,15 @@ struct Members: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
       commandName: "transfer",
       abstract: "Transfer the leadership to another voter.",
-      discussion: "Without an id, to the voter with the longest log.")
+      discussion: "Without an id or name, to the voter with the longest log.")
 
-    @Argument(help: "The voter's id.") var member: UInt64?
+    @Argument(help: "The voter's id or name.") var member: String?
     @OptionGroup var connection: Connection
 
     func run() async throws {
       try await connection.manage { plane in
-        let target = member.map { ReplicaID($0) }
+        var target: ReplicaID?
+        if let member { target = try await plane.id(ofMember: member) }
         let status = try await plane.manage(.transferLeadership(to: target))
         let next = await plane.nextLeadersStatus(after: status.replica.replica)
         return Members.sheet(of: next ?? status)
@@ -101,7 +131,32 @@ struct Members: AsyncParsableCommand {
   }
 }
 
+extension ServiceStatus {
+  /// Whether this is a leader that reports whom it hears. Release 0.1.0 does not.
+  fileprivate var tellsWhoIsUp: Bool {
+    role == .leader && members.contains { $0.knownLevel != nil }
+  }
+}
+
 extension RemoteControlPlane {
+  /// The member that an argument names. A number is an id, unless it is only the name of a member.
+  fileprivate func id(ofMember argument: String) async throws(ClusterError) -> ReplicaID {
+    let members = try await leadersStatus().members.map(\.peer)
+    let named = members.filter { $0.name == argument }.map(\.replica)
+    if let id = UInt64(argument).map({ ReplicaID($0) }),
+      named.isEmpty || members.contains(where: { $0.replica == id })
+    {
+      return id
+    }
+    if named.count == 1 { return named[0] }
+    let list = members.map { "\($0.replica) (\($0.name))" }.joined(separator: ", ")
+    throw .other(
+      sqlState: named.isEmpty ? "42704" : "42P09",  // undefined_object, ambiguous_alias
+      message:
+        "\(named.isEmpty ? "no" : "more than one") member is called "
+        + "\"\(argument)\"; there are \(list)".shown)
+  }
+
   /// The status of the leader after a transfer. A former leader of release 0.1.0 answers when it
   /// has stepped down, which may be before the next one is elected.
   ///

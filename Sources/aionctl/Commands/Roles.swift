@@ -17,12 +17,14 @@ struct Roles: AsyncParsableCommand {
 
     func run() async throws {
       try await connection.show { plane in
-        var sheet = Sheet("name", "login", "superuser", "createdb", "createrole", "password")
+        var sheet = Sheet(
+          "name", "login", "superuser", "createdb", "createrole", "password", "limit", "expires")
         for role in try await plane.roles() {
           sheet.add(
             .text(role.name), .flag(role.canLogin), .flag(role.isSuperuser),
             .flag(role.canCreateDatabase), .flag(role.canCreateRole),
-            .flag(role.passwordHash != nil))
+            .flag(role.passwordHash != nil),
+            role.connectionLimit.map { .number(UInt64($0)) } ?? .none, Sheet.Cell(role.validUntil))
         }
         return sheet
       }

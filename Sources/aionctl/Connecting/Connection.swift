@@ -26,9 +26,15 @@ struct Connection: ParsableArguments {
 
   @Option(
     help: """
-      Seconds for a call with all its retries. An attempt at one server gets a fifth. (default: \
-      10.0)
-      """)
+      Seconds for a call with all its retries, or a time such as 500ms. An attempt at one server \
+      gets a fifth. The complete state may take longer while it keeps coming. (default: 10.0)
+      """,
+    transform: { text in
+      guard let seconds = ConnectionSettings.seconds(in: text) else {
+        throw ValidationError("write a number of seconds, or a time such as 500ms or 2m")
+      }
+      return seconds
+    })
   var timeout: Double?
 
   @Flag(
@@ -81,21 +87,29 @@ struct Connection: ParsableArguments {
   }
 
   /// Flags override the environment, and the environment overrides the context.
-  private func settings() throws -> ConnectionSettings {
+  ///
+  /// - Returns: With the memory of the context, unless other servers are named than its own.
+  private func settings() throws -> (ConnectionSettings, ContextMemory?) {
     let environment = ProcessInfo.processInfo.environment
     for warning in ConnectionSettings.warnings(of: environment) {
       StandardError.print("aionctl: \(warning)")
     }
     var settings = flags.filled(from: try ConnectionSettings(environment: environment))
     let named = context ?? environment["AIONCTL_CONTEXT"].flatMap { $0.isEmpty ? nil : $0 }
+    var memory: ContextMemory?
     if named?.isEmpty != true {
       let file = try ContextFile()
       if let name = named ?? file.current {
-        settings = settings.filled(from: try file.context(name))
+        let context = try file.context(name)
+        settings = settings.filled(from: context)
+        memory = ContextMemory(of: name, in: file, servers: context.servers)
+        // A few of its servers may keep to the context's cluster, but not choose it.
+        let (own, used) = (Set(context.servers), Set(settings.servers))
+        if !used.isSubset(of: own) || (used != own && memory?.known == nil) { memory = nil }
       }
     }
     try settings.check()
-    return settings
+    return (settings, memory)
   }
 
   /// Runs `body` with the control plane, and turns a refusal into an exit code.
@@ -103,15 +117,28 @@ struct Connection: ParsableArguments {
   func run<Answer>(
     _ body: (RemoteControlPlane) async throws -> Answer
   ) async throws -> Answer {
-    let plane = RemoteControlPlane(try settings().configuration())
+    let (settings, memory) = try settings()
+    var configuration = try settings.configuration()
+    configuration.remembered = memory?.known
+    let plane = RemoteControlPlane(configuration)
+    func close() async {
+      if let memory, let cluster = plane.cluster, await plane.isClusterCertain() {
+        memory.remember(cluster, members: plane.addresses)
+      }
+      await plane.close()
+    }
     do {
       let answer = try await body(plane.because(because))
-      await plane.close()
+      await close()
       return answer
     } catch {
-      await plane.close()
-      guard let refusal = error as? ClusterError else { throw error }
-      StandardError.print("aionctl: \(refusal)")
+      guard let refusal = error as? ClusterError else {
+        await close()
+        throw error
+      }
+      let advice = await plane.advice(after: refusal, remembering: memory)
+      await close()
+      StandardError.print("aionctl: \(refusal)" + (advice.map { "\naionctl: \($0.shown)" } ?? ""))
       throw ExitCode(refusal.isUnknowable ? 2 : 1)
     }
   }
@@ -129,6 +156,29 @@ struct Connection: ParsableArguments {
         "aionctl: --because is not recorded: the log keeps reasons for changes of the catalog only")
     }
     try await show(body)
+  }
+}
+
+extension RemoteControlPlane {
+  /// What the last attempt of a call does not show: that a majority is missing, or that only
+  /// another cluster answers.
+  fileprivate func advice(
+    after refusal: ClusterError, remembering memory: ContextMemory?
+  ) async -> String? {
+    switch refusal {
+    case .notLeader, .unreachable: break
+    default: return nil
+    }
+    guard let cluster else { return nil }
+    let answers = await statuses(at: addresses, ofAnyCluster: true)
+    let report = GroupReport(zip(addresses, answers).map(GroupReport.Server.init), of: cluster)
+    if let leaderlessness = report.leaderlessness { return leaderlessness }
+    let found = report.servers.compactMap(\.status?.cluster)
+    guard let memory, memory.known != nil, !found.isEmpty, !found.contains(cluster) else {
+      return nil
+    }
+    return "context '\(memory.context)' keeps to the cluster that it met first; if the other one "
+      + "is meant now, make the context anew: aionctl context set \(memory.context) …"
   }
 }
 

@@ -1,3 +1,4 @@
+import AionOutput
 import AionRPC
 import AionText
 import ArgumentParser
@@ -67,6 +68,8 @@ struct ConnectionSettings {
     configuration.isRelayed = relay ?? false
     // If only one side speaks TLS, the call fails within a second and not at its deadline.
     configuration.hangUpLimit = 5
+    configuration.greetsAllBeforeWriting = true
+    configuration.notice = { StandardError.print("aionctl: \($0.shown)") }
     configuration.token =
       try token ?? tokenFile.map { try TextFile.tokenLine(of: $0).words(atMost: 1)[0] }
     if let authority {
@@ -115,7 +118,7 @@ extension ConnectionSettings {
       return address
     }
     timeout = try value(.timeout).map {
-      guard let seconds = Double($0) else {
+      guard let seconds = Self.seconds(in: $0) else {
         throw ValidationError("\(title(.timeout)): '\($0)' is no number of seconds")
       }
       return seconds
@@ -132,6 +135,14 @@ extension ConnectionSettings {
     key = value(.key)
     token = value(.token)
     tokenFile = value(.tokenFile)
+  }
+
+  /// Reads a number of seconds, or a time with a unit as `aiond` takes it.
+  static func seconds(in text: String) -> Double? {
+    Double(text)
+      ?? (try? ValueForm.duration(.zero...Duration.seconds(1 << 30)).parse(text)).map {
+        $0 / .seconds(1)
+      }
   }
 
   /// The setting as text; nil if it is not set.

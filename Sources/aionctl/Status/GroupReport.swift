@@ -25,21 +25,22 @@ struct GroupReport {
   var stuck: Set<Address> = []
   /// The counts of shards with problems; nil if the leader has not given them.
   var shards: ShardHealth?
-  /// The cluster that most servers belong to; the first one if several have the same number.
+  /// The known cluster, or else the one that most servers belong to; the first one if several have
+  /// the same number.
   let cluster: ClusterID?
   /// The statuses of the servers of that cluster.
   private let statuses: [ServiceStatus]
   /// The status of the server that knows most about the group: the leader, if it was reached.
   private let best: ServiceStatus?
 
-  init(_ answers: [Server]) {
-    var known: Set<PeerIdentity> = []
+  init(_ answers: [Server], of own: ClusterID?) {
+    var known: [ClusterID: Set<PeerIdentity>] = [:]
     servers = answers.filter { server in
-      server.status.map { known.insert($0.replica).inserted } ?? true
+      server.status.map { known[$0.cluster, default: []].insert($0.replica).inserted } ?? true
     }
     let all = servers.compactMap(\.status)
     let counts = Dictionary(grouping: all, by: \.cluster).mapValues(\.count)
-    let cluster = all.map(\.cluster).max { counts[$0, default: 0] < counts[$1, default: 0] }
+    let cluster = own ?? all.map(\.cluster).max { counts[$0, default: 0] < counts[$1, default: 0] }
     statuses = all.filter { $0.cluster == cluster }
     best = statuses.max { $0.weight < $1.weight }
     self.cluster = cluster
@@ -52,6 +53,11 @@ struct GroupReport {
 
   /// Whether this is the server that knows most about the group.
   func isBest(_ server: Server) -> Bool { server.status != nil && server.status == best }
+
+  /// The member that should answer at an address.
+  func member(at address: Address) -> PeerIdentity? {
+    missing.first { Address($0.peer.address) == address }?.peer
+  }
 
   /// The highest commit index that a server reports.
   var committed: LogIndex { statuses.map(\.committed).max() ?? .zero }
@@ -105,7 +111,7 @@ extension GroupReport {
     }
     if let problem = status.problem { return problem }
     if isRemoved(status) { return "it was removed from its group; stop it" }
-    if !isLed { return leaderlessness }
+    if let leaderlessness { return leaderlessness }
     if status.role != .leader, status.leader == nil { return "it knows of no leader" }
     if stuck.contains(server.address) {
       return "it lags by \(lag(of: status) ?? 0) entries, and makes no progress"
@@ -144,8 +150,10 @@ extension GroupReport {
     return (best?.members ?? []).filter { !heard.contains($0.peer.replica) }
   }
 
-  private var leaderlessness: String {
-    let voters = best?.members.count { $0.votes } ?? 0
+  /// Why there is no leader; nil if there is one, or if no member answers.
+  var leaderlessness: String? {
+    guard !isLed, let best else { return nil }
+    let voters = best.members.count { $0.votes }
     let (needed, missing) = (voters / 2 + 1, missing.filter(\.votes))
     guard voters - missing.count < needed else {
       return "there is no leader, though enough voters answer; can they reach each other?"

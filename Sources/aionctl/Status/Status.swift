@@ -105,17 +105,17 @@ struct Status: AsyncParsableCommand {
     let members = plane.isRelayed ? [] : best.members.compactMap { Address($0.peer.address) }
     let known = plane.addresses
     let addresses = known + members.filter { !known.contains($0) }
-    let answers = await plane.statuses(at: addresses)
+    let answers = await plane.statuses(at: addresses, ofAnyCluster: true)
     var servers = zip(addresses, answers).map { GroupReport.Server(address: $0, answer: $1) }
     if plane.isRelayed, let address = Address(best.replica.address) {
       servers.append(GroupReport.Server(address: address, answer: .success(best)))
     }
-    var report = GroupReport(servers)
+    var report = GroupReport(servers, of: plane.knownCluster)
     let lagging = report.servers.filter { $0.status.flatMap(report.lag(of:)) ?? 0 > 0 }
     guard !lagging.isEmpty else { return report }
     // In a busy group followers always lag a little. Only one that makes no progress has a problem.
     try await Task.sleep(for: watch)
-    let later = await plane.statuses(at: lagging.map(\.address))
+    let later = await plane.statuses(at: lagging.map(\.address), ofAnyCluster: true)
     for (server, answer) in zip(lagging, later) {
       let applied = try? answer.get().applied
       if applied == server.status?.applied { report.stuck.insert(server.address) }
@@ -130,8 +130,10 @@ struct Status: AsyncParsableCommand {
     for server in report.servers {
       let problem = Sheet.Cell(report.problem(of: server))
       guard let status = server.status else {
+        let member = report.member(at: server.address)
         sheet.add(
-          .text("\(server.address)"), .none, .none, .none, .none, .none, .none, .none, .none, .none,
+          .text("\(server.address)"), member.map { .number($0.replica.rawValue) } ?? .none,
+          Sheet.Cell(member?.name), .none, .none, .none, .none, .none, .none, .none,
           .none, .none, .none, problem)
         continue
       }

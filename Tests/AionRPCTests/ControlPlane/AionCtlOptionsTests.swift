@@ -15,7 +15,7 @@ struct AionCtlOptionsTests {
       let names = [line.1, line.2, line.3].compactMap { $0.map(String.init) }
       guard !names.isEmpty, Set(names).isDisjoint(with: own) else { continue }
       for name in names {
-        let value = ["--server": "h:1", "--timeout": "1", "--output": "json"][names.last ?? ""]
+        let value = ["--server": "h:1", "--timeout": "1s", "--output": "json"][names.last ?? ""]
         let typed = line.4 == nil ? [name] : [name, value ?? "x"]
         let before = try await Program.aionctl(typed + ["databases", "create", "--help"])
         #expect(before.output == help.output, "\(typed): \(before)")
@@ -49,6 +49,8 @@ struct AionCtlOptionsTests {
       (["-s"], "Missing value for '-s <address>'"), (["-s", "status"], "'status' is invalid"),
       (["-s", "h:1", "nodez"], "Unexpected argument 'nodez'"),
       (["-s", "h:1", "--frob", "status"], "Unknown option '--frob'"),
+      (["roles", "frob", "anna"], "'frob' is no subcommand of roles; there are list, drop"),
+      (["--timeout", "5 apples", "status"], "write a number of seconds, or a time"),
     ])
   func mistakes(arguments: [String], reason: String) async throws {
     let ended = try await Program.aionctl(arguments)

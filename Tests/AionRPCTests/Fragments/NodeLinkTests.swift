@@ -41,6 +41,21 @@ struct NodeLinkTests {
     await rig.close()
   }
 
+  @Test(
+    "A node of another cluster than the first gets no fragment, unless that was restored from it",
+    arguments: [false, true])
+  func otherCluster(isRestored: Bool) async throws {
+    let rig = try await FragmentRig { _, _ in }
+    _ = try await rig.execute()
+    let cluster = isRestored ? ClusterID(7).restored(random: 1) : 8
+    let second = try await FragmentRig.serve("node-b", rig.catalog, of: cluster) { _, _ in }
+    try await rig.plane.upsertNode(NodeDescriptor(id: "node-b", rpcEndpoint: "\(second.address)"))
+    let isReached = (try? await rig.executor.cancel(on: "node-b", query: 1, fragment: 1)) != nil
+    #expect(isReached == isRestored)
+    await second.close()
+    await rig.close()
+  }
+
   @Test("A connection is kept, and given up when its node is gone from the catalog")
   func gone() async throws {
     let rig = try await FragmentRig { _, _ in }

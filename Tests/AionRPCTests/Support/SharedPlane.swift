@@ -39,9 +39,11 @@ final class SharedPlane: Sendable {
 
   typealias Claim = @Sendable (inout ServiceStatus) -> Void
 
+  let cluster: ClusterID
   private let contents: Mutex<Contents>
 
-  init(historyLimit: Int = 65_536) {
+  init(historyLimit: Int = 65_536, cluster: ClusterID = 7) {
+    self.cluster = cluster
     contents = Mutex(Contents(history: ChangeHistory(after: .zero, limit: historyLimit)))
   }
 
@@ -248,7 +250,8 @@ struct SharedReplica: ControlPlaneService {
   func status() async -> ServiceStatus {
     let identity = PeerIdentity(replica: replica, name: "node-\(replica)", address: "127.0.0.1:1")
     var status = ServiceStatus(
-      cluster: 7, replica: identity, role: plane.leader == replica ? .leader : .follower)
+      cluster: plane.cluster, replica: identity, role: plane.leader == replica ? .leader : .follower
+    )
     status.leader = plane.leader
     status.applied = plane.snapshot.applied
     status.members = plane.members
@@ -297,7 +300,7 @@ extension SharedPlane {
   ) async throws -> Endpoint {
     let server = OperationServer(
       SharedReplica(plane: self, replica: replica), heartbeat: heartbeat)
-    let host = TestHost(replica) { request, client, items in
+    let host = TestHost(replica, cluster: cluster) { request, client, items in
       var client = client
       if let clientLevel { client.knownLevel = clientLevel }
       return await server.serve(request, for: client, through: items)

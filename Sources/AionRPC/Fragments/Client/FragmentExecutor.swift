@@ -17,7 +17,7 @@ import Synchronization
 public final class FragmentExecutor: RemoteExecutor {
   /// The executor's credentials, timeouts and limits.
   public struct Configuration: Sendable {
-    /// The cluster that nodes must be of; nil takes any.
+    /// The cluster that nodes must be of; nil: that of the first node, or one restored from it.
     public var cluster: ClusterID?
     /// The client's name in the nodes' logs.
     public var name: String

@@ -24,6 +24,8 @@ final class NodeLinks: Sendable {
     var links: [NodeID: Link] = [:]
     var openings: [NodeID: Opening] = [:]
     var lastOpening = 0
+    /// The cluster of the first node that was met, or a group that was restored from it.
+    var cluster: ClusterID?
     var generator: SplitMix64
     var isClosed = false
   }
@@ -144,6 +146,15 @@ extension NodeLinks.State {
     return opening
   }
 
+  /// Refuses a node of the same name in another cluster. After a restore the nodes get the new
+  /// identity one by one, so that both count.
+  fileprivate mutating func keep(to found: ClusterID) throws(ConnectionEnd) {
+    guard let own = cluster, !found.wasRestored(from: own) else { return cluster = found }
+    guard found == own || own.wasRestored(from: found) else {
+      throw .refused(.cluster(asked: own, found: found))
+    }
+  }
+
   fileprivate mutating func dropIdle(_ time: Duration) {
     let now = ContinuousClock.now
     links = links.filter { now - $0.value.lastUsed < time }
@@ -180,6 +191,9 @@ extension NodeLinks {
         to: address, cluster: configuration.cluster, addressee: .node(node),
         as: configuration.name, token: configuration.token, security: configuration.security,
         limits: configuration.limits)
+      try state.withLock { state throws(ConnectionEnd) in
+        try state.keep(to: connection.welcome.cluster)
+      }
       link.connection = connection
       opened = .success(connection)
     } catch {

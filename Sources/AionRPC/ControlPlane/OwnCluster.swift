@@ -1,0 +1,163 @@
+import AionModel
+import Synchronization
+
+/// The cluster that a client keeps to. Addresses outlive members: another cluster may listen there
+/// later, and its sessions and databases have the same numbers.
+final class OwnCluster: Sendable {
+  private struct State {
+    var id: ClusterID?
+    /// The servers of other clusters that were reported, so that each is reported once.
+    var reported: [Address: ClusterID] = [:]
+    var greeting: Task<ClusterError?, Never>?
+  }
+
+  private let configuration: RemoteConfiguration
+  private let state: Mutex<State>
+
+  init(_ configuration: RemoteConfiguration) {
+    self.configuration = configuration
+    state = Mutex(State(id: configuration.cluster ?? configuration.remembered?.cluster))
+  }
+
+  /// Nil until a server has welcomed the client.
+  var id: ClusterID? { state.withLock { $0.id } }
+
+  /// Connects to a server of this cluster, or of its successor.
+  ///
+  /// - Parameter members: The addresses at which members of this cluster may be.
+  func connect(to address: Address, among members: [Address]) async -> ReplicaDirectory.Opened {
+    let opened = await greet(address, as: id)
+    let found: ClusterID
+    switch opened {
+    case .success(let connection):
+      found = connection.welcome.cluster
+      // Another connection may have met a cluster meanwhile.
+      if keep(found) == found { return opened }
+      connection.close()
+    case .failure(.refused(.cluster(_, let other))): found = other
+    case .failure: return opened
+    }
+    let own = keep(found)
+    if configuration.cluster == nil, found.wasRestored(from: own),
+      await !isAnswering(own, at: members.filter { $0 != address })
+    {
+      move(from: own, to: found, at: address)
+    }
+    if id == found { return await greet(address, as: found) }
+    report(found, at: address, insteadOf: own)
+    return .failure(.refused(.cluster(asked: own, found: found)))
+  }
+
+  /// - Returns: The client's cluster: this one, if it is the first.
+  private func keep(_ met: ClusterID) -> ClusterID {
+    state.withLock { state in
+      if state.id == nil { state.id = met }
+      return state.id ?? met
+    }
+  }
+
+  private func isAnswering(_ cluster: ClusterID, at addresses: [Address]) async -> Bool {
+    let all = Set(addresses + (configuration.remembered?.members ?? []))
+    return await greet(Array(all), as: cluster, within: configuration.attemptTimeout).contains {
+      switch $0 {
+      case .refused(.cluster), .refused(.addressee): false
+      // A server that refuses the client for another reason may be a member.
+      case .welcomed, .refused: true
+      case .silent: false
+      }
+    }
+  }
+
+  private func move(from old: ClusterID, to restored: ClusterID, at address: Address) {
+    let isFirst = state.withLock { state in
+      guard state.id == old else { return false }
+      state.id = restored
+      return true
+    }
+    guard isFirst else { return }
+    configuration.notice(
+      "no member of cluster \(old) answers; going on with cluster \(restored) at \(address), which "
+        + "was restored from it and may lack its last writes")
+  }
+
+  private func report(_ other: ClusterID, at address: Address, insteadOf own: ClusterID) {
+    guard state.withLock({ $0.reported.updateValue(other, forKey: address) != other }) else {
+      return
+    }
+    configuration.notice(
+      "passing over \(address): it belongs to cluster \(other), not to \(own)"
+        + (other.wasRestored(from: own) ? ", from which it was restored" : ""))
+  }
+}
+
+// MARK: - Greeting
+
+extension OwnCluster {
+  /// A server's answer to a hello.
+  private enum Greeting: Sendable {
+    case welcomed(ClusterID)
+    case refused(HelloRefusal)
+    case silent
+  }
+
+  /// The refusal for a write if the configured servers belong to different clusters, and nothing
+  /// says which one is meant. The servers are asked once.
+  func disagreement() async -> ClusterError? {
+    guard configuration.cluster == nil, configuration.remembered == nil,
+      Set(configuration.addresses).count > 1
+    else { return nil }
+    let greeting = state.withLock { state in
+      let greeting = state.greeting ?? Task { await self.compareServers() }
+      state.greeting = greeting
+      return greeting
+    }
+    return await greeting.value
+  }
+
+  private func compareServers() async -> ClusterError? {
+    let addresses = configuration.addresses
+    let moment = min(configuration.attemptTimeout / 2, .seconds(1))
+    let met = zip(addresses, await greet(addresses, as: nil, within: moment)).compactMap {
+      if case .welcomed(let cluster) = $1 { (address: $0, cluster: cluster) } else { nil }
+    }
+    guard Set(met.map(\.cluster) + [id].compactMap(\.self)).count > 1 else { return nil }
+    return .other(
+      sqlState: "55000",  // object_not_in_prerequisite_state
+      message: "the servers belong to different clusters ("
+        + met.map { "\($0.address) to \($0.cluster)" }.joined(separator: ", ")
+        + "), so nothing is changed; name the servers of one. If a backup was restored on each, "
+        + "keep one of them, and let the others join it with empty directories")
+  }
+
+  /// Asks all at the same time, and keeps no connection. The answers are in the order of the
+  /// addresses.
+  private func greet(
+    _ addresses: [Address], as cluster: ClusterID?, within time: Duration
+  ) async -> [Greeting] {
+    await withTaskGroup { tasks in
+      for (place, address) in addresses.enumerated() {
+        tasks.addTask {
+          let opened = await FirstOf.wait(atMost: time) { await self.greet(address, as: cluster) }
+          switch opened {
+          case .success(let connection):
+            return (place, Greeting.welcomed(connection.welcome.cluster))
+          case .failure(.refused(let refusal)): return (place, .refused(refusal))
+          case .failure, nil: return (place, .silent)
+          }
+        }
+      }
+      return await tasks.reduce(into: []) { $0.append($1) }.sorted { $0.0 < $1.0 }.map(\.1)
+    }
+  }
+
+  private func greet(_ address: Address, as cluster: ClusterID?) async -> ReplicaDirectory.Opened {
+    do throws(ConnectionEnd) {
+      return .success(
+        try await ClientConnection.open(
+          to: address, cluster: cluster, as: configuration.name, token: configuration.token,
+          security: configuration.security, limits: configuration.limits))
+    } catch {
+      return .failure(error)
+    }
+  }
+}
