@@ -157,6 +157,9 @@ public final class ReplicaServer: Sendable {
     _ configuration: ServerConfiguration, _ logger: Logger
   ) async throws(ServerFault) -> ReplicaServer {
     let switchboard = opened.switchboard
+    let founding = FoundingLevel(
+      configuration, hasBegun: start.hasBegun, switchboard: switchboard, logger: logger)
+    await founding?.raiseIfAlone()
     let endpoint: Endpoint
     do throws(ListenFault) {
       var setup = configuration.endpointSetup(for: plane, on: opened.loop)
@@ -194,7 +197,7 @@ public final class ReplicaServer: Sendable {
       opened, configuration, plane: plane, endpoint: endpoint, listeners,
       tasks: [
         search, upgrade, Task { await promotion.run() }, Task { await nodeTasks.run() },
-        Task { await switchboard.pulse.run(plane) },
+        Task { await switchboard.pulse.run(plane) }, Task { await founding?.run() },
         Task { await AddressWatch(switchboard: switchboard, logger: logger).run() },
       ].compactMap { $0 }, logger: logger)
   }

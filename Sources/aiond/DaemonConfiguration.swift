@@ -52,7 +52,8 @@ struct DaemonConfiguration {
     server.limits.connections = reading.read(DaemonSettings.connections)
     server.nodes = Self.nodes(&reading)
     server.maintenanceInterval = reading.read(DaemonSettings.maintenanceInterval)
-    server.upgrade = reading.read(DaemonSettings.upgrade)
+    let upgrade = reading.read(DaemonSettings.upgrade)
+    if reading.isGiven(DaemonSettings.upgrade) { server.upgrade = upgrade }
     logFormat = reading.read(DaemonSettings.logFormat)
     logLevel = reading.read(DaemonSettings.logLevel)
     server.sharding = reading.readSharding()

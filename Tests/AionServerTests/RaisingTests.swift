@@ -1,3 +1,5 @@
+import AionCatalog
+import AionCluster
 import AionModel
 import AionRPC
 import AionServer
@@ -6,9 +8,9 @@ import Testing
 
 @Suite("Raising the feature level", .serialized, .timeLimit(.minutes(5)))
 struct RaisingTests {
-  @Test("With upgrade: automatic the leader raises the level by itself")
-  func automatic() async throws {
-    try await ClusterRig.run(founders: 3, settings: ["AIOND_UPGRADE": "automatic"]) { rig in
+  @Test("A group that is founded empty goes to the newest level", arguments: [1, 3])
+  func founding(founders: Int) async throws {
+    try await ClusterRig.run(founders: founders) { rig in
       _ = try await rig.leader()
       let group = RemoteControlPlane(rig.client)
       try await keepLooking(for: "the newest feature level") {
@@ -18,9 +20,26 @@ struct RaisingTests {
     }
   }
 
+  @Test("An existing directory keeps its level, unless upgrade is automatic")
+  func existing() async throws {
+    let members = try LoopbackMembers()
+    defer { members.remove() }
+    let address = try members.addresses()[0]
+    await (try await members.start("a", at: address) { $0.upgrade = .manual }).close()
+    let again = try await members.start("a", at: address)
+    try await again.plane.upsertNode(NodeDescriptor(id: "n", rpcEndpoint: "n:1"))
+    #expect(again.plane.snapshot().featureLevel == .first)
+    await again.close()
+    let automatic = try await members.start("a", at: address) { $0.upgrade = .automatic }
+    try await keepLooking(for: "the newest feature level") {
+      automatic.plane.snapshot().featureLevel == .newest
+    }
+    await automatic.close()
+  }
+
   @Test("aionctl says who is not ready, raises the level, and then removes a single shard")
   func raising() async throws {
-    try await ClusterRig.run(founders: 3) { rig in
+    try await ClusterRig.run(founders: 3, settings: ["AIOND_UPGRADE": "manual"]) { rig in
       let leader = try await rig.leader()
       func run(_ words: String...) async throws -> Ended {
         try await Ended("aionctl", words + rig.clientOptions)

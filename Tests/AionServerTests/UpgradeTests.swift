@@ -6,16 +6,17 @@ import ClusterRig
 import Foundation
 import Testing
 
-/// Runs where `aiond` of release 0.1.0 is at hand: `tools/test upgrade` builds it.
-@Suite("Upgrading a group of processes", .serialized, .timeLimit(.minutes(5)))
+/// Runs where `aiond` of the earlier releases is at hand: `tools/test upgrade` builds them.
+@Suite(
+  "Upgrading a group of processes", .serialized, .timeLimit(.minutes(5)),
+  .enabled(
+    if: EarlierRelease.all.count > 0, "AION_RELEASED names no program; run tools/test upgrade"))
 struct UpgradeTests {
-  static let released = ProcessInfo.processInfo.environment["AION_RELEASED"]
-
   @Test(
     "One after another is upgraded, one goes back and comes again; then the level is raised",
-    .enabled(if: released != nil, "AION_RELEASED names no program; run tools/test upgrade"))
-  func upgrade() async throws {
-    let released = try #require(Self.released)
+    arguments: EarlierRelease.all)
+  func upgrade(from release: EarlierRelease) async throws {
+    let released = release.program
     let today = try #require(ProgramPath.find("aiond"))
     try await ClusterRig.run(founders: 3, program: released) { rig in
       let group = RemoteControlPlane(rig.client)
@@ -39,10 +40,13 @@ struct UpgradeTests {
       for (number, program) in [(1, today), (1, released), (1, today), (2, today)] {
         try await run(number, program)
       }
-      await #expect(throws: ClusterError.self, "one still runs the earlier release") {
-        try await group.propose(.raiseFeatureLevel(to: .newest))
+      if release.level < .newest {
+        await #expect(throws: ClusterError.self, "one still runs the earlier release") {
+          try await group.propose(.raiseFeatureLevel(to: .newest))
+        }
       }
       try await run(3, today)
+      #expect(try await group.status().featureLevel == .first, "an upgrade keeps the level")
       // A member counts as ready once the leader has heard of it.
       try await rig.wait("the members' addresses are in the log") { pages in
         pages.values.allSatisfy { $0.last == pages.values.first?.last }
@@ -50,6 +54,7 @@ struct UpgradeTests {
       _ = try await group.propose(.raiseFeatureLevel(to: .newest))
       #expect(try await group.nodes().count == writes)
       #expect(try await group.status().featureLevel == .newest)
+      guard release.level < .newest else { return try await run(2, released) }
       // Going back is over.
       try rig.stop(2)
       try rig.start(2, running: released)
@@ -59,4 +64,66 @@ struct UpgradeTests {
       try await write()
     }
   }
+
+  @Test(
+    "A group that is founded with an earlier release goes to the level that all know",
+    arguments: EarlierRelease.all, [1, 2])
+  func mixedFounders(with release: EarlierRelease, count: Int) async throws {
+    let today = try #require(ProgramPath.find("aiond"))
+    let program = try ClusterRig.script(
+      "case \"$*\" in *'--name n'[1-\(count)]*) exec \(release.program) \"$@\";; "
+        + "*) exec \(today) \"$@\";; esac")
+    defer { try? FileManager.default.removeItem(atPath: program) }
+    try await ClusterRig.run(founders: 3, program: program) { rig in
+      _ = try await rig.leader()
+      let group = RemoteControlPlane(rig.client)
+      try await group.upsertNode(NodeDescriptor(id: "n", rpcEndpoint: "a:1"))
+      try await rig.wait("everyone is ready") { $0.count == 3 && $0.values.allSatisfy(\.isReady) }
+      #expect(try await group.status(at: rig.addresses[0]).release == "0.1.0")
+      try await keepLooking(for: "feature level \(release.level)") {
+        try await group.status(at: rig.addresses[2]).featureLevel == release.level
+      }
+      await group.close()
+    }
+  }
+
+  @Test(
+    "A directory that a long name has made unreadable for its own release is restored, and opens",
+    arguments: EarlierRelease.all.filter { $0.level > .first }, [70_000, 2_000_000])
+  func longName(by release: EarlierRelease, length: Int) async throws {
+    try await ClusterRig.run(founders: 1, program: release.program) { rig in
+      _ = try await rig.leader()
+      let group = RemoteControlPlane(rig.client)
+      try await group.upsertNode(NodeDescriptor(id: "n", rpcEndpoint: "a:1"))
+      let name = String(repeating: "a", count: length)
+      try await group.manage(.add(PeerIdentity(replica: 9, name: name, address: "127.0.0.1:1")))
+      try rig.stop(1)
+      try await ClusterRig.run(founders: 1, options: ["--restore", try rig.directory(of: 1)]) {
+        let nodes = try await RemoteControlPlane($0.client).nodes()
+        #expect(nodes.count == 1)
+      }
+      try rig.start(1, running: try #require(ProgramPath.find("aiond")))
+      _ = try await rig.leader()
+      #expect(try await group.nodes().count == 1)
+      #expect(try await group.manage(.remove(9)).members.count == 1)
+      await group.close()
+    }
+  }
+}
+
+/// `aiond` of an earlier release.
+struct EarlierRelease: CustomTestStringConvertible {
+  /// The highest feature level that it knows.
+  let level: FeatureLevel
+  let program: String
+
+  var testDescription: String { program }
+
+  /// From lines `LEVEL PATH` in the environment.
+  static let all: [EarlierRelease] =
+    (ProcessInfo.processInfo.environment["AION_RELEASED"] ?? "").split(separator: "\n").compactMap {
+      let words = $0.split(separator: " ", maxSplits: 1)
+      guard words.count == 2, let level = UInt32(words[0]) else { return nil }
+      return EarlierRelease(level: FeatureLevel(level), program: String(words[1]))
+    }
 }

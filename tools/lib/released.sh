@@ -1,10 +1,12 @@
-# Programs of the release that every later one works with, built once from its commit.
+# Programs of the releases that every later one works with, built once from their commits.
 
-released_commit=018fed0
+# Those of Docs/Releases.md, the oldest first: the commit, and the highest feature level that it knows.
+releases=("018fed0 0" "0d31ef4 1")
 
-# released_program NAME: builds it, unless it is there, and prints its path.
+# released_program NAME [COMMIT]: builds it, unless it is there, and prints its path. By default the oldest.
 released_program() {
-  local folder=$build_directory/released
+  local released_commit=${2:-${releases[0]% *}}
+  local folder=$build_directory/released/$released_commit
   local program=$folder/.build/release/$1
   if [[ ! -x $program ]]; then
     rm -rf "$folder"

@@ -43,6 +43,9 @@ package struct ConfigurationReading: Sendable {
     }
   }
 
+  /// Whether a layer has the setting, be it with its default value.
+  package func isGiven<Value>(_ setting: Setting<Value>) -> Bool { written(setting) != nil }
+
   /// Refuses a value that is allowed by itself, but not together with other values.
   ///
   /// - Parameter setting: A setting that was read. The refusal shows its text.

@@ -10,7 +10,7 @@ public struct FeatureLevel: Identity {
   @inlinable
   public init(rawValue: UInt32) { self.rawValue = rawValue }
 
-  /// The level that every release knows. A new group begins with it.
+  /// The level that every release knows. Every log begins with it.
   public static let first: FeatureLevel = 0
   /// The highest level that this release knows.
   public static let newest: FeatureLevel = 1

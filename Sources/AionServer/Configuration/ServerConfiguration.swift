@@ -67,8 +67,10 @@ public struct ServerConfiguration: Sendable {
   package var postgresPrimary: PostgresTarget?
   /// The number of log bytes that a standby may lack and still count as caught up.
   public var postgresStandbyLag = ByteCount.mebibytes(1)
-  /// Who raises the group's feature level: an operator or the leader.
-  public var upgrade = UpgradePolicy.manual
+  /// Who raises the group's feature level after an upgrade: an operator or the leader. Unless this
+  /// is set, a group that is founded empty goes to the newest level that its founders know.
+  public var upgrade = UpgradePolicy.manual { didSet { isUpgradeSet = true } }
+  private(set) var isUpgradeSet = false
   /// The network in which this process decides whether other machines reach its address.
   package var network = LocalNetwork.system
 

@@ -18,7 +18,7 @@ struct Promotion {
       let own = switchboard.identity.replica
       if membership.voters.contains(own) { break }
       if membership.learners.contains(own) {
-        if group == nil { group = client }
+        if group == nil { group = switchboard.client(configuration) }
         do throws(ClusterError) {
           guard let group else { throw .unreachable(reason: "no address of a member is known") }
           try await group.manage(.promote(own))
@@ -40,17 +40,19 @@ struct Promotion {
     }
     await group?.close()
   }
+}
 
+extension Switchboard {
   /// A client of the members whose addresses are known now; nil if there is none.
-  private var client: RemoteControlPlane? {
+  func client(_ configuration: ServerConfiguration) -> RemoteControlPlane? {
     let named: [Address] =
       if case .joining(let addresses) = configuration.beginning { addresses } else { [] }
-    let addresses = switchboard.book.searched(after: named)
+    let addresses = book.searched(after: named)
     guard !addresses.isEmpty else { return nil }
-    let credentials = switchboard.relay.credentials
+    let credentials = relay.credentials
     var remote = RemoteConfiguration(
       addresses: addresses, name: configuration.name.name, seed: .random(in: 0...UInt64.max))
-    remote.cluster = switchboard.cluster
+    remote.cluster = cluster
     remote.security = credentials.security
     remote.token = credentials.token ?? configuration.joinToken
     remote.limits = configuration.limits

@@ -37,11 +37,21 @@ struct Upgrade {
     guard let plane = switchboard.planeForWrites, switchboard.leadership.role == .leader,
       plane.snapshot().featureLevel < .newest
     else { return }
+    await Self.raise(to: .newest, by: plane, logger: logger)
+  }
+
+  /// - Returns: Whether the group is at that level now.
+  @discardableResult
+  static func raise(
+    to level: FeatureLevel, by group: some CommandProposer, logger: Logger
+  ) async -> Bool {
     do throws(ClusterError) {
-      _ = try await plane.propose(CommandBatch(.raiseFeatureLevel(to: .newest)))
-      logger.notice("feature level raised", metadata: ["level": "\(FeatureLevel.newest)"])
+      _ = try await group.propose(CommandBatch(.raiseFeatureLevel(to: level)))
+      logger.notice("feature level raised", metadata: ["level": "\(level)"])
+      return true
     } catch {
       logger.debug("feature level not raised yet", metadata: ["reason": "\(error.message)"])
+      return false
     }
   }
 }
