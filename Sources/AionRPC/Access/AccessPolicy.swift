@@ -45,20 +45,26 @@ public struct AccessToken: Sendable {
 extension AccessPolicy {
   /// A token with the role admin; the members of a group have one in common.
   package var adminToken: String? {
-    tokens.first { $0.role == .admin }.map { String(decoding: $0.secret, as: UTF8.self) }
+    tokens.lazy.filter { $0.role == .admin }.map { String(decoding: $0.secret, as: UTF8.self) }
+      .first { place(of: $0).map { tokens[$0].role } == .admin }
+  }
+
+  /// Names the first token that is listed twice, and not its secret; nil if there is none.
+  package var warningOfRepeatedToken: String? {
+    var lines: [[UInt8]: Int] = [:]
+    for (place, token) in tokens.enumerated() {
+      let line = token.line ?? place + 1
+      guard let first = lines.updateValue(line, forKey: token.secret) else { continue }
+      return "lines \(first) and \(line) of the tokens have the same token, and the last line "
+        + "decides its role; keep one"
+    }
+    return nil
   }
 
   /// The nodes that a client with this certificate or token may act for.
   func nodes(of role: ClientRole, certificate: CertificateClaims?) -> NodeRight {
     guard requiresNodeCertificate, role < .admin else { return .every }
     return .only(certificate?.nodeNames ?? [])
-  }
-
-  /// - Throws: When the caller's certificate was revoked.
-  func checkNotRevoked(_ certificate: Certificate?) throws(HelloRefusal) {
-    guard let certificate, revoked.contains(certificate.serial) else { return }
-    throw .unauthenticated(
-      "its certificate (\(certificate.claims), serial \(certificate.serial)) was revoked")
   }
 
   /// The role of the caller; nil for a member.

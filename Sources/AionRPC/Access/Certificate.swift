@@ -12,6 +12,7 @@ package struct Certificate: Hashable, Sendable {
   package var serial: CertificateSerial
   /// The common name of its holder, for people; empty when it has none.
   package var name: String
+  let lineage: Lineage
 
   /// Reads the first certificate in a PEM file, which is the holder's.
   ///
@@ -27,6 +28,7 @@ package struct Certificate: Hashable, Sendable {
     notAfter = WallTime(secondsSince1970: certificate.notValidAfter)
     serial = CertificateSerial(certificate.serialNumber)
     name = Self.name(of: certificate)
+    lineage = Lineage((try? certificate.toDERBytes()) ?? [])
   }
 
   /// How the log names it as the author of a change.
@@ -94,6 +96,22 @@ public struct CertificateSerial: Hashable, Sendable, CustomStringConvertible {
       return byte < 16 ? "0\(text)" : text
     }.joined().drop { $0 == "0" }
     self.digits = digits.isEmpty ? "0" : String(digits)
+  }
+
+  /// The number that the digits are in decimal, as some authorities print it. Only for long
+  /// numbers: a short one may be the serial number of another certificate.
+  var asDecimal: CertificateSerial? {
+    guard digits.count >= 16, digits.allSatisfy(\.isNumber) else { return nil }
+    var bytes = [UInt8](repeating: 0, count: 20)
+    for digit in digits.utf8 {
+      var carry = Int(digit - UInt8(ascii: "0"))
+      for place in bytes.indices.reversed() {
+        carry += Int(bytes[place]) * 10
+        bytes[place] = UInt8(carry & 0xff)
+        carry >>= 8
+      }
+    }
+    return CertificateSerial(bytes)
   }
 
   public var description: String { digits }

@@ -76,35 +76,3 @@ extension NIOSSLCertificate {
     return key.flatMap { KeyKind(subjectPublicKeyInfo: $0) }
   }
 }
-
-/// Reads values one after the other (ITU-T X.690, DER).
-private struct DERReader {
-  enum Tag: UInt8 {
-    case integer = 0x02
-    case bitString = 0x03
-    case objectIdentifier = 0x06
-    case sequence = 0x30
-  }
-
-  private var rest: ArraySlice<UInt8>
-
-  init(_ bytes: ArraySlice<UInt8>) { rest = bytes }
-
-  /// The contents of the next value; nil when it is another one, or none.
-  mutating func next(_ tag: Tag) -> ArraySlice<UInt8>? {
-    guard rest.popFirst() == tag.rawValue, var length = rest.popFirst().map({ Int($0) }) else {
-      return nil
-    }
-    if length >= 0x80 {
-      let count = length - 0x80
-      guard 1...3 ~= count, rest.count >= count else { return nil }
-      length = rest.prefix(count).reduce(0) { $0 << 8 | Int($1) }
-      rest = rest.dropFirst(count)
-    }
-    guard rest.count >= length else { return nil }
-    defer { rest = rest.dropFirst(length) }
-    return rest.prefix(length)
-  }
-
-  mutating func sequence() -> DERReader? { next(.sequence).map { DERReader($0) } }
-}

@@ -1,25 +1,29 @@
+package import AionModel
 package import NIOSSL
 import Synchronization
 
-/// The process's certificate, the authority that it trusts, and its access policy, as they are now.
-/// Each new connection uses the current ones.
+/// The process's certificate, the authorities that it trusts, and its access policy, as they are
+/// now. Each new connection uses the current ones.
 package final class Keyring: Sendable {
-  private struct Keys {
+  /// The contents of the files at one time.
+  package struct Keys: Sendable {
     /// nil without TLS.
-    var server: NIOSSLContext?
+    package var server: NIOSSLContext?
     var client: NIOSSLContext?
-    var policy: AccessPolicy
+    /// The authorities by which both contexts verify.
+    package var authorities = Authorities()
+    package var policy: AccessPolicy
   }
 
   private let keys: Mutex<Keys>
 
   package init(_ security: TransportSecurity, _ policy: AccessPolicy) throws(TLSFault) {
-    keys = Mutex(try Self.keys(security, policy))
+    keys = Mutex(try Keys(security, policy))
   }
 
-  package var server: NIOSSLContext? { keys.withLock { $0.server } }
-  var client: NIOSSLContext? { keys.withLock { $0.client } }
-  package var policy: AccessPolicy { keys.withLock { $0.policy } }
+  package var current: Keys { keys.withLock { $0 } }
+  package var server: NIOSSLContext? { current.server }
+  package var policy: AccessPolicy { current.policy }
 
   /// Reads the files again.
   ///
@@ -27,28 +31,56 @@ package final class Keyring: Sendable {
   package func renew(
     _ security: TransportSecurity, _ policy: AccessPolicy
   ) throws(TLSFault) {
-    let new = try Self.keys(security, policy)
+    let new = try Keys(security, policy)
     guard (new.server == nil) == (server == nil) else { throw .protectionChanged }
     keys.withLock { $0 = new }
   }
 
   /// The role that a certificate gives a client; nil: none.
   ///
-  /// - Throws: When the certificate has been revoked.
-  package func role(by shown: NIOSSLCertificate) throws(HelloRefusal) -> ClientRole? {
+  /// - Throws: As `Keys.check`.
+  package func role(
+    by shown: NIOSSLCertificate, verifiedBy earlier: Authorities
+  ) throws(HelloRefusal) -> ClientRole? {
     let certificate = Certificate(shown)
-    try policy.checkNotRevoked(certificate)
+    try current.check(certificate, verifiedBy: earlier, at: .now)
     return certificate.claims.clientRole
   }
+}
 
-  private static func keys(
-    _ security: TransportSecurity, _ policy: AccessPolicy
-  ) throws(TLSFault) -> Keys {
-    switch security {
-    case .plaintext: Keys(policy: policy)
-    case .tls(let files):
-      Keys(
-        server: try files.serverContext(), client: try files.clientContext(), policy: policy)
+extension Keyring.Keys {
+  fileprivate init(_ security: TransportSecurity, _ policy: AccessPolicy) throws(TLSFault) {
+    self.policy = policy
+    guard case .tls(let files) = security else { return }
+    authorities = try Authorities(file: files.authority)
+    server = try files.serverContext(authorities)
+    client = try files.clientContext(authorities)
+  }
+
+  /// Checks that the certificate of a connection's other side still holds.
+  ///
+  /// - Parameter earlier: The authorities of the connection's handshake.
+  /// - Throws: When it was revoked, its authority was removed, or it is a client's and has expired.
+  package func check(
+    _ certificate: Certificate?, verifiedBy earlier: Authorities, at now: WallTime
+  ) throws(HelloRefusal) {
+    guard let certificate else { return }
+    let subject = "its certificate (\(certificate.claims), serial \(certificate.serial))"
+    if policy.revoked.contains(certificate.serial) {
+      throw .unauthenticated("\(subject) was revoked")
     }
+    guard authorities.includes(issuersOf: certificate, among: earlier) else {
+      throw .unauthenticated("an authority that may have signed \(subject) was removed")
+    }
+    // Members whose certificates have all expired are a group only by their open connections.
+    if now > certificate.notAfter, !certificate.claims.isReplica {
+      throw .unauthenticated("\(subject) has expired")
+    }
+  }
+
+  /// Whether they refuse a certificate that the earlier keys may have accepted.
+  package func distrustMore(than earlier: Self) -> Bool {
+    !authorities.includes(earlier.authorities)
+      || !policy.revoked.serials.isSubset(of: earlier.policy.revoked.serials)
   }
 }

@@ -4,10 +4,11 @@ import AionText
 ///
 /// A file has one serial number on each line, and after white space a remark. Empty lines, and
 /// those that begin with `#`, are skipped. Line ends and encodings of any editor are accepted
-/// (`LineReader`).
+/// (`LineReader`). Numbers are hexadecimal; one of 16 to 40 decimal digits also counts as decimal.
 public struct RevocationList: Sendable, Equatable {
   /// The serial numbers of the certificates.
   public private(set) var serials: Set<CertificateSerial> = []
+  private var decimals: Set<CertificateSerial> = []
 
   /// An empty list.
   public init() {}
@@ -27,15 +28,20 @@ public struct RevocationList: Sendable, Equatable {
       guard let serial = CertificateSerial(word) else {
         throw RevocationFault(line: line.number, text: String(word.prefix(60)))
       }
-      serials.insert(serial)
+      insert(serial)
     }
   }
 
   /// Whether the certificate of this number is on it.
-  public func contains(_ serial: CertificateSerial) -> Bool { serials.contains(serial) }
+  public func contains(_ serial: CertificateSerial) -> Bool {
+    serials.contains(serial) || decimals.contains(serial)
+  }
 
   /// Adds the certificate of this number.
-  public mutating func insert(_ serial: CertificateSerial) { serials.insert(serial) }
+  public mutating func insert(_ serial: CertificateSerial) {
+    serials.insert(serial)
+    if let decimal = serial.asDecimal { decimals.insert(decimal) }
+  }
 }
 
 /// Why a list cannot be read: a line of it has no serial number, or is not text.

@@ -47,23 +47,25 @@ public struct TLSFiles: Hashable, Sendable {
 
 extension TLSFiles {
   /// TLS 1.3; asks callers for a certificate, and refuses an invalid one.
-  package func serverContext() throws(TLSFault) -> NIOSSLContext {
+  ///
+  /// - Parameter authorities: The file `authority`, if it has been read.
+  package func serverContext(_ authorities: Authorities? = nil) throws(TLSFault) -> NIOSSLContext {
     guard let identity else { throw .noIdentity }
     var configuration = TLSConfiguration.makeServerConfiguration(
       certificateChain: try identity.chain(), privateKey: .privateKey(try identity.privateKey()))
     configuration.certificateVerification = .optionalVerification
-    return try context(configuration)
+    return try context(configuration, authorities)
   }
 
   /// TLS 1.3; the server must show a certificate for the host name that was dialled.
-  package func clientContext() throws(TLSFault) -> NIOSSLContext {
+  package func clientContext(_ authorities: Authorities? = nil) throws(TLSFault) -> NIOSSLContext {
     var configuration = TLSConfiguration.makeClientConfiguration()
     configuration.certificateVerification = .fullVerification
     if let identity {
       configuration.certificateChain = try identity.chain()
       configuration.privateKey = .privateKey(try identity.privateKey())
     }
-    return try context(configuration)
+    return try context(configuration, authorities)
   }
 
   /// The revoked certificates, as the file has them now.
@@ -72,10 +74,13 @@ extension TLSFiles {
     return try RevocationList(file: revoked)
   }
 
-  private func context(_ rest: TLSConfiguration) throws(TLSFault) -> NIOSSLContext {
+  private func context(
+    _ rest: TLSConfiguration, _ read: Authorities?
+  ) throws(TLSFault) -> NIOSSLContext {
     var configuration = rest
     configuration.minimumTLSVersion = .tlsv13
-    configuration.trustRoots = .certificates(try NIOSSLCertificate.all(in: authority))
+    let authorities = if let read { read } else { try Authorities(file: authority) }
+    configuration.trustRoots = .certificates(authorities.roots)
     do { return try NIOSSLContext(configuration: configuration) } catch {
       throw .unusable(
         "\(identity.map(\.files) ?? authority): \(error); does the key belong to the certificate?")

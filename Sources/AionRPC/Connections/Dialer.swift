@@ -22,11 +22,10 @@ final class Dialer: Sendable {
     }
   }
 
-  /// Uses the keyring as it is when it dials.
-  init(limits: ConnectionLimits, keyring: Keyring) {
+  init(limits: ConnectionLimits, keys: Keyring.Keys) {
     self.limits = limits
-    context = { keyring.client }
-    list = { keyring.policy.revoked }
+    context = { keys.client }
+    list = { keys.policy.revoked }
   }
 
   /// The revoked certificates; the server's certificate is compared with them at the hello.

@@ -40,7 +40,7 @@ enum TLSComplaint {
       return "the other side's certificate (\(shown.claims)) has expired on \(shown.notAfter)"
     }
     return "the other side's certificate (\(shown.claims)) is not from an authority that is "
-      + "believed here, or not for this use"
+      + "believed here, or not for this use, or its authority has expired"
   }
 
   /// RFC 8446, 6.2: the other side's complaint.

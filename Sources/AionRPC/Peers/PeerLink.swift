@@ -40,8 +40,9 @@ final class PeerLink: Sendable {
     var pace: Pace
     var lastEnd: ConnectionEnd?
     var hasBeenOpen = false
-    /// The serial number of the member's certificate.
-    var serial: CertificateSerial?
+    /// The member's certificate, and the authorities that have verified it.
+    var certificate: Certificate?
+    var authorities = Authorities()
   }
 
   let peer: ReplicaID
@@ -119,15 +120,17 @@ final class PeerLink: Sendable {
     outbox?.close()
   }
 
-  /// Closes the connection to a member whose certificate was revoked.
-  func closeIfRevoked() {
-    let outbox = state.withLock { state -> Outbox? in
-      guard case .open(let outbox) = state.phase, let serial = state.serial,
-        terms.keyring.policy.revoked.contains(serial)
-      else { return nil }
-      return outbox
+  /// Closes the connection if the member's certificate holds no more.
+  func review() {
+    let (phase, certificate, authorities) = state.withLock {
+      ($0.phase, $0.certificate, $0.authorities)
     }
-    outbox?.close()
+    guard case .open(let outbox) = phase else { return }
+    do throws(HelloRefusal) {
+      try terms.keyring.current.check(certificate, verifiedBy: authorities, at: .now)
+    } catch {
+      outbox.close()
+    }
   }
 
   /// Whether a connection is there, and if not, why the last one ended.
@@ -148,26 +151,31 @@ extension PeerLink {
       caller: .replica(terms.host.identity, lane), frameLimit: terms.limits.frame)
     hello.process = terms.process
     hello.settings = (terms.host as? any SettingsHost)?.settings ?? [:]
-    let dialer = Dialer(limits: terms.limits, keyring: terms.keyring)
+    let keys = terms.keyring.current
+    let dialer = Dialer(limits: terms.limits, keys: keys)
     dialer.dial(address, outbox: terms.limits.peerOutbox, on: loop) {
       [self, hello, revoked = dialer.revoked] in
-      CallerConversation(hello, revoked: revoked) { outcome in self.settle(outcome) }
+      CallerConversation(hello, revoked: revoked) { self.settle($0, by: keys.authorities) }
     }.whenFailure { [self] error in ended(ConnectionEnd(error)) }
   }
 
-  private func settle(_ outcome: CallerConversation.Outcome) -> (any Conversation)? {
+  private func settle(
+    _ outcome: CallerConversation.Outcome, by authorities: Authorities
+  ) -> (any Conversation)? {
     switch outcome {
     case .admitted(let welcome, let connection):
-      let serial = connection.peerCertificate?.serial
+      let certificate = connection.peerCertificate
       let (isWanted, isFirst) = state.withLock { state in
         if case .closed = state.phase { return (false, false) }
         defer { state.hasBeenOpen = true }
         state.phase = .open(connection.outbox)
-        state.serial = serial
+        (state.certificate, state.authorities) = (certificate, authorities)
         state.lastEnd = nil
         state.backoff.succeeded()
         return (true, !state.hasBeenOpen)
       }
+      // The keys may have changed during the handshake.
+      review()
       terms.meters.succeededSessions.add()
       if isWanted, !isFirst { terms.meters.reconnects.add() }
       if case .replica(let host) = welcome.host { terms.host.met(host) }

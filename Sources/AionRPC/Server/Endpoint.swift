@@ -48,6 +48,9 @@ public final class Endpoint: Sendable {
   /// Counts of its connections, messages and requests.
   public var meters: TransportMeters { listener.meters }
 
+  /// The certificates and the policy in force.
+  package var keys: Keyring.Keys { listener.keyring.current }
+
   private let listener: Listener
   private let terms: PeerLink.Terms
   private let state: Mutex<State>
@@ -88,15 +91,15 @@ public final class Endpoint: Sendable {
     return Endpoint(listener, terms: terms, seed: setup.seed)
   }
 
-  /// Reads the TLS files again, and sets another policy. New connections use both. Open connections
-  /// stay, except those with revoked certificates.
+  /// Reads the TLS files again, and sets another policy. New connections use both. An open one
+  /// ends if its token or certificate holds no more, or gives other rights now.
   ///
   /// - Throws: Why the files cannot be used; nothing has changed then.
   public func renew(_ security: TransportSecurity, _ policy: AccessPolicy) throws(TLSFault) {
     try listener.renew(security, policy)
     for links in state.withLock({ Array($0.links.values) }) {
-      links.messages.closeIfRevoked()
-      links.snapshots.closeIfRevoked()
+      links.messages.review()
+      links.snapshots.review()
     }
   }
 

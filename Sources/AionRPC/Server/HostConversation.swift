@@ -6,6 +6,9 @@ import NIOCore
 final class HostConversation: Conversation {
   private let host: any RequestHost
   private let keyring: Keyring
+  /// The authorities of the connection's handshake.
+  private let authorities: Authorities
+  private let connections: OpenConnections
   private let tasks: RequestTasks
   private let callers: Callers
   private let meters: TransportMeters
@@ -18,14 +21,23 @@ final class HostConversation: Conversation {
   private var hasHeard = false
   private var hasEnded = false
 
+  /// A caller whose hello was found in order.
+  private struct Admitted: Sendable {
+    var hello: Hello
+    var welcome: Welcome
+    var rights: Credentials.Rights
+    var review: OpenConnections.Review
+  }
+
   init(
-    host: any RequestHost, keyring: Keyring, tasks: RequestTasks, callers: Callers,
-    meters: TransportMeters, relocation: Relocation?, hasRoom: Bool
+    host: any RequestHost, keyring: Keyring, authorities: Authorities,
+    connections: OpenConnections, tasks: RequestTasks, callers: Callers, meters: TransportMeters,
+    relocation: Relocation?, hasRoom: Bool
   ) {
     self.host = host
     self.hasRoom = hasRoom
     self.relocation = relocation
-    self.keyring = keyring
+    (self.keyring, self.authorities, self.connections) = (keyring, authorities, connections)
     self.tasks = tasks
     self.callers = callers
     self.meters = meters
@@ -46,9 +58,10 @@ final class HostConversation: Conversation {
     timeout?.cancel()
     let hello = try Hello(in: frame)
     do throws(HelloRefusal) {
-      let welcome = try welcome(hello, on: connection)
+      let admitted = try admit(hello, on: connection)
+      connections.setReview(of: connection.channel, admitted.review)
       guard let caller = caller(of: hello, on: connection), let rival = callers.rival(of: caller)
-      else { return accept(hello, welcome, on: connection) }
+      else { return accept(admitted, on: connection) }
       let loop = connection.channel.eventLoop
       let bound = NIOLoopBound((conversation: self, connection: connection), eventLoop: loop)
       rival.checkLife { isAlive in
@@ -57,7 +70,7 @@ final class HostConversation: Conversation {
           guard !conversation.hasEnded else { return }
           guard isAlive else {
             conversation.callers.forget(rival)
-            return conversation.accept(hello, welcome, on: connection)
+            return conversation.accept(admitted, on: connection)
           }
           conversation.host.replicaHost?.met(ReplicaTwins(rival.caller, refused: caller))
           conversation.refuse(.sameReplica(caller.peer.replica), on: connection)
@@ -68,16 +81,17 @@ final class HostConversation: Conversation {
     }
   }
 
-  private func accept(_ hello: Hello, _ welcome: Welcome, on connection: Connection) {
+  private func accept(_ admitted: Admitted, on connection: Connection) {
+    let hello = admitted.hello
     if case .replica(let peer, _) = hello.caller {
       (host as? any SettingsHost)?.met(peer.replica, with: hello.settings)
     }
     // Sent before the connection moves, since the other event loop may be blocked by a disk.
-    let answer = Frame(.welcome, payload: welcome.encoded(within: connection.limits.hello))
+    let answer = Frame(.welcome, payload: admitted.welcome.encoded(within: connection.limits.hello))
     _ = connection.outbox.send(answer, atOnce: true)
     // The write ends the connection if the caller has reset it.
-    if hasEnded || relocate(connection, hello) { return }
-    connection.converse(next(after: hello, welcome, on: connection))
+    if hasEnded || relocate(connection, admitted) { return }
+    connection.converse(next(for: admitted, on: connection))
   }
 
   private func refuse(_ refusal: HelloRefusal, on connection: Connection) {
@@ -107,11 +121,12 @@ final class HostConversation: Conversation {
   }
 
   /// Moves the connection of another member to the event loop of this process's member.
-  private func relocate(_ connection: Connection, _ hello: Hello) -> Bool {
+  private func relocate(_ connection: Connection, _ admitted: Admitted) -> Bool {
+    let hello = admitted.hello
     guard let relocation, case .replica(_, .messages) = hello.caller,
       let caller = caller(of: hello, on: connection), let host = host.replicaHost
     else { return false }
-    return relocation.move(connection) { [callers, meters] in
+    return relocation.move(connection, review: admitted.review) { [callers, meters] in
       RelocatedConversation {
         host.met(caller.peer)
         return PeerConversation(
@@ -120,9 +135,7 @@ final class HostConversation: Conversation {
     }
   }
 
-  private func welcome(
-    _ hello: Hello, on connection: Connection
-  ) throws(HelloRefusal) -> Welcome {
+  private func admit(_ hello: Hello, on connection: Connection) throws(HelloRefusal) -> Admitted {
     let spoken = ProtocolVersion.supported
     let version = min(hello.versions.upperBound, spoken.upperBound)
     guard version >= max(hello.versions.lowerBound, spoken.lowerBound) else {
@@ -133,13 +146,18 @@ final class HostConversation: Conversation {
       throw .cluster(asked: asked, found: host.cluster)
     }
     try checkAddressee(of: hello)
-    let policy = keyring.policy
-    let certificate = connection.peerCertificate
-    try policy.checkNotRevoked(certificate)
-    let role = try policy.role(of: hello.caller, certificate: certificate?.claims)
-    return Welcome(
-      version: version, cluster: host.cluster, host: host.introduction, role: role,
+    let credentials = Credentials(
+      caller: hello.caller, certificate: connection.peerCertificate, authorities: authorities)
+    let rights = try credentials.rights(under: keyring.current)
+    let welcome = Welcome(
+      version: version, cluster: host.cluster, host: host.introduction, role: rights.role,
       frameLimit: connection.limits.frame, peers: host.replicaHost?.peers ?? [])
+    return Admitted(hello: hello, welcome: welcome, rights: rights) {
+      [host, keyring, callerAddress] in
+      let refusal = credentials.objection(to: rights, under: keyring.current)
+      if let refusal { host.turnedAway(.refused(refusal), from: callerAddress) }
+      return refusal
+    }
   }
 
   private func checkAddressee(of hello: Hello) throws(HelloRefusal) {
@@ -160,21 +178,17 @@ final class HostConversation: Conversation {
     return certificate?.credential ?? ""
   }
 
-  private func next(
-    after hello: Hello, _ welcome: Welcome, on connection: Connection
-  ) -> any Conversation {
-    switch (hello.caller, welcome.role) {
+  private func next(for admitted: Admitted, on connection: Connection) -> any Conversation {
+    let (hello, rights) = (admitted.hello, admitted.rights)
+    switch (hello.caller, rights.role) {
     case (.client(let name, _), let role?):
-      let nodes = keyring.policy.nodes(of: role, certificate: connection.peerCertificate?.claims)
       let author = ChangeOrigin.Author(
         role: "\(role)", credential: credential(of: hello, connection.peerCertificate),
         address: connection.channel.remoteAddress?.ipAddress ?? "")
       var client = ClientIdentity(
-        name: name, role: role, nodes: nodes, knownLevel: hello.knownLevel,
+        name: name, role: role, nodes: rights.nodes, knownLevel: hello.knownLevel,
         origin: ChangeOrigin(author: author))
-      client.mayAskForOthers =
-        keyring.policy.requiresReplicaCertificate
-        ? connection.peerCertificate?.claims.isReplica == true : role == .admin
+      client.mayAskForOthers = rights.mayAskForOthers
       return RequestConversation(
         host: host, client: client, frameLimit: hello.frameLimit, tasks: tasks, meters: meters,
         on: connection.channel.eventLoop)

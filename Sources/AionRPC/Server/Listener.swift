@@ -77,14 +77,16 @@ final class Listener: Sendable {
           let slot = ConnectionSlot(of: counter, meters)
           if slot == nil { meters.excessConnections.add() }
           guard connections.add(channel, with: slot) else { throw ChannelError.ioOnClosedChannel }
-          if let context = keyring.server {
+          let keys = keyring.current
+          if let context = keys.server {
             try channel.pipeline.syncOperations.addHandler(NIOSSLServerHandler(context: context))
           }
           try Connection.install(
             on: channel, limits: limits, outbox: limits.clientOutbox,
             conversation: HostConversation(
-              host: host, keyring: keyring, tasks: tasks, callers: callers, meters: meters,
-              relocation: relocation, hasRoom: slot != nil))
+              host: host, keyring: keyring, authorities: keys.authorities, connections: connections,
+              tasks: tasks, callers: callers, meters: meters, relocation: relocation,
+              hasRoom: slot != nil))
         }
       }
     do {
@@ -102,13 +104,13 @@ final class Listener: Sendable {
     (self.connections, self.tasks, peerLoop) = (connections, tasks, setup.peerLoop)
   }
 
-  /// Reads the TLS files again, and sets another policy. New connections use both. Open connections
-  /// stay, except those with revoked certificates.
+  /// Reads the TLS files again, and sets another policy. New connections use both. An open one
+  /// ends if its token or certificate holds no more, or gives other rights now.
   ///
   /// - Throws: Why the files cannot be used; nothing has changed then.
   func renew(_ security: TransportSecurity, _ policy: AccessPolicy) throws(TLSFault) {
     try keyring.renew(security, policy)
-    connections.close { [keyring] in keyring.policy.revoked.contains($0.serial) }
+    connections.review()
   }
 
   /// Waits until no request is being worked on.

@@ -1,9 +1,11 @@
 import NIOCore
-import NIOSSL
 import Synchronization
 
 /// The open connections of a listener.
 final class OpenConnections: Sendable {
+  /// Checks a caller again, and returns why its connection must end; nil if it may stay.
+  typealias Review = @Sendable () -> HelloRefusal?
+
   private struct State {
     var connections: [ObjectIdentifier: Entry] = [:]
     var isClosing = false
@@ -13,6 +15,8 @@ final class OpenConnections: Sendable {
     var channel: any Channel
     /// The connection's share of the limit; nil if the limit was reached.
     var slot: ConnectionSlot?
+    /// nil until the caller has been accepted.
+    var review: Review?
   }
 
   private let state = Mutex(State())
@@ -38,15 +42,25 @@ final class OpenConnections: Sendable {
     state.withLock { $0.connections[ObjectIdentifier(channel)].flatMap(\.slot) }
   }
 
-  /// Closes the connections whose certificates meet a condition.
-  func close(where isMeant: @escaping @Sendable (Certificate) -> Bool) {
+  /// Sets how the caller of a connection is checked again. Call it on the channel's event loop.
+  func setReview(of channel: any Channel, _ review: @escaping Review) {
+    state.withLock { $0.connections[ObjectIdentifier(channel)]?.review = review }
+  }
+
+  /// Checks every accepted caller again, and closes the connections of those that are refused.
+  func review() {
     // In any order: each is closed by itself.
-    for channel in state.withLock({ $0.connections.values.map(\.channel) }) {
-      channel.eventLoop.execute {
-        let shown = try? channel.pipeline.syncOperations.nioSSL_peerCertificate()
-        guard let shown, isMeant(Certificate(shown)) else { return }
-        channel.close(promise: nil)
-      }
+    for channel in state.withLock({ $0.connections.values.map(\.channel) }) { review(channel) }
+  }
+
+  /// The same for one connection. That happens on its event loop, so not in the middle of a hello.
+  func review(_ channel: any Channel) {
+    channel.eventLoop.execute {
+      let entry = self.state.withLock { $0.connections[ObjectIdentifier(channel)] }
+      guard let refusal = entry?.review?() else { return }
+      // Unlike the channel, this handles no more frames while TLS waits for the other side's close.
+      let connection = try? channel.pipeline.syncOperations.handler(type: Connection.self)
+      connection?.close(because: .refused(refusal))
     }
   }
 

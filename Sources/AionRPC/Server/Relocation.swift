@@ -15,7 +15,8 @@ struct Relocation: Sendable {
   /// - Returns: false when it stays: it is there already, or has ended. A connection with TLS, or
   ///   with bytes that were received and not handled, cannot be moved.
   func move(
-    _ connection: Connection, _ next: @escaping @Sendable () -> any Conversation
+    _ connection: Connection, review: @escaping OpenConnections.Review,
+    _ next: @escaping @Sendable () -> any Conversation
   ) -> Bool {
     guard connection.channel.eventLoop !== loop,
       connection.isBetweenFrames, let slot = connections.slot(of: connection.channel),
@@ -28,6 +29,9 @@ struct Relocation: Sendable {
           guard connections.add(channel, with: slot) else { throw ChannelError.ioOnClosedChannel }
           try Connection.install(
             on: channel, limits: limits, outbox: limits.clientOutbox, conversation: next())
+          connections.setReview(of: channel, review)
+          // The keys may have changed during the move.
+          connections.review(channel)
         }
       }
       // From here on the channel owns the socket.

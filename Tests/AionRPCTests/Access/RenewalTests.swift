@@ -36,14 +36,14 @@ struct RenewalTests {
     #expect(try await client.call(Request([5], timeout: .seconds(60))) == [5])
   }
 
-  @Test("New connections see the new certificate, and existing ones stay")
+  @Test("New connections see the new certificate, and those of the former authority end")
   func renewed() async throws {
     let endpoint = try await start(TestHost(2), server)
     let old = try authority.client("old", .reader)
     let before = try await ClientConnection.open(to: endpoint.address, as: "x", security: old)
     let other = try TestCertificates()
     try endpoint.renew(try other.replica("node-2"), policy)
-    try await call(before)
+    try await until { !before.isOpen }
     let new = try other.client("new", .writer)
     let after = try await ClientConnection.open(to: endpoint.address, as: "x", security: new)
     try await call(after)
@@ -127,6 +127,14 @@ struct RenewalTests {
     #expect(CertificateSerial(String(repeating: "A", count: 41)) == nil)
   }
 
+  @Test("A long serial number counts in decimal too; a short one would be another certificate's")
+  func decimal() throws {
+    let list = try RevocationList(text: "170141183460469231731687303715884105727\n4097\n")
+    #expect(list.contains(try #require(CertificateSerial("7" + String(repeating: "F", count: 31)))))
+    #expect(list.contains(try #require(CertificateSerial("4097"))))
+    #expect(!list.contains(try #require(CertificateSerial("1001"))))
+  }
+
   @Test("A list may have any line ends; `serial=2002` is a serial number")
   func savedElsewhere() throws {
     let lines = ["# believed no more", "serial=2002\tanna", "0x2003 ", "20:04", "\u{FEFF}2005"]
@@ -150,7 +158,7 @@ struct RenewalTests {
 extension Endpoint {
   /// Waits until there is no connection to a member because of the new certificates. That the
   /// earlier connection has ended is not enough.
-  fileprivate func untilNot(connectedTo peer: ReplicaID) async throws -> ConnectionEnd {
+  func untilNot(connectedTo peer: ReplicaID) async throws -> ConnectionEnd {
     try await until(found: {
       guard let standing = standings.first(where: { $0.replica == peer }), !standing.isConnected
       else { return nil }

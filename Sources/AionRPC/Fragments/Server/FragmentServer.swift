@@ -88,8 +88,8 @@ public final class FragmentServer: Sendable {
     return FragmentServer(listener, service)
   }
 
-  /// Reads the TLS files again, and sets another policy. New connections use both. Open connections
-  /// stay, except those with revoked certificates.
+  /// Reads the TLS files again, and sets another policy. New connections use both. An open one
+  /// ends if its token or certificate holds no more, or gives other rights now.
   ///
   /// - Throws: Why the files cannot be used; nothing has changed then.
   public func renew(_ security: TransportSecurity, _ policy: AccessPolicy) throws(TLSFault) {

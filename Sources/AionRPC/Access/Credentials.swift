@@ -1,0 +1,38 @@
+import AionModel
+
+/// The token and the certificate that a caller has shown. They are kept with its connection, to be
+/// checked again when the keys change.
+struct Credentials: Sendable {
+  /// The rights that follow from credentials.
+  struct Rights: Equatable, Sendable {
+    /// nil for a member.
+    var role: ClientRole?
+    var nodes = NodeRight.every
+    var mayAskForOthers = false
+  }
+
+  var caller: Hello.Caller
+  var certificate: Certificate?
+  /// The authorities of the connection's handshake.
+  var authorities: Authorities
+
+  /// - Throws: Why the keys refuse the caller.
+  func rights(under keys: Keyring.Keys) throws(HelloRefusal) -> Rights {
+    try keys.check(certificate, verifiedBy: authorities, at: .now)
+    let (policy, claims) = (keys.policy, certificate?.claims)
+    guard let role = try policy.role(of: caller, certificate: claims) else { return Rights() }
+    return Rights(
+      role: role, nodes: policy.nodes(of: role, certificate: claims),
+      mayAskForOthers: policy.requiresReplicaCertificate
+        ? claims?.isReplica == true : role == .admin)
+  }
+
+  /// Why a connection with these rights must end; nil if the keys give it the same ones.
+  func objection(to granted: Rights, under keys: Keyring.Keys) -> HelloRefusal? {
+    do throws(HelloRefusal) {
+      return try rights(under: keys) == granted ? nil : .unauthenticated("its rights have changed")
+    } catch {
+      return error
+    }
+  }
+}
