@@ -128,6 +128,11 @@ package struct Login: Sendable {
       address: address)
   }
 
+  /// The access of an admitted client that has shown neither a certificate nor a password.
+  var anonymousRole: ClientRole? {
+    hasBegun || terms.certificateRole != nil ? nil : terms.anonymousRole
+  }
+
   /// Concurrent sessions of the role; nil: no limit.
   package var connectionLimit: Int? { role?.connectionLimit.map(Int.init) }
 }

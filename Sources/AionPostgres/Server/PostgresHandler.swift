@@ -28,6 +28,10 @@ final class PostgresHandler: ChannelInboundHandler {
   /// Bytes of the messages that were handled since others had their turn.
   private(set) var handled = 0
   private var isProtected = false
+  /// The authorities of the TLS handshake.
+  private var authorities = Authorities()
+  /// The access of a client that has shown neither a certificate nor a password.
+  private var anonymousRole: ClientRole?
   private var key: ProcessKey?
   /// The client as the author of changes; nil before its login.
   private(set) var origin: ChangeOrigin?
@@ -165,9 +169,13 @@ final class PostgresHandler: ChannelInboundHandler {
     context.close(promise: nil)
   }
 
-  /// Closes the connection if the client's certificate has been revoked.
+  /// Closes the connection if the client's certificate or anonymous access holds no more.
   private func review(_ context: ChannelHandlerContext) {
-    do throws(HelloRefusal) { _ = try certificateRole(context) } catch {
+    do throws(HelloRefusal) {
+      _ = try certificateRole(context)
+      guard let anonymousRole, anonymousRole != shared.keyring.policy.anonymousRole else { return }
+      throw .unauthenticated("the rights of anonymous clients have changed")
+    } catch {
       end(with: PostgresError(.adminShutdown, "\(error)"), context)
     }
   }
@@ -177,7 +185,7 @@ final class PostgresHandler: ChannelInboundHandler {
   ) throws(HelloRefusal) -> ClientRole? {
     let shown = try? context.pipeline.syncOperations.nioSSL_peerCertificate()
     return try shown.map { certificate throws(HelloRefusal) in
-      try shared.keyring.role(by: certificate)
+      try shared.keyring.role(by: certificate, verifiedBy: authorities)
     } ?? nil
   }
 
@@ -252,7 +260,8 @@ final class PostgresHandler: ChannelInboundHandler {
   }
 
   private func protect(_ context: ChannelHandlerContext) throws(PostgresError) {
-    guard let tls = shared.keyring.server, !isProtected else {
+    let keys = shared.keyring.current
+    guard let tls = keys.server, !isProtected else {
       context.writeAndFlush(wrapOutboundOut(ByteBuffer(string: "N")), promise: nil)
       return
     }
@@ -268,7 +277,7 @@ final class PostgresHandler: ChannelInboundHandler {
     } catch {
       throw PostgresError(.internalError, "cannot speak TLS: \(error)", isFatal: true)
     }
-    isProtected = true
+    (isProtected, authorities) = (true, keys.authorities)
   }
 
   // MARK: - Login
@@ -348,6 +357,9 @@ final class PostgresHandler: ChannelInboundHandler {
       phase = .session(session)
       decoder.loggedIn()
       loginDeadline?.cancel()
+      anonymousRole = login.anonymousRole
+      // The policy may have changed during the login.
+      review(context)
     }
   }
 }

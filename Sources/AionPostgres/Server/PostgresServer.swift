@@ -90,7 +90,7 @@ package final class PostgresServer: Sendable {
   package func serve(_ source: any PostgresSource) { shared.source = source }
 
   /// Reads the files of TLS again, and lets in by another policy. Connections that are made from
-  /// now on go by that; of those that there are only those end whose certificates were revoked.
+  /// now on go by that; an open one ends if its certificate or anonymous access holds no more.
   ///
   /// - Throws: Why the files are of no use; everything stays as it was then.
   package func renew(

@@ -8,7 +8,7 @@ final class PostgresSessions: Sendable {
     var cancel: @Sendable () -> Void
     /// Closes the connection after sending the error.
     var end: @Sendable (PostgresError) -> Void
-    /// Closes the connection if its certificate has been revoked.
+    /// Closes the connection if its certificate or anonymous access holds no more.
     var review: @Sendable () -> Void
   }
 

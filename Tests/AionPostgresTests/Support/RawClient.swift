@@ -2,6 +2,7 @@ import AionPostgres
 import AionRPC
 import NIOCore
 import NIOPosix
+import NIOSSL
 import Synchronization
 import Testing
 
@@ -54,6 +55,18 @@ struct RawClient {
         }
       }
       .connect(host: address.host, port: address.port).get()
+  }
+
+  /// Goes over to TLS.
+  mutating func protect(by context: NIOSSLContext) async throws {
+    // 80877103, the code of that request.
+    try await send([4, 0xD2, 0x16, 0x2F])
+    let answer = await take(1)
+    try #require(answer == [UInt8(ascii: "S")])
+    try await channel.eventLoop.submit { [channel] in
+      try channel.pipeline.syncOperations.addHandler(
+        try NIOSSLClientHandler(context: context, serverHostname: nil), position: .first)
+    }.get()
   }
 
   /// Logs in where no password is asked for.
