@@ -30,6 +30,7 @@ extension ServiceStatus: WireMessage {
     for node in unfitNodes { writer.message(23) { node.encode(into: &$0) } }
     writer.string(24, maintenanceOff ?? "")
     writer.string(25, differingSettings ?? "")
+    for warning in accessWarnings { writer.string(26, warning) }
   }
 
   package init(from reader: inout WireReader) throws(WireError) {
@@ -68,6 +69,7 @@ extension ServiceStatus: WireMessage {
       case 23: unfitNodes.append(try UnfitNode(MessageFields(try reader.message(field))))
       case 24: maintenanceOff = try reader.string(field)
       case 25: differingSettings = try reader.string(field)
+      case 26: accessWarnings.append(try reader.string(field))
       default: try reader.skip(field)
       }
     }

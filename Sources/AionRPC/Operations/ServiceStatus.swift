@@ -111,6 +111,8 @@ public struct ServiceStatus: Hashable, Sendable {
   package var maintenanceOff: String?
   /// The settings of placement in which other members differ, in words; nil if there are none.
   package var differingSettings: String?
+  /// Warnings about its certificates and tokens.
+  package var accessWarnings: [String] = []
 
   public init(cluster: ClusterID, replica: PeerIdentity, role: Role) {
     self.cluster = cluster

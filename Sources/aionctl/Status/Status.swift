@@ -22,7 +22,8 @@ struct Status: AsyncParsableCommand {
 
       Below the table stand the numbers of shards with problems, which aionctl shards list \
       --problems lists, and warnings: that too many nodes are silent to be replaced, that a \
-      learner makes no progress, or that members differ in their settings of placement.
+      learner makes no progress, that members differ in their settings of placement, that a \
+      certificate expires soon, or that a reload has failed.
 
       -o json lists only servers. The leader's object has the numbers as "shards". The "warnings" \
       of each object have everything that is no problem of that server itself.
@@ -76,8 +77,7 @@ struct Status: AsyncParsableCommand {
         column: "warnings",
         report.servers.map { server in
           .list(
-            [server.status?.differingSettings].compactMap { $0 }
-              + (report.isBest(server) ? common : []))
+            (server.status?.warnings ?? []) + (report.isBest(server) ? common : []))
         })
       return connection.printing.print(sheet)
     }
@@ -88,10 +88,10 @@ struct Status: AsyncParsableCommand {
         .none, .none, .none, .text(other.problem))
     }
     let counts = report.shards.flatMap { $0.total > 0 || shards ? [$0.summary] : nil } ?? []
-    let settings = report.servers.compactMap(\.status).compactMap { status in
-      status.differingSettings.map { "\(status.replica.name): \($0)" }
+    let own = report.servers.compactMap(\.status).flatMap { status in
+      status.warnings.map { "\(status.replica.name): \($0)" }
     }
-    let notes = (counts + warnings + settings).map(\.shown)
+    let notes = (counts + warnings + own).map(\.shown)
     StandardOutput.print(
       ([sheet.table] + (notes.isEmpty ? [] : [""] + notes)).joined(separator: "\n"))
   }
@@ -177,4 +177,8 @@ struct Status: AsyncParsableCommand {
     }
     return others
   }
+}
+
+extension ServiceStatus {
+  fileprivate var warnings: [String] { [differingSettings].compactMap { $0 } + accessWarnings }
 }

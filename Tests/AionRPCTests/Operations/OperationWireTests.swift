@@ -76,6 +76,7 @@ struct OperationWireTests {
     ]
     status.drains[1].isManual = true
     (status.maintenanceOff, status.differingSettings) = ("maintenance.interval", "b (enabled)")
+    status.accessWarnings = ["its certificate expires soon", "its last reload failed"]
     status.unfitNodes = [.init(node: "b", voters: 2, missing: "disk=ssd")]
     let streams = ServiceStatus.Streams(
       started: 1, succeeded: 2, failed: 3, reconnects: 4, bytes: 5, statusUpdates: 6)
