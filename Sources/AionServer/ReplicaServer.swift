@@ -28,7 +28,6 @@ public final class ReplicaServer: Sendable {
   /// and shards.
   private let tasks: [Task<Void, Never>]
   private let configuration: ServerConfiguration
-  private let certificate: CurrentCertificate
   let logger: Logger
 
   private init(
@@ -42,7 +41,6 @@ public final class ReplicaServer: Sendable {
     postgres = listeners.postgres
     self.tasks = tasks
     self.configuration = configuration
-    certificate = opened.certificate
     self.logger = logger
     switchboard = opened.switchboard
     loop = opened.loop
@@ -55,7 +53,6 @@ public final class ReplicaServer: Sendable {
     var switchboard: Switchboard
     var failures: AsyncStream<ServerFault>
     var loop: ReplicaLoop
-    var certificate: CurrentCertificate
   }
 
   /// Opens the directory, or initializes an empty one, and joins the group's work.
@@ -71,6 +68,7 @@ public final class ReplicaServer: Sendable {
   ) async throws(ServerFault) -> ReplicaServer {
     let certificate = try OwnCertificate(configuration)
     certificate?.check(at: .now, logger: logger)
+    if let warning = configuration.policy.warningOfRepeatedToken { logger.warning("\(warning)") }
     let starting = StartingPages(logger: logger)
     let pages = try await configuration.pageServer { starting.page(at: $0) }
     var postgres: PostgresServer?
@@ -132,9 +130,8 @@ public final class ReplicaServer: Sendable {
       // The log does not have the address of a member that does not state one.
       start.book.save(in: configuration.directory)
     }
-    let opened = Opened(
-      switchboard: switchboard, failures: failures, loop: loop,
-      certificate: CurrentCertificate(certificate?.certificate))
+    switchboard.reloads.note(certificate?.expiry)
+    let opened = Opened(switchboard: switchboard, failures: failures, loop: loop)
     do throws(ServerFault) {
       if start.hasBegun {
         try configuration.refuseLoneDirectory(of: plane, at: start.peer.address)
@@ -173,9 +170,7 @@ public final class ReplicaServer: Sendable {
     // A founder that listens at all addresses uses its address from the list of founders.
     switchboard.attach(
       endpoint, address: advertised.isUnspecified ? start.peer.address : "\(advertised)")
-    let source = ServerPages(
-      switchboard: switchboard, postgres: listeners.postgres,
-      certificateEnd: { [certificate = opened.certificate] in certificate.value?.notAfter })
+    let source = ServerPages(switchboard: switchboard, postgres: listeners.postgres)
     listeners.starting.hand(over: { source.page(at: $0) })
     listeners.postgres?.serve(ReplicaService(switchboard: switchboard))
     logger.info(
@@ -198,6 +193,7 @@ public final class ReplicaServer: Sendable {
       tasks: [
         search, upgrade, Task { await promotion.run() }, Task { await nodeTasks.run() },
         Task { await switchboard.pulse.run(plane) }, Task { await founding?.run() },
+        Task { await switchboard.reloads.watchExpiry(logger: logger) },
         Task { await AddressWatch(switchboard: switchboard, logger: logger).run() },
       ].compactMap { $0 }, logger: logger)
   }
@@ -210,8 +206,8 @@ public final class ReplicaServer: Sendable {
   }
 
   /// Reads the TLS files again and applies a new access policy, for instance after a certificate
-  /// was renewed or revoked, an authority added or a token changed. New connections use them. Of
-  /// the existing connections, only those with revoked certificates end.
+  /// was renewed or revoked, an authority added or a token changed. New connections use them. An
+  /// open one ends if its token or certificate holds no more, or gives other rights now.
   ///
   /// - Throws: The reason why the files cannot be used. Nothing has changed then.
   public func renew(
@@ -219,7 +215,7 @@ public final class ReplicaServer: Sendable {
   ) throws(ServerFault) {
     var renewed = configuration
     renewed.security = security
-    let own = try OwnCertificate(renewed)
+    let (own, earlier) = (try OwnCertificate(renewed), endpoint.keys)
     do throws(TLSFault) { try endpoint.renew(security, policy) } catch {
       throw .listen(.tls(error))
     }
@@ -228,15 +224,22 @@ public final class ReplicaServer: Sendable {
       throw .listen(.tls(error))
     }
     switchboard.relay.renew(security, policy)
-    certificate.value = own?.certificate
+    if endpoint.keys.distrustMore(than: earlier) { switchboard.relay.disconnect() }
+    switchboard.reloads.note(own?.expiry)
     logger.info(
       "reloaded certificates and tokens",
       metadata: [
         "certificate": "\(own?.certificate.serial.description ?? "none")",
-        "until": "\(own?.certificate.notAfter.description ?? "none")",
+        "until": "\(own?.expiry.time.description ?? "none")",
         "tokens": "\(policy.tokens.count)", "revoked": "\(policy.revoked.serials.count)",
       ])
     own?.check(at: .now, logger: logger)
+    if let warning = policy.warningOfRepeatedToken { logger.warning("\(warning)") }
+    let released = earlier.policy.revoked.serials.subtracting(policy.revoked.serials)
+    guard !released.isEmpty else { return }
+    logger.warning(
+      "certificates have left the list of revoked ones, and are accepted again",
+      metadata: ["count": "\(released.count)"])
   }
 
   /// Answers the accepted requests, transfers the leadership and closes the files.

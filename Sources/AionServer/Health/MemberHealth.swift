@@ -21,6 +21,8 @@ package struct MemberHealth: Sendable {
   package var wasRemoved = false
   /// The time since the leader last confirmed that the state is up to date; nil if that is recent.
   package var unconfirmed: Duration?
+  /// The certificate of its chain that has expired, in words; nil if none has.
+  package var expired: String?
 
   package init(_ status: ReplicaStatus, identity: PeerIdentity) {
     self.status = status
@@ -31,7 +33,9 @@ package struct MemberHealth: Sendable {
   package var problems: [MemberProblem] {
     [
       isLeaving ? MemberProblem(.leaving, "it is shutting down") : nil,
-      fault.map { MemberProblem(.failed, "\($0)") }, introduction, membership, recovery, leader,
+      fault.map { MemberProblem(.failed, "\($0)") },
+      expired.map { MemberProblem(.certificateExpired, $0) }, introduction, membership, recovery,
+      leader,
       progress, storage,
     ].compactMap { $0 }
   }

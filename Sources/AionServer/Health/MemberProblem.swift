@@ -16,10 +16,15 @@ package struct MemberProblem: Equatable, Sendable {
     case cutOff = "cut_off"
     case diskFull = "disk_full"
     case readOnly = "read_only"
+    /// The member's certificate, or an authority of it. Open connections go on.
+    case certificateExpired = "certificate_expired"
 
     /// Whether clients should use another member. A full disk only prevents writes, which only the
-    /// leader does.
-    package var keepsClientsAway: Bool { self != .diskFull && self != .readOnly }
+    /// leader does. Certificates tend to expire on all members at once: with none of them ready, a
+    /// supervisor would refuse to roll out the repair.
+    package var keepsClientsAway: Bool {
+      ![.diskFull, .readOnly, .certificateExpired].contains(self)
+    }
   }
 
   package var kind: Kind

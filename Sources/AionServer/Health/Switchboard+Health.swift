@@ -1,4 +1,5 @@
 import AionCluster
+import AionModel
 package import AionNode
 import AionRPC
 
@@ -15,6 +16,7 @@ extension Switchboard {
     health.isLeaving = isLeaving
     health.wasRemoved = standing.wasRemoved
     health.unconfirmed = pulse.silence()
+    health.expired = reloads.value.expiry?.problem(at: .now)
     return health
   }
 }

@@ -17,8 +17,7 @@ struct MetricsPage {
 
   init(
     of plane: ReplicatedControlPlane, _ health: MemberHealth, over transport: TransportMeters,
-    watch: NodeWatch, reloads: ReloadRecord, replication: ReplicationRecord,
-    certificateEnd: WallTime?
+    watch: NodeWatch, reloads: ReloadRecord, replication: ReplicationRecord
   ) {
     let status = health.status
     let snapshot = plane.snapshot()
@@ -41,7 +40,7 @@ struct MetricsPage {
     addRaft(status)
     addLog(status, plane.syncs)
     add(transport)
-    if let certificateEnd { add(certificateEnd) }
+    if let expiry = reloads.value.expiry { add(expiry.time) }
     add(reloads.value)
     addNodes(watch.meters, watch.table)
     addMaintenance(watch.meters)
@@ -209,7 +208,7 @@ extension MetricsPage {
   private mutating func add(_ certificateEnd: WallTime) {
     page.single(
       "aion_tls_certificate_expiry_seconds", .gauge,
-      "Expiry of this process's TLS certificate, in Unix time.",
+      "Earliest expiry of this process's TLS certificate and its authorities, in Unix time.",
       certificateEnd.nanosecondsSince1970 / 1_000_000_000)
   }
 }

@@ -7,17 +7,11 @@ import NIOHTTP1
 /// The four HTTP pages of a process.
 struct ServerPages: Sendable {
   let switchboard: Switchboard
-  /// The expiry of the process's certificate; nil without TLS.
-  let certificateEnd: @Sendable () -> WallTime?
   private let postgres: PostgresServer?
 
-  init(
-    switchboard: Switchboard, postgres: PostgresServer?,
-    certificateEnd: @escaping @Sendable () -> WallTime?
-  ) {
+  init(switchboard: Switchboard, postgres: PostgresServer?) {
     self.switchboard = switchboard
     self.postgres = postgres
-    self.certificateEnd = certificateEnd
     // The first count goes through all shards. It runs in advance, so that no request has to wait
     // for it.
     Task { [replication = switchboard.replication] in
@@ -85,7 +79,7 @@ struct ServerPages: Sendable {
     }
     var page = MetricsPage(
       of: plane, health, over: endpoint.meters, watch: switchboard.watch,
-      reloads: switchboard.reloads, replication: replication, certificateEnd: certificateEnd())
+      reloads: switchboard.reloads, replication: replication)
     if let postgres { page.addFollowers(postgres, of: plane.snapshot().applied) }
     page.addSettings(differ: switchboard.differingSettings != nil)
     page.add(switchboard.watch.standbys.map { ServiceStatus.Primary($0) } ?? .init())

@@ -11,6 +11,10 @@ final class LeaderRelay: Sendable {
   private struct State {
     var credentials: Credentials
     var connection: Connection?
+    /// Also the connections that are no longer used for new requests, while requests wait on them.
+    var opened: [Opened] = []
+    /// The number of calls of `disconnect`.
+    var generation = 0
     var complaints = LogThrottle(interval: .seconds(10))
     var isClosed = false
   }
@@ -20,6 +24,8 @@ final class LeaderRelay: Sendable {
     var leader: ReplicaID
     var opening: Task<ClientConnection?, Never>
   }
+
+  private struct Opened { weak var connection: ClientConnection? }
 
   /// The credentials with which this member sends requests to other members.
   struct Credentials {
@@ -60,6 +66,15 @@ final class LeaderRelay: Sendable {
       state.credentials = Credentials(security, policy, joinToken: joinToken)
       state.connection = nil
     }
+  }
+
+  /// Ends the requests in progress, because the leader's certificate may hold no more.
+  func disconnect() {
+    let opened = state.withLock { state in
+      state.generation += 1
+      return state.opened.compactMap(\.connection)
+    }
+    for connection in opened { connection.close() }
   }
 
   /// Stops forwarding, and ends the requests in progress.
@@ -108,8 +123,8 @@ final class LeaderRelay: Sendable {
       if let connection = state.connection, connection.leader == leader {
         return (connection.opening, false)
       }
-      let opening = Task { [credentials = state.credentials] in
-        await open(to: leader, at: addresses, showing: credentials)
+      let opening = Task { [credentials = state.credentials, generation = state.generation] in
+        await open(to: leader, at: addresses, showing: credentials).flatMap { keep($0, generation) }
       }
       state.connection = Connection(leader: leader, opening: opening)
       return (opening, true)
@@ -119,6 +134,15 @@ final class LeaderRelay: Sendable {
     state.withLock { if $0.connection?.opening == opening { $0.connection = nil } }
     // The connection was open before and has ended.
     return isNew ? nil : await connection(to: leader, at: addresses)
+  }
+
+  /// - Returns: nil if `disconnect` was called while the connection was being opened.
+  private func keep(_ connection: ClientConnection, _ generation: Int) -> ClientConnection? {
+    state.withLock { state in
+      guard state.generation == generation else { return nil }
+      state.opened = state.opened.filter { $0.connection != nil } + [Opened(connection: connection)]
+      return connection
+    }
   }
 
   private func open(

@@ -107,9 +107,11 @@ struct ReplicaService: ControlPlaneService {
       status.release = Release.version
       return status
     }
+    // Clients take a leader with a problem for one that takes no writes.
+    let harmless: [MemberProblem.Kind] = [.behind, .certificateExpired]
     var status = ServiceStatus(
       plane.status(), replica: switchboard.identity, book: switchboard.book,
-      problem: switchboard.health?.problems.first { $0.kind != .behind }?.text)
+      problem: switchboard.health?.problems.first { !harmless.contains($0.kind) }?.text)
     status.drains = await drains(in: plane.snapshot())
     status.unfitNodes = switchboard.replication.misplacedVoters(in: plane.snapshot()).map {
       ServiceStatus.UnfitNode(
@@ -118,6 +120,7 @@ struct ReplicaService: ControlPlaneService {
     }
     status.maintenanceOff = switchboard.watch.maintenanceOff
     status.differingSettings = switchboard.differingSettings
+    status.accessWarnings = switchboard.reloads.warnings(at: .now)
     status.followers = switchboard.followers.map { ServiceStatus.Streams($0) }
     status.postgres = switchboard.watch.standbys.map { ServiceStatus.Primary($0) }
     return status

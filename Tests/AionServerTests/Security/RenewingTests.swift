@@ -53,6 +53,13 @@ struct RenewingTests {
         #expect(end.contains("client reader") && end.contains("was revoked"), "\(end)")
       }
       await rig.checkServes(after: "a revocation")
+
+      let files = ["tokens.txt": "admin same\nreader same\n", "revoked.txt": ""]
+      for (name, text) in files {
+        try text.write(toFile: "\(certificates.folder)/\(name)", atomically: true, encoding: .utf8)
+      }
+      try await Self.hangUp(rig, until: "are accepted again count=1")
+      #expect(try rig.log(of: 1).contains("lines 1 and 2 of the tokens have the same token"))
     }
   }
 
@@ -84,6 +91,11 @@ struct RenewingTests {
       let failure = try await rig.answeredStatus(of: 1).reloadFailure
       #expect(failure?.contains("line 1, 'what'") == true)
       #expect(try await rig.answeredMetric("aion_reload_failed", of: 1) == 1)
+      let identity = try #require(own.identity)
+      let files = ["--certificate", identity.certificate, "--key", identity.key]
+      let status = try await Ended(
+        "aionctl", ["status", "-s", "\(rig.address(of: 1))", "--authority", own.authority] + files)
+      #expect(status.output.contains("n1: its last reload failed"), "\(status.output)")
 
       try "serial=AB\r\n".write(
         toFile: "\(certificates.folder)/revoked.txt", atomically: true, encoding: .utf8)

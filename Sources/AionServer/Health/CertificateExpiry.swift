@@ -1,0 +1,54 @@
+package import AionModel
+import AionRPC
+import Logging
+
+/// The earliest expiry in the chain of this process's certificate.
+package struct CertificateExpiry: Equatable, Sendable {
+  package var time: WallTime
+  /// The name of the authority that expires then; nil if the process's own certificate does.
+  package var authority: String?
+
+  package init(_ time: WallTime, authority: String? = nil) {
+    self.time = time
+    self.authority = authority
+  }
+
+  init(_ chain: CertificateChain) {
+    let first = chain.firstToExpire
+    self.init(first.notAfter, authority: first == chain.leaf ? nil : first.name)
+  }
+
+  private static let notice: Int64 = 30 * 86_400_000_000_000
+
+  /// nil until it has passed.
+  package func problem(at now: WallTime) -> String? {
+    guard now > time else { return nil }
+    return "\(subject) has expired on \(time), so new connections fail; renew it, and send SIGHUP"
+  }
+
+  /// The problem, or before it a warning in the last 30 days.
+  package func warning(at now: WallTime) -> String? {
+    guard time.nanosecondsSince1970 < now.nanosecondsSince1970 + Self.notice else { return nil }
+    return problem(at: now) ?? "\(subject) expires soon, on \(time); renew it, and send SIGHUP"
+  }
+
+  private var subject: String {
+    authority.map { "the authority \"\($0)\" of its certificate" } ?? "its certificate"
+  }
+
+  /// Logs the warning, if there is one.
+  func log(at now: WallTime, to logger: Logger) {
+    guard let warning = warning(at: now) else { return }
+    logger.log(level: now > time ? .error : .warning, "\(warning)")
+  }
+
+  /// Whether the warning is to be logged again: once for each day that is left or over, which
+  /// includes the moment of the expiry.
+  package func isDue(at now: WallTime, after earlier: WallTime) -> Bool {
+    func day(_ moment: WallTime) -> Double {
+      let left = Double(time.nanosecondsSince1970) - Double(moment.nanosecondsSince1970)
+      return (left / 86_400e9).rounded(.down)
+    }
+    return warning(at: now) != nil && day(now) != day(earlier)
+  }
+}
