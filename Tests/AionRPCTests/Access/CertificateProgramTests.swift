@@ -121,6 +121,28 @@ struct CertificateProgramTests {
     #expect(rows[2].days == 0 && (363...365).contains(rows[4].days))
   }
 
+  @Test("The list names a certificate of another authority, though that has the same name")
+  func otherAuthority() async throws {
+    defer { try? FileManager.default.removeItem(at: folder) }
+    _ = try await certs("ca")
+    _ = try await certs("replica", "a")
+    for file in ["ca.pem", "ca.key"] { try FileManager.default.removeItem(atPath: path(file)) }
+    _ = try await certs("ca")
+    _ = try await certs("replica", "b")
+    let listed = try await certs("list", "--json").output
+    let problems = try JSONDecoder().decode([Row].self, from: Data(listed.utf8)).map(\.problem)
+    #expect(problems == [nil, "it is from another authority than ca.pem", nil])
+  }
+
+  @Test("An address of IPv6 may be written in any way")
+  func addresses() async throws {
+    defer { try? FileManager.default.removeItem(at: folder) }
+    _ = try await certs("ca")
+    let made = try await certs("replica", "a", "--host", "2001:DB8::1", "--host", "fd00:0:0::02")
+    #expect(made.exitCode == 0, "\(made.errors)")
+    #expect(try Certificate(file: path("replica-a.pem")).hosts == ["2001:db8::1", "fd00::2"])
+  }
+
   @Test("Nothing is overwritten")
   func kept() async throws {
     defer { try? FileManager.default.removeItem(at: folder) }
