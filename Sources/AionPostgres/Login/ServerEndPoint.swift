@@ -4,20 +4,20 @@ import AionHash
 /// (RFC 5929, section 4.1).
 package enum ServerEndPoint {
   /// - Parameter certificate: In DER.
-  /// - Returns: nil for a certificate whose signature goes with another hash than SHA-256.
+  /// - Returns: nil for a certificate whose signature has no single hash, or an unknown one.
   package static func binding(_ certificate: [UInt8]) -> [UInt8]? {
-    guard let algorithm = signatureAlgorithm(of: certificate), usesSHA256.contains(algorithm)
-    else { return nil }
-    return SHA256.hash(certificate)
+    switch signatureAlgorithm(of: certificate) ?? [] {
+    // SHA-256 also stands for MD5 and SHA-1.
+    case ecdsa + [2], rsa + [11], rsa + [4], rsa + [5]: SHA256.hash(certificate)
+    case ecdsa + [3], rsa + [12]: SHA512.hash384(certificate)
+    case ecdsa + [4], rsa + [13]: SHA512.hash(certificate)
+    default: nil
+    }
   }
 
-  /// ecdsa-with-SHA256, sha256WithRSAEncryption; and, by the RFC, those with MD5 and SHA-1.
-  private static let usesSHA256: Set<[UInt8]> = [
-    [0x2A, 0x86, 0x48, 0xCE, 0x3D, 0x04, 0x03, 0x02],
-    [0x2A, 0x86, 0x48, 0x86, 0xF7, 0x0D, 0x01, 0x01, 0x0B],
-    [0x2A, 0x86, 0x48, 0x86, 0xF7, 0x0D, 0x01, 0x01, 0x04],
-    [0x2A, 0x86, 0x48, 0x86, 0xF7, 0x0D, 0x01, 0x01, 0x05],
-  ]
+  /// 1.2.840.10045.4.3 and 1.2.840.113549.1.1; the next number names the hash.
+  private static let ecdsa: [UInt8] = [0x2A, 0x86, 0x48, 0xCE, 0x3D, 0x04, 0x03]
+  private static let rsa: [UInt8] = [0x2A, 0x86, 0x48, 0x86, 0xF7, 0x0D, 0x01, 0x01]
 
   /// Certificate ::= SEQUENCE { tbsCertificate, signatureAlgorithm SEQUENCE { OID, … }, … }
   private static func signatureAlgorithm(of certificate: [UInt8]) -> [UInt8]? {

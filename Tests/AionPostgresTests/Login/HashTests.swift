@@ -29,6 +29,20 @@ struct HashTests {
         == "cdc76e5c9914fb9281a1c7e284d73e67f1809a48a497200e046d39ccc7112cd0")
   }
 
+  @Test(
+    "SHA-384 and SHA-512, around the length at which the padding takes another block",
+    arguments: [
+      (0, "e76f65fbd51ad2f14898b95b", "47417a81a538327af927da3e"),
+      (111, "ffcdea0b8d8e58e8fdacc80a", "297b0eb7b2b4d60fc6b566a2"),
+      (112, "e19119d8c31779a38f791fcd", "f58f130a407c8830604b70ca"),
+      (1000, "c650cd3b61b16d3266ab8ced", "99727d3292a8d9d447709c97"),
+    ])
+  func wide(count: Int, endOf384: String, endOf512: String) {
+    let bytes = [UInt8](repeating: UInt8(ascii: "a"), count: count)
+    #expect(hex(SHA512.hash384(bytes)).hasSuffix(endOf384))
+    #expect(hex(SHA512.hash(bytes)).hasSuffix(endOf512))
+  }
+
   @Test("HMAC of RFC 4231, with short and long keys")
   func code() {
     #expect(
