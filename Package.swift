@@ -61,7 +61,9 @@ let package = Package(
       providers: [.apt(["liblz4-dev"]), .brew(["lz4"])]),
     .target(name: "CCRC32C"),
     .systemLibrary(name: "CJemalloc"),
-    .systemLibrary(name: "CSQLite"),
+    .systemLibrary(
+      name: "CSQLite", pkgConfig: "sqlite3",
+      providers: [.apt(["libsqlite3-dev"]), .brew(["sqlite"])]),
     .systemLibrary(name: "CEpoll"),
     .systemLibrary(name: "CLinuxFiles"),
     .systemLibrary(name: "CWallClock"),
