@@ -1,5 +1,7 @@
 #if canImport(Glibc)
   import Glibc
+#elseif canImport(Musl)
+  import Musl
 #elseif canImport(Darwin)
   import Darwin
 #endif
@@ -33,7 +35,7 @@ package enum DedicatedThread {
   /// Lets other threads go first, until the calling thread ends. It still gets a share of a busy
   /// processor.
   static func lowerPriority() {
-    #if canImport(Glibc)
+    #if os(Linux)
       // On Linux this concerns the thread, not the process.
       _ = nice(10)
     #else
@@ -52,14 +54,14 @@ private final class Start: Sendable {
   init(body: @escaping @Sendable () -> Void) { self.body = body }
 }
 
-#if canImport(Glibc)
+#if os(Linux)
   private typealias ThreadArgument = UnsafeMutableRawPointer?
 #else
   private typealias ThreadArgument = UnsafeMutableRawPointer
 #endif
 
 private func runStart(_ argument: ThreadArgument) -> UnsafeMutableRawPointer? {
-  #if canImport(Glibc)
+  #if os(Linux)
     guard let argument else { return nil }
   #endif
   Unmanaged<Start>.fromOpaque(argument).takeRetainedValue().body()

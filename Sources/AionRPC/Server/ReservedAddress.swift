@@ -4,6 +4,8 @@ import Synchronization
 
 #if canImport(Glibc)
   import Glibc
+#elseif canImport(Musl)
+  import Musl
 #elseif canImport(Darwin)
   import Darwin
 #endif
@@ -44,6 +46,8 @@ public final class ReservedAddress: Sendable {
       // Closed on `exec` from the beginning: a process that another thread starts meanwhile would
       // otherwise keep the port.
       let stream = CInt(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue)
+    #elseif canImport(Musl)
+      let stream = SOCK_STREAM | SOCK_CLOEXEC
     #else
       let stream = SOCK_STREAM
     #endif
