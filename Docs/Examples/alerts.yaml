@@ -15,6 +15,14 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} does not answer; the group bears the loss of a minority."
 
+      # Without members the metrics of the other critical alerts are gone too.
+      - alert: AiondGroupDown
+        expr: absent(aion_raft_has_leader{job="aiond"})
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "No member answers, or all that do are still starting."
+
       - alert: AiondGroupWithoutLeader
         expr: max by (job) (aion_raft_has_leader) == 0
         for: 30s
@@ -71,11 +79,18 @@ groups:
           summary: "{{ $labels.instance }} refused the files of its last reload; its log says why."
 
       - alert: AiondCertificateExpires
-        expr: aion_tls_certificate_expiry_seconds - time() < 14 * 86400
+        expr: aion_tls_certificate_expiry_seconds - time() < 14 * 86400 > 0
         labels: { severity: warning }
         annotations:
           summary: >-
-            The certificate of {{ $labels.instance }} ends in {{ $value | humanizeDuration }}.
+            The certificate of {{ $labels.instance }} or its authority ends in
+            {{ $value | humanizeDuration }}.
+
+      - alert: AiondCertificateExpired
+        expr: aion_tls_certificate_expiry_seconds <= time()
+        labels: { severity: critical }
+        annotations:
+          summary: "The certificate of {{ $labels.instance }} or its authority has expired."
 
       - alert: AiondReleasesDiffer
         expr: count by (job) (count by (job, release) (aion_build_info)) > 1

@@ -5,7 +5,7 @@
 #
 # It has no certificates: whoever reaches the network of these containers may do everything.
 x-member: &member
-  image: aiond
+  image: aiond:0.3.0
   restart: on-failure
   environment:
     AIOND_LISTEN: 0.0.0.0:7400
@@ -15,8 +15,8 @@ x-member: &member
     test: [CMD, aionctl, status]
 
 services:
-  a: { <<: *member, command: [--name=a, --advertise=a:7400], volumes: [a:/var/lib/aiond] }
-  b: { <<: *member, command: [--name=b, --advertise=b:7400], volumes: [b:/var/lib/aiond] }
-  c: { <<: *member, command: [--name=c, --advertise=c:7400], volumes: [c:/var/lib/aiond] }
+  a: { <<: *member, command: [--name=a, --advertise=a:7400], volumes: [data-a:/var/lib/aiond] }
+  b: { <<: *member, command: [--name=b, --advertise=b:7400], volumes: [data-b:/var/lib/aiond] }
+  c: { <<: *member, command: [--name=c, --advertise=c:7400], volumes: [data-c:/var/lib/aiond] }
 
-volumes: { a: {}, b: {}, c: {} }
+volumes: { data-a: {}, data-b: {}, data-c: {} }

@@ -1,14 +1,31 @@
-# A group of three with certificates; the image is that of the Containerfile.
+# A group of three with certificates; the image is that of the Containerfile. The certificates name
+# the pod, the Service and, for a forwarded port, localhost. Put your namespace for "default".
 #
 #   aionctl certs ca
-#   for i in 0 1 2; do aionctl certs replica aiond-$i --host aiond-$i.aiond; done
+#   for i in 0 1 2; do
+#     aionctl certs replica aiond-$i --host aiond-$i.aiond --host aiond --host aiond.default.svc \
+#       --host aiond.default.svc.cluster.local --host localhost
+#   done
 #   kubectl create secret generic aiond-certificates --from-file=certs/ca.pem \
 #     $(for f in certs/replica-*; do echo --from-file=$f; done)
 #   kubectl apply --filename kubernetes.yaml
 #   kubectl exec aiond-0 -- aionctl status
 #
+# Clients in other namespaces cannot resolve the members' addresses, and need --relay.
+#
+# To upgrade, or after any other change of this file, apply it and restart the pods like this. Each
+# waits until all three are ready:
+#
+#   for i in 2 1 0; do
+#     until kubectl wait --for=condition=Ready pod/aiond-0 pod/aiond-1 pod/aiond-2; do sleep 1; done
+#     kubectl delete pod aiond-$i
+#   done
+#
 # To renew certificates, replace the secret, wait until the members have its files (a minute or
 # two), and have each read them: kubectl exec aiond-0 -- sh -c 'kill -HUP 1'
+#
+# A pod that has lost its volume replaces its former member by itself, while the other two run. To
+# replace a member by hand, delete its claim and its pod.
 apiVersion: v1
 kind: Service
 metadata:
@@ -41,6 +58,8 @@ spec:
   replicas: 3
   # The founders must all be up together once.
   podManagementPolicy: Parallel
+  # With Parallel, a rolling update may stop a pod while another one is down.
+  updateStrategy: { type: OnDelete }
   selector:
     matchLabels: { app: aiond }
   template:
@@ -52,6 +71,7 @@ spec:
         runAsUser: 10001
         runAsGroup: 10001
         fsGroup: 10001
+        seccompProfile: { type: RuntimeDefault }
       affinity:
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
@@ -62,25 +82,47 @@ spec:
                   matchLabels: { app: aiond }
       containers:
         - name: aiond
-          image: aiond
+          image: aiond:0.3.0
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities: { drop: [ALL] }
           env:
             - name: POD
               valueFrom: { fieldRef: { fieldPath: metadata.name } }
+            - { name: AIOND_DATA, value: /var/lib/aiond/data }
+            - { name: AIOND_NAME, value: $(POD) }
+            - { name: AIOND_LISTEN, value: "0.0.0.0:7400" }
+            - { name: AIOND_ADVERTISE, value: "$(POD).aiond:7400" }
+            - { name: AIOND_HTTP, value: "0.0.0.0:7480" }
+            - { name: AIOND_TLS_CERTIFICATE, value: /certificates/replica-$(POD).pem }
+            - { name: AIOND_TLS_KEY, value: /certificates/replica-$(POD).key }
+            - { name: AIOND_TLS_AUTHORITY, value: /certificates/ca.pem }
             # For aionctl in the container; a member's certificate is an admin's.
-            - { name: AIONCTL_SERVERS, value: "$(POD).aiond:7400" }
-            - { name: AIONCTL_CERTIFICATE, value: /certificates/replica-$(POD).pem }
-            - { name: AIONCTL_KEY, value: /certificates/replica-$(POD).key }
-            - { name: AIONCTL_AUTHORITY, value: /certificates/ca.pem }
-          args:
-            - --data=/var/lib/aiond/data
-            - --name=$(POD)
-            - --listen=0.0.0.0:7400
-            - --advertise=$(POD).aiond:7400
-            - --http=0.0.0.0:7480
-            - --initial-cluster=aiond-0=aiond-0.aiond:7400,aiond-1=aiond-1.aiond:7400,aiond-2=aiond-2.aiond:7400
-            - --tls-certificate=/certificates/replica-$(POD).pem
-            - --tls-key=/certificates/replica-$(POD).key
-            - --tls-authority=/certificates/ca.pem
+            - name: AIONCTL_SERVERS
+              value: aiond-0.aiond:7400,aiond-1.aiond:7400,aiond-2.aiond:7400
+            - { name: AIONCTL_CERTIFICATE, value: $(AIOND_TLS_CERTIFICATE) }
+            - { name: AIONCTL_KEY, value: $(AIOND_TLS_KEY) }
+            - { name: AIONCTL_AUTHORITY, value: $(AIOND_TLS_AUTHORITY) }
+          command:
+            - sh
+            - -c
+            - |
+              # A pod is a founder until the group refuses its directory (76), as after the loss of
+              # its volume. The refused directory stays, as the mark that this pod has to join.
+              if [ ! -e "$AIOND_DATA.refused" ]; then
+                aiond --initial-cluster=aiond-0=aiond-0.aiond:7400,aiond-1=aiond-1.aiond:7400,aiond-2=aiond-2.aiond:7400 &
+                trap 'kill -TERM $!' TERM
+                trap 'kill -HUP $!' HUP
+                # A signal interrupts the wait.
+                while wait $!; status=$?; kill -0 $! 2>/dev/null; do :; done
+                [ $status = 76 ] || exit $status
+                trap exit TERM
+                mv "$AIOND_DATA" "$AIOND_DATA.refused" || exit
+              fi
+              # If the former member is not removed, the group refuses the join, and the next start
+              # tries again.
+              [ -e "$AIOND_DATA/identity" ] || aionctl members remove "$POD"
+              exec aiond --join="$AIONCTL_SERVERS"
           ports:
             - { name: members, containerPort: 7400 }
             - { name: pages, containerPort: 7480 }

@@ -1,0 +1,43 @@
+import Foundation
+import Testing
+
+/// What engines make of these files. `tools/test package` runs their commands.
+@Suite("The examples for compose and Kubernetes")
+struct DeploymentExamplesTests {
+  /// The file without its comments.
+  private func example(_ name: String) throws -> String {
+    let root = URL(filePath: #filePath)
+      .deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent()
+    return try String(contentsOf: root.appending(path: "Docs/Examples/\(name)"), encoding: .utf8)
+      .split(separator: "\n").filter { !$0.drop { $0 == " " }.hasPrefix("#") }
+      .joined(separator: "\n")
+  }
+
+  @Test("Each member of compose has a volume, whose name cannot be taken for a drive letter")
+  func volumes() throws {
+    let text = try example("compose.yaml")
+    let names = Set(text.matches(of: #/([\w-]+):/var/lib/aiond/#).map { String($0.1) })
+    #expect(names.count == 3)
+    for name in names { #expect(name.count > 1 && text.contains("\(name): {}"), "\(name)") }
+  }
+
+  @Test("Kubernetes updates no pod by itself: it would not wait for one that is down")
+  func updates() throws {
+    #expect(try example("kubernetes.yaml").contains("updateStrategy: { type: OnDelete }"))
+  }
+
+  @Test(
+    "The pod meets the level \"restricted\"",
+    arguments: [
+      "runAsNonRoot: true", "seccompProfile: { type: RuntimeDefault }",
+      "allowPrivilegeEscalation: false", "capabilities: { drop: [ALL] }",
+    ])
+  func restricted(setting: String) throws {
+    #expect(try example("kubernetes.yaml").contains(setting))
+  }
+
+  @Test("The image has a version, without which it is pulled at each start")
+  func image() throws {
+    #expect(try example("kubernetes.yaml").contains(#/image: aiond:\d/#))
+  }
+}
