@@ -1,3 +1,5 @@
+import AionModel
+
 /// JSON as a value; an object keeps the order of its members.
 package enum JSONValue: Hashable, Sendable {
   case null
@@ -85,10 +87,7 @@ extension JSONValue {
     case 0x22: bytes.append(contentsOf: #"\""#.utf8)
     case 0x5C: bytes.append(contentsOf: #"\\"#.utf8)
     case 0x0A: bytes.append(contentsOf: #"\n"#.utf8)
-    case 0..<0x20, 0x7F..<0xA0:
-      let digits = String(scalar.value, radix: 16)
-      let zeros = String(repeating: "0", count: 4 - digits.count)
-      bytes.append(contentsOf: (#"\u"# + zeros + digits).utf8)
+    case _ where scalar.isHidden: bytes.append(contentsOf: scalar.jsonEscape.utf8)
     default: bytes.append(contentsOf: UTF8.encode(scalar) ?? .init())
     }
   }

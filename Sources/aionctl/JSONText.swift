@@ -1,3 +1,5 @@
+import AionModel
+
 /// Writes JSON on one line, into one buffer, because there can be much of it.
 struct JSONText {
   private var bytes: [UInt8] = []
@@ -15,15 +17,12 @@ struct JSONText {
 
   mutating func string(_ value: String) {
     bytes.append(UInt8(ascii: "\""))
-    for byte in value.utf8 {
-      switch byte {
-      case UInt8(ascii: "\""): raw("\\\"")
-      case UInt8(ascii: "\\"): raw("\\\\")
-      case UInt8(ascii: "\n"): raw("\\n")
-      case UInt8(ascii: "\r"): raw("\\r")
-      case UInt8(ascii: "\t"): raw("\\t")
-      case ..<0x20: raw("\\u00" + (byte < 0x10 ? "0" : "") + String(byte, radix: 16))
-      default: bytes.append(byte)
+    for scalar in value.unicodeScalars {
+      switch scalar {
+      case "\"", "\\", "\n", "\r", "\t": raw(scalar.inQuotes)
+      case _ where scalar.isHidden: raw(scalar.jsonEscape)
+      case _ where scalar.isASCII: bytes.append(UInt8(scalar.value))
+      default: bytes.append(contentsOf: scalar.utf8)
       }
     }
     bytes.append(UInt8(ascii: "\""))

@@ -83,7 +83,7 @@ extension String {
 /// A cell's text on one line.
 private struct ShownCell {
   let text: String
-  /// In characters.
+  /// In columns of a terminal.
   let width: Int
 
   init(_ text: String) {
@@ -92,13 +92,13 @@ private struct ShownCell {
       (self.text, width) = (text, text.utf8.count)
     } else {
       self.text = text.unicodeScalars.reduce(into: "") { line, scalar in
-        if scalar.properties.generalCategory == .control {
+        if scalar.isHidden {
           line += scalar.escaped(asASCII: true)
         } else {
           line.unicodeScalars.append(scalar)
         }
       }
-      width = self.text.count
+      width = self.text.columns
     }
   }
 }

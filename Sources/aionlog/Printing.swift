@@ -46,10 +46,10 @@ struct Table {
   mutating func add(_ row: [String]) { rows.append(row) }
 
   var lines: [String] {
-    let widths = alignments.indices.map { column in rows.map { $0[column].count }.max() ?? 0 }
+    let widths = alignments.indices.map { column in rows.map { $0[column].columns }.max() ?? 0 }
     return rows.map { row in
       let cells = row.indices.map { column in
-        let padding = String(repeating: " ", count: widths[column] - row[column].count)
+        let padding = String(repeating: " ", count: widths[column] - row[column].columns)
         return alignments[column] == .left ? row[column] + padding : padding + row[column]
       }
       var line = cells.joined(separator: "  ")

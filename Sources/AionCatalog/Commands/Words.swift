@@ -86,7 +86,7 @@ package struct Words: Sendable {
     if isPlain {
       add(text)
     } else {
-      for scalar in text.unicodeScalars { add(scalar.escaped(asASCII: false)) }
+      for scalar in text.unicodeScalars { add(scalar.inQuotes) }
     }
     bytes.append(UInt8(ascii: "\""))
   }

@@ -10,7 +10,7 @@ package func escaped(_ text: String) -> String {
   guard !text.utf8.allSatisfy({ $0 >= 0x20 && $0 < 0x7F && $0 != 0x5C && $0 != 0x22 }) else {
     return text
   }
-  return text.unicodeScalars.map { $0.escaped(asASCII: false) }.joined()
+  return text.unicodeScalars.map(\.inQuotes).joined()
 }
 
 extension [String] {

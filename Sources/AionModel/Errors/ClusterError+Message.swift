@@ -151,19 +151,19 @@ private func rendered(_ placements: [ShardPlacement]) -> String {
 }
 
 private func escaped(_ name: String) -> String {
-  name.unicodeScalars.map { $0.escaped(asASCII: false) }.joined()
+  name.unicodeScalars.map(\.inQuotes).joined()
 }
 
 extension NameProblem {
   fileprivate func message(kind: NameKind, name: String) -> String {
-    let shown = name.utf8.count > 80 ? "\(name.prefix(60))…" : name
+    let shown = escaped(name.utf8.count > 80 ? "\(name.prefix(60))…" : name)
     return switch self {
     case .empty: "the \(kind.rawValue) name is empty; give one"
     case .tooLong(let limit):
       "\(kind.rawValue) name \"\(shown)\" has \(name.utf8.count) bytes, at most \(limit.bytes) "
         + "are allowed; shorten it"
     case .controlCharacter:
-      "\(kind.rawValue) name \"\(escaped(shown))\" contains a control character; remove it"
+      "\(kind.rawValue) name \"\(shown)\" contains a control character; remove it"
     case .surroundingSpace:
       "\(kind.rawValue) name \"\(shown)\" begins or ends with white space; remove it"
     }

@@ -54,5 +54,5 @@ package struct LineLogHandler: LogHandler {
 
 extension String {
   /// Whether the value needs no quotation marks in a log line.
-  fileprivate var isOneWord: Bool { unicodeScalars.allSatisfy { $0 != " " && !$0.isControl } }
+  fileprivate var isOneWord: Bool { unicodeScalars.allSatisfy { $0 != " " && !$0.isHidden } }
 }

@@ -1,3 +1,5 @@
+import AionModel
+
 extension String {
   /// The text as a JSON string, including the quotes.
   var quoted: String {
@@ -17,17 +19,12 @@ extension String {
 }
 
 extension Unicode.Scalar {
-  var isControl: Bool { value < 0x20 || value == 0x7f }
-
   fileprivate var visible: String {
     switch self {
     case "\n": return "\\n"
     case "\r": return "\\r"
     case "\t": return "\\t"
-    default:
-      guard isControl else { return String(Character(self)) }
-      let digits = String(value, radix: 16)
-      return "\\u" + String(repeating: "0", count: 4 - digits.count) + digits
+    default: return isHidden ? jsonEscape : String(self)
     }
   }
 }
