@@ -83,6 +83,7 @@ extension Compiler {
         hint: "\\dt lists the tables.", position: place)
     }
     relations.insert(relation.name)
+    if schema == nil { unqualified.insert(name) }
     let own = relation.columns.map { ResultColumn($0.name, $0.type) }
     var columns = try self.columns(own, of: shown, alias, at: place)
     let names = relation.columns.map { "\(shown).\($0.name.quotedName)" }

@@ -5,6 +5,21 @@ package struct CompiledQuery: Hashable, Sendable {
   package var parameters: [SQLType]
   /// Names of the tables that it reads.
   package var relations: Set<String> = []
+  /// Those that it names without a schema.
+  var unqualified: Set<String> = []
+
+  /// No two schemas have a table of one name, so `search_path` decides only whether it is found.
+  /// That is checked at each run: the path may change after a statement was prepared.
+  func checkNames(in schemas: [Relation.Schema]) throws(PostgresError) {
+    for name in unqualified.sorted() {
+      guard let schema = Relation.named(name, in: nil)?.schema, !schemas.contains(schema) else {
+        continue
+      }
+      throw PostgresError(
+        .undefinedTable, "relation \"\(name)\" does not exist",
+        hint: "Write \(schema.rawValue).\(name), or add \(schema.rawValue) to search_path.")
+    }
+  }
 }
 
 /// Turns queries of PostgreSQL's dialect into such of SQLite's.
@@ -30,6 +45,7 @@ struct Compiler {
   private var depth = 0
   private let stack = StackGauge()
   var relations: Set<String> = []
+  var unqualified: Set<String> = []
 
   /// As in PostgreSQL; messages have two bytes for the number.
   static let mostColumns = 1_664
@@ -52,7 +68,7 @@ struct Compiler {
     guard rows.columns.count <= mostColumns else { throw tooManyColumns }
     return CompiledQuery(
       sql: rows.sql, columns: rows.columns, parameters: compiler.parameters.map { $0 ?? .text },
-      relations: compiler.relations)
+      relations: compiler.relations, unqualified: compiler.unqualified)
   }
 
   private init(parameters: [SQLType?]) { self.parameters = parameters }
@@ -107,6 +123,9 @@ struct Compiler {
       adapted.sql = interval.isPlain ? "\(try interval.length())" : interval.value.literal
     case .string(let text):
       adapted.sql = Self.literal(try type.value(of: text))
+      if type == .regclass, !text.contains(".") {
+        unqualified.insert(text.filter { $0 != "\"" }.asciiSmall)
+      }
       if type == .numeric { adapted = adapted.scaled(Self.scale(ofLiteral: text)) }
     case .parameter(let number):
       if let known = parameters[number - 1] {

@@ -146,7 +146,8 @@ final class QueryRun {
     case .copy(let format):
       var texts: [String?] = []
       for (place, column) in columns.enumerated() {
-        texts.append(try column.type.text(of: SQLite.value(statement, Int32(place))))
+        texts.append(
+          try column.type.text(of: SQLite.value(statement, Int32(place)), in: context.style))
       }
       writer.message("d") { $0.raw(format.line(texts).utf8) }
     }
@@ -173,7 +174,7 @@ final class QueryRun {
       let bytes = try type.binary(value)
       return writer.value { $0.raw(bytes) }
     }
-    guard let text = try type.text(of: value) else { return writer.null() }
+    guard let text = try type.text(of: value, in: context.style) else { return writer.null() }
     writer.value { $0.raw(text.utf8) }
   }
 }

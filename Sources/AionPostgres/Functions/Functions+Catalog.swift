@@ -21,9 +21,11 @@ extension ScalarFunction {
       "pg_encoding_to_char": ScalarFunction([.int4], .name) { _, values in
         SQLValue(Encoding.name(of: values[0].integer ?? -1))
       },
-      "pg_table_is_visible": ScalarFunction([.oid], .bool) { _, values in
+      "pg_table_is_visible": ScalarFunction([.oid], .bool) { context, values in
         let id = TypeID(truncatingIfNeeded: values[0].integer ?? 0)
-        return Relation.numbered(id & ~1).map { SQLValue($0.schema != .information) } ?? .null
+        return Relation.numbered(id & ~1).map {
+          SQLValue(context.style.schemas.contains($0.schema))
+        } ?? .null
       },
       "pg_get_indexdef": ScalarFunction([.oid, .int4, .bool], .text, optional: 2) { _, values in
         guard let relation = Relation.indexed(by: values[0]) else { return .null }
@@ -102,11 +104,12 @@ extension ScalarFunction {
       return SQLValue(isSuperuser == true || name(values[0]) == name(values[1]))
     }
     for type in [SQLType.regclass, .regtype, .regnamespace] {
-      functions["to_\(type.name)"] = ScalarFunction([.text], type) { _, values in
-        guard let number = try? Registry.number(of: values[0].text ?? "", as: type) else {
-          return .null
-        }
-        return .integer(number)
+      functions["to_\(type.name)"] = ScalarFunction([.text], type) { context, values in
+        let name = values[0].text ?? ""
+        guard let number = try? Registry.number(of: name, as: type) else { return .null }
+        let relation = type == .regclass ? Relation.numbered(TypeID(number) & ~1) : nil
+        let isHidden = relation.map { !context.style.schemas.contains($0.schema) } ?? false
+        return isHidden && !name.contains(".") ? .null : .integer(number)
       }
     }
     return functions

@@ -2,11 +2,11 @@ extension ScalarFunction {
   /// What operators and words of SQL become where SQLite has nothing that does the same.
   static let operators: [String: ScalarFunction] = {
     var functions: [String: ScalarFunction] = [
-      "cast": ScalarFunction([nil, .oid, .oid], .text) { _, values throws(PostgresError) in
+      "cast": ScalarFunction([nil, .oid, .oid], .text) { context, values throws(PostgresError) in
         guard let from = SQLType[id: TypeID(truncatingIfNeeded: values[1].integer ?? 0)],
           let to = SQLType[id: TypeID(truncatingIfNeeded: values[2].integer ?? 0)]
         else { return .null }
-        return try cast(values[0], from, to)
+        return try cast(values[0], from, to, context.style)
       },
       "like": like { $0 }, "ilike": like(\.asciiSmall),
       "matches": matching(ignoringCase: false), "imatches": matching(ignoringCase: true),
@@ -72,10 +72,13 @@ extension ScalarFunction {
       return .integer(Timestamp.floorDivide(moment + unit / 2, by: unit) * unit)
     }
     // The elements of an array as clients get them.
-    functions["texts"] = ScalarFunction([nil, .int4], .text) { _, values throws(PostgresError) in
+    functions["texts"] = ScalarFunction([nil, .int4], .text) {
+      context, values throws(PostgresError) in
       let type = SQLType[id: TypeID(truncatingIfNeeded: values[1].integer ?? 0)] ?? .text
       var texts: [SQLValue] = []
-      for value in list(values[0]) { texts.append(SQLValue(try type.text(of: value))) }
+      for value in list(values[0]) {
+        texts.append(SQLValue(try type.text(of: value, in: context.style)))
+      }
       return SQLValue(JSONList.text(of: texts))
     }
     functions["array"] = ScalarFunction([], .text, isStrict: false) { _, values in
@@ -119,13 +122,13 @@ extension ScalarFunction {
   }()
 
   private static func cast(
-    _ value: SQLValue, _ from: SQLType, _ to: SQLType
+    _ value: SQLValue, _ from: SQLType, _ to: SQLType, _ style: TextStyle
   ) throws(PostgresError) -> SQLValue {
     if value == .null { return .null }
     // One by one, as vectors are not written like arrays.
     if let from = from.element, let to = to.element {
       var elements: [SQLValue] = []
-      for element in list(value) { elements.append(try cast(element, from, to)) }
+      for element in list(value) { elements.append(try cast(element, from, to, style)) }
       return .text(JSONList.text(of: elements))
     }
     if from.kind == .float, to.kind == .integer, case .real(let number) = value {
@@ -141,7 +144,7 @@ extension ScalarFunction {
     }
     if from == .bool { return SQLValue(value == .integer(0) ? "false" : "true") }
     if to == .interval { return try SQLType.span.value(of: try from.text(of: value) ?? "") }
-    return try to.value(of: try from.text(of: value) ?? "")
+    return try to.value(of: try from.text(of: value, in: style) ?? "")
   }
 
   /// Texts with a separator between them. A short list of long ones would not fit into memory.

@@ -28,18 +28,21 @@ extension ScalarFunction {
       }
     }
     functions["current_schemas"] = ScalarFunction([.bool], SQLType.name.array ?? .text) {
-      _, values in
-      let hidden = values[0] == .integer(1) ? [SQLValue("pg_catalog")] : []
-      return SQLValue(JSONList.text(of: hidden + [SQLValue("public")]))
+      context, values in
+      let settings = context.session.settings
+      let schemas = values[0] == .integer(1) ? settings.visibleSchemas : settings.searchPath
+      return SQLValue(JSONList.text(of: schemas.map { SQLValue($0.rawValue) }))
     }
-    for name in ["now", "current_timestamp", "transaction_timestamp", "statement_timestamp"] {
-      functions[name] = ScalarFunction([], .timestamptz) { context, _ in SQLValue(context.now) }
+    for name in ["now", "current_timestamp", "transaction_timestamp", "localtimestamp"] {
+      functions[name] = ScalarFunction([], name == "localtimestamp" ? .timestamp : .timestamptz) {
+        context, _ in SQLValue(context.transactionTime)
+      }
     }
-    functions["localtimestamp"] = ScalarFunction([], .timestamp) { context, _ in
+    functions["statement_timestamp"] = ScalarFunction([], .timestamptz) { context, _ in
       SQLValue(context.now)
     }
     functions["current_date"] = ScalarFunction([], .date) { context, _ in
-      .integer(Timestamp.beginningOfDay(context.now.microsecondsSince2000))
+      .integer(Timestamp.beginningOfDay(context.transactionTime.microsecondsSince2000))
     }
     for name in ["inet_server_addr", "inet_client_addr"] {
       functions[name] = ScalarFunction([], .text) { _, _ in .null }
@@ -54,7 +57,7 @@ extension SessionView {
     case .version: SQLValue(Session.version)
     case .currentUser, .sessionUser, .user, .currentRole: SQLValue(user.name)
     case .currentCatalog, .currentDatabase: SQLValue(StartupMessage.database)
-    case .currentSchema: SQLValue(Relation.Schema.tables.rawValue)
+    case .currentSchema: SQLValue(settings.searchPath.first?.rawValue)
     case .backendProcess: SQLValue(process)
     case .isInRecovery: SQLValue(!settings.isLeading)
     case .setting, .set: .null

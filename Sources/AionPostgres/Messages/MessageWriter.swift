@@ -110,7 +110,7 @@ extension MessageWriter {
       }
     case .commandComplete(let tag): self.message("C") { $0.string(tag) }
     case .error(let error): self.message("E") { $0.fields(of: error) }
-    case .notice(let notice): self.message("N") { $0.fields(of: notice, severity: "NOTICE") }
+    case .notice(let notice): self.message("N") { $0.fields(of: notice, severity: "WARNING") }
     case .parameterDescription(let types):
       self.message("t") {
         $0.integer(UInt16(types.count))

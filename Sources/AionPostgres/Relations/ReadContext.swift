@@ -81,6 +81,10 @@ final class ReadContext {
   func isVisible(_ database: DatabaseID) -> Bool { visibleDatabases?.contains(database) ?? true }
 
   lazy var roleNumbers = RoleNumbers(of: state)
+  lazy var style = session.settings.style
+
+  /// What `now()` gives: one time for a whole transaction.
+  var transactionTime: WallTime { session.transactionStart ?? now }
 }
 
 /// What a query may know of the session that runs it.
@@ -88,6 +92,8 @@ package struct SessionView: Hashable, Sendable {
   var user: SessionUser
   var settings: SessionSettings
   var process: UInt32
+  /// nil: the transaction begins with the query.
+  var transactionStart: WallTime?
 }
 
 /// What a query may know of the server that runs it, beside the state.

@@ -124,12 +124,13 @@ extension Relation {
       """
     ) { context in
       SessionSetting.table.map { setting in
-        let value = SQLValue((try? context.session.settings.value(of: setting.name)) ?? "")
+        let value = SQLValue(context.session.settings.value(of: setting))
         var row = [SQLValue](repeating: .null, count: 17)
         (row[0], row[1], row[3]) = (SQLValue(setting.name), value, SQLValue("Session"))
         (row[4], row[6], row[7]) = (SQLValue(setting.summary), SQLValue("user"), SQLValue("string"))
         (row[8], row[12], row[13]) = (
-          SQLValue("session"), SQLValue(setting.standard), SQLValue(setting.standard)
+          SQLValue("session"), SQLValue(setting.standard),
+          SQLValue(context.session.settings.resetValue(of: setting))
         )
         row[16] = SQLValue(false)
         return row
@@ -223,10 +224,19 @@ enum Encoding {
     KOI8U
     """.split(separator: " ").map(String.init)
 
+  /// - Returns: -1 for an unknown name. Only letters and digits count, in any case.
   static func number(of name: String) -> Int {
-    let plain = { (name: String) in name.uppercased().filter { $0 != "-" && $0 != "_" } }
-    return names.firstIndex { plain($0) == plain(name) } ?? -1
+    let plain = { (name: String) in name.uppercased().filter { $0.isLetter || $0.isNumber } }
+    let asked = plain(name).replacing("WINDOWS", with: "WIN")
+    return names.firstIndex { plain($0) == aliases[asked] ?? asked } ?? -1
   }
+
+  private static let aliases = [
+    "UNICODE": "UTF8", "KOI8": "KOI8R", "WIN": "WIN1251", "ALT": "WIN866", "ISO88591": "LATIN1",
+    "ISO88592": "LATIN2", "ISO88593": "LATIN3", "ISO88594": "LATIN4", "ISO88599": "LATIN5",
+    "ISO885910": "LATIN6", "ISO885913": "LATIN7", "ISO885914": "LATIN8", "ISO885915": "LATIN9",
+    "ISO885916": "LATIN10",
+  ]
 
   static func name(of number: Int64) -> String {
     names.indices.contains(Int(number)) ? names[Int(number)] : ""

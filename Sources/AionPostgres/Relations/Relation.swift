@@ -89,7 +89,7 @@ extension Relation {
     uniqueKeysWithValues: all.enumerated().map { ($1.moduleName, $0) })
 
   static func named(_ name: String, in schema: String?) -> Relation? {
-    let schemas = schema.map { [$0] } ?? [Schema.catalog.rawValue, Schema.tables.rawValue]
+    let schemas = schema.map { [$0] } ?? Schema.allCases.map(\.rawValue)
     return schemas.lazy.compactMap { places["\($0).\(name)"] }.first.map { all[$0] }
   }
 
@@ -128,21 +128,22 @@ enum Registry {
     }
   }
 
-  static func name(of number: Int64, as type: SQLType) -> String {
+  /// - Parameter schemas: Those whose tables need no prefix.
+  static func name(of number: Int64, as type: SQLType, in schemas: [Relation.Schema]) -> String {
     guard number != 0 else { return "-" }
     let id = TypeID(truncatingIfNeeded: number)
     let name: String? =
       switch type {
-      case .regclass: relationName(id)
+      case .regclass: relationName(id, in: schemas)
       case .regnamespace: Relation.Schema.allCases.first { $0.id == id }?.rawValue
       default: SQLType[id: id]?.title
       }
     return name ?? "\(number)"
   }
 
-  private static func relationName(_ id: TypeID) -> String? {
+  private static func relationName(_ id: TypeID, in schemas: [Relation.Schema]) -> String? {
     guard let relation = Relation.numbered(id & ~1) else { return nil }
     let name = id % 2 == 0 ? relation.name : relation.keyName
-    return relation.schema == .information ? "\(relation.schema.rawValue).\(name)" : name
+    return schemas.contains(relation.schema) ? name : "\(relation.schema.rawValue).\(name)"
   }
 }

@@ -1,3 +1,5 @@
+import AionModel
+import AionRPC
 import NIOCore
 
 // The session's steps, and what they ask for.
@@ -33,14 +35,17 @@ extension PostgresHandler {
     with session: Session, _ actions: [Session.Action], _ context: ChannelHandlerContext
   ) {
     phase = .session(session)
+    let isLate = timers.isLate
     // A request to cancel that came too late does not concern the next statement.
-    if session.isReady { isCancelled = false }
+    if session.isReady { (isCancelled, timers.isLate) = (false, false) }
     if !session.isRepeatable || session.transactionCount != transactionCount {
       forgetSnapshot()
     }
+    if session.transactionCount != transactionCount { timers.transactionStart = .now }
     transactionCount = session.transactionCount
     for action in actions {
       switch action {
+      case .send(.error(.cancelled)) where isLate: writer.write(.error(.timedOut))
       case .send(let message): writer.write(message)
       case .work(let work): perform(work, context)
       case .close: end(with: nil, context)
@@ -60,6 +65,7 @@ extension PostgresHandler {
     guard case .session(let session) = phase, let source = shared.source else { return }
     // The client has what came before, before more is made for it.
     let written = flush(context)
+    limitStatement(of: session, context)
     let (user, isRepeatable) = (session.user, session.isRepeatable)
     switch work {
     case .change(let statement):
@@ -68,8 +74,9 @@ extension PostgresHandler {
       } then: { handler, context, outcome in
         handler.finished(outcome, context)
       }
-    case .open(let order):
-      wait(context) { [shared, snapshot] in
+    case .open(var order):
+      order.session.transactionStart = timers.transactionStart
+      wait(context) { [shared, snapshot, order] in
         await shared.readers.open(order, snapshot, source, slots: shared.slots.all)
       } then: { handler, context, opened in
         if isRepeatable { handler.snapshot = opened.snapshot }

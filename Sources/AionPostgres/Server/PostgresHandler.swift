@@ -48,7 +48,7 @@ final class PostgresHandler: ChannelInboundHandler {
   /// Transactions that had begun when the session took its last step.
   var transactionCount = 0
   private var loginDeadline: Scheduled<Void>?
-  private var idleDeadline: Scheduled<Void>?
+  var timers = SessionTimers()
 
   init(_ shared: SharedState) {
     self.shared = shared
@@ -78,7 +78,7 @@ final class PostgresHandler: ChannelInboundHandler {
     cancel()
     forgetSnapshot()
     loginDeadline?.cancel()
-    idleDeadline?.cancel()
+    timers.cancel()
     if let key {
       shared.sessions.leave(key)
       shared.slots.leave(key.process)
@@ -113,19 +113,6 @@ final class PostgresHandler: ChannelInboundHandler {
     limitIdleness(context)
   }
 
-  /// A transaction that was forgotten would keep what it reads for ever.
-  private func limitIdleness(_ context: ChannelHandlerContext) {
-    idleDeadline?.cancel()
-    idleDeadline = nil
-    guard case .session(let session) = phase, session.isInTransaction, !isWaiting else { return }
-    let time = TimeAmount(shared.limits.idleTransaction)
-    idleDeadline = context.eventLoop.assumeIsolated().scheduleTask(in: time) { [weak self] in
-      self?.end(
-        with: PostgresError(
-          "25P03", "terminating connection due to idle-in-transaction timeout"), context)
-    }
-  }
-
   /// It may be the last to hold an old version of all shards. That is freed on another thread, as
   /// this one serves other clients, too.
   func forgetSnapshot() {
@@ -134,7 +121,7 @@ final class PostgresHandler: ChannelInboundHandler {
   }
 
   /// Ends the statement that runs, if one does.
-  private func cancel() {
+  func cancel() {
     isCancelled = isWaiting
     cursor?.cancel()
     task?.cancel()

@@ -41,8 +41,6 @@ final class QueryReaders: Sendable {
     } catch {
       return Opened(outcome: .failed(error == .cancelled ? .cancelled : PostgresError(error)))
     }
-    var limits = limits
-    if let wish = order.session.settings.statementTimeout { limits.time = min(wish, limits.time) }
     let outcome = await run { [limits, view] () throws(PostgresError) in
       .opened(
         try QueryCursor(

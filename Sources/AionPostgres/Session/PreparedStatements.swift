@@ -132,9 +132,10 @@ struct PreparedStatements: Sendable {
 
   /// Keeps a cursor that `DECLARE` made, to be described and fetched from.
   mutating func declare(
-    _ name: String, _ query: CompiledQuery, _ cursor: QueryCursor, isHeld: Bool
+    _ name: String, _ query: CompiledQuery, _ cursor: QueryCursor, isHeld: Bool,
+    formats: [ValueFormat]
   ) throws(PostgresError) {
-    var portal = Portal(query: query, cursor: cursor)
+    var portal = Portal(query: query, formats: formats, cursor: cursor)
     portal.isHeld = isHeld
     try add(portal, as: name)
   }

@@ -24,7 +24,11 @@ extension Session {
       for setting in SessionSetting.table {
         answer.rows.append([setting.name, try settings.value(of: setting.name), setting.summary])
       }
-    case .set(let name, let value): answer.more = try set(name, to: value)
+    case .set(let assignments, let isLocal):
+      for assignment in assignments { try set(assignment, isLocal: isLocal) }
+      if isLocal, !transaction.isOpen, !hasStatementsLeft {
+        answer.more = warning(.noBlock(for: "SET LOCAL and SET TRANSACTION"))
+      }
     case .resetAll: settings.resetAll()
     case .discardAll:
       guard !transaction.isOpen else {
@@ -34,17 +38,12 @@ extension Session {
       statements = PreparedStatements()
     case .deallocate(let name): try statements.deallocate(name)
     case .close(let name): try statements.closeCursor(name)
-    case .begin(_, let isRepeatable):
-      if !transaction.isOpen { transactionCount += 1 }
-      answer.more = notice(transaction.begin(isRepeatable: isRepeatable))
-    case .commit, .rollback:
-      let (tag, notice) = transaction.end(commits: statement == .commit)
-      answer.tag = tag
-      answer.more = self.notice(notice)
-      statements.removePortals()
-    case .savepoint(let name): try transaction.save(name)
-    case .release(let name): try transaction.release(name, returns: false)
-    case .rollbackTo(let name): try transaction.release(name, returns: true)
+    case .begin(_, let modes): answer.more = try openBlock(modes)
+    case .commit(let chains): return try endBlock(commits: true, chains: chains)
+    case .rollback(let chains): return try endBlock(commits: false, chains: chains)
+    case .savepoint(let name): try transaction.save(name, settings.values)
+    case .release(let name): try transaction.release(name)
+    case .rollbackTo(let name): settings.values = try transaction.rollBack(to: name)
     }
     return answer
   }
@@ -56,21 +55,5 @@ extension Session {
     guard settings.isLeading != isLeading else { return [] }
     settings.isLeading = isLeading
     return [.parameterStatus(name: "in_hot_standby", value: isLeading ? "off" : "on")]
-  }
-
-  private func notice(_ notice: PostgresError?) -> [BackendMessage] {
-    notice.map { [.notice($0)] } ?? []
-  }
-
-  mutating func set(
-    _ name: String, to value: String?
-  ) throws(PostgresError) -> [BackendMessage] {
-    let (setting, isKept) = try settings.set(name, to: value)
-    if isKept {
-      let message = "\(setting.name) stays \(try settings.value(of: name)). \(setting.summary)"
-      return [.notice(PostgresError("00000", message))]
-    }
-    guard setting.isReported else { return [] }
-    return [.parameterStatus(name: setting.name, value: try settings.value(of: name))]
   }
 }

@@ -10,7 +10,8 @@ extension Session {
       switch constant.value {
       case .literal(let text, _): row.append(text)
       case .call(.set, let arguments):
-        answer.more += try set(arguments[0], to: arguments[1])
+        let isLocal = try SQLType.bool.value(of: arguments[2]) == SQLValue(true)
+        try set(Assignment(arguments[0], arguments[1]), isLocal: isLocal)
         row.append(try settings.value(of: arguments[0]))
       case .call(let function, let arguments):
         row.append(try value(of: function, arguments))
@@ -28,7 +29,7 @@ extension Session {
     case .version: return Self.version
     case .currentUser, .sessionUser, .user, .currentRole: return user.name
     case .currentCatalog, .currentDatabase: return StartupMessage.database
-    case .currentSchema: return "public"
+    case .currentSchema: return settings.searchPath.first?.rawValue
     case .backendProcess: return "\(key.process)"
     case .isInRecovery: return settings.isLeading ? "f" : "t"
     case .setting where arguments.count == 2 && arguments[1] == "t":

@@ -15,7 +15,7 @@ struct Reading: Sendable {
     case select
     case copy(CopyFormat)
     /// A cursor is made, and nothing read yet.
-    case declare(String, isHeld: Bool)
+    case declare(String, isHeld: Bool, formats: [ValueFormat])
     case fetch(String)
   }
 
@@ -46,20 +46,19 @@ extension Session {
     _ query: CompiledQuery, _ values: [SQLValue], for statement: Statement,
     _ change: (inout Reading) -> Void = { _ in }
   ) throws(PostgresError) -> [Action] {
+    try query.checkNames(in: settings.visibleSchemas)
+    transaction.hasRead = true
     var reading = Reading(purpose: .select, query: query)
     switch statement {
     case .copy(_, let format):
       reading.purpose = .copy(format)
       reading.output = .copy(format)
-    case .declare(let name, _, let isHeld):
-      guard transaction.isOpen || isHeld else {
-        throw PostgresError(
-          .notInTransaction, "DECLARE CURSOR can only be used in transaction blocks")
-      }
+    case .declare(let name, _, let isHeld, let isBinary):
+      if !isHeld { try transaction.requireOpen("DECLARE CURSOR") }
       guard !statements.hasPortal(name) else {
         throw PostgresError(.duplicateCursor, "cursor \"\(name)\" already exists")
       }
-      reading.purpose = .declare(name, isHeld: isHeld)
+      reading.purpose = .declare(name, isHeld: isHeld, formats: isBinary ? [.binary] : [])
     default: break
     }
     change(&reading)
@@ -93,7 +92,7 @@ extension Session {
     return next(reading)
   }
 
-  /// - Parameter formats: Of the values, as the client wants them; a cursor has none of its own.
+  /// - Parameter formats: Those of the extended protocol, which override the cursor's own.
   mutating func fetch(
     _ count: Int?, from name: String, as formats: [ValueFormat] = []
   ) throws(PostgresError) -> [Action] {
@@ -111,7 +110,8 @@ extension Session {
         reading.left = count
       }
     }
-    let columns = isSimple ? [Action.send(.rowDescription(query.columns, formats: []))] : []
+    let formats = isSimple && portal.statement == nil ? portal.formats : formats
+    let columns = isSimple ? [Action.send(.rowDescription(query.columns, formats: formats))] : []
     guard let cursor = portal.cursor, !portal.isDone, count != 0 else {
       return columns + [.send(.commandComplete("FETCH 0"))] + proceed()
     }
@@ -133,9 +133,9 @@ extension Session {
     var reading = reading
     reading.cursor = cursor
     switch reading.purpose {
-    case .declare(let name, let isHeld):
+    case .declare(let name, let isHeld, let formats):
       do throws(PostgresError) {
-        try statements.declare(name, reading.query, cursor, isHeld: isHeld)
+        try statements.declare(name, reading.query, cursor, isHeld: isHeld, formats: formats)
       } catch {
         return failed(error)
       }

@@ -50,6 +50,10 @@ package struct Session: Sendable {
   var transaction = Transaction()
   /// Transactions that have begun.
   var transactionCount = 0
+  /// Statements that have begun.
+  var statementCount = 0
+  /// The settings as the client knows them.
+  var reported: [String: String] = [:]
   var statements = PreparedStatements()
   /// The remaining statements of a simple query.
   private var rest: ArraySlice<Statement> = []
@@ -67,11 +71,9 @@ package struct Session: Sendable {
   package init(user: SessionUser) {
     self.user = user
     settings = SessionSettings(user: user)
+    reported = settings.values.current
   }
 
-  /// Whether all statements up to the end of the transaction read one version.
-  package var isRepeatable: Bool { transaction.isOpen && transaction.isRepeatable }
-  package var isInTransaction: Bool { transaction.isOpen }
   /// Whether the simple query goes on after the current statement.
   var hasStatementsLeft: Bool { !rest.isEmpty }
 
@@ -81,15 +83,21 @@ package struct Session: Sendable {
   package mutating func begin(
     _ startup: StartupMessage, key: ProcessKey
   ) throws(PostgresError) -> [BackendMessage] {
-    for parameter in startup.settings where SessionSetting.named(parameter.name) != nil {
-      _ = try settings.set(parameter.name, to: parameter.value)
+    var messages: [BackendMessage] = []
+    for option in try startup.options() { try settings.open(with: option.name, option.value) }
+    for parameter in startup.settings {
+      // JDBC names the zone of its machine unasked, and converts times by their offsets.
+      if parameter.name.asciiSmall == "timezone", !SessionSetting.isUTC(parameter.value) {
+        messages += warning(PostgresError("01000", "TimeZone stays UTC: no other one is offered"))
+        continue
+      }
+      try settings.open(with: parameter.name, parameter.value)
     }
     self.key = key
     isReplication = startup.wantsReplication
-    var messages: [BackendMessage] = []
+    reported = settings.values.current
     for setting in SessionSetting.table where setting.isReported {
-      messages.append(
-        .parameterStatus(name: setting.name, value: try settings.value(of: setting.name)))
+      messages.append(.parameterStatus(name: setting.name, value: settings.value(of: setting)))
     }
     return messages + [.backendKey(key), .readyForQuery(.idle)]
   }
@@ -135,7 +143,7 @@ package struct Session: Sendable {
     case .sync:
       isSkipping = false
       if !transaction.isOpen { statements.removePortals() }
-      return [ready()]
+      return ready()
     // Sent by clients that have not received the error of their `COPY` yet.
     case .flush, .copyData, .copyDone, .copyFail: return []
     case .terminate: return [.close]
@@ -182,20 +190,21 @@ package struct Session: Sendable {
   }
 
   mutating func failed(_ error: PostgresError) -> [Action] {
-    transaction.fail()
+    if transaction.isOpen { transaction.fail() } else { endTransaction(commits: false) }
     rest = []
     if error.isFatal { return [.send(.error(error)), .close] }
     if isSimple {
       isSimple = false
-      return [.send(.error(error)), ready()]
+      return [.send(.error(error))] + ready()
     }
     isSkipping = true
     return [.send(.error(error))]
   }
 
-  private mutating func ready() -> Action {
+  private mutating func ready() -> [Action] {
     isReady = true
-    return .send(.readyForQuery(transaction.status))
+    if !transaction.isOpen { endTransaction(commits: true) }
+    return (changedSettings() + [.readyForQuery(transaction.status)]).map { .send($0) }
   }
 
   // MARK: - The simple protocol
@@ -216,7 +225,7 @@ package struct Session: Sendable {
     while let statement = rest.popFirst() {
       do throws(PostgresError) {
         if isCancelled { throw .cancelled }
-        try transaction.check(statement)
+        try start(statement)
         if let answer = try answer(to: statement) {
           if !answer.columns.isEmpty {
             actions.append(.send(.rowDescription(answer.columns, formats: [])))
@@ -231,20 +240,29 @@ package struct Session: Sendable {
       }
     }
     isSimple = false
-    return actions + [ready()]
+    return actions + ready()
   }
 
   /// The work that a statement needs.
   private mutating func work(for statement: Statement) throws(PostgresError) -> [Action] {
     if case .replicate(let command) = statement {
       guard isReplication, isSimple else { throw .notReplicating }
-      if case .createSlot(let request) = command, request.usesSnapshot, !isRepeatable {
-        throw .noSnapshot
+      if case .createSlot(let request) = command, request.usesSnapshot {
+        guard transaction.isOpen, isRepeatable else { throw .noSnapshot }
+        transaction.hasRead = true
+      }
+      if case .start = command, settings.style.isISO {
+        throw PostgresError.notOffered("changes are sent with IntervalStyle postgres only")
       }
       current = .replicating
       return [.work(.replicate(command))]
     }
     guard case .change(let change) = statement else { return try read(statement) }
+    guard !settings.isReadOnly else {
+      throw PostgresError(
+        "25006", "cannot execute \(change.tag) in a read-only transaction",
+        hint: "SET default_transaction_read_only = off allows changes.")
+    }
     guard !transaction.isOpen else { throw .notAlone }
     current = .change(change)
     return [.work(.change(change))]
@@ -277,7 +295,7 @@ package struct Session: Sendable {
     case .execute(let name, let maximum):
       let portal = try statements.portal(name)
       guard let statement = portal.statement else { return [.send(.emptyQueryResponse)] }
-      try transaction.check(statement)
+      try start(statement)
       if let answer = try answer(to: statement) {
         return try answer.messages(portal.formats).map { .send($0) }
       }

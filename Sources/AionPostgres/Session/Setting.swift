@@ -1,13 +1,18 @@
-/// A setting of a session, for `SHOW` and `SET`.
+/// A setting of a session, for `SHOW` and `SET`. It takes only values that the server honors.
 package struct SessionSetting: Sendable {
   package enum Values: Sendable {
-    /// Any value; it has no effect here.
-    case any
-    /// Read-only. `SET` succeeds with a notice that the value stays.
+    /// Read-only: `SET` takes only the value that it has.
     case fixed
+    case truth
     case choice([String])
     /// A duration in milliseconds, or with a unit.
     case duration
+    case encoding
+    /// Any text; it is cut to 63 characters.
+    case name
+    case schemas
+    case dateStyle
+    case timeZone
   }
 
   package let name: String
@@ -28,9 +33,14 @@ package struct SessionSetting: Sendable {
     self.summary = summary
   }
 
-  package static func named(_ name: String) -> SessionSetting? {
-    table.first { $0.name.lowercased() == name.lowercased() }
-  }
+  package static func named(_ name: String) -> SessionSetting? { byName[name.asciiSmall] }
+
+  private static let byName = Dictionary(
+    uniqueKeysWithValues: table.map { ($0.name.asciiSmall, $0) })
+
+  private static let isolation = Values.choice([
+    "read uncommitted", "read committed", "repeatable read", "serializable",
+  ])
 
   /// The version of PostgreSQL that clients adapt to.
   package static let versionNumber = "15.0"
@@ -40,36 +50,51 @@ package struct SessionSetting: Sendable {
     SessionSetting(
       "aion.freshness", "linearizable", .choice(["linearizable", "local"]), isReported: true,
       "linearizable: shows every acknowledged write. local: what this member has, at once."),
-    SessionSetting("application_name", "", .any, isReported: true, "The client's name for itself."),
-    SessionSetting("bytea_output", "hex", .any, "How bytea is written."),
     SessionSetting(
-      "client_encoding", "UTF8", .choice(["UTF8", "SQL_ASCII"]), isReported: true,
-      "How text travels."),
-    SessionSetting("client_min_messages", "notice", .any, "The least severe message that is sent."),
+      "application_name", "", .name, isReported: true, "The client's name for itself."),
+    SessionSetting("bytea_output", "hex", .choice(["hex", "escape"]), "No value is a bytea."),
+    SessionSetting("client_encoding", "UTF8", .encoding, isReported: true, "How text travels."),
+    SessionSetting(
+      "client_min_messages", "notice",
+      .choice(
+        (1...5).map { "debug\($0)" } + ["debug", "log", "info", "notice", "warning", "error"]),
+      "The least severe message that is sent."),
     SessionSetting("data_directory_mode", "0700", .fixed, "What followers give their files."),
-    SessionSetting("DateStyle", "ISO, MDY", .fixed, isReported: true, "How times are written."),
+    SessionSetting("DateStyle", "ISO, MDY", .dateStyle, isReported: true, "How times are written."),
     SessionSetting("default_table_access_method", "heap", .fixed, "What pg_class shows."),
-    SessionSetting("default_transaction_deferrable", "off", .any, "Has no effect."),
-    SessionSetting("default_transaction_isolation", "read committed", .any, "Has no effect."),
     SessionSetting(
-      "default_transaction_read_only", "off", .fixed, isReported: true,
-      "The member that leads changes roles and databases."),
-    SessionSetting("extra_float_digits", "1", .any, "Numbers are always written in full."),
-    SessionSetting("idle_in_transaction_session_timeout", "0", .any, "Has no effect."),
+      "default_transaction_deferrable", "off", .truth, "transaction_deferrable of new transactions."
+    ),
+    SessionSetting(
+      "default_transaction_isolation", "read committed", isolation,
+      "transaction_isolation of new transactions."),
+    SessionSetting(
+      "default_transaction_read_only", "off", .truth, isReported: true,
+      "on: the session changes no roles and databases."),
+    SessionSetting(
+      "extra_float_digits", "1", .choice(["1", "2", "3"]), "Numbers are always written in full."),
+    SessionSetting(
+      "idle_in_transaction_session_timeout", "0", .duration,
+      "How long a transaction may be idle; 0, or more than the server allows: as long as that."),
     SessionSetting(
       "in_hot_standby", "off", .fixed, isReported: true, "on: another member takes changes."),
     SessionSetting("integer_datetimes", "on", .fixed, isReported: true, "Times are whole numbers."),
     SessionSetting(
-      "IntervalStyle", "postgres", .fixed, isReported: true, "How intervals are written."),
+      "IntervalStyle", "postgres", .choice(["postgres", "iso_8601"]), isReported: true,
+      "How intervals are written."),
     SessionSetting("is_superuser", "off", .fixed, isReported: true, "Whether the role is one."),
-    SessionSetting("jit", "off", .any, "Has no effect."),
+    SessionSetting("jit", "off", .truth, "No query is compiled to machine code."),
     SessionSetting("lc_collate", "C", .fixed, "Text is compared byte by byte."),
     SessionSetting("lc_ctype", "C", .fixed, "Which characters are letters."),
-    SessionSetting("lock_timeout", "0", .any, "Nothing is locked."),
+    SessionSetting("lock_timeout", "0", .duration, "No statement waits for a lock."),
     SessionSetting("max_identifier_length", "63", .fixed, "Bytes of a name."),
     SessionSetting("max_index_keys", "32", .fixed, "Columns of an index."),
-    SessionSetting("row_security", "on", .fixed, "Whether policies hold."),
-    SessionSetting("search_path", "\"$user\", public", .any, "Tables are in public."),
+    SessionSetting(
+      "password_encryption", "scram-sha-256", .choice(["scram-sha-256"]),
+      "How passwords are kept."),
+    SessionSetting("row_security", "on", .truth, "No table has policies."),
+    SessionSetting(
+      "search_path", "\"$user\", public", .schemas, "Schemas whose tables need no prefix."),
     SessionSetting("server_encoding", "UTF8", .fixed, isReported: true, "How text is kept."),
     SessionSetting(
       "server_version", versionNumber, .fixed, isReported: true,
@@ -82,106 +107,18 @@ package struct SessionSetting: Sendable {
     SessionSetting(
       "statement_timeout", "0", .duration,
       "How long a statement may take; 0, or more than the server allows: as long as that."),
-    SessionSetting("synchronous_commit", "on", .any, "Has no effect."),
-    SessionSetting("TimeZone", "UTC", .fixed, isReported: true, "Times are shown in UTC."),
-    SessionSetting("transaction_isolation", "read committed", .any, "That of this transaction."),
-    SessionSetting("transaction_read_only", "off", .fixed, "on: another member takes changes."),
+    SessionSetting(
+      "synchronous_commit", "on", .choice(["on", "off", "local", "remote_write", "remote_apply"]),
+      "A change is always durable on a majority before it is answered."),
+    SessionSetting("TimeZone", "UTC", .timeZone, isReported: true, "Times are shown in UTC."),
+    SessionSetting("transaction_deferrable", "off", .truth, "No transaction has to wait or fail."),
+    SessionSetting(
+      "transaction_isolation", "read committed", isolation,
+      "From repeatable read on, all statements of the transaction read one version."),
+    SessionSetting(
+      "transaction_read_only", "off", .truth, "on: no changes, or another member takes them."),
   ]
-}
 
-/// The settings of one session.
-package struct SessionSettings: Hashable, Sendable {
-  private var changed: [String: String] = [:]
-  /// Whether this member leads the control plane. To clients the others are standbys.
-  package var isLeading = true
-
-  package init(user: SessionUser) {
-    changed["session_authorization"] = user.name
-    changed["is_superuser"] = user.isSuperuser ? "on" : "off"
-  }
-
-  /// - Throws: `undefinedObject` for an unknown name.
-  package func value(of name: String) throws(PostgresError) -> String {
-    let setting = try Self.setting(name)
-    if !isLeading, ["in_hot_standby", "transaction_read_only"].contains(setting.name) {
-      return "on"
-    }
-    return changed[setting.name] ?? setting.standard
-  }
-
-  /// - Returns: The setting, and whether it is read-only and kept another value.
-  package mutating func set(
-    _ name: String, to text: String?
-  ) throws(PostgresError) -> (setting: SessionSetting, isKept: Bool) {
-    let setting = try Self.setting(name)
-    if case .fixed = setting.values {
-      let value = try value(of: name)
-      let isSame = text == nil || text == value
-      return (setting, isKept: !isSame)
-    }
-    guard let text else {
-      changed[setting.name] = nil
-      return (setting, isKept: false)
-    }
-    changed[setting.name] = try setting.accepted(text)
-    return (setting, isKept: false)
-  }
-
-  package mutating func resetAll() {
-    for setting in SessionSetting.table {
-      if case .fixed = setting.values { continue }
-      changed[setting.name] = nil
-    }
-  }
-
-  /// The client's own `statement_timeout`; nil: none.
-  package var statementTimeout: Duration? {
-    changed["statement_timeout"].flatMap(SessionSetting.milliseconds).flatMap {
-      $0 == 0 ? nil : .milliseconds($0)
-    }
-  }
-
-  package var isLocal: Bool { changed["aion.freshness"] == "local" }
-
-  private static func setting(_ name: String) throws(PostgresError) -> SessionSetting {
-    guard let setting = SessionSetting.named(name) else {
-      throw PostgresError(
-        .undefinedObject, "unrecognized configuration parameter \"\(name)\"",
-        hint: "SHOW ALL lists those that there are.")
-    }
-    return setting
-  }
-}
-
-extension SessionSetting {
-  fileprivate func accepted(_ text: String) throws(PostgresError) -> String {
-    switch values {
-    case .any, .fixed: return text
-    case .choice(let choices):
-      let plain = { (text: String) in text.uppercased().filter { $0 != "-" && $0 != "_" } }
-      var asked = plain(text.filter { $0 != "'" && $0 != "\"" })
-      if name == "client_encoding", ["UNICODE", "AUTO"].contains(asked) { asked = "UTF8" }
-      if let choice = choices.first(where: { plain($0) == asked }) { return choice }
-      throw invalid(text, "It can be \(choices.joined(separator: " or ")).")
-    case .duration:
-      guard let milliseconds = Self.milliseconds(text) else {
-        throw invalid(text, "It is a number of milliseconds, or one with ms, s, min or h.")
-      }
-      return "\(milliseconds)"
-    }
-  }
-
-  private func invalid(_ text: String, _ hint: String) -> PostgresError {
-    PostgresError(
-      .invalidParameterValue, "invalid value for parameter \"\(name)\": \"\(text)\"", hint: hint)
-  }
-
-  fileprivate static func milliseconds(_ text: String) -> Int? {
-    let digits = text.prefix { $0.isASCII && $0.isNumber }
-    let units = ["": 1, "ms": 1, "s": 1_000, "min": 60_000, "h": 3_600_000, "d": 86_400_000]
-    let unit = text.dropFirst(digits.count).drop { $0 == " " }
-    guard let number = Int(digits), let factor = units[String(unit)] else { return nil }
-    let (product, isTooLarge) = number.multipliedReportingOverflow(by: factor)
-    return isTooLarge || product > Int(Int32.max) ? nil : product
-  }
+  /// The modes of a transaction. Each begins as the setting with `default_` before its name.
+  static let modes = ["transaction_isolation", "transaction_read_only", "transaction_deferrable"]
 }

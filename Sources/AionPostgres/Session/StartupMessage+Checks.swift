@@ -36,19 +36,42 @@ extension StartupMessage {
       ? [.negotiateProtocolVersion(unknownOptions: unknown)] : []
   }
 
-  /// What the client wants set: by name, or as `-c name=value` among its options.
+  /// The parameters that name settings.
   var settings: [Parameter] {
-    let words = (self["options"] ?? "").split(separator: " ")
-    var given: [Parameter] = []
-    for (place, word) in words.enumerated() {
-      let isNamed = word.hasPrefix("--")
-      guard isNamed || place > 0 && words[place - 1] == "-c" || word.hasPrefix("-c") else {
-        continue
-      }
-      let parts = word.dropFirst(isNamed || word.hasPrefix("-c") ? 2 : 0)
-        .split(separator: "=", maxSplits: 1)
-      if parts.count == 2 { given.append(Parameter(String(parts[0]), String(parts[1]))) }
+    parameters.filter {
+      !["user", "database", "options", "replication"].contains($0.name)
+        && !$0.name.hasPrefix("_pq_.")
     }
-    return given + parameters
+  }
+
+  /// The settings in the parameter `options`: `-c name=value` or `--name=value`.
+  func options() throws(PostgresError) -> [Parameter] {
+    var words = optionWords[...]
+    var given: [Parameter] = []
+    while let word = words.popFirst() {
+      let text = word == "-c" ? words.popFirst() ?? "" : String(word.dropFirst(2))
+      let parts = text.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
+      guard word.hasPrefix("-c") || word.hasPrefix("--"), parts.count == 2 else {
+        throw PostgresError(
+          .syntaxError, "invalid argument in options: \"\(word == "-c" ? text : word)\"",
+          hint: "Write -c name=value, with a backslash before each blank in the value.")
+      }
+      given.append(Parameter(String(parts[0].replacing("-", with: "_")), String(parts[1])))
+    }
+    return given
+  }
+
+  /// Blanks part them, except after a backslash.
+  private var optionWords: [String] {
+    var words = [""]
+    var rest = (self["options"] ?? "")[...]
+    while let character = rest.popFirst() {
+      if character.isWhitespace {
+        words.append("")
+      } else {
+        words[words.count - 1].append(character == "\\" ? rest.popFirst() ?? "\\" : character)
+      }
+    }
+    return words.filter { !$0.isEmpty }
   }
 }

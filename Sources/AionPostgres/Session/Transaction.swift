@@ -1,14 +1,18 @@
-/// The transaction state of a session.
+/// The transaction that a session is in. Without `BEGIN` it ends with the simple query, or at the
+/// next `sync`.
 struct Transaction: Sendable {
   private(set) var status = BackendMessage.TransactionStatus.idle
-  /// Whether all its statements read one version of the state.
-  private(set) var isRepeatable = false
-  private var savepoints: [String] = []
+  /// The settings at its beginning; nil: no statement has begun one.
+  var before: SessionSettings.Values?
+  /// Whether a statement has read the state.
+  var hasRead = false
+  private var savepoints: [(name: String, settings: SessionSettings.Values)] = []
 
+  /// Whether it is a block that `BEGIN` has opened.
   var isOpen: Bool { status != .idle }
 
-  /// Marks the transaction as failed after an error.
-  mutating func fail() { if isOpen { status = .failed } }
+  mutating func open() { status = .inTransaction }
+  mutating func fail() { status = .failed }
 
   /// - Throws: `inFailedTransaction`, unless the statement ends the failed transaction.
   func check(_ statement: Statement) throws(PostgresError) {
@@ -22,44 +26,52 @@ struct Transaction: Sendable {
     }
   }
 
-  /// - Returns: A notice for the client.
-  mutating func begin(isRepeatable: Bool) -> PostgresError? {
-    if isOpen { return PostgresError("25001", "there is already a transaction in progress") }
-    status = .inTransaction
-    self.isRepeatable = isRepeatable
-    return nil
+  /// Refuses modes that come too late for the statements that have run.
+  func checkModes(from old: SessionSettings, to new: SessionSettings) throws(PostgresError) {
+    guard hasRead || !savepoints.isEmpty else { return }
+    for name in SessionSetting.modes where old[name] != new[name] {
+      if name == "transaction_read_only", new[name] == "on" { continue }
+      throw PostgresError("25001", "\(name) must be set before any query or savepoint")
+    }
   }
 
-  /// - Returns: The command tag, and a notice for the client.
-  mutating func end(commits: Bool) -> (tag: String, notice: PostgresError?) {
-    defer { self = Transaction() }
-    let tag = commits && status != .failed ? "COMMIT" : "ROLLBACK"
-    return (
-      tag, isOpen ? nil : PostgresError(.notInTransaction, "there is no transaction in progress")
-    )
-  }
-
-  mutating func save(_ name: String) throws(PostgresError) {
+  mutating func save(_ name: String, _ settings: SessionSettings.Values) throws(PostgresError) {
     try requireOpen("SAVEPOINT")
     guard savepoints.count < 1_000 else {
       throw PostgresError(.programLimitExceeded, "too many savepoints")
     }
-    savepoints.append(name)
+    savepoints.append((name, settings))
   }
 
-  /// - Parameter returns: Whether to roll back to the savepoint, which ends the failed state.
-  mutating func release(_ name: String, returns: Bool) throws(PostgresError) {
-    try requireOpen(returns ? "ROLLBACK TO SAVEPOINT" : "RELEASE SAVEPOINT")
-    guard let place = savepoints.lastIndex(of: name) else {
+  mutating func release(_ name: String) throws(PostgresError) {
+    savepoints.removeSubrange(try place(of: name, for: "RELEASE SAVEPOINT")...)
+  }
+
+  /// Goes back to a savepoint, which ends the failed state.
+  ///
+  /// - Returns: The settings at that point.
+  mutating func rollBack(to name: String) throws(PostgresError) -> SessionSettings.Values {
+    let place = try place(of: name, for: "ROLLBACK TO SAVEPOINT")
+    savepoints.removeSubrange((place + 1)...)
+    status = .inTransaction
+    return savepoints[place].settings
+  }
+
+  private func place(of name: String, for what: String) throws(PostgresError) -> Int {
+    try requireOpen(what)
+    guard let place = savepoints.lastIndex(where: { $0.name == name }) else {
       throw PostgresError(.invalidSavepoint, "savepoint \"\(name)\" does not exist")
     }
-    savepoints.removeSubrange((returns ? place + 1 : place)...)
-    if returns { status = .inTransaction }
+    return place
   }
 
-  private func requireOpen(_ what: String) throws(PostgresError) {
-    guard isOpen else {
-      throw PostgresError(.notInTransaction, "\(what) can only be used in transaction blocks")
-    }
+  func requireOpen(_ what: String) throws(PostgresError) {
+    guard isOpen else { throw .noBlock(for: what) }
+  }
+}
+
+extension PostgresError {
+  static func noBlock(for what: String) -> PostgresError {
+    PostgresError(.notInTransaction, "\(what) can only be used in transaction blocks")
   }
 }

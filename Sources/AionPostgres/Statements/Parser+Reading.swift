@@ -5,9 +5,10 @@ extension Parser {
   mutating func declaration() throws(PostgresError) -> Statement {
     advance()
     let name = try name()
-    while accept("no") || accept("scroll") || accept("binary") || accept("insensitive")
-      || accept("asensitive")
-    {}
+    var isBinary = false
+    repeat {
+      if accept("binary") { isBinary = true }
+    } while accept("no") || accept("scroll") || accept("insensitive") || accept("asensitive")
     try expect("cursor")
     var isHeld = false
     if accept("with") {
@@ -16,7 +17,7 @@ extension Parser {
     }
     if accept("without") { try expect("hold") }
     try expect("for")
-    return .declare(name, try query(), isHeld: isHeld)
+    return .declare(name, try query(), isHeld: isHeld, isBinary: isBinary)
   }
 
   /// `FETCH [FORWARD] [n | ALL] [FROM | IN] name`
@@ -132,7 +133,9 @@ extension Parser {
     }
   }
 
-  private static let noFormat = PostgresError.notOffered("COPY writes text and csv here")
+  private static let noFormat = PostgresError.notOffered(
+    "COPY writes text and csv here",
+    hint: "ADBC reads without COPY when adbc.postgresql.use_copy is false.")
   private static let truths = [
     "true": true, "on": true, "1": true, "false": false, "off": false, "0": false,
   ]

@@ -10,7 +10,9 @@ extension Parser {
     case "discard":
       advance()
       if accept("all") { return .discardAll }
-      _ = try name()
+      guard ["plans", "sequences", "temp", "temporary"].contains(where: { accept($0) }) else {
+        throw unexpected()
+      }
       return .nothing(tag: "DISCARD")
     case "deallocate":
       advance()
@@ -65,20 +67,30 @@ extension Parser {
       _ = accept("authorization")
       return .nothing(tag: "RESET")
     }
-    if isReset { return .set(try settingName(), nil) }
-    if isAt("session", "characteristics") || isAt("transaction") {
-      while !isAtEnd, !isAt(sign: ";") { advance() }
-      return .nothing(tag: "SET")
+    if isReset { return .set([Assignment(try settingName(), nil)], isLocal: false) }
+    let isLocal = accept("local")
+    if !isAt("session", "authorization"), !isAt("session", "characteristics") {
+      _ = accept("session")
     }
-    if !isAt("session", "authorization") { _ = accept("session") || accept("local") }
+    if accept("session", "characteristics", "as", "transaction") {
+      let defaults = try transactionModes().map { Assignment("default_\($0.name)", $0.value) }
+      return .set(defaults, isLocal: isLocal)
+    }
+    if accept("transaction") {
+      guard !isAt("snapshot") else { throw notOffered("SET TRANSACTION SNAPSHOT") }
+      return .set(try transactionModes(), isLocal: true)
+    }
     if isAt("role") || isAt("session") {
       throw PostgresError.notOffered(
         "a session stays with the role that it began with", hint: "Connect as the other role.")
     }
-    if accept("names") { return .set("client_encoding", try value()) }
+    if accept("names") {
+      return .set([Assignment("client_encoding", try value())], isLocal: isLocal)
+    }
     let name = accept("time", "zone") ? "timezone" : try settingName()
     guard accept(sign: "=") || accept("to") || name == "timezone" else { throw unexpected() }
-    return .set(name, try value())
+    let isDefault = name == "timezone" && accept("local")
+    return .set([Assignment(name, isDefault ? nil : try value())], isLocal: isLocal)
   }
 
   /// The value of a setting; several are joined with commas.
@@ -102,11 +114,11 @@ extension Parser {
   private mutating func transaction() throws(PostgresError) -> Statement {
     if accept("begin") {
       _ = accept("work") || accept("transaction")
-      return .begin(tag: "BEGIN", isRepeatable: try transactionModes())
+      return .begin(tag: "BEGIN", modes: try transactionModes())
     }
     if accept("start") {
       try expect("transaction")
-      return .begin(tag: "START TRANSACTION", isRepeatable: try transactionModes())
+      return .begin(tag: "START TRANSACTION", modes: try transactionModes())
     }
     if accept("savepoint") { return .savepoint(try name()) }
     if accept("release") {
@@ -124,32 +136,36 @@ extension Parser {
       throw PostgresError.notOffered(
         "there are no prepared transactions", hint: "Nothing is needed: changes are done at once.")
     }
-    if accept("and") {
-      _ = accept("no")
-      try expect("chain")
-    }
-    return isCommit ? .commit : .rollback
+    let chains = accept("and", "chain")
+    if !chains { _ = accept("and", "no", "chain") }
+    return isCommit ? .commit(chains: chains) : .rollback(chains: chains)
   }
 
-  /// - Returns: Whether all statements of the transaction are to see one version.
-  private mutating func transactionModes() throws(PostgresError) -> Bool {
-    var isRepeatable = false
+  /// The modes of a transaction, as the settings that they stand for.
+  private mutating func transactionModes() throws(PostgresError) -> [Assignment] {
+    var modes: [Assignment] = []
     while !isAtEnd, !isAt(sign: ";") {
       if accept("isolation", "level") {
-        if accept("repeatable", "read") || accept("serializable") {
-          isRepeatable = true
-        } else if !accept("read", "committed"), !accept("read", "uncommitted") {
-          throw unexpected()
-        }
-      } else if accept("read", "write") {
-        // The default of many clients; writes are refused one by one.
-      } else if !accept("read", "only"), !accept("deferrable"), !accept("not", "deferrable"),
-        !accept(sign: ",")
-      {
-        throw unexpected()
+        modes.append(Assignment("transaction_isolation", try isolationLevel()))
+      } else if accept("read") {
+        let isReadOnly = accept("only")
+        if !isReadOnly { try expect("write") }
+        modes.append(Assignment("transaction_read_only", "\(isReadOnly)"))
+      } else if !accept(sign: ",") {
+        let isNegated = accept("not")
+        try expect("deferrable")
+        modes.append(Assignment("transaction_deferrable", "\(!isNegated)"))
       }
     }
-    return isRepeatable
+    return modes
+  }
+
+  private mutating func isolationLevel() throws(PostgresError) -> String {
+    if accept("serializable") { return "serializable" }
+    if accept("repeatable", "read") { return "repeatable read" }
+    if accept("read", "committed") { return "read committed" }
+    try expect("read", "uncommitted")
+    return "read uncommitted"
   }
 
   // MARK: - What is not offered

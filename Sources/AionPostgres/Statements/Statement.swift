@@ -5,19 +5,20 @@ package enum Statement: Hashable, Sendable {
   case constants([Constant])
   case query(SelectQuery)
   case copy(SelectQuery, CopyFormat)
-  case declare(String, SelectQuery, isHeld: Bool)
+  case declare(String, SelectQuery, isHeld: Bool, isBinary: Bool)
   /// nil: all rows that are left.
   case fetch(String, Int?)
   /// nil: all cursors.
   case close(String?)
   case show(String)
   case showAll
-  /// nil: the default value.
-  case set(String, String?)
+  /// `isLocal`: up to the end of the transaction.
+  case set([Assignment], isLocal: Bool)
   case resetAll
-  case begin(tag: String, isRepeatable: Bool)
-  case commit
-  case rollback
+  case begin(tag: String, modes: [Assignment])
+  /// `chains`: a transaction with the same modes follows.
+  case commit(chains: Bool)
+  case rollback(chains: Bool)
   case savepoint(String)
   case release(String)
   case rollbackTo(String)
@@ -32,7 +33,7 @@ package enum Statement: Hashable, Sendable {
   /// What it reads.
   var query: SelectQuery? {
     switch self {
-    case .query(let query), .copy(let query, _), .declare(_, let query, _): query
+    case .query(let query), .copy(let query, _), .declare(_, let query, _, _): query
     default: nil
     }
   }
@@ -59,6 +60,18 @@ package enum Statement: Hashable, Sendable {
     case .change(let statement): statement.tag
     case .replicate(let command): command.tag
     }
+  }
+}
+
+/// A new value for a setting.
+package struct Assignment: Hashable, Sendable {
+  var name: String
+  /// nil: the value that the session began with.
+  var value: String?
+
+  init(_ name: String, _ value: String?) {
+    self.name = name
+    self.value = value
   }
 }
 

@@ -55,6 +55,22 @@ struct Interval: Hashable {
     return parts.joined(separator: " ")
   }
 
+  /// By ISO 8601, each number with its own sign: `P1M-2DT3H4M5.6S`.
+  var isoText: String {
+    let written = { (parts: [(number: Int64, unit: String)]) in
+      parts.filter { $0.number != 0 }.map { "\($0.number)\($0.unit)" }.joined()
+    }
+    let date = written([(months / 12, "Y"), (months % 12, "M"), (days, "D")])
+    var clock = written([(time / 3_600_000_000, "H"), (time / 60_000_000 % 60, "M")])
+    let rest = abs(time % 60_000_000)
+    if rest > 0 || date.isEmpty && clock.isEmpty {
+      var fraction = ".\(Timestamp.pad(rest % 1_000_000, 6))"
+      while fraction.last == "0" { fraction.removeLast() }
+      clock += "\(time < 0 ? "-" : "")\(rest / 1_000_000)\(fraction == "." ? "" : fraction)S"
+    }
+    return "P\(date)\(clock.isEmpty ? "" : "T")\(clock)"
+  }
+
   /// In months, days or microseconds, whichever is the longest that it is made of.
   private static let units: [(names: Set<String>, months: Double, days: Double, time: Double)] = [
     (["y", "yr", "yrs", "year", "years"], 12, 0, 0), (["mon", "mons", "month", "months"], 1, 0, 0),

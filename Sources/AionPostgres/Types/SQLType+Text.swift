@@ -1,3 +1,11 @@
+/// What a session's settings say about the text of values.
+struct TextStyle {
+  /// Whether intervals are written by ISO 8601.
+  var isISO = false
+  /// The schemas whose tables need no prefix.
+  var schemas: [Relation.Schema] = [.catalog, .tables]
+}
+
 extension SQLType {
   /// Reads a value as clients write it.
   package func value(of text: String) throws(PostgresError) -> SQLValue {
@@ -34,7 +42,8 @@ extension SQLType {
   /// A value as clients read it.
   ///
   /// - Returns: nil for null.
-  func text(of value: SQLValue) throws(PostgresError) -> String? {
+  func text(of value: SQLValue, in style: TextStyle = TextStyle()) throws(PostgresError) -> String?
+  {
     if value == .null { return nil }
     switch kind {
     case .text, .unknown:
@@ -53,15 +62,16 @@ extension SQLType {
         throw outOfRange(value.literal)
       }
       return "\(number)"
-    case .registered: return value.integer.map { Registry.name(of: $0, as: self) }
+    case .registered:
+      return value.integer.map { Registry.name(of: $0, as: self, in: style.schemas) }
     case .time: return value.integer.map { Timestamp.text(of: $0, as: self) }
-    case .interval, .span: return Interval(value)?.text
+    case .interval, .span: return style.isISO ? Interval(value)?.isoText : Interval(value)?.text
     case .array:
       guard let text = value.text, let values = JSONList.values(of: text), let element else {
         throw PostgresError(.internalError, "no array: \(value)")
       }
       var texts: [String?] = []
-      for value in values { texts.append(try element.text(of: value)) }
+      for value in values { texts.append(try element.text(of: value, in: style)) }
       return ArrayText.text(of: texts, isVector: isVector)
     }
   }
@@ -97,7 +107,7 @@ extension SQLType {
     PostgresError(.numericValueOutOfRange, "value \"\(text)\" is out of range for type \(title)")
   }
 
-  private static func truth(_ text: String) -> Bool? {
+  static func truth(_ text: String) -> Bool? {
     let word = text.trimmed.lowercased()
     guard !word.isEmpty else { return nil }
     if "true".hasPrefix(word) || "yes".hasPrefix(word) || ["on", "1"].contains(word) {

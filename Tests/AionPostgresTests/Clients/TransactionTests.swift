@@ -34,4 +34,52 @@ struct TransactionTests {
     try await client.close()
     await server.close()
   }
+
+  @Test(
+    "The level can be set in the transaction, or for all of them",
+    arguments: [
+      ["BEGIN", "SET TRANSACTION ISOLATION LEVEL REPEATABLE READ"],
+      ["BEGIN", "SET transaction_isolation = serializable"],
+      ["SET default_transaction_isolation = 'repeatable read'", "BEGIN"],
+      ["SET SESSION CHARACTERISTICS AS TRANSACTION ISOLATION LEVEL SERIALIZABLE", "BEGIN"],
+      [begin, "COMMIT AND CHAIN"],
+    ])
+  func levels(texts: [String]) async throws {
+    let source = try MemorySource.sample()
+    let server = try await PostgresServer.start(for: source)
+    var client = try await RawClient(to: server)
+    _ = try await client.login()
+    for text in texts { try await client.ask(text) }
+    #expect(try await client.ask(Self.count) == "3")
+    try source.apply(CommandBatch(.upsertNode(NodeDescriptor(id: "new", rpcEndpoint: "h:1"))))
+    #expect(try await client.ask("\(Self.count); COMMIT; \(Self.count)") == "3 4")
+    await server.close()
+  }
+
+  @Test("now() is the time at which it began")
+  func now() async throws {
+    let server = try await PostgresServer.start(for: MemorySource())
+    var client = try await RawClient(to: server)
+    _ = try await client.login()
+    let began = try await client.ask("BEGIN; SELECT now()")
+    #expect(try await client.ask("SELECT now()") == began)
+    #expect(try await client.ask("COMMIT; SELECT now()") != began)
+    await server.close()
+  }
+
+  @Test("A session's own time limits hold, also while a statement waits for a thread")
+  func timeLimits() async throws {
+    let server = try await PostgresServer.start(for: MemorySource()) { $0.limits.readers = 1 }
+    var (busy, client) = (try await RawClient(to: server), try await RawClient(to: server))
+    _ = (try await busy.login(), try await client.login())
+    try await busy.query(RawClient.endless)
+    _ = try await busy.next("T")
+    try await client.ask("SET statement_timeout = 20")
+    #expect(
+      try await client.ask(RawClient.endless)
+        == "57014 canceling statement due to statement timeout")
+    try await client.ask("SET idle_in_transaction_session_timeout = 1; BEGIN")
+    #expect(try await client.answer().hasPrefix("25P03"))
+    await server.close()
+  }
 }

@@ -32,12 +32,8 @@ struct SessionTests {
   func settings() {
     #expect(
       transcript("SHOW timezone; SET application_name = 'x'", "RESET application_name") == [
-        "columns TimeZone text", "row UTC", "SHOW", "application_name is x", "SET", "ready idle",
-        "application_name is ", "SET", "ready idle",
-      ])
-    #expect(
-      transcript("SET TimeZone TO 'Europe/Berlin'") == [
-        "notice TimeZone stays UTC. Times are shown in UTC.", "SET", "ready idle",
+        "columns TimeZone text", "row UTC", "SHOW", "SET", "application_name is x", "ready idle",
+        "SET", "application_name is ", "ready idle",
       ])
     #expect(
       transcript("SET aion.freshness = 'old'").first

@@ -80,6 +80,44 @@ struct RawClient {
     return key
   }
 
+  /// Connects and logs in as a role.
+  init(
+    to server: PostgresServer, as role: String, password: String, _ options: String = ""
+  ) async throws {
+    try await self.init(to: server)
+    try await send([0, 3, 0, 0] + Array("user\0\(role)\0database\0aion\0\(options)\0".utf8))
+    _ = try await next("R")
+    var exchange = try #require(
+      SCRAMClient(password: password, mechanisms: ["SCRAM-SHA-256"], nonce: "abcdef", binding: nil))
+    let first = Array(exchange.firstMessage.utf8)
+    try await send(Array("SCRAM-SHA-256".utf8) + [0, 0, 0, 0, UInt8(first.count)] + first, as: "p")
+    let question = String(decoding: try await next("R").dropFirst(4), as: UTF8.self)
+    try await send(Array((exchange.answer(to: question) ?? "").utf8), as: "p")
+    let refusal = try await answer()
+    guard refusal.isEmpty else { throw PostgresError(.invalidAuthorization, refusal) }
+  }
+
+  /// Sends a simple query, and reads its `answer`.
+  @discardableResult
+  mutating func ask(_ text: String) async throws -> String {
+    try await query(text)
+    return try await answer()
+  }
+
+  /// The values of rows of one column, and the code and message of an error, up to the end of
+  /// a query or of the session.
+  mutating func answer() async throws -> String {
+    var parts: [String] = []
+    while true {
+      let (letter, body) = try await next()
+      if letter == "D" { parts.append(String(decoding: body.dropFirst(6), as: UTF8.self)) }
+      let fields =
+        letter == "E" ? body.split(separator: 0).map { String(decoding: $0, as: UTF8.self) } : []
+      parts += fields.filter { $0.first == "C" || $0.first == "M" }.map { String($0.dropFirst()) }
+      if letter == "Z" || fields.first == "SFATAL" { return parts.joined(separator: " ") }
+    }
+  }
+
   /// - Returns: Whether the server hangs up without a word, as it should.
   static func cancel(_ key: [UInt8], on server: PostgresServer) async throws -> Bool {
     try await cancel(key, at: server.address)

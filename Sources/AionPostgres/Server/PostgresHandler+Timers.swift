@@ -1,0 +1,56 @@
+import AionModel
+import AionRPC
+import NIOCore
+
+/// The times and time limits of a session.
+struct SessionTimers {
+  var transactionStart: WallTime?
+  /// Whether `statement_timeout`, and not the client, has cancelled the statement.
+  var isLate = false
+  /// The statement that `statement` was last set for, by its number in the session.
+  fileprivate var statementNumber = 0
+  fileprivate var statement: Scheduled<Void>?
+  fileprivate var idle: Scheduled<Void>?
+
+  mutating func cancel() {
+    statement.take()?.cancel()
+    idle.take()?.cancel()
+  }
+}
+
+extension PostgresHandler {
+  /// A transaction that was forgotten would keep what it reads for ever.
+  func limitIdleness(_ context: ChannelHandlerContext) {
+    timers.idle.take()?.cancel()
+    guard case .session(let session) = phase, !isWaiting else { return }
+    timers.statement.take()?.cancel()
+    guard session.isInTransaction else { return }
+    let longest = shared.limits.idleTransaction
+    let time = TimeAmount(min(session.settings.idleTimeout ?? longest, longest))
+    timers.idle = context.eventLoop.assumeIsolated().scheduleTask(in: time) { [weak self] in
+      self?.end(
+        with: PostgresError(
+          "25P03", "terminating connection due to idle-in-transaction timeout"), context)
+    }
+  }
+
+  /// Counts `statement_timeout` from a statement's first work on, with all that it waits for: the
+  /// leader, a thread, or the client.
+  func limitStatement(of session: Session, _ context: ChannelHandlerContext) {
+    guard timers.statementNumber != session.statementCount else { return }
+    timers.statementNumber = session.statementCount
+    timers.statement.take()?.cancel()
+    guard let time = session.settings.statementTimeout else { return }
+    timers.statement = context.eventLoop.assumeIsolated().scheduleTask(in: TimeAmount(time)) {
+      [weak self] in
+      guard let self, isWaiting, !isCancelled, stream == nil else { return }
+      timers.isLate = true
+      cancel()
+    }
+  }
+}
+
+extension PostgresError {
+  static let timedOut = PostgresError(
+    .queryCanceled, "canceling statement due to statement timeout")
+}

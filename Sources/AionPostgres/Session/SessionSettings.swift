@@ -1,0 +1,137 @@
+/// The settings of one session.
+package struct SessionSettings: Hashable, Sendable {
+  /// What a rollback puts back. A setting that is missing has its standard value.
+  struct Values: Hashable, Sendable {
+    var current: [String: String]
+    /// The values after a commit: without those of `SET LOCAL`.
+    var lasting: [String: String]
+  }
+
+  var values: Values
+  /// The values that the session began with, to which `RESET` goes back.
+  private var opening: [String: String]
+  /// Whether this member leads the control plane. To clients the others are standbys.
+  package var isLeading = true
+
+  package init(user: SessionUser) {
+    opening = ["session_authorization": user.name, "is_superuser": user.isSuperuser ? "on" : "off"]
+    values = Values(current: opening, lasting: opening)
+  }
+
+  /// - Throws: `undefinedObject` for an unknown name.
+  package func value(of name: String) throws(PostgresError) -> String {
+    value(of: try Self.setting(name))
+  }
+
+  func value(of setting: SessionSetting) -> String {
+    if !isLeading, ["in_hot_standby", "transaction_read_only"].contains(setting.name) {
+      return "on"
+    }
+    return self[setting.name]
+  }
+
+  /// The value that the session has chosen, whichever member leads.
+  subscript(name: String) -> String {
+    if let value = values.current[name] { return value }
+    if SessionSetting.modes.contains(name) { return self["default_\(name)"] }
+    return SessionSetting.named(name)?.standard ?? ""
+  }
+
+  func resetValue(of setting: SessionSetting) -> String {
+    opening[setting.name] ?? setting.standard
+  }
+
+  static func setting(_ name: String) throws(PostgresError) -> SessionSetting {
+    guard let setting = SessionSetting.named(name) else {
+      throw PostgresError(
+        .undefinedObject, "unrecognized configuration parameter \"\(name)\"",
+        hint: "SHOW ALL lists those that there are.")
+    }
+    return setting
+  }
+
+  // MARK: - Changes
+
+  /// Takes a setting of the startup message.
+  mutating func open(with name: String, _ text: String) throws(PostgresError) {
+    let setting = try Self.setting(name)
+    guard !SessionSetting.modes.contains(setting.name) else {
+      throw PostgresError.notOffered(
+        "\(setting.name) holds for one transaction", hint: "Set default_\(setting.name).")
+    }
+    opening[setting.name] = try setting.accepted(text, inPlaceOf: value(of: setting))
+    values = Values(current: opening, lasting: opening)
+  }
+
+  /// - Parameters:
+  ///   - text: nil: the value that the session began with.
+  ///   - isLocal: Whether it ends with the transaction, as its modes always do.
+  mutating func set(_ name: String, to text: String?, isLocal: Bool) throws(PostgresError) {
+    let setting = try Self.setting(name)
+    var new = resetValue(of: setting)
+    if let text { new = try setting.accepted(text, inPlaceOf: value(of: setting)) }
+    if case .fixed = setting.values { return }
+    keepModes()
+    values.current[setting.name] = new
+    if !isLocal, !SessionSetting.modes.contains(setting.name) { values.lasting[setting.name] = new }
+  }
+
+  mutating func resetAll() {
+    let modes = modes
+    values = Values(current: opening, lasting: opening)
+    keepModes(modes)
+  }
+
+  /// The values of `SessionSetting.modes`.
+  var modes: [String] { SessionSetting.modes.map { self[$0] } }
+
+  /// Fixes the modes of this transaction, so that a new default concerns later ones only.
+  mutating func keepModes(_ given: [String]? = nil) {
+    for (name, value) in zip(SessionSetting.modes, given ?? modes) { values.current[name] = value }
+  }
+
+  mutating func commit() { values.current = values.lasting }
+
+  // MARK: - What they mean
+
+  /// The client's own `statement_timeout`; nil: none.
+  package var statementTimeout: Duration? { duration("statement_timeout") }
+  var idleTimeout: Duration? { duration("idle_in_transaction_session_timeout") }
+
+  private func duration(_ name: String) -> Duration? {
+    values.current[name].flatMap { Int($0) }.flatMap { $0 == 0 ? nil : .milliseconds($0) }
+  }
+
+  package var isLocal: Bool { values.current["aion.freshness"] == "local" }
+  var isRepeatable: Bool { !self["transaction_isolation"].hasPrefix("read ") }
+  var sendsWarnings: Bool { values.current["client_min_messages"] != "error" }
+
+  /// A change is a transaction of its own, so a default that was just set holds for it, too.
+  var isReadOnly: Bool {
+    self["transaction_read_only"] == "on" || self["default_transaction_read_only"] == "on"
+  }
+
+  /// The schemas of `search_path` that exist.
+  var searchPath: [Relation.Schema] {
+    guard let path = values.current["search_path"] else { return [.tables] }
+    var schemas: [Relation.Schema] = []
+    for word in path.split(separator: ",").map({ String($0).trimmed }) {
+      let name = word.hasPrefix("\"") ? word.filter { $0 != "\"" } : word.asciiSmall
+      guard let schema = Relation.Schema(rawValue: name), !schemas.contains(schema) else {
+        continue
+      }
+      schemas.append(schema)
+    }
+    return schemas
+  }
+
+  /// The schemas whose tables need no prefix.
+  var visibleSchemas: [Relation.Schema] {
+    let path = searchPath
+    return path.contains(.catalog) ? path : [.catalog] + path
+  }
+
+  var style: TextStyle {
+    TextStyle(isISO: values.current["IntervalStyle"] == "iso_8601", schemas: visibleSchemas)
+  }
+}
