@@ -10,3 +10,8 @@ typedef struct {
   sqlite3_vtab_cursor base;
   void *owner;
 } aion_cursor;
+
+// Swift cannot call sqlite3_config, which takes any number of arguments.
+static inline int aion_config_memory(int option, sqlite3_mem_methods *methods) {
+  return sqlite3_config(option, methods);
+}
