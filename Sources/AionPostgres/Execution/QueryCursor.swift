@@ -13,6 +13,8 @@ package final class QueryCursor: Sendable {
     package var time = Duration.seconds(60)
     /// Bytes that rows are handed over in.
     package var part = 64 << 10
+    /// Bytes that all cursors hold together while their clients do not read.
+    package var heldMemory = 320 << 20
 
     package init() {}
   }
@@ -22,22 +24,53 @@ package final class QueryCursor: Sendable {
     /// Why there are no more rows, if not because all were read.
     var failure: PostgresError?
     var spent = Duration.zero
+    /// What it has of SQLite's memory.
+    var bytes = 0
   }
 
   private let state: Mutex<State>
   private let cancellation: Cancellation
   private let limits: Limits
+  private let account: CursorMemory.Account?
 
   package init(
     _ query: CompiledQuery, _ values: [SQLValue], in snapshot: ClusterSnapshot,
-    for session: SessionView, now: WallTime, limits: Limits, server: ServerView = ServerView()
+    for session: SessionView, now: WallTime, limits: Limits, server: ServerView = ServerView(),
+    account: CursorMemory.Account? = nil
   ) throws(PostgresError) {
     let cancellation = Cancellation()
     let context = ReadContext(snapshot, session, now: now, server: server)
-    let run = try QueryRun(query, values, context, cancellation)
-    state = Mutex(State(run: run))
+    var bytes = 0
+    let run = try SQLiteHeap.counting(into: &bytes) { () throws(PostgresError) in
+      try QueryRun(query, values, context, cancellation)
+    }
+    state = Mutex(State(run: run, bytes: bytes))
     self.cancellation = cancellation
     self.limits = limits
+    self.account = account
+    report()
+  }
+
+  deinit {
+    state.withLock { $0.run = nil }
+    account?.memory.forget(ObjectIdentifier(self))
+  }
+
+  private func report() {
+    guard let account else { return }
+    guard let bytes = state.withLock({ state in state.run.map { state.bytes + $0.collected } })
+    else {
+      return account.memory.forget(ObjectIdentifier(self))
+    }
+    account.memory.note(self, of: account.credential, holding: bytes)
+  }
+
+  /// Frees its memory for other clients; reading it fails from now on.
+  func displace() {
+    cancellation.displace()
+    state.withLock { state in
+      if state.run.take() != nil { state.failure = .displaced }
+    }
   }
 
   /// The next rows as messages.
@@ -46,7 +79,8 @@ package final class QueryCursor: Sendable {
   package func read(
     atMost maximum: Int?, as output: RowOutput
   ) throws(PostgresError) -> RowPart {
-    try state.withLock { state throws(PostgresError) in
+    defer { report() }
+    return try state.withLock { state throws(PostgresError) in
       if let failure = state.failure { throw failure }
       guard let run = state.run else { return RowPart(isLast: true) }
       let clock = ContinuousClock()
@@ -54,7 +88,9 @@ package final class QueryCursor: Sendable {
       cancellation.begin(deadline: start + limits.time - state.spent)
       defer { state.spent += clock.now - start }
       do throws(PostgresError) {
-        let part = try run.read(atMost: maximum, bytes: limits.part, as: output)
+        let part = try SQLiteHeap.counting(into: &state.bytes) { () throws(PostgresError) in
+          try run.read(atMost: maximum, bytes: limits.part, as: output)
+        }
         if part.isLast { state.run = nil }
         return part
       } catch {
@@ -88,12 +124,14 @@ package struct RowPart: Hashable, Sendable {
 /// Why a query is to end before its time; asked for by the thread that runs it.
 final class Cancellation: Sendable {
   private let isCancelled = Atomic(false)
+  private let isDisplaced = Atomic(false)
   /// In nanoseconds of the continuous clock, from `origin` on.
   private let deadline = Atomic<Int64>(.max)
   private let origin = ContinuousClock.now
 
   func cancel() { isCancelled.store(true, ordering: .relaxed) }
   func resume() { isCancelled.store(false, ordering: .relaxed) }
+  func displace() { isDisplaced.store(true, ordering: .relaxed) }
 
   func begin(deadline: ContinuousClock.Instant) {
     let (seconds, attoseconds) = (deadline - origin).components
@@ -108,6 +146,7 @@ final class Cancellation: Sendable {
   /// nil: it may go on.
   var reason: PostgresError? {
     if isCancelled.load(ordering: .relaxed) { return .cancelled }
+    if isDisplaced.load(ordering: .relaxed) { return .displaced }
     return isLate
       ? PostgresError(
         .queryCanceled, "canceling statement due to statement timeout",

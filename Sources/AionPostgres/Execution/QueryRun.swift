@@ -11,11 +11,8 @@ final class QueryRun {
   private let context: ReadContext
   private let cancellation: Cancellation
 
-  /// SQLite's memory is counted for the whole process; nothing else in it uses SQLite.
-  private static let hasLimits: Bool = {
-    sqlite3_hard_heap_limit64(256 << 20)
-    return true
-  }()
+  /// Bytes that its aggregates keep outside of SQLite.
+  var collected: Int { context.collected }
 
   /// In bytes.
   static let longestValue = 16 << 20
@@ -24,7 +21,6 @@ final class QueryRun {
     _ query: CompiledQuery, _ values: [SQLValue], _ context: ReadContext,
     _ cancellation: Cancellation
   ) throws(PostgresError) {
-    precondition(Self.hasLimits)
     self.context = context
     self.cancellation = cancellation
     context.cancellation = cancellation

@@ -39,6 +39,7 @@ package struct Login: Sendable {
 
   private let name: String
   private let role: ClusterRoleDescriptor?
+  private let index: LogIndex
   private let terms: Terms
   private let verifier: SCRAMVerifier
   private var exchange: SCRAMExchange
@@ -51,6 +52,7 @@ package struct Login: Sendable {
     self.name = name
     self.terms = terms
     role = state.role(named: name)
+    index = state.applied
     let stored = role?.passwordHash
     let known = stored.flatMap(SCRAMVerifier.init)
     problem =
@@ -131,6 +133,10 @@ package struct Login: Sendable {
   /// The access of an admitted client that has shown neither a certificate nor a password.
   var anonymousRole: ClientRole? {
     hasBegun || terms.certificateRole != nil ? nil : terms.anonymousRole
+  }
+
+  func rights(of user: SessionUser) -> SessionRights {
+    SessionRights(of: user, password: role?.passwordHash, at: index)
   }
 
   /// Concurrent sessions of the role; nil: no limit.

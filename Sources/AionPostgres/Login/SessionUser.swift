@@ -15,6 +15,8 @@ package struct SessionUser: Hashable, Sendable {
   /// Whether it may change the password of the role of its name. Only a client that
   /// logged in with that password may: the others choose their names freely.
   package var mayChangeOwnPassword: Bool
+  /// Whether its rights are those of a role, whose password it has shown.
+  private(set) var isRole = false
 
   package enum Reading: Hashable, Sendable {
     case everything
@@ -31,6 +33,7 @@ package struct SessionUser: Hashable, Sendable {
     mayCreateDatabases = role.isSuperuser || role.canCreateDatabase
     isSuperuser = role.isSuperuser
     mayChangeOwnPassword = true
+    isRole = true
   }
 
   /// A client with a certificate, or an anonymous one, with the access that `AccessPolicy` gives

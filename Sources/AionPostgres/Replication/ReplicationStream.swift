@@ -303,7 +303,7 @@ package final class ReplicationStream: Sendable {
 
   private func deliver(_ bytes: [UInt8]) async throws(PostgresError) {
     do { try await send(bytes) } catch {
-      throw PostgresError("08006", "the client is gone", isFatal: true)
+      throw error as? PostgresError ?? PostgresError("08006", "the client is gone", isFatal: true)
     }
     meters.bytesSent.add(UInt64(bytes.count))
   }

@@ -4,6 +4,14 @@ import NIOCore
 
 // The session's steps, and what they ask for.
 
+/// A client that has logged in.
+struct AdmittedClient: Sendable {
+  var rights: SessionRights
+  /// What it has proven: a role's password or a certificate; empty: nothing. Clients with the same
+  /// credential share their part of the sessions and of the memory, whatever names they give.
+  var credential: String
+}
+
 extension PostgresHandler {
   /// Bytes of messages that are handled on the event loop before other clients get their turn.
   static let turn = 16 << 10
@@ -18,6 +26,7 @@ extension PostgresHandler {
     phase = .stepping
     if case .message = input, let source = shared.source {
       for message in session.note(isLeading: source.isLeading) { writer.write(message) }
+      shared.sessions.noteUse(of: session.key)
     }
     guard isLong, !isCancelled else {
       let actions = isCancelled ? session.cancel(input) : session.handle(input)
@@ -62,27 +71,27 @@ extension PostgresHandler {
 
   private func perform(_ work: Session.Work, _ context: ChannelHandlerContext) {
     guard !isCancelled else { return finished(.failed(.cancelled), context) }
-    guard case .session(let session) = phase, let source = shared.source else { return }
+    guard case .session(let session) = phase, let source = shared.source, let client else { return }
     // The client has what came before, before more is made for it.
     let written = flush(context)
     limitStatement(of: session, context)
-    let (user, isRepeatable) = (session.user, session.isRepeatable)
+    let isRepeatable = session.isRepeatable
     switch work {
     case .change(let statement):
       wait(context) { [origin] in
-        await source.perform(statement, by: user, origin, salt: .random(16))
+        await source.perform(statement, with: client.rights, origin, salt: .random(16))
       } then: { handler, context, outcome in
         handler.finished(outcome, context)
       }
     case .open(var order):
       order.session.transactionStart = timers.transactionStart
       wait(context) { [shared, snapshot, order] in
-        await shared.readers.open(order, snapshot, source, slots: shared.slots.all)
+        await shared.readers.open(order, for: client, snapshot, source, slots: shared.slots.all)
       } then: { handler, context, opened in
         if isRepeatable { handler.snapshot = opened.snapshot }
         handler.finished(opened.outcome, context)
       }
-    case .replicate(let command): perform(command, by: session, source, context)
+    case .replicate(let command): perform(command, by: session, client.rights, source, context)
     case .read(let cursor, let maximum, let output):
       cursor.resume()
       self.cursor = cursor

@@ -6,15 +6,16 @@ import NIOCore
 extension PostgresHandler {
   /// Answers a command of the replication protocol.
   func perform(
-    _ command: ReplicationCommand, by session: Session, _ source: any PostgresSource,
+    _ command: ReplicationCommand, by session: Session, _ rights: SessionRights,
+    _ source: any PostgresSource,
     _ context: ChannelHandlerContext
   ) {
     if case .start(let request) = command {
-      return stream(request, to: session, source, context)
+      return stream(request, to: session, rights, source, context)
     }
     let process = session.key.process
     wait(context) { [shared] in
-      await shared.perform(command, by: process, source)
+      await shared.perform(command, by: process, with: rights, source)
     } then: { handler, context, opened in
       if let snapshot = opened.snapshot { handler.snapshot = snapshot }
       handler.finished(opened.outcome, context)
@@ -22,7 +23,7 @@ extension PostgresHandler {
   }
 
   private func stream(
-    _ request: ReplicationCommand.StreamRequest, to session: Session,
+    _ request: ReplicationCommand.StreamRequest, to session: Session, _ rights: SessionRights,
     _ source: any PostgresSource, _ context: ChannelHandlerContext
   ) {
     var client = ReplicationSlots.Stream(
@@ -33,6 +34,7 @@ extension PostgresHandler {
     let stream = ReplicationStream(
       request, for: client, source, shared.slots, shared.meters, silence: shared.limits.silence
     ) { bytes in
+      try await rights.checkMayFollow(source)
       try await channel.writeAndFlush(ByteBuffer(bytes: bytes))
     }
     self.stream = stream
@@ -86,6 +88,7 @@ extension PostgresHandler {
   ) throws(PostgresError) {
     switch message {
     case .copyData(let bytes):
+      if case .session(let session) = phase { shared.sessions.noteUse(of: session.key) }
       guard let answer = stream.handle(bytes) else {
         task?.cancel()
         return

@@ -35,6 +35,7 @@ final class PostgresHandler: ChannelInboundHandler {
   private var key: ProcessKey?
   /// The client as the author of changes; nil before its login.
   private(set) var origin: ChangeOrigin?
+  private(set) var client: AdmittedClient?
   /// What computes rows for the client.
   var cursor: QueryCursor?
   /// Whether the client no longer wants the statement that is under way.
@@ -327,16 +328,14 @@ final class PostgresHandler: ChannelInboundHandler {
       guard let key else { return }
       send(messages)
       try startup.checkDatabase()
-      if startup.wantsReplication, user.reading != .everything {
-        throw PostgresError(
-          .insufficientPrivilege, "must be superuser to follow the control plane", isFatal: true)
-      }
-      try shared.sessions.login(
-        key, as: user.name, roleLimit: user.isSuperuser ? nil : login.connectionLimit)
+      if startup.wantsReplication, user.reading != .everything { throw .mayNotFollow }
       let shown = try? context.pipeline.syncOperations.nioSSL_peerCertificate()
       origin = ChangeOrigin(
         author: login.author(
           at: context.remoteAddress?.ipAddress ?? "", certificate: shown.map { Certificate($0) }))
+      let credential = origin?.author?.credential ?? ""
+      try shared.sessions.login(key, as: user, credential, roleLimit: login.connectionLimit)
+      client = AdmittedClient(rights: login.rights(of: user), credential: credential)
       var session = Session(user: user)
       // Said with the other settings.
       _ = session.note(isLeading: shared.source?.isLeading ?? true)

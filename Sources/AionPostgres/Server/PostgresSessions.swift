@@ -15,13 +15,17 @@ final class PostgresSessions: Sendable {
   private struct Entry {
     var secret: UInt32
     /// nil before the login.
-    var role: String?
+    var user: SessionUser?
+    var credential = ""
+    /// When its client last sent a message, by `State.uses`.
+    var lastUse = 0
     var controls: Controls
   }
 
   private struct State {
     var entries: [UInt32: Entry] = [:]
     var last: UInt32 = 0
+    var uses = 0
   }
 
   private let state = Mutex(State())
@@ -41,29 +45,63 @@ final class PostgresSessions: Sendable {
     }
   }
 
-  /// Records the role of a connection after its login.
+  /// Records the user of a connection after its login. When all places are taken, a credential
+  /// with more than its share gives up the session that it has not used for the longest time.
   ///
-  /// - Parameter roleLimit: Connections that the role may have; nil: no limit.
+  /// - Parameter roleLimit: Connections that the role may have, unless it is a superuser.
   /// - Throws: `tooManyConnections`.
   func login(
-    _ key: ProcessKey, as role: String, roleLimit: Int?
+    _ key: ProcessKey, as user: SessionUser, _ credential: String, roleLimit: Int?
   ) throws(PostgresError) {
-    let (all, own) = state.withLock { state in
-      state.entries[key.process]?.role = role
-      return (
-        state.entries.values.count { $0.role != nil },
-        state.entries.values.count { $0.role == role }
-      )
+    let displaced = try state.withLock { state throws(PostgresError) -> Controls? in
+      let sessions = state.entries.filter { $0.value.user != nil }
+      if let roleLimit, !user.isSuperuser,
+        sessions.values.count(where: { $0.user?.name == user.name }) >= roleLimit
+      {
+        throw PostgresError(
+          .tooManyConnections, "too many connections for role \"\(user.name)\"",
+          detail: "It may have \(roleLimit) at a time on each member.", isFatal: true)
+      }
+      var displaced: Controls?
+      if sessions.count >= limit {
+        guard let process = Self.yielding(among: sessions, to: user, credential) else {
+          throw PostgresError(
+            .tooManyConnections, "sorry, too many clients already",
+            detail: "This member takes \(limit) at a time.", isFatal: true)
+        }
+        displaced = sessions[process]?.controls
+        state.entries[process]?.user = nil
+      }
+      state.entries[key.process]?.user = user
+      state.entries[key.process]?.credential = credential
+      return displaced
     }
-    guard all <= limit else {
-      throw PostgresError(
-        .tooManyConnections, "sorry, too many clients already",
-        detail: "This member takes \(limit) at a time.", isFatal: true)
-    }
-    if let roleLimit, own > roleLimit {
-      throw PostgresError(
-        .tooManyConnections, "too many connections for role \"\(role)\"",
-        detail: "It may have \(roleLimit) at a time on each member.", isFatal: true)
+    noteUse(of: key)
+    displaced?.end(
+      PostgresError(
+        .tooManyConnections, "terminating connection to make room for another client",
+        detail: "This member takes \(limit) at a time, and this client had the most of them.",
+        hint: "Keep fewer connections open."))
+  }
+
+  /// The session that gives way to a new one; nil: the new one is refused.
+  private static func yielding(
+    among sessions: [UInt32: Entry], to user: SessionUser, _ credential: String
+  ) -> UInt32? {
+    let counts = Dictionary(sessions.values.map { ($0.credential, 1) }, uniquingKeysWith: +)
+    let own = counts[credential] ?? 0
+    let rank = { (entry: Entry) in (counts[entry.credential] ?? 0, -entry.lastUse) }
+    // A role with CREATEROLE can take all places with one session a role.
+    let isFirstOfSuperuser = user.isSuperuser && own == 0
+    return sessions.filter {
+      rank($0.value).0 > own + 1 || isFirstOfSuperuser && $0.value.user?.isSuperuser == false
+    }.max { rank($0.value) < rank($1.value) }?.key
+  }
+
+  func noteUse(of key: ProcessKey) {
+    state.withLock { state in
+      state.uses += 1
+      state.entries[key.process]?.lastUse = state.uses
     }
   }
 

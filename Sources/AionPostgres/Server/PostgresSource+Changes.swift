@@ -7,25 +7,24 @@ extension PostgresSource {
   ///
   /// - Parameter salt: A fresh random salt, for a password sent in plain text.
   func perform(
-    _ statement: ChangeStatement, by user: SessionUser, _ origin: ChangeOrigin?, salt: [UInt8]
+    _ statement: ChangeStatement, with rights: SessionRights, _ origin: ChangeOrigin?, salt: [UInt8]
   ) async -> Session.Outcome {
     // Retries when the catalog changed in between; bounded, because it may keep changing.
     for _ in 1...10 {
-      if let outcome = await attempt(statement, by: user, origin, salt: salt) { return outcome }
+      if let outcome = await attempt(statement, with: rights, origin, salt: salt) { return outcome }
     }
     return .failed(PostgresError("40001", "the catalog changes too fast", hint: "Try again."))
   }
 
   /// - Returns: nil when the catalog changed after the snapshot was taken.
   private func attempt(
-    _ statement: ChangeStatement, by user: SessionUser, _ origin: ChangeOrigin?, salt: [UInt8]
+    _ statement: ChangeStatement, with rights: SessionRights, _ origin: ChangeOrigin?, salt: [UInt8]
   ) async -> Session.Outcome? {
     let state: ClusterSnapshot
-    do throws(ClusterError) { state = try await snapshot(.linearizable) } catch {
-      return .failed(PostgresError(error))
-    }
     let commands: [Command]
     do throws(PostgresError) {
+      state = try await self.state(.linearizable)
+      let user = try await rights.user(in: state, self)
       commands = try statement.commands(in: state, by: user, salt: salt, now: .now)
     } catch {
       return .failed(error)

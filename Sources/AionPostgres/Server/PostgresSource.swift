@@ -22,6 +22,13 @@ package protocol PostgresSource: Sendable {
 extension PostgresSource {
   package var isLeading: Bool { true }
 
+  /// `snapshot`, with the errors of PostgreSQL.
+  func state(_ freshness: Freshness) async throws(PostgresError) -> ClusterSnapshot {
+    do throws(ClusterError) { return try await snapshot(freshness) } catch {
+      throw error == .cancelled ? .cancelled : PostgresError(error)
+    }
+  }
+
   /// The newest state, also while a leader is elected or has too much to do.
   ///
   /// - Parameter limit: How long to wait for it. A member that is cut off from the others

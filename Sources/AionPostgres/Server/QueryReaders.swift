@@ -14,38 +14,46 @@ final class QueryReaders: Sendable {
 
   private let threads: NIOThreadPool
   private let limits: QueryCursor.Limits
+  private let memory: CursorMemory
   let nodes = NodeIndex()
 
   init(threads count: Int, limits: QueryCursor.Limits) {
     threads = NIOThreadPool(numberOfThreads: count)
     threads.start()
     self.limits = limits
+    memory = CursorMemory(limit: limits.heldMemory)
   }
 
   /// - Parameter snapshot: What the transaction reads already.
   func open(
-    _ order: QueryOrder, _ snapshot: ClusterSnapshot?, _ source: any PostgresSource,
+    _ order: QueryOrder, for client: AdmittedClient, _ snapshot: ClusterSnapshot?,
+    _ source: any PostgresSource,
     slots: [ReplicationSlots.Status]
   ) async -> Opened {
     let state: ClusterSnapshot
     var view = ServerView(slots: slots, nodes: nodes)
-    do throws(ClusterError) {
-      if let snapshot {
-        state = snapshot
-      } else {
-        state = try await source.snapshot(order.isLocal ? .local(atLeast: .zero) : .linearizable)
-      }
-      if order.query.relations.contains("changes") {
-        view.changes = try await source.keptChanges(through: state.applied)
-      }
+    var order = order
+    do throws(PostgresError) {
+      let freshness: Freshness = order.isLocal ? .local(atLeast: .zero) : .linearizable
+      state = if let snapshot { snapshot } else { try await source.state(freshness) }
+      // A transaction keeps its version of the state, but not its rights.
+      order.session.user = try await client.rights.user(in: snapshot == nil ? state : nil, source)
     } catch {
-      return Opened(outcome: .failed(error == .cancelled ? .cancelled : PostgresError(error)))
+      return Opened(outcome: .failed(error))
     }
-    let outcome = await run { [limits, view] () throws(PostgresError) in
+    if order.query.relations.contains("changes") {
+      do throws(ClusterError) {
+        view.changes = try await source.keptChanges(through: state.applied)
+      } catch {
+        return Opened(outcome: .failed(error == .cancelled ? .cancelled : PostgresError(error)))
+      }
+    }
+    let account = CursorMemory.Account(memory: memory, credential: client.credential)
+    let outcome = await run { [limits, view, order] () throws(PostgresError) in
       .opened(
         try QueryCursor(
           order.query, order.values, in: state, for: order.session, now: .now, limits: limits,
-          server: view))
+          server: view, account: account))
     }
     return Opened(outcome: outcome, snapshot: state)
   }

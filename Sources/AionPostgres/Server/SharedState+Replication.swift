@@ -7,14 +7,16 @@ extension SharedState {
   ///
   /// - Parameter process: The number of the client's connection.
   func perform(
-    _ command: ReplicationCommand, by process: UInt32, _ source: any PostgresSource
+    _ command: ReplicationCommand, by process: UInt32, with rights: SessionRights,
+    _ source: any PostgresSource
   ) async -> QueryReaders.Opened {
     do throws(PostgresError) {
+      try await rights.checkMayFollow(source)
       var answer = Answer(columns: command.columns, tag: command.tag)
       var snapshot: ClusterSnapshot?
       switch command {
       case .identifySystem:
-        let state = try await self.state(of: source, .local(atLeast: .zero))
+        let state = try await source.state(.local(atLeast: .zero))
         answer.rows = [
           [
             "\(UInt64(truncatingIfNeeded: source.cluster.rawValue))", "1",
@@ -22,7 +24,7 @@ extension SharedState {
           ]
         ]
       case .createSlot(let request):
-        let state = try await self.state(of: source, .linearizable)
+        let state = try await source.state(.linearizable)
         try slots.create(request, at: state, by: process)
         if request.usesSnapshot { snapshot = state }
         answer.rows = [
@@ -41,14 +43,6 @@ extension SharedState {
       return QueryReaders.Opened(outcome: .answered(answer), snapshot: snapshot)
     } catch {
       return QueryReaders.Opened(outcome: .failed(error))
-    }
-  }
-
-  private func state(
-    of source: any PostgresSource, _ freshness: Freshness
-  ) async throws(PostgresError) -> ClusterSnapshot {
-    do throws(ClusterError) { return try await source.snapshot(freshness) } catch {
-      throw PostgresError(error)
     }
   }
 

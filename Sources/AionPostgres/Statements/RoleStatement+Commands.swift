@@ -44,6 +44,10 @@ extension RoleStatement {
       var commands: [Command] = []
       for name in names where !ifExists || state.role(named: name) != nil {
         let role = try Self.role(name, in: state)
+        guard !user.isRole || FoldedName(role.name) != FoldedName(user.name) else {
+          throw PostgresError(
+            "55006", "current user cannot be dropped", hint: "Connect as another role.")
+        }
         try Self.check(role.isSuperuser, user)
         try Self.checkOwnsNothing(role, in: state)
         commands.append(.dropRole(name: role.name))
