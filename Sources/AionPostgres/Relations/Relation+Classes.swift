@@ -85,7 +85,9 @@ extension Relation {
       oid oid, typname name, typnamespace oid, typowner oid, typlen int2, typbyval bool, \
       typtype char, typcategory char, typispreferred bool, typisdefined bool, typdelim char, \
       typrelid oid, typelem oid, typarray oid, typalign char, typstorage char, typnotnull bool, \
-      typbasetype oid, typtypmod int4, typndims int4, typcollation oid, typdefault text
+      typbasetype oid, typtypmod int4, typndims int4, typcollation oid, typdefault text, \
+      typinput regproc, typoutput regproc, typreceive regproc, typsend regproc, typmodin regproc, \
+      typmodout regproc, typanalyze regproc, typsubscript regproc, typdefaultbin text, typacl _text
       """
     ) { _ in SQLType.all.map(\.row) },
     Relation(
@@ -194,6 +196,6 @@ extension SQLType {
       SQLValue(true), SQLValue(","), .integer(0), SQLValue(elementID), SQLValue(arrayID),
       SQLValue("i"), SQLValue(isShort ? "p" : "x"), SQLValue(false), .integer(0), .integer(-1),
       .integer(0), SQLValue(collation), .null,
-    ]
+    ] + TypeFunctions.numbers(of: self).map { SQLValue($0) } + [.null, .null]
   }
 }

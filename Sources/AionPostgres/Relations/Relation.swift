@@ -117,6 +117,7 @@ enum Registry {
         return Int64(relation.keyID)
       }
       throw PostgresError(.undefinedTable, "relation \"\(text)\" does not exist")
+    case .regproc, .regprocedure: return Int64(try TypeFunctions.number(of: name, as: type))
     case .regnamespace:
       if let schema = Relation.Schema(rawValue: name) { return Int64(schema.id) }
       throw PostgresError("3F000", "schema \"\(name)\" does not exist")
@@ -135,6 +136,7 @@ enum Registry {
     let name: String? =
       switch type {
       case .regclass: relationName(id, in: schemas)
+      case .regproc, .regprocedure: TypeFunctions.name(of: id, as: type)
       case .regnamespace: Relation.Schema.allCases.first { $0.id == id }?.rawValue
       default: SQLType[id: id]?.title
       }

@@ -78,6 +78,8 @@ package struct SQLType: Hashable, Sendable {
   package static let regclass = SQLType(2205, "regclass", .registered, size: 4, array: 2210)
   package static let regtype = SQLType(2206, "regtype", .registered, size: 4, array: 2211)
   package static let regnamespace = SQLType(4089, "regnamespace", .registered, size: 4, array: 4090)
+  package static let regproc = SQLType(24, "regproc", .registered, size: 4, array: 1008)
+  package static let regprocedure = SQLType(2202, "regprocedure", .registered, size: 4, array: 2207)
   /// Subscripts begin at 0; written without braces.
   package static let int2vector = SQLType(22, "int2vector", .array, element: 21)
   package static let oidvector = SQLType(30, "oidvector", .array, element: 26)
@@ -86,7 +88,7 @@ package struct SQLType: Hashable, Sendable {
   package static let scalars = [
     bool, int2, int4, int8, oid, xid, float4, float8, numeric, text, name, varchar, bpchar, char,
     json, timestamptz, timestamp, date, interval, void, unknown, regclass, regtype, regnamespace,
-    int2vector, oidvector,
+    regproc, regprocedure, int2vector, oidvector,
   ]
 
   /// Their arrays.

@@ -103,3 +103,10 @@ SELECT a.attnum,       a.attname,       a.atttypid,       a.attnum = ANY(i.indke
 SELECT DISTINCT t.schemaname, t.tablename , t.attnames FROM pg_catalog.pg_publication_tables t WHERE t.pubname IN ('catalog');
 SELECT DISTINCT  (CASE WHEN (array_length(gpt.attrs, 1) = c.relnatts)   THEN NULL ELSE gpt.attrs END)  FROM pg_publication p,  LATERAL pg_get_publication_tables(p.pubname) gpt,  pg_class c WHERE gpt.relid = {nodes} AND c.oid = gpt.relid   AND p.pubname IN ( 'catalog' );
 SELECT DISTINCT pg_get_expr(gpt.qual, gpt.relid)  FROM pg_publication p,  LATERAL pg_get_publication_tables(p.pubname) gpt WHERE gpt.relid = {nodes}   AND p.pubname IN ( 'catalog' );
+-- Active Record
+SELECT t.oid, t.typname, t.typelem, t.typdelim, t.typinput, r.rngsubtype, t.typtype, t.typbasetype FROM pg_type as t LEFT JOIN pg_range as r ON oid = rngtypid WHERE t.typname IN ('int8', '_text') AND (t.typelem = 0 OR t.typinput = 'array_in(cstring,oid,integer)'::regprocedure);
+-- ADBC
+SELECT oid, typname, typreceive, typbasetype, typrelid, typarray FROM pg_catalog.pg_type WHERE (typreceive != 0 OR typsend != 0) AND typtype != 'r' AND typreceive::TEXT != 'array_recv' AND typname IN ('bool', '_bool', 'timestamptz', 'regproc');
+SELECT typname, typinput::oid, typoutput, typsend, typmodin, typmodout, typanalyze, typsubscript FROM pg_type WHERE typname IN ('name', 'numeric', '_varchar', 'int2vector');
+-- JDBC
+SELECT typinput='pg_catalog.array_in'::regproc as is_array, typtype, typname, pg_type.oid FROM pg_catalog.pg_type LEFT JOIN (select ns.oid as nspoid, ns.nspname, r.r from pg_namespace as ns join ( select s.r, (current_schemas(false))[s.r] as nspname from generate_series(1, array_upper(current_schemas(false), 1)) as s(r) ) as r using ( nspname ) ) as sp ON sp.nspoid = typnamespace WHERE pg_type.oid IN (1186, 1009) ORDER BY sp.r, pg_type.oid DESC;
