@@ -188,7 +188,9 @@ extension PrimarySession {
     case 10: return try beginExchange(&body)
     case 11:
       let message = String(decoding: try body.take(body.rest), as: UTF8.self)
-      guard let answer = exchange?.answer(to: message) else { return .failure(.malformed) }
+      guard let answer = exchange?.answer(to: message) else {
+        return .failure(SCRAMClient.fault(in: message))
+      }
       return .success([.send(Self.message("p") { $0.raw(answer.utf8) })])
     case 12:
       let message = String(decoding: try body.take(body.rest), as: UTF8.self)

@@ -55,6 +55,17 @@ package struct SCRAMClient: Sendable {
   /// More would hold up the thread that they are computed on.
   private static let iterationLimit = 100_000
 
+  /// Why `answer` gives none to a message.
+  package static func fault(in message: String) -> ClientFault {
+    let field = message.split(separator: ",").first { $0.hasPrefix("i=") }
+    guard let count = field.flatMap({ Int($0.dropFirst(2)) }), count > iterationLimit else {
+      return .malformed
+    }
+    return .unfit(
+      "the password is kept with \(count) SCRAM iterations, and the limit here is "
+        + "\(iterationLimit); lower scram_iterations and set the password anew")
+  }
+
   /// Whether the server's last message proves that it knows the password too.
   package func isProof(_ message: String) -> Bool {
     !signature.isEmpty && message == "v=\(Base64.encode(signature))"

@@ -124,6 +124,7 @@ extension Compiler {
 
   mutating func windowed(_ call: FunctionCall) throws(PostgresError) -> Term {
     guard let window = call.window else { preconditionFailure("\(call.name) has no window") }
+    if !scopes.isEmpty { scopes[level].hasWindow = true }
     var terms = try expressions(call.arguments)
     try checkChoice(call, terms)
     var others: [Term] = []

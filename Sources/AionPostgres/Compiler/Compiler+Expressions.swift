@@ -219,8 +219,16 @@ extension Compiler {
     guard let array = type.array else {
       throw PostgresError.notOffered("arrays of \(type.title) are not offered here")
     }
-    return Term(Self.call("array", terms.map(\.sql)), array, name: "array", of: terms)
+    return Term(Self.array(of: terms.map(\.sql)[...]), array, name: "array", of: terms)
       .scaled(like: terms)
+  }
+
+  /// A function of SQLite takes 127 arguments at most.
+  private static func array(of elements: ArraySlice<String>) -> String {
+    guard elements.count > 100 else { return call("array", Array(elements)) }
+    let length = max(100, (elements.count + 99) / 100)
+    let starts = stride(from: elements.startIndex, to: elements.endIndex, by: length)
+    return call("joined", starts.map { array(of: elements[$0...].prefix(length)) })
   }
 
   private mutating func element(

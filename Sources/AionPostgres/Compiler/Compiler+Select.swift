@@ -69,6 +69,12 @@ extension Compiler {
           hint: "Group in a subquery in FROM, and call the function around it.")
       }
     }
+    // The same holds for windows.
+    guard !tail.hasSets || !scopes[level].hasWindow else {
+      throw PostgresError.notOffered(
+        "functions that give rows are not offered beside window functions",
+        hint: "Compute the window in a subquery in FROM, and call the function around it.")
+    }
     var body = SelectBody(isDistinct: select.isDistinct, items: terms, tail: tail.text)
     if !groups.isEmpty {
       body.tail += " GROUP BY \(groups.map(\.term.key).joined(separator: ", "))"

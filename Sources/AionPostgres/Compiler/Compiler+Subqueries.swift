@@ -86,6 +86,12 @@ extension Compiler {
       throw PostgresError(
         "42809", "op ANY/ALL (array) requires array on right side", position: place)
     }
+    // SQLite would count the aggregate to the subquery that is written here.
+    guard !many.hasAggregate, !one.hasAggregate || sign == "=" && !isAll else {
+      throw PostgresError(
+        .featureNotSupported, "an aggregate is not offered with this ANY or ALL here",
+        hint: "Use bool_or or bool_and, or aggregate in a subquery in FROM.", position: place)
+    }
     let pair = try matched(one, Term(Self.value("value", of: many.type), element), sign, at: place)
     one = pair.0
     let parts = [one, many]

@@ -69,6 +69,7 @@ struct Scope {
   var tables: Set<String> = []
   /// What the rows are grouped by.
   var groups: Set<String> = []
+  var hasWindow = false
 
   /// Whether a column has one value for each group, since all rows of the group have the same key.
   func isSettled(_ column: Column) -> Bool {

@@ -69,7 +69,7 @@ extension FunctionModule {
     ) -> Void
   private typealias End = @convention(c) (OpaquePointer?) -> Void
 
-  /// What gives the result at the end, and before it, as windows want it.
+  /// SQLite's `xFinal` and `xValue` callbacks.
   private static let sums: [(String, End, End)] = [
     ("sum_decimal", { finish($0) { $0.sum } }, { show($0) { $0.sum } }),
     ("avg_decimal", { finish($0) { $0.average } }, { show($0) { $0.average } }),

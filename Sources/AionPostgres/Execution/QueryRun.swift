@@ -95,6 +95,13 @@ final class QueryRun {
     case SQLITE_TOOBIG: return PostgresError(.programLimitExceeded, "a value is too long")
     case SQLITE_ERROR where message.contains("integer overflow"):
       return PostgresError(.numericValueOutOfRange, "bigint out of range")
+    case SQLITE_ERROR
+    where ["stack overflow", "Recursion limit", "tree is too large"].contains(where: {
+      message.contains($0)
+    }):
+      return PostgresError(
+        .statementTooComplex, "the statement is nested too deeply for SQLite: \(message)",
+        hint: "Queries that are named by WITH are not nested.")
     case SQLITE_ERROR where message.contains("aggregate") || message.contains("window"):
       return PostgresError(.groupingError, message)
     default:

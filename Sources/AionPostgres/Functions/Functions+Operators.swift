@@ -161,11 +161,12 @@ extension ScalarFunction {
   static func list(_ value: SQLValue) -> [SQLValue] { value.text.flatMap(JSONList.values) ?? [] }
 
   private static func like(_ fold: @escaping @Sendable (String) -> String) -> ScalarFunction {
-    ScalarFunction([.text, .text, .text], .bool, optional: 1) { _, values throws(PostgresError) in
+    ScalarFunction([.text, .text, .text], .bool, optional: 1) {
+      context, values throws(PostgresError) in
       SQLValue(
         try LikePattern.matches(
           fold(values[0].text ?? ""), fold(values[1].text ?? ""),
-          escape: values.count > 2 ? values[2].text ?? "" : "\\"))
+          escape: values.count > 2 ? values[2].text ?? "" : "\\", context.cancellation))
     }
   }
 

@@ -76,9 +76,7 @@ extension ScalarFunction {
     case "hour": return .integer(span.time / 3_600_000_000)
     case "minute": return .integer(span.time / 60_000_000 % 60)
     case "second": return .real(seconds)
-    default:
-      throw PostgresError(
-        .invalidParameterValue, "unit \"\(name)\" not recognized for type interval")
+    default: throw .unknownUnit(name, for: "type interval")
     }
   }
 }

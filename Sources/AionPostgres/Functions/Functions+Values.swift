@@ -143,9 +143,11 @@ extension ScalarFunction {
     var functions: [String: ScalarFunction] = [
       "lower": ScalarFunction([.text], .text, sqlite: "lower"),
       "upper": ScalarFunction([.text], .text, sqlite: "upper"),
-      "replace": ScalarFunction([.text, .text, .text], .text, sqlite: "replace"),
-      "strpos": ScalarFunction([.text, .text], .int4, sqlite: "instr"),
-      "position": ScalarFunction([.text, .text], .int4, sqlite: "instr"),
+      "replace": ScalarFunction([.text, .text, .text], .text) { _, values throws(PostgresError) in
+        SQLValue(
+          try (values[0].text ?? "").replaced(values[1].text ?? "", by: values[2].text ?? ""))
+      },
+      "strpos": position, "position": position,
       "octet_length": ScalarFunction([.text], .int4) { _, values in
         SQLValue(values[0].text?.utf8.count ?? 0)
       },
@@ -187,9 +189,17 @@ extension ScalarFunction {
     for name in ["length", "char_length", "character_length"] {
       functions[name] = ScalarFunction([.text], .int4, sqlite: "length")
     }
-    for (name, work) in [
-      ("btrim", "trim"), ("ltrim", "ltrim"), ("rtrim", "rtrim"),
-    ] { functions[name] = ScalarFunction([.text, .text], .text, optional: 1, sqlite: work) }
+    for name in ["btrim", "ltrim", "rtrim"] {
+      functions[name] = ScalarFunction([.text, .text], .text, optional: 1) { _, values in
+        let unwanted = Set((values.count > 1 ? values[1].text ?? "" : " ").unicodeScalars)
+        var text = (values[0].text ?? "").unicodeScalars[...]
+        if name != "rtrim" { text = text.drop(while: unwanted.contains) }
+        while name != "ltrim", let last = text.last, unwanted.contains(last) {
+          text = text.dropLast()
+        }
+        return SQLValue(String(Substring(text)))
+      }
+    }
     for name in ["substring", "substr"] {
       functions[name] = ScalarFunction([.text, .int4, .int4], .text, optional: 1) {
         _, values throws(PostgresError) in
@@ -206,6 +216,17 @@ extension ScalarFunction {
     }
     return functions
   }()
+
+  private static let position = ScalarFunction([.text, .text], .int4) { _, values in
+    let (text, part) = (values[0].text ?? "", values[1].text ?? "")
+    var place = part.isEmpty ? 0 : nil
+    text.search(part) {
+      place = $0
+      return false
+    }
+    guard let place else { return .integer(0) }
+    return SQLValue(text.utf8.prefix(place).count { !UTF8.isContinuation($0) } + 1)
+  }
 
   /// The first or last characters; a negative number says how many are left out.
   private static func part(
@@ -237,12 +258,6 @@ extension String {
       default: false
       }
     }
-  }
-
-  /// The parts between each `separator`; the whole text where that is empty.
-  fileprivate func split(on separator: String) -> [String] {
-    separator.isEmpty
-      ? [self] : split(separator: separator, omittingEmptySubsequences: false).map(String.init)
   }
 }
 
@@ -315,6 +330,19 @@ private enum Calendar {
   }
 
   private static func unknown(_ unit: String) -> PostgresError {
-    PostgresError(.invalidParameterValue, "unit \"\(unit)\" not recognized for timestamps")
+    .unknownUnit(unit, for: "timestamps")
+  }
+}
+
+extension PostgresError {
+  /// Tells a unit of PostgreSQL that is not offered from a word that is no unit.
+  static func unknownUnit(_ unit: String, for type: String) -> PostgresError {
+    let starts = [
+      "microsec", "millisec", "second", "minute", "hour", "day", "week", "month", "quarter", "year",
+      "decade", "centur", "millenni", "isoyear", "julian", "timezone",
+    ]
+    return starts.contains(where: unit.lowercased().hasPrefix)
+      ? .notOffered("unit \"\(unit)\" is not offered for \(type) here")
+      : PostgresError(.invalidParameterValue, "unit \"\(unit)\" not recognized for \(type)")
   }
 }

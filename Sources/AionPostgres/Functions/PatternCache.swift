@@ -113,8 +113,9 @@ enum SimilarPattern {
 
 /// `LIKE`, whose pattern has `%` for any text and `_` for any character.
 enum LikePattern {
+  /// - Parameter cancellation: Asked now and then: a match may take the product of both lengths.
   static func matches(
-    _ text: String, _ pattern: String, escape: String = "\\"
+    _ text: String, _ pattern: String, escape: String, _ cancellation: Cancellation?
   ) throws(PostgresError) -> Bool {
     let marks = Array(escape.utf8)
     guard marks.count <= 1 else {
@@ -124,7 +125,10 @@ enum LikePattern {
     var (place, part) = (0, 0)
     // Where the last `%` is, and where the text after it began.
     var last: (part: Int, place: Int)?
+    var steps = 0
     while place < text.count {
+      steps += 1
+      if steps % 65_536 == 0, let reason = cancellation?.reason { throw reason }
       if part < pattern.count, pattern[part] == .any {
         last = (part, place)
         part += 1

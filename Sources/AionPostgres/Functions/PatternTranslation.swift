@@ -199,7 +199,12 @@ struct PatternTranslation {
     if character == "[", let sign = rest.first, [":", ".", "="].contains(sign) {
       let name = rest.dropFirst().prefix { $0 != ":" }
       rest = rest.dropFirst(name.count + 1)
-      guard sign == ":", rest.starts(with: ":]".unicodeScalars),
+      guard sign == ":", !["ascii", "<", ">"].contains(String(String.UnicodeScalarView(name)))
+      else {
+        throw PostgresError.notOffered(
+          "[:ascii:], [:<:], [:>:], [.x.] and [=x=] are not offered in regular expressions")
+      }
+      guard rest.starts(with: ":]".unicodeScalars),
         let members = CharacterSet.members[String(String.UnicodeScalarView(name))], name.count > 1
       else { throw Self.invalid("invalid character class") }
       rest = rest.dropFirst(2)

@@ -183,6 +183,9 @@ extension Parser {
       call.arguments = try expressions()
       if accept("order", "by") { call.order = try sortKeys() }
     }
+    if isAt(sign: "."), ahead() == .sign("*") {
+      throw notOffered("a whole row as an argument", hint: "Name a column, such as the key.")
+    }
     if isAt(sign: "=>") || isAt(sign: ":=") { throw notOffered("an argument by name") }
     try expect(sign: ")")
     if isAt("within", "group") { throw notOffered("WITHIN GROUP") }

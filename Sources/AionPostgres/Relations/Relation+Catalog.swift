@@ -202,6 +202,7 @@ extension Relation {
       stxkeys int2vector, stxkind _char, stxexprs text
       """
     ),
+    ("pg_subscription_rel", "srsubid oid, srrelid oid, srsubstate char, srsublsn text"),
     (
       "pg_trigger",
       """

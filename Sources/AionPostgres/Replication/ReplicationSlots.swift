@@ -119,7 +119,10 @@ package final class ReplicationSlots: Sendable {
   private func add(_ slot: Slot, to state: inout State) throws(PostgresError) {
     let name = slot.status.name
     guard state.slots[name] == nil else {
-      throw PostgresError(.duplicateObject, "replication slot \"\(name)\" already exists")
+      throw PostgresError(
+        .duplicateObject, "replication slot \"\(name)\" already exists",
+        hint: "A subscription that is dropped at another member leaves its slot here; "
+          + "pg_recvlogical --drop-slot --slot=\(name) drops it.")
     }
     if state.slots.count >= limit {
       let spare = state.slots.values.filter { $0.isSpare && $0.status.stream == nil }

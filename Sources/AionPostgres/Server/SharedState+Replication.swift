@@ -36,7 +36,10 @@ extension SharedState {
       case .dropSlot(let name, let waits):
         if waits { await slots.waitForEnd(of: name) }
         // Who drops a subscription wants it gone, and the slot may be on another member.
-        guard try slots.drop(name) || waits else { throw .unknownSlot(name) }
+        if try !slots.drop(name) {
+          guard waits else { throw .unknownSlot(name) }
+          answer.more = [.notice(.slotElsewhere(name))]
+        }
       case .start: preconditionFailure("a stream is no answer")
       }
       saveSlots()
@@ -58,4 +61,12 @@ extension SharedState {
   }
 
   func saveSlots() { if let slotsFile { slots.save(slotsFile) } }
+}
+
+extension PostgresError {
+  fileprivate static func slotElsewhere(_ name: String) -> PostgresError {
+    PostgresError(
+      .undefinedObject, "this member has no replication slot \"\(name)\"",
+      hint: "If another member has it, pg_recvlogical --drop-slot drops it there.")
+  }
 }

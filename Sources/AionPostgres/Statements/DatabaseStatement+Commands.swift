@@ -26,7 +26,13 @@ extension DatabaseStatement {
       for option in options { commands.append(try option.command(for: id, user, state)) }
       return commands
     case .rename(let name, let newName):
-      return [.renameDatabase(try Self.database(name, in: state, of: user).id, to: newName)]
+      let id = try Self.database(name, in: state, of: user).id
+      guard user.mayCreateDatabases else {
+        throw PostgresError(
+          .insufficientPrivilege, "permission denied to rename database",
+          hint: "A superuser, or an owner with CREATEDB, may.")
+      }
+      return [.renameDatabase(id, to: newName)]
     case .drop(let name, let ifExists):
       if ifExists, state.database(named: name) == nil { return [] }
       return [.dropDatabase(try Self.database(name, in: state, of: user).id)]
@@ -54,7 +60,13 @@ extension DatabaseOption {
     switch self {
     case .owner(let name): request.owner = try Self.owner(name, user, state)
     case .template(let name): request.template = name
-    case .encoding(let encoding): request.encoding = encoding
+    case .encoding(let encoding):
+      guard Encoding.number(of: encoding) >= 0 else {
+        throw PostgresError(
+          .undefinedObject, "\(encoding) is not a valid encoding name",
+          hint: "Name an encoding of PostgreSQL, such as UTF8.")
+      }
+      request.encoding = encoding
     case .collate(let locale): request.collate = locale
     case .ctype(let locale): request.ctype = locale
     case .tablespace(let name): request.tablespace = try Self.tablespace(name)

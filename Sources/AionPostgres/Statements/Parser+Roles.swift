@@ -26,7 +26,11 @@ extension Parser {
     }
     _ = accept("with")
     var options = isCreation && object == "user" ? [RoleOption.login(true)] : []
-    while !isAtEnd, !isAt(sign: ";") { options.append(try roleOption()) }
+    while !isAtEnd, !isAt(sign: ";") {
+      // No role has these rights.
+      if accept("noreplication") || accept("nobypassrls") { continue }
+      options.append(try roleOption())
+    }
     return isCreation ? .create(name, options) : .alter(name, options)
   }
 

@@ -9,7 +9,7 @@
 /// Measures how much of its thread's stack a statement takes while it is parsed and compiled, both
 /// of which call themselves for each level of nesting.
 ///
-/// Threads that are started without a wish, as NIO's are, have 8 MiB on most Linux systems, 2 MiB
+/// Threads with the default stack size, such as NIO's, have 8 MiB on most Linux systems, 2 MiB
 /// where `ulimit -s` is unlimited, 512 KiB on macOS and 128 KiB with musl. A stack that overflows
 /// ends the process.
 struct StackGauge: Sendable {
@@ -30,7 +30,7 @@ struct StackGauge: Sendable {
     return withUnsafeMutablePointer(to: &local) { Int(bitPattern: $0) }
   }
 
-  /// The length in bytes of the stack of a thread that is started without a wish.
+  /// The default stack size of a thread, in bytes.
   private static let size: Int = {
     var attributes = pthread_attr_t()
     var size = 0

@@ -40,6 +40,12 @@ package enum Timestamp {
   ) throws(PostgresError) -> Int64 {
     if text == "infinity" { return .max }
     if text == "-infinity" { return .min }
+    let words = ["now", "today", "tomorrow", "yesterday", "epoch"]
+    if let word = words.first(where: text.prefix(longestText).lowercased().trimmed.hasPrefix) {
+      throw PostgresError.notOffered(
+        "'\(word)' is not offered as a time here",
+        hint: "Use now(), current_date - 1 or to_timestamp(0).")
+    }
     let pattern =
       #/
       \s* (\d{4,6})-(\d{1,2})-(\d{1,2})

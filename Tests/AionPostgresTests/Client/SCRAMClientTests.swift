@@ -60,6 +60,13 @@ struct SCRAMClientTests {
     #expect(client?.answer(to: message) == nil)
   }
 
+  @Test("Too many iterations are named as the reason")
+  func iterations() {
+    #expect(
+      "\(SCRAMClient.fault(in: "r=abcdef,s=c2FsdA==,i=600000"))".contains("limit here is 100000"))
+    #expect(SCRAMClient.fault(in: "e=unknown-user") == .malformed)
+  }
+
   @Test("There is no client for other mechanisms")
   func unknown() {
     let client = SCRAMClient(password: "", mechanisms: ["OAUTHBEARER"], nonce: "a", binding: nil)

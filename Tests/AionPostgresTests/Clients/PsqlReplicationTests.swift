@@ -44,7 +44,9 @@ struct PsqlReplicationTests {
     #expect(try await run(slots, on: server).output == "sync|pgoutput|f|0/C\n")
     // Subscriptions drop again what is gone.
     let drop = "DROP_REPLICATION_SLOT sync WAIT"
-    #expect(try await run(drop, drop, on: server).errors == "")
+    let dropped = try await run(drop, drop, on: server)
+    #expect(dropped.status == 0)
+    #expect(dropped.errors.hasPrefix("WARNING:  this member has no replication slot \"sync\""))
     #expect(server.slots.isEmpty)
     await server.close()
   }

@@ -64,7 +64,7 @@ struct ExtremeTests {
         == ["error 54001 the statement is too complex"])
     let spans = try reader.rows(nested("extract(day FROM '1 day'::interval * ", ")", 25))
     // SQLite's own limit, which some releases do not have.
-    #expect(spans == ["1"] || spans.first?.hasPrefix("error 0A000") == true, "\(spans)")
+    #expect(spans == ["1"] || spans.first?.hasPrefix("error 54001") == true, "\(spans)")
   }
 
   @Test("Long lists are read in proportion to their length")

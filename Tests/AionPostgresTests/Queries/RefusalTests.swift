@@ -34,6 +34,14 @@ struct RefusalTests {
     SELECT 1 FROM nodes TABLESAMPLE SYSTEM (1) => TABLESAMPLE
     SELECT 1 FROM shards ORDER BY count(*) => need an aggregate column
     SELECT 1 FROM shards HAVING true => need an aggregate column
+    SELECT count(*) OVER (), unnest(ARRAY['x', 'y']) FROM (VALUES (1), (2)) v => window functions
+    SELECT count(s.*) FROM shards s => a whole row
+    SELECT 1 = ANY (array_agg(shard)) FROM shards => this ANY or ALL
+    SELECT count(*) <> ALL (ARRAY[1]) FROM shards => this ANY or ALL
+    SELECT 'a' ~ '[[:ascii:]]' => [:ascii:]
+    SELECT now() > 'yesterday' => 'yesterday'
+    SELECT extract(milliseconds FROM now()) => milliseconds
+    SELECT extract(decade FROM interval '1 year') => decade
     COPY nodes TO STDOUT (FORMAT 'binary') => text and csv
     COPY nodes TO STDOUT (FORMAT 'csv', QUOTE '|') => QUOTE
     COPY nodes TO STDOUT (FORCE_QUOTE *, FORMAT 'csv') => FORCE_QUOTE
@@ -46,9 +54,42 @@ struct RefusalTests {
     #expect(error.hasPrefix("error 0A000") && error.contains(answer.result), "\(error)")
   }
 
+  @Test(
+    "An array may have more elements than a function of SQLite has arguments",
+    arguments: [128, 10_001])
+  func longArray(count: Int) throws {
+    let array = "ARRAY[\((1...count).map(String.init).joined(separator: ","))]"
+    #expect(
+      try reader.rows(
+        "SELECT cardinality(a), a[101], \(count) = ANY (a) FROM (SELECT \(array) a) s")
+        == ["\(count)|101|t"])
+  }
+
+  @Test("No search in a text outlasts the time of its query", .timeLimit(.minutes(2)))
+  func longSearch() throws {
+    let (text, part) = ("repeat('a', 2000000)", "repeat('a', 1000000) || 'b'")
+    #expect(try reader.rows("SELECT strpos(\(text), \(part))") == ["0"])
+    var short = reader
+    short.limits.time = .milliseconds(200)
+    #expect(
+      try short.rows("SELECT \(text) LIKE ('%' || \(part))")
+        == ["error 57014 canceling statement due to statement timeout"])
+  }
+
+  @Test("Subqueries that are too deep for SQLite are too complex")
+  func deepQuery() throws {
+    let text =
+      String(repeating: "SELECT 1 WHERE 1 IN (", count: 15) + "SELECT 1"
+      + String(repeating: ")", count: 15)
+    let answer = try #require(try reader.rows(text).first)
+    #expect(answer == "1" || answer.hasPrefix("error 54001"), "\(answer)")
+  }
+
   private static let answered = Answer.list(
     #"""
     SELECT 1 BETWEEN ASYMMETRIC 0 AND 2, int '1' + 1, bool 't' => t|2|t
+    SELECT strpos('äaabaabab', 'aabab'), strpos('a', ''), strpos('a', 'b') => 5|1|0
+    SELECT replace('aaaäa', 'aa', 'b'), replace('a', '', 'b'), rtrim('äxäy', 'yä') => baäa|a|äx
     SELECT 1 INTERSECT DISTINCT SELECT 1 => 1
     SELECT x FROM (VALUES (1), (1)) v(x) GROUP BY DISTINCT x => 1
     SELECT count(*) FROM shards HAVING true ORDER BY count(*) => 0

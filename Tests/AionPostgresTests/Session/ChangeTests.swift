@@ -67,7 +67,7 @@ struct ChangeTests {
   @Test("CREATEROLE makes no superusers and touches none")
   func createRole() throws {
     let anna = try user("anna") { $0.canCreateRole = true }
-    #expect(try commands("CREATE ROLE bob", by: anna).count == 1)
+    #expect(try commands("CREATE ROLE bob NOREPLICATION NOBYPASSRLS", by: anna).count == 1)
     for text in ["CREATE ROLE bob SUPERUSER", "ALTER ROLE root NOLOGIN", "DROP ROLE root"] {
       #expect(refusal(text, by: anna)?.hasPrefix("must be superuser") == true, "\(text)")
     }
@@ -160,9 +160,14 @@ struct ChangeTests {
     #expect(
       try commands("ALTER DATABASE shop OWNER TO root", by: root)
         == [.setDatabaseOwner(shop, to: "root")])
+    let rename = "ALTER DATABASE shop RENAME TO store"
+    #expect(refusal(rename, by: anna) == "permission denied to rename database")
     #expect(
-      try commands("ALTER DATABASE shop RENAME TO store", by: anna)
+      try commands(rename, by: user("anna") { $0.canCreateDatabase = true })
         == [.renameDatabase(shop, to: "store")])
+    #expect(
+      refusal("CREATE DATABASE x ENCODING 'no'", by: root) == "no is not a valid encoding name")
+    #expect(refusal("CREATE DATABASE x ENCODING 'iso-8859-1'", by: root) == nil)
     #expect(try commands("DROP DATABASE IF EXISTS nosuch", by: anna).isEmpty)
     #expect(refusal("CREATE DATABASE x", by: anna) == "permission denied to create database")
     let carl = SessionUser("carl", as: .reader)

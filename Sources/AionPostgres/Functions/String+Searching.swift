@@ -1,0 +1,56 @@
+// A query can be cancelled only between two calls of functions, so none may take the product of two
+// lengths, as SQLite's `instr`, `replace` and `trim` do.
+
+extension String {
+  /// Finds `part`, without overlaps, in linear time (Knuth, Morris and Pratt). An empty part is
+  /// found nowhere.
+  ///
+  /// - Parameter found: Takes the offset in bytes, and returns whether the search goes on.
+  func search(_ part: String, found: (Int) -> Bool) {
+    let part = Array(part.utf8)
+    guard !part.isEmpty else { return }
+    // For each start of the part, the length of the longest shorter start that also ends it.
+    var borders = [0]
+    func extended(_ length: Int, by byte: UInt8) -> Int {
+      var length = length
+      while length > 0, part[length] != byte { length = borders[length - 1] }
+      return part[length] == byte ? length + 1 : 0
+    }
+    for byte in part.dropFirst() { borders.append(extended(borders[borders.count - 1], by: byte)) }
+    var length = 0
+    for (place, byte) in utf8.enumerated() {
+      length = extended(length, by: byte)
+      guard length == part.count else { continue }
+      guard found(place + 1 - length) else { return }
+      length = 0
+    }
+  }
+
+  /// The parts between each `separator`; the whole text where that is empty.
+  func split(on separator: String) -> [String] {
+    let bytes = Array(utf8)
+    var (parts, start) = ([String](), 0)
+    search(separator) { place in
+      parts.append(String(decoding: bytes[start..<place], as: UTF8.self))
+      start = place + separator.utf8.count
+      return true
+    }
+    return parts + [String(decoding: bytes[start...], as: UTF8.self)]
+  }
+
+  func replaced(_ part: String, by other: String) throws(PostgresError) -> String {
+    let bytes = Array(utf8)
+    var (result, start) = ([UInt8](), 0)
+    search(part) { place in
+      result += bytes[start..<place]
+      result += other.utf8
+      start = place + part.utf8.count
+      return result.count <= QueryRun.longestValue
+    }
+    result += bytes[start...]
+    guard result.count <= QueryRun.longestValue else {
+      throw PostgresError(.programLimitExceeded, "a value is too long")
+    }
+    return String(decoding: result, as: UTF8.self)
+  }
+}
