@@ -101,6 +101,7 @@ extension OpenRequests: Conversation {
     }
   }
 
+  /// A part of a frame has arrived.
   func receivedPart() { state.withLock { $0.lastPart = .now() } }
 
   private func renew(_ exchange: ExchangeID) -> Mailbox? {

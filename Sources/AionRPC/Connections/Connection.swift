@@ -16,7 +16,7 @@ final class Connection: ChannelInboundHandler {
   private var keepAlive: RepeatedTask?
   /// Rounds of the keep-alive in which nothing was received.
   private var silentRounds = 0
-  /// Whether a part of a frame was received in this round.
+  /// Whether a client has received a part of a frame in this round.
   private var hasReceivedPart = false
   private var lifeCheck: LifeCheck?
 
@@ -126,7 +126,8 @@ extension Connection {
     } else if silentRounds > 1 {
       _ = outbox.send(Frame(.ping))
     } else if hasReceivedPart {
-      // On a slow link, a ping of the other side waits behind the frames that it has sent.
+      // On a slow link, a ping of the server waits behind the frames that it has sent. Servers send
+      // no pong unasked: a client of another language may not expect one.
       _ = outbox.send(Frame(.pong))
     }
     hasReceivedPart = false
@@ -152,9 +153,9 @@ extension Connection {
     } catch {
       return close(because: .fault(error))
     }
-    guard !decoder.isEmpty else { return }
+    guard !decoder.isEmpty, let client = conversation as? OpenRequests else { return }
     hasReceivedPart = true
-    conversation.receivedPart()
+    client.receivedPart()
   }
 
   private func handle(_ frame: Frame) throws(FrameFault) {

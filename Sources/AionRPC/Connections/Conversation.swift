@@ -6,14 +6,8 @@ protocol Conversation: AnyObject {
   func began(on connection: Connection)
   /// - Throws: The other side's mistake; the connection is then closed.
   func received(_ frame: Frame, on connection: Connection) throws(FrameFault)
-  /// A part of a frame has arrived.
-  func receivedPart()
   /// The connection has ended. Called once, whichever side closed it.
   func ended(_ end: ConnectionEnd)
-}
-
-extension Conversation {
-  func receivedPart() {}
 }
 
 /// Why a connection is over.
