@@ -24,6 +24,7 @@ final class GroupState {
   var writers: ExpectedWriters
   var reads = ReadRounds()
   var changes = MembershipChanges()
+  var removals: [PendingRemoval] = []
   /// The callers of transfers; without a target, any other leader will do.
   var transfers: [(caller: Waiter<Void>, target: ReplicaID?)] = []
   /// Ticks left for the leadership transfer in progress.
@@ -125,6 +126,13 @@ final class GroupState {
   func takeDiskCheck() -> Bool { diskChecks.takeTick(at: SuspendingClock.now) }
 
   func takeTick() -> Bool { schedule.takeTick(at: SuspendingClock.now) }
+}
+
+/// The removal of a voter, while the leader waits for the others to answer.
+struct PendingRemoval {
+  var replica: ReplicaID
+  var caller: Waiter<Membership>
+  var ticks = 0
 }
 
 /// Callers that wait for a change of the members.

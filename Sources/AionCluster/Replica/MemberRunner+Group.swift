@@ -11,6 +11,7 @@ extension MemberRunner {
     group?.reads.tick()
     if group?.takeDiskCheck() == true { measureDisk() }
     tickTransfer()
+    tickRemovals()
     tickLeaving()
     postReport()
     carryOut()
@@ -35,27 +36,36 @@ extension MemberRunner {
     case .contacts(let contacts): member.contacts = contacts
     case .admit(let newcomer, let waiter): admit(newcomer, waiter)
     case .add(let contact, let waiter):
-      changeMembership(for: waiter) { member throws(ClusterError) in
+      do throws(ClusterError) {
         try member.checkAddition(of: contact)
-        return member.addition(of: contact)
+        handleGroupRequest(.changeMembership(member.addition(of: contact), waiter))
+      } catch {
+        waiter.resume(.failure(error))
       }
-    case .remove(let replica, let waiter):
-      changeMembership(for: waiter) { member throws(ClusterError) in
-        try member.removal(of: replica)
-      }
+    case .remove(let replica, let waiter): remove(PendingRemoval(replica: replica, caller: waiter))
     case .leave: startLeaving()
     case .compact, .snapshotEnded, .segmentPrepared, .run: break
     }
   }
 
-  private mutating func changeMembership(
-    for waiter: Waiter<Membership>,
-    _ change: (borrowing Member) throws(ClusterError) -> ConfigurationChange
-  ) {
+  private mutating func remove(_ removal: PendingRemoval) {
     do throws(ClusterError) {
-      handleGroupRequest(.changeMembership(try change(member), waiter))
+      if let change = try member.removal(of: removal.replica, askedAgo: removal.ticks) {
+        handleGroupRequest(.changeMembership(change, removal.caller))
+      } else {
+        group?.removals.append(removal)
+      }
     } catch {
-      waiter.resume(.failure(error))
+      removal.caller.resume(.failure(error))
+    }
+  }
+
+  private mutating func tickRemovals() {
+    guard let removals = group?.removals, !removals.isEmpty else { return }
+    group?.removals = []
+    for var removal in removals {
+      removal.ticks += 1
+      remove(removal)
     }
   }
 
@@ -141,6 +151,8 @@ extension MemberRunner {
   mutating func failGroupCallers() {
     group?.reads.failAll(.closed)
     group?.changes.failAll(.outcomeUnknown)
+    for removal in group?.removals ?? [] { removal.caller.resume(.failure(.closed)) }
+    group?.removals = []
     endTransfers(leader: nil, else: .closed)
   }
 }

@@ -34,7 +34,7 @@ extension GroupRecord.Contact {
         sqlState: "42622",  // name_too_long
         message: "the address of a member has at most \(addressLimit.bytes) bytes, not \(length)")
     }
-    guard length > 0, address.utf8.allSatisfy({ $0 > 0x20 && $0 != 0x7F }) else {
+    guard address.utf8.allSatisfy({ $0 > 0x20 && $0 != 0x7F }) else {
       throw .other(
         sqlState: "42602",  // invalid_name
         message: "the address of a member is host:port, without blanks or control characters")

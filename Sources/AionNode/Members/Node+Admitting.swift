@@ -62,7 +62,9 @@ extension Node {
     try checkRoom(for: contact)
     for member in raft.membership.members where member != contact.replica {
       let isNamesake = knownName(of: member) == contact.name
-      guard isNamesake || knownAddress(of: member) == contact.address else { continue }
+      // A new member may take the place of one that is down.
+      let isThere = knownAddress(of: member) == contact.address && isResponding(member)
+      guard isNamesake || isThere else { continue }
       throw .other(
         sqlState: "42710",  // duplicate_object
         message: "\(name(of: member)) has this \(isNamesake ? "name" : "address") already; remove "

@@ -53,8 +53,16 @@ extension Node {
   /// The change that removes a member, if the voters that stay can still decide. Otherwise the
   /// group could not even undo the removal.
   ///
+  /// - Parameter ticks: Ticks since the removal was asked for. Only members that have answered
+  ///   since count: one may have failed a moment before.
+  /// - Returns: Nil while more of them may answer; ask again after the next tick.
   /// - Throws: `notLeader`; `other` if too few of them are up.
-  package func removal(of replica: ReplicaID) throws(ClusterError) -> ConfigurationChange {
+  package func removal(
+    of replica: ReplicaID, askedAgo ticks: Int
+  ) throws(ClusterError) -> ConfigurationChange? {
+    func isResponding(_ voter: ReplicaID) -> Bool {
+      voter == raft.id || knownLevels.level(of: voter, within: ticks - 1) != nil
+    }
     guard raft.roleName == .leader else { throw notLeader }
     let staying = raft.membership.voters.filter { $0 != replica }
     let absent = staying.filter { !isResponding($0) || knownLevels.isRecovering($0) }
@@ -62,6 +70,7 @@ extension Node {
     guard raft.membership.voters.contains(replica), !absent.isEmpty, live < needed else {
       return ConfigurationChange(steps: [.remove(replica)])
     }
+    guard ticks >= options.raft.electionTicks else { return nil }
     let reasons = absent.map { name(of: $0) + (isResponding($0) ? " is recovering" : " is down") }
     throw .other(
       sqlState: "55000",  // object_not_in_prerequisite_state

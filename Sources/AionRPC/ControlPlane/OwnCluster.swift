@@ -39,7 +39,7 @@ final class OwnCluster: Sendable {
     }
     let own = keep(found)
     if configuration.cluster == nil, found.wasRestored(from: own),
-      await !isAnswering(own, at: members.filter { $0 != address })
+      await !isAnswering(own, at: members)
     {
       move(from: own, to: found, at: address)
     }
@@ -57,8 +57,10 @@ final class OwnCluster: Sendable {
   }
 
   private func isAnswering(_ cluster: ClusterID, at addresses: [Address]) async -> Bool {
-    let all = Set(addresses + (configuration.remembered?.members ?? []))
-    return await greet(Array(all), as: cluster, within: configuration.attemptTimeout).contains {
+    let known = Set(addresses + (configuration.remembered?.members ?? []))
+    // A load balancer may choose another server for each connection.
+    let all = known.flatMap { repeatElement($0, count: configuration.isRelayed ? 16 : 1) }
+    return await greet(all, as: cluster, within: configuration.attemptTimeout).contains {
       switch $0 {
       case .refused(.cluster), .refused(.addressee): false
       // A server that refuses the client for another reason may be a member.
@@ -116,11 +118,14 @@ extension OwnCluster {
 
   private func compareServers() async -> ClusterError? {
     let addresses = configuration.addresses
-    let moment = min(configuration.attemptTimeout / 2, .seconds(1))
+    let moment = min(configuration.attemptTimeout / 2, .seconds(2))
     let met = zip(addresses, await greet(addresses, as: nil, within: moment)).compactMap {
       if case .welcomed(let cluster) = $1 { (address: $0, cluster: cluster) } else { nil }
     }
-    guard Set(met.map(\.cluster) + [id].compactMap(\.self)).count > 1 else { return nil }
+    guard let first = met.first?.cluster else { return nil }
+    // A server that was too slow for this greeting must not get the write either.
+    let own = keep(first)
+    guard met.contains(where: { $0.cluster != own }) else { return nil }
     return .other(
       sqlState: "55000",  // object_not_in_prerequisite_state
       message: "the servers belong to different clusters ("
@@ -142,6 +147,7 @@ extension OwnCluster {
           case .success(let connection):
             return (place, Greeting.welcomed(connection.welcome.cluster))
           case .failure(.refused(let refusal)): return (place, .refused(refusal))
+          case .failure(.tls(let reason)): return (place, .refused(.unauthenticated(reason)))
           case .failure, nil: return (place, .silent)
           }
         }

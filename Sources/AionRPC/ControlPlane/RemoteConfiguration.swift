@@ -1,5 +1,13 @@
 public import AionModel
 
+#if canImport(Glibc)
+  import Glibc
+#elseif canImport(Musl)
+  import Musl
+#else
+  import Darwin
+#endif
+
 /// How a client finds the members of a control plane, and its credentials.
 public struct RemoteConfiguration: Sendable {
   /// Addresses of members; the first one that answers names the others.
@@ -10,7 +18,8 @@ public struct RemoteConfiguration: Sendable {
   public var cluster: ClusterID?
   /// Gets a sentence for the application's log when the client passes over a server of another
   /// cluster, moves to a restored group, or leaves a member that is cut off. Called by any thread.
-  public var notice: @Sendable (String) -> Void = { _ in }
+  /// By default the sentence goes to standard error, as the notices of libpq do.
+  public var notice: @Sendable (String) -> Void = { printNotice($0) }
   /// The cluster that an earlier run has met, and the addresses of its members then.
   package var remembered: (cluster: ClusterID, members: [Address])?
   /// Whether a client that is given no cluster refuses to write if the servers at its addresses
@@ -51,6 +60,11 @@ public struct RemoteConfiguration: Sendable {
     self.name = name
     self.seed = seed
   }
+}
+
+private func printNotice(_ notice: String) {
+  let line = "aion: \(notice)\n"
+  _ = write(STDERR_FILENO, line, line.utf8.count)
 }
 
 /// The deadline of the current call. It applies to everything that is done for the call.

@@ -18,6 +18,8 @@ struct OwnCertificate {
     guard let identity = files.identity else { throw .listen(.tls(.noIdentity)) }
     let chain: CertificateChain
     do throws(TLSFault) {
+      // If several files are missing, this one is named.
+      _ = try Certificate(file: identity.certificate)
       chain = try Authorities(file: files.authority).chain(ofFile: identity.certificate)
     } catch {
       throw .listen(.tls(error))

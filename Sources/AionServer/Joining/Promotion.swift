@@ -53,6 +53,8 @@ extension Switchboard {
     var remote = RemoteConfiguration(
       addresses: addresses, name: configuration.name.name, seed: .random(in: 0...UInt64.max))
     remote.cluster = cluster
+    // The log has the refusals of the members' own connections.
+    remote.notice = { _ in }
     remote.security = credentials.security
     remote.token = credentials.token ?? configuration.joinToken
     remote.limits = configuration.limits

@@ -105,8 +105,8 @@ struct Changes: AsyncParsableCommand {
         case .cancelled where !isWanted(next): return
         case .unreachable where follow:
           // With --follow, the loop goes on at another server when one is lost. This call fails if
-          // there is no other.
-          _ = try await plane.answer(to: .versions)
+          // there is no other, and needs no leader.
+          _ = try await plane.reading(.local(atLeast: .zero)).answer(to: .versions)
         default: throw error
         }
       }

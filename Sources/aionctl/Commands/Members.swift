@@ -139,15 +139,12 @@ extension ServiceStatus {
 }
 
 extension RemoteControlPlane {
-  /// The member that an argument names. A number is an id, unless it is only the name of a member.
+  /// The member that an argument names. A number is always an id: if it could be a name too, a
+  /// repeated removal would remove a second member.
   fileprivate func id(ofMember argument: String) async throws(ClusterError) -> ReplicaID {
+    if let id = UInt64(argument) { return ReplicaID(id) }
     let members = try await leadersStatus().members.map(\.peer)
     let named = members.filter { $0.name == argument }.map(\.replica)
-    if let id = UInt64(argument).map({ ReplicaID($0) }),
-      named.isEmpty || members.contains(where: { $0.replica == id })
-    {
-      return id
-    }
     if named.count == 1 { return named[0] }
     let list = members.map { "\($0.replica) (\($0.name))" }.joined(separator: ", ")
     throw .other(

@@ -21,22 +21,27 @@ struct ContextMemory {
   let context: String
   private let servers: [String]
   private let path: String
+  /// The entry at the start of this program.
+  private var entry: Entry?
 
   init(of context: String, in file: ContextFile, servers: [Address]) {
     self.context = context
     self.servers = servers.map(\.description).sorted()
     path = file.path + ".clusters"
+    entry = entries[context]
   }
 
   /// The cluster, and the addresses of its members; nil if none is remembered.
   var known: (cluster: ClusterID, members: [Address])? {
-    guard let entry = entries[context], entry.servers == servers,
+    guard let entry, entry.servers == servers,
       let cluster = UInt128(entry.cluster, radix: 16)
     else { return nil }
     return (ClusterID(cluster), entry.members.compactMap { Address($0) })
   }
 
   func remember(_ cluster: ClusterID, members: [Address]) {
+    // A program that has run for long must not undo what a later one has done.
+    guard entries[context] == entry else { return }
     // A call meets only some of the members.
     let earlier = known.flatMap { $0.cluster == cluster ? $0.members : nil } ?? []
     let all = (earlier.filter { !members.contains($0) } + members).suffix(16)

@@ -7,8 +7,19 @@ import Testing
 
 @Suite("Mistakes of an operator with the members of a group")
 struct GroupMistakeTests {
+  /// Asks the leader after each tick, until it decides.
+  private func removal(of id: ReplicaID, in group: Group) throws -> ConfigurationChange {
+    let leader = try #require(group.leader)
+    var ticks = 0
+    while true {
+      if let change = try leader.node.removal(of: id, askedAgo: ticks) { return change }
+      group.run(ticks: 1)
+      ticks += 1
+    }
+  }
+
   @Test(
-    "A voter is removed only if the group takes writes afterwards",
+    "A voter is removed only if the group takes writes afterwards, also right after a crash",
     arguments: [(2, 0), (3, 0), (3, 1), (4, 1), (5, 1), (5, 2)])
   func removal(voters: Int, down: Int) throws {
     for victim in 1...voters {
@@ -17,9 +28,8 @@ struct GroupMistakeTests {
       for id in group.ids.filter({ $0 != leader.node.identity.replica }).prefix(down) {
         group.crash(id)
       }
-      group.settle()
       let id = ReplicaID(UInt64(victim))
-      let isAllowed = (try? leader.node.removal(of: id)) != nil
+      let isAllowed = (try? removal(of: id, in: group)) != nil
       _ = group.change(.remove(id))
       group.settle()
       if group.ids.contains(id) { group.crash(id) }
@@ -37,9 +47,9 @@ struct GroupMistakeTests {
     _ = try group.change(.addLearner(4))?.get()
     group.crash(others[0])
     group.settle()
-    let error = #expect(throws: ClusterError.self) { try leader.node.removal(of: others[1]) }
+    let error = #expect(throws: ClusterError.self) { try removal(of: others[1], in: group) }
     #expect(error?.message.contains("replica \(others[0]) is down") == true, "\(error as Any)")
-    #expect(try leader.node.removal(of: 4).steps == [.remove(4)])
+    #expect(try leader.node.removal(of: 4, askedAgo: 0)?.steps == [.remove(4)])
   }
 
   @Test(

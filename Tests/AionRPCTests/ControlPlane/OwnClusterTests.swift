@@ -94,6 +94,20 @@ final class OwnClusterTests: Sendable {
     for endpoint in others { await endpoint.close() }
   }
 
+  @Test("The servers that answer the greeting decide, not one that answers later")
+  func greeting() async throws {
+    let (first, second) = try await (other.serve(1), own.serve(1))
+    await first.close()
+    let plane = RemoteControlPlane(to: first, second) {
+      ($0.greetsAllBeforeWriting, $0.attemptTimeout) = (true, .seconds(30))
+    }
+    #expect(await plane.isClusterCertain())
+    let late = try await serve(other, at: first.address)
+    try await write("one", to: plane)
+    #expect(other.proposals == 0)
+    for endpoint in [late, second] { await endpoint.close() }
+  }
+
   @Test("A configured cluster never changes")
   func configured() async throws {
     let new = try await restored.serve(1)

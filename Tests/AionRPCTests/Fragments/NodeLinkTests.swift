@@ -42,7 +42,7 @@ struct NodeLinkTests {
   }
 
   @Test(
-    "A node of another cluster than the first gets no fragment, unless that was restored from it",
+    "Another cluster gets no fragment, unless it was restored from the first, which is gone",
     arguments: [false, true])
   func otherCluster(isRestored: Bool) async throws {
     let rig = try await FragmentRig { _, _ in }
@@ -50,10 +50,15 @@ struct NodeLinkTests {
     let cluster = isRestored ? ClusterID(7).restored(random: 1) : 8
     let second = try await FragmentRig.serve("node-b", rig.catalog, of: cluster) { _, _ in }
     try await rig.plane.upsertNode(NodeDescriptor(id: "node-b", rpcEndpoint: "\(second.address)"))
-    let isReached = (try? await rig.executor.cancel(on: "node-b", query: 1, fragment: 1)) != nil
-    #expect(isReached == isRestored)
+    func isReached() async -> Bool {
+      (try? await rig.executor.cancel(on: "node-b", query: 1, fragment: 1)) != nil
+    }
+    #expect(await !isReached())
+    await rig.server.close()
+    try await until { !rig.executor.connections.contains(where: \.isConnected) }
+    #expect(await isReached() == isRestored)
     await second.close()
-    await rig.close()
+    rig.executor.close()
   }
 
   @Test("A connection is kept, and given up when its node is gone from the catalog")

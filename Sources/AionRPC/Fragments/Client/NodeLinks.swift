@@ -146,13 +146,16 @@ extension NodeLinks.State {
     return opening
   }
 
-  /// Refuses a node of the same name in another cluster. After a restore the nodes get the new
-  /// identity one by one, so that both count.
+  /// Refuses a node of the same name in another cluster. A restored group takes over once no node
+  /// of the old one is connected.
   fileprivate mutating func keep(to found: ClusterID) throws(ConnectionEnd) {
-    guard let own = cluster, !found.wasRestored(from: own) else { return cluster = found }
-    guard found == own || own.wasRestored(from: found) else {
-      throw .refused(.cluster(asked: own, found: found))
+    if let own = cluster, own != found {
+      let isInUse = links.values.contains { $0.connection?.isOpen == true }
+      guard found.wasRestored(from: own), !isInUse else {
+        throw .refused(.cluster(asked: own, found: found))
+      }
     }
+    cluster = found
   }
 
   fileprivate mutating func dropIdle(_ time: Duration) {
