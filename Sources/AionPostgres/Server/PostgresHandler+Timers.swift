@@ -24,13 +24,17 @@ extension PostgresHandler {
     timers.idle.take()?.cancel()
     guard case .session(let session) = phase, !isWaiting else { return }
     timers.statement.take()?.cancel()
-    guard session.isInTransaction else { return }
     let longest = shared.limits.idleTransaction
-    let time = TimeAmount(min(session.settings.idleTimeout ?? longest, longest))
-    timers.idle = context.eventLoop.assumeIsolated().scheduleTask(in: time) { [weak self] in
-      self?.end(
-        with: PostgresError(
-          "25P03", "terminating connection due to idle-in-transaction timeout"), context)
+    let isOpen = session.isInTransaction
+    let settings = session.settings
+    let time = isOpen ? min(settings.idleTimeout ?? longest, longest) : settings.sessionTimeout
+    guard let time, isOpen || session.isReady else { return }
+    let error =
+      isOpen
+      ? PostgresError("25P03", "terminating connection due to idle-in-transaction timeout")
+      : PostgresError("57P05", "terminating connection due to idle-session timeout")
+    timers.idle = context.eventLoop.assumeIsolated().scheduleTask(in: TimeAmount(time)) {
+      [weak self] in self?.end(with: error, context)
     }
   }
 

@@ -29,7 +29,7 @@ extension Session {
       transaction.isOpen
       ? warning(PostgresError("25001", "there is already a transaction in progress")) : []
     transaction.open()
-    for mode in modes { try set(mode, isLocal: true) }
+    for mode in modes { _ = try set(mode, isLocal: true) }
     return warnings
   }
 
@@ -54,11 +54,19 @@ extension Session {
     return answer
   }
 
-  mutating func set(_ assignment: Assignment, isLocal: Bool) throws(PostgresError) {
+  /// - Returns: What the client is told beside the result.
+  mutating func set(
+    _ assignment: Assignment, isLocal: Bool
+  ) throws(PostgresError) -> [BackendMessage] {
+    // pgbouncer passes on the zone of a client's startup message so, and hangs up at an error.
+    if assignment.isOtherZone, !isLocal {
+      return warning(.staysUTC) + [.parameterStatus(name: "TimeZone", value: "UTC")]
+    }
     var new = settings
     try new.set(assignment.name, to: assignment.value, isLocal: isLocal)
     try transaction.checkModes(from: settings, to: new)
     settings = new
+    return []
   }
 
   func warning(_ warning: PostgresError) -> [BackendMessage] {
@@ -77,4 +85,15 @@ extension Session {
       return .parameterStatus(name: setting.name, value: value)
     }
   }
+}
+
+extension Assignment {
+  /// Whether it asks for a time zone that is not UTC.
+  var isOtherZone: Bool {
+    name.asciiSmall == "timezone" && value.map(SessionSetting.isUTC) == false
+  }
+}
+
+extension PostgresError {
+  static let staysUTC = PostgresError("01000", "TimeZone stays UTC: no other one is offered")
 }

@@ -87,13 +87,13 @@ package struct Session: Sendable {
     for option in try startup.options() { try settings.open(with: option.name, option.value) }
     for parameter in startup.settings {
       // JDBC names the zone of its machine unasked, and converts times by their offsets.
-      if parameter.name.asciiSmall == "timezone", !SessionSetting.isUTC(parameter.value) {
-        messages += warning(PostgresError("01000", "TimeZone stays UTC: no other one is offered"))
+      if Assignment(parameter.name, parameter.value).isOtherZone {
+        messages += warning(.staysUTC)
         continue
       }
       try settings.open(with: parameter.name, parameter.value)
     }
-    self.key = key
+    (self.key, isReady) = (key, true)
     isReplication = startup.wantsReplication
     reported = settings.values.current
     for setting in SessionSetting.table where setting.isReported {

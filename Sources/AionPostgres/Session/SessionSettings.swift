@@ -20,7 +20,10 @@ package struct SessionSettings: Hashable, Sendable {
 
   /// - Throws: `undefinedObject` for an unknown name.
   package func value(of name: String) throws(PostgresError) -> String {
-    value(of: try Self.setting(name))
+    if let custom = SessionSetting.custom(name), let value = values.current[custom.name] {
+      return value
+    }
+    return value(of: try Self.setting(name))
   }
 
   func value(of setting: SessionSetting) -> String {
@@ -45,16 +48,27 @@ package struct SessionSettings: Hashable, Sendable {
     guard let setting = SessionSetting.named(name) else {
       throw PostgresError(
         .undefinedObject, "unrecognized configuration parameter \"\(name)\"",
-        hint: "SHOW ALL lists those that there are.")
+        hint: "SHOW ALL lists those that have an effect here.")
     }
     return setting
   }
 
   // MARK: - Changes
 
+  /// The setting to change, which may be a new one of the client's own.
+  private func changing(_ name: String) throws(PostgresError) -> SessionSetting {
+    guard let custom = SessionSetting.custom(name) else { return try Self.setting(name) }
+    let others = values.current.keys.count { $0 != custom.name && SessionSetting.named($0) == nil }
+    guard others < 100 else {
+      throw PostgresError(
+        "54000", "a session has 100 settings of its own at most", hint: "RESET ALL removes them.")
+    }
+    return custom
+  }
+
   /// Takes a setting of the startup message.
   mutating func open(with name: String, _ text: String) throws(PostgresError) {
-    let setting = try Self.setting(name)
+    let setting = try changing(name)
     guard !SessionSetting.modes.contains(setting.name) else {
       throw PostgresError.notOffered(
         "\(setting.name) holds for one transaction", hint: "Set default_\(setting.name).")
@@ -67,7 +81,7 @@ package struct SessionSettings: Hashable, Sendable {
   ///   - text: nil: the value that the session began with.
   ///   - isLocal: Whether it ends with the transaction, as its modes always do.
   mutating func set(_ name: String, to text: String?, isLocal: Bool) throws(PostgresError) {
-    let setting = try Self.setting(name)
+    let setting = try changing(name)
     var new = resetValue(of: setting)
     if let text { new = try setting.accepted(text, inPlaceOf: value(of: setting)) }
     if case .fixed = setting.values { return }
@@ -97,6 +111,7 @@ package struct SessionSettings: Hashable, Sendable {
   /// The client's own `statement_timeout`; nil: none.
   package var statementTimeout: Duration? { duration("statement_timeout") }
   var idleTimeout: Duration? { duration("idle_in_transaction_session_timeout") }
+  var sessionTimeout: Duration? { duration("idle_session_timeout") }
 
   private func duration(_ name: String) -> Duration? {
     values.current[name].flatMap { Int($0) }.flatMap { $0 == 0 ? nil : .milliseconds($0) }
@@ -104,7 +119,7 @@ package struct SessionSettings: Hashable, Sendable {
 
   package var isLocal: Bool { values.current["aion.freshness"] == "local" }
   var isRepeatable: Bool { !self["transaction_isolation"].hasPrefix("read ") }
-  var sendsWarnings: Bool { values.current["client_min_messages"] != "error" }
+  var sendsWarnings: Bool { !SessionSetting.quietLevels.contains(self["client_min_messages"]) }
 
   /// A change is a transaction of its own, so a default that was just set holds for it, too.
   var isReadOnly: Bool {

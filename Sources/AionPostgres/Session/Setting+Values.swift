@@ -33,7 +33,7 @@ extension SessionSetting {
       }
       return asked
     case .name: return String(String.UnicodeScalarView(text.unicodeScalars.prefix(63)))
-    case .schemas:
+    case .text:
       guard text.utf8.count <= 4_096 else { throw invalid(text, "It has 4,096 bytes at most.") }
       return text
     case .dateStyle: return try dateStyle(text, inPlaceOf: present)
@@ -52,12 +52,12 @@ extension SessionSetting {
   {
     let orders = [
       "mdy": "MDY", "us": "MDY", "noneuropean": "MDY", "dmy": "DMY", "european": "DMY",
-      "euro": "DMY", "ymd": "YMD",
+      "euro": "DMY", "ymd": "YMD", "noneuro": "MDY", "default": "MDY",
     ]
     var style = present
-    for word in text.asciiSmall.split(separator: ",").map({ String($0).trimmed })
-    where word != "iso" {
-      guard let order = orders[word] else {
+    let words = text.asciiSmall.split { $0 == "," || $0.isWhitespace }
+    for word in words where word != "iso" {
+      guard let order = orders[String(word)] else {
         throw invalid(text, "Here it can be ISO, with MDY, DMY or YMD.")
       }
       style = "ISO, \(order)"
@@ -80,11 +80,13 @@ extension SessionSetting {
   }
 
   private static func milliseconds(_ text: String) -> Int? {
-    let digits = text.prefix { $0.isASCII && $0.isNumber }
-    let units = ["": 1, "ms": 1, "s": 1_000, "min": 60_000, "h": 3_600_000, "d": 86_400_000]
+    let text = text.trimmed
+    let digits = text.prefix(while: "0123456789.+e".contains)
+    let units: [String: Double] = [
+      "us": 0.001, "": 1, "ms": 1, "s": 1_000, "min": 60_000, "h": 3_600_000, "d": 86_400_000,
+    ]
     let unit = text.dropFirst(digits.count).drop { $0 == " " }
-    guard let number = Int(digits), let factor = units[String(unit)] else { return nil }
-    let (product, isTooLarge) = number.multipliedReportingOverflow(by: factor)
-    return isTooLarge || product > Int(Int32.max) ? nil : product
+    guard let number = Double(digits), let factor = units[String(unit)] else { return nil }
+    return Int32(exactly: (number * factor).rounded(.toNearestOrEven)).map(Int.init)
   }
 }

@@ -10,7 +10,8 @@ package struct SessionSetting: Sendable {
     case encoding
     /// Any text; it is cut to 63 characters.
     case name
-    case schemas
+    /// Any text of up to 4,096 bytes.
+    case text
     case dateStyle
     case timeZone
   }
@@ -22,7 +23,7 @@ package struct SessionSetting: Sendable {
   package let isReported: Bool
   package let summary: String
 
-  private init(
+  init(
     _ name: String, _ standard: String, _ values: Values, isReported: Bool = false,
     _ summary: String
   ) {
@@ -36,11 +37,14 @@ package struct SessionSetting: Sendable {
   package static func named(_ name: String) -> SessionSetting? { byName[name.asciiSmall] }
 
   private static let byName = Dictionary(
-    uniqueKeysWithValues: table.map { ($0.name.asciiSmall, $0) })
+    uniqueKeysWithValues: (table + unlisted).map { ($0.name.asciiSmall, $0) })
 
   private static let isolation = Values.choice([
     "read uncommitted", "read committed", "repeatable read", "serializable",
   ])
+
+  /// The values of `client_min_messages` at which only errors are sent.
+  static let quietLevels = ["error", "fatal", "panic"]
 
   /// The version of PostgreSQL that clients adapt to.
   package static let versionNumber = "15.0"
@@ -57,7 +61,7 @@ package struct SessionSetting: Sendable {
     SessionSetting(
       "client_min_messages", "notice",
       .choice(
-        (1...5).map { "debug\($0)" } + ["debug", "log", "info", "notice", "warning", "error"]),
+        (1...5).map { "debug\($0)" } + ["debug", "log", "info", "notice", "warning"] + quietLevels),
       "The least severe message that is sent."),
     SessionSetting("data_directory_mode", "0700", .fixed, "What followers give their files."),
     SessionSetting("DateStyle", "ISO, MDY", .dateStyle, isReported: true, "How times are written."),
@@ -77,6 +81,9 @@ package struct SessionSetting: Sendable {
       "idle_in_transaction_session_timeout", "0", .duration,
       "How long a transaction may be idle; 0, or more than the server allows: as long as that."),
     SessionSetting(
+      "idle_session_timeout", "0", .duration,
+      "How long a session may be idle outside a transaction; 0: for ever."),
+    SessionSetting(
       "in_hot_standby", "off", .fixed, isReported: true, "on: another member takes changes."),
     SessionSetting("integer_datetimes", "on", .fixed, isReported: true, "Times are whole numbers."),
     SessionSetting(
@@ -94,7 +101,7 @@ package struct SessionSetting: Sendable {
       "How passwords are kept."),
     SessionSetting("row_security", "on", .truth, "No table has policies."),
     SessionSetting(
-      "search_path", "\"$user\", public", .schemas, "Schemas whose tables need no prefix."),
+      "search_path", "\"$user\", public", .text, "Schemas whose tables need no prefix."),
     SessionSetting("server_encoding", "UTF8", .fixed, isReported: true, "How text is kept."),
     SessionSetting(
       "server_version", versionNumber, .fixed, isReported: true,

@@ -80,6 +80,9 @@ struct TransactionTests {
         == "57014 canceling statement due to statement timeout")
     try await client.ask("SET idle_in_transaction_session_timeout = 1; BEGIN")
     #expect(try await client.answer().hasPrefix("25P03"))
+    var idle = try await RawClient(to: server)
+    _ = try await idle.login("idle_session_timeout\0" + "1\0")
+    #expect(try await idle.answer().hasPrefix("57P05"))
     await server.close()
   }
 }

@@ -63,6 +63,11 @@ struct SettingTests {
     SET SESSION CHARACTERISTICS AS TRANSACTION READ ONLY // DROP ROLE x => 25006
     SET TRANSACTION READ ONLY; DROP ROLE x => 25006
     SET client_min_messages = error // COMMIT // SHOW client_min_messages => error
+    SET lock_timeout = '1.5s'; SET statement_timeout = '2600 us'; SHOW statement_timeout => 3
+    SET lock_timeout = '1e30' // SET lock_timeout = '.' => 22023 22023
+    SHOW work_mem; SET work_mem = '1GB'; SHOW work_mem; RESET ALL; SHOW work_mem => 4MB 1GB 4MB
+    SET synchronize_seqscans TO false; SHOW synchronize_seqscans => off
+    SHOW my.tenant // SET My.Tenant = 'a b' // SELECT current_setting('my.tenant') => 42704 a b
     SET server_version = '9' // SHOW password_encryption => 55P02 scram-sha-256
     SET DateStyle = 'iso, dmy' // SET DateStyle = ISO // SHOW DateStyle => ISO, DMY
     SET search_path = '' // TABLE nodes // TABLE public.nodes // SELECT current_schema => 42P01 null
@@ -77,7 +82,11 @@ struct SettingTests {
 
   private static let refused = Answer.list(
     """
-    SET TIME ZONE 'Europe/Berlin' // SET TIME ZONE 2 // SHOW TimeZone => 0A000 0A000 UTC
+    SET TimeZone='Europe/Berlin' // SET TIME ZONE 2 // SHOW TimeZone => warning warning UTC
+    SELECT set_config('TimeZone', 'Asia/Tokyo', false) => warning UTC
+    BEGIN; SET LOCAL TIME ZONE 'Europe/Berlin' => 0A000
+    SET transform_null_equals = on // SET array_nulls = off // SET array_nulls = on => 55P02 55P02
+    SET aion.nosuch = 1 // SET enable_nosuch = on // SET geqo = 7 => 42704 42704 22023
     SET TIME ZONE 'Etc/UTC' // SET TIME ZONE '+00:00' // SET TIME ZONE LOCAL; SELECT 1 => 1
     SET DateStyle = German // SET IntervalStyle = sql_standard => 22023 22023
     SET extra_float_digits = 0 // SET extra_float_digits = -1 => 22023 22023
@@ -112,6 +121,31 @@ struct SettingTests {
     ])
   func refusedOptions(options: String) {
     #expect(throws: PostgresError.self) { try answers("", ["options": options]) }
+  }
+
+  @Test(
+    "A setting that changes no answer comes with the connection",
+    arguments: [
+      "client_min_messages=panic", "client_min_messages=FATAL", "DateStyle=ISO MDY",
+      "DateStyle=default", "lock_timeout=1.5s", "geqo=off", "work_mem=4MB", "lc_messages=C",
+      "tcp_keepalives_idle=60", "log_statement=all", "idle_session_timeout=1h", "my.tenant=7",
+    ])
+  func harmless(setting: String) throws {
+    let parts = setting.split(separator: "=").map(String.init)
+    #expect(try answers("SELECT 1", [parts[0]: parts[1]]) == "1")
+    #expect(
+      try answers("SELECT 1", ["options": "-c " + setting.replacing(" ", with: #"\ "#)]) == "1")
+  }
+
+  @Test("A session keeps a limited number of settings of its own")
+  func custom() throws {
+    let many = (1...100).map { "SET my.n\($0) = 1" }.joined(separator: ";")
+    #expect(try answers("\(many) // SET my.n1 = 2 // SET my.more = 1 // SHOW my.n1") == "54000 2")
+  }
+
+  @Test("A client that sets another time zone is told the one that holds")
+  func replayedZone() throws {
+    #expect(try reader.run("SET TimeZone='Europe/Berlin'").contains("TimeZone is UTC"))
   }
 
   @Test("The time zone that JDBC sends unasked gets a warning")
