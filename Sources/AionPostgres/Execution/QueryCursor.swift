@@ -28,6 +28,8 @@ package final class QueryCursor: Sendable {
     var bytes = 0
   }
 
+  /// The rights that it was opened with.
+  let reading: SessionUser.Reading
   private let state: Mutex<State>
   private let cancellation: Cancellation
   private let limits: Limits
@@ -45,6 +47,7 @@ package final class QueryCursor: Sendable {
       try QueryRun(query, values, context, cancellation)
     }
     state = Mutex(State(run: run, bytes: bytes))
+    reading = session.user.reading
     self.cancellation = cancellation
     self.limits = limits
     self.account = account

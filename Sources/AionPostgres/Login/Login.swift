@@ -135,8 +135,8 @@ package struct Login: Sendable {
     hasBegun || terms.certificateRole != nil ? nil : terms.anonymousRole
   }
 
-  func rights(of user: SessionUser) -> SessionRights {
-    SessionRights(of: user, password: role?.passwordHash, at: index)
+  func rights(of user: SessionUser, _ drops: RoleDrops) -> SessionRights {
+    SessionRights(of: user, role: role, at: index, drops)
   }
 
   /// Concurrent sessions of the role; nil: no limit.

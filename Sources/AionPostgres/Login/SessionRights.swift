@@ -8,39 +8,54 @@ import Synchronization
 final class SessionRights: Sendable {
   /// The role as it was last seen.
   private struct Sighting {
-    var password: PasswordHash?
+    var role: ClusterRoleDescriptor?
     var index: LogIndex
   }
 
   private let admitted: SessionUser
-  /// nil: the role was dropped.
-  private let last: Mutex<Sighting?>
+  /// The password that the client has proven.
+  private let password: PasswordHash?
+  private let drops: RoleDrops
+  private let last: Mutex<Sighting>
 
   /// - Parameter index: That of the version by which the client logged in.
-  init(of user: SessionUser, password: PasswordHash?, at index: LogIndex) {
+  init(of user: SessionUser, role: ClusterRoleDescriptor?, at index: LogIndex, _ drops: RoleDrops) {
     admitted = user
-    last = Mutex(Sighting(password: password, index: index))
+    password = role?.passwordHash
+    self.drops = drops
+    last = Mutex(Sighting(role: role, index: index))
   }
 
   /// The session's user at a version of the state.
   ///
   /// - Parameter state: nil: the newest version that this member has.
-  /// - Throws: Once its role was dropped, also if another role has the name by now.
+  /// - Throws: A fatal error once its role was dropped, also if another role has the name by now.
   func user(
     in state: ClusterSnapshot? = nil, _ source: any PostgresSource
   ) async throws(PostgresError) -> SessionUser {
     guard admitted.isRole else { return admitted }
     let state = if let state { state } else { try await source.state(.local(atLeast: .zero)) }
-    guard let seen = last.withLock({ $0 }), let role = state.role(named: admitted.name),
-      try await isSame(role, as: seen, state.applied, source)
-    else {
-      last.withLock { $0 = nil }
+    let (name, seen) = (admitted.name, last.withLock { $0 })
+    let isDropped = try await drops.contains(name, after: seen.index, in: state, source)
+    guard isDropped != true, let role = state.role(named: name) else {
       throw PostgresError(
-        .insufficientPrivilege, "role \"\(admitted.name)\" of this session was dropped",
-        hint: "Connect again.")
+        .insufficientPrivilege, "role \"\(name)\" of this session was dropped",
+        hint: "Connect again.", isFatal: true)
     }
-    last.withLock { $0 = Sighting(password: role.passwordHash, index: state.applied) }
+    // Without the log it may be a new role: the session gets nothing that a login would not get.
+    guard isDropped == false || role == seen.role && wouldAdmit(role) else {
+      throw PostgresError(
+        .invalidAuthorization, "terminating connection: role \"\(name)\" has changed",
+        hint: "Connect again.", isFatal: true)
+    }
+    last.withLock {
+      if state.applied > $0.index { $0 = Sighting(role: role, index: state.applied) }
+    }
     return SessionUser(role)
+  }
+
+  private func wouldAdmit(_ role: ClusterRoleDescriptor) -> Bool {
+    role.passwordHash == password && role.canLogin && role.validUntil.map { $0 > .now } != false
   }
 
   /// Refuses a user that may not follow changes, or no longer.
@@ -48,28 +63,13 @@ final class SessionRights: Sendable {
     guard try await user(source).reading == .everything else { throw .mayNotFollow }
   }
 
-  /// Roles have no identity but their names. Only the log tells a new password from a new role.
-  private func isSame(
-    _ role: ClusterRoleDescriptor, as seen: Sighting, _ index: LogIndex,
-    _ source: any PostgresSource
-  ) async throws(PostgresError) -> Bool {
-    guard role.passwordHash != seen.password else { return true }
-    let changes: [Change]
-    do throws(ClusterError) {
-      changes = try await source.changes(from: seen.index.next, through: index)
-    } catch {
-      guard case .compacted = error else { throw PostgresError(error) }
-      throw PostgresError(
-        .invalidAuthorization, "terminating connection: role \"\(role.name)\" has another password",
-        hint: "Connect again.", isFatal: true)
-    }
-    return !changes.lazy.flatMap(\.batch.commands).contains { command in
-      if case .dropRole(let name) = command {
-        FoldedName(name) == FoldedName(role.name)
-      } else {
-        false
-      }
-    }
+  /// Refuses a cursor that was opened with more rights than the user has now.
+  func checkMayRead(_ cursor: QueryCursor, _ source: any PostgresSource) async throws(PostgresError)
+  {
+    guard try await user(source).reading == .owned, cursor.reading == .everything else { return }
+    throw PostgresError(
+      .insufficientPrivilege, "permission denied: the query began with the rights of a superuser",
+      hint: "Run it again.")
   }
 }
 

@@ -26,7 +26,6 @@ extension PostgresHandler {
     phase = .stepping
     if case .message = input, let source = shared.source {
       for message in session.note(isLeading: source.isLeading) { writer.write(message) }
-      shared.sessions.noteUse(of: session.key)
     }
     guard isLong, !isCancelled else {
       let actions = isCancelled ? session.cancel(input) : session.handle(input)
@@ -60,6 +59,11 @@ extension PostgresHandler {
       case .close: end(with: nil, context)
       }
     }
+  }
+
+  var activity: PostgresSessions.Activity {
+    guard case .session(let session) = phase, !isWaiting, stream == nil else { return .running }
+    return session.isInTransaction ? .inTransaction : .idle
   }
 
   /// Goes on with the result of the last work.
@@ -97,6 +101,9 @@ extension PostgresHandler {
       self.cursor = cursor
       wait(context) { [shared] in
         try? await written?.get()
+        do throws(PostgresError) { try await client.rights.checkMayRead(cursor, source) } catch {
+          return Session.Outcome.failed(error)
+        }
         return await shared.readers.read(cursor, maximum, output)
       } then: { handler, context, outcome in
         handler.finished(outcome, context)

@@ -88,7 +88,6 @@ extension PostgresHandler {
   ) throws(PostgresError) {
     switch message {
     case .copyData(let bytes):
-      if case .session(let session) = phase { shared.sessions.noteUse(of: session.key) }
       guard let answer = stream.handle(bytes) else {
         task?.cancel()
         return

@@ -112,6 +112,7 @@ final class PostgresHandler: ChannelInboundHandler {
     flush(context)
     throttle(context)
     limitIdleness(context)
+    if let key { shared.sessions.note(activity, of: key) }
   }
 
   /// It may be the last to hold an old version of all shards. That is freed on another thread, as
@@ -159,12 +160,16 @@ final class PostgresHandler: ChannelInboundHandler {
 
   /// Closes the connection if the client's certificate or anonymous access holds no more.
   private func review(_ context: ChannelHandlerContext) {
+    do throws(PostgresError) { try checkAccess(context) } catch { end(with: error, context) }
+  }
+
+  private func checkAccess(_ context: ChannelHandlerContext) throws(PostgresError) {
     do throws(HelloRefusal) {
       _ = try certificateRole(context)
       guard let anonymousRole, anonymousRole != shared.keyring.policy.anonymousRole else { return }
       throw .unauthenticated("the rights of anonymous clients have changed")
     } catch {
-      end(with: PostgresError(.adminShutdown, "\(error)"), context)
+      throw PostgresError(.adminShutdown, "\(error)")
     }
   }
 
@@ -291,7 +296,7 @@ final class PostgresHandler: ChannelInboundHandler {
     }
     // A member that is cut off has no changes to follow.
     let election = startup.wantsReplication ? shared.limits.election : nil
-    wait(context) { [terms] in
+    wait(context) { [shared, terms] in
       do throws(ClusterError) {
         let state =
           if let election {
@@ -299,7 +304,9 @@ final class PostgresHandler: ChannelInboundHandler {
           } else {
             try await source.snapshot(.local(atLeast: .zero))
           }
-        return Result<Login, ClusterError>.success(Login(name, in: state, terms))
+        let login = Login(name, in: state, terms)
+        if login.connectionLimit != nil { await shared.sessions.endDropped(named: name, source) }
+        return Result<Login, ClusterError>.success(login)
       } catch {
         return .failure(error)
       }
@@ -334,18 +341,22 @@ final class PostgresHandler: ChannelInboundHandler {
         author: login.author(
           at: context.remoteAddress?.ipAddress ?? "", certificate: shown.map { Certificate($0) }))
       let credential = origin?.author?.credential ?? ""
-      try shared.sessions.login(key, as: user, credential, roleLimit: login.connectionLimit)
-      client = AdmittedClient(rights: login.rights(of: user), credential: credential)
       var session = Session(user: user)
       // Said with the other settings.
       _ = session.note(isLeading: shared.source?.isLeading ?? true)
-      send(try session.begin(startup, key: key))
+      let greeting = try session.begin(startup, key: key)
+      anonymousRole = login.anonymousRole
+      // The policy may have changed during the login.
+      try checkAccess(context)
+      // The last that can refuse the login, since it may end the session of another client.
+      let client = AdmittedClient(
+        rights: login.rights(of: user, shared.drops), credential: credential)
+      try shared.sessions.login(key, as: user, client, roleLimit: login.connectionLimit)
+      self.client = client
+      send(greeting)
       phase = .session(session)
       decoder.loggedIn()
       loginDeadline?.cancel()
-      anonymousRole = login.anonymousRole
-      // The policy may have changed during the login.
-      review(context)
     }
   }
 }

@@ -121,6 +121,7 @@ final class SharedState: Sendable {
   let slots: ReplicationSlots
   let slotsFile: String?
   let meters = ReplicationMeters()
+  let drops = RoleDrops()
   let refused: @Sendable (_ client: String, PostgresError, String?) -> Void
 
   private let changing: Mutex<(source: (any PostgresSource)?, binding: [UInt8]?)>

@@ -1,3 +1,4 @@
+import AionCatalog
 import Synchronization
 
 /// The open connections of a server, by the process number that a cancel request names.
@@ -12,12 +13,19 @@ final class PostgresSessions: Sendable {
     var review: @Sendable () -> Void
   }
 
+  /// What a session does, in the order in which sessions give way to new ones.
+  enum Activity: Int {
+    case idle, inTransaction, running
+  }
+
   private struct Entry {
     var secret: UInt32
     /// nil before the login.
     var user: SessionUser?
     var credential = ""
-    /// When its client last sent a message, by `State.uses`.
+    var rights: SessionRights?
+    var activity = Activity.idle
+    /// When it last got a message or finished some work, by `State.uses`.
     var lastUse = 0
     var controls: Controls
   }
@@ -46,13 +54,14 @@ final class PostgresSessions: Sendable {
   }
 
   /// Records the user of a connection after its login. When all places are taken, a credential
-  /// with more than its share gives up the session that it has not used for the longest time.
+  /// with more than its share gives up a session: an idle one first, and the least recently used.
   ///
   /// - Parameter roleLimit: Connections that the role may have, unless it is a superuser.
   /// - Throws: `tooManyConnections`.
   func login(
-    _ key: ProcessKey, as user: SessionUser, _ credential: String, roleLimit: Int?
+    _ key: ProcessKey, as user: SessionUser, _ client: AdmittedClient, roleLimit: Int?
   ) throws(PostgresError) {
+    let credential = client.credential
     let displaced = try state.withLock { state throws(PostgresError) -> Controls? in
       let sessions = state.entries.filter { $0.value.user != nil }
       if let roleLimit, !user.isSuperuser,
@@ -74,13 +83,13 @@ final class PostgresSessions: Sendable {
       }
       state.entries[key.process]?.user = user
       state.entries[key.process]?.credential = credential
+      state.entries[key.process]?.rights = client.rights
       return displaced
     }
-    noteUse(of: key)
     displaced?.end(
       PostgresError(
         .tooManyConnections, "terminating connection to make room for another client",
-        detail: "This member takes \(limit) at a time, and this client had the most of them.",
+        detail: "This member takes \(limit) at a time, and this client had more than its share.",
         hint: "Keep fewer connections open."))
   }
 
@@ -90,18 +99,34 @@ final class PostgresSessions: Sendable {
   ) -> UInt32? {
     let counts = Dictionary(sessions.values.map { ($0.credential, 1) }, uniquingKeysWith: +)
     let own = counts[credential] ?? 0
-    let rank = { (entry: Entry) in (counts[entry.credential] ?? 0, -entry.lastUse) }
+    let count = { (entry: Entry) in counts[entry.credential] ?? 0 }
+    let rank = { (entry: Entry) in (-entry.activity.rawValue, count(entry), -entry.lastUse) }
     // A role with CREATEROLE can take all places with one session a role.
     let isFirstOfSuperuser = user.isSuperuser && own == 0
     return sessions.filter {
-      rank($0.value).0 > own + 1 || isFirstOfSuperuser && $0.value.user?.isSuperuser == false
+      count($0.value) > own + 1 || isFirstOfSuperuser && $0.value.user?.isSuperuser == false
     }.max { rank($0.value) < rank($1.value) }?.key
   }
 
-  func noteUse(of key: ProcessKey) {
+  /// Ends the sessions of dropped roles of that name, which a new role is not to pay for.
+  func endDropped(named name: String, _ source: any PostgresSource) async {
+    let entries = state.withLock { state in
+      state.entries.filter { $0.value.user.map { FoldedName($0.name) } == FoldedName(name) }
+    }
+    for (process, entry) in entries {
+      do throws(PostgresError) { _ = try await entry.rights?.user(source) } catch {
+        guard error.isFatal else { continue }
+        state.withLock { $0.entries[process]?.user = nil }
+        entry.controls.end(error)
+      }
+    }
+  }
+
+  func note(_ activity: Activity, of key: ProcessKey) {
     state.withLock { state in
       state.uses += 1
       state.entries[key.process]?.lastUse = state.uses
+      state.entries[key.process]?.activity = activity
     }
   }
 

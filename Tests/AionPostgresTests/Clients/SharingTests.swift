@@ -37,6 +37,36 @@ struct SharingTests {
     await server.close()
   }
 
+  @Test("A login that is refused takes no session's place")
+  func refused() async throws {
+    let server = try await PostgresServer.start(for: source) { $0.limits.connections = 1 }
+    var anna = try await client("anna", of: server)
+    await #expect(throws: PostgresError.self) {
+      try await RawClient(to: server, as: "root", password: "secret", "options\0-c nosuch=1\0")
+    }
+    #expect(try await anna.ask("SELECT 1") == "1")
+    await server.close()
+  }
+
+  @Test("Idle sessions give way first, then idle transactions, then running statements")
+  func idleFirst() async throws {
+    let server = try await PostgresServer.start(for: source) { $0.limits.connections = 3 }
+    var running = try await client("anna", of: server)
+    try await running.query(RawClient.endless)
+    _ = try await running.next("T")
+    var (open, idle) = (try await client("anna", of: server), try await client("anna", of: server))
+    try await open.ask("BEGIN")
+    try await idle.ask("SELECT 1")
+    _ = try await client("bob", of: server)
+    try #require(try await open.ask("SELECT 1") == "1")
+    _ = try await client("carl", of: server)
+    try #require(running.isSilent)
+    #expect(try await idle.answer().hasPrefix("53300"))
+    #expect(try await open.answer().hasPrefix("53300"))
+    try await running.close()
+    await server.close()
+  }
+
   @Test("A superuser gets in where each role has one session")
   func superuser() async throws {
     let server = try await PostgresServer.start(for: source) { $0.limits.connections = 2 }
