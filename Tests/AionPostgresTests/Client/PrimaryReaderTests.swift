@@ -69,7 +69,9 @@ struct PrimaryReaderTests {
     async let first = reader.read()
     async let second = reader.read()
     let reports = try await [first, second]
-    #expect(reports[0] == reports[1])
+    // Not their silence, which grows with the time between the answers.
+    #expect(
+      reports.map { $0.standbys.map(\.name) } == [["node-b", "node-c"], ["node-b", "node-c"]])
     #expect(server.count == 1 && server.questions == 2, "each got an answer to its own question")
     try await server.close()
   }
