@@ -27,6 +27,9 @@ extension PostgresSource {
       let user = try await rights.user(in: state, self)
       commands = try statement.commands(in: state, by: user, salt: salt, now: .now)
     } catch {
+      // As in PostgreSQL, a dropped role's change is refused and its script goes on.
+      var error = error
+      if error.sqlState == .insufficientPrivilege { error.isFatal = false }
       return .failed(error)
     }
     if commands.isEmpty { return .changed }

@@ -41,6 +41,7 @@ struct RightsTests {
       try source.apply(CommandBatch(.role("boss", password: newPassword, isSuperuser: true)))
     }
     try #require(try await boss.ask(text) == Self.dropped)
+    if text.hasPrefix("DROP") { try #require(try await boss.ask(Self.count) == Self.dropped) }
     #expect(await boss.ends())
     await server.close()
   }
