@@ -192,21 +192,36 @@ public struct PosixLogDirectory: LogDirectory {
   /// Identifies a file or directory, to tell it from a copy. The mark contains the creation time
   /// too, because a copy that replaces a directory often gets the same inode.
   public func mark(of name: String) -> DirectoryMark? {
+    guard let (inode, seconds, fraction) = creation(of: name) else { return nil }
+    var mixed = SplitMix64(seed: inode ^ UInt64(bitPattern: seconds) << 20)
+    return DirectoryMark(mixed.next() ^ fraction)
+  }
+
+  /// The nanosecond in which a file or directory was created. It is the whole mark where copies
+  /// keep that time, as on macOS, and where the file system states the same time for all files.
+  public func birth(of name: String) -> DirectoryMark? {
+    #if os(Linux)
+      if let (_, seconds, fraction) = creation(of: name), seconds > 0 {
+        return DirectoryMark(UInt64(seconds) &* 1_000_000_000 &+ fraction)
+      }
+    #endif
+    return mark(of: name)
+  }
+
+  private func creation(of name: String) -> (inode: UInt64, seconds: Int64, fraction: UInt64)? {
     #if os(Linux)
       var status = statx()
       let wanted = UInt32(STATX_INO | STATX_BTIME)
       guard statx(descriptor, name, 0, wanted, &status) == 0,
         status.stx_mask & wanted == wanted
       else { return nil }
-      let (seconds, fraction) = (status.stx_btime.tv_sec, status.stx_btime.tv_nsec)
-      let inode = UInt64(status.stx_ino)
+      let time = status.stx_btime
+      return (UInt64(status.stx_ino), Int64(time.tv_sec), UInt64(time.tv_nsec))
     #else
       guard let status = try? self.status(of: name) else { return nil }
-      let (seconds, fraction) = (status.st_birthtimespec.tv_sec, status.st_birthtimespec.tv_nsec)
-      let inode = UInt64(status.st_ino)
+      let time = status.st_birthtimespec
+      return (UInt64(status.st_ino), Int64(time.tv_sec), UInt64(time.tv_nsec))
     #endif
-    var mixed = SplitMix64(seed: inode ^ UInt64(bitPattern: Int64(seconds)) << 20)
-    return DirectoryMark(mixed.next() ^ UInt64(fraction))
   }
 
   /// The free space of its file system.

@@ -133,5 +133,7 @@ package final class ScratchDirectory: LogDirectory {
 
   package func mark(of name: String) -> DirectoryMark? { disk?.mark(of: name) }
 
+  package func birth(of name: String) -> DirectoryMark? { disk?.birth(of: name) }
+
   private func child(_ name: String) -> String { path + "/" + name }
 }

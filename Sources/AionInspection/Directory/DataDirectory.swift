@@ -76,10 +76,11 @@ package struct DataDirectory: Sendable {
 
   /// Whether the files are not those that the member wrote last. False if the system does not say.
   var isCopy: Bool {
-    [(group?.place, "log"), (reach?.mark, LogReach.fileName)].contains { noted, name in
-      guard let noted, let mark = files.mark(of: name) else { return false }
-      return noted != mark
+    if let group, (try? files.isCopy(of: group)) == true { return true }
+    guard let noted = reach?.mark, let mark = files.mark(of: LogReach.fileName) else {
+      return false
     }
+    return noted != mark
   }
 
   private static func identity(

@@ -100,6 +100,15 @@ extension LogReach {
     incarnation == group?.incarnation ?? 0 && generation == group?.generation ?? 0
   }
 
+  /// Whether this file was put back over a newer one, in the folders that the member has written.
+  /// This is the only sign of a copy that release 0.2.0 has made, which knows no `PlaceMark`.
+  func wasPutBack(in root: some LogDirectory, of group: GroupRecord?) -> Bool {
+    guard let group, group.mayHaveVoted, concerns(group), let mark, let place = group.place,
+      place == root.mark(of: logDirectoryName), let found = root.mark(of: Self.fileName)
+    else { return false }
+    return mark != found
+  }
+
   /// Whether a log that ends too early, with the entry `last`, may still be opened. That is so for
   /// a copy of the directory: it lacks the newest segment if its member was running when the copy
   /// was made. A copy without any entry is refused.

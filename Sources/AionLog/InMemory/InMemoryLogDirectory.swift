@@ -14,8 +14,13 @@ public struct InMemoryLogDirectory: LogDirectory {
   /// The top directory of a new disk.
   public init() { self.init(disk: InMemoryDisk(), path: "/") }
 
-  /// The mark of the disk.
-  public func mark(of name: String) -> DirectoryMark? { disk.mark }
+  /// The mark of the disk; for a file, combined with the file's number.
+  public func mark(of name: String) -> DirectoryMark? {
+    disk.state.withLock { state in
+      let number = state.directories[path]?.names[name] ?? 0
+      return state.mark.map { DirectoryMark($0.rawValue ^ UInt64(number) << 32) }
+    }
+  }
 
   /// The names of files and directories in it, sorted.
   public func names() throws(FileError) -> [String] {

@@ -40,6 +40,7 @@ extension Log {
     let isCurrent = scan.recovery.reconcile(scan.sequence.last)
     if !isCurrent { opening.beginReplay(after: snapshot) }
     let log = try opening.log(from: scan, damagedSnapshots.map(\.after), now: now)
+    log.hasCopiedReach = opening.reach?.wasPutBack(in: opening.root, of: opening.group) ?? false
     try log.resume(scan)
     if !isCurrent, let snapshot {
       // The snapshot supersedes a log that ends before it or contradicts it.

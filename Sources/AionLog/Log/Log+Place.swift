@@ -1,9 +1,20 @@
 package import AionModel
+import AionRaft
+
+/// The state of a log when its directory got its newest mark (`PlaceMark`).
+struct MarkedState: Equatable {
+  var incarnation: Incarnation
+  var last: LogPosition
+  var hardState: HardState
+}
 
 extension Log {
   /// Detects that the directory is a copy. A copy may lack votes and acknowledgements that the
   /// member has given since the copy was made. The member then becomes a new instance, which counts
   /// for nothing until it has recovered.
+  ///
+  /// The signs of a copy are replaced only after the recovery is on record, so a crash in between
+  /// does not hide them.
   ///
   /// - Parameters:
   ///   - successor: The incarnation of the new instance.
@@ -12,16 +23,31 @@ extension Log {
   /// - Throws: `damaged` if the directory was restored too often; the errors of `save`.
   package func noticeCopy(as successor: Incarnation, isMove: Bool) throws(LogFault) {
     guard var group, let place = root.mark(of: logDirectoryName) else { return }
-    if isMove, group.recovery?.isCopy == true {
-      group.endRecovery()
-      group.settle(at: place)
-      return try save(group)
+    let looksCopied: Bool
+    do throws(FileError) { looksCopied = try root.isCopy(of: group) || hasCopiedReach } catch {
+      throw .file(error)
     }
-    guard group.place != place else { return }
-    let isCopy = group.place != nil && !isMove && group.mayHaveVoted
+    let isCopy = looksCopied && !isMove && group.mayHaveVoted
     group.settle(at: place)
-    // If the disk is full, the next opening records the place.
-    guard isCopy else { return _ = try? save(group) }
+    if isCopy {
+      try beginRecovery(ofCopy: group, as: successor)
+    } else if isMove, group.recovery?.isCopy == true {
+      group.endRecovery()
+      try save(group)
+    } else if group != self.group {
+      // If the disk is full, the next opening records the place.
+      try? save(group)
+    }
+    if hasCopiedReach {
+      hasCopiedReach = false
+      noteReach()
+    }
+    renewMark()
+  }
+
+  private func beginRecovery(ofCopy group: GroupRecord, as successor: Incarnation) throws(LogFault)
+  {
+    var group = group
     let reason = "the directory is a copy; if it was only moved, restart with --moved"
     let hasBegun = group.beginRecovery(
       of: identity.replica, as: successor, damage: reason, isSettled: true, isCopy: true)
@@ -32,5 +58,27 @@ extension Log {
           finding: .undecodableRecord(reason: reason)))
     }
     try save(group)
+  }
+
+  /// Whether this instance of the member has given the directory a mark since the opening.
+  package var hasMark: Bool { marked != nil && marked?.incarnation == group?.incarnation }
+
+  /// Whether entries or votes were written since the newest mark.
+  package var isAheadOfMark: Bool { marked?.last != last || marked?.hardState != hardState }
+
+  /// Gives the directory a new mark, so that every copy made so far is noticed when it is put back.
+  /// A member on which no other one counts needs none.
+  ///
+  /// - Returns: Whether it has the new mark. A failure does not stop the member, which must go on
+  ///   also on a full disk.
+  @discardableResult
+  package func renewMark() -> Bool {
+    guard poison == nil, let group, group.mayHaveVoted, root.mark(of: logDirectoryName) != nil,
+      root.isHeld(lock, lockName)
+    else { return false }
+    marked = nil
+    guard (try? root.renewMark(of: group)) != nil else { return false }
+    marked = MarkedState(incarnation: group.incarnation, last: last, hardState: hardState)
+    return true
   }
 }

@@ -4,7 +4,7 @@ extension Log {
   /// Records how far the log reaches. Only the next opening uses it, to detect a missing end. A
   /// failure is ignored: the older record remains true.
   func noteReach(isClosed: Bool = false) {
-    guard poison == nil, let current else { return }
+    guard poison == nil, !hasCopiedReach, let current else { return }
     let reach = LogReach(
       incarnation: group?.incarnation ?? 0, generation: group?.generation ?? 0,
       segment: current.number, offset: current.syncedOffset, last: last.index, isClosed: isClosed,
@@ -19,5 +19,6 @@ extension Log {
   package func close() {
     guard (try? sync()) != nil else { return }
     noteReach(isClosed: true)
+    renewMark()
   }
 }

@@ -62,6 +62,11 @@ public final class Log<Directory: LogDirectory> {
   /// Whether the file names may exist only in the system's cache. They are made durable before the
   /// next write.
   var hasOldNames = true
+  /// Nil before the first mark of this opening, and after one that could not be made.
+  var marked: MarkedState?
+  /// Whether `reach` shows that the directory is a copy. That file then stays as it is until
+  /// `noticeCopy` has recorded the consequence.
+  var hasCopiedReach = false
 
   init(
     _ directory: Directory, _ lock: Directory.Lock, _ identity: LogIdentity, _ limits: LogLimits,

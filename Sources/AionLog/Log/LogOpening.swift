@@ -52,7 +52,7 @@ struct LogOpening<Directory: LogDirectory> {
     do throws(FileError) {
       var leftovers = try root.removeLeftovers {
         let record = $0.hasSuffix(Directory.copyExtension) ? $0.dropLast(5) : $0[...]
-        return [LogIdentity.fileName, GroupRecord.fileName, LogReach.fileName]
+        return [LogIdentity.fileName, GroupRecord.fileName, LogReach.fileName, PlaceMark.prefix]
           .contains(String(record))
       }
       let names = try root.names()

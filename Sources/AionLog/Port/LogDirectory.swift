@@ -44,6 +44,10 @@ public protocol LogDirectory: Sendable {
   /// The mark of a file or directory in this directory. A copy of it, or a replacement, has another
   /// mark. Renaming does not change the mark. Nil if the system provides none.
   func mark(of name: String) -> DirectoryMark?
+
+  /// Like `mark`, but without the inode where the moment of creation is enough. It stays the same
+  /// on file systems that give out other inodes at each mount.
+  func birth(of name: String) -> DirectoryMark?
 }
 
 extension LogDirectory {
@@ -52,6 +56,9 @@ extension LogDirectory {
 
   /// The default, for directories that are never copied.
   public func mark(of name: String) -> DirectoryMark? { nil }
+
+  /// The default, for systems whose inodes do not change.
+  public func birth(of name: String) -> DirectoryMark? { mark(of: name) }
 }
 
 /// A number made from the inode of a file or directory and the moment of its creation.
