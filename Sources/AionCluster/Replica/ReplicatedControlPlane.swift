@@ -89,6 +89,7 @@ public final class ReplicatedControlPlane: ControlPlane, ClusterCatalog, TxnCoor
     options.raft.electionJitterTicks = configuration.electionTicks
     options.raft.maximumInflightSize = ReplicaConfiguration.window
     options.isMoved = configuration.isMoved
+    options.markRenewal = Int(Duration.seconds(60) / max(configuration.tick, .milliseconds(1)))
     let setup = MemberSetup(
       path: path, storage: configuration.storage, options: options,
       identity: { _ throws(NodeFault) in configuration.identity },

@@ -27,6 +27,16 @@ extension Node {
   /// The damage of this member; nil unless it is recovering.
   public var recovery: GroupRecord.Recovery? { raft.isRecovering ? group.recovery : nil }
 
+  /// Renews the mark by which the next opening tells the directory from an older copy. A member
+  /// that writes nothing leaves its disk alone: a copy then lacks nothing.
+  mutating func renewMarkIfDue() {
+    ticksSinceMark = min(ticksSinceMark + 1, options.markRenewal)
+    guard !log.hasMark || (ticksSinceMark == options.markRenewal && log.isAheadOfMark) else {
+      return
+    }
+    if log.renewMark() { ticksSinceMark = 0 }
+  }
+
   // MARK: The recovering member
 
   /// Asks the leader for readmission, once in an election timeout; asks all members if no leader is

@@ -48,6 +48,8 @@ public struct Node<Directory: LogDirectory, Machine: StateMachine>: ~Copyable {
   var readmissions: [PendingReadmission] = []
   /// Ticks since this member last asked to be readmitted.
   var ticksSinceAsked = Int.max
+  /// Ticks since the directory got a new mark, up to `NodeOptions.markRenewal`.
+  var ticksSinceMark = 0
   /// The sender of the last heartbeat, of any term.
   var heartbeatSender: ReplicaID?
 
@@ -147,6 +149,9 @@ extension Node where Directory: LogDirectory {
   package var canRecogniseCopies: Bool {
     !isGroupUnsaved && group.place != nil && group.isIntroduced && group.lives.count > 1
   }
+
+  /// Whether that holds also for a copy that is put back over this directory, after the next mark.
+  package var hasMark: Bool { log.hasMark }
 }
 
 extension Node where Machine == ClusterState {

@@ -29,6 +29,9 @@ public struct NodeOptions: Hashable, Sendable {
   public var snapshotTimeout = 60
   /// Whether the directory was moved while no process had it open. It is not a copy then.
   public var isMoved = false
+  /// Ticks after which a member that writes renews the mark of its directory. A copy is noticed if
+  /// it is older than the newest mark.
+  package var markRenewal = 600
   /// The highest feature level that this member reports. Only simulations lower it, to run an
   /// earlier release.
   public var knownLevel = FeatureLevel.newest
