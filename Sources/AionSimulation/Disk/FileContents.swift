@@ -6,8 +6,13 @@ final class FileContents: @unchecked Sendable {
   private(set) var bytes: [UInt8] = []
   private(set) var durable: [UInt8] = []
   private(set) var journal = Journal<FileChange>()
+  /// Stands for the inode and the moment of creation. No other file of the disk has had it.
+  let number: UInt64
 
-  init(_ bytes: [UInt8] = []) { (self.bytes, durable) = (bytes, bytes) }
+  init(_ bytes: [UInt8] = [], number: UInt64) {
+    (self.bytes, durable) = (bytes, bytes)
+    self.number = number
+  }
 
   enum FileChange {
     case write(at: Int, [UInt8])

@@ -6,8 +6,10 @@ public struct SimulatedDirectory: LogDirectory {
   let disk: SimulatedDisk
   public let path: String
 
-  /// The mark of the disk.
-  public func mark(of name: String) -> DirectoryMark? { disk.mark }
+  /// The mark of the disk; for a file, combined with the file's number.
+  public func mark(of name: String) -> DirectoryMark? {
+    disk.mark.map { DirectoryMark($0.rawValue ^ (disk.names(in: path)[name]?.number ?? 0) << 32) }
+  }
 
   /// The names of its files and directories, sorted.
   public func names() throws(FileError) -> [String] {
@@ -44,7 +46,7 @@ public struct SimulatedDirectory: LogDirectory {
       disk.tally.refusedForRoom += 1
       throw FileError(.noSpace, .create, path: child(name))
     }
-    let contents = FileContents()
+    let contents = disk.newFile()
     disk.directories[path]?.perform(.add(name, contents), at: disk.time)
     return SimulatedFile(contents, path: child(name), on: disk)
   }

@@ -25,6 +25,7 @@ public final class SimulatedDisk: @unchecked Sendable {
   var directories: [String: DirectoryContents] = ["/": DirectoryContents()]
   var locks: [String: Int] = [:]
   var lastTicket = 0
+  private var lastFile: UInt64 = 0
 
   public init(seed: UInt64, speed: DiskSpeed = DiskSpeed()) {
     generator = SplitMix64(seed: seed)
@@ -41,6 +42,11 @@ public final class SimulatedDisk: @unchecked Sendable {
   public var root: SimulatedDirectory { SimulatedDirectory(disk: self, path: "/") }
 
   func names(in path: String) -> [String: FileContents] { directories[path]?.names ?? [:] }
+
+  func newFile(_ bytes: [UInt8] = []) -> FileContents {
+    lastFile += 1
+    return FileContents(bytes, number: lastFile)
+  }
 
   /// Handles a loss of power.
   package func crash(at now: Moment, _ survival: Survival) {

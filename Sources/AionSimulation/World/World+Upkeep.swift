@@ -43,6 +43,8 @@ struct Upkeep {
 struct DirectoryCopy {
   var disk: SimulatedDisk
   var book: AddressBook<String>
+  /// Whether the member had a durable mark when the copy was made.
+  var isMarked = false
 }
 
 extension World {
@@ -71,6 +73,7 @@ extension World {
       replica.knownLevel = .newest
     }
     options.knownLevel = replica.knownLevel
+    options.markRenewal = 40
     return options
   }
 
@@ -125,8 +128,10 @@ extension World {
       guard !telling.isEmpty else { return }
       let replica = upkeep.generator.one(of: telling)
       say("member \(replica.id) is stopped, and its directory copied")
+      let isMarked = replica.process.map { $0.node.hasMark && !$0.isHolding } ?? false
       crash(replica, .everything)
       upkeep.copies[replica.id] = DirectoryCopy(disk: replica.disk, replica.book, &upkeep)
+      upkeep.copies[replica.id]?.isMarked = isMarked
       scheduleRestart(of: replica, within: .milliseconds(200))
     } else if upkeep.generator.below(20) == 0 {
       restore()
@@ -142,12 +147,21 @@ extension World {
     guard !restorable.isEmpty else { return }
     let replica = upkeep.generator.one(of: restorable)
     guard let copy = upkeep.copies[replica.id] else { return }
-    say("member \(replica.id) is put back to an older copy of its directory")
     crash(replica, .synced)
     budget.damage(replica.id)
+    // In place, only a copy that is older than the newest mark is noticed (Docs/Operations.md).
+    let isOlder = copy.isMarked && copy.disk.marks.isDisjoint(with: replica.disk.marks)
+    let tool = isOlder ? upkeep.generator.one(of: [nil, "rsync", "cp"]) : nil
+    say(
+      "member \(replica.id) is put back to an older copy of its directory"
+        + (tool.map { ", in place by \($0)" } ?? ""))
     // The copy is kept, because it may be restored again.
-    let restored = DirectoryCopy(disk: copy.disk, copy.book, &upkeep)
-    (replica.disk, replica.book) = (restored.disk, restored.book)
+    if let tool {
+      replica.disk.putBack(copy.disk, isExact: tool == "rsync")
+    } else {
+      replica.disk = DirectoryCopy(disk: copy.disk, copy.book, &upkeep).disk
+    }
+    replica.book = copy.book
     scheduleRestart(of: replica, within: .seconds(1))
   }
 }

@@ -27,7 +27,7 @@ struct UpkeepTests {
       "not every member is ready", "the feature level is raised", "all machines move",
       "exchange their addresses", "refuses that directory",
       "gets the address of member", "older copy of its directory", "joins as member",
-      "is not taken in yet",
+      "is not taken in yet", "in place by rsync", "in place by cp",
     ]
     for seed in 1...20 as ClosedRange<UInt64> where !missing.isEmpty {
       var scenario = Scenario(seed: seed, isLite: true)
