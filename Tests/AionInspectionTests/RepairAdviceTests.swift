@@ -60,6 +60,14 @@ struct RepairAdviceTests {
     #expect(!plan.lines(for: shop.path).contains { $0.hasSuffix("--with DIR") })
   }
 
+  @Test("The entries of a damaged snapshot beyond the end of the log are lost")
+  func snapshotBeyondEnd() throws {
+    let shop = try shop()
+    try Data([1, 2, 3]).write(to: shop.file("snapshots/00000000000000000310.snap"))
+    #expect(try Overview(of: try shop.data()).nextStart.outcome == "refuses")
+    #expect(try RepairPlan(for: try shop.data()).loss.ranges == [301...310])
+  }
+
   @Test("What a lone member has given out is not given out again: a new group goes on without it")
   func aloneWithLoss() throws {
     let shop = try shop()

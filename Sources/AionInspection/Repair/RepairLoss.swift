@@ -13,11 +13,12 @@ package struct RepairLoss: Sendable {
 
   /// - Parameters:
   ///   - snapshot: The last entry of the newest snapshot.
+  ///   - reached: The last entry of the newest snapshot, also of a damaged one.
   ///   - filled: The entries that are taken from other directories.
   ///   - isEndFilled: Whether another directory supplies everything after the last intact entry.
   init(
-    after snapshot: LogIndex, in log: LogExamination, filled: [ClosedRange<LogIndex>],
-    isEndFilled: Bool
+    after snapshot: LogIndex, in log: LogExamination, reached: LogIndex,
+    filled: [ClosedRange<LogIndex>], isEndFilled: Bool
   ) {
     func isFilled(_ range: ClosedRange<LogIndex>) -> Bool {
       filled.contains { $0.contains(range.lowerBound) && $0.contains(range.upperBound) }
@@ -35,6 +36,8 @@ package struct RepairLoss: Sendable {
       addAll(after: snapshot)
     }
     if !isEndFilled { addEnd(of: log, after: snapshot) }
+    let end = max(log.last.index, snapshot)
+    if !isEndFilled, reached > end { ranges.append(end.next...reached) }
     ranges = ranges.sorted { $0.lowerBound < $1.lowerBound }.merged
   }
 

@@ -90,7 +90,9 @@ package struct RepairPlan: Sendable {
     let lostEnd = FilledEnd.range(in: log, of: data, after: newest)
     let (found, refusals) = try Self.end(lostEnd, of: data, after: newest, from: others)
     self.lostEnd = lostEnd
-    loss = RepairLoss(after: newest, in: log, filled: gaps.map(\.range), isEndFilled: found != nil)
+    loss = RepairLoss(
+      after: newest, in: log, reached: examination.snapshots.last?.index ?? .zero,
+      filled: gaps.map(\.range), isEndFilled: found != nil)
     let end = loss.first ?? LogIndex(.max)
     filled = gaps.filter { $0.range.upperBound < end }
     filledEnd = loss.first == nil ? found : nil

@@ -38,6 +38,9 @@ extension Log {
     let (snapshot, damagedSnapshots) = try opening.newestSnapshot()
     var scan = try opening.scan(after: snapshot)
     let isCurrent = scan.recovery.reconcile(scan.sequence.last)
+    if let lost = damagedSnapshots.first(where: { opening.isLoss(snapshot: $0.after, scan) }) {
+      throw .damaged(lost)
+    }
     if !isCurrent { opening.beginReplay(after: snapshot) }
     let log = try opening.log(from: scan, damagedSnapshots.map(\.after), now: now)
     log.hasCopiedReach = opening.reach?.wasPutBack(in: opening.root, of: opening.group) ?? false

@@ -84,8 +84,11 @@ extension LogOpening {
 
 extension LogOpening {
   /// Sets damaged data aside: the part of the damaged segment after its last intact record, and all
-  /// later segments.
+  /// later segments; or the damaged snapshots.
   private func setAside(_ damage: LogDamage) throws(FileError) {
+    if damage.file.hasPrefix(SnapshotStore<Directory>.directoryName + "/") {
+      return try setDamagedSnapshotsAside()
+    }
     let prefix = logDirectoryName + "/"
     guard damage.file.hasPrefix(prefix),
       let number = SegmentNumber(fileName: String(damage.file.dropFirst(prefix.count)))

@@ -78,6 +78,17 @@ extension LogOpening {
     scan.recovery.note(missingEnd: damage)
   }
 
+  /// Whether a damaged snapshot may have entries that the log lacks. A snapshot of another member
+  /// is acknowledged before the log has begun again after it, so the log may end before it, or
+  /// still have the entries that it has replaced. The owner of a log without a group record gets
+  /// the report, and decides.
+  func isLoss(snapshot index: LogIndex, _ scan: Scan) -> Bool {
+    guard group != nil, index > scan.sequence.hardState.commit else { return false }
+    guard let entry = scan.recovery.entries.first(where: { $0.index == index }) else { return true }
+    return isRepairable
+      && (try? snapshots.read(at: index))?.description.metadata.position != entry.position
+  }
+
   func beginReplay(after snapshot: SnapshotDescription?) {
     replay?.begin(after: snapshot, in: snapshots, group: group)
   }

@@ -20,6 +20,12 @@ struct SeedTests {
     }
   }
 
+  @Test("A member whose installed snapshot rots before its log has begun again recovers")
+  func rottenSnapshot() {
+    let seed: UInt64 = 2_702_699
+    #expect(BuiltInWorkload(for: seed).run(Scenario(seed: seed)).violation == nil)
+  }
+
   @Test("Every seed of small runs passes", arguments: 0..<10)
   func smallWorlds(part: UInt64) {
     for seed in (part * 10 + 1)...(part * 10 + 10) {
