@@ -56,7 +56,12 @@ struct Diff: ParsableCommand {
   private typealias Outcome = (differs: Bool, missingEnds: [MissingEnd?])
 
   private func compareMoments(_ data: DataDirectory) throws -> Outcome {
-    let states = try between.map { try StateAtMoment(of: data, at: $0.moment) }
+    let states = try between.map {
+      try StateAtMoment(of: data, at: $0.moment, includesUndecided: true)
+    }
+    for remark in states.compactMap(\.remarkOnUndecided).suffix(1) {
+      StandardError.print("aionlog: \(remark)")
+    }
     var output = Output()
     if !json { output.line("from \(states[0].words)\nto   \(states[1].words)") }
     var count = 0

@@ -2,6 +2,7 @@ import AionCatalog
 import AionFields
 import AionInspection
 import AionModel
+import AionOutput
 import ArgumentParser
 
 struct State: ParsableCommand {
@@ -9,7 +10,8 @@ struct State: ParsableCommand {
     commandName: "state",
     abstract: "Print the whole catalog as it was after an entry or at a time.",
     discussion: """
-      Without --at, prints the newest state that is known to be committed.
+      Without --at, prints the newest state. The log records a commit only with its next batch, so \
+      the last entries may be marked as not known to be committed.
 
       Examples:
         aionlog state /var/lib/aion --at 120000
@@ -31,7 +33,8 @@ struct State: ParsableCommand {
   func run() throws {
     try reportingFaults {
       let data = try DataDirectory.withEntries(at: directory)
-      let state = try StateAtMoment(of: data, at: at?.moment)
+      let state = try StateAtMoment(of: data, at: at?.moment, includesUndecided: true)
+      if let remark = state.remarkOnUndecided { StandardError.print("aionlog: \(remark)") }
       var output = Output()
       output.line(json ? state.fields.description : state.words)
       state.snapshot.forEachRecord { record in
@@ -48,7 +51,8 @@ struct Fingerprint: ParsableCommand {
     commandName: "fingerprint",
     abstract: "Print a digest of the catalog, to compare members.",
     discussion: """
-      Members that agree have the same digest at the same index. Snapshots contain it, too.
+      Members that agree have the same digest at the same index. Snapshots contain it, too. Only \
+      entries that are known to be committed count.
 
       Example: aionlog fingerprint /var/lib/aion --at 120000
 

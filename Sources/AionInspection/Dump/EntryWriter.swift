@@ -120,7 +120,7 @@ extension EntryWriter {
     switch dumped.fate {
     case .committed: break
     case .overwritten: bytes.append(text: "overwritten: ")
-    case .unknown: bytes.append(text: "not known to be committed: ")
+    case .unknown: bytes.append(text: Fate.unknownWords)
     }
     switch content {
     case .other(_, let words): bytes.append(text: words)

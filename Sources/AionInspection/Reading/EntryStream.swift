@@ -11,6 +11,9 @@ package enum Fate: Hashable, Sendable {
   case overwritten
   /// The log ends before it says.
   case unknown
+
+  /// Begins a line about an entry whose fate is unknown.
+  static let unknownWords = "not known to be committed: "
 }
 
 /// The entries of a log in the order of writing, each with its fate.

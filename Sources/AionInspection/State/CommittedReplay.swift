@@ -3,7 +3,8 @@ import AionLog
 import AionModel
 import AionRaft
 
-/// A state, and the committed entries that follow it without a gap.
+/// A state, and the committed entries that follow it without a gap. On request it goes on with the
+/// entries at the end of the log, whose commit only a later batch would record.
 ///
 /// Reading continues after damage only from a snapshot that includes every entry up to the damage.
 struct CommittedReplay {
@@ -18,6 +19,10 @@ struct CommittedReplay {
   private(set) var stream: EntryStream
   private let data: DataDirectory
   private let skips: Bool
+  private let includesUndecided: Bool
+  /// The first of the entries so far that is not known to be committed.
+  private(set) var firstUndecided: LogIndex?
+  private var fate = Fate.committed
   private var run: ArraySlice<Entry> = []
   /// The last entry of the snapshot with which `replay` began.
   private var origin: LogIndex
@@ -25,11 +30,12 @@ struct CommittedReplay {
   /// - Parameter skips: Whether to continue at a later snapshot where entries cannot be read.
   init(
     _ replay: StateReplay, of data: DataDirectory, through end: LogIndex = LogIndex(.max),
-    skips: Bool
+    skips: Bool, includesUndecided: Bool = false
   ) throws(LogFault) {
     self.replay = replay
     self.data = data
     self.skips = skips
+    self.includesUndecided = includesUndecided
     origin = replay.applied
     stream = try EntryStream(of: data, after: replay.applied, through: end, passesDamage: true)
   }
@@ -44,14 +50,18 @@ struct CommittedReplay {
       }
       guard let entry = run.first else {
         guard let next = try stream.next() else { break }
-        if next.fate == .committed { run = next.entries }
+        if next.fate == .committed || (next.fate == .unknown && includesUndecided) {
+          (run, fate) = (next.entries, next.fate)
+        }
         continue
       }
       if entry.index > replay.applied.next, let step = try skip(through: entry.index.previous) {
         return step
       }
       run.removeFirst()
-      if entry.index > replay.applied { return .entry(entry) }
+      guard entry.index > replay.applied else { continue }
+      if fate == .unknown { firstUndecided = firstUndecided ?? entry.index }
+      return .entry(entry)
     }
     if stream.endsAtDamage, let damage = stream.lastDamage { throw LogFault.damaged(damage) }
     return nil

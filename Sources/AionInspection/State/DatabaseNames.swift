@@ -56,7 +56,7 @@ package struct DatabaseNames: Sendable {
     var names = DatabaseNames(inSnapshotsOf: data)
     var ids = names.ids(named: name)
     guard let replay = try? StateReplay(oldestOf: data),
-      var log = try? CommittedReplay(replay, of: data, skips: true)
+      var log = try? CommittedReplay(replay, of: data, skips: true, includesUndecided: true)
     else { return ids }
     while let step = try? log.next() {
       guard case .entry(let entry) = step, let (batch, outcome) = try? log.replay.apply(entry)

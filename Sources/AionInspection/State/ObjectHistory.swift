@@ -56,6 +56,8 @@ package struct ObjectEvent: Sendable {
   package var skipped: ClosedRange<LogIndex>?
   /// The database of a shard; nil for the default database, and if its name is unknown.
   package var database: (id: DatabaseID, name: String)?
+  /// False at the end of the log, where the files do not say whether the entry was committed.
+  package var isCommitted = true
 }
 
 /// The history of objects, from the oldest state in a directory to the newest.
@@ -81,7 +83,8 @@ package struct ObjectHistory {
   package init(
     of objects: [CatalogObject], in data: DataDirectory, _ body: (ObjectEvent) -> Void
   ) throws {
-    var log = try CommittedReplay(try StateReplay(oldestOf: data), of: data, skips: true)
+    var log = try CommittedReplay(
+      try StateReplay(oldestOf: data), of: data, skips: true, includesUndecided: true)
     self.objects = objects
     records = objects.map { _ in nil }
     databases = DatabaseNames(inSnapshotsOf: data)
@@ -91,7 +94,11 @@ package struct ObjectHistory {
       switch step {
       case .entry(let entry):
         guard let (batch, outcome) = try log.replay.applyReadable(entry) else { continue }
-        take(entry, batch, outcome, leadingTo: log.replay.state.snapshot, body)
+        take(entry, batch, outcome, leadingTo: log.replay.state.snapshot) { event in
+          var event = event
+          event.isCommitted = log.firstUndecided == nil
+          body(event)
+        }
       case .skipped(let range):
         remarks.append(
           "the history skips \(range.entryWords), because the log is not intact there, and "

@@ -10,21 +10,30 @@ package struct StateAtMoment: Sendable {
   package var time: WallTime?
   /// The lost end of the log, if the moment may lie in it. `snapshot` is then an earlier state.
   package var missingEnd: MissingEnd?
+  /// The first entry in the state that is not known to be committed; nil if all are.
+  package var firstUndecided: LogIndex?
+  /// The cluster whose state it is; nil if that is unknown.
+  private var cluster: ClusterID?
 
-  /// - Parameter moment: Nil for the last entry that is known to be committed.
+  /// - Parameters:
+  ///   - moment: Nil for the last entry.
+  ///   - includesUndecided: Whether entries count that are not known to be committed.
   /// - Throws: `UnknownState`; `LogFault` if the log is damaged before that moment.
-  package init(of data: DataDirectory, at moment: Moment?) throws {
+  package init(of data: DataDirectory, at moment: Moment?, includesUndecided: Bool = false) throws {
     let moment = moment ?? .index(LogIndex(.max))
     guard let replay = try StateReplay(of: data, upTo: moment) else {
       throw UnknownState(reason: try Self.reason(data, moment))
     }
     let end = if case .index(let index) = moment { index } else { LogIndex(.max) }
-    var log = try CommittedReplay(replay, of: data, through: end, skips: false)
+    var log = try CommittedReplay(
+      replay, of: data, through: end, skips: false, includesUndecided: includesUndecided)
+    cluster = data.identity?.cluster
     var isReached = replay.applied == end
     while !isReached, case .entry(let entry)? = try log.next() {
       isReached = !entry.isWithin(moment)
       guard !isReached else { break }
       _ = try log.replay.applyReadable(entry)
+      firstUndecided = log.firstUndecided
       if entry.proposedAt != .epoch { time = entry.proposedAt }
       isReached = entry.index == end
     }
@@ -33,7 +42,8 @@ package struct StateAtMoment: Sendable {
     missingEnd = log.stream.missingEnd
     guard end != LogIndex(.max) else { return }
     throw UnknownState(
-      reason: "the last entry that is known to be committed is \(snapshot.applied.words)"
+      reason: "the last entry \(includesUndecided ? "" : "that is known to be committed ")is "
+        + snapshot.applied.words
         + (missingEnd.map { "; \($0.words)" } ?? ""))
   }
 
@@ -41,6 +51,16 @@ package struct StateAtMoment: Sendable {
   package init(_ backup: CatalogBackup) {
     snapshot = backup.snapshot
     time = backup.savedAt
+    cluster = backup.cluster
+  }
+
+  /// Says which entries in the state may yet be replaced; nil if none.
+  package var remarkOnUndecided: String? {
+    firstUndecided.map {
+      "the state includes \(($0...snapshot.applied).entryWords), not known to be committed: the log "
+        + "records a commit only with its next batch. The state before is that of entry "
+        + "\($0.previous)"
+    }
   }
 
   private static func reason(_ data: DataDirectory, _ moment: Moment) throws -> String {

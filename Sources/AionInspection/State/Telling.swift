@@ -8,7 +8,8 @@ import AionRaft
 extension StateAtMoment {
   /// The position of the state, and the number of its records.
   package var words: String {
-    "entry \(snapshot.applied.words)\(time.map { " of \($0)" } ?? ""): "
+    (firstUndecided == nil ? "" : Fate.unknownWords)
+      + "entry \(snapshot.applied.words)\(time.map { " of \($0)" } ?? ""): "
       + "\(counted(snapshot.databases().count, "database", "databases")), "
       + "\(counted(snapshot.roles().count, "role", "roles")), "
       + "\(counted(snapshot.nodes().count, "node", "nodes")), "
@@ -20,6 +21,7 @@ extension StateAtMoment {
       .init("record", .text("state")), .init("index", .unsigned(snapshot.applied.rawValue)),
     ])
     object.add("time", time.map { .text($0.description) })
+    if firstUndecided == nil { object.add("committed", .flag(true)) }
     object.add("catalogVersion", .unsigned(snapshot.catalogVersion.rawValue))
     object.add("placementEpoch", .unsigned(snapshot.placementEpoch.rawValue))
     object.add("digest", .text(snapshot.digest.description))
@@ -43,14 +45,16 @@ extension ObjectEvent {
     }
     let done = commands.map(\.description).joined(separator: "; ")
     let origin = name + ChangeOrigin.words(author, cause)
-    if let refusal { return "\(place)  refused: \(done) (\(refusal.message))\(origin)" }
+    let mark = isCommitted ? "" : Fate.unknownWords
+    if let refusal { return "\(place)  \(mark)refused: \(done) (\(refusal.message))\(origin)" }
     let session = session.map { "; session \($0)" } ?? ""
-    return "\(place)  \(change.words)  (with: \(done)\(session))\(origin)"
+    return "\(place)  \(mark)\(change.words)  (with: \(done)\(session))\(origin)"
   }
 
   package var fields: JSONValue {
     var object = JSONValue.object([.init("index", .unsigned(index.rawValue))])
     object.add("time", time?.known.map { .text($0) })
+    if isCommitted { object.add("committed", .flag(true)) }
     let isOldest = commands.isEmpty && skipped == nil
     let kind = isOldest ? "oldest" : refusal == nil ? change.kind : "refused"
     object.add("change", .text(kind))
