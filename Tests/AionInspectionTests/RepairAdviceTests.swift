@@ -2,6 +2,7 @@ import AionCluster
 import AionInspection
 import AionLog
 import AionModel
+import AionRaft
 import Foundation
 import Testing
 
@@ -91,6 +92,14 @@ struct RepairAdviceTests {
     let report = try Restoration(path: founded, identity: identity).run(from: repaired, now: now)
     #expect(report.saved == plan.last)
     #expect(report.begins > 300)
+    #expect(RepairedDirectory.refusal(at: founded) == nil)
+
+    #expect(try Overview(of: try DataDirectory(path: repaired)).nextStart.outcome == "refuses")
+    // An earlier release starts it all the same, and crashes.
+    let directory = try PosixLogDirectory(path: repaired, creating: false)
+    let log = try Log.open(directory, as: plan.identity).log
+    try log.append(entries: [Entry(index: plan.last.next, term: 1, payload: .empty)])
+    #expect(RepairedDirectory.refusal(at: repaired) == nil)
   }
 
   @Test("A member of several is pointed to the others, and to what helps when they are gone")

@@ -79,8 +79,8 @@ package struct Advice: Sendable {
     // An epoch is the index of an entry, and nodes refuse one that is older than theirs.
     case (true, _):
       lines = [
-        "found a new group from it: aiond --data NEW --restore \(path)",
-        "do not start \(path) itself: it would give out ids and epochs again that the lost "
+        Self.restoring(path),
+        "aiond refuses \(path) itself: it would give out ids and epochs again that the lost "
           + "entries have given out",
       ]
     case (false, nil): lines = [replace, Self.withoutOthers(path)]
@@ -90,6 +90,10 @@ package struct Advice: Sendable {
       ]
     }
     lines.insert(Self.owner(of: path), at: 1)
+  }
+
+  static func restoring(_ path: String) -> String {
+    "found a new group from it: aiond --data NEW --restore \(path)"
   }
 
   /// A repair often runs as root, so the new directory may have the wrong owner.

@@ -74,6 +74,10 @@ package struct Overview: Encodable, Sendable {
     isEndUnmarked = verdict == .clean && data.isEndUnmarked ? true : nil
     let losses = AcceptedLoss.all(in: data).map(\.words)
     acceptedLosses = losses.isEmpty ? nil : losses
+    if case .opens = start.outcome, let refusal = RepairedDirectory.refusal(at: data.path) {
+      nextStart = Start(outcome: "refuses", words: refusal)
+      advice = [Advice.restoring(shellWord(data.path))]
+    }
   }
 }
 

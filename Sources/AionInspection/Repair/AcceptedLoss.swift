@@ -1,5 +1,5 @@
 // The file `accepted-loss`: a line of text for each repair that lost entries, the oldest first.
-// Servers ignore it.
+// `aiond` refuses the directory of a lone member by it (`RepairedDirectory`).
 //
 //   120001 2026-03-01T12:30:05.250Z      the first lost entry, and the time of the repair
 
@@ -21,7 +21,7 @@ struct AcceptedLoss: Sendable {
   var first: LogIndex
   var time: WallTime
 
-  private static let fileName = "accepted-loss"
+  private static let fileName = RepairedDirectory.lossesName
 
   /// Lines that cannot be understood are ignored.
   static func all(in data: DataDirectory) -> [AcceptedLoss] {
