@@ -10,6 +10,12 @@ public struct CatalogBackup: Sendable {
   public var savedAt: WallTime?
   /// The cluster that was backed up; nil for a file of release 0.1.0.
   public var cluster: ClusterID?
+  /// Whether no leader has confirmed the state, so that it may lack acknowledged writes. Releases
+  /// before 0.3.0 do not record it.
+  public var isUnconfirmed = false
+
+  /// Whether it was saved from a member that had applied no entry, as one that was wiped.
+  package var isBlank: Bool { cluster != nil && snapshot.applied == .zero }
 
   public init(_ snapshot: ClusterSnapshot, savedAt: WallTime?, cluster: ClusterID?) {
     self.snapshot = snapshot
@@ -32,6 +38,7 @@ extension CatalogBackup {
         origin.fixed64(5, UInt64(truncatingIfNeeded: cluster.rawValue))
         origin.fixed64(6, UInt64(truncatingIfNeeded: cluster.rawValue >> 64))
       }
+      origin.bool(7, isUnconfirmed)
     }
     return writer.take() + snapshot.encoded()
   }
@@ -60,7 +67,7 @@ extension CatalogBackup {
     }
     let newest = max(snapshot.catalogVersion.rawValue, snapshot.placementEpoch.rawValue)
     snapshot.applied = LogIndex(max(origin.applied ?? 0, newest))
-    (savedAt, cluster) = (origin.savedAt, origin.cluster)
+    (savedAt, cluster, isUnconfirmed) = (origin.savedAt, origin.cluster, origin.isUnconfirmed)
     if let written = origin.digest, written != snapshot.digest {
       throw .unusableBackup(
         "the backup is not complete, or was changed: its state has digest \(snapshot.digest), and "
@@ -74,6 +81,7 @@ extension CatalogBackup {
     var savedAt: WallTime?
     var digest: StateDigest?
     var cluster: ClusterID?
+    var isUnconfirmed = false
 
     init() {}
 
@@ -84,6 +92,7 @@ extension CatalogBackup {
         case 1: applied = try reader.uint64(field)
         case 2: savedAt = WallTime(nanosecondsSince1970: try reader.sint(field))
         case 3...6: words[Int(field.number)] = try reader.fixed64(field)
+        case 7: isUnconfirmed = try reader.bool(field)
         default: try reader.skip(field)
         }
       }

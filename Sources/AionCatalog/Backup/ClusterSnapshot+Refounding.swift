@@ -15,11 +15,13 @@ extension ClusterSnapshot {
   /// - Parameters:
   ///   - now: The time by this machine's clock.
   ///   - savedAt: The time at which the state was saved; nil if it is not known.
+  ///   - trustsClock: Whether `now` is right although it is behind the state.
   /// - Throws: `other` if the clock is behind the state; `limitExceeded` if no database id is left.
   package func refounded(
-    at now: WallTime, savedAt: WallTime?
+    at now: WallTime, savedAt: WallTime?, trustsClock: Bool = false
   ) throws(ClusterError) -> ClusterSnapshot {
-    let start = try Self.start(after: applied, at: now, savedAt: savedAt)
+    let savedAt = savedAt.flatMap { trustsClock && $0 > now ? nil : $0 }
+    let start = try Self.start(after: applied, at: now, savedAt: savedAt, trustsClock: trustsClock)
     var state = ClusterState(self)
     for (id, _) in sessionRecords.elements(fromRank: 0) { state.closeSession(id) }
     for shard in shards() { state.put(shard.stamped(with: PlacementEpoch(start))) }
@@ -39,20 +41,26 @@ extension ClusterSnapshot {
   }
 
   private static func start(
-    after applied: LogIndex, at now: WallTime, savedAt: WallTime?
+    after applied: LogIndex, at now: WallTime, savedAt: WallTime?, trustsClock: Bool
   ) throws(ClusterError) -> LogIndex {
     let seconds = UInt64(max(0, now.nanosecondsSince1970 / 1_000_000_000))
     var start = LogIndex(seconds << 20)
     // A group that was restored within this second may have gone on, but cannot have reached the
     // index of the next second.
     if applied >= start { start = LogIndex((seconds + 1) << 20) }
+    // The old group was itself restored by a clock that ran ahead, so no time tells how far it has
+    // come. The indexes of one day are 9e10 entries. Higher seconds than these no clock can show.
+    if applied >= start, trustsClock, applied.second < 1 << 33 {
+      start = LogIndex(UInt64(applied.second + 86_400) << 20)
+    }
     let isBehind = savedAt.map { $0 > now } ?? false || applied >= start
     guard !isBehind else {
       throw .other(
         sqlState: "55000",
         message: "the clock of this machine says \(now), which is before the backup was saved"
           + (savedAt.map { " (\($0))" } ?? "")
-          + "; set it right, so that no version is ever given out twice")
+          + "; set it right, so that no version is ever given out twice. If it is right, and the "
+          + "backup's clock ran ahead, add --trust-clock")
     }
     return start
   }
