@@ -37,6 +37,9 @@ struct Recover: ParsableCommand {
   @Option(help: "The name of the new member. Default: that of the member whose history is taken.")
   var name: String?
 
+  @Flag(help: "This machine's clock is right, although it is behind that of the members.")
+  var trustClock = false
+
   @Flag(help: "Print JSON: one object for the plan, and one for the new directory.")
   var json = false
 
@@ -58,7 +61,9 @@ struct Recover: ParsableCommand {
     let identity = LogIdentity(
       cluster: ClusterID(.random(in: 1...UInt128.max)), replica: 1,
       nodeName: name ?? survivors.newest.identity.nodeName)
-    let report = try Restoration(path: into, identity: identity).run(from: survivors, now: .now)
+    var restoration = Restoration(path: into, identity: identity)
+    restoration.trustsClock = trustClock
+    let report = try restoration.run(from: survivors, now: .now)
     guard !json else {
       StandardOutput.print(report.fields(into, identity).description)
       return verdict

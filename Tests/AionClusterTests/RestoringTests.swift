@@ -153,6 +153,43 @@ struct RestoringTests {
     #expect(!FileManager.default.fileExists(atPath: target.path + "/identity"))
   }
 
+  @Test("With trust in this clock, a backup from a clock that ran ahead is restored")
+  func trustedClock() throws {
+    func restored(_ state: ClusterSnapshot, savedAt: WallTime) throws -> RestoreReport {
+      let (folder, target) = (try DataFolder(), try DataFolder())
+      let source = try file(
+        CatalogBackup(state, savedAt: savedAt, cluster: 7).encoded(), in: folder)
+      #expect(throws: ClusterError.self) { try restore(source, into: target.path, now: second(0)) }
+      let identity = LogIdentity(cluster: 9, replica: 1, nodeName: "a")
+      var restoration = Restoration(path: target.path, identity: identity) { _ in }
+      restoration.trustsClock = true
+      return try restoration.run(from: source, now: second(0))
+    }
+    let report = try restored(ClusterSnapshot(), savedAt: second(3_600))
+    #expect(report.begins.rawValue == 1_800_000_000 << 20 + 1)
+    // This group was itself founded by that clock.
+    let ahead = try ClusterSnapshot().refounded(at: second(3_600), savedAt: nil)
+    let later = try restored(ahead, savedAt: second(3_700))
+    #expect(later.begins.rawValue > ahead.applied.rawValue + 1 << 36)
+  }
+
+  @Test(
+    "A restore says that no leader has confirmed its backup, and which transactions are in doubt")
+  func doubts() async throws {
+    let (folder, target) = (try DataFolder(), try DataFolder())
+    let key = try #require(try await original(folder).shards().first?.key)
+    let plane = try await folder.open(.small)
+    _ = try await plane.begin(.multiShardWrite(coordinator: "a", shards: [key]))
+    let prepared = try await plane.begin(.multiShardWrite(coordinator: "a", shards: [key]))
+    try await plane.prepare(prepared, participants: [TxnParticipant(shard: key)])
+    var backup = CatalogBackup(plane.snapshot(), savedAt: now(), cluster: 7)
+    await plane.close()
+    backup.isUnconfirmed = true
+    let doubts = try restore(try file(backup.encoded(), in: folder), into: target.path).doubts
+    #expect(doubts.first?.hasPrefix("no leader has confirmed") == true)
+    #expect(doubts.last?.hasPrefix("prepared transactions are in doubt: \(prepared). ") == true)
+  }
+
   @Test("A clock that is behind the newest entry of a data directory is refused")
   func clockBehindDirectory() async throws {
     let folder = try DataFolder()

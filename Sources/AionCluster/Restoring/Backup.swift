@@ -24,6 +24,11 @@ extension Backup {
     } else {
       let file = try CatalogBackup(path: source)
       self.init(snapshot: file.snapshot, savedAt: file.savedAt)
+      if file.isBlank {
+        doubts.append("the backup is of a member that had received nothing from its group")
+      } else if file.isUnconfirmed {
+        doubts.append("no leader has confirmed the backup: it may lack writes from before it")
+      }
     }
   }
 
@@ -31,6 +36,19 @@ extension Backup {
     snapshot = survivors.snapshot
     savedAt = survivors.time
     doubts = survivors.doubts
+  }
+}
+
+extension ClusterSnapshot {
+  /// Names the prepared transactions, which the old group may have committed after this state.
+  var doubtsAboutTransactions: [String] {
+    let ids = transactions().filter { $0.status == .prepared }.map { "\($0.id)" }
+    guard !ids.isEmpty else { return [] }
+    let more = ids.count > 100 ? " and \(ids.count - 100) more" : ""
+    return [
+      "prepared transactions are in doubt: \(ids.prefix(100).joined(separator: ", "))\(more). The "
+        + "old group may have committed them; ask their participants before any is aborted"
+    ]
   }
 }
 

@@ -17,10 +17,24 @@ extension DurableControlPlane {
     _ source: String, into path: String,
     configuration: DurableConfiguration = DurableConfiguration()
   ) async throws(ClusterError) -> RestoreReport {
+    try await restore(source, into: path, configuration: configuration, trustsClock: false)
+  }
+
+  /// As `restore(_:into:configuration:)`.
+  ///
+  /// - Parameter trustsClock: Whether this machine's clock is right although it is behind the
+  ///   backup, whose clock ran ahead. If the clock is in fact slow, numbers may be given out twice.
+  @discardableResult
+  public static func restore(
+    _ source: String, into path: String,
+    configuration: DurableConfiguration = DurableConfiguration(), trustsClock: Bool
+  ) async throws(ClusterError) -> RestoreReport {
     let identity = LogIdentity(
       cluster: ClusterID(.random(in: 1...UInt128.max)), replica: 1,
       nodeName: configuration.nodeID.name)
-    return try await Restoration(path: path, identity: identity).run(from: source)
+    var restoration = Restoration(path: path, identity: identity)
+    restoration.trustsClock = trustsClock
+    return try await restoration.run(from: source)
   }
 }
 

@@ -13,6 +13,8 @@ package struct Restoration: Sendable {
   package var path: String
   /// The identity of the new member.
   package var identity: LogIdentity
+  /// Whether the clock is right although it is behind the backup.
+  package var trustsClock = false
   private let wait: @Sendable (_ until: WallTime) -> Void
 
   /// Waits by the clock of this machine.
@@ -72,7 +74,8 @@ package struct Restoration: Sendable {
     defer { withExtendedLifetime(lock) {} }
     try ClusterError.naming(path) { () throws(FileError) in try clear(root) }
     let backup = try reading()
-    let state = try backup.snapshot.refounded(at: now, savedAt: backup.savedAt)
+    let state = try backup.snapshot.refounded(
+      at: now, savedAt: backup.savedAt, trustsClock: trustsClock)
     // The next restoration must not choose the same second, which would give the same numbers.
     wait(state.endOfFirstSecond)
     try ClusterError.naming(path) { () throws(NodeFault) in
@@ -80,7 +83,8 @@ package struct Restoration: Sendable {
     }
     return RestoreReport(
       source: source, savedAt: backup.savedAt, saved: backup.snapshot.applied,
-      begins: state.applied.next, state: state, doubts: backup.doubts)
+      begins: state.applied.next, state: state,
+      doubts: backup.doubts + backup.snapshot.doubtsAboutTransactions)
   }
 
   /// Removes the files of an interrupted restoration; refuses a directory with a member's data.

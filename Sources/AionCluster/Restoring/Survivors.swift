@@ -71,6 +71,9 @@ package struct Survivors: Sendable {
     }
   }
 
+  /// Names the transactions whose decisions may be among missing writes.
+  package var doubtsAboutTransactions: [String] { snapshot.doubtsAboutTransactions }
+
   /// Data that may be missing, a sentence each.
   package var doubts: [String] {
     var doubts = members.flatMap { member in

@@ -104,6 +104,11 @@ package struct RecoveryPlan: Sendable {
 
   /// The reasons why writes may be missing, one sentence each.
   package var doubts: [String] {
+    let losses = possibleLosses
+    return losses.isEmpty ? [] : losses + survivors.doubtsAboutTransactions
+  }
+
+  private var possibleLosses: [String] {
     let taken = survivors.newest.last.index
     let general = hiddenLosses + survivors.doubts
     return general
