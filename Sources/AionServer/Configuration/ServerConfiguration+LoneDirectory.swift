@@ -17,8 +17,16 @@ extension ServerConfiguration {
     guard isRefused, let option = beginning.option else { return }
     throw .configuration(
       "\(directory) has a control plane of one member, which no other member has ever joined, and "
-        + "\(option) names others. Start with an empty directory to be one of them, or without "
-        + "\(option) to keep this control plane")
+        + "\(option) names others. Start without \(option) to keep this control plane, as "
+        + "after a restore, or with an empty directory to be one of them")
+  }
+
+  /// Refuses the directory of a lone member from which a repair has dropped entries.
+  func refuseRepairedDirectory() throws(ServerFault) {
+    guard let reason = RepairedDirectory.refusal(at: directory) else { return }
+    throw .configuration(
+      "\(directory): \(reason). Found a new group from it: start with another, empty --data, and "
+        + "--restore \(directory)")
   }
 
   /// The warning for a directory that was begun with another list of founders, before all of them

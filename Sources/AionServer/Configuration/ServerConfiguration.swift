@@ -26,6 +26,9 @@ public struct ServerConfiguration: Sendable {
   /// A backup to found a new group from if the directory is empty: a file of `aionctl snapshot
   /// save`, or the data directory of a member. Requires `.alone`.
   public var restore: String?
+  /// Whether `restore` goes on although this machine's clock is behind the backup, whose clock ran
+  /// ahead.
+  public var trustsClock = false
   /// The way to begin if the directory is empty.
   public var beginning: ServerBeginning
   /// The certificates of this process, and the authority for those of others. Without TLS the

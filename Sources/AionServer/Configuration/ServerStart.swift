@@ -29,6 +29,7 @@ struct ServerStart {
       guard written.nodeName == configuration.name.name else {
         throw .directory(.otherNode(found: written.nodeName, expected: configuration.name.name))
       }
+      try configuration.refuseRepairedDirectory()
       identity = written
       // This has no effect on a directory with data.
       beginning = .join
@@ -108,7 +109,8 @@ struct ServerStart {
       nodeName: configuration.name.name)
     logger.info("restoring", metadata: ["from": "\(source)"])
     do throws(ClusterError) {
-      let restoration = Restoration(path: configuration.directory, identity: identity)
+      var restoration = Restoration(path: configuration.directory, identity: identity)
+      restoration.trustsClock = configuration.trustsClock
       logger.notice(try await restoration.run(from: source))
     } catch {
       throw .configuration("nothing was restored: \(error)")

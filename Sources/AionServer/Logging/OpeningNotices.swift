@@ -25,6 +25,13 @@ extension Logger {
     if let missing = report.missingEnd {
       tell([missing], "this copy of the data directory lacks the end of the log")
     }
+    if let root = try? PosixLogDirectory(path: path, creating: false), root.mark(of: "log") == nil {
+      warning(
+        """
+        the file system does not tell when files were created, so an old copy of the data \
+        directory is not noticed; never put one back while the group has other members
+        """, metadata: ["directory": "\(path)"])
+    }
     if let reason = status.recovery {
       warning(
         "this member does not vote until it has recovered from the others",
