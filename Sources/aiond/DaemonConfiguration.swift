@@ -32,6 +32,7 @@ struct DaemonConfiguration {
       beginning: beginning)
     server.isMoved = reading.read(DaemonSettings.moved)
     server.restore = reading.read(DaemonSettings.restore)
+    server.trustsClock = reading.read(DaemonSettings.trustClock)
     server.storage.mustExist = reading.read(DaemonSettings.mustExist)
     server.advertise = reading.read(DaemonSettings.advertise)
     server.pages = reading.read(DaemonSettings.http)

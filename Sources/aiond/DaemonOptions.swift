@@ -31,6 +31,7 @@ struct DirectoryOptions: SettingOptions {
   @Flag(DaemonSettings.mustExist) var mustExist = false
   @Flag(DaemonSettings.moved) var moved = false
   @Option(DaemonSettings.restore) var restore: GivenSetting?
+  @Flag(DaemonSettings.trustClock) var trustClock = false
   @Option(DaemonSettings.snapshotAfter) var snapshotAfter: GivenSetting?
   @Option(DaemonSettings.keptEntries) var keptEntries: GivenSetting?
   @Option(DaemonSettings.history) var history: GivenSetting?
@@ -167,7 +168,7 @@ extension DaemonOptions {
   private var given: [String: String] {
     let flags = [
       (DaemonSettings.mustExist, directory.mustExist), (DaemonSettings.moved, directory.moved),
-      (DaemonSettings.insecure, access.insecure),
+      (DaemonSettings.trustClock, directory.trustClock), (DaemonSettings.insecure, access.insecure),
     ]
     var given: [String: String] = [:]
     for (setting, isGiven) in flags where isGiven { given[setting.name.key] = "true" }

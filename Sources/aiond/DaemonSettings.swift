@@ -38,6 +38,12 @@ enum DaemonSettings {
       Restore a backup into an empty data directory, and found a new group of one with it: a file \
       of `aionctl snapshot save`, the data directory of a member, or a file of its `snapshots`.
       """)
+  static let trustClock = Setting(
+    name("trust_clock"), .flag, standard: server.trustsClock,
+    help: """
+      This machine's clock is right: restore a backup although it is from a later time, because \
+      its clock ran ahead.
+      """)
   static let snapshotAfter = Setting(
     name("snapshot_after"), .byteCount(.kibibytes(64) ... .gibibytes(64)),
     standard: server.storage.snapshotAfter,
