@@ -114,6 +114,12 @@ public struct ServiceStatus: Hashable, Sendable {
   /// Warnings about its certificates and tokens.
   package var accessWarnings: [String] = []
 
+  /// The `problem` of a member that was removed begins with these words, also in release 0.2.0.
+  package static let removalWords = "it was removed from its group"
+
+  /// Whether the member knows that it was removed. `members` still has it if it was down then.
+  package var wasRemoved: Bool { problem?.hasPrefix(Self.removalWords) == true }
+
   public init(cluster: ClusterID, replica: PeerIdentity, role: Role) {
     self.cluster = cluster
     self.replica = replica

@@ -69,7 +69,7 @@ package struct MemberHealth: Sendable {
     if wasRemoved {
       return MemberProblem(
         .notAMember,
-        "it was removed from its group; stop it, and let a new one join in an empty directory")
+        "\(ServiceStatus.removalWords); stop it, and let a new one join in an empty directory")
     }
     guard !members.members.isEmpty else {
       if let leader = status.leader, let advice = adviceOnMissingAddress(of: leader) {
