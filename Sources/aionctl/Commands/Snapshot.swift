@@ -25,20 +25,21 @@ struct Snapshot: AsyncParsableCommand {
         aion.v1.SnapshotFile (Docs/schema/aion/v1/snapshot.proto), which protoc can read. It \
         contains password hashes, so only its owner can read it.
 
-        If no leader is known, the state of the member that answers is saved. It may lack the \
-        newest writes; a warning says so.
+        If no leader is known, the newest state among the members that answer is saved. It may \
+        lack acknowledged writes, so the file is marked as unconfirmed, and a warning says so. A \
+        member that was removed, or has received nothing from its group, gives no backup.
         """)
 
     @Argument(
       help: "The file, which is replaced atomically; - for standard output.", completion: .file())
     var file: String
+    @Flag(help: "Save nothing unless a leader confirms that the state is the newest.")
+    var confirmed = false
     @OptionGroup var connection: Connection
 
     func run() async throws {
-      let (snapshot, cluster) = try await connection.run { plane in
-        (try await Self.state(of: plane), try await plane.status().cluster)
-      }
-      let backup = CatalogBackup(snapshot, savedAt: .now, cluster: cluster)
+      let backup = try await backup()
+      let snapshot = backup.snapshot
       let bytes = backup.encoded()
       var sheet = Sheet("index", "version", "epoch", "digest", "bytes")
       sheet.add(
@@ -53,32 +54,85 @@ struct Snapshot: AsyncParsableCommand {
       connection.printing.print(sheet)
     }
 
-    /// The newest state; if there is no leader, the state of one member.
-    private static func state(
-      of plane: RemoteControlPlane
-    ) async throws(ClusterError) -> ClusterSnapshot {
-      do throws(ClusterError) { return try await plane.snapshot() } catch {
-        guard await isLeaderless(plane, after: error) else { throw error }
-      }
-      let snapshot = try await plane.reading(.local(atLeast: .zero)).snapshot()
-      StandardError.print(
-        "aionctl: no leader is known; this is one member's state, up to entry \(snapshot.applied)")
-      return snapshot
+    private enum Source {
+      case leader(CatalogBackup)
+      case member(Address, ServiceStatus)
     }
 
-    /// Whether members were reached, and none of them knows a leader.
-    private static func isLeaderless(
-      _ plane: RemoteControlPlane, after error: ClusterError
-    ) async -> Bool {
-      switch error {
-      case .notLeader(leader: nil, _): return true
-      case .unreachable:
-        // The last attempt was at a member that does not run; others may run.
-        let statuses = await plane.statuses(at: plane.addresses).compactMap { try? $0.get() }
-        return !statuses.isEmpty && statuses.allSatisfy { $0.leader == nil }
-      default: return false
+    private func backup() async throws -> CatalogBackup {
+      switch try await connection.run(source) {
+      case .leader(let backup): return backup
+      case .member(let address, let status):
+        var connection = connection
+        connection.server = [ServerList(argument: "\(address)")].compactMap(\.self)
+        let snapshot = try await connection.run {
+          try await $0.reading(.local(atLeast: status.applied)).snapshot()
+        }
+        StandardError.print(
+          "aionctl: no leader is known; this is one member's state, up to entry \(snapshot.applied)"
+        )
+        var backup = CatalogBackup(snapshot, savedAt: .now, cluster: status.cluster)
+        backup.isUnconfirmed = true
+        return backup
       }
     }
+
+    /// The state that a leader confirms; without a leader, the member with the newest state.
+    private func source(of plane: RemoteControlPlane) async throws -> Source {
+      let failure: ClusterError
+      do throws(ClusterError) {
+        let snapshot = try await plane.snapshot()
+        let cluster = try await plane.status().cluster
+        return .leader(CatalogBackup(snapshot, savedAt: .now, cluster: cluster))
+      } catch {
+        failure = error
+      }
+      let members = await Self.leaderless(plane, after: failure)
+      guard !members.isEmpty else { throw failure }
+      let fit = members.filter { $0.status.obstacleToBackup == nil }
+      guard let newest = fit.max(by: { $0.status.applied < $1.status.applied }) else {
+        let reasons = members.map { "\($0.address) \($0.status.obstacleToBackup ?? "")" }
+        throw Self.refusal("\(reasons.joined(separator: "; ")); ask another member")
+      }
+      guard !confirmed else {
+        throw Self.refusal(
+          "no leader confirms the state; start a majority of the members, or save one member's "
+            + "state without --confirmed")
+      }
+      return .member(newest.address, newest.status)
+    }
+
+    private static func refusal(_ reason: String) -> ClusterError {
+      .other(sqlState: "55000", message: "nothing was saved: \(reason)")
+    }
+
+    /// The members that answer, if the error means that no leader is known; otherwise none.
+    private static func leaderless(
+      _ plane: RemoteControlPlane, after error: ClusterError
+    ) async -> [(address: Address, status: ServiceStatus)] {
+      let isCertain: Bool
+      switch error {
+      case .notLeader(leader: nil, _): isCertain = true
+      // The last attempt was at a member that does not run; others may run.
+      case .unreachable: isCertain = false
+      default: return []
+      }
+      let addresses = plane.addresses
+      let members = zip(addresses, await plane.statuses(at: addresses)).compactMap {
+        address, answer in
+        (try? answer.get()).map { (address: address, status: $0) }
+      }
+      return isCertain || members.allSatisfy { $0.status.leader == nil } ? members : []
+    }
+  }
+}
+
+extension ServiceStatus {
+  /// Why the state of this member is not that of its group; nil if it may be.
+  fileprivate var obstacleToBackup: String? {
+    guard applied > .zero else { return "has received nothing from its group" }
+    let isListed = members.isEmpty || members.contains { $0.peer.replica == replica.replica }
+    return isListed && !wasRemoved ? nil : "is not a member of its group, so its state is outdated"
   }
 }
 
@@ -88,29 +142,62 @@ extension Snapshot {
       commandName: "verify",
       abstract: "Check that a file from snapshot save can be restored.",
       discussion: """
+        Checks what a restore checks: every record, the digest, and that this machine's clock is \
+        not behind the backup. Also refuses the empty backup of a member that had received nothing.
+
         Connects to no server. Exit codes: 0 it can be restored; 1 it cannot; 64 wrong options.
         """)
 
     @Argument(help: "The file.", completion: .file())
     var file: String
+    @Flag(help: "Refuse a backup that is marked as unconfirmed.") var confirmed = false
+    @Flag(help: "Check it as for aiond --restore --trust-clock.") var trustClock = false
 
     @OptionGroup var printing: Printing
 
     func run() throws {
       let backup = try CatalogBackup(file: file)
+      if let refusal = refusal(of: backup) {
+        StandardError.print("aionctl: \(file): \(refusal)")
+        throw ExitCode(1)
+      }
+      if backup.isUnconfirmed {
+        StandardError.print("aionctl: \(file): \(backup.unconfirmedWords)")
+      }
       let snapshot = backup.snapshot
-      var sheet = Sheet("saved", "cluster", "index", "databases", "nodes", "shards", "digest")
+      var sheet = Sheet(
+        "saved", "cluster", "index", "databases", "nodes", "shards", "digest", "unconfirmed")
       sheet.add(
         .text(backup.savedAt?.description ?? "unknown"),
         .text(backup.cluster?.description ?? "unknown"), .number(snapshot.applied.rawValue),
         .number(UInt64(snapshot.databases().count)), .number(UInt64(snapshot.nodes().count)),
-        .number(UInt64(snapshot.shardCount)), .text("\(snapshot.digest)"))
+        .number(UInt64(snapshot.shardCount)), .text("\(snapshot.digest)"),
+        .flag(backup.isUnconfirmed))
       printing.print(sheet)
+    }
+
+    private func refusal(of backup: CatalogBackup) -> String? {
+      guard !backup.isBlank else {
+        return "this is no backup: its member had received nothing from its group; take another one"
+      }
+      guard !confirmed || !backup.isUnconfirmed else { return backup.unconfirmedWords }
+      do throws(ClusterError) {
+        _ = try backup.snapshot.refounded(
+          at: .now, savedAt: backup.savedAt, trustsClock: trustClock)
+        return nil
+      } catch {
+        return error.message
+      }
     }
   }
 }
 
 extension CatalogBackup {
+  var unconfirmedWords: String {
+    "no leader has confirmed this backup: writes after entry \(snapshot.applied) may have been "
+      + "acknowledged before it was saved"
+  }
+
   /// Reads a file from `snapshot save`.
   ///
   /// - Throws: `ExitCode`, after the reason was printed to standard error.

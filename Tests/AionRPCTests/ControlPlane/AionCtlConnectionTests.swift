@@ -171,6 +171,7 @@ final class AionCtlConnectionTests {
   func saving() async throws {
     let endpoint = try await serve(.trustful, .plaintext())
     let (file, output) = (folder.appending(path: "state"), folder.appending(path: "output"))
+    shared.apply(CommandBatch(.upsertNode(NodeDescriptor(id: "n", rpcEndpoint: "h:1"))))
     // The old file is replaced, whatever its permissions were.
     try Data("old".utf8).write(to: file)
     let address = "\(endpoint.address)"
