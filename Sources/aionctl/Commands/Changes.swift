@@ -170,7 +170,7 @@ extension Change {
   fileprivate var isTimeKnown: Bool { proposedAt != .epoch }
 
   /// Whether the change only opens or closes sessions of clients.
-  fileprivate var isOfSession: Bool {
+  var isOfSession: Bool {
     batch.commands.allSatisfy { command in
       switch command {
       case .openSession, .closeSession: true
