@@ -1,4 +1,5 @@
 import AionCatalog
+import AionCluster
 import AionFields
 import AionInspection
 import AionModel
@@ -13,36 +14,78 @@ struct State: ParsableCommand {
       Without --at, prints the newest state. The log records a commit only with its next batch, so \
       the last entries may be marked as not known to be committed.
 
+      --save writes the state to a backup, for `aionctl databases restore` or `aiond --restore`. \
+      `aionlog history` finds the entry of a mistake; save the state of the entry before it.
+
       Examples:
         aionlog state /var/lib/aion --at 120000
+        aionlog state /var/lib/aion --at 119999 --save before-the-drop.aion
+        aionlog state /backup/aion-2026-03-01 | grep ^database
         aionlog state /var/lib/aion --at 2026-03-01T12:30 --json | grep '"record":"shard"'
 
       Exit codes: 0 success; 2 the directory does not have that state, or is damaged; 64 the \
-      command line is wrong.
+      command line is wrong; 74 the backup cannot be written.
       """)
 
-  @Argument(help: "The data directory.")
+  @Argument(help: "The data directory, or a backup.")
   var directory: String
 
   @Option(help: "An index, a time such as 2026-03-01T12:30 in UTC, or 90s, 10m, 2h, 3d ago.")
   var at: When?
 
+  @Option(help: "Write the state to this backup file, and print only its summary.")
+  var save: String?
+
   @Flag(help: "Print one JSON object per line: a summary, then each record.")
   var json = false
 
+  func validate() throws {
+    guard let save else { return }
+    do throws(RepairRefusal) {
+      try RepairPlan.requirePlace(ofList: save, outside: [directory])
+    } catch {
+      throw ValidationError("--save \(save): name a file outside \(directory), which is only read")
+    }
+  }
+
   func run() throws {
     try reportingFaults {
-      let data = try DataDirectory.withEntries(at: directory)
-      let state = try StateAtMoment(of: data, at: at?.moment, includesUndecided: true)
+      let state = try StateAtMoment(in: directory, at: at?.moment, includesUndecided: true)
       if let remark = state.remarkOnUndecided { StandardError.print("aionlog: \(remark)") }
+      if let save { try write(try state.backup(), to: save) }
       var output = Output()
       output.line(json ? state.fields.description : state.words)
-      state.snapshot.forEachRecord { record in
-        output.line(json ? record.fields.description : record.words)
+      if save == nil {
+        state.snapshot.forEachRecord { record in
+          output.line(json ? record.fields.description : record.words)
+        }
       }
       output.flush()
       return report([state.missingEnd])
     }
+  }
+
+  private func write(_ backup: CatalogBackup, to file: String) throws {
+    // It has the hashes of passwords.
+    do { try NamedFile.write(backup.encoded(), to: file, isSecret: true) } catch {
+      StandardError.print("aionlog: \(error)")
+      throw ExitCode(74)
+    }
+  }
+}
+
+extension StateAtMoment {
+  /// The state in a data directory, or in a backup.
+  fileprivate init(in path: String, at moment: Moment?, includesUndecided: Bool = false) throws {
+    guard DataDirectory.isFile(path) else {
+      let data = try DataDirectory.withEntries(at: path)
+      try self.init(of: data, at: moment, includesUndecided: includesUndecided)
+      return
+    }
+    guard moment == nil else {
+      throw ValidationError("\(path) is a file, which has one state only; leave --at out")
+    }
+    self.init(try CatalogBackup(path: path))
   }
 }
 
@@ -59,7 +102,7 @@ struct Fingerprint: ParsableCommand {
       Exit codes: as for state.
       """)
 
-  @Argument(help: "The data directory.")
+  @Argument(help: "The data directory, or a backup.")
   var directory: String
 
   @Option(help: "An index or a time, as for state.")
@@ -70,8 +113,7 @@ struct Fingerprint: ParsableCommand {
 
   func run() throws {
     try reportingFaults {
-      let data = try DataDirectory.withEntries(at: directory)
-      let state = try StateAtMoment(of: data, at: at?.moment)
+      let state = try StateAtMoment(in: directory, at: at?.moment)
       var output = Output()
       let snapshot = state.snapshot
       output.line(json ? state.fields.description : "\(snapshot.applied) \(snapshot.digest)")

@@ -39,4 +39,19 @@ struct NewestWriteTests {
     }
     #expect(try StateAtMoment(of: try shop.data(), at: nil).snapshot.applied == 1)
   }
+
+  @Test("The backup of a moment has its time and cluster, and is unconfirmed if it has that write")
+  func backup() throws {
+    for index in [1, 2] as [LogIndex] {
+      let state = try StateAtMoment(of: try shop.data(), at: .index(index), includesUndecided: true)
+      let backup = try CatalogBackup(decoding: try state.backup().encoded())
+      #expect(backup.snapshot.applied == index && backup.snapshot.digest == state.snapshot.digest)
+      #expect(
+        backup.savedAt == Workshop.time(Int64(index.rawValue)) && backup.cluster == 0xA10_0001)
+      #expect(backup.isUnconfirmed == (index == 2))
+    }
+    #expect(throws: UnknownState.self) {
+      try StateAtMoment(of: try shop.data(), at: .index(0)).backup()
+    }
+  }
 }

@@ -72,6 +72,30 @@ struct BackupTests {
     }
   }
 
+  @Test("A drop is undone from the moment before it; an older backup is called older")
+  func moment() async throws {
+    let (old, new) = (newPath(), newPath())
+    defer { for path in [old, new] { try? FileManager.default.removeItem(atPath: path) } }
+    try await ClusterRig.run(founders: 1) { rig in
+      _ = try await rig.leader()
+      _ = try await aionctl(rig, "upgrade", "--apply")
+      try await fill(rig)
+      _ = try await aionctl(rig, "snapshot", "save", old)
+      _ = try await aionctl(rig, "shards", "place", "precious/1/8", "b:leader")
+      _ = try await aionctl(rig, "databases", "drop", "precious", "--yes")
+      let told = try await aionctl(
+        rig, "databases", "restore", "precious", "--from", old, "--dry-run")
+      let hint = try #require(told.errors.firstMatch(of: /s older than the drop .* --at (\d+)/))
+      let saved = try await Ended(
+        "aionlog", ["state", try rig.directory(of: 1), "--at", "\(hint.1)", "--save", new])
+      #expect(saved.status == 0, "\(saved)")
+      #expect(try await Ended("aionlog", ["state", new, "-o", "json"]).output.contains("precious"))
+      #expect(
+        try await aionctl(rig, "databases", "restore", "precious", "--from", new).errors == "")
+      _ = try await aionctl(rig, "shards", "show", "precious/1/8")
+    }
+  }
+
   @Test("A disk that is not mounted is not taken for a new control plane")
   func mustExist() async throws {
     let path = newPath()

@@ -39,7 +39,8 @@ package struct DataDirectory: Sendable {
   /// - Throws: `NotADataDirectory`; `LogFault` if the system refuses to read.
   package init(path: String) throws {
     do throws(FileError) { files = try ScratchDirectory(path: path) } catch {
-      throw NotADataDirectory(reason: "\(error)")
+      let advice = Self.isFile(path) ? "; if it is a backup: aionlog state \(shellWord(path))" : ""
+      throw NotADataDirectory(reason: "\(error)\(advice)")
     }
     (identity, identityDamage) = try Self.identity(in: files)
     let written = identity?.owner ?? files.writtenOwner()
@@ -65,6 +66,14 @@ package struct DataDirectory: Sendable {
     let data = try DataDirectory(path: path)
     if let renaming = data.renaming { throw NotADataDirectory(reason: "\(path): \(renaming)") }
     return data
+  }
+
+  /// Whether something other than a directory has this path.
+  package static func isFile(_ path: String) -> Bool {
+    do throws(FileError) { _ = try PosixLogDirectory(path: path, creating: false) } catch {
+      return error.kind == .notADirectory
+    }
+    return false
   }
 
   /// Whether no other member is known.

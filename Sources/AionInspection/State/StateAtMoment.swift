@@ -14,6 +14,10 @@ package struct StateAtMoment: Sendable {
   package var firstUndecided: LogIndex?
   /// The cluster whose state it is; nil if that is unknown.
   private var cluster: ClusterID?
+  /// The time of the snapshot with which the state began; nil if it is unknown.
+  private var snapshotTime: WallTime?
+  /// Whether the state is from a backup that no leader has confirmed.
+  private var isUnconfirmed = false
 
   /// - Parameters:
   ///   - moment: Nil for the last entry.
@@ -28,6 +32,8 @@ package struct StateAtMoment: Sendable {
     var log = try CommittedReplay(
       replay, of: data, through: end, skips: false, includesUndecided: includesUndecided)
     cluster = data.identity?.cluster
+    let created = try? data.snapshots()?.read(at: replay.applied).description.createdAt
+    snapshotTime = created == .epoch ? nil : created
     var isReached = replay.applied == end
     while !isReached, case .entry(let entry)? = try log.next() {
       isReached = !entry.isWithin(moment)
@@ -52,13 +58,26 @@ package struct StateAtMoment: Sendable {
     snapshot = backup.snapshot
     time = backup.savedAt
     cluster = backup.cluster
+    isUnconfirmed = backup.isUnconfirmed
+  }
+
+  /// A backup of this state, as if it had been saved at the time of its last entry.
+  ///
+  /// - Throws: `UnknownState` for the state before the first entry.
+  package func backup() throws(UnknownState) -> CatalogBackup {
+    guard snapshot.applied > .zero else {
+      throw UnknownState(reason: "no entry was written by then, so there is nothing to save")
+    }
+    var backup = CatalogBackup(snapshot, savedAt: time ?? snapshotTime, cluster: cluster)
+    backup.isUnconfirmed = isUnconfirmed || firstUndecided != nil || missingEnd != nil
+    return backup
   }
 
   /// Says which entries in the state may yet be replaced; nil if none.
   package var remarkOnUndecided: String? {
     firstUndecided.map {
-      "the state includes \(($0...snapshot.applied).entryWords), not known to be committed: the log "
-        + "records a commit only with its next batch. The state before is that of entry "
+      "the state includes \(($0...snapshot.applied).entryWords), not known to be committed: "
+        + "the log records a commit only with its next batch. The state before is that of entry "
         + "\($0.previous)"
     }
   }

@@ -21,6 +21,10 @@ extension Databases {
           aionctl databases restore shop --from catalog.aion --dry-run
           aionctl databases restore shop --from catalog.aion --as shop-of-monday
 
+        Changes between the backup and the drop do not come back; a warning says how much older \
+        the backup is. `aionlog state DIR --at INDEX --save FILE` makes a backup of the moment \
+        before the drop from the log of a member.
+
         If the database still exists, restore the old one under another name with --as.
 
         Exit code 5: only a part of the shards was restored. Drop the database, and restore it \
@@ -28,7 +32,9 @@ extension Databases {
         """)
 
     @Argument(help: "Its name in the backup.") var name: String
-    @Option(help: "A file from aionctl snapshot save.", completion: .file()) var from: String
+    @Option(
+      help: "A file from aionctl snapshot save, or aionlog state --save.", completion: .file())
+    var from: String
     @Option(name: .customLong("as"), help: "The new name of the restored database.")
     var newName: String?
     @Flag(name: .customLong("new-id"), help: "Assign a new id even if the old one is unused.")
@@ -42,11 +48,16 @@ extension Databases {
 
     func run() async throws {
       let backup = try CatalogBackup(file: from)
+      var remarks = backup.isUnconfirmed ? [backup.unconfirmedWords] : []
       let plan = try await connection.run { plane in
         if let newName { try await plane.checkNew(databaseName: newName) }
         let options = DatabaseRestoration.Options(
           name: newName, cluster: try await plane.status().cluster, takesNewID: takesNewID,
           substitute: substitute)
+        // The restore matters more than the remark.
+        if let age = try? await age(of: backup, in: options.cluster, on: plane) {
+          remarks.append(age)
+        }
         var hasBegun = false
         do throws(ClusterError) {
           return try await restore(backup, options, on: plane) { hasBegun = true }
@@ -58,13 +69,48 @@ extension Databases {
             message: "\(error.message); or restore the database under a new id with --new-id")
         }
       }
-      for remark in plan.remarks { StandardError.print("aionctl: \(remark)") }
+      for remark in remarks + plan.remarks { StandardError.print("aionctl: \(remark)") }
       var sheet = Sheet("id", "name", "owner", "shards", "replicas")
       sheet.add(
         .number(UInt64(plan.database.id.rawValue)), .text(plan.database.name),
         .text(plan.database.owner), .number(UInt64(plan.shards.count)),
         .number(UInt64(plan.shards.reduce(0) { $0 + $1.placements.count })))
       connection.printing.print(sheet)
+    }
+
+    /// Says how much older the backup is than the drop of the database. Nil if the database was not
+    /// dropped, or nothing changed in between.
+    private func age(
+      of backup: CatalogBackup, in cluster: ClusterID?, on plane: RemoteControlPlane
+    ) async throws(ClusterError) -> String? {
+      guard let id = backup.snapshot.database(named: name)?.id else { return nil }
+      let saved = backup.snapshot.applied
+      var drop: (change: Change, isNext: Bool)?
+      var (hasChanged, oldest) = (false, LogIndex.zero)
+      // Another cluster has other indexes, and may have another database under this id.
+      if backup.cluster == cluster {
+        let now = try await plane.answer(to: .versions).index
+        oldest = try await plane.forEachKeptChange(through: now) { change in
+          guard change.index > saved, case .success = change.outcome, !change.isOfSession else {
+            return
+          }
+          if change.batch.commands.contains(.dropDatabase(id)) { drop = (change, !hasChanged) }
+          hasChanged = true
+        }
+      }
+      guard let (change, isNext) = drop else {
+        guard try await plane.database(named: name) == nil else { return nil }
+        let age = backup.savedAt.map { "\(WallTime.now.words(since: $0)) old" } ?? "of unknown age"
+        return "the backup is \(age), and this server does not know when the database was dropped: "
+          + "changes in between do not come back. aionlog history finds the drop in a member's log"
+      }
+      guard !isNext || oldest > saved.next else { return nil }
+      let time = backup.savedAt.flatMap {
+        change.proposedAt == .epoch ? nil : "\(change.proposedAt.words(since: $0)) "
+      }
+      return "the backup (entry \(saved)) is \(time ?? "")older than the drop (entry "
+        + "\(change.index)): changes in between do not come back. A member's log has the state "
+        + "just before the drop: aionlog state DIR --at \(change.index.previous) --save FILE"
     }
 
     private func restore(
@@ -105,5 +151,19 @@ extension DatabaseRestoration {
       remarks.append("shard \(first)\(others) had no voter left, and begins with what its node has")
     }
     return remarks
+  }
+}
+
+extension WallTime {
+  /// The time since an earlier one, in its two largest units: `2h 5m`.
+  fileprivate func words(since earlier: WallTime) -> String {
+    let seconds =
+      nanosecondsSince1970 / 1_000_000_000 - earlier.nanosecondsSince1970 / 1_000_000_000
+    let parts = [
+      (seconds / 86_400, "d"), (seconds / 3_600 % 24, "h"), (seconds / 60 % 60, "m"),
+      (seconds % 60, "s"),
+    ].drop { $0.0 <= 0 }
+    guard !parts.isEmpty else { return "less than 1s" }
+    return parts.prefix(2).map { "\($0)\($1)" }.joined(separator: " ")
   }
 }
