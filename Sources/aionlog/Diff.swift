@@ -28,8 +28,7 @@ struct Diff: ParsableCommand {
     parsing: .upToNextOption, help: "Two moments, each an index or a time as for `state --at`.")
   var between: [When] = []
 
-  @Flag(help: "Print one JSON object per line.")
-  var json = false
+  @OptionGroup var format: Format
 
   func validate() throws {
     switch (directories.count, between.count) {
@@ -63,11 +62,11 @@ struct Diff: ParsableCommand {
       StandardError.print("aionlog: \(remark)")
     }
     var output = Output()
-    if !json { output.line("from \(states[0].words)\nto   \(states[1].words)") }
+    if !format.isJSON { output.line("from \(states[0].words)\nto   \(states[1].words)") }
     var count = 0
     states[0].snapshot.forEachChange(to: states[1].snapshot) { change in
       count += 1
-      output.line(json ? change.fields.description : change.words)
+      output.line(format.isJSON ? change.fields.description : change.words)
     }
     return (count > 0, states.map(\.missingEnd))
   }
@@ -75,7 +74,7 @@ struct Diff: ParsableCommand {
   private func compareMembers(_ first: DataDirectory, _ second: DataDirectory) throws -> Outcome {
     let comparison = try MemberComparison(first, second)
     var output = Output()
-    for line in json ? comparison.jsonLines : comparison.lines { output.line(line) }
+    for line in format.isJSON ? comparison.jsonLines : comparison.lines { output.line(line) }
     return (comparison.difference != nil, comparison.missingEnds)
   }
 }

@@ -83,8 +83,7 @@ struct Dump: ParsableCommand {
   @Flag(name: .shortAndLong, help: "Keep running, and print new entries as the server writes them.")
   var follow = false
 
-  @Flag(help: "Print one JSON object per line.")
-  var json = false
+  @OptionGroup var format: Format
 
   func validate() throws {
     if let to, from > to { throw ValidationError("--from \(from) is after --to \(to)") }
@@ -122,11 +121,17 @@ struct Dump: ParsableCommand {
 
   private func options(for data: DataDirectory) throws -> EntryDump.Options {
     var options = EntryDump.Options()
-    options.form = json ? .json : .text
+    options.form = format.isJSON ? .json : .text
     (options.from, options.to) = (LogIndex(from), LogIndex(to ?? .max))
     options.limit = limit ?? .max
     options.hasOutcomes = outcomes
     options.pattern = try pattern()
+    options.pattern?.watch(seconds: 5) {
+      StandardError.print(
+        "aionlog: --grep has worked on one line for 5 seconds; write the expression without "
+          + "repetitions of repetitions, such as (a*)*")
+      _exit(ExitCode.validationFailure.rawValue)
+    }
     options.filter.since = since?.time
     options.filter.until = until?.time
     options.filter.kinds = Set(kind.map(\.name))

@@ -32,8 +32,7 @@ struct History: ParsableCommand {
     help: "The name. For a shard: database/relation/number. For a database, the id also works.")
   var name: String
 
-  @Flag(help: "Print one JSON object per line.")
-  var json = false
+  @OptionGroup var format: Format
 
   func validate() throws {
     switch kind {
@@ -57,7 +56,7 @@ struct History: ParsableCommand {
       var output = Output()
       let history = try ObjectHistory(of: objects(in: data), in: data) { event in
         lines += 1
-        output.line(json ? event.fields.description : event.words)
+        output.line(format.isJSON ? event.fields.description : event.words)
       }
       output.flush()
       for remark in history.remarks { StandardError.print("aionlog: \(remark)") }

@@ -16,10 +16,10 @@ struct Info: ParsableCommand {
   @OptionGroup var subject: Subject
 
   func run() throws {
-    try reportingFaults(json: subject.json) {
+    try reportingFaults(json: subject.format.isJSON) {
       let overview = try Overview(of: try DataDirectory(path: subject.directory))
       var output = Output()
-      if subject.json {
+      if subject.format.isJSON {
         try output.json(overview)
       } else {
         for line in overview.lines { output.line(line) }

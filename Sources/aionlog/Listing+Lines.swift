@@ -3,7 +3,7 @@ import AionModel
 
 extension Listing {
   var lines: [String] {
-    ["cluster \(cluster), replica \(replica), node \(escaped(node))", ""]
+    ["cluster \(cluster), member \(replica) \(quoted(node))", ""]
       + segmentTable.lines + [""]
       + (snapshots.isEmpty ? ["no snapshots"] : snapshotTable.lines)
   }

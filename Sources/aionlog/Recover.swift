@@ -40,8 +40,7 @@ struct Recover: ParsableCommand {
   @Flag(help: "This machine's clock is right, although it is behind that of the members.")
   var trustClock = false
 
-  @Flag(help: "Print JSON: one object for the plan, and one for the new directory.")
-  var json = false
+  @OptionGroup var format: Format
 
   func validate() throws { try validateNewDirectory(into, name: name, sources: directories) }
 
@@ -52,10 +51,14 @@ struct Recover: ParsableCommand {
   private func recover() throws(ClusterError) -> Verdict {
     let plan = try RecoveryPlan(for: directories)
     let survivors = plan.survivors
-    for line in json ? [plan.fields.description] : plan.lines { StandardOutput.print(line) }
+    for line in format.isJSON ? [plan.fields.description] : plan.lines {
+      StandardOutput.print(line)
+    }
     let verdict = plan.doubts.isEmpty ? Verdict.clean : .torn
     guard let into else {
-      if !json { StandardOutput.print("nothing was written; --into NEW founds the new group") }
+      if !format.isJSON {
+        StandardOutput.print("nothing was written; --into NEW founds the new group")
+      }
       return verdict
     }
     let identity = LogIdentity(
@@ -64,7 +67,7 @@ struct Recover: ParsableCommand {
     var restoration = Restoration(path: into, identity: identity)
     restoration.trustsClock = trustClock
     let report = try restoration.run(from: survivors, now: .now)
-    guard !json else {
+    guard !format.isJSON else {
       StandardOutput.print(report.fields(into, identity).description)
       return verdict
     }

@@ -52,8 +52,7 @@ struct Repair: ParsableCommand {
   @Option(help: "The member's name, if it is lost, too.")
   var name: String?
 
-  @Flag(help: "Print JSON: one object for the plan, and one for the new directory.")
-  var json = false
+  @OptionGroup var format: Format
 
   func validate() throws {
     try validateNewDirectory(into, name: name, sources: [directory] + others)
@@ -81,27 +80,33 @@ struct Repair: ParsableCommand {
     let data = try DataDirectory(path: directory)
     let plan = try RepairPlan(
       for: data, name: name, with: try others.map { try DataDirectory(path: $0) })
-    for line in json ? [plan.fields.description] : plan.lines(for: directory) {
+    for line in format.isJSON ? [plan.fields.description] : plan.lines(for: directory) {
       StandardOutput.print(line)
     }
     let accepted = acceptLoss.map { LogIndex($0) }
+    if let accepted, plan.firstLost == nil {
+      StandardError.print("aionlog: no entry is lost, so --accept-loss \(accepted) drops nothing")
+    }
     // Refused before the list is written, because the list must not exist at the next attempt.
     if let into {
       try plan.requireWritable(data, into: into, acceptingLossFrom: accepted, now: .now)
     }
     if let leftOut {
-      let isWritten = try plan.writeLeftOut(of: directory, to: leftOut, as: json ? .json : .text)
+      let isWritten = try plan.writeLeftOut(
+        of: directory, to: leftOut, as: format.isJSON ? .json : .text)
       if !isWritten { StandardError.print("aionlog: no entry is left out; no file was written") }
     }
     guard let into else {
-      if !json { StandardOutput.print("no directory was written; --into NEW makes the new one") }
+      if !format.isJSON {
+        StandardOutput.print("no directory was written; --into NEW makes the new one")
+      }
       return plan.firstLost == nil ? .clean : .damaged
     }
     try plan.write(from: data, into: into, acceptingLossFrom: accepted, now: .now)
     var made = try Overview(of: try DataDirectory(path: into))
     made.advice = Advice(after: plan, of: data, into: into).lines
     var output = Output()
-    if json {
+    if format.isJSON {
       try output.json(made)
     } else {
       for line in [""] + made.lines { output.line(line) }

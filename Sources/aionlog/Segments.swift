@@ -18,11 +18,11 @@ struct Segments: ParsableCommand {
   @OptionGroup var subject: Subject
 
   func run() throws {
-    try reportingFaults(json: subject.json) {
+    try reportingFaults(json: subject.format.isJSON) {
       let data = try DataDirectory.withEntries(at: subject.directory)
       let listing = Listing(try Examination(of: data), of: data)
       var output = Output()
-      if subject.json {
+      if subject.format.isJSON {
         try output.json(listing)
       } else {
         for line in listing.lines { output.line(line) }

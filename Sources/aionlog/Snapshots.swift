@@ -21,15 +21,15 @@ struct Snapshots: ParsableCommand {
         """)
 
     @Argument(help: "The data directory.") var directory: String
-    @Flag(help: "Print one JSON object per line.") var json = false
+    @OptionGroup var format: Format
 
     func run() throws {
       try reportingFaults {
         let overview = try Overview(of: try DataDirectory.withEntries(at: directory))
         var output = Output()
-        if !json, overview.snapshots.isEmpty { output.line("no snapshots") }
+        if !format.isJSON, overview.snapshots.isEmpty { output.line("no snapshots") }
         for snapshot in overview.snapshots {
-          if json { try output.json(snapshot) } else { output.line(snapshot.words) }
+          if format.isJSON { try output.json(snapshot) } else { output.line(snapshot.words) }
         }
         return .clean
       }
@@ -47,14 +47,14 @@ struct Snapshots: ParsableCommand {
         """)
 
     @Argument(help: "The data directory.") var directory: String
-    @Flag(help: "Print one JSON object per line.") var json = false
+    @OptionGroup var format: Format
 
     func run() throws {
       try reportingFaults {
         let proofs = try SnapshotProof.all(of: try DataDirectory.withEntries(at: directory))
         var output = Output()
-        if !json, proofs.isEmpty { output.line("no snapshots") }
-        for proof in proofs { output.line(json ? proof.fields.description : proof.words) }
+        if !format.isJSON, proofs.isEmpty { output.line("no snapshots") }
+        for proof in proofs { output.line(format.isJSON ? proof.fields.description : proof.words) }
         return proofs.allSatisfy(\.isWhole) ? .clean : .damaged
       }
     }
@@ -72,7 +72,7 @@ struct Snapshots: ParsableCommand {
 
     @Argument(help: "The data directory.") var directory: String
     @Argument(help: "The index of the snapshot. Default: the newest one.") var index: UInt64?
-    @Flag(help: "Print one JSON object per line.") var json = false
+    @OptionGroup var format: Format
 
     func run() throws {
       try reportingFaults {
@@ -80,7 +80,7 @@ struct Snapshots: ParsableCommand {
         var records = try SnapshotRecords(of: data, at: index.map { LogIndex($0) })
         var output = Output()
         try records.forEach { record in
-          output.line(json ? record.fields.description : record.words)
+          output.line(format.isJSON ? record.fields.description : record.words)
         }
         return .clean
       }
@@ -102,17 +102,17 @@ struct Snapshots: ParsableCommand {
 
     @Argument(help: "The older state.") var before: String
     @Argument(help: "The newer state.") var after: String
-    @Flag(help: "Print one JSON object per line.") var json = false
+    @OptionGroup var format: Format
 
     func run() throws {
       var count = 0
       try reportingFaults {
         let (old, new) = (try Self.state(in: before), try Self.state(in: after))
         var output = Output()
-        if !json { output.line("from \(old.words)\nto   \(new.words)") }
+        if !format.isJSON { output.line("from \(old.words)\nto   \(new.words)") }
         old.snapshot.forEachChange(to: new.snapshot) { change in
           count += 1
-          output.line(json ? change.fields.description : change.words)
+          output.line(format.isJSON ? change.fields.description : change.words)
         }
         output.flush()
         return report([old.missingEnd, new.missingEnd])

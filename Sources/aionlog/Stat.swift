@@ -18,7 +18,7 @@ struct Stat: ParsableCommand {
     try reportingFaults {
       let statistics = try LogStatistics(of: try DataDirectory.withEntries(at: subject.directory))
       var output = Output()
-      let lines = subject.json ? [statistics.fields.description] : statistics.lines
+      let lines = subject.format.isJSON ? [statistics.fields.description] : statistics.lines
       for line in lines { output.line(line) }
       output.flush()
       return max(report([statistics.missingEnd]), statistics.damages == 0 ? .clean : .damaged)

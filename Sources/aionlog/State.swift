@@ -36,8 +36,7 @@ struct State: ParsableCommand {
   @Option(help: "Write the state to this backup file, and print only its summary.")
   var save: String?
 
-  @Flag(help: "Print one JSON object per line: a summary, then each record.")
-  var json = false
+  @OptionGroup var format: Format
 
   func validate() throws {
     guard let save else { return }
@@ -54,10 +53,10 @@ struct State: ParsableCommand {
       if let remark = state.remarkOnUndecided { StandardError.print("aionlog: \(remark)") }
       if let save { try write(try state.backup(), to: save) }
       var output = Output()
-      output.line(json ? state.fields.description : state.words)
+      output.line(format.isJSON ? state.fields.description : state.words)
       if save == nil {
         state.snapshot.forEachRecord { record in
-          output.line(json ? record.fields.description : record.words)
+          output.line(format.isJSON ? record.fields.description : record.words)
         }
       }
       output.flush()
@@ -108,15 +107,15 @@ struct Fingerprint: ParsableCommand {
   @Option(help: "An index or a time, as for state.")
   var at: When?
 
-  @Flag(help: "Print a JSON object.")
-  var json = false
+  @OptionGroup var format: Format
 
   func run() throws {
     try reportingFaults {
       let state = try StateAtMoment(in: directory, at: at?.moment)
       var output = Output()
       let snapshot = state.snapshot
-      output.line(json ? state.fields.description : "\(snapshot.applied) \(snapshot.digest)")
+      output.line(
+        format.isJSON ? state.fields.description : "\(snapshot.applied) \(snapshot.digest)")
       output.flush()
       return report([state.missingEnd])
     }

@@ -5,6 +5,5 @@ struct Subject: ParsableArguments {
   @Argument(help: "The data directory.")
   var directory: String
 
-  @Flag(help: "Print a JSON object.")
-  var json = false
+  @OptionGroup var format: Format
 }

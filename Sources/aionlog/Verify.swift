@@ -26,7 +26,7 @@ struct Verify: ParsableCommand {
   @OptionGroup var subject: Subject
 
   func run() throws {
-    try reportingFaults(json: subject.json) {
+    try reportingFaults(json: subject.format.isJSON) {
       var report = try Self.report(of: subject.directory)
       if report.verdict != .clean {
         // A running server may just be writing a batch or removing a file. Only damage persists
@@ -35,7 +35,7 @@ struct Verify: ParsableCommand {
         report = try Self.report(of: subject.directory)
       }
       var output = Output()
-      if subject.json {
+      if subject.format.isJSON {
         try output.json(report)
       } else {
         for line in report.lines { output.line(line) }

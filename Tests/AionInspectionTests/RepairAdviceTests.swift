@@ -131,6 +131,18 @@ struct RepairAdviceTests {
     #expect(advice.contains("aiond --data NEW " + join), "\(advice)")
   }
 
+  @Test("A learner is not counted as a member that has the data", arguments: [true, false])
+  func learner(isPromoted: Bool) throws {
+    let shop = try shop()
+    let change = ConfigurationChange(steps: [isPromoted ? .addVoter(2) : .addLearner(2)])
+    try shop.write([Entry(index: 301, term: 1, payload: .configuration(change))], commit: 301)
+    try Data("2 b.example.org:7400 b\n".utf8).write(to: shop.file("peers"))
+    for name in ["group", "group.copy"] { try FileManager.default.removeItem(at: shop.file(name)) }
+    let advice = try Overview(of: try shop.data()).advice
+    #expect(advice.first?.hasPrefix("1 other member") == isPromoted, "\(advice)")
+    #expect(advice.last?.hasSuffix("--restore \(shop.path)") == !isPromoted, "\(advice)")
+  }
+
   @Test("The record of the group tells the name of a member that has lost its identity")
   func name() throws {
     let shop = try shop()

@@ -1,3 +1,6 @@
+import Dispatch
+import Synchronization
+
 /// The text or the regular expression that a line must contain.
 package struct TextPattern: Sendable {
   private let text: [UInt8]
@@ -8,6 +11,9 @@ package struct TextPattern: Sendable {
   // so. An object is cheap to copy, which happens for each line.
   private final class Expression: @unchecked Sendable {
     let regex: Regex<AnyRegexOutput>
+    /// The numbers of lines that matching has begun and finished with.
+    let begun = Atomic(0)
+    let finished = Atomic(0)
 
     init(_ regex: Regex<AnyRegexOutput>) { self.regex = regex }
   }
@@ -21,7 +27,27 @@ package struct TextPattern: Sendable {
 
   func matches(_ line: ArraySlice<UInt8>) -> Bool {
     guard let expression else { return contains(line) }
+    expression.begun.add(1, ordering: .relaxed)
+    defer { expression.finished.add(1, ordering: .relaxed) }
     return String(decoding: line, as: UTF8.self).contains(expression.regex)
+  }
+
+  /// Calls `stalled` on another thread once the expression has worked on one line for so many
+  /// seconds. Nested repetitions can take years, and nothing interrupts a match.
+  package func watch(seconds: Int, stalled: @escaping @Sendable () -> Void) {
+    guard let expression else { return }
+    // A queue of its own gets a thread also while all processors match.
+    DispatchQueue(label: "pattern").async {
+      let never = DispatchSemaphore(value: 0)
+      var (last, count) = (0, 0)
+      while count < seconds {
+        _ = never.wait(timeout: .now() + 1)
+        let begun = expression.begun.load(ordering: .relaxed)
+        let finished = expression.finished.load(ordering: .relaxed)
+        (last, count) = (finished, finished == last && begun > finished ? count + 1 : 0)
+      }
+      stalled()
+    }
   }
 
   private func contains(_ line: ArraySlice<UInt8>) -> Bool {

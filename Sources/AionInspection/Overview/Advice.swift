@@ -8,7 +8,7 @@ package struct Advice: Sendable {
 
   package init(for start: NextStart, of data: DataDirectory) {
     let path = shellWord(data.path)
-    let others = Set(
+    var others = Set(
       (data.group?.founders ?? []) + (data.group?.lives.map(\.replica) ?? [])
         + Array(data.peers.keys) + start.membership.members
     ).subtracting([data.owner.replica])
@@ -35,8 +35,36 @@ package struct Advice: Sendable {
       let file = start.damage?.file ?? "the file"
       lines = ["move \(file) out of the directory: it does not belong here; then look again"]
     default:
+      if data.group == nil, let voters = try? Self.voters(among: others, in: data) {
+        others = voters
+      }
       lines = others.isEmpty ? Self.alone(path) : Self.inAGroup(data, others.count)
+      if others.isEmpty, start.damage?.finding == .groupMissing {
+        lines.append("or " + Self.restoring(path))
+      }
     }
+  }
+
+  /// Leaves out the learners and the former members. The file `peers` has them, too, although they
+  /// may never have run.
+  private static func voters(
+    among known: Set<ReplicaID>, in data: DataDirectory
+  ) throws(LogFault) -> Set<ReplicaID> {
+    var (voters, start) = (known, LogIndex.zero)
+    if let store = try data.snapshots(), let index = try store.indexes().last {
+      let membership = try store.read(at: index).description.metadata.membership
+      (voters, start) = (Set(membership.voters + membership.outgoingVoters), index)
+    }
+    var entries = try CommittedEntries(of: data, after: start)
+    while let entry = try entries.next() {
+      guard entry.index > start, case .configuration(let change) = entry.payload else { continue }
+      for step in change.steps {
+        if case .addVoter(let member) = step { voters.insert(member) }
+        if case .addLearner(let member) = step { voters.remove(member) }
+        if case .remove(let member) = step { voters.remove(member) }
+      }
+    }
+    return voters.intersection(known)
   }
 
   /// No other member has the data.

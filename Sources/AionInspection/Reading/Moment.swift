@@ -5,8 +5,8 @@ package enum Moment: Hashable, Sendable {
   case index(LogIndex)
   case time(WallTime)
 
-  /// `120000`; `2026-03-01`, `2026-03-01T12:34`, `2026-03-01T12:34:56.789Z` in UTC; `90s`, `10m`,
-  /// `2h` and `3d` before `now`.
+  /// `120000`; `2026-03-01`, `2026-03-01T12:34`, `2026-03-01T12:34:56.789Z` in UTC, or with an
+  /// offset such as `+01:00`; `90s`, `10m`, `1h30m` and `3d` before `now`.
   package init?(_ text: String, now: WallTime) {
     if let index = UInt64(text) {
       self = .index(LogIndex(index))
@@ -21,17 +21,43 @@ package enum Moment: Hashable, Sendable {
 extension WallTime {
   /// Parses a time in any form that `Moment` accepts.
   package init?(_ text: String, now: WallTime) {
-    let units: [Character: Int64] = ["s": 1, "m": 60, "h": 3_600, "d": 86_400]
-    if let unit = text.last.flatMap({ units[$0] }), let count = Int64(text.dropLast()), count >= 0 {
-      let (span, isTooLong) = count.multipliedReportingOverflow(by: unit * 1_000_000_000)
-      guard !isTooLong else { return nil }
+    if let span = Self.span(text) {
       self.init(nanosecondsSince1970: now.nanosecondsSince1970 - span)
       return
     }
     let halves = text.split(whereSeparator: { $0 == "T" || $0 == " " })
     guard (1...2).contains(halves.count), let day = Self.days(halves[0]) else { return nil }
-    guard let time = halves.count == 1 ? 0 : Self.nanoseconds(halves[1]) else { return nil }
-    self.init(nanosecondsSince1970: day * 86_400_000_000_000 + time)
+    let rest = halves.count == 1 ? "00:00" : halves[1]
+    let clock = rest.prefix { !"Z+-".contains($0) }
+    guard let time = Self.nanoseconds(clock), let offset = Self.offset(rest[clock.endIndex...])
+    else { return nil }
+    self.init(nanosecondsSince1970: day * 86_400_000_000_000 + time - offset)
+  }
+
+  /// The nanoseconds of numbers with units.
+  private static func span(_ text: String) -> Int64? {
+    let units: [Character: Int64] = ["s": 1, "m": 60, "h": 3_600, "d": 86_400]
+    var (rest, seconds) = (text[...], Int64(0))
+    repeat {
+      let digits = rest.prefix(while: \.isNumber)
+      rest = rest[digits.endIndex...]
+      guard let count = UInt32(digits), let unit = rest.popFirst().flatMap({ units[$0] }) else {
+        return nil
+      }
+      seconds += Int64(count) * unit
+      guard seconds <= Int64.max / 1_000_000_000 else { return nil }
+    } while !rest.isEmpty
+    return seconds * 1_000_000_000
+  }
+
+  /// The nanoseconds by which a zone is ahead of UTC: nothing, `Z`, `+01`, `+0100` or `-01:00`.
+  private static func offset(_ text: Substring) -> Int64? {
+    guard !text.isEmpty, text != "Z" else { return 0 }
+    let digits = text.dropFirst().filter { $0 != ":" }
+    guard text.first != "Z", [2, 4].contains(digits.count), digits.allSatisfy(\.isNumber),
+      let size = nanoseconds("\(digits.prefix(2)):\(digits.count == 2 ? "00" : digits.suffix(2))")
+    else { return nil }
+    return text.first == "-" ? -size : size
   }
 
   /// The days since 1970. Accepts the years 1700 to 2261, which fit into 64 bits of nanoseconds.
@@ -53,8 +79,7 @@ extension WallTime {
   }
 
   private static func nanoseconds(_ text: Substring) -> Int64? {
-    let clock = text.hasSuffix("Z") ? text.dropLast() : text
-    let parts = clock.split(separator: ":")
+    let parts = text.split(separator: ":")
     guard (2...3).contains(parts.count), let hour = Int64(parts[0]), let minute = Int64(parts[1]),
       (0...23).contains(hour), (0...59).contains(minute)
     else { return nil }

@@ -160,6 +160,7 @@ extension RecoveryPlan {
         + "refuses the new directory",
       Advice.owner(of: shellWord(path)),
       "aiond --data \(shellWord(path)) --name \(shellWord(name)) --listen \(listen)",
+      "if the group had certificates, add its --tls-certificate, --tls-key and --tls-authority",
       "let new members join, each in an empty directory: aiond --data NEW --join \(listen)",
     ]
   }
