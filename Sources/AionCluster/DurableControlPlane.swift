@@ -33,8 +33,8 @@ public final class DurableControlPlane: ControlPlane, ClusterCatalog, TxnCoordin
   public let path: String
   /// The findings and repairs of the opening.
   public let recoveryReport: RecoveryReport
-  /// Runs tasks on the thread of the log. Their writes are faster, because no thread has to wake
-  /// another one.
+  /// Runs tasks on the thread of the log. A few writers are faster there, because no thread has to
+  /// wake another one. Many are slower, because they share that thread: 1,024 by about a third.
   ///
   ///     try await withTaskExecutorPreference(plane.executor) {
   ///       for shard in shards { try await plane.upsertShard(shard) }
