@@ -96,6 +96,27 @@ struct BackupTests {
     }
   }
 
+  @Test("A lone member's directory that has lost entries in a repair is refused, and restored")
+  func repaired() async throws {
+    let copy = newPath()
+    defer { try? FileManager.default.removeItem(atPath: copy) }
+    try await ClusterRig.run(founders: 1) { rig in
+      _ = try await rig.leader()
+      try await fill(rig)
+      _ = try rig.stop(1)
+      try FileManager.default.copyItem(atPath: try rig.directory(of: 1), toPath: copy)
+    }
+    try Data("1000 2026-03-01T12:30:05.250Z\n".utf8).write(
+      to: URL(filePath: copy + "/accepted-loss"))
+    let ended = try await Ended(
+      "aiond", ["--data", copy, "--name", "n1", "--listen", "127.0.0.1:0", "--http", ""])
+    #expect(ended.status == 78 && ended.errors.contains("--restore \(copy)"), "\(ended)")
+    try await ClusterRig.run(founders: 1, options: ["--restore", copy]) { rig in
+      _ = try await rig.leader()
+      try await expectAll(rig)
+    }
+  }
+
   @Test("A disk that is not mounted is not taken for a new control plane")
   func mustExist() async throws {
     let path = newPath()
