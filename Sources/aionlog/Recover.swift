@@ -68,10 +68,10 @@ struct Recover: ParsableCommand {
     restoration.trustsClock = trustClock
     let report = try restoration.run(from: survivors, now: .now)
     guard !format.isJSON else {
-      StandardOutput.print(report.fields(into, identity).description)
+      StandardOutput.print(report.fields(into, name: identity.nodeName).description)
       return verdict
     }
-    StandardOutput.print(report.words(into, identity))
+    StandardOutput.print(report.words(into))
     for (place, line) in plan.start(of: into, as: identity.nodeName).enumerated() {
       StandardOutput.print((place == 0 ? "next       " : "           ") + line)
     }
@@ -97,18 +97,18 @@ extension RecoveryPlan {
 }
 
 extension RestoreReport {
-  fileprivate func words(_ path: String, _ identity: LogIdentity) -> String {
+  fileprivate func words(_ path: String) -> String {
     """
-    made       \(path): cluster \(identity.cluster), \
+    made       \(path): cluster \(cluster), \
     \(counted(databases, "database", "databases")), \
     \(counted(nodes, "node", "nodes")), \(counted(shards, "shard", "shards"))
     """
   }
 
-  fileprivate func fields(_ path: String, _ identity: LogIdentity) -> JSONValue {
+  fileprivate func fields(_ path: String, name: String) -> JSONValue {
     .object([
-      .init("made", .text(path)), .init("cluster", .text(identity.cluster.description)),
-      .init("node", .text(identity.nodeName)), .init("databases", .number(Int64(databases))),
+      .init("made", .text(path)), .init("cluster", .text(cluster.description)),
+      .init("node", .text(name)), .init("databases", .number(Int64(databases))),
       .init("nodes", .number(Int64(nodes))), .init("shards", .number(Int64(shards))),
     ])
   }

@@ -1,4 +1,9 @@
+import AionCatalog
+import AionCluster
+import AionLog
 import AionModel
+import AionRPC
+import AionServer
 import ClusterRig
 import Foundation
 import Testing
@@ -47,6 +52,25 @@ struct BackupTests {
       _ = try await rig.leader()
       #expect(try await aionctl(rig, "databases").output.contains("later"))
     }
+  }
+
+  @Test("A running client and its cache go on with the group that is restored at their address")
+  func clients() async throws {
+    let members = try LoopbackMembers()
+    defer { members.remove() }
+    let address = try members.addresses()[0]
+    let old = try await members.start("a", at: address)
+    let cache = try await CachedControlPlane.start([old].client)
+    try await cache.upsertNode(NodeDescriptor(id: "before", rpcEndpoint: "n:1"))
+    await old.close()
+    let new = try await members.start("b", at: address) { $0.restore = "\(members.folder)/a" }
+    try await cache.synchronize()
+    try await cache.upsertNode(NodeDescriptor(id: "later", rpcEndpoint: "n:2"))
+    #expect(cache.snapshot().nodes().map(\.id) == ["before", "later"])
+    #expect(cache.remote.cluster == new.plane.identity.cluster)
+    #expect(cache.remote.cluster != old.plane.identity.cluster)
+    cache.close()
+    await new.close()
   }
 
   @Test("A majority is lost: two of three directories are enough, and what may be missing is said")

@@ -8,6 +8,8 @@ import AionRaft
 struct Backup: Sendable {
   var snapshot: ClusterSnapshot
   var savedAt: WallTime?
+  /// Nil for a backup of release 0.1.0.
+  var cluster: ClusterID?
   /// Data that may be missing, a sentence each.
   var doubts: [String] = []
 }
@@ -23,7 +25,7 @@ extension Backup {
       self.init(try Survivors(in: [source]))
     } else {
       let file = try CatalogBackup(path: source)
-      self.init(snapshot: file.snapshot, savedAt: file.savedAt)
+      self.init(snapshot: file.snapshot, savedAt: file.savedAt, cluster: file.cluster)
       if file.isBlank {
         doubts.append("the backup is of a member that had received nothing from its group")
       } else if file.isUnconfirmed {
@@ -35,6 +37,7 @@ extension Backup {
   init(_ survivors: Survivors) {
     snapshot = survivors.snapshot
     savedAt = survivors.time
+    cluster = survivors.newest.identity.cluster
     doubts = survivors.doubts
   }
 }
@@ -93,6 +96,6 @@ extension CatalogBackup {
       try ClusterState.read(reader, decoding: ClusterSnapshot.decodeOnThreads)
     }
     let time = reader.description.createdAt
-    self.init(state, savedAt: time == .epoch ? nil : time, cluster: nil)
+    self.init(state, savedAt: time == .epoch ? nil : time, cluster: reader.cluster)
   }
 }

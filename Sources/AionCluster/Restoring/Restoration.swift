@@ -11,7 +11,7 @@ import AionNode
 package struct Restoration: Sendable {
   /// The data directory of the new member.
   package var path: String
-  /// The identity of the new member.
+  /// The identity of the new member. The first half of its cluster is replaced, to name the origin.
   package var identity: LogIdentity
   /// Whether the clock is right although it is behind the backup.
   package var trustsClock = false
@@ -78,11 +78,15 @@ package struct Restoration: Sendable {
       at: now, savedAt: backup.savedAt, trustsClock: trustsClock)
     // The next restoration must not choose the same second, which would give the same numbers.
     wait(state.endOfFirstSecond)
+    var identity = identity
+    let random = UInt64(truncatingIfNeeded: identity.cluster.rawValue)
+    if let origin = backup.cluster { identity.cluster = origin.restored(random: random) }
     try ClusterError.naming(path) { () throws(NodeFault) in
-      try write(state, into: root, now: now)
+      try write(state, as: identity, into: root, now: now)
     }
     return RestoreReport(
-      source: source, savedAt: backup.savedAt, saved: backup.snapshot.applied,
+      cluster: identity.cluster, source: source, savedAt: backup.savedAt,
+      saved: backup.snapshot.applied,
       begins: state.applied.next, state: state,
       doubts: backup.doubts + backup.snapshot.doubtsAboutTransactions)
   }
@@ -106,7 +110,7 @@ package struct Restoration: Sendable {
   }
 
   private func write(
-    _ state: ClusterSnapshot, into root: PosixLogDirectory, now: WallTime
+    _ state: ClusterSnapshot, as identity: LogIdentity, into root: PosixLogDirectory, now: WallTime
   ) throws(NodeFault) {
     do throws(LogFault) {
       let folder: PosixLogDirectory
@@ -142,6 +146,8 @@ package struct Restoration: Sendable {
 
 /// The backup that a new group was founded from.
 public struct RestoreReport: Hashable, Sendable {
+  /// The identity of the new group.
+  public var cluster: ClusterID
   /// The file or directory that it came from.
   public var source: String
   /// The time at which the backup was saved; nil if it is not known.
@@ -158,9 +164,11 @@ public struct RestoreReport: Hashable, Sendable {
   public var doubts: [String]
 
   init(
-    source: String, savedAt: WallTime?, saved: LogIndex, begins: LogIndex, state: ClusterSnapshot,
+    cluster: ClusterID, source: String, savedAt: WallTime?, saved: LogIndex, begins: LogIndex,
+    state: ClusterSnapshot,
     doubts: [String]
   ) {
+    self.cluster = cluster
     self.source = source
     self.savedAt = savedAt
     self.saved = saved

@@ -1,9 +1,10 @@
-import AionModel
+package import AionModel
 import AionRaft
 
 /// Reads one snapshot chunk by chunk, in the memory of one chunk, and verifies every record.
 public struct SnapshotReader<Directory: LogDirectory> {
   public let description: SnapshotDescription
+  package let cluster: ClusterID
   /// The last record. Set once all chunks have been read and match its totals.
   public private(set) var footer: SnapshotFooter?
 
@@ -72,6 +73,7 @@ public struct SnapshotReader<Directory: LogDirectory> {
       }
       try check(decoded)
       description = decoded.description
+      cluster = decoded.owner.cluster
     } catch {
       throw .damaged(LogDamage(file: name, offset: .zero, after: index, finding: error))
     }

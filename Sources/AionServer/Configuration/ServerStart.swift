@@ -104,14 +104,16 @@ struct ServerStart {
       throw .configuration(
         "--restore founds a group of one; let the other members --join it, with empty directories")
     }
-    let identity = LogIdentity(
+    var identity = LogIdentity(
       cluster: ClusterID(.random(in: 1...UInt128.max)), replica: 1,
       nodeName: configuration.name.name)
     logger.info("restoring", metadata: ["from": "\(source)"])
     do throws(ClusterError) {
       var restoration = Restoration(path: configuration.directory, identity: identity)
       restoration.trustsClock = configuration.trustsClock
-      logger.notice(try await restoration.run(from: source))
+      let report = try await restoration.run(from: source)
+      identity.cluster = report.cluster
+      logger.notice(report)
     } catch {
       throw .configuration("nothing was restored: \(error)")
     }
