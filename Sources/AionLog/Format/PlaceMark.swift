@@ -47,16 +47,6 @@ extension LogDirectory {
     return group.place != nil && group.place != mark(of: logDirectoryName)
   }
 
-  /// Whether a copy was written over this data directory and has left newer files in it, as `cp -a`
-  /// does. The directory's own mark is one of them.
-  func isMixed(_ group: GroupRecord, _ reach: LogReach?) throws(FileError) -> Bool {
-    let marks = try names().compactMap(PlaceMark.init(fileName:))
-    let own = marks.count { birth(of: $0.fileName) == $0.birth }
-    guard own > 0 else { return false }
-    if reach?.wasPutBack(in: self, of: group) == true { return true }
-    return try isCopy(of: group) && own < marks.count
-  }
-
   /// Replaces the marks by a new one. After a crash the directory has the old ones, the new one, or
   /// all of them, and each fits its name as before.
   func renewMark(of group: GroupRecord) throws(FileError) {

@@ -138,21 +138,6 @@ extension LogOpening {
     }
   }
 
-  /// Sets aside the snapshots that are newer than a copy that was written over them. The group
-  /// record is that of the copy, and would never learn the members and addresses in their entries.
-  func setSnapshotsOverCopyAside() throws(LogFault) {
-    guard let group, group.place != nil else { return }
-    let newer = try snapshots.indexes().filter { $0 > reach?.last ?? .zero }
-    do throws(FileError) {
-      guard !newer.isEmpty, try root.isMixed(group, reach) else { return }
-      for index in newer {
-        try setAside(SnapshotStore<Directory>.fileName(index), in: snapshots.directory)
-      }
-    } catch {
-      throw LogFault(error)
-    }
-  }
-
   /// Renames a file to a name that every opening ignores.
   private func setAside(_ name: String, in directory: Directory) throws(FileError) {
     let taken = try directory.names()

@@ -81,8 +81,6 @@ struct LogOpening<Directory: LogDirectory> {
     }
     try check(keptIdentity.record, beginning)
     try writeRecords(keptIdentity)
-    // A reader, which gives no beginning, wants the newest state whatever the group record says.
-    if beginning != nil, isRepairable { try setSnapshotsOverCopyAside() }
   }
 
   /// Refuses a directory whose file names are in upper case, as after a copy by way of a FAT file

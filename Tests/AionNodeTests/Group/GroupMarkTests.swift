@@ -69,21 +69,6 @@ struct GroupMarkTests {
     #expect(marks(of: disk).count == 1)
   }
 
-  @Test("A newer snapshot that a copy has left in place is not used with the copy's group record")
-  func mixed() throws {
-    let copy = disk.copy()
-    acknowledge(1)
-    group.with(3) { $0.node.requestSnapshot(effects: &$0.effects) }
-    group.settle()
-    #expect(try !restart())
-    #expect(group[3].node.snapshotIndex > .zero)
-    putBack(copy, by: .cp)
-    #expect(try restart())
-    #expect(group[3].node.snapshotIndex == .zero)
-    group.settle()
-    #expect(group[3].status.recovery == nil && group.digests.count == 1)
-  }
-
   @Test("A member that writes nothing keeps its mark, and renews it after its next write")
   func quiet() {
     group.run(ticks: 60)
