@@ -14,11 +14,24 @@ struct MemberNews {
   var instance: MemberInstance?
   /// Names and addresses of members.
   var contacts: [GroupRecord.Contact] = []
+  /// What the leader has recorded of the group, for the member that this entry readmits.
+  var records = Records()
+
+  /// The part of the group record that all members share. A recovering member may have an older
+  /// one than its snapshot: `cp -a` writes an old copy over the directory, and removes no files.
+  struct Records {
+    var instances: [MemberInstance] = []
+    var contacts: [GroupRecord.Contact] = []
+    var lastMember = ReplicaID(0)
+  }
 
   func encoded() -> [UInt8] {
     var writer = WireWriter()
     instance?.encode(into: &writer)
     for contact in contacts { writer.message(4) { contact.encode(into: &$0) } }
+    for instance in records.instances { writer.message(5) { instance.encode(into: &$0) } }
+    for contact in records.contacts { writer.message(6) { contact.encode(into: &$0) } }
+    writer.varint(7, records.lastMember.rawValue)
     return writer.bytes
   }
 
@@ -46,6 +59,13 @@ struct MemberNews {
       case 4:
         var nested = try reader.message(field)
         contacts.append(try GroupRecord.Contact(from: &nested))
+      case 5:
+        var nested = try reader.message(field)
+        records.instances.append(try MemberInstance(from: &nested))
+      case 6:
+        var nested = try reader.message(field)
+        records.contacts.append(try GroupRecord.Contact(from: &nested))
+      case 7: records.lastMember = ReplicaID(try reader.uint64(field))
       default: try reader.skip(field)
       }
     }

@@ -99,11 +99,13 @@ extension Node {
   /// - Returns: The index of the entry; nil if none was proposed.
   @discardableResult
   mutating func register(
-    _ instance: MemberInstance, effects: inout Effects<Machine>
+    _ instance: MemberInstance, records: MemberNews.Records = .init(),
+    effects: inout Effects<Machine>
   ) -> LogIndex? {
     guard raft.roleName == .leader, raft.membership.contains(instance.replica) else { return nil }
-    let news = MemberNews(
+    var news = MemberNews(
       instance: instance, contacts: contacts.filter { $0.replica == instance.replica })
+    news.records = records
     let change = ConfigurationChange(steps: [.update(instance.replica)], context: news.encoded())
     // One at a time. The next message of the member tries again.
     guard pendingMembership == nil, applied >= registrationIndex,
@@ -116,10 +118,11 @@ extension Node {
 
   /// Records the incarnation that an entry gives for a member.
   mutating func learn(from change: ConfigurationChange, effects: inout Effects<Machine>) {
+    let news = MemberNews(of: change)
     guard case .update(let replica)? = change.steps.first, change.steps.count == 1,
-      let instance = MemberNews(of: change).instance, instance.replica == replica
+      let instance = news.instance, instance.replica == replica
     else { return }
-    if instance == self.instance { return endRecovery(effects: &effects) }
+    if instance == self.instance { return endRecovery(with: news.records, effects: &effects) }
     let known = group.life(of: replica)
     _ = learn([instance], effects: &effects)
     if let known, known.generation < instance.generation { raft.forgetProgress(of: replica) }

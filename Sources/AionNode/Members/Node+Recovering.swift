@@ -62,8 +62,12 @@ extension Node {
   }
 
   /// This member has applied the entry that readmits it. The recovery ends once that is saved.
-  mutating func endRecovery(effects: inout Effects<Machine>) {
+  mutating func endRecovery(with records: MemberNews.Records, effects: inout Effects<Machine>) {
     guard group.recovery != nil else { return }
+    noteContacts(records.contacts, lastMember: records.lastMember, effects: &effects)
+    // Contacts of former members are forgotten when contacts are reported.
+    effects.contacts = group.contacts
+    _ = learn(records.instances, effects: &effects)
     group.endRecovery()
     isGroupUnsaved = true
     saveGroup(effects: &effects)
@@ -110,9 +114,11 @@ extension Node {
     }
     // The member's disk has a later term, in which the member ignores this leader.
     if readmission.term > raft.term { return raft.observe(readmission.term) }
-    guard !hasPendingReadmission(instance), let index = register(instance, effects: &effects) else {
-      return
-    }
+    let records = MemberNews.Records(
+      instances: group.lives, contacts: group.contacts, lastMember: group.lastMember)
+    guard !hasPendingReadmission(instance),
+      let index = register(instance, records: records, effects: &effects)
+    else { return }
     readmissions.removeAll { $0.instance.replica == instance.replica }
     readmissions.append(PendingReadmission(instance: instance, index: index))
   }

@@ -2,6 +2,7 @@ import AionCatalog
 import AionLog
 import AionModel
 import AionNode
+import AionRaft
 import Testing
 
 @Suite("Copies that are put back over their directory")
@@ -67,6 +68,71 @@ struct GroupMarkTests {
     #expect(group[3].status.recovery == nil && group.digests.count == 1)
     #expect(try !restart())
     #expect(marks(of: disk).count == 1)
+  }
+
+  /// Every member writes a snapshot, twice, so that the log before the first one is removed.
+  private func compact(from number: Int) throws {
+    for first in [number, number + 100] {
+      try group.write(first..<(first + 100))
+      for id in group.ids { group.with(id) { $0.node.requestSnapshot(effects: &$0.effects) } }
+    }
+    group.settle()
+  }
+
+  @Test("Beside a newer snapshot, an old copy learns the members and addresses in between")
+  func mixed() throws {
+    func name(_ ids: [ReplicaID], port: Int) {
+      let contacts = ids.map { GroupRecord.Contact($0, name: "n\($0)", address: "n\($0):\(port)") }
+      group.with(1) { $0.node.contacts = contacts }
+      group.settle()
+    }
+    _ = try group.change(.addLearner(4))?.get()
+    try group.open(4, .join)
+    name([1, 2, 3, 4], port: 1)
+    let copy = disk.copy()
+    _ = try group.change(.addLearner(5))?.get()
+    try group.open(5, .join)
+    name([1, 2, 3, 5], port: 2)
+    for step in [.remove(4), .addLearner(6), .remove(6)] as [ConfigurationChange.Step] {
+      _ = try group.change(step)?.get()
+    }
+    group.crash(4)
+    try compact(from: 0)
+    #expect(try !restart())
+    putBack(copy, by: .cp)
+    #expect(try restart())
+    #expect(group[3].node.snapshotIndex > .zero)
+    for _ in 0..<2 {
+      group.settle()
+      #expect(group[3].status.recovery == nil && group.digests.count == 1)
+      #expect(group[3].node.instances == group[1].node.instances)
+      #expect(group[3].node.memberContacts == group[1].node.memberContacts)
+      #expect(group[3].node.unusedID == 7)
+      #expect(try !restart())
+    }
+  }
+
+  @Test(
+    "A copy over all members, of running ones or an old one, costs no snapshot",
+    arguments: [true, false])
+  func overAll(isCurrent: Bool) throws {
+    var copies = group.disks.mapValues { $0.copy() }
+    try compact(from: 0)
+    if isCurrent { copies = group.disks.mapValues { $0.copy() } }
+    let snapshots = group.ids.map { group[$0].node.snapshotIndex }
+    for (id, copy) in copies {
+      group.with(id) { $0.node.close() }
+      group.crash(id)
+      for path in copy.paths {
+        group.disks[id]?.setContents(of: path, to: copy.contents(of: path) ?? [])
+      }
+    }
+    group.options.isMoved = true
+    for id in [1, 2, 3] as [ReplicaID] { try group.open(id, .bootstrap([1, 2, 3])) }
+    #expect(group.ids.map { group[$0].node.snapshotIndex } == snapshots)
+    guard isCurrent else { return }
+    group.settle()
+    acknowledge(200)
   }
 
   @Test("A member that writes nothing keeps its mark, and renews it after its next write")
