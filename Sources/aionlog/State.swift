@@ -70,6 +70,9 @@ struct State: ParsableCommand {
       StandardError.print("aionlog: \(error)")
       throw ExitCode(74)
     }
+    guard backup.isUnconfirmed else { return }
+    StandardError.print(
+      "aionlog: \(file) is marked as unconfirmed: it may not be the state that the group had then")
   }
 }
 

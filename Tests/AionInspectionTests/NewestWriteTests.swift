@@ -40,6 +40,20 @@ struct NewestWriteTests {
     #expect(try StateAtMoment(of: try shop.data(), at: nil).snapshot.applied == 1)
   }
 
+  @Test(
+    "A member of several does not confirm a moment after its log", arguments: [[1], [1, 2, 3]])
+  func afterTheEnd(founders: [ReplicaID]) throws {
+    let shop = try Workshop(founders: founders)
+    try shop.write(Workshop.node("a"), Workshop.node("b"), commit: 2)
+    func isUnconfirmed(at moment: Moment?) throws -> Bool {
+      try StateAtMoment(of: try shop.data(), at: moment, includesUndecided: true).backup()
+        .isUnconfirmed
+    }
+    #expect(try isUnconfirmed(at: nil) == (founders.count > 1))
+    #expect(try isUnconfirmed(at: .time(Workshop.time(9))) == (founders.count > 1))
+    #expect(try !isUnconfirmed(at: .index(2)) && !isUnconfirmed(at: .time(Workshop.time(1))))
+  }
+
   @Test("The backup of a moment has its time and cluster, and is unconfirmed if it has that write")
   func backup() throws {
     for index in [1, 2] as [LogIndex] {

@@ -16,7 +16,8 @@ package struct StateAtMoment: Sendable {
   private var cluster: ClusterID?
   /// The time of the snapshot with which the state began; nil if it is unknown.
   private var snapshotTime: WallTime?
-  /// Whether the state is from a backup that no leader has confirmed.
+  /// Whether the group may have acknowledged more by that moment: the state is from a backup that
+  /// no leader has confirmed, or from a member of several whose log ends earlier.
   private var isUnconfirmed = false
 
   /// - Parameters:
@@ -46,6 +47,7 @@ package struct StateAtMoment: Sendable {
     snapshot = log.replay.state.snapshot
     guard !isReached else { return }
     missingEnd = log.stream.missingEnd
+    isUnconfirmed = !data.isAlone
     guard end != LogIndex(.max) else { return }
     throw UnknownState(
       reason: "the last entry \(includesUndecided ? "" : "that is known to be committed ")is "
