@@ -3,7 +3,7 @@ import AionModel
 
 extension Listing {
   var lines: [String] {
-    ["cluster \(cluster), member \(replica) \(quoted(node))", ""]
+    ["cluster \(cluster), replica \(replica), node \(escaped(node))", ""]
       + segmentTable.lines + [""]
       + (snapshots.isEmpty ? ["no snapshots"] : snapshotTable.lines)
   }

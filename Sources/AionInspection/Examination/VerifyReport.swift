@@ -135,7 +135,7 @@ extension VerifyReport {
     let range = firstIndex.map { "\(grouped($0))...\(grouped(lastIndex))" } ?? "none"
     var lines = [
       "cluster    \(cluster)",
-      "member     \(replica) \(quoted(node))",
+      "replica    \(replica), node \(escaped(node))",
       "log        \(counted(segments, "segment", "segments")), "
         + "\(counted(batches, "batch", "batches")), \(counted(entries, "entry", "entries")), "
         + "indexes \(range), committed \(grouped(commit))",

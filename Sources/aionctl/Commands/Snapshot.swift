@@ -165,14 +165,16 @@ extension Snapshot {
         StandardError.print("aionctl: \(file): \(backup.unconfirmedWords)")
       }
       let snapshot = backup.snapshot
-      var sheet = Sheet(
-        "saved", "cluster", "index", "databases", "nodes", "shards", "digest", "unconfirmed")
+      var sheet = Sheet("saved", "cluster", "index", "databases", "nodes", "shards", "digest")
       sheet.add(
         .text(backup.savedAt?.description ?? "unknown"),
         .text(backup.cluster?.description ?? "unknown"), .number(snapshot.applied.rawValue),
         .number(UInt64(snapshot.databases().count)), .number(UInt64(snapshot.nodes().count)),
-        .number(UInt64(snapshot.shardCount)), .text("\(snapshot.digest)"),
-        .flag(backup.isUnconfirmed))
+        .number(UInt64(snapshot.shardCount)), .text("\(snapshot.digest)"))
+      // Scripts take the digest from the last column of the table.
+      if printing.format == .json {
+        sheet.add(column: "unconfirmed", [.flag(backup.isUnconfirmed)])
+      }
       printing.print(sheet)
     }
 

@@ -57,6 +57,8 @@ final class AionCtlBackupTests {
     #expect(try await save().exitCode == 0)
     let verified = try await verify()
     #expect(verified.exitCode == 0 && verified.errors.contains("no leader has"), "\(verified)")
+    #expect(verified.output.contains("DIGEST\n"), "\(verified)")
+    #expect(try await verify("--json").output.contains(#""unconfirmed":true"#))
     #expect(try await verify("--confirmed").exitCode == 1)
   }
 
