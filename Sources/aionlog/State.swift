@@ -40,6 +40,9 @@ struct State: ParsableCommand {
 
   func validate() throws {
     guard let save else { return }
+    guard save != "-" else {
+      throw ValidationError("--save does not write to standard output; name a file")
+    }
     do throws(RepairRefusal) {
       try RepairPlan.requirePlace(ofList: save, outside: [directory])
     } catch {

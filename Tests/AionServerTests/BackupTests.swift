@@ -113,6 +113,7 @@ struct BackupTests {
       let saved = try await Ended(
         "aionlog", ["state", try rig.directory(of: 1), "--at", "\(hint.1)", "--save", new])
       #expect(saved.status == 0, "\(saved)")
+      #expect(try await Ended("aionlog", ["state", new, "--save", "-"]).status == 64)
       #expect(try await Ended("aionlog", ["state", new, "-o", "json"]).output.contains("precious"))
       #expect(
         try await aionctl(rig, "databases", "restore", "precious", "--from", new).errors == "")
