@@ -102,6 +102,38 @@ struct RepairAdviceTests {
     #expect(RepairedDirectory.refusal(at: repaired) == nil)
   }
 
+  @Test(
+    "A member whose peer was removed is alone, unless a lost entry has added another",
+    arguments: [true, false])
+  func leftAlone(isAlone: Bool) throws {
+    let shop = try Workshop()
+    let steps: [ConfigurationChange.Step] = [.addLearner(2), .remove(2)]
+    try shop.write(
+      zip([1, 2] as [LogIndex], steps).map {
+        Entry(index: $0, term: 1, payload: .configuration(ConfigurationChange(steps: [$1])))
+      }, commit: 2)
+    for number in 3...300 as ClosedRange<UInt64> {
+      try shop.write(Workshop.node("n"), commit: number)
+    }
+    var group = try #require(shop.log?.group)
+    _ = group.learn(.init(2, 8))
+    group.note(.init(1, name: "a", address: "a:1"))
+    if !isAlone { group.note(.init(3, name: "c", address: "c:1")) }
+    try shop.log?.save(group)
+    try shop.damage("log/" + (try shop.names(in: "log"))[1], at: 1_000)
+    let (data, repaired) = (try shop.data(), shop.path + "-repaired")
+    shop.others = [repaired]
+    #expect(try Overview(of: data).advice.first?.hasPrefix("start it") == !isAlone)
+    let plan = try RepairPlan(for: try shop.data())
+    let advice = Advice(after: plan, of: data, into: repaired).lines
+    #expect(advice.first?.contains("--restore") == isAlone, "\(advice)")
+    try plan.write(
+      from: try shop.data(), into: repaired, acceptingLossFrom: plan.firstLost,
+      now: Workshop.time(400))
+    #expect((RepairedDirectory.refusal(at: repaired) != nil) == isAlone)
+    #expect(try RecoveryPlan(for: [repaired]).doubts.contains { $0.hasPrefix(repaired) })
+  }
+
   @Test("A member of several is pointed to the others, and to what helps when they are gone")
   func inAGroup() throws {
     let shop = try shop(founders: [1, 2, 3])

@@ -1,4 +1,4 @@
-import AionLog
+package import AionLog
 import AionModel
 import AionRaft
 
@@ -13,8 +13,8 @@ package enum RepairedDirectory {
   package static func refusal(at path: String) -> String? {
     guard let text = try? PosixLogFile.contents(of: path + "/" + lossesName),
       let root = try? PosixLogDirectory(path: path, creating: false),
-      let group = try? GroupRecord.read(from: root), group.founders.count == 1,
-      group.lives.count <= 1
+      let group = try? GroupRecord.read(from: root),
+      (group.founders.count == 1 && group.lives.count <= 1) || group.wasLeftAlone(at: path)
     else { return nil }
     let losses = text.split(separator: UInt8(ascii: "\n")).compactMap { line in
       UInt64(String(decoding: line.prefix { $0 != UInt8(ascii: " ") }, as: UTF8.self))
@@ -26,5 +26,19 @@ package enum RepairedDirectory {
     else { return nil }
     return "a repair has dropped entry \(lost) and all after it, and no other member has them, so "
       + "it would give out their ids and epochs again"
+  }
+}
+
+extension GroupRecord {
+  /// Whether this member had others, and all of them were removed. Replays the log if it may be so.
+  ///
+  /// The log alone does not tell, because its lost entries may have added members. Those are among
+  /// the contacts, which leave out removed members.
+  package func wasLeftAlone(at path: String) -> Bool {
+    guard lives.count > 1, contacts.count == 1, let left = try? Survivors(in: [path]) else {
+      return false
+    }
+    let own = left.newest.identity.replica
+    return contacts[0].replica == own && left.membership.members == [own]
   }
 }

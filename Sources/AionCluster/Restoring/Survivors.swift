@@ -23,7 +23,7 @@ package struct Survivors: Sendable {
   let snapshot: ClusterSnapshot
   /// The time of that member's newest entry or snapshot; nil if it is not known.
   let time: WallTime?
-  private let membership: Membership
+  let membership: Membership
 
   /// Reads the directories without changing them.
   ///

@@ -83,6 +83,9 @@ package struct DataDirectory: Sendable {
       && group.lives.allSatisfy { $0.replica == owner.replica }
   }
 
+  /// Whether no other member is left, also if there were others. That may take a replay of the log.
+  var hasNoOthersLeft: Bool { isAlone || group?.wasLeftAlone(at: path) == true }
+
   /// Whether the files are not those that the member wrote last. False if the system does not say.
   var isCopy: Bool {
     if let group, (try? files.isCopy(of: group)) == true { return true }

@@ -23,6 +23,7 @@ package struct Advice: Sendable {
         "else found a new group from it, which goes on without what is missing: "
           + "aiond --data NEW --restore \(path)",
       ]
+    case (.recovers, _) where data.hasNoOthersLeft: lines = Self.alone(path)
     case (.recovers, _):
       lines = [
         "start it: it gets what is lost from the other members by itself", Self.withoutOthers(path),
@@ -38,6 +39,7 @@ package struct Advice: Sendable {
       if data.group == nil, let voters = try? Self.voters(among: others, in: data) {
         others = voters
       }
+      if data.group != nil, !data.isAlone, data.hasNoOthersLeft { others = [] }
       lines = others.isEmpty ? Self.alone(path) : Self.inAGroup(data, others.count)
       if others.isEmpty, start.damage?.finding == .groupMissing {
         lines.append("or " + Self.restoring(path))
@@ -102,7 +104,7 @@ package struct Advice: Sendable {
     let path = shellWord(path)
     let replace =
       "keep \(shellWord(damaged.path)) under another name, and start \(path) in its place"
-    switch (damaged.isAlone, repair.firstLost) {
+    switch (repair.isAlone, repair.firstLost) {
     case (true, nil): lines = [replace]
     // An epoch is the index of an entry, and nodes refuse one that is older than theirs.
     case (true, _):

@@ -84,8 +84,8 @@ package struct RecoveryPlan: Sendable {
   /// A loss no longer counts once other members have supplied the entries, or can supply them.
   private static func acceptedLosses(among survivors: Survivors) -> [String] {
     survivors.members.flatMap { member -> [String] in
-      guard let data = try? DataDirectory(path: member.path),
-        data.isAlone || (data.group?.recovery != nil && !survivors.isComplete)
+      guard let data = try? DataDirectory(path: member.path), !AcceptedLoss.all(in: data).isEmpty,
+        (data.group?.recovery != nil && !survivors.isComplete) || data.hasNoOthersLeft
       else { return [] }
       return AcceptedLoss.all(in: data).map { "\(member.path): \($0.words)" }
     }

@@ -88,7 +88,7 @@ extension RepairPlan {
     // The new directory replaces the old one, so it is not treated as a copy.
     group.settle(at: nil)
     // With a lost batch, a vote may be lost that no other directory has.
-    guard mayLackVote || firstLost != nil || !taken.isEmpty, !data.isAlone else { return group }
+    guard mayLackVote || firstLost != nil || !taken.isEmpty, !isAlone else { return group }
     let hasBegun = group.beginRecovery(
       of: identity.replica, as: incarnation, damage: damages.first ?? "", isSettled: true)
     guard hasBegun else {

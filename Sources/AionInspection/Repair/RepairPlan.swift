@@ -32,6 +32,8 @@ package struct RepairPlan: Sendable {
   let examination: Examination
   /// Whether a vote may be lost. The member of a larger group must then not vote at once.
   let mayLackVote: Bool
+  /// Whether no other member is left that could give back what is lost.
+  let isAlone: Bool
 
   /// The first entry that the new directory lacks; nil if none is known to be missing.
   package var firstLost: LogIndex? { loss.first }
@@ -96,7 +98,8 @@ package struct RepairPlan: Sendable {
     let end = loss.first ?? LogIndex(.max)
     filled = gaps.filter { $0.range.upperBound < end }
     filledEnd = loss.first == nil ? found : nil
-    mayLackVote = log.mayLackVote && !data.isAlone
+    isAlone = data.hasNoOthersLeft
+    mayLackVote = log.mayLackVote && !isAlone
     last = filledEnd?.range.upperBound ?? last
     guard let firstLost else { return }
     last = firstLost.previous
