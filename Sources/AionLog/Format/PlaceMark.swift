@@ -58,8 +58,13 @@ extension LogDirectory {
     guard let birth = birth(of: temporary) else { return try remove(temporary) }
     let new = PlaceMark(birth: birth, anchor: anchor).fileName
     try rename(temporary, to: new)
-    for name in present where name != new && PlaceMark(fileName: name) != nil { try remove(name) }
+    // One mark that cannot be removed must not keep the others.
+    var failure: FileError?
+    for name in present where name != new && PlaceMark(fileName: name) != nil {
+      do throws(FileError) { try remove(name) } catch { failure = failure ?? error }
+    }
     try sync()
+    if let failure { throw failure }
   }
 
   /// Nil if the system does not tell when files were created.

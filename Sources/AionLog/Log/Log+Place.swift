@@ -42,7 +42,8 @@ extension Log {
       hasCopiedReach = false
       noteReach()
     }
-    renewMark()
+    // The first tick tries again, and warns.
+    try? renewMark()
   }
 
   private func beginRecovery(ofCopy group: GroupRecord, as successor: Incarnation) throws(LogFault)
@@ -69,16 +70,13 @@ extension Log {
   /// Gives the directory a new mark, so that every copy made so far is noticed when it is put back.
   /// A member on which no other one counts needs none.
   ///
-  /// - Returns: Whether it has the new mark. A failure does not stop the member, which must go on
-  ///   also on a full disk.
-  @discardableResult
-  package func renewMark() -> Bool {
+  /// - Throws: Errors that do not stop the member, which must go on also on a full disk.
+  package func renewMark() throws(FileError) {
     guard poison == nil, let group, group.mayHaveVoted, root.mark(of: logDirectoryName) != nil,
       root.isHeld(lock, lockName)
-    else { return false }
+    else { return }
     marked = nil
-    guard (try? root.renewMark(of: group)) != nil else { return false }
+    try root.renewMark(of: group)
     marked = MarkedState(incarnation: group.incarnation, last: last, hardState: hardState)
-    return true
   }
 }

@@ -19,6 +19,6 @@ extension Log {
   package func close() {
     guard (try? sync()) != nil else { return }
     noteReach(isClosed: true)
-    renewMark()
+    try? renewMark()
   }
 }

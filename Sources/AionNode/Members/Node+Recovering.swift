@@ -29,12 +29,18 @@ extension Node {
 
   /// Renews the mark by which the next opening tells the directory from an older copy. A member
   /// that writes nothing leaves its disk alone: a copy then lacks nothing.
-  mutating func renewMarkIfDue() {
+  mutating func renewMarkIfDue(effects: inout Effects<Machine>) {
     ticksSinceMark = min(ticksSinceMark + 1, options.markRenewal)
-    guard !log.hasMark || (ticksSinceMark == options.markRenewal && log.isAheadOfMark) else {
-      return
+    let isDue = ticksSinceMark == options.markRenewal
+    guard log.hasMark ? isDue && log.isAheadOfMark : isDue || !hasMarkFailed else { return }
+    ticksSinceMark = 0
+    do throws(FileError) {
+      try log.renewMark()
+      hasMarkFailed = false
+    } catch {
+      hasMarkFailed = true
+      effects.warnings.append(.file(error))
     }
-    if log.renewMark() { ticksSinceMark = 0 }
   }
 
   // MARK: The recovering member

@@ -9,7 +9,7 @@ extension Node {
     guard fault == nil else { return }
     guard isIntroduced else { return introduce(effects: &effects) }
     saveGroup(effects: &effects)
-    renewMarkIfDue()
+    renewMarkIfDue(effects: &effects)
     knownLevels.tick()
     step(.tick, effects: &effects)
     shareContacts(effects: &effects)

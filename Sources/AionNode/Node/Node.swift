@@ -48,8 +48,10 @@ public struct Node<Directory: LogDirectory, Machine: StateMachine>: ~Copyable {
   var readmissions: [PendingReadmission] = []
   /// Ticks since this member last asked to be readmitted.
   var ticksSinceAsked = Int.max
-  /// Ticks since the directory got a new mark, up to `NodeOptions.markRenewal`.
+  /// Ticks since the last attempt to renew the mark, up to `NodeOptions.markRenewal`.
   var ticksSinceMark = 0
+  /// Whether that attempt has failed. The next one then waits as long as a renewal does.
+  var hasMarkFailed = false
   /// The sender of the last heartbeat, of any term.
   var heartbeatSender: ReplicaID?
 

@@ -220,15 +220,17 @@ struct GroupMarkTests {
     #expect(try restart())
   }
 
-  @Test("A mark that could not be made is made at the next tick")
+  @Test("A mark that cannot be made is a warning, and the next attempt waits")
   func retried() {
     let before = marks(of: disk)
     disk.faults.lacksDescriptors = true
     acknowledge(1)
-    group.run(ticks: 60)
+    let warnings = group[3].warnings.count
+    group.run(ticks: 100)
+    #expect(group[3].warnings.count == warnings + 2)
     #expect(marks(of: disk) == before && group[3].status.fault == nil)
     disk.faults.lacksDescriptors = false
-    group.run(ticks: 1)
+    group.run(ticks: 50)
     #expect(marks(of: disk) != before)
   }
 
