@@ -164,6 +164,9 @@ extension GroupLink {
           continue
         }
         failure = error
+      // One member's bad certificate must not end the call while another member is merely slow.
+      case .turnedAway(.other("08001", let reason)) where address == nil && directory.hasSilent:
+        failure = .unreachable(reason: reason)
       case .turnedAway(let error):
         refusals += 1
         guard address == nil, refusals < directory.addresses.count else { throw error }
@@ -257,7 +260,7 @@ extension GroupLink {
       throw .notReached(
         ClusterError(.network("no connection in time"), at: address), isHangUp: false)
     }
-    directory.failed(address)
+    if end.isFinal { directory.refused(address) } else { directory.failed(address) }
     let failure = ClusterError(end, at: address)
     if case .refused(.cluster) = end { throw .otherCluster(failure, at: address) }
     throw end.isFinal ? .turnedAway(failure) : .notReached(failure, isHangUp: end.isHangUp)

@@ -138,6 +138,15 @@ package final class ReplicaDirectory: Sendable {
     }
   }
 
+  /// The server has answered, with a refusal that it will repeat.
+  func refused(_ address: Address) {
+    state.withLock { $0.silent[address] = nil }
+    failed(address)
+  }
+
+  /// Whether a member did not answer in time when it was last asked.
+  var hasSilent: Bool { state.withLock { !$0.silent.isEmpty } }
+
   /// Ends all connections; no new ones are made.
   func close() {
     let open = state.withLock { state in

@@ -1,6 +1,7 @@
 import AionModel
 import AionRPC
 import ClusterRig
+import Synchronization
 import Testing
 
 @Suite("Clients refuse servers with a revoked certificate", .timeLimit(.minutes(5)))
@@ -106,6 +107,28 @@ struct ServerRevocationTests {
     }
     #expect(plane.heartbeats.isEmpty)
     await lost.close()
+    for endpoint in [first, second] { await endpoint.close() }
+  }
+
+  @Test("A member with a revoked certificate does not end a call while the other one is slow")
+  func slowMember() async throws {
+    let (first, second) = (try await serve(1), try await serve(2))
+    try revoke("replica-node-1")
+    let security = TransportSecurity.tls(try admin())
+    plane.lead(2)
+    plane.hang(2)
+    let client = RemoteControlPlane(to: first, second) {
+      ($0.security, $0.attemptTimeout) = (security, .milliseconds(200))
+    }
+    let ended = Mutex(false)
+    let read = Task {
+      defer { ended.withLock { $0 = true } }
+      return try await client.databases()
+    }
+    try await until { second.meters.requests.value >= 2 || ended.withLock { $0 } }
+    read.cancel()
+    await #expect(throws: ClusterError.cancelled) { try await read.value }
+    await client.close()
     for endpoint in [first, second] { await endpoint.close() }
   }
 
