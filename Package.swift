@@ -6,7 +6,6 @@ let strict: [SwiftSetting] = [
   .enableUpcomingFeature("ExistentialAny"),
   .enableUpcomingFeature("InternalImportsByDefault"),
   .enableUpcomingFeature("MemberImportVisibility"),
-  .treatAllWarnings(as: .error),
 ]
 // SwiftPM looks for tests in an index of their modules, which needs nothing of the system's.
 let ownIndex = SwiftSetting.unsafeFlags(["-index-ignore-system-modules"])
@@ -25,8 +24,309 @@ let nioCore = Target.Dependency.product(name: "NIOCore", package: "swift-nio")
 let nioPosix = Target.Dependency.product(name: "NIOPosix", package: "swift-nio")
 let nioEmbedded = Target.Dependency.product(name: "NIOEmbedded", package: "swift-nio")
 let nioSSL = Target.Dependency.product(name: "NIOSSL", package: "swift-nio-ssl")
+let asn1 = Target.Dependency.product(name: "SwiftASN1", package: "swift-asn1")
+let crypto = Target.Dependency.product(name: "Crypto", package: "swift-crypto")
+let cryptoExtras = Target.Dependency.product(name: "CryptoExtras", package: "swift-crypto")
+let x509 = Target.Dependency.product(name: "X509", package: "swift-certificates")
 
-// In the order of the layers (Docs/Architecture.md): a target names only what stands above it here.
+// Each list is a folder of Sources. A target names only what stands above it here.
+
+// C, and the libraries of the system.
+let system: [Target] = [
+  .systemLibrary(
+    name: "CLZ4", pkgConfig: "liblz4", providers: [.apt(["liblz4-dev"]), .brew(["lz4"])]),
+  .target(name: "CCRC32C"),
+  .systemLibrary(name: "CJemalloc"),
+  .systemLibrary(
+    name: "CSQLite", pkgConfig: "sqlite3", providers: [.apt(["libsqlite3-dev"]), .brew(["sqlite"])]),
+  .systemLibrary(name: "CEpoll"),
+  .systemLibrary(name: "CLinuxFiles"),
+  .systemLibrary(name: "CWallClock"),
+  .target(name: "CHostileSystem"),
+]
+
+// What an embedder links. It depends on no package.
+let core: [Target] = [
+  .target(name: "AionModel"),
+  .target(name: "AionWire"),
+  .target(name: "AionText", dependencies: ["AionModel"]),
+  .target(name: "AionRaft", dependencies: ["AionModel", "AionWire"]),
+  .target(name: "AionCatalog", dependencies: ["AionModel", "AionWire", "AionText", "CWallClock"]),
+  .target(name: "AionPlacement", dependencies: ["AionModel", "AionText", "AionCatalog"]),
+  .target(name: "AionLog", dependencies: ["AionModel", "AionWire", "AionRaft", "CLZ4", "CCRC32C"]),
+  .target(
+    name: "AionNode", dependencies: ["AionModel", "AionWire", "AionRaft", "AionCatalog", "AionLog"]),
+  .target(
+    name: "AionCluster",
+    dependencies: [
+      "AionModel", "AionRaft", "AionCatalog", "AionPlacement", "AionLog", "AionNode",
+      .target(name: "CLinuxFiles", condition: .when(platforms: [.linux])),
+    ]),
+]
+
+// Clients and the server.
+let service: [Target] = [
+  .target(name: "AionHash"),
+  .target(
+    name: "AionRPC",
+    dependencies: [
+      "AionModel", "AionWire", "AionText", "CCRC32C", "AionCatalog", nioCore, nioPosix, nioSSL,
+      asn1,
+    ]),
+  .target(
+    name: "AionPostgres",
+    dependencies: [
+      "AionModel", "AionText", "AionHash", "AionCatalog", "AionRPC", "CSQLite", nioCore, nioPosix,
+      nioSSL, crypto, cryptoExtras,
+    ]),
+  .target(
+    name: "AionConfiguration",
+    dependencies: [
+      "AionModel", "AionText", "AionPlacement",
+      .product(name: "Configuration", package: "swift-configuration"),
+      .product(name: "SystemPackage", package: "swift-system"),
+    ]),
+  .target(name: "AionOutput"),
+  .target(
+    name: "AionServer",
+    dependencies: [
+      "AionModel", "AionWire", "AionText", "AionRaft", "AionCatalog", "AionPlacement", "AionLog",
+      "AionNode", "AionCluster", "AionRPC", "AionPostgres", "AionOutput", logging, nioCore,
+      nioPosix, nioSSL, .product(name: "NIOHTTP1", package: "swift-nio"),
+    ]),
+]
+
+// What an operator installs.
+let programs: [Target] = [
+  .executableTarget(
+    name: "aiond",
+    dependencies: [
+      "AionModel", "AionText", "AionPlacement", "AionLog", "AionCluster", "AionRPC", "AionPostgres",
+      "AionConfiguration", "AionOutput", "AionServer", "CJemalloc", argumentParser, logging,
+      .product(name: "UnixSignals", package: "swift-service-lifecycle"),
+    ]),
+  .target(name: "AionFields", dependencies: ["AionModel", "AionText", "AionCatalog"]),
+  .executableTarget(
+    name: "aionctl",
+    dependencies: [
+      "AionModel", "AionText", "AionCatalog", "AionRPC", "AionOutput", "AionFields", argumentParser,
+      asn1, crypto, x509,
+    ]),
+  .target(
+    name: "AionInspection",
+    dependencies: [
+      "AionModel", "AionWire", "AionText", "AionRaft", "AionCatalog", "AionLog", "AionNode",
+      "AionCluster", "AionFields",
+    ]),
+  .executableTarget(
+    name: "aionlog",
+    dependencies: [
+      "AionModel", "AionText", "AionCatalog", "AionLog", "AionCluster", "AionOutput", "AionFields",
+      "AionInspection", argumentParser,
+    ]),
+]
+
+// For testing a state machine or a history of one's own.
+let testing: [Target] = [
+  .target(name: "AionHistory", dependencies: ["AionModel", "AionText"]),
+  .executableTarget(
+    name: "aionhistory", dependencies: ["AionModel", "AionHistory", "AionOutput", argumentParser]),
+  .target(
+    name: "AionSimulation",
+    dependencies: [
+      "AionModel", "AionWire", "AionRaft", "AionCatalog", "AionPlacement", "AionHistory", "AionLog",
+      "AionNode",
+    ]),
+  .executableTarget(
+    name: "aionsim", dependencies: ["AionModel", "AionSimulation", "AionOutput", argumentParser]),
+]
+
+// Rigs, explorers and benchmarks.
+let development: [Target] = [
+  .target(
+    name: "AionRaftTranscript", dependencies: ["AionModel", "AionText", "AionRaft"],
+    swiftSettings: driver),
+  .executableTarget(
+    name: "raft-transcript", dependencies: ["AionOutput", "AionRaftTranscript", argumentParser],
+    swiftSettings: driver),
+  .target(name: "AionRaftExplorer", dependencies: ["AionModel", "AionRaft"]),
+  .executableTarget(
+    name: "raft-explore",
+    dependencies: [
+      "AionModel", "AionRaft", "AionOutput", "AionRaftExplorer", "AionRaftTranscript",
+      argumentParser,
+    ], swiftSettings: driver),
+  .target(
+    name: "CrashRig",
+    dependencies: [
+      "AionModel", "AionRaft", "AionCatalog", "AionLog", "AionNode", "AionCluster", "AionOutput",
+    ], swiftSettings: driver),
+  .executableTarget(
+    name: "crash",
+    dependencies: ["AionModel", "AionCluster", "AionOutput", "CrashRig", argumentParser],
+    swiftSettings: driver),
+  .target(
+    name: "ClusterRig",
+    dependencies: ["AionModel", "AionCatalog", "AionHistory", "AionRPC", "AionServer"]),
+  .executableTarget(
+    name: "cluster",
+    dependencies: ["AionOutput", "AionServer", "ClusterRig", "aiond", "aionctl", argumentParser],
+    swiftSettings: driver),
+  .executableTarget(
+    name: "chaos",
+    dependencies: ["AionHistory", "AionOutput", "ClusterRig", "aiond", "aionctl", argumentParser],
+    swiftSettings: driver),
+  .executableTarget(
+    name: "aionbench",
+    dependencies: [
+      "AionModel", "AionWire", "AionRaft", "AionCatalog", "AionPlacement", "AionCluster", "AionRPC",
+      "AionPostgres", "AionOutput", "AionServer", "ClusterRig", "aiond", argumentParser, nioCore,
+      nioEmbedded, nioSSL, .target(name: "CEpoll", condition: .when(platforms: [.linux])),
+    ]),
+]
+
+// Small programs to read and run.
+let examples: [Target] = [
+  .target(
+    name: "PostgresCapture", dependencies: ["AionText", "AionCluster"], swiftSettings: driver),
+  .executableTarget(
+    name: "quickstart",
+    dependencies: [
+      "AionModel", "AionLog", "AionCluster", "AionOutput", "CrashRig", "PostgresCapture",
+      argumentParser,
+    ], swiftSettings: driver),
+  .executableTarget(
+    name: "two-nodes",
+    dependencies: ["AionRPC", "AionOutput", "ClusterRig", "aiond", argumentParser],
+    swiftSettings: driver),
+]
+
+// Tests, and what they share.
+let tests: [Target] = [
+  .target(name: "StockTools", path: "Tests/StockTools", swiftSettings: driver),
+  .target(
+    name: "ErrorSamples", dependencies: ["AionModel"], path: "Tests/ErrorSamples",
+    swiftSettings: driver),
+  .testTarget(
+    name: "AionModelTests", dependencies: ["AionModel", "ErrorSamples"]),
+  .testTarget(name: "AionWireTests", dependencies: ["AionWire"]),
+  .testTarget(name: "AionTextTests", dependencies: ["AionText"]),
+  .testTarget(
+    name: "AionRaftTests",
+    dependencies: ["AionModel", "AionWire", "AionRaft", "AionRaftTranscript", "StockTools"]),
+  .testTarget(
+    name: "AionRaftExplorerTests",
+    dependencies: ["AionModel", "AionRaft", "AionRaftExplorer", "AionRaftTranscript"],
+    swiftSettings: optimized),
+  // Copies of modules with mistakes in them: Docs/Decisions/0006-mutants.md
+  .executableTarget(name: "mutate", path: "Tests/Mutation/Tool", swiftSettings: driver),
+  .plugin(
+    name: "Mutants", capability: .buildTool(), dependencies: ["mutate"],
+    path: "Tests/Mutation/Plugin"),
+  .testTarget(
+    name: "RaftMutantTests", dependencies: ["AionModel", "AionWire"],
+    exclude: ["Mutants.txt"], swiftSettings: mutated + [ownIndex], plugins: ["Mutants"]),
+  .target(
+    name: "WorldMutants",
+    dependencies: ["AionModel", "AionWire", "AionText", "AionHistory", "CLZ4", "CCRC32C"],
+    path: "Tests/WorldMutants", exclude: ["Mutants.txt"],
+    swiftSettings: mutated, plugins: ["Mutants"]),
+  .testTarget(
+    name: "WorldMutantTests", dependencies: ["WorldMutants"], swiftSettings: optimized),
+  .testTarget(
+    name: "AionCatalogTests",
+    dependencies: [
+      "AionModel", "AionWire", "AionText", "AionCatalog", "AionFields", "ErrorSamples",
+      "StockTools",
+    ]),
+  .testTarget(
+    name: "AionPlacementTests", dependencies: ["AionModel", "AionCatalog", "AionPlacement"]),
+  .testTarget(
+    name: "AionHistoryTests", dependencies: ["AionModel", "AionHistory", "aionhistory"]),
+  .testTarget(
+    name: "AionLogTests",
+    dependencies: [
+      "AionModel", "AionWire", "CCRC32C", "AionRaft", "AionCatalog", "AionLog", "AionCluster",
+      "AionInspection", "aionlog",
+    ]),
+  .testTarget(
+    name: "AionNodeTests",
+    dependencies: [
+      "AionModel", "AionWire", "AionRaft", "AionCatalog", "AionLog", "AionNode", "StockTools",
+    ],
+    swiftSettings: optimized),
+  .testTarget(
+    name: "AionClusterTests",
+    dependencies: [
+      "AionModel", "AionWire", "AionRaft", "AionCatalog", "AionLog", "AionNode", "AionCluster",
+    ]),
+  .testTarget(
+    name: "AionSimulationTests",
+    dependencies: [
+      "AionModel", "AionWire", "AionRaft", "AionPlacement", "AionLog", "AionNode", "AionSimulation",
+      "aionsim",
+    ],
+    swiftSettings: optimized),
+  .testTarget(
+    name: "AionRPCTests",
+    dependencies: [
+      "AionModel", "AionWire", "AionCatalog", "AionRPC", "ClusterRig", "StockTools", "aionctl",
+      "two-nodes", nioCore, nioPosix,
+    ]),
+  .testTarget(
+    name: "AionPostgresTests",
+    dependencies: [
+      "AionModel", "AionHash", "AionCatalog", "AionRPC", "AionPostgres", "ClusterRig", "StockTools",
+      "aiond", "aionctl", nioCore, nioPosix, nioEmbedded,
+    ]),
+  .testTarget(
+    name: "AionOutputTests",
+    dependencies: [
+      "AionCluster", "AionRPC", "AionOutput", "ClusterRig", "aiond", "aionctl", "aionlog",
+      "aionhistory", "aionsim", "aionbench", "chaos", "cluster", "crash", "quickstart",
+      "raft-explore", "raft-transcript", "two-nodes",
+    ]),
+  .testTarget(
+    name: "AionConfigurationTests",
+    dependencies: ["AionModel", "AionText", "AionPlacement", "AionConfiguration"]),
+  .testTarget(
+    name: "AionServerTests",
+    dependencies: [
+      "AionModel", "AionWire", "AionRaft", "AionCatalog", "AionLog", "AionNode", "AionCluster",
+      "AionRPC", "AionServer", "ClusterRig", "StockTools", "aiond", "aionctl", "cluster", "chaos",
+      logging, nioCore, nioPosix, nioSSL,
+    ]),
+  .testTarget(
+    name: "CrashTests", dependencies: ["AionCluster", "CrashRig", "crash"]),
+  .testTarget(
+    name: "PostgresCaptureTests", dependencies: ["AionCluster", "PostgresCapture"]),
+  .testTarget(
+    name: "AionInspectionTests",
+    dependencies: [
+      "AionModel", "AionRaft", "AionCatalog", "AionLog", "AionNode", "AionCluster", "AionText",
+      "AionFields", "AionInspection",
+    ]),
+  .testTarget(name: "ReadmeTests", dependencies: ["AionCluster"]),
+  // Outside the package, like the programs that still use these names.
+  .testTarget(
+    name: "FormerNamesTests", dependencies: ["AionModel", "AionRaft"], packageAccess: false),
+  .testTarget(name: "TidyTests", swiftSettings: optimized),
+]
+
+let folders: KeyValuePairs<String, [Target]> = [
+  "System": system, "Core": core, "Service": service, "Programs": programs, "Testing": testing,
+  "Development": development, "Examples": examples,
+]
+for (folder, targets) in folders {
+  for target in targets {
+    target.path = "Sources/\(folder)/\(target.name)"
+    if folder != "System" { target.swiftSettings = target.swiftSettings ?? strict }
+  }
+}
+for test in tests where test.type == .test {
+  test.swiftSettings = test.swiftSettings ?? unoptimized
+}
+
 let package = Package(
   name: "aion-cluster",
   platforms: [.macOS(.v15)],
@@ -43,6 +343,9 @@ let package = Package(
   ],
   dependencies: [
     .package(url: "https://github.com/apple/swift-argument-parser", from: "1.8.2"),
+    .package(url: "https://github.com/apple/swift-asn1", from: "1.7.4"),
+    .package(url: "https://github.com/apple/swift-certificates", from: "1.21.1"),
+    .package(url: "https://github.com/apple/swift-crypto", from: "4.5.2"),
     .package(url: "https://github.com/apple/swift-configuration", from: "1.4.0", traits: []),
     .package(url: "https://github.com/apple/swift-log", from: "1.16.2"),
     .package(url: "https://github.com/apple/swift-nio", from: "2.101.2"),
@@ -50,338 +353,12 @@ let package = Package(
     .package(url: "https://github.com/apple/swift-system", from: "1.8.1"),
     .package(url: "https://github.com/swift-server/swift-service-lifecycle", from: "2.13.0"),
   ],
-  targets: [
-    // Vocabulary
-    .target(name: "AionModel", swiftSettings: strict),
-    .target(name: "AionWire", swiftSettings: strict),
-    .target(name: "AionText", swiftSettings: strict),
-    .target(name: "AionHash", swiftSettings: strict),
-    .systemLibrary(
-      name: "CLZ4", pkgConfig: "liblz4",
-      providers: [.apt(["liblz4-dev"]), .brew(["lz4"])]),
-    .target(name: "CCRC32C"),
-    .systemLibrary(name: "CJemalloc"),
-    .systemLibrary(
-      name: "CSQLite", pkgConfig: "sqlite3",
-      providers: [.apt(["libsqlite3-dev"]), .brew(["sqlite"])]),
-    .systemLibrary(name: "CEpoll"),
-    .systemLibrary(name: "CLinuxFiles"),
-    .systemLibrary(name: "CWallClock"),
-
-    // Decisions
-    .target(name: "AionRaft", dependencies: ["AionModel", "AionWire"], swiftSettings: strict),
-    .target(
-      name: "AionCatalog", dependencies: ["AionModel", "AionWire", "CWallClock"],
-      swiftSettings: strict),
-    .target(
-      name: "AionPlacement", dependencies: ["AionModel", "AionText", "AionCatalog"],
-      swiftSettings: strict),
-    .target(name: "AionHistory", dependencies: ["AionModel", "AionText"], swiftSettings: strict),
-
-    // Durability
-    .target(
-      name: "AionLog", dependencies: ["AionModel", "AionWire", "AionRaft", "CLZ4", "CCRC32C"],
-      swiftSettings: strict),
-
-    // Runtime
-    .target(
-      name: "AionNode",
-      dependencies: ["AionModel", "AionWire", "AionRaft", "AionCatalog", "AionLog"],
-      swiftSettings: strict),
-
-    // Façade
-    .target(
-      name: "AionCluster",
-      dependencies: [
-        "AionModel", "AionRaft", "AionCatalog", "AionPlacement", "AionLog", "AionNode",
-        .target(name: "CLinuxFiles", condition: .when(platforms: [.linux])),
-      ],
-      swiftSettings: strict),
-
-    .target(
-      name: "AionSimulation",
-      dependencies: [
-        "AionModel", "AionWire", "AionRaft", "AionCatalog", "AionPlacement", "AionHistory",
-        "AionLog", "AionNode",
-      ],
-      swiftSettings: strict),
-
-    // Service
-    .target(
-      name: "AionRPC",
-      dependencies: [
-        "AionModel", "AionWire", "AionText", "CCRC32C", "AionCatalog",
-        nioCore, nioPosix, nioSSL,
-      ],
-      swiftSettings: strict),
-
-    .target(
-      name: "AionPostgres",
-      dependencies: [
-        "AionModel", "AionText", "AionHash", "AionCatalog", "AionRPC", "CSQLite",
-        nioCore, nioPosix, nioSSL,
-      ],
-      swiftSettings: strict),
-
-    .target(
-      name: "AionConfiguration",
-      dependencies: [
-        "AionModel", "AionText", "AionPlacement",
-        .product(name: "Configuration", package: "swift-configuration"),
-        .product(name: "SystemPackage", package: "swift-system"),
-      ],
-      swiftSettings: strict),
-
-    .target(name: "AionOutput", swiftSettings: strict),
-
-    // Server
-    .target(
-      name: "AionServer",
-      dependencies: [
-        "AionModel", "AionWire", "AionText", "AionRaft", "AionCatalog", "AionPlacement", "AionLog",
-        "AionNode", "AionCluster", "AionRPC", "AionPostgres", "AionOutput", logging,
-        nioCore, nioPosix, nioSSL, .product(name: "NIOHTTP1", package: "swift-nio"),
-      ],
-      swiftSettings: strict),
-
-    // Programs, with the libraries that only programs and tests use
-    .target(name: "AionFields", dependencies: ["AionModel", "AionCatalog"], swiftSettings: strict),
-    .target(
-      name: "AionRaftTranscript", dependencies: ["AionModel", "AionText", "AionRaft"],
-      swiftSettings: driver),
-    .executableTarget(
-      name: "raft-transcript",
-      dependencies: ["AionOutput", "AionRaftTranscript", argumentParser],
-      swiftSettings: driver),
-    .target(
-      name: "PostgresCapture", dependencies: ["AionText", "AionCluster"], swiftSettings: driver),
-    .target(
-      name: "CrashRig",
-      dependencies: [
-        "AionModel", "AionRaft", "AionCatalog", "AionLog", "AionNode", "AionCluster",
-        "AionOutput",
-      ],
-      swiftSettings: driver),
-    .target(
-      name: "AionRaftExplorer", dependencies: ["AionModel", "AionRaft"], swiftSettings: strict),
-    .executableTarget(
-      name: "raft-explore",
-      dependencies: [
-        "AionModel", "AionRaft", "AionOutput", "AionRaftExplorer", "AionRaftTranscript",
-        argumentParser,
-      ],
-      swiftSettings: driver),
-    .executableTarget(
-      name: "aiond",
-      dependencies: [
-        "AionModel", "AionText", "AionPlacement", "AionLog", "AionCluster", "AionRPC",
-        "AionPostgres", "AionConfiguration", "AionOutput", "AionServer", "CJemalloc",
-        argumentParser, logging,
-        .product(name: "UnixSignals", package: "swift-service-lifecycle"),
-      ],
-      swiftSettings: strict),
-    .executableTarget(
-      name: "aionctl",
-      dependencies: [
-        "AionModel", "AionText", "AionCatalog", "AionRPC", "AionOutput", "AionFields",
-        argumentParser,
-      ],
-      swiftSettings: strict),
-    .target(name: "CHostileSystem"),
-    .target(
-      name: "ClusterRig",
-      dependencies: ["AionModel", "AionCatalog", "AionHistory", "AionRPC", "AionServer"],
-      swiftSettings: strict),
-    .executableTarget(
-      name: "cluster",
-      dependencies: [
-        "AionOutput", "AionServer", "ClusterRig", "aiond", "aionctl", argumentParser,
-      ],
-      swiftSettings: driver),
-    .executableTarget(
-      name: "two-nodes",
-      dependencies: ["AionRPC", "AionOutput", "ClusterRig", "aiond", argumentParser],
-      swiftSettings: driver),
-    .executableTarget(
-      name: "chaos",
-      dependencies: [
-        "AionHistory", "AionOutput", "ClusterRig", "aiond", "aionctl", argumentParser,
-      ],
-      swiftSettings: driver),
-    .executableTarget(
-      name: "crash",
-      dependencies: ["AionModel", "AionCluster", "AionOutput", "CrashRig", argumentParser],
-      swiftSettings: driver),
-    .executableTarget(
-      name: "quickstart",
-      dependencies: [
-        "AionModel", "AionLog", "AionCluster", "AionOutput", "CrashRig", "PostgresCapture",
-        argumentParser,
-      ],
-      swiftSettings: driver),
-    .executableTarget(
-      name: "aionbench",
-      dependencies: [
-        "AionModel", "AionWire", "AionRaft", "AionCatalog", "AionPlacement", "AionCluster",
-        "AionRPC", "AionPostgres", "AionOutput", "AionServer", "ClusterRig", "aiond",
-        argumentParser, nioCore, nioEmbedded, nioSSL,
-        .target(name: "CEpoll", condition: .when(platforms: [.linux])),
-      ],
-      swiftSettings: strict),
-    .executableTarget(
-      name: "aionsim",
-      dependencies: ["AionModel", "AionSimulation", "AionOutput", argumentParser],
-      swiftSettings: strict),
-    .target(
-      name: "AionInspection",
-      dependencies: [
-        "AionModel", "AionWire", "AionText", "AionRaft", "AionCatalog", "AionLog", "AionNode",
-        "AionCluster", "AionFields",
-      ],
-      swiftSettings: strict),
-    .executableTarget(
-      name: "aionlog",
-      dependencies: [
-        "AionModel", "AionCatalog", "AionLog", "AionCluster", "AionOutput", "AionFields",
-        "AionInspection", argumentParser,
-      ],
-      swiftSettings: strict),
-    .executableTarget(
-      name: "aionhistory",
-      dependencies: ["AionModel", "AionHistory", "AionOutput", argumentParser],
-      swiftSettings: strict),
-
-    // Tests, and what they share
-    .target(name: "StockTools", path: "Tests/StockTools", swiftSettings: driver),
-    .target(
-      name: "ErrorSamples", dependencies: ["AionModel"], path: "Tests/ErrorSamples",
-      swiftSettings: driver),
-    .testTarget(
-      name: "AionModelTests", dependencies: ["AionModel", "ErrorSamples"],
-      swiftSettings: unoptimized),
-    .testTarget(name: "AionWireTests", dependencies: ["AionWire"], swiftSettings: unoptimized),
-    .testTarget(name: "AionTextTests", dependencies: ["AionText"], swiftSettings: unoptimized),
-    .testTarget(
-      name: "AionRaftTests",
-      dependencies: ["AionModel", "AionWire", "AionRaft", "AionRaftTranscript", "StockTools"],
-      swiftSettings: unoptimized),
-    .testTarget(
-      name: "AionRaftExplorerTests",
-      dependencies: ["AionModel", "AionRaft", "AionRaftExplorer", "AionRaftTranscript"],
-      swiftSettings: optimized),
-    // Copies of modules with mistakes in them: Docs/Decisions/0006-mutants.md
-    .executableTarget(name: "mutate", path: "Tests/Mutation/Tool", swiftSettings: driver),
-    .plugin(
-      name: "Mutants", capability: .buildTool(), dependencies: ["mutate"],
-      path: "Tests/Mutation/Plugin"),
-    .testTarget(
-      name: "RaftMutantTests", dependencies: ["AionModel", "AionWire"],
-      exclude: ["Mutants.txt"], swiftSettings: mutated + [ownIndex], plugins: ["Mutants"]),
-    .target(
-      name: "WorldMutants",
-      dependencies: ["AionModel", "AionWire", "AionHistory", "CLZ4", "CCRC32C"],
-      path: "Tests/WorldMutants", exclude: ["Mutants.txt"],
-      swiftSettings: mutated, plugins: ["Mutants"]),
-    .testTarget(
-      name: "WorldMutantTests", dependencies: ["WorldMutants"], swiftSettings: optimized),
-    .testTarget(
-      name: "AionCatalogTests",
-      dependencies: [
-        "AionModel", "AionWire", "AionCatalog", "AionFields", "ErrorSamples", "StockTools",
-      ],
-      swiftSettings: unoptimized),
-    .testTarget(
-      name: "AionPlacementTests", dependencies: ["AionModel", "AionCatalog", "AionPlacement"],
-      swiftSettings: unoptimized),
-    .testTarget(
-      name: "AionHistoryTests", dependencies: ["AionModel", "AionHistory", "aionhistory"],
-      swiftSettings: unoptimized),
-    .testTarget(
-      name: "AionLogTests",
-      dependencies: [
-        "AionModel", "AionWire", "CCRC32C", "AionRaft", "AionCatalog", "AionLog", "AionCluster",
-        "AionInspection", "aionlog",
-      ],
-      swiftSettings: unoptimized),
-    .testTarget(
-      name: "AionNodeTests",
-      dependencies: [
-        "AionModel", "AionWire", "AionRaft", "AionCatalog", "AionLog", "AionNode", "StockTools",
-      ],
-      swiftSettings: optimized),
-    .testTarget(
-      name: "AionClusterTests",
-      dependencies: [
-        "AionModel", "AionWire", "AionRaft", "AionCatalog", "AionLog", "AionNode", "AionCluster",
-      ],
-      swiftSettings: unoptimized),
-    .testTarget(
-      name: "AionSimulationTests",
-      dependencies: [
-        "AionModel", "AionWire", "AionRaft", "AionPlacement", "AionLog", "AionNode",
-        "AionSimulation",
-        "aionsim",
-      ],
-      swiftSettings: optimized),
-    .testTarget(
-      name: "AionRPCTests",
-      dependencies: [
-        "AionModel", "AionWire", "AionCatalog", "AionRPC", "ClusterRig", "StockTools", "aionctl",
-        "two-nodes", nioCore, nioPosix,
-      ],
-      swiftSettings: unoptimized),
-    .testTarget(
-      name: "AionPostgresTests",
-      dependencies: [
-        "AionModel", "AionHash", "AionCatalog", "AionRPC", "AionPostgres", "ClusterRig",
-        "StockTools", "aiond", "aionctl", nioCore, nioPosix, nioEmbedded,
-      ],
-      swiftSettings: unoptimized),
-    .testTarget(
-      name: "AionOutputTests",
-      dependencies: [
-        "AionCluster", "AionRPC", "AionOutput", "ClusterRig", "aiond", "aionctl", "aionlog",
-        "aionhistory", "aionsim", "aionbench", "chaos", "cluster", "crash", "quickstart",
-        "raft-explore", "raft-transcript", "two-nodes",
-      ],
-      swiftSettings: unoptimized),
-    .testTarget(
-      name: "AionConfigurationTests",
-      dependencies: ["AionModel", "AionText", "AionPlacement", "AionConfiguration"],
-      swiftSettings: unoptimized),
-    .testTarget(
-      name: "AionServerTests",
-      dependencies: [
-        "AionModel", "AionWire", "AionRaft", "AionCatalog", "AionLog", "AionNode", "AionCluster",
-        "AionRPC", "AionServer", "ClusterRig", "StockTools", "aiond", "aionctl", "cluster", "chaos",
-        logging, nioCore, nioPosix, nioSSL,
-      ],
-      swiftSettings: unoptimized),
-    .testTarget(
-      name: "CrashTests", dependencies: ["AionCluster", "CrashRig", "crash"],
-      swiftSettings: unoptimized),
-    .testTarget(
-      name: "PostgresCaptureTests", dependencies: ["AionCluster", "PostgresCapture"],
-      swiftSettings: unoptimized),
-    .testTarget(
-      name: "AionInspectionTests",
-      dependencies: [
-        "AionModel", "AionRaft", "AionCatalog", "AionLog", "AionNode", "AionCluster",
-        "AionFields", "AionInspection",
-      ],
-      swiftSettings: unoptimized),
-    .testTarget(name: "ReadmeTests", dependencies: ["AionCluster"], swiftSettings: unoptimized),
-    // Outside the package, like the programs that still use these names.
-    .testTarget(
-      name: "FormerNamesTests", dependencies: ["AionModel", "AionRaft"], packageAccess: false,
-      swiftSettings: unoptimized),
-    .testTarget(name: "TidyTests", swiftSettings: optimized),
-  ]
+  targets: folders.flatMap(\.value) + tests
 )
 
 // `tools/test core` leaves out what speaks to a network: most of what takes long to build.
 if Context.environment["AION_TESTS"] == "core" {
-  let network = ["swift-nio", "swift-nio-ssl", "swift-service-lifecycle"]
+  let network = ["swift-nio", "swift-nio-ssl", "swift-service-lifecycle", "swift-crypto"]
   var leftOut: Set<String> = []
   for target in package.targets {
     let isLeftOut = target.dependencies.contains { dependency in
@@ -401,4 +378,5 @@ if Context.environment["AION_TESTS"] == "core" {
 if let names = Context.environment["AION_TESTS"], names != "core" {
   let named = names.split(separator: ",").map(String.init)
   package.targets.removeAll { $0.type == .test && !named.contains($0.name) }
+  if !named.contains("WorldMutantTests") { package.targets.removeAll { $0.name == "WorldMutants" } }
 }

@@ -6,6 +6,7 @@ import AionLog
 import AionModel
 import AionNode
 import AionRaft
+import AionText
 import Foundation
 import Testing
 

@@ -2,6 +2,7 @@ import AionCatalog
 import AionFields
 import AionInspection
 import AionModel
+import AionText
 import Testing
 
 @Suite("The write at the end of a member's log")

@@ -2,6 +2,7 @@ import AionCluster
 import AionFields
 import AionInspection
 import AionModel
+import AionText
 import Foundation
 import Testing
 

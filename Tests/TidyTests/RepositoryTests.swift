@@ -111,7 +111,7 @@ struct RepositoryTests {
     let page = "Docs/Contracts.md"
     let declaration = /\b(?:func|struct|class|enum|protocol|typealias|case|let|var) `?(\w+)/
     let declared = Set(
-      try Repository.swiftFiles.get().filter { $0.path.hasPrefix("Sources/Aion") }
+      try Repository.swiftFiles.get().filter { !$0.isTest }
         .flatMap(\.code).flatMap { $0.matches(of: declaration).map { String($0.1) } })
     // The first cell of a row, such as | `TxnScope.validateFragment(label:)` | … |
     let cells = try repository.text(of: page).linesKeepingEmpty.filter { $0.hasPrefix("| `") }
@@ -140,7 +140,7 @@ struct RepositoryTests {
   @Test("Raft's quorum arithmetic knows nothing of the rest of raft")
   func quorums() throws {
     let declaration = /(?:struct|enum|class|protocol|typealias) (\w+)/
-    let files = try Repository.swiftFiles.get().filter { $0.path.hasPrefix("Sources/AionRaft/") }
+    let files = try Repository.swiftFiles.get().filter { $0.target == "AionRaft" }
     let (quorums, rest) = (
       files.filter { $0.path.contains("/Quorum/") }, files.filter { !$0.path.contains("/Quorum/") }
     )

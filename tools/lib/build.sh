@@ -65,7 +65,8 @@ build() {
   shift
   # Without debugging information, which takes a sixth of the time (Docs/Decisions/0001).
   local command=(
-    with_faster_memory swift build --package-path "$package_root" -c release -debug-info-format none "$@")
+    with_faster_memory swift build --package-path "$package_root" -c release -debug-info-format none
+    -Xswiftc -warnings-as-errors "$@")
   if prepare_cold_frontend; then command+=("${cold_modules_options[@]}"); fi
   say "Building $what …"
   if precompile_cxx_headers; then

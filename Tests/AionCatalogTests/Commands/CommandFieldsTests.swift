@@ -1,6 +1,7 @@
 import AionCatalog
 import AionFields
 import AionModel
+import AionText
 import Testing
 
 @Suite("Commands for programs")

@@ -89,7 +89,7 @@ struct RefusalTextTests {
 
   private static let sources = URL(filePath: #filePath).deletingLastPathComponent()
     .deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent()
-    .appending(path: "Sources")
+    .appending(path: "Sources/Core")
 
   private static let home = "AionModel/Errors/ClusterError+StateMachine.swift"
 

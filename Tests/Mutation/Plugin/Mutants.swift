@@ -16,7 +16,8 @@ struct Mutants: BuildToolPlugin {
     var inputs: [URL] = []
     var outputs = [output.appending(path: "Mutant.swift")]
     for module in modules {
-      let files = try swiftFiles(of: module, under: root.appending(path: "Sources"), but: omitted)
+      let folder = try context.package.targets(named: [module])[0].directoryURL
+      let files = try swiftFiles(of: module, in: folder, but: omitted)
       inputs += files
       outputs += files.map { output.appending(path: "\(module)-\($0.lastPathComponent)") }
     }
@@ -35,12 +36,10 @@ struct Mutants: BuildToolPlugin {
       .flatMap { $0.split(separator: " ").dropFirst().map(String.init) }
   }
 
-  /// - Parameter omitted: Folders and files, by their paths from `Sources`.
-  private func swiftFiles(
-    of module: String, under sources: URL, but omitted: [String]
-  ) throws -> [URL] {
-    let folder = sources.appending(path: module)
-    return try FileManager.default.subpathsOfDirectory(atPath: folder.path)
+  /// - Parameter omitted: Folders and files, by their paths from the module's name on.
+  private func swiftFiles(of module: String, in folder: URL, but omitted: [String]) throws -> [URL]
+  {
+    try FileManager.default.subpathsOfDirectory(atPath: folder.path)
       .filter { path in
         path.hasSuffix(".swift") && !omitted.contains { "\(module)/\(path)".hasPrefix($0) }
       }

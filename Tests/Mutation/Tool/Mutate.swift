@@ -30,7 +30,7 @@ struct Mutate {
   }
 }
 
-/// `…/Sources/MODULE/…/NAME`
+/// `…/Sources/FOLDER/MODULE/…/NAME`
 struct Source {
   var path: String
   var module: String
@@ -40,7 +40,7 @@ struct Source {
     self.path = path
     let parts = path.split(separator: "/").map(String.init)
     let folder = parts.lastIndex(of: "Sources") ?? 0
-    module = parts[min(folder + 1, parts.count - 1)]
+    module = parts[min(folder + 2, parts.count - 1)]
     name = parts.last ?? ""
   }
 }

@@ -4,7 +4,7 @@ import Foundation
 ///
 /// All three views have the same lines; what belongs to the other view is blank.
 struct SourceFile: Sendable {
-  /// Relative to the repository, such as `Sources/AionRaft/Log/Entry.swift`.
+  /// Relative to the repository, such as `Sources/Core/AionRaft/Log/Entry.swift`.
   let path: String
   /// As written.
   let lines: [String]
@@ -21,11 +21,11 @@ struct SourceFile: Sendable {
     comments = split.comments.linesKeepingEmpty
   }
 
-  /// The target that owns the file by SwiftPM's layout, such as `AionRaft`.
+  /// The target that owns the file, such as `AionRaft`.
   var target: String? {
     let parts = path.split(separator: "/")
-    guard parts.count > 2, parts[0] == "Sources" || parts[0] == "Tests" else { return nil }
-    return String(parts[1])
+    let place = isTest ? 1 : 2
+    return parts.count > place + 1 ? String(parts[place]) : nil
   }
 
   var isTest: Bool { path.hasPrefix("Tests/") }

@@ -15,13 +15,14 @@ struct BannedTokenRuleTests {
       "var a = SystemRandomNumberGenerator()",
     ])
   func deterministic(line: String) {
-    #expect(found("Sources/AionRaft/A.swift", line).count == 1)
-    #expect(found("Sources/AionCluster/A.swift", line).isEmpty)
+    #expect(found("Sources/Core/AionRaft/A.swift", line).count == 1)
+    #expect(found("Sources/Core/AionCluster/A.swift", line).isEmpty)
   }
 
   @Test("Chance from a generator that is passed in passes")
   func generator() {
-    #expect(found("Sources/AionRaft/A.swift", "Int.random(in: 0..<3, using: &generator)").isEmpty)
+    #expect(
+      found("Sources/Core/AionRaft/A.swift", "Int.random(in: 0..<3, using: &generator)").isEmpty)
   }
 
   @Test(
@@ -32,7 +33,10 @@ struct BannedTokenRuleTests {
       "FileHandle.standardError.write(a)", "file.write(Data(a.utf8))", "// XXX",
     ])
   func everywhere(line: String) {
-    for path in ["Sources/AionWire/A.swift", "Sources/aionlog/A.swift", "Tests/RaftTests/A.swift"] {
+    for path in [
+      "Sources/Core/AionWire/A.swift", "Sources/Programs/aionlog/A.swift",
+      "Tests/RaftTests/A.swift",
+    ] {
       #expect(found(path, line).count == 1)
     }
   }
@@ -40,16 +44,16 @@ struct BannedTokenRuleTests {
   @Test("A reason on the line above excuses what can be excused, and nothing else")
   func reason() {
     let reason = "// The lock that guards it is the kernel's.\n"
-    #expect(found("Sources/AionLog/A.swift", reason + "nonisolated(unsafe) var a = 1").isEmpty)
-    #expect(found("Sources/AionLog/A.swift", "//\nnonisolated(unsafe) var a = 1").count == 1)
-    #expect(found("Sources/AionLog/A.swift", reason + "let a = try! b()").count == 1)
+    #expect(found("Sources/Core/AionLog/A.swift", reason + "nonisolated(unsafe) var a = 1").isEmpty)
+    #expect(found("Sources/Core/AionLog/A.swift", "//\nnonisolated(unsafe) var a = 1").count == 1)
+    #expect(found("Sources/Core/AionLog/A.swift", reason + "let a = try! b()").count == 1)
   }
 
   @Test("Libraries do not print; programs do")
   func printing() {
-    #expect(found("Sources/AionLog/A.swift", "print(a)\ndebugPrint(a)\ndump(a)").count == 3)
-    #expect(found("Sources/aionlog/A.swift", "print(a)").isEmpty)
-    #expect(found("Sources/AionLog/A.swift", "func sprint(a: Int) {}").isEmpty)
+    #expect(found("Sources/Core/AionLog/A.swift", "print(a)\ndebugPrint(a)\ndump(a)").count == 3)
+    #expect(found("Sources/Programs/aionlog/A.swift", "print(a)").isEmpty)
+    #expect(found("Sources/Core/AionLog/A.swift", "func sprint(a: Int) {}").isEmpty)
   }
 
   @Test(
@@ -65,14 +69,14 @@ struct BannedTokenRuleTests {
   @Test("A word in a string or in a comment is not code")
   func notCode() {
     #expect(
-      found("Sources/AionRaft/A.swift", "let a = \"try! Date()\"  // as! fatalError(").isEmpty)
+      found("Sources/Core/AionRaft/A.swift", "let a = \"try! Date()\"  // as! fatalError(").isEmpty)
   }
 
   @Test("The finding says what to write instead, with its place")
   func advice() {
-    let first = found("Sources/AionRaft/A.swift", "\nlet a = Date()").first?.description
+    let first = found("Sources/Core/AionRaft/A.swift", "\nlet a = Date()").first?.description
     #expect(
-      first == "Sources/AionRaft/A.swift:2: no `Date()` here: "
+      first == "Sources/Core/AionRaft/A.swift:2: no `Date()` here: "
         + "take a WallTime or a tick as an argument.")
   }
 }

@@ -26,7 +26,7 @@ struct DeadReferenceRuleTests {
     "A dead link or a dead path is found",
     arguments: [
       "[a](0002-b.md)", "[a](../Nothing.md)", "`tools/nothing`", "see Docs/Nothing.md.",
-      "`Sources/AionGone/A.swift`",
+      "`Sources/Core/AionGone/A.swift`",
     ])
   func dead(text: String) {
     #expect(found(text) == 1)
@@ -35,7 +35,7 @@ struct DeadReferenceRuleTests {
   @Test("Comments in code are read, code is not")
   func comments() {
     let text = "// The table is in Docs/Gone.md\nlet a = \"Docs/Gone.md\"\n"
-    let file = SourceFile(path: "Sources/AionLog/A.swift", text: text)
+    let file = SourceFile(path: "Sources/Core/AionLog/A.swift", text: text)
     #expect(rule.findings(inCommentsOf: file).map(\.line) == [1])
   }
 }

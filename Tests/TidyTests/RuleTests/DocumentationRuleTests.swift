@@ -3,7 +3,7 @@ import Testing
 @Suite("Documentation")
 struct DocumentationRuleTests {
   private func lines(_ text: String) -> [Int] {
-    DocumentationRule().findings(in: SourceFile(path: "Sources/AionLog/A.swift", text: text))
+    DocumentationRule().findings(in: SourceFile(path: "Sources/Core/AionLog/A.swift", text: text))
       .map(\.line)
   }
 
@@ -41,10 +41,10 @@ struct DocumentationRuleTests {
   @Test("What fulfils a contract is documented with the contract")
   func fulfilment() {
     let contract = SourceFile(
-      path: "Sources/AionModel/A.swift", text: "/// A.\npublic protocol A {\n  func a()\n}\n")
+      path: "Sources/Core/AionModel/A.swift", text: "/// A.\npublic protocol A {\n  func a()\n}\n")
     let names = DocumentationRule().requirements(in: contract)
     let fulfilment = SourceFile(
-      path: "Sources/AionLog/B.swift", text: "public func a() {}\npublic func b() {}\n")
+      path: "Sources/Core/AionLog/B.swift", text: "public func a() {}\npublic func b() {}\n")
     let rule = DocumentationRule(contracts: Set(names))
     #expect(rule.findings(in: fulfilment).map(\.line) == [2])
     #expect(rule.findings(in: contract).map(\.line) == [3])

@@ -24,14 +24,14 @@ struct ImportRuleTests {
   @Test(
     "An import of a lower layer passes",
     arguments: [
-      ("Sources/AionRaft/A.swift", "public import AionModel"),
-      ("Sources/AionPlacement/A.swift", "import AionCatalog"),
-      ("Sources/aionlog/A.swift", "import AionCluster"),
-      ("Sources/aionlog/A.swift", "import ArgumentParser"),
-      ("Sources/AionCatalog/A.swift", "internal import HashTreeCollections"),
-      ("Sources/AionCluster/A.swift", "import Glibc"),
+      ("Sources/Core/AionRaft/A.swift", "public import AionModel"),
+      ("Sources/Core/AionPlacement/A.swift", "import AionCatalog"),
+      ("Sources/Programs/aionlog/A.swift", "import AionCluster"),
+      ("Sources/Programs/aionlog/A.swift", "import ArgumentParser"),
+      ("Sources/Core/AionCatalog/A.swift", "internal import HashTreeCollections"),
+      ("Sources/Core/AionCluster/A.swift", "import Glibc"),
       ("Tests/AionRaftTests/A.swift", "import Foundation"),
-      ("Sources/AionRaft/A.swift", "// import AionLog"),
+      ("Sources/Core/AionRaft/A.swift", "// import AionLog"),
     ])
   func passes(path: String, line: String) {
     #expect(advice(path, line) == [])
@@ -40,10 +40,10 @@ struct ImportRuleTests {
   @Test(
     "An import that runs up or sideways is found",
     arguments: [
-      ("Sources/AionRaft/A.swift", "import AionLog"),
-      ("Sources/AionRaft/A.swift", "public import struct AionLog.Segment"),
-      ("Sources/AionRaft/A.swift", "import AionCatalog"),
-      ("Sources/AionCatalog/A.swift", "package import AionRaft"),
+      ("Sources/Core/AionRaft/A.swift", "import AionLog"),
+      ("Sources/Core/AionRaft/A.swift", "public import struct AionLog.Segment"),
+      ("Sources/Core/AionRaft/A.swift", "import AionCatalog"),
+      ("Sources/Core/AionCatalog/A.swift", "package import AionRaft"),
     ])
   func runsUp(path: String, line: String) {
     #expect(advice(path, line).count == 1)
@@ -53,7 +53,7 @@ struct ImportRuleTests {
   @Test(
     "An import that the manifest does not declare is found, in tests too",
     arguments: [
-      ("Sources/AionLog/A.swift", "import AionModel"),
+      ("Sources/Core/AionLog/A.swift", "import AionModel"),
       ("Tests/AionRaftTests/A.swift", "import AionModel"),
     ])
   func undeclared(path: String, line: String) {
@@ -68,23 +68,24 @@ struct ImportRuleTests {
       "import ArgumentParser",
     ])
   func impure(line: String) {
-    #expect(advice("Sources/AionLog/A.swift", line).count == 1)
+    #expect(advice("Sources/Core/AionLog/A.swift", line).count == 1)
   }
 
   @Test("The argument parser is for programs")
   func argumentParser() {
-    #expect(advice("Sources/AionCluster/A.swift", "import ArgumentParser").count == 1)
+    #expect(advice("Sources/Core/AionCluster/A.swift", "import ArgumentParser").count == 1)
   }
 
   @Test("A module without a layer is found when it imports or is imported")
   func withoutLayer() {
-    #expect(advice("Sources/Stray/A.swift", "import AionModel").first?.contains("no layer") == true)
+    #expect(
+      advice("Sources/Core/Stray/A.swift", "import AionModel").first?.contains("no layer") == true)
   }
 
   @Test("The finding names file and line")
   func place() {
-    let file = SourceFile(path: "Sources/AionRaft/A.swift", text: "// a\n\nimport AionLog\n")
+    let file = SourceFile(path: "Sources/Core/AionRaft/A.swift", text: "// a\n\nimport AionLog\n")
     let found = rule.findings(in: file)
-    #expect(found.first?.description.hasPrefix("Sources/AionRaft/A.swift:3: ") == true)
+    #expect(found.first?.description.hasPrefix("Sources/Core/AionRaft/A.swift:3: ") == true)
   }
 }

@@ -3,7 +3,7 @@ import Testing
 @Suite("Lengths")
 struct LengthRuleTests {
   private func file(_ lines: [String]) -> SourceFile {
-    SourceFile(path: "Sources/AionModel/A.swift", text: lines.joined(separator: "\n") + "\n")
+    SourceFile(path: "Sources/Core/AionModel/A.swift", text: lines.joined(separator: "\n") + "\n")
   }
 
   @Test("A file of 400 lines passes, one of 401 does not")

@@ -3,7 +3,8 @@ import Testing
 @Suite("Pages that walk through the code")
 struct NamedCodeRuleTests {
   private let rule = NamedCodeRule { path in
-    path == "Sources/AionRaft/A.swift" ? ["struct A {", "  mutating func step() {}", "}"] : nil
+    path == "Sources/Core/AionRaft/A.swift"
+      ? ["struct A {", "  mutating func step() {}", "}"] : nil
   }
 
   private func advice(_ row: String) -> [String] {
@@ -18,7 +19,7 @@ struct NamedCodeRuleTests {
   @Test("A name that is not declared there is told, with its line")
   func wrongName() {
     let row = "| 1 | `AionRaft/A.swift` | `stop`, `step` | Steps. |"
-    #expect(advice(row) == ["Sources/AionRaft/A.swift declares no `stop`; correct the row."])
+    #expect(advice(row) == ["Sources/Core/AionRaft/A.swift declares no `stop`; correct the row."])
     #expect(rule.findings(inPage: "Docs/Page.md", text: "\n\(row)").map(\.line) == [2])
   }
 
@@ -26,10 +27,10 @@ struct NamedCodeRuleTests {
   func wrongFile() {
     #expect(
       advice("| 2 | `AionRaft/B.swift` | `A` | Is. |")
-        == ["Sources/AionRaft/B.swift is not there; correct the row."])
+        == ["Sources/Core/AionRaft/B.swift is not there; correct the row."])
     #expect(
       advice("| 2 | `AionRaft/A.swift` | | Is. |")
-        == ["the row names nothing in Sources/AionRaft/A.swift; name it."])
+        == ["the row names nothing in Sources/Core/AionRaft/A.swift; name it."])
   }
 
   @Test("Other tables are left alone")

@@ -43,6 +43,7 @@ enum Layers {
 
   /// The only arrows inside a layer.
   static let sideways = [
+    Arrow(from: "AionText", to: "AionModel"),
     Arrow(from: "AionPlacement", to: "AionCatalog"),
     Arrow(from: "AionPostgres", to: "AionRPC"),
     Arrow(from: "AionInspection", to: "AionFields"),

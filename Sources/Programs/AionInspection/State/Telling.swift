@@ -1,0 +1,125 @@
+import AionCatalog
+package import AionFields
+import AionModel
+import AionRaft
+package import AionText
+
+// The output of the commands about the state: lines for people, objects for programs.
+
+extension StateAtMoment {
+  /// The position of the state, and the number of its records.
+  package var words: String {
+    (firstUndecided == nil ? "" : Fate.unknownWords)
+      + "entry \(snapshot.applied.words)\(time.map { " of \($0)" } ?? ""): "
+      + "\(counted(snapshot.databases().count, "database", "databases")), "
+      + "\(counted(snapshot.roles().count, "role", "roles")), "
+      + "\(counted(snapshot.nodes().count, "node", "nodes")), "
+      + "\(counted(snapshot.shardCount, "shard", "shards")); digest \(snapshot.digest)"
+  }
+
+  package var fields: JSONValue {
+    var object = JSONValue.object([
+      .init("record", .text("state")), .init("index", .unsigned(snapshot.applied.rawValue)),
+    ])
+    object.add("time", time.map { .text($0.description) })
+    if firstUndecided == nil { object.add("committed", .flag(true)) }
+    object.add("catalogVersion", .unsigned(snapshot.catalogVersion.rawValue))
+    object.add("placementEpoch", .unsigned(snapshot.placementEpoch.rawValue))
+    object.add("digest", .text(snapshot.digest.description))
+    object.add("databases", .number(Int64(snapshot.databases().count)))
+    object.add("roles", .number(Int64(snapshot.roles().count)))
+    object.add("nodes", .number(Int64(snapshot.nodes().count)))
+    object.add("shards", .number(Int64(snapshot.shardCount)))
+    return object
+  }
+}
+
+extension ObjectEvent {
+  package var words: String {
+    let place = "\(index)  \(time?.known ?? "")"
+    let name = database.map { " (database \($0.id) is \(quoted($0.name)))" } ?? ""
+    if let skipped {
+      return "\(place)\(change.words)\(name), in the skipped \(skipped.entryWords)"
+    }
+    guard !commands.isEmpty else {
+      return "\(place)\(change.after?.words ?? "")\(name), as the oldest state has it"
+    }
+    let done = commands.map(\.description).joined(separator: "; ")
+    let origin = name + ChangeOrigin.words(author, cause)
+    let mark = isCommitted ? "" : Fate.unknownWords
+    if let refusal { return "\(place)  \(mark)refused: \(done) (\(refusal.message))\(origin)" }
+    let session = session.map { "; session \($0)" } ?? ""
+    return "\(place)  \(mark)\(change.words)  (with: \(done)\(session))\(origin)"
+  }
+
+  package var fields: JSONValue {
+    var object = JSONValue.object([.init("index", .unsigned(index.rawValue))])
+    object.add("time", time?.known.map { .text($0) })
+    if isCommitted { object.add("committed", .flag(true)) }
+    let isOldest = commands.isEmpty && skipped == nil
+    let kind = isOldest ? "oldest" : refusal == nil ? change.kind : "refused"
+    object.add("change", .text(kind))
+    object.add("before", change.before?.fields)
+    object.add("after", change.after?.fields)
+    object.add("refusal", refusal.map { .text($0.message) })
+    object.add("session", session.map { .unsigned($0.rawValue) })
+    object.add("author", author?.fields)
+    object.add("cause", cause.map { .text($0) })
+    object.add("skippedFrom", skipped.map { .unsigned($0.lowerBound.rawValue) })
+    object.add("databases", database.map { .object([.init("\($0.id)", .text($0.name))]) })
+    object.add("commands", .list(commands.map(\.fields)))
+    object.add("words", .list(commands.map { .text($0.description) }))
+    return object
+  }
+}
+
+extension MemberComparison {
+  package var lines: [String] {
+    let range = common.map {
+      "committed \($0.entryWords) \($0.lowerBound == $0.upperBound ? "is" : "are") the same in both"
+    }
+    var lines = [range ?? "the logs have no committed entry in common"]
+    if !compared.isEmpty {
+      lines.append("states compared at \(compared.map(\.words).joined(separator: ", "))")
+    }
+    switch difference {
+    case nil:
+      lines.append(missingEnds.isEmpty ? "no difference" : "no difference up to the missing end")
+    case .entries(let first, let second)?:
+      lines.append("they differ from entry \(first.index.words) on:")
+      lines += [first, second].map { "  \(Self.words(of: $0))" }
+    case .states(let index, let since, let first, let second)?:
+      let from = since.map { "after entry \($0.words), at which they were alike, and " } ?? ""
+      lines.append("their states differ \(from)at entry \(index.words):")
+      first.forEachChange(to: second) { lines.append("  \($0.words)") }
+    }
+    return lines
+  }
+
+  package var jsonLines: [String] {
+    var object = JSONValue.object([.init("differs", .flag(difference != nil))])
+    object.add("commonFirst", common.map { .unsigned($0.lowerBound.rawValue) })
+    object.add("commonLast", common.map { .unsigned($0.upperBound.rawValue) })
+    object.add("comparedStates", .list(compared.map { .unsigned($0.rawValue) }))
+    var changes: [String] = []
+    switch difference {
+    case nil: break
+    case .entries(let first, let second)?:
+      object.add("index", .unsigned(first.index.rawValue))
+      object.add("entries", .list([first, second].map { .text(Self.words(of: $0)) }))
+    case .states(let index, let since, let first, let second)?:
+      object.add("index", .unsigned(index.rawValue))
+      object.add("alikeAt", since.map { .unsigned($0.rawValue) })
+      first.forEachChange(to: second) { changes.append($0.fields.description) }
+    }
+    return [object.description] + changes
+  }
+
+  private static func words(of entry: Entry) -> String {
+    var line: [UInt8] = []
+    var writer = EntryWriter(
+      .text, filter: EntryFilter(), pattern: nil, databases: DatabaseNames(), members: { "\($0)" })
+    _ = writer.write(DumpedEntry(entry, .committed), to: &line)
+    return String(decoding: line.dropLast(), as: UTF8.self)
+  }
+}

@@ -1,0 +1,182 @@
+import AionCatalog
+import AionFields
+import AionModel
+import AionOutput
+import AionRPC
+import AionText
+import ArgumentParser
+
+struct Changes: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "changes",
+    abstract: "List changes, one line each.",
+    discussion: """
+      Without --from the list begins with the next change, so it needs --follow. A server keeps a \
+      limited number of changes. --from 0 begins with the oldest of them, and prints its index to \
+      standard error if older ones are gone; any other index before it is refused. Opening and \
+      closing a client's session are changes, too; a table leaves them out. In JSON a change has \
+      its commands both as text and as fields.
+
+      A dropped database is found by its name while the server keeps the change that gave it the \
+      name. With --from, --node shows that a replica has left the node if that change names the \
+      node, or if the server keeps an earlier change that places the replica there.
+      """)
+
+  @Option(help: "The first index; 0 for the oldest change that is kept.") var from: UInt64?
+  @Option(help: "Only changes of this shard, database/relation/number.") var shard: ShardName?
+  @Option(
+    help: "Only changes of this node and of shards on it.", transform: { try NodeID($0) })
+  var node: NodeID?
+  @Option(
+    help: "Only changes of this database, by name or id, and of its shards.",
+    transform: { DatabaseReference(argument: $0) })
+  var database: DatabaseReference?
+  @Flag(name: .shortAndLong, help: "Keep printing changes as they are made.") var follow = false
+  @Flag(
+    inversion: .prefixedNo,
+    help: "Show the opening and closing of sessions. (default: in JSON only)")
+  var sessions: Bool?
+  @OptionGroup var connection: Connection
+
+  func run() async throws {
+    try await connection.run { plane in
+      let now = try await plane.answer(to: .versions).index
+      var filter = try await ChangeFilter(shard: shard, node: node, database: database, on: plane)
+      guard let from else { return try await listNew(after: now, &filter, on: plane) }
+      // Indexes begin at 1.
+      let start = LogIndex(max(from, 1))
+      if filter.learns {
+        try await plane.forEachKeptChange(through: min(start.previous, now)) {
+          _ = filter.accepts($0)
+        }
+      }
+      try await list(from: start, through: follow ? nil : now, &filter, on: plane)
+      try filter.requireKnownShard()
+      if let unknown = filter.unknownDatabase { StandardError.print("aionctl: \(unknown.message)") }
+    }
+  }
+
+  private func listNew(
+    after now: LogIndex, _ filter: inout ChangeFilter, on plane: RemoteControlPlane
+  ) async throws {
+    try filter.requireKnownShard()
+    guard follow else {
+      let newest = now == .zero ? "there is no change yet" : "the newest change is \(now)"
+      return StandardError.print(
+        "aionctl: \(newest); list earlier ones with --from, or wait for new ones with --follow")
+    }
+    var start = now.next
+    if node != nil {
+      let state = try await plane.snapshot()
+      filter.begin(at: state)
+      start = state.applied.next
+    }
+    try await list(from: start, through: nil, &filter, on: plane)
+  }
+
+  /// - Parameter last: nil to go on for ever.
+  private func list(
+    from start: LogIndex, through last: LogIndex?, _ filter: inout ChangeFilter,
+    on plane: RemoteControlPlane
+  ) async throws {
+    func isWanted(_ index: LogIndex) -> Bool { last.map { index <= $0 } ?? true }
+    // Only the beginning may be missing: a gap in the list is refused.
+    var (next, maySkip) = (start, from == 0)
+    var hasLeft = false
+    while isWanted(next) {
+      do throws(ClusterError) {
+        let reason = try await plane.followWhileCurrent(from: next) { page in
+          for change in page.changes where isWanted(change.index) {
+            if filter.accepts(change) { print(change) }
+          }
+          if page.through >= next { hasLeft = false }
+          (next, maySkip) = (max(next, page.through.next), false)
+          return isWanted(next)
+        }
+        // Without a leader every member is left in turn, which is said once.
+        if !hasLeft { StandardError.print("aionctl: \(reason); trying the other members") }
+        hasLeft = true
+        // A list that has an end does not wait for a leader for ever.
+        if !follow { _ = try await plane.answer(to: .versions) }
+      } catch {
+        switch error {
+        case .compacted(_, let oldest) where maySkip && oldest > next:
+          next = oldest
+          Self.sayOldest(oldest)
+        case .cancelled where !isWanted(next): return
+        case .unreachable where follow:
+          // With --follow, the loop goes on at another server when one is lost. This call fails if
+          // there is no other, and needs no leader.
+          _ = try await plane.reading(.local(atLeast: .zero)).answer(to: .versions)
+        default: throw error
+        }
+      }
+    }
+  }
+
+  /// Says from which index on changes are known, unless all are.
+  static func sayOldest(_ oldest: LogIndex) {
+    guard oldest > LogIndex(1) else { return }
+    StandardError.print(
+      "aionctl: changes before entry \(oldest) are no longer kept by this server; aionlog history "
+        + "reads those that are still in the log")
+  }
+
+  private func print(_ change: Change) {
+    let showsSessions = sessions ?? (connection.printing.format == .json)
+    guard showsSessions || !change.isOfSession else { return }
+    switch connection.printing.format {
+    case .table:
+      let refusal =
+        if case .failure(let error) = change.outcome { "  refused: \(error.message)" } else { "" }
+      let time = change.isTimeKnown ? "  \(change.proposedAt)" : ""
+      StandardOutput.print("\(change.index)\(time)  \(change.batch)\(refusal)\(change.origin)")
+    case .json:
+      StandardOutput.print(json(change))
+    }
+  }
+
+  /// A JSON object on one line, for programs that read line by line.
+  private func json(_ change: Change) -> String {
+    var fields: [(String, (inout JSONText) -> Void)] = [
+      ("commands", { $0.array(change.batch.commands) { $1.string($0.description) } }),
+      ("fields", { $0.array(change.batch.commands) { $1.raw($0.fields.description) } }),
+      ("index", { $0.raw("\(change.index)") }),
+    ]
+    if change.isTimeKnown { fields.append(("proposed", { $0.string("\(change.proposedAt)") })) }
+    if case .failure(let error) = change.outcome {
+      fields.append(("refused", { $0.string(error.description) }))
+    }
+    if let session = change.batch.stamp?.session {
+      fields.append(("session", { $0.raw("\(session)") }))
+    }
+    if let author = change.batch.origin?.author {
+      fields.append(("author", { $0.string(author.description) }))
+    }
+    if let cause = change.batch.origin?.cause { fields.append(("cause", { $0.string(cause) })) }
+    var text = JSONText()
+    text.object(fields) { $1(&$0) }
+    return text.string
+  }
+}
+
+extension Change {
+  /// Author and cause, for the end of a line.
+  fileprivate var origin: String {
+    (batch.origin?.author.map { "  by \($0)" } ?? "")
+      + (batch.origin?.cause.map { "  because \(JSONText.quoted($0))" } ?? "")
+  }
+
+  /// Servers of release 0.1.0 do not send the time.
+  fileprivate var isTimeKnown: Bool { proposedAt != .epoch }
+
+  /// Whether the change only opens or closes sessions of clients.
+  var isOfSession: Bool {
+    batch.commands.allSatisfy { command in
+      switch command {
+      case .openSession, .closeSession: true
+      default: false
+      }
+    }
+  }
+}

@@ -1,0 +1,82 @@
+import AionFields
+import AionInspection
+import AionModel
+import AionOutput
+import AionText
+import ArgumentParser
+
+struct History: ParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "history",
+    abstract: "Show every change to one shard, node, database or role.",
+    discussion: """
+      The output begins with the oldest state in the directory. It includes refused commands, and \
+      who made each change and why, if the log says so.
+
+      Examples:
+        aionlog history /var/lib/aion shard sales/16384/7
+        aionlog history /var/lib/aion database sales --json
+
+      Exit codes: 0 success; 2 nothing was found, or the directory is damaged; 64 the command line \
+      is wrong.
+      """)
+
+  enum Kind: String, ExpressibleByArgument, CaseIterable { case shard, node, database, role }
+
+  @Argument(help: "The data directory.")
+  var directory: String
+
+  @Argument(help: "The kind of object: shard, node, database or role.")
+  var kind: Kind
+
+  @Argument(
+    help: "The name. For a shard: database/relation/number. For a database, the id also works.")
+  var name: String
+
+  @OptionGroup var format: Format
+
+  func validate() throws {
+    switch kind {
+    case .shard:
+      guard ShardSubject(name) != nil else {
+        throw ValidationError(
+          "'\(name)' is no shard: write it as database/relation/number, sales/16384/7")
+      }
+    case .node:
+      do throws(ClusterError) { _ = try NodeID(name) } catch {
+        throw ValidationError(error.message)
+      }
+    case .database, .role: break
+    }
+  }
+
+  func run() throws {
+    try reportingFaults {
+      let data = try DataDirectory.withEntries(at: directory)
+      var lines = 0
+      var output = Output()
+      let history = try ObjectHistory(of: objects(in: data), in: data) { event in
+        lines += 1
+        output.line(format.isJSON ? event.fields.description : event.words)
+      }
+      output.flush()
+      for remark in history.remarks { StandardError.print("aionlog: \(remark)") }
+      let verdict = report([history.missingEnd])
+      guard lines == 0 else { return history.isDamaged ? .damaged : verdict }
+      StandardError.print(
+        "aionlog: no \(kind) \(quoted(name)) from entry \(history.start) to \(history.end)")
+      return .damaged
+    }
+  }
+
+  private func objects(in data: DataDirectory) throws -> [CatalogObject] {
+    switch kind {
+    case .shard: return ShardSubject(name)?.keys(in: data).map { .shard($0) } ?? []
+    case .node: return [.node(try NodeID(name))]
+    case .role: return [.role(name)]
+    case .database:
+      if let id = UInt32(name) { return [.database(DatabaseID(id))] }
+      return DatabaseNames.ids(named: name, in: data).sorted().map { .database($0) }
+    }
+  }
+}
