@@ -1,5 +1,5 @@
 import AionCluster
-package import AionFields
+import AionFields
 package import AionLog
 package import AionModel
 package import AionText

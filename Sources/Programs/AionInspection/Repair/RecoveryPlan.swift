@@ -1,6 +1,6 @@
 import AionCatalog
 package import AionCluster
-package import AionFields
+import AionFields
 import AionLog
 package import AionModel
 package import AionText

@@ -1,4 +1,4 @@
-package import AionFields
+import AionFields
 package import AionLog
 package import AionModel
 import AionRaft

@@ -1,5 +1,5 @@
 package import AionCatalog
-package import AionFields
+import AionFields
 package import AionModel
 package import AionText
 

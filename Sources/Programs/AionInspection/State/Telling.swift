@@ -1,5 +1,5 @@
 import AionCatalog
-package import AionFields
+import AionFields
 import AionModel
 import AionRaft
 package import AionText

@@ -1,4 +1,4 @@
-package import AionFields
+import AionFields
 package import AionModel
 package import AionText
 
