@@ -73,10 +73,11 @@ let service: [Target] = [
       "AionModel", "AionWire", "AionText", "CCRC32C", "AionCatalog", nioCore, nioPosix, nioSSL,
       asn1,
     ]),
+  .target(name: "AionSQL", dependencies: ["AionModel", "AionText", "AionCatalog", "CSQLite"]),
   .target(
     name: "AionPostgres",
     dependencies: [
-      "AionModel", "AionText", "AionHash", "AionCatalog", "AionRPC", "CSQLite", nioCore, nioPosix,
+      "AionModel", "AionText", "AionHash", "AionCatalog", "AionRPC", "AionSQL", nioCore, nioPosix,
       nioSSL, crypto, cryptoExtras,
     ]),
   .target(
@@ -91,7 +92,8 @@ let service: [Target] = [
     name: "AionServer",
     dependencies: [
       "AionModel", "AionWire", "AionText", "AionRaft", "AionCatalog", "AionPlacement", "AionLog",
-      "AionNode", "AionCluster", "AionRPC", "AionPostgres", "AionOutput", logging, nioCore,
+      "AionNode", "AionCluster", "AionRPC", "AionSQL", "AionPostgres", "AionOutput", logging,
+      nioCore,
       nioPosix, nioSSL, .product(name: "NIOHTTP1", package: "swift-nio"),
     ]),
 ]
@@ -277,7 +279,7 @@ let tests: [Target] = [
     name: "AionPostgresTests",
     dependencies: [
       "AionModel", "AionHash", "AionCatalog", "AionRPC", "AionPostgres", "ClusterRig", "StockTools",
-      "aiond", "aionctl", nioCore, nioPosix, nioEmbedded,
+      "AionSQL", "aiond", "aionctl", nioCore, nioPosix, nioEmbedded,
     ]),
   .testTarget(
     name: "AionOutputTests",

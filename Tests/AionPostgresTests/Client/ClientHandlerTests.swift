@@ -1,4 +1,5 @@
 import AionPostgres
+import AionSQL
 import NIOCore
 import NIOEmbedded
 import Testing

@@ -1,5 +1,6 @@
 import AionPostgres
 import AionRPC
+import AionSQL
 import ClusterRig
 import Foundation
 import Testing

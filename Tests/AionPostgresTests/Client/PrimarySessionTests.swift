@@ -1,4 +1,5 @@
 import AionPostgres
+import AionSQL
 import Testing
 
 @Suite("A client's session")

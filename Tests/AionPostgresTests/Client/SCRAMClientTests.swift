@@ -1,4 +1,5 @@
 import AionPostgres
+import AionSQL
 import Testing
 
 @Suite("The client's side of SCRAM-SHA-256")

@@ -2,6 +2,7 @@ import AionCatalog
 import AionModel
 import AionPostgres
 import AionRPC
+import AionSQL
 import Testing
 
 @Suite("A session has the rights that its role has now", .timeLimit(.minutes(2)))

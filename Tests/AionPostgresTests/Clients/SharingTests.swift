@@ -1,6 +1,7 @@
 import AionCatalog
 import AionPostgres
 import AionRPC
+import AionSQL
 import Testing
 
 @Suite("One role locks out no other", .timeLimit(.minutes(2)))

@@ -1,5 +1,6 @@
 import AionPostgres
 import AionRPC
+import AionSQL
 import Testing
 
 /// The statements are those of PostgreSQL 15, as it sent them.

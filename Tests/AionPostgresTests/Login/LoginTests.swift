@@ -3,6 +3,7 @@ import AionHash
 import AionModel
 import AionPostgres
 import AionRPC
+import AionSQL
 import Testing
 
 @Suite("Who is let in")

@@ -1,5 +1,6 @@
 import AionModel
 import AionPostgres
+import AionSQL
 import Testing
 
 @Suite("SCRAM-SHA-256 as RFC 7677 has it")

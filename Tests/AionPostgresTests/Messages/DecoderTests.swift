@@ -1,5 +1,6 @@
 import AionModel
 import AionPostgres
+import AionSQL
 import Testing
 
 @Suite("Messages of clients are read, and nothing that is sent stops the process")

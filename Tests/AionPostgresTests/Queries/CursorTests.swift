@@ -1,5 +1,6 @@
 import AionPostgres
 import AionRPC
+import AionSQL
 import Testing
 
 @Suite("Rows come in parts")

@@ -2,6 +2,7 @@ import AionCatalog
 import AionModel
 import AionPostgres
 import AionRPC
+import AionSQL
 import Testing
 
 @Suite("An index finds the shards of a node")

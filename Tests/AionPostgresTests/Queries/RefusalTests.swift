@@ -1,4 +1,5 @@
 import AionPostgres
+import AionSQL
 import Testing
 
 @Suite("Valid SQL is answered, or refused as not offered")

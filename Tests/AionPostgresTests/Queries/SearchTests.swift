@@ -2,6 +2,7 @@ import AionCatalog
 import AionModel
 import AionPostgres
 import AionRPC
+import AionSQL
 import Testing
 
 @Suite("Shards and replicas are found by their keys and nodes")

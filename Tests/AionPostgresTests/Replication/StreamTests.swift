@@ -2,6 +2,7 @@ import AionCatalog
 import AionModel
 import AionPostgres
 import AionRPC
+import AionSQL
 import Synchronization
 import Testing
 

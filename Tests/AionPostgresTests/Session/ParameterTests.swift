@@ -1,4 +1,5 @@
 import AionPostgres
+import AionSQL
 import Testing
 
 @Suite("Values that clients send in binary")

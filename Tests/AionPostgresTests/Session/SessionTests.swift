@@ -1,6 +1,7 @@
 import AionModel
 import AionPostgres
 import AionRPC
+import AionSQL
 import Testing
 
 @Suite("A session answers")

@@ -1,5 +1,6 @@
 import AionPostgres
 import AionRPC
+import AionSQL
 import Testing
 
 @Suite("A setting is honored or refused")

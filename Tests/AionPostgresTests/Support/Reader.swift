@@ -2,6 +2,7 @@ import AionCatalog
 import AionModel
 import AionPostgres
 import AionRPC
+import AionSQL
 
 /// Runs queries on a control plane in memory, without a network.
 struct Reader {

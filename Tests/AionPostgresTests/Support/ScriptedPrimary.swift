@@ -1,5 +1,6 @@
 import AionPostgres
 import AionRPC
+import AionSQL
 import NIOCore
 import NIOPosix
 import Synchronization

@@ -1,5 +1,6 @@
 import AionModel
 import AionPostgres
+import AionSQL
 
 /// Statements by chance, the same ones for the same seed.
 struct StatementGenerator {

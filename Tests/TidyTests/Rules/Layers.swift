@@ -24,6 +24,7 @@ enum Layers {
     Layer(name: "durability", modules: ["AionLog"], outside: pure),
     Layer(name: "runtime", modules: ["AionNode"], outside: pure),
     Layer(name: "façade", modules: ["AionCluster", "AionSimulation"], outside: pure.union(system)),
+    Layer(name: "SQL", modules: ["AionSQL"], outside: pure.union(system)),
     Layer(
       name: "service", modules: ["AionRPC", "AionPostgres", "AionConfiguration", "AionOutput"],
       outside: pure.union(system).union([

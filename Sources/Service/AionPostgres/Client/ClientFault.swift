@@ -1,3 +1,5 @@
+package import AionSQL
+
 /// Why a PostgreSQL server gave no answer that is of use.
 package enum ClientFault: Error, Hashable, Sendable, CustomStringConvertible {
   /// With the reason of the system or of TLS.

@@ -1,4 +1,5 @@
 package import AionModel
+package import AionSQL
 
 /// What a PostgreSQL primary says of itself and of the standbys that stream from it.
 package struct PrimaryReport: Hashable, Sendable {

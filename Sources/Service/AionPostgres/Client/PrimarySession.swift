@@ -1,3 +1,5 @@
+import AionSQL
+
 /// The client's side of a connection to a PostgreSQL server: the login, then one statement after
 /// another. Without network, clock or randomness.
 package struct PrimarySession: Sendable {

@@ -1,4 +1,5 @@
 package import AionRPC
+import AionSQL
 import Synchronization
 
 /// What the streams of standbys did, as far as the reports of their primary tell: what happened

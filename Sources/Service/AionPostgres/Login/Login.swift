@@ -2,6 +2,7 @@ package import AionCatalog
 import AionHash
 package import AionModel
 package import AionRPC
+package import AionSQL
 
 /// The login of a client as a state machine, without network, clock or randomness.
 ///

@@ -1,6 +1,7 @@
 import AionCatalog
 import AionModel
 import AionRPC
+import AionSQL
 import Synchronization
 
 /// When roles were last dropped. Roles have no identity but their names, so only the log tells a

@@ -1,4 +1,5 @@
 import AionHash
+package import AionSQL
 
 /// The server's side of SCRAM-SHA-256 and SCRAM-SHA-256-PLUS (RFC 5802, RFC 7677).
 ///

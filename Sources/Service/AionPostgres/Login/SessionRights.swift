@@ -1,6 +1,7 @@
 import AionCatalog
 import AionModel
-import AionRPC
+package import AionRPC
+package import AionSQL
 import Synchronization
 
 /// The rights of a session. Those of a role follow the catalog; those of a certificate or of an
@@ -70,6 +71,13 @@ final class SessionRights: Sendable {
     throw PostgresError(
       .insufficientPrivilege, "permission denied: the query began with the rights of a superuser",
       hint: "Run it again.")
+  }
+}
+
+extension SessionUser {
+  /// A user with the access that `AccessPolicy` grants to a certificate or an anonymous client.
+  package init(_ name: String, as access: ClientRole) {
+    self.init(name, mayWrite: access >= .writer)
   }
 }
 

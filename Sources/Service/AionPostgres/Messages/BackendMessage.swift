@@ -1,3 +1,5 @@
+package import AionSQL
+
 /// A message to a client.
 package enum BackendMessage: Hashable, Sendable {
   case authentication(Authentication)
@@ -43,16 +45,5 @@ package enum BackendMessage: Hashable, Sendable {
     case idle
     case inTransaction
     case failed
-  }
-}
-
-/// A column of a result.
-package struct ResultColumn: Hashable, Sendable {
-  package var name: String
-  package var type: SQLType
-
-  package init(_ name: String, _ type: SQLType) {
-    self.name = name
-    self.type = type
   }
 }

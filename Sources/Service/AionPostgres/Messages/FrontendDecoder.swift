@@ -1,3 +1,5 @@
+package import AionSQL
+
 /// Decodes the messages of a client.
 ///
 ///     before the login   length (4 bytes, its own included), code (4), body

@@ -1,3 +1,5 @@
+package import AionSQL
+
 /// A message from a client.
 package enum FrontendMessage: Hashable, Sendable {
   // Before the login; these have no letter.
@@ -37,9 +39,6 @@ package enum FrontendMessage: Hashable, Sendable {
     case portal(String)
   }
 }
-
-/// The number of a type (`pg_type.oid`).
-package typealias TypeID = UInt32
 
 /// The credentials of a cancel request.
 package struct ProcessKey: Hashable, Sendable {
@@ -96,18 +95,5 @@ package struct Binding: Hashable, Sendable {
     self.formats = formats
     self.values = values
     self.resultFormats = resultFormats
-  }
-}
-
-/// The encoding of a value in messages.
-package enum ValueFormat: UInt16, Hashable, Sendable {
-  case text = 0
-  case binary = 1
-}
-
-extension [ValueFormat] {
-  /// The format of the value at `index`.
-  func format(at index: Int) -> ValueFormat {
-    isEmpty ? .text : count == 1 ? self[0] : index < count ? self[index] : .text
   }
 }

@@ -1,4 +1,5 @@
 import AionRPC
+import AionSQL
 import AionText
 import Synchronization
 
@@ -20,7 +21,7 @@ extension ReplicationSlots {
         let position = LogSequenceNumber(words[2])
       else { continue }
       restore(
-        Status(name: words[0], plugin: plugin, isTemporary: false, confirmed: position))
+        SlotStatus(name: words[0], plugin: plugin, isTemporary: false, confirmed: position))
     }
   }
 

@@ -1,40 +1,11 @@
 package import AionCatalog
 package import AionModel
+package import AionSQL
 import Synchronization
 
 /// What this member remembers of clients that follow the control plane: up to where each has
 /// everything. A slot keeps no part of the log, so a forgotten one costs nothing but its place.
 package final class ReplicationSlots: Sendable {
-  /// A slot as `pg_replication_slots` shows it.
-  package struct Status: Hashable, Sendable {
-    package var name: String
-    package var plugin: OutputPlugin
-    package var isTemporary: Bool
-    /// Everything before it has reached the client's disk.
-    package var confirmed: LogSequenceNumber
-    /// The connection that streams from it; nil: none.
-    package var stream: Stream?
-  }
-
-  package struct Stream: Hashable, Sendable {
-    package var process: UInt32
-    package var user: String
-    package var application: String
-    var address: String?
-    /// Everything before it has been sent.
-    package var sent = LogSequenceNumber.zero
-    package var written = LogSequenceNumber.zero
-    package var applied = LogSequenceNumber.zero
-    /// When the client last said how far it is, in microseconds since 2000; nil: not yet.
-    var lastReply: Int64?
-
-    package init(process: UInt32, user: String, application: String) {
-      self.process = process
-      self.user = user
-      self.application = application
-    }
-  }
-
   /// A version of the state that the client had, or will have, at a place of the stream.
   struct Checkpoint: Sendable {
     var position: LogSequenceNumber
@@ -42,7 +13,7 @@ package final class ReplicationSlots: Sendable {
   }
 
   fileprivate struct Slot {
-    var status: Status
+    var status: SlotStatus
     /// The connection with which a temporary one ends.
     var owner: UInt32?
     /// Whether it was made for a subscription of another member, which keeps its place itself: it
@@ -56,7 +27,7 @@ package final class ReplicationSlots: Sendable {
     var wasUsed = false
     var lastUse = ContinuousClock.now
 
-    init(_ status: Status) { self.status = status }
+    init(_ status: SlotStatus) { self.status = status }
 
     var isLasting: Bool { owner == nil && !isSpare }
   }
@@ -80,17 +51,17 @@ package final class ReplicationSlots: Sendable {
   package init(limit: Int) { self.limit = limit }
 
   /// In the order of their names.
-  package var all: [Status] { statuses { _ in true } }
+  package var all: [SlotStatus] { statuses { _ in true } }
 
-  private func statuses(where isMeant: (Slot) -> Bool) -> [Status] {
+  private func statuses(where isMeant: (Slot) -> Bool) -> [SlotStatus] {
     state.withLock { $0.slots.values.filter(isMeant).map(\.status) }.sorted { $0.name < $1.name }
   }
 
   /// Brings back a slot of an earlier run of the process.
-  func restore(_ status: Status) { state.withLock { $0.slots[status.name] = Slot(status) } }
+  func restore(_ status: SlotStatus) { state.withLock { $0.slots[status.name] = Slot(status) } }
 
   /// Those that outlive the process; nil when nothing about them has changed since the last call.
-  func takeChanged() -> [Status]? {
+  func takeChanged() -> [SlotStatus]? {
     let isChanged = state.withLock { state in
       defer { state.isChanged = false }
       return state.isChanged
@@ -108,7 +79,7 @@ package final class ReplicationSlots: Sendable {
   ) throws(PostgresError) {
     let position = LogSequenceNumber(after: state.applied)
     var slot = Slot(
-      Status(
+      SlotStatus(
         name: request.name, plugin: request.plugin, isTemporary: request.isTemporary,
         confirmed: position))
     slot.owner = request.isTemporary ? process : nil
@@ -227,14 +198,14 @@ package final class ReplicationSlots: Sendable {
   /// Subscriptions know themselves how far they are, and clients may say it. They go on also where
   /// their slot is not known: on another member than before.
   func begin(
-    _ request: ReplicationCommand.StreamRequest, for stream: Stream
+    _ request: ReplicationCommand.StreamRequest, for stream: SlotStatus.Stream
   ) throws(PostgresError) -> Start {
     try state.withLock { state throws(PostgresError) in
       let name = request.slot
       if state.slots[name] == nil {
         guard request.isSubscription || request.position != .zero else { throw .unknownSlot(name) }
         var slot = Slot(
-          Status(
+          SlotStatus(
             name: name, plugin: request.isSubscription ? .pgoutput : .json, isTemporary: false,
             confirmed: request.position))
         slot.isSpare = request.isSubscription

@@ -1,6 +1,7 @@
 import AionCatalog
 import AionModel
 import AionRPC
+package import AionSQL
 import Synchronization
 
 /// Sends one client what changes, for as long as it listens.
@@ -12,7 +13,7 @@ package final class ReplicationStream: Sendable {
   package typealias Send = @Sendable ([UInt8]) async throws -> Void
 
   private let request: ReplicationCommand.StreamRequest
-  private let client: ReplicationSlots.Stream
+  private let client: SlotStatus.Stream
   private let source: any PostgresSource
   private let slots: ReplicationSlots
   private let meters: ReplicationMeters
@@ -28,7 +29,7 @@ package final class ReplicationStream: Sendable {
 
   /// - Parameter silence: How long the client may say nothing.
   package init(
-    _ request: ReplicationCommand.StreamRequest, for client: ReplicationSlots.Stream,
+    _ request: ReplicationCommand.StreamRequest, for client: SlotStatus.Stream,
     _ source: any PostgresSource, _ slots: ReplicationSlots, _ meters: ReplicationMeters,
     silence: Duration, send: @escaping Send
   ) {
@@ -214,7 +215,7 @@ package final class ReplicationStream: Sendable {
         guard change.index.rawValue >= progress.position.rawValue else { continue }
         rows = state.snapshot.rowChanges(since: before)
       }
-      if progress.publications.contains(.changes) { rows += change.rowChanges }
+      if progress.publications.contains(.changes) { rows += change.insertions }
       guard !rows.isEmpty else { continue }
       progress.writer.begin(change.index, proposedAt: change.proposedAt, now: .now)
       for row in rows { try await write(row, &progress) }
@@ -236,16 +237,11 @@ package final class ReplicationStream: Sendable {
     meters.copies.add()
     progress.writer.begin(state.applied, proposedAt: .now, now: .now)
     try progress.writer.truncate(PublishedTable.catalog)
-    for database in state.databases() { try await insert(database.row, .databases, &progress) }
-    for role in state.roles() { try await insert(role.row, .roles, &progress) }
-    for node in state.nodes() { try await insert(node.row, .nodes, &progress) }
+    for row in state.insertionsWithoutShards { try await write(row, &progress) }
     var run = state.shards(from: .first, through: .last)
     while case let shards = run.next(1_000), !shards.isEmpty {
       for shard in shards {
-        try await insert(shard.row, .shards, &progress)
-        for replica in shard.placements {
-          try await insert(shard.row(of: replica), .replicas, &progress)
-        }
+        for row in shard.insertions { try await write(row, &progress) }
       }
     }
     if progress.publications.contains(.changes) {
@@ -268,17 +264,11 @@ package final class ReplicationStream: Sendable {
       throw .compacted(asked, oldest, request.slot)
     }
     for change in changes {
-      for row in change.rowChanges { try await write(row, &progress) }
+      for row in change.insertions { try await write(row, &progress) }
     }
   }
 
   // MARK: - Sending
-
-  private func insert(
-    _ row: [SQLValue], _ table: PublishedTable, _ progress: inout Progress
-  ) async throws(PostgresError) {
-    try await write(RowChange(action: .insert, table: table, row: row), &progress)
-  }
 
   /// The client takes a long transaction in parts.
   private func write(
@@ -313,12 +303,6 @@ extension ShardKey {
   static let first = ShardKey(database: 0, relation: 0, shard: 0)
   static let last = ShardKey(
     database: DatabaseID(.max), relation: RelationID(.max), shard: ShardID(.max))
-}
-
-extension Change {
-  fileprivate var rowChanges: [RowChange] {
-    rows.map { RowChange(action: .insert, table: .changes, row: $0) }
-  }
 }
 
 extension PostgresError {

@@ -1,3 +1,5 @@
+import AionSQL
+
 /// What a client says of how far it is.
 package struct StandbyStatus: Hashable, Sendable {
   var written: LogSequenceNumber

@@ -1,4 +1,5 @@
 import AionModel
+import AionSQL
 
 /// Writes transactions of the log as a client gets them, each row in a `CopyData` message.
 ///

@@ -1,5 +1,6 @@
 import AionModel
 import AionRPC
+import AionSQL
 import NIOCore
 
 // The session's steps, and what they ask for.

@@ -1,4 +1,5 @@
 import AionModel
+import AionSQL
 import NIOCore
 
 // A stream of changes: messages go both ways until one side ends it.
@@ -26,7 +27,7 @@ extension PostgresHandler {
     _ request: ReplicationCommand.StreamRequest, to session: Session, _ rights: SessionRights,
     _ source: any PostgresSource, _ context: ChannelHandlerContext
   ) {
-    var client = ReplicationSlots.Stream(
+    var client = SlotStatus.Stream(
       process: session.key.process, user: session.user.name,
       application: (try? session.settings.value(of: "application_name")) ?? "")
     client.address = context.remoteAddress?.ipAddress

@@ -1,5 +1,6 @@
 import AionModel
 import AionRPC
+import AionSQL
 import NIOCore
 
 /// The times and time limits of a session.

@@ -1,6 +1,7 @@
 import AionCatalog
 import AionModel
 import AionRPC
+import AionSQL
 import NIOCore
 import NIOSSL
 

@@ -1,3 +1,5 @@
+package import AionSQL
+
 /// Limits of the connections of PostgreSQL clients.
 package struct PostgresLimits: Sendable {
   /// Concurrent sessions; a further login is refused.

@@ -1,4 +1,5 @@
 package import AionRPC
+package import AionSQL
 import NIOCore
 import NIOPosix
 import NIOSSL
@@ -84,7 +85,7 @@ package final class PostgresServer: Sendable {
   /// What followers of changes got.
   package var meters: ReplicationMeters { shared.meters }
   /// The followers of changes, by the names of their slots.
-  package var slots: [ReplicationSlots.Status] { shared.slots.all }
+  package var slots: [SlotStatus] { shared.slots.all }
 
   /// Accepts logins from now on.
   package func serve(_ source: any PostgresSource) { shared.source = source }

@@ -1,4 +1,5 @@
 import AionCatalog
+import AionSQL
 import Synchronization
 
 /// The open connections of a server, by the process number that a cancel request names.

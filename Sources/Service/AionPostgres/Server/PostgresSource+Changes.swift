@@ -1,6 +1,7 @@
-import AionCatalog
-import AionModel
+package import AionCatalog
+package import AionModel
 import AionRPC
+package import AionSQL
 
 extension PostgresSource {
   /// Executes a statement that changes the catalog; atomic.
@@ -42,5 +43,36 @@ extension PostgresSource {
       if case .preconditionFailed = error { return nil }
       return .failed(PostgresError(error))
     }
+  }
+}
+
+extension ChangeStatement {
+  /// The equivalent commands of the control plane, with passwords as SCRAM verifiers.
+  package func commands(
+    in state: ClusterSnapshot, by user: SessionUser, salt: [UInt8], now: WallTime
+  ) throws(PostgresError) -> [Command] {
+    try commands(in: state, by: user, now: now) { text throws(PostgresError) in
+      try Self.hash(of: text, salt: salt)
+    }
+  }
+
+  /// Clients such as psql's `\password` send the verifier itself.
+  private static func hash(
+    of text: String, salt: [UInt8]
+  ) throws(PostgresError) -> PasswordHash {
+    if SCRAMVerifier(PasswordHash(text)) != nil { return PasswordHash(text) }
+    if text.count == 35, text.hasPrefix("md5") {
+      throw PostgresError.notOffered(
+        "passwords are kept as SCRAM-SHA-256", hint: "Set password_encryption in the client.")
+    }
+    guard !text.isEmpty else {
+      throw PostgresError(.invalidParameterValue, "an empty password lets nobody in")
+    }
+    guard text.isNormalized else {
+      throw PostgresError.notOffered(
+        "this password has characters that clients normalize before they send it",
+        hint: "Set it with \\password in psql, or choose one without them.")
+    }
+    return SCRAMVerifier(password: text, salt: salt).hash
   }
 }

@@ -1,6 +1,7 @@
 package import AionCatalog
 package import AionModel
 package import AionRPC
+import AionSQL
 
 /// The control plane that the server reads and changes.
 package protocol PostgresSource: Sendable {

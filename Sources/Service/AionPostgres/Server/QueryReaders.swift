@@ -1,6 +1,7 @@
 import AionCatalog
 import AionModel
 import AionRPC
+import AionSQL
 import NIOPosix
 
 /// Runs queries on threads of their own, so that a slow one holds up neither the log nor other
@@ -28,7 +29,7 @@ final class QueryReaders: Sendable {
   func open(
     _ order: QueryOrder, for client: AdmittedClient, _ snapshot: ClusterSnapshot?,
     _ source: any PostgresSource,
-    slots: [ReplicationSlots.Status]
+    slots: [SlotStatus]
   ) async -> Opened {
     let state: ClusterSnapshot
     var view = ServerView(slots: slots, nodes: nodes)
@@ -48,7 +49,7 @@ final class QueryReaders: Sendable {
         return Opened(outcome: .failed(error == .cancelled ? .cancelled : PostgresError(error)))
       }
     }
-    let account = CursorMemory.Account(memory: memory, credential: client.credential)
+    let account = memory.account(of: client.credential)
     let outcome = await run { [limits, view, order] () throws(PostgresError) in
       .opened(
         try QueryCursor(

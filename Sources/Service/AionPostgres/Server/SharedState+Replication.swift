@@ -1,6 +1,7 @@
 import AionCatalog
 import AionModel
 import AionRPC
+import AionSQL
 
 extension SharedState {
   /// Executes a command of the replication protocol, except for streams.
@@ -20,7 +21,7 @@ extension SharedState {
         answer.rows = [
           [
             "\(UInt64(truncatingIfNeeded: source.cluster.rawValue))", "1",
-            "\(LogSequenceNumber(after: state.applied))", StartupMessage.database,
+            "\(LogSequenceNumber(after: state.applied))", Relation.database,
           ]
         ]
       case .createSlot(let request):

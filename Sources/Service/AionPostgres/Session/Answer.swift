@@ -1,3 +1,5 @@
+package import AionSQL
+
 /// The result of a statement that reads no table.
 package struct Answer: Hashable, Sendable {
   /// Empty for a statement that gives no rows.

@@ -1,3 +1,5 @@
+import AionSQL
+
 /// The statements, portals and cursors that a session keeps.
 struct PreparedStatements: Sendable {
   struct Prepared: Sendable {
@@ -169,18 +171,5 @@ struct PreparedStatements: Sendable {
   mutating func removeUnnamed() {
     remove("")
     portals[""] = nil
-  }
-}
-
-extension SQLType {
-  fileprivate func value(
-    _ bytes: [UInt8]?, as format: ValueFormat
-  ) throws(PostgresError) -> SQLValue {
-    guard let bytes else { return .null }
-    if format == .binary { return try value(binary: bytes) }
-    guard let text = String(validating: bytes, as: UTF8.self), !bytes.contains(0) else {
-      throw PostgresError("22021", "invalid byte sequence for encoding \"UTF8\"")
-    }
-    return try value(of: text)
   }
 }

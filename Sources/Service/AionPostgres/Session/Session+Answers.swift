@@ -1,3 +1,5 @@
+import AionSQL
+
 // What the session knows itself.
 
 extension Session {

@@ -1,4 +1,4 @@
-import AionModel
+import AionSQL
 
 extension Session {
   /// The result of a `SELECT` without tables.
@@ -22,24 +22,13 @@ extension Session {
   }
 
   /// The value of a function as text.
-  func value(
+  private func value(
     of function: SessionFunction, _ arguments: [String]
   ) throws(PostgresError) -> String? {
-    switch function {
-    case .version: return Self.version
-    case .currentUser, .sessionUser, .user, .currentRole: return user.name
-    case .currentCatalog, .currentDatabase: return StartupMessage.database
-    case .currentSchema: return settings.searchPath.first?.rawValue
-    case .backendProcess: return "\(key.process)"
-    case .isInRecovery: return settings.isLeading ? "f" : "t"
-    case .setting where arguments.count == 2 && arguments[1] == "t":
-      return try? settings.value(of: arguments[0])
-    case .setting, .set: return try settings.value(of: arguments[0])
-    case .unlockAll: return ""
-    }
+    guard function == .setting else { return try function.type.text(of: view.value(of: function)) }
+    if arguments.count == 2, arguments[1] == "t" { return try? settings.value(of: arguments[0]) }
+    return try settings.value(of: arguments[0])
   }
 
-  /// Clients parse the first number.
-  static let version =
-    "PostgreSQL \(SessionSetting.versionNumber) (aion-cluster \(Release.version))"
+  var view: SessionView { SessionView(user: user, settings: settings, process: key.process) }
 }

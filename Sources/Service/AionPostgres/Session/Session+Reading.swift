@@ -1,4 +1,5 @@
 import AionModel
+package import AionSQL
 
 /// A query that is to run, with all that it needs to know.
 package struct QueryOrder: Hashable, Sendable {
@@ -63,7 +64,6 @@ extension Session {
     }
     change(&reading)
     current = .reading(reading)
-    let view = SessionView(user: user, settings: settings, process: key.process)
     return [
       .work(
         .open(QueryOrder(query: query, values: values, session: view, isLocal: settings.isLocal)))

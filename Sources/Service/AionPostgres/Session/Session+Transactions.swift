@@ -1,3 +1,5 @@
+import AionSQL
+
 // Transactions, and the settings that begin and end with them.
 
 extension Session {
@@ -84,13 +86,6 @@ extension Session {
       }
       return .parameterStatus(name: setting.name, value: value)
     }
-  }
-}
-
-extension Assignment {
-  /// Whether it asks for a time zone that is not UTC.
-  var isOtherZone: Bool {
-    name.asciiSmall == "timezone" && value.map(SessionSetting.isUTC) == false
   }
 }
 

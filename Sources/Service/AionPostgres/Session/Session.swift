@@ -1,3 +1,5 @@
+package import AionSQL
+
 /// The session of a client after its login, as a state machine: messages and results in, actions
 /// out.
 ///

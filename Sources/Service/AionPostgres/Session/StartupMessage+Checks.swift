@@ -1,7 +1,6 @@
-extension StartupMessage {
-  /// The name of the only database that clients connect to.
-  package static let database = "aion"
+import AionSQL
 
+extension StartupMessage {
   /// - Returns: The requested role.
   /// - Throws: When the role is missing, or physical replication is requested.
   func checkedUser() throws(PostgresError) -> String {
@@ -22,10 +21,10 @@ extension StartupMessage {
 
   func checkDatabase() throws(PostgresError) {
     let asked = self["database"] ?? self["user"] ?? ""
-    guard asked == Self.database else {
+    guard asked == Relation.database else {
       throw PostgresError(
         .invalidCatalogName, "database \"\(asked)\" is not served here",
-        hint: "The control plane is read in database \"\(Self.database)\".", isFatal: true)
+        hint: "The control plane is read in database \"\(Relation.database)\".", isFatal: true)
     }
   }
 

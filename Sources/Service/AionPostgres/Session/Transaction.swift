@@ -1,3 +1,5 @@
+import AionSQL
+
 /// The transaction that a session is in. Without `BEGIN` it ends with the simple query, or at the
 /// next `sync`.
 struct Transaction: Sendable {

@@ -1,6 +1,7 @@
 import AionModel
 import AionPostgres
 import AionRPC
+import AionSQL
 
 // Clients that follow changes through PostgreSQL's replication protocol.
 
@@ -15,7 +16,7 @@ extension StatusPage {
     /// The number of log entries that the client has not confirmed.
     package var lag: UInt64
 
-    init(_ slot: ReplicationSlots.Status, of applied: LogIndex) {
+    init(_ slot: SlotStatus, of applied: LogIndex) {
       self.slot = slot.name
       application = slot.stream?.application
       confirmed = slot.confirmed.lastIndex.rawValue
@@ -88,7 +89,7 @@ extension MetricsPage {
     addSlots(server.slots, of: applied)
   }
 
-  private mutating func addSlots(_ slots: [ReplicationSlots.Status], of applied: LogIndex) {
+  private mutating func addSlots(_ slots: [SlotStatus], of applied: LogIndex) {
     let (active, lag) = ("aion_postgres_slot_active", "aion_postgres_slot_lag")
     page.family(active, .gauge, "1 if a client streams from the slot, else 0.")
     for slot in slots { page.sample(active, [("slot", slot.name)], slot.stream == nil ? 0 : 1) }

@@ -1,0 +1,162 @@
+package import AionCatalog
+package import AionModel
+import CSQLite
+import Synchronization
+
+/// A query that runs: its rows come a part at a time, all of them from one version of the state.
+///
+/// One thread at a time reads it, and any may cancel it.
+package final class QueryCursor: Sendable {
+  /// What one query may take.
+  package struct Limits: Sendable {
+    /// Time that it computes, without that in which the client is slow to read.
+    package var time = Duration.seconds(60)
+    /// Bytes that rows are handed over in.
+    package var part = 64 << 10
+    /// Bytes that all cursors hold together while their clients do not read.
+    package var heldMemory = 320 << 20
+
+    package init() {}
+  }
+
+  private struct State: ~Copyable {
+    var run: QueryRun?
+    /// Why there are no more rows, if not because all were read.
+    var failure: PostgresError?
+    var spent = Duration.zero
+    /// What it has of SQLite's memory.
+    var bytes = 0
+  }
+
+  /// The rights that it was opened with.
+  package let reading: SessionUser.Reading
+  private let state: Mutex<State>
+  private let cancellation: Cancellation
+  private let limits: Limits
+  private let account: CursorMemory.Account?
+
+  package init(
+    _ query: CompiledQuery, _ values: [SQLValue], in snapshot: ClusterSnapshot,
+    for session: SessionView, now: WallTime, limits: Limits, server: ServerView = ServerView(),
+    account: CursorMemory.Account? = nil
+  ) throws(PostgresError) {
+    let cancellation = Cancellation()
+    let context = ReadContext(snapshot, session, now: now, server: server)
+    var bytes = 0
+    let run = try SQLiteHeap.counting(into: &bytes) { () throws(PostgresError) in
+      try QueryRun(query, values, context, cancellation)
+    }
+    state = Mutex(State(run: run, bytes: bytes))
+    reading = session.user.reading
+    self.cancellation = cancellation
+    self.limits = limits
+    self.account = account
+    report()
+  }
+
+  deinit {
+    state.withLock { $0.run = nil }
+    account?.memory.forget(ObjectIdentifier(self))
+  }
+
+  private func report() {
+    guard let account else { return }
+    guard let bytes = state.withLock({ state in state.run.map { state.bytes + $0.collected } })
+    else {
+      return account.memory.forget(ObjectIdentifier(self))
+    }
+    account.memory.note(self, of: account.credential, holding: bytes)
+  }
+
+  /// Frees its memory for other clients; reading it fails from now on.
+  func displace() {
+    cancellation.displace()
+    state.withLock { state in
+      if state.run.take() != nil { state.failure = .displaced }
+    }
+  }
+
+  /// The next rows as messages.
+  ///
+  /// - Parameter maximum: How many at most; nil: as many as fit into one part.
+  package func read(
+    atMost maximum: Int?, as output: RowOutput
+  ) throws(PostgresError) -> RowPart {
+    defer { report() }
+    return try state.withLock { state throws(PostgresError) in
+      if let failure = state.failure { throw failure }
+      guard let run = state.run else { return RowPart(isLast: true) }
+      let clock = ContinuousClock()
+      let start = clock.now
+      cancellation.begin(deadline: start + limits.time - state.spent)
+      defer { state.spent += clock.now - start }
+      do throws(PostgresError) {
+        let part = try SQLiteHeap.counting(into: &state.bytes) { () throws(PostgresError) in
+          try run.read(atMost: maximum, bytes: limits.part, as: output)
+        }
+        if part.isLast { state.run = nil }
+        return part
+      } catch {
+        state.run = nil
+        state.failure = error
+        throw error
+      }
+    }
+  }
+
+  /// Ends what it computes, now or when it is next read.
+  package func cancel() { cancellation.cancel() }
+
+  /// Forgets a cancellation that came after the last rows were read.
+  package func resume() { cancellation.resume() }
+}
+
+extension QueryCursor: Hashable {
+  package static func == (left: QueryCursor, right: QueryCursor) -> Bool { left === right }
+  package func hash(into hasher: inout Hasher) { hasher.combine(ObjectIdentifier(self)) }
+}
+
+/// Rows as bytes that are sent as they are.
+package struct RowPart: Hashable, Sendable {
+  package var bytes: [UInt8]
+  package var count = 0
+  /// Whether none come after them.
+  package var isLast: Bool
+
+  package init(bytes: [UInt8] = [], isLast: Bool = false) {
+    (self.bytes, self.isLast) = (bytes, isLast)
+  }
+}
+
+/// Why a query is to end before its time; asked for by the thread that runs it.
+final class Cancellation: Sendable {
+  private let isCancelled = Atomic(false)
+  private let isDisplaced = Atomic(false)
+  /// In nanoseconds of the continuous clock, from `origin` on.
+  private let deadline = Atomic<Int64>(.max)
+  private let origin = ContinuousClock.now
+
+  func cancel() { isCancelled.store(true, ordering: .relaxed) }
+  func resume() { isCancelled.store(false, ordering: .relaxed) }
+  func displace() { isDisplaced.store(true, ordering: .relaxed) }
+
+  func begin(deadline: ContinuousClock.Instant) {
+    let (seconds, attoseconds) = (deadline - origin).components
+    self.deadline.store(seconds * 1_000_000_000 + attoseconds / 1_000_000_000, ordering: .relaxed)
+  }
+
+  private var isLate: Bool {
+    let (seconds, attoseconds) = (ContinuousClock.now - origin).components
+    return seconds * 1_000_000_000 + attoseconds / 1_000_000_000 > deadline.load(ordering: .relaxed)
+  }
+
+  /// nil: it may go on.
+  var reason: PostgresError? {
+    if isCancelled.load(ordering: .relaxed) { return .cancelled }
+    if isDisplaced.load(ordering: .relaxed) { return .displaced }
+    return isLate
+      ? PostgresError(
+        .queryCanceled, "canceling statement due to statement timeout",
+        hint: "It computed for as long as a query may: ask for less at a time.") : nil
+  }
+}

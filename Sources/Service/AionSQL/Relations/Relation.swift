@@ -1,0 +1,154 @@
+/// A table that can be read: what it is called, its columns, and where its rows come from.
+package struct Relation: Sendable {
+  package enum Schema: String, CaseIterable {
+    case tables = "public"
+    case catalog = "pg_catalog"
+    case information = "information_schema"
+
+    /// `pg_namespace.oid`
+    var id: TypeID {
+      switch self {
+      case .catalog: 11
+      case .tables: 2_200
+      case .information: 13_000
+      }
+    }
+  }
+
+  package struct Column: Sendable {
+    package var name: String
+    package var type: SQLType
+    var summary: String?
+  }
+
+  enum Rows: Sendable {
+    /// Few enough to be made all at once; values in the order of the columns.
+    case listed(@Sendable (ReadContext) -> [[SQLValue]])
+    /// As many as the control plane has shards or replicas, read one after the other.
+    case shards
+    case replicas
+  }
+
+  package var schema: Schema
+  package var name: String
+  /// `pg_class.oid`; that of its key's index is one more.
+  package var id: TypeID = 0
+  var columns: [Column]
+  /// How many columns, from the first on, are its primary key; 0: it has none.
+  package var keyLength = 0
+  var summary: String?
+  var rows: Rows
+
+  /// - Parameter columns: `name type, …`, as `CREATE TABLE` has them.
+  init(
+    _ schema: Schema, _ name: String, _ columns: String,
+    rows: @escaping @Sendable (ReadContext) -> [[SQLValue]] = { _ in [] }
+  ) {
+    self.init(schema, name, Self.columns(columns), rows: .listed(rows))
+  }
+
+  init(
+    _ schema: Schema, _ name: String, _ columns: [Column], keyLength: Int = 0,
+    summary: String? = nil, rows: Rows
+  ) {
+    self.schema = schema
+    self.name = name
+    self.columns = columns
+    self.keyLength = keyLength
+    self.summary = summary
+    self.rows = rows
+  }
+
+  private static func columns(_ text: String) -> [Column] {
+    text.split(separator: ",").map { column in
+      let words = column.split { $0.isWhitespace }
+      guard words.count == 2, let type = SQLType.named(String(words[1])) else {
+        preconditionFailure("\(column) is no column")
+      }
+      return Column(name: String(words[0]), type: type)
+    }
+  }
+
+  var keyName: String { "\(name)_pkey" }
+  var keyID: TypeID { id + 1 }
+
+  /// How SQLite finds it.
+  var moduleName: String { "\(schema.rawValue).\(name)" }
+}
+
+extension Relation {
+  /// The name of the only database that clients connect to.
+  package static let database = "aion"
+
+  /// In the order of their numbers, which begin where PostgreSQL's own tables begin.
+  static let all: [Relation] = (tables + catalog + information).enumerated().map {
+    place, relation in
+    var numbered = relation
+    numbered.id = 16_384 + 2 * TypeID(place)
+    return numbered
+  }
+
+  private static let places = Dictionary(
+    uniqueKeysWithValues: all.enumerated().map { ($1.moduleName, $0) })
+
+  static func named(_ name: String, in schema: String?) -> Relation? {
+    let schemas = schema.map { [$0] } ?? Schema.allCases.map(\.rawValue)
+    return schemas.lazy.compactMap { places["\($0).\(name)"] }.first.map { all[$0] }
+  }
+
+  static func numbered(_ id: TypeID) -> Relation? {
+    guard id >= 16_384, id % 2 == 0 else { return nil }
+    let place = Int(id - 16_384) / 2
+    return place < all.count ? all[place] : nil
+  }
+}
+
+/// Numbers of things that have names, both ways.
+enum Registry {
+  static func number(of text: String, as type: SQLType) throws(PostgresError) -> Int64 {
+    if let number = UInt32(text) { return Int64(number) }
+    if text == "-" { return 0 }
+    let parts = text.split(separator: ".").map { part in
+      part.hasPrefix("\"") ? String(part.dropFirst().dropLast()) : part.lowercased()
+    }
+    guard let name = parts.last, parts.count <= 2 else { throw type.invalid(text) }
+    let schema = parts.count == 2 ? parts[0] : nil
+    switch type {
+    case .regclass:
+      if let relation = Relation.named(name, in: schema) { return Int64(relation.id) }
+      if let relation = Relation.all.first(where: { $0.keyLength > 0 && $0.keyName == name }) {
+        return Int64(relation.keyID)
+      }
+      throw PostgresError(.undefinedTable, "relation \"\(text)\" does not exist")
+    case .regproc, .regprocedure: return Int64(try TypeFunctions.number(of: name, as: type))
+    case .regnamespace:
+      if let schema = Relation.Schema(rawValue: name) { return Int64(schema.id) }
+      throw PostgresError("3F000", "schema \"\(name)\" does not exist")
+    default:
+      let isArray = name.hasSuffix("[]")
+      let type = SQLType.named(isArray ? String(name.dropLast(2)) : name)
+      if let found = isArray ? type?.array : type { return Int64(found.id) }
+      throw PostgresError(.undefinedObject, "type \"\(text)\" does not exist")
+    }
+  }
+
+  /// - Parameter schemas: Those whose tables need no prefix.
+  static func name(of number: Int64, as type: SQLType, in schemas: [Relation.Schema]) -> String {
+    guard number != 0 else { return "-" }
+    let id = TypeID(truncatingIfNeeded: number)
+    let name: String? =
+      switch type {
+      case .regclass: relationName(id, in: schemas)
+      case .regproc, .regprocedure: TypeFunctions.name(of: id, as: type)
+      case .regnamespace: Relation.Schema.allCases.first { $0.id == id }?.rawValue
+      default: SQLType[id: id]?.title
+      }
+    return name ?? "\(number)"
+  }
+
+  private static func relationName(_ id: TypeID, in schemas: [Relation.Schema]) -> String? {
+    guard let relation = Relation.numbered(id & ~1) else { return nil }
+    let name = id % 2 == 0 ? relation.name : relation.keyName
+    return schemas.contains(relation.schema) ? name : "\(relation.schema.rawValue).\(name)"
+  }
+}

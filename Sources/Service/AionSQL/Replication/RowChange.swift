@@ -1,0 +1,91 @@
+package import AionCatalog
+package import AionModel
+
+/// A row that one version of the state has and the one before it had not, or the other way round.
+package struct RowChange: Sendable {
+  package enum Action: String, Sendable { case insert, update, delete }
+
+  package var action: Action
+  package var table: PublishedTable
+  /// As it is now; of a row that is gone only the key counts.
+  package var row: [SQLValue]
+
+  /// How a row got from one version to the next; a row with another key is another row.
+  static func changes(
+    of table: PublishedTable, from old: [SQLValue]?, to new: [SQLValue]?
+  ) -> [RowChange] {
+    guard old != new else { return [] }
+    let keyLength = table.relation.keyLength
+    if let old, let new, old.prefix(keyLength) == new.prefix(keyLength) {
+      return [RowChange(action: .update, table: table, row: new)]
+    }
+    return (old.map { [RowChange(action: .delete, table: table, row: $0)] } ?? [])
+      + (new.map { [table.insertion($0)] } ?? [])
+  }
+}
+
+extension PublishedTable {
+  fileprivate func insertion(_ row: [SQLValue]) -> RowChange {
+    RowChange(action: .insert, table: self, row: row)
+  }
+}
+
+extension ClusterSnapshot {
+  /// All rows of `databases`, `roles` and `nodes`.
+  package var insertionsWithoutShards: [RowChange] {
+    databases().map(\.row).map(PublishedTable.databases.insertion)
+      + roles().map(\.row).map(PublishedTable.roles.insertion)
+      + nodes().map(\.row).map(PublishedTable.nodes.insertion)
+  }
+
+  /// What the tables of `Publication.catalog` have other than in an earlier version.
+  package func rowChanges(since older: ClusterSnapshot) -> [RowChange] {
+    var changes: [RowChange] = []
+    let add = { (table: PublishedTable, old: [SQLValue]?, new: [SQLValue]?) in
+      changes += RowChange.changes(of: table, from: old, to: new)
+    }
+    for (old, new) in databases(since: older) { add(.databases, old?.row, new?.row) }
+    for (old, new) in roles(since: older) { add(.roles, old?.row, new?.row) }
+    for (old, new) in nodes(since: older) { add(.nodes, old?.row, new?.row) }
+    for (old, new) in shards(since: older) {
+      add(.shards, old?.row, new?.row)
+      var before = old?.replicaRows ?? [:]
+      for placement in new?.placements ?? [] {
+        add(
+          .replicas, before.removeValue(forKey: placement.node),
+          new.map { $0.row(of: placement) })
+      }
+      for row in before.values.sorted(by: { SQLValue.precedes($0[3], $1[3]) }) {
+        add(.replicas, row, nil)
+      }
+    }
+    return changes
+  }
+}
+
+extension ShardDescriptor {
+  /// The shard's row, then the rows of its replicas.
+  package var insertions: [RowChange] {
+    [PublishedTable.shards.insertion(row)]
+      + placements.map { PublishedTable.replicas.insertion(row(of: $0)) }
+  }
+
+  fileprivate var replicaRows: [NodeID: [SQLValue]] {
+    Dictionary(placements.map { ($0.node, row(of: $0)) }) { $1 }
+  }
+}
+
+extension Change {
+  package var insertions: [RowChange] { rows.map(PublishedTable.changes.insertion) }
+
+  /// Its commands as rows of `changes`; none when it was refused.
+  var rows: [[SQLValue]] {
+    guard case .success = outcome else { return [] }
+    return batch.commands.enumerated().map { number, command in
+      [
+        SQLValue(index.rawValue), SQLValue(number),
+        proposedAt == .epoch ? .null : SQLValue(proposedAt), SQLValue(command.description),
+      ]
+    }
+  }
+}

@@ -1,0 +1,66 @@
+/// A value while a query runs, as SQLite has it: booleans are 0 and 1, times microseconds since
+/// 2000-01-01 UTC, intervals microseconds, and arrays JSON.
+package enum SQLValue: Hashable, Sendable {
+  case null
+  case integer(Int64)
+  case real(Double)
+  case text(String)
+
+  /// Texts are equal when their bytes are; `String` looks at what Unicode holds for the same.
+  package static func == (left: SQLValue, right: SQLValue) -> Bool {
+    switch (left, right) {
+    case (.null, .null): true
+    case (.integer(let left), .integer(let right)): left == right
+    case (.real(let left), .real(let right)): left == right
+    case (.text(let left), .text(let right)): left.utf8.elementsEqual(right.utf8)
+    default: false
+    }
+  }
+
+  init(_ text: String?) { self = text.map { .text($0) } ?? .null }
+  package init(_ flag: Bool) { self = .integer(flag ? 1 : 0) }
+  init(_ number: some BinaryInteger) { self = .integer(Int64(truncatingIfNeeded: number)) }
+
+  /// As a literal of SQLite.
+  var literal: String {
+    switch self {
+    case .null: "NULL"
+    // The lowest number cannot be written with its sign before it.
+    case .integer(.min): "(-9223372036854775807 - 1)"
+    case .integer(let number): "\(number)"
+    case .real(let number) where number.isNaN: "NULL"
+    case .real(let number) where number.isInfinite: number > 0 ? "9e999" : "-9e999"
+    case .real(let number): "\(number)"
+    case .text(let text): "'\(text.replacing("'", with: "''"))'"
+    }
+  }
+
+  var integer: Int64? {
+    switch self {
+    case .integer(let number): number
+    case .real(let number): Int64(exactly: number.rounded(.toNearestOrEven))
+    case .null, .text: nil
+    }
+  }
+
+  var real: Double? {
+    switch self {
+    case .integer(let number): Double(number)
+    case .real(let number): number
+    case .null, .text: nil
+    }
+  }
+
+  var text: String? { if case .text(let text) = self { text } else { nil } }
+
+  /// In the order in which PostgreSQL sorts values of one type; nulls come last.
+  static func precedes(_ left: SQLValue, _ right: SQLValue) -> Bool {
+    switch (left, right) {
+    case (.null, _): false
+    case (_, .null): true
+    case (.text(let left), .text(let right)): left.utf8.lexicographicallyPrecedes(right.utf8)
+    case (.integer(let left), .integer(let right)): left < right
+    default: (left.real ?? .infinity) < (right.real ?? .infinity)
+    }
+  }
+}

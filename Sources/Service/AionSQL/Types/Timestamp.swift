@@ -1,0 +1,159 @@
+package import AionModel
+
+/// Timestamps as PostgreSQL represents them: microseconds since 2000-01-01 00:00 UTC.
+package enum Timestamp {
+  /// The length of a day.
+  static let day: Int64 = 86_400_000_000
+  private static let secondsFrom1970: Int64 = 946_684_800
+
+  /// From 4714-11-24 BC to the end of 294276, as PostgreSQL has it.
+  static let finite: ClosedRange<Int64> = -211_813_488_000_000_000...9_223_371_331_199_999_999
+
+  /// What a time or an interval may have, in bytes, of several blanks one; PostgreSQL reads no more
+  /// either.
+  static let longestText = 256
+
+  /// `2026-01-02 03:04:05.25+00`; without the zone, or the time, where the type has none.
+  package static func text(of moment: Int64, as type: SQLType = .timestamptz) -> String {
+    guard finite.contains(moment) else { return moment < 0 ? "-infinity" : "infinity" }
+    let days = floorDivide(moment, by: day)
+    let rest = moment - days * day
+    let (year, month, dayOfMonth) = civilDate(days + 10_957)
+    let seconds = rest / 1_000_000
+    let era = year > 0 ? "" : " BC"
+    var text = "\(pad(year > 0 ? year : 1 - year, 4))-\(pad(month, 2))-\(pad(dayOfMonth, 2))"
+    if type == .date { return text + era }
+    text += " \(pad(seconds / 3_600, 2)):\(pad(seconds / 60 % 60, 2)):\(pad(seconds % 60, 2))"
+    let fraction = rest % 1_000_000
+    if fraction > 0 {
+      var digits = pad(fraction, 6)
+      while digits.last == "0" { digits.removeLast() }
+      text += ".\(digits)"
+    }
+    return text + (type == .timestamptz ? "+00" : "") + era
+  }
+
+  /// Reads `2026-01-02`, `2026-01-02 03:04[:05[.25]]` and an offset such as `Z`, `+02` or `+02:30`;
+  /// without one it is UTC. As in PostgreSQL, it counts only for the type that has a zone.
+  static func read(
+    _ text: String, as type: SQLType = .timestamptz
+  ) throws(PostgresError) -> Int64 {
+    if text == "infinity" { return .max }
+    if text == "-infinity" { return .min }
+    let words = ["now", "today", "tomorrow", "yesterday", "epoch"]
+    if let word = words.first(where: text.prefix(longestText).lowercased().trimmed.hasPrefix) {
+      throw PostgresError.notOffered(
+        "'\(word)' is not offered as a time here",
+        hint: "Use now(), current_date - 1 or to_timestamp(0).")
+    }
+    let pattern =
+      #/
+      \s* (\d{4,6})-(\d{1,2})-(\d{1,2})
+      (?: [T\s]\s* (\d{1,2}):(\d{2}) (?: :(\d{2}) (?:\.(\d{1,9}))? )? )?
+      \s* (?: (Z|z|UTC) | ([+\-])(\d{1,2}):?(\d{2})? )? \s*
+      /#
+    let short = text.withSingleBlanks
+    guard short.utf8.count <= longestText, let match = short.wholeMatch(of: pattern) else {
+      throw type.invalidTime(text)
+    }
+    let number = { (part: Substring?) in Int64(part ?? "0") ?? 0 }
+    let (year, month, dayOfMonth) = (number(match.1), number(match.2), number(match.3))
+    let (hour, minute, second) = (number(match.4), number(match.5), number(match.6))
+    let days = daysSince1970(year, month, dayOfMonth)
+    guard year > 0, (1...12).contains(month), hour <= 24, minute < 60, second <= 60,
+      year <= 294_276,
+      civilDate(days) == (year, month, dayOfMonth)
+    else {
+      throw PostgresError("22008", "date/time field value out of range: \"\(text)\"")
+    }
+    // A seventh digit rounds the sixth.
+    let digits = String(match.7 ?? "0").padding(7)
+    let offset = (number(match.10) * 60 + number(match.11)) * (match.9 == "-" ? -60 : 60)
+    let local = days * 86_400 + hour * 3_600 + minute * 60 + second - secondsFrom1970
+    let seconds = type == .timestamptz ? local - offset : local
+    let moment = seconds * 1_000_000 + (number(digits[...]) + 5) / 10
+    guard finite.contains(moment) else {
+      throw PostgresError("22008", "date/time field value out of range: \"\(text)\"")
+    }
+    return type == .date ? beginningOfDay(moment) : moment
+  }
+
+  static func beginningOfDay(_ moment: Int64) -> Int64 {
+    finite.contains(moment) ? floorDivide(moment, by: day) * day : moment
+  }
+
+  /// The number of a date, as clients have it in binary: days since 2000-01-01.
+  static func number(ofDay moment: Int64) -> Int32 {
+    guard finite.contains(moment) else { return moment < 0 ? .min : .max }
+    return Int32(floorDivide(moment, by: day))
+  }
+
+  /// - Returns: nil when times do not reach as far.
+  static func moment(ofDay number: Int32) -> Int64? {
+    if number == .max { return .max }
+    if number == .min { return .min }
+    let moment = Int64(number).multipliedReportingOverflow(by: day)
+    return moment.overflow || !finite.contains(moment.partialValue) ? nil : moment.partialValue
+  }
+
+  /// The Gregorian date of a day, counted in eras of 400 years that begin on 1 March.
+  static func civilDate(_ daysSince1970: Int64) -> (Int64, Int64, Int64) {
+    let shifted = daysSince1970 + 719_468
+    let era = floorDivide(shifted, by: 146_097)
+    let day = shifted - era * 146_097
+    let year = (day - day / 1_460 + day / 36_524 - day / 146_096) / 365
+    let dayOfYear = day - (365 * year + year / 4 - year / 100)
+    let month = (5 * dayOfYear + 2) / 153
+    let calendar = month < 10 ? month + 3 : month - 9
+    return (
+      year + era * 400 + (calendar <= 2 ? 1 : 0), calendar, dayOfYear - (153 * month + 2) / 5 + 1
+    )
+  }
+
+  static func daysSince1970(_ year: Int64, _ month: Int64, _ day: Int64) -> Int64 {
+    let year = month <= 2 ? year - 1 : year
+    let era = floorDivide(year, by: 400)
+    let yearOfEra = year - era * 400
+    let dayOfYear = (153 * (month > 2 ? month - 3 : month + 9) + 2) / 5 + day - 1
+    return era * 146_097 + yearOfEra * 365 + yearOfEra / 4 - yearOfEra / 100 + dayOfYear - 719_468
+  }
+
+  static func floorDivide(_ value: Int64, by divisor: Int64) -> Int64 {
+    let quotient = value / divisor
+    return value % divisor < 0 ? quotient - 1 : quotient
+  }
+
+  static func pad(_ number: Int64, _ width: Int) -> String {
+    let digits = String(number)
+    return String(repeating: "0", count: max(0, width - digits.count)) + digits
+  }
+}
+
+extension String {
+  /// The first `width` digits, padded with zeros.
+  fileprivate func padding(_ width: Int) -> String {
+    String(prefix(width)) + String(repeating: "0", count: max(0, width - count))
+  }
+}
+
+extension SQLType {
+  fileprivate func invalidTime(_ text: String) -> PostgresError {
+    PostgresError(
+      "22007", "invalid input syntax for type \(title): \"\(text)\"",
+      hint: "Write it as \(Timestamp.text(of: 0, as: self)).")
+  }
+}
+
+extension WallTime {
+  private static let from1970: Int64 = 946_684_800_000_000
+
+  init(microsecondsSince2000 microseconds: Int64) {
+    let (sum, _) = microseconds.addingReportingOverflow(Self.from1970)
+    let (nanoseconds, isTooLarge) = sum.multipliedReportingOverflow(by: 1_000)
+    self.init(nanosecondsSince1970: isTooLarge ? (sum < 0 ? .min : .max) : nanoseconds)
+  }
+
+  package var microsecondsSince2000: Int64 {
+    Timestamp.floorDivide(nanosecondsSince1970, by: 1_000) - Self.from1970
+  }
+}
