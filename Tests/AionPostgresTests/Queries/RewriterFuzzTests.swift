@@ -75,7 +75,7 @@ struct RewriterFuzzTests {
     var generator = StatementGenerator(seed: seed)
     for _ in 0..<200 {
       let (value, truth) = (generator.number(), generator.condition())
-      let (condition, isGrouped) = (generator.condition(), generator.chance(4))
+      let (condition, isGrouped) = (generator.condition(), generator.oneIn(4))
       let text = { (table: String) in
         isGrouped
           ? "SELECT \(truth), count(*) FROM \(table) WHERE \(condition) GROUP BY 1"

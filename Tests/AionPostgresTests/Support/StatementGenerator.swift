@@ -8,7 +8,7 @@ struct StatementGenerator {
 
   init(seed: UInt64) { random = SplitMix64(seed: seed) }
 
-  mutating func chance(_ count: Int) -> Bool { Int.random(in: 0..<count, using: &random) == 0 }
+  mutating func oneIn(_ count: Int) -> Bool { Int.random(in: 0..<count, using: &random) == 0 }
 
   private mutating func one(of texts: [String]) -> String {
     texts.randomElement(using: &random) ?? ""
@@ -33,7 +33,7 @@ struct StatementGenerator {
   /// Tokens in any order.
   mutating func noise() -> String {
     let count = Int.random(in: 1...30, using: &random)
-    let start = chance(4) ? "" : "SELECT "
+    let start = oneIn(4) ? "" : "SELECT "
     return start + (0..<count).map { _ in one(of: Self.words) }.joined(separator: " ")
   }
 
@@ -69,7 +69,7 @@ struct StatementGenerator {
   mutating func respaced(_ text: String) -> String {
     var result = ""
     for part in Self.parts(of: text) {
-      result += part.isWord && chance(2) ? part.text.uppercased() : part.text
+      result += part.isWord && oneIn(2) ? part.text.uppercased() : part.text
       result += one(of: [" ", " ", "\n\t", " /* it's /* a */ \"remark */ ", " -- it's one, too\n"])
     }
     return result
@@ -79,7 +79,7 @@ struct StatementGenerator {
 
   /// A number; operators have the precedence that both dialects give them.
   mutating func number(_ depth: Int = 3) -> String {
-    guard depth > 0, !chance(4) else {
+    guard depth > 0, !oneIn(4) else {
       return one(of: ["shard", "table_id", "database_id", "0", "1", "2", "7"])
     }
     let (left, right) = (number(depth - 1), number(depth - 1))

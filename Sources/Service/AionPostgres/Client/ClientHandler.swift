@@ -71,14 +71,14 @@ package final class ClientHandler: ChannelDuplexHandler {
     if isProtected, session.binding == nil { session.binding = binding(context) }
     do throws(ClientFault) {
       for step in try session.receive(unwrapInboundIn(data).readableBytesView) {
-        try take(step, context)
+        try perform(step, context)
       }
     } catch {
       end(with: error, context)
     }
   }
 
-  private func take(
+  private func perform(
     _ step: PrimarySession.Step, _ context: ChannelHandlerContext
   ) throws(ClientFault) {
     switch step {

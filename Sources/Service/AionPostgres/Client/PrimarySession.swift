@@ -161,9 +161,7 @@ extension PrimarySession {
       guard rows.count < Self.rowLimit else { return .failure(.malformed) }
       rows.append(
         try body.list { reader throws(PostgresError) in
-          let length = Int32(bitPattern: try reader.integer())
-          return length == -1
-            ? nil : String(decoding: try reader.take(Int(length)), as: UTF8.self)
+          try reader.value().map { String(decoding: $0, as: UTF8.self) }
         })
     default: break
     }

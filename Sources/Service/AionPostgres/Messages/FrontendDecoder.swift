@@ -164,9 +164,7 @@ package struct FrontendDecoder: Sendable {
   private static func binding(_ body: inout MessageReader) throws(PostgresError) -> Binding {
     Binding(
       portal: try body.string(), statement: try body.string(), formats: try formats(&body),
-      values: try body.list { reader throws(PostgresError) in
-        let length = Int32(bitPattern: try reader.integer())
-        return length == -1 ? nil : Array(try reader.take(Int(length)))
+      values: try body.list { reader throws(PostgresError) in try reader.value().map { Array($0) }
       },
       resultFormats: try formats(&body))
   }

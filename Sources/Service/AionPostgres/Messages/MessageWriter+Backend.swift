@@ -22,13 +22,7 @@ extension MessageWriter {
       }
     case .readyForQuery(let status): self.message("Z") { $0.byte(status.letter) }
     case .rowDescription(let columns, let formats): write(columns, formats)
-    case .textRow(let values):
-      self.message("D") {
-        $0.integer(UInt16(values.count))
-        for value in values {
-          if let value { $0.value { $0.raw(value.utf8) } } else { $0.null() }
-        }
-      }
+    case .textRow(let values): write(BackendMessage.row(values.map { $0.map { Array($0.utf8) } }))
     case .rows(let part): raw(part.bytes)
     case .row(let values):
       self.message("D") {

@@ -22,7 +22,7 @@ package final class ReplicationStream: Sendable {
   private let contact = Mutex(Contact())
 
   private struct Contact {
-    var lastHeard = ContinuousClock.now
+    var lastContact = ContinuousClock.now
     /// Why the stream cannot go on, if the client is to blame.
     var failure: PostgresError?
   }
@@ -60,7 +60,7 @@ package final class ReplicationStream: Sendable {
   /// - Returns: What is answered at once; nil when it cannot be read: the caller ends the stream,
   ///   and `run` returns what the client is told.
   package func handle(_ bytes: [UInt8]) -> [UInt8]? {
-    contact.withLock { $0.lastHeard = .now }
+    contact.withLock { $0.lastContact = .now }
     let status: StandbyStatus
     do throws(PostgresError) {
       guard let read = try StandbyStatus(bytes) else { return [] }
@@ -87,7 +87,7 @@ package final class ReplicationStream: Sendable {
   /// - Returns: What a silent one is sent, so that it answers; empty: nothing.
   /// - Throws: When it has said nothing for too long: its connection is of no use.
   package func question(at now: ContinuousClock.Instant = .now) throws(PostgresError) -> [UInt8] {
-    let quiet = now - contact.withLock(\.lastHeard)
+    let quiet = now - contact.withLock(\.lastContact)
     guard quiet <= silence else {
       let error = PostgresError(
         "08006", "terminating the stream: the client said nothing for \(silence)", isFatal: true)
@@ -161,7 +161,7 @@ package final class ReplicationStream: Sendable {
         try await copy(&progress, try await newest())
         continue
       }
-      guard try await take(page, &progress) else {
+      guard try await apply(page, &progress) else {
         try await copy(&progress, try await newest())
         continue
       }
@@ -201,7 +201,7 @@ package final class ReplicationStream: Sendable {
   }
 
   /// - Returns: False when the changes do not fit to the version that is held.
-  private func take(
+  private func apply(
     _ page: ChangePage, _ progress: inout Progress
   ) async throws(PostgresError) -> Bool {
     for change in page.changes where change.index >= progress.next {

@@ -15,7 +15,7 @@ struct AdmittedClient: Sendable {
 
 extension PostgresHandler {
   /// Bytes of messages that are handled on the event loop before other clients get their turn.
-  static let turn = 16 << 10
+  static let bytesPerIteration = 16 << 10
 
   /// Has the session take a step.
   ///
@@ -71,7 +71,8 @@ extension PostgresHandler {
   func finished(_ outcome: Session.Outcome, _ context: ChannelHandlerContext) {
     guard case .session(let session) = phase else { return }
     step(
-      context, .outcome(outcome), isLong: handled > Self.turn && session.hasStatementsLeft)
+      context, .outcome(outcome),
+      isLong: handled > Self.bytesPerIteration && session.hasStatementsLeft)
   }
 
   private func perform(_ work: Session.Work, _ context: ChannelHandlerContext) {

@@ -70,7 +70,7 @@ extension PostgresHandler {
   /// - Parameter failure: nil: the client wished it, or cancelled the command.
   private func ended(_ failure: PostgresError?, _ context: ChannelHandlerContext) {
     // Set by the client's `copyDone`.
-    let isWished = isWaiting
+    let isRequested = isWaiting
     stream = nil
     task = nil
     isWaiting = false
@@ -78,7 +78,7 @@ extension PostgresHandler {
     if let failure {
       finished(.failed(failure), context)
     } else {
-      finished(isWished ? .streamed : .failed(.cancelled), context)
+      finished(isRequested ? .streamed : .failed(.cancelled), context)
     }
     process(context)
   }
@@ -101,7 +101,7 @@ extension PostgresHandler {
       task?.cancel()
     case .copyFail, .terminate: end(with: nil, context)
     case .flush, .sync: break
-    default: throw PostgresError(.protocolViolation, "unexpected message", isFatal: true)
+    default: throw .unexpectedMessage
     }
   }
 }

@@ -228,7 +228,7 @@ final class PostgresHandler: ChannelInboundHandler {
       try proceed(login, step, startup, context)
     case .session:
       if let stream { return try handle(message, during: stream, context) }
-      step(context, .message(message), isLong: handled > Self.turn)
+      step(context, .message(message), isLong: handled > Self.bytesPerIteration)
     case .stepping, .over: break
     }
   }
@@ -249,7 +249,7 @@ final class PostgresHandler: ChannelInboundHandler {
       shared.sessions.cancel(key)
       end(with: nil, context)
     case .startup(let startup): try start(startup, context)
-    default: throw PostgresError(.protocolViolation, "unexpected message", isFatal: true)
+    default: throw .unexpectedMessage
     }
   }
 

@@ -158,10 +158,7 @@ package struct Session: Sendable {
       isSimple = !isExtended
       return failed(error)
     case .tlsRequest, .gssRequest, .cancelRequest, .startup, .authentication:
-      return [
-        .send(.error(PostgresError(.protocolViolation, "unexpected message", isFatal: true))),
-        .close,
-      ]
+      return [.send(.error(.unexpectedMessage)), .close]
     }
   }
 
@@ -324,6 +321,7 @@ package struct Session: Sendable {
 }
 
 extension PostgresError {
+  static let unexpectedMessage = PostgresError(.protocolViolation, "unexpected message").fatal
   fileprivate static let notReplicating = PostgresError(
     .syntaxError, "commands of the replication protocol need a connection for them",
     hint: "Connect with replication=database.")

@@ -131,9 +131,8 @@ extension Compiler {
     var suffix = ""
     if let condition = try filter(call) {
       guard Self.aggregates.contains(call.name) else {
-        throw PostgresError(
-          .featureNotSupported, "FILTER is not implemented for non-aggregate window functions",
-          position: call.place)
+        throw .notOffered(
+          "FILTER is not implemented for non-aggregate window functions", at: call.place)
       }
       others.append(condition)
       suffix = " FILTER (WHERE \(condition.sql))"
@@ -150,9 +149,7 @@ extension Compiler {
       let tile = "ntile(\(Self.positive(count, call)))\(suffix)"
       // PostgreSQL reads it in the first row of a partition, and in the next one while it is null.
       guard count.uses.isEmpty, !count.hasAggregate else {
-        throw PostgresError(
-          .featureNotSupported, "ntile takes the same number for all rows here",
-          position: call.place)
+        throw .notOffered("ntile takes the same number for all rows here", at: call.place)
       }
       (sql, type) = (Self.unlessNull(count, tile), .int4)
     case ("lag", 1...3), ("lead", 1...3), ("first_value", 1), ("last_value", 1), ("nth_value", 2):
@@ -166,15 +163,12 @@ extension Compiler {
     case ("count", 0) where call.isOfAll: (sql, type) = ("count(*)\(suffix)", .int8)
     case ("count", 1), ("sum", 1), ("avg", 1), ("min", 1), ("max", 1):
       guard !call.isDistinct else {
-        throw PostgresError(
-          .featureNotSupported, "DISTINCT is not implemented for window functions",
-          position: call.place)
+        throw .notOffered("DISTINCT is not implemented for window functions", at: call.place)
       }
       terms[0] = try adapted(terms[0], to: .text)
       (sql, type) = try number(call, terms[0], suffix)
     case ("array_agg", 1), ("string_agg", 2), ("bool_and", 1), ("bool_or", 1), ("every", 1):
-      throw PostgresError(
-        .featureNotSupported, "\(call.name) is not offered with OVER here", position: call.place)
+      throw .notOffered("\(call.name) is not offered with OVER here", at: call.place)
     default: throw noFunction(call, terms)
     }
     return Term(sql, type, name: call.name, of: terms + others).scaled(Self.scale(of: call, terms))

@@ -2,9 +2,9 @@ extension Compiler {
   mutating func call(_ call: FunctionCall) throws(PostgresError) -> Term {
     let isPlain = !call.isOfAll && !call.isDistinct && call.order.isEmpty && call.filter == nil
     guard !Self.otherAggregates.contains(call.name) else {
-      throw PostgresError(
-        .featureNotSupported, "aggregate \(call.name) is not offered here",
-        hint: "Docs/Postgres.md lists the aggregates that are.", position: call.place)
+      throw .notOffered(
+        "aggregate \(call.name) is not offered here",
+        hint: "Docs/Postgres.md lists the aggregates that are.", at: call.place)
     }
     if call.window != nil { return try windowed(call) }
     if Self.aggregates.contains(call.name) { return try aggregate(call) }
@@ -47,9 +47,8 @@ extension Compiler {
     default: break
     }
     if ScalarFunction.sets[call.name] != nil {
-      throw PostgresError(
-        .featureNotSupported, "\(call.name) gives rows: it is offered as a column, or in FROM",
-        position: call.place)
+      throw .notOffered(
+        "\(call.name) gives rows: it is offered as a column, or in FROM", at: call.place)
     }
     guard let function = ScalarFunction.table[call.name] else {
       throw noFunction(call, try expressions(call.arguments))
@@ -96,10 +95,10 @@ extension Compiler {
     }
     // `substr` has no such form.
     if call.name == "substring", terms.count > 1, terms.dropFirst().allSatisfy(\.isOpen) {
-      throw PostgresError(
-        .featureNotSupported, "\(call.name) by a regular expression is not offered here",
+      throw .notOffered(
+        "\(call.name) by a regular expression is not offered here",
         hint: "A position needs a type, such as '2'::int. split_part and left may do, too.",
-        position: call.place)
+        at: call.place)
     }
     let most = function.parameters.count
     guard terms.count >= most - function.optional, terms.count <= most else {
@@ -216,8 +215,7 @@ extension Compiler {
     guard case .string(let zone)? = call.arguments.first,
       ["utc", "gmt", "etc/utc"].contains(zone.lowercased())
     else {
-      throw PostgresError(
-        .featureNotSupported, "there are no time zones but UTC here", position: call.place)
+      throw .notOffered("there are no time zones but UTC here", at: call.place)
     }
     let terms = try expressions(Array(call.arguments.dropFirst()))
     guard terms.count == 1, terms[0].isOpen || terms[0].type.kind == .time else {

@@ -71,8 +71,7 @@ extension Compiler {
     case .element(let array, let index, let place):
       return try element(of: array, index, at: place)
     case .row(_, let place):
-      throw PostgresError(
-        .featureNotSupported, "rows are offered in comparisons only", position: place)
+      throw .notOffered("rows are offered in comparisons only", at: place)
     }
   }
 
@@ -106,9 +105,9 @@ extension Compiler {
     }
     if let table { throw noTable(table, at: place) }
     guard !scopes.contains(where: { $0.tables.contains(name) }) else {
-      throw PostgresError(
-        .featureNotSupported, "whole rows are not offered as values here",
-        hint: "Name their columns, or write \(name).*.", position: place)
+      throw .notOffered(
+        "whole rows are not offered as values here",
+        hint: "Name their columns, or write \(name).*.", at: place)
     }
     throw PostgresError(.undefinedColumn, "column \"\(name)\" does not exist", position: place)
   }
@@ -190,7 +189,8 @@ extension Compiler {
       try expression(escape)
     }
     let (value, text) = try matched(
-      try text(expression(pattern.value)), try expression(pattern.pattern), "~~", at: pattern.place)
+      try adapted(expression(pattern.value), to: .text), try expression(pattern.pattern), "~~",
+      at: pattern.place)
     guard value.type.kind == .text else {
       throw noOperator("~~", [value, text], at: pattern.place)
     }
@@ -203,11 +203,6 @@ extension Compiler {
     let parts = [value, text] + (escape.map { [$0] } ?? [])
     let call = Self.call(name, parts.map(\.sql))
     return Term(pattern.isNegated ? "(NOT \(call))" : call, .bool, of: parts)
-  }
-
-  /// A literal or parameter as text; anything else as it is.
-  private mutating func text(_ term: Term) throws(PostgresError) -> Term {
-    try adapted(term, to: .text)
   }
 
   // MARK: - Arrays

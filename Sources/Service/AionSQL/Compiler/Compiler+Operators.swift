@@ -44,8 +44,7 @@ extension Compiler {
       else { throw noOperator(sign, [one, other], at: place) }
       return Term("(\(one.sql) \(sign) \(other.sql))", type, of: [one, other])
     default:
-      throw PostgresError(
-        .featureNotSupported, "operator \(sign) is not offered here", position: place)
+      throw .notOffered("operator \(sign) is not offered here", at: place)
     }
   }
 

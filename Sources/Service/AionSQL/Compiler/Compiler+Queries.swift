@@ -24,6 +24,11 @@ extension Compiler {
       }
     }
 
+    /// A column that is still untyped at the end is text.
+    var finalColumns: [ResultColumn] {
+      columns.map { $0.type.kind == .unknown ? ResultColumn($0.name, .text) : $0 }
+    }
+
     var uses: [Term.Use] {
       switch self {
       case .select(let select): select.uses
@@ -41,10 +46,7 @@ extension Compiler {
     defer { commonTables.removeSubrange(known...) }
     let (tables, tableUses) = try commonTables(of: query)
     let body = try body(of: query.body, order: query.order)
-    var columns = body.columns
-    for place in columns.indices where columns[place].type.kind == .unknown {
-      columns[place].type = .text
-    }
+    let columns = body.finalColumns
     var text = try text(of: body, as: columns.map(\.type))
     // SQLite sorts and limits no bare `VALUES`.
     if case .values = body, !query.order.isEmpty || query.limit != nil || query.offset != nil {
@@ -126,9 +128,7 @@ extension Compiler {
       guard row.count == rows[0].count else {
         throw PostgresError(.syntaxError, "VALUES lists must all be the same length")
       }
-      var values: [Term] = []
-      for value in row { values.append(try expression(value)) }
-      terms.append(values)
+      terms.append(try expressions(row))
     }
     var columns: [ResultColumn] = []
     for place in terms[0].indices {
@@ -224,10 +224,7 @@ extension Compiler {
     as name: String
   ) throws(PostgresError) -> Rows {
     let start = try body(of: first)
-    var columns = start.columns
-    for place in columns.indices where columns[place].type.kind == .unknown {
-      columns[place].type = .text
-    }
+    let columns = start.finalColumns
     commonTables.append(try commonTable(table, name, columns))
     let step = try body(of: rest)
     _ = try self.columns(of: start, step, "UNION", isAll: word == "UNION ALL")

@@ -88,9 +88,9 @@ extension Compiler {
     }
     // SQLite would count the aggregate to the subquery that is written here.
     guard !many.hasAggregate, !one.hasAggregate || sign == "=" && !isAll else {
-      throw PostgresError(
-        .featureNotSupported, "an aggregate is not offered with this ANY or ALL here",
-        hint: "Use bool_or or bool_and, or aggregate in a subquery in FROM.", position: place)
+      throw .notOffered(
+        "an aggregate is not offered with this ANY or ALL here",
+        hint: "Use bool_or or bool_and, or aggregate in a subquery in FROM.", at: place)
     }
     let pair = try matched(one, Term(Self.value("value", of: many.type), element), sign, at: place)
     one = pair.0

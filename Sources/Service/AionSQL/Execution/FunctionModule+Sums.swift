@@ -76,45 +76,30 @@ extension FunctionModule {
   ]
 
   private static let add: Step = { result, count, values in
-    guard let sum = state(of: result, isNew: true) else { return }
-    if !sum.add(SQLite.values(count, values)[0], times: 1) { refuse(result) }
+    guard let sum = SQLite.state(of: result, creating: Sum.init) else { return }
+    if !sum.add(SQLite.values(count, values)[0], times: 1) {
+      SQLite.fail(result, with: .tooManyDigits)
+    }
   }
 
   /// Of a row that the window has left behind.
   private static let takeAway: Step = { result, count, values in
-    guard let sum = state(of: result, isNew: true) else { return }
-    if !sum.add(SQLite.values(count, values)[0], times: -1) { refuse(result) }
-  }
-
-  private static func state(of result: OpaquePointer?, isNew: Bool) -> Sum? {
-    let size = Int32(MemoryLayout<UnsafeMutableRawPointer?>.size)
-    guard let room = sqlite3_aggregate_context(result, isNew ? size : 0) else { return nil }
-    let owner = room.assumingMemoryBound(to: UnsafeMutableRawPointer?.self)
-    if let known = owner.pointee { return Unmanaged<Sum>.fromOpaque(known).takeUnretainedValue() }
-    guard isNew else { return nil }
-    let new = Sum()
-    owner.pointee = Unmanaged.passRetained(new).toOpaque()
-    return new
+    guard let sum = SQLite.state(of: result, creating: Sum.init) else { return }
+    if !sum.add(SQLite.values(count, values)[0], times: -1) {
+      SQLite.fail(result, with: .tooManyDigits)
+    }
   }
 
   private static func finish(_ result: OpaquePointer?, _ value: (Sum) -> Decimal?) {
     show(result, value)
-    if let sum = state(of: result, isNew: false) { Unmanaged.passUnretained(sum).release() }
+    if let sum: Sum = SQLite.state(of: result) { Unmanaged.passUnretained(sum).release() }
   }
 
   private static func show(_ result: OpaquePointer?, _ value: (Sum) -> Decimal?) {
-    guard let sum = state(of: result, isNew: false), sum.count > 0 else {
+    guard let sum: Sum = SQLite.state(of: result), sum.count > 0 else {
       return sqlite3_result_null(result)
     }
-    guard let number = value(sum)?.value else { return refuse(result) }
+    guard let number = value(sum)?.value else { return SQLite.fail(result, with: .tooManyDigits) }
     SQLite.give(number, to: result)
-  }
-
-  private static func refuse(_ result: OpaquePointer?) {
-    let error = PostgresError.tooManyDigits
-    if let data = sqlite3_user_data(result) {
-      Unmanaged<ReadContext>.fromOpaque(data).takeUnretainedValue().failure = error
-    }
-    sqlite3_result_error(result, error.message, -1)
   }
 }

@@ -54,10 +54,9 @@ enum FunctionModule {
       sqlite3_create_function_v2(
         database, ScalarFunction.sqliteName(name), -1, SQLITE_UTF8, owner, nil,
         { result, count, values in
-          guard let known = FunctionModule.collection(result, isNew: true) else { return }
+          guard let known = SQLite.state(of: result, creating: Collection.init) else { return }
           let size = known.add(SQLite.values(count, values))
-          guard let data = sqlite3_user_data(result) else { return }
-          let context = Unmanaged<ReadContext>.fromOpaque(data).takeUnretainedValue()
+          guard let context = SQLite.context(of: result) else { return }
           context.collected += size
           if context.collected > ReadContext.mostCollected { sqlite3_result_error_nomem(result) }
         }, end, nil)
@@ -84,34 +83,17 @@ enum FunctionModule {
     ("only", { finish($0) { collection throws(PostgresError) in try collection.only() } }),
   ]
 
-  /// What an aggregate has collected so far; SQLite keeps the pointer to it.
-  private static func collection(_ result: OpaquePointer?, isNew: Bool) -> Collection? {
-    let size = Int32(MemoryLayout<UnsafeMutableRawPointer?>.size)
-    guard let room = sqlite3_aggregate_context(result, isNew ? size : 0) else { return nil }
-    let owner = room.assumingMemoryBound(to: UnsafeMutableRawPointer?.self)
-    if let known = owner.pointee {
-      return Unmanaged<Collection>.fromOpaque(known).takeUnretainedValue()
-    }
-    let new = Collection()
-    owner.pointee = Unmanaged.passRetained(new).toOpaque()
-    return new
-  }
-
   private static func finish(
     _ result: OpaquePointer?, _ value: (Collection) throws(PostgresError) -> SQLValue
   ) {
     // Without a row there is nothing, and that is null.
-    guard let collection = collection(result, isNew: false) else {
+    guard let collection: Collection = SQLite.state(of: result) else {
       return sqlite3_result_null(result)
     }
     defer { Unmanaged.passUnretained(collection).release() }
-    let context = sqlite3_user_data(result).map {
-      Unmanaged<ReadContext>.fromOpaque($0).takeUnretainedValue()
-    }
-    context?.collected -= collection.size
+    SQLite.context(of: result)?.collected -= collection.size
     do throws(PostgresError) { SQLite.give(try value(collection), to: result) } catch {
-      context?.failure = error
-      sqlite3_result_error(result, error.message, -1)
+      SQLite.fail(result, with: error)
     }
   }
 }

@@ -92,7 +92,7 @@ final class QueryRun {
     case SQLITE_NOMEM:
       return PostgresError(
         .outOfMemory, "out of memory", hint: "Ask for less at a time, or without ORDER BY.")
-    case SQLITE_TOOBIG: return PostgresError(.programLimitExceeded, "a value is too long")
+    case SQLITE_TOOBIG: return .tooLong
     case SQLITE_ERROR where message.contains("integer overflow"):
       return PostgresError(.numericValueOutOfRange, "bigint out of range")
     case SQLITE_ERROR
@@ -149,8 +149,8 @@ final class QueryRun {
     case .copy(let format):
       var texts: [String?] = []
       for (place, column) in columns.enumerated() {
-        texts.append(
-          try column.type.text(of: SQLite.value(statement, Int32(place)), in: context.style))
+        let value = SQLite.value(sqlite3_column_value(statement, Int32(place)))
+        texts.append(try column.type.text(of: value, in: context.style))
       }
       writer.message("d") { $0.raw(format.line(texts).utf8) }
     }
@@ -193,10 +193,6 @@ enum SQLite {
   /// Has SQLite copy what it is given (`SQLITE_TRANSIENT`).
   static var copied: sqlite3_destructor_type { unsafeBitCast(-1, to: sqlite3_destructor_type.self) }
 
-  static func value(_ statement: OpaquePointer, _ column: Int32) -> SQLValue {
-    value(sqlite3_column_value(statement, column))
-  }
-
   static func value(_ value: OpaquePointer?) -> SQLValue {
     switch sqlite3_value_type(value) {
     case SQLITE_INTEGER: return .integer(sqlite3_value_int64(value))
@@ -213,6 +209,27 @@ enum SQLite {
     _ count: Int32, _ values: UnsafeMutablePointer<OpaquePointer?>?
   ) -> [SQLValue] {
     (0..<Int(count)).map { value(values?[$0]) }
+  }
+
+  /// The state of an aggregate's current group. SQLite keeps the pointer; `xFinal` must release it.
+  static func state<State: AnyObject>(
+    of result: OpaquePointer?, creating create: (() -> State)? = nil
+  ) -> State? {
+    let size = create == nil ? 0 : Int32(MemoryLayout<UnsafeMutableRawPointer?>.size)
+    guard let room = sqlite3_aggregate_context(result, size) else { return nil }
+    let owner = room.assumingMemoryBound(to: UnsafeMutableRawPointer?.self)
+    owner.pointee = owner.pointee ?? create.map { Unmanaged.passRetained($0()).toOpaque() }
+    return owner.pointee.map { Unmanaged<State>.fromOpaque($0).takeUnretainedValue() }
+  }
+
+  /// The user data of an aggregate.
+  static func context(of result: OpaquePointer?) -> ReadContext? {
+    sqlite3_user_data(result).map { Unmanaged<ReadContext>.fromOpaque($0).takeUnretainedValue() }
+  }
+
+  static func fail(_ aggregate: OpaquePointer?, with error: PostgresError) {
+    context(of: aggregate)?.failure = error
+    sqlite3_result_error(aggregate, error.message, -1)
   }
 
   static func give(_ value: SQLValue, to result: OpaquePointer?) {

@@ -15,15 +15,14 @@ extension ScalarFunction {
         return SQLValue(hasLength ? "\(title)(\(modifier - 4))" : title)
       },
       "pg_get_userbyid": ScalarFunction([.oid], .name) { context, values in
-        let id = TypeID(truncatingIfNeeded: values[0].integer ?? 0)
+        let id = values[0].oid
         return SQLValue(context.roleNumbers[id] ?? "unknown (OID=\(id))")
       },
       "pg_encoding_to_char": ScalarFunction([.int4], .name) { _, values in
         SQLValue(Encoding.name(of: values[0].integer ?? -1))
       },
       "pg_table_is_visible": ScalarFunction([.oid], .bool) { context, values in
-        let id = TypeID(truncatingIfNeeded: values[0].integer ?? 0)
-        return Relation.numbered(id & ~1).map {
+        Relation.numbered(values[0].oid & ~1).map {
           SQLValue(context.style.schemas.contains($0.schema))
         } ?? .null
       },
@@ -74,12 +73,11 @@ extension ScalarFunction {
       functions[name] = ScalarFunction([.oid], .bool) { _, _ in SQLValue(true) }
     }
     functions["pg_relation_is_publishable"] = ScalarFunction([.regclass], .bool) { _, values in
-      let id = TypeID(truncatingIfNeeded: values[0].integer ?? 0)
-      return SQLValue(Relation.numbered(id)?.schema == .tables)
+      SQLValue(Relation.numbered(values[0].oid)?.schema == .tables)
     }
     functions["pg_get_replica_identity_index"] = ScalarFunction([.regclass], .regclass) {
       _, values in
-      let relation = Relation.numbered(TypeID(truncatingIfNeeded: values[0].integer ?? 0))
+      let relation = Relation.numbered(values[0].oid)
       return relation.flatMap { $0.keyLength > 0 ? SQLValue($0.keyID) : nil } ?? .null
     }
     for name in ["has_table_privilege", "has_schema_privilege", "has_database_privilege"] {
@@ -140,7 +138,7 @@ extension Relation {
   }
 
   fileprivate static func summary(_ number: SQLValue, _ column: SQLValue) -> SQLValue {
-    let relation = numbered(TypeID(truncatingIfNeeded: number.integer ?? 0))
+    let relation = numbered(number.oid)
     return SQLValue(relation?.summaries.first { $0.column == Int(column.integer ?? -1) }?.text)
   }
 }

@@ -94,7 +94,3 @@ private enum TimeFormat {
     return text
   }
 }
-
-extension PostgresError {
-  fileprivate static let tooLong = PostgresError(.programLimitExceeded, "a value is too long")
-}

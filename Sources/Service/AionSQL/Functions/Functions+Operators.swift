@@ -3,8 +3,8 @@ extension ScalarFunction {
   static let operators: [String: ScalarFunction] = {
     var functions: [String: ScalarFunction] = [
       "cast": ScalarFunction([nil, .oid, .oid], .text) { context, values throws(PostgresError) in
-        guard let from = SQLType[id: TypeID(truncatingIfNeeded: values[1].integer ?? 0)],
-          let to = SQLType[id: TypeID(truncatingIfNeeded: values[2].integer ?? 0)]
+        guard let from = SQLType[id: values[1].oid],
+          let to = SQLType[id: values[2].oid]
         else { return .null }
         return try cast(values[0], from, to, context.style)
       },
@@ -74,7 +74,7 @@ extension ScalarFunction {
     // The elements of an array as clients get them.
     functions["texts"] = ScalarFunction([nil, .int4], .text) {
       context, values throws(PostgresError) in
-      let type = SQLType[id: TypeID(truncatingIfNeeded: values[1].integer ?? 0)] ?? .text
+      let type = SQLType[id: values[1].oid] ?? .text
       var texts: [SQLValue] = []
       for value in list(values[0]) {
         texts.append(SQLValue(try type.text(of: value, in: context.style)))
@@ -152,9 +152,7 @@ extension ScalarFunction {
     _ texts: [String], by separator: String
   ) throws(PostgresError) -> SQLValue {
     let length = texts.reduce(0) { $0 + $1.utf8.count + separator.utf8.count }
-    guard length - separator.utf8.count <= QueryRun.longestValue else {
-      throw PostgresError(.programLimitExceeded, "a value is too long")
-    }
+    guard length - separator.utf8.count <= QueryRun.longestValue else { throw .tooLong }
     return SQLValue(texts.joined(separator: separator))
   }
 

@@ -263,7 +263,7 @@ extension String {
 
 /// Parts of moments, in UTC.
 private enum Calendar {
-  private static let day: Int64 = 86_400_000_000
+  private static let day = Timestamp.day
   private static let lengths: [String: Int64] = [
     "microseconds": 1, "milliseconds": 1_000, "second": 1_000_000, "minute": 60_000_000,
     "hour": 3_600_000_000, "day": day,
@@ -277,7 +277,7 @@ private enum Calendar {
     let days = Timestamp.floorDivide(moment, by: day)
     // 2000-01-01 was a Saturday; weeks begin on Monday.
     if unit.lowercased() == "week" {
-      return .integer((days - ((days + 5) % 7 + 7) % 7) * day)
+      return .integer((days + 1 - weekday(days)) * day)
     }
     let (year, month, _) = Timestamp.civilDate(days + 10_957)
     let first =
@@ -285,7 +285,7 @@ private enum Calendar {
       case "month": month
       case "quarter": (month - 1) / 3 * 3 + 1
       case "year": Int64(1)
-      default: throw unknown(unit)
+      default: throw .unknownUnit(unit, for: "timestamps")
       }
     return .integer((Timestamp.daysSince1970(year, first, 1) - 10_957) * day)
   }
@@ -317,7 +317,7 @@ private enum Calendar {
     case "epoch":
       let (sum, isTooLate) = moment.addingReportingOverflow(946_684_800_000_000)
       return .real(isTooLate ? Double(moment) / 1e6 + 946_684_800 : Double(sum) / 1e6)
-    default: throw unknown(name)
+    default: throw .unknownUnit(name, for: "timestamps")
     }
   }
 
@@ -327,10 +327,6 @@ private enum Calendar {
   /// In days since 2000-01-01.
   private static func firstDay(of year: Int64) -> Int64 {
     Timestamp.daysSince1970(year, 1, 1) - 10_957
-  }
-
-  private static func unknown(_ unit: String) -> PostgresError {
-    .unknownUnit(unit, for: "timestamps")
   }
 }
 

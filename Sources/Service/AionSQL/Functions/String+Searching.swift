@@ -48,9 +48,7 @@ extension String {
       return result.count <= QueryRun.longestValue
     }
     result += bytes[start...]
-    guard result.count <= QueryRun.longestValue else {
-      throw PostgresError(.programLimitExceeded, "a value is too long")
-    }
+    guard result.count <= QueryRun.longestValue else { throw .tooLong }
     return String(decoding: result, as: UTF8.self)
   }
 }

@@ -57,6 +57,12 @@ package struct MessageReader {
     return elements
   }
 
+  /// Reads a length-prefixed value. The length -1 stands for null.
+  package mutating func value() throws(PostgresError) -> ArraySlice<UInt8>? {
+    let length = Int32(bitPattern: try integer())
+    return length == -1 ? nil : try take(Int(length))
+  }
+
   package func end() throws(PostgresError) {
     guard rest == 0 else { throw .malformed }
   }

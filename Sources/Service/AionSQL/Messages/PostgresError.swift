@@ -35,8 +35,12 @@ package struct PostgresError: Error, Hashable, Sendable {
   package static let cancelled = PostgresError(
     .queryCanceled, "canceling statement due to user request")
 
-  package static func notOffered(_ message: String, hint: String? = nil) -> PostgresError {
-    PostgresError(.featureNotSupported, message, hint: hint)
+  static let tooLong = PostgresError(.programLimitExceeded, "a value is too long")
+
+  package static func notOffered(
+    _ message: String, hint: String? = nil, at position: Int? = nil
+  ) -> PostgresError {
+    PostgresError(.featureNotSupported, message, hint: hint, position: position)
   }
 }
 

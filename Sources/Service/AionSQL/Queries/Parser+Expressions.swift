@@ -110,9 +110,9 @@ extension Parser {
     let query = try query()
     guard isAt(sign: ")") else { throw unexpected() }
     guard sign == (isAll ? "<>" : "=") else {
-      throw PostgresError(
-        .featureNotSupported, "\(sign) \(isAll ? "ALL" : "ANY") of a subquery is not offered here",
-        hint: "Compare with its min() or max().", position: place)
+      throw .notOffered(
+        "\(sign) \(isAll ? "ALL" : "ANY") of a subquery is not offered here",
+        hint: "Compare with its min() or max().", at: place)
     }
     return .isIn(left, query, isNegated: isAll, place: place)
   }

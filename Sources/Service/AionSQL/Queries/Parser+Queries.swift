@@ -51,6 +51,14 @@ extension Parser {
     try nested { parser throws(PostgresError) in try parser.wholeQuery() }
   }
 
+  /// A query in parentheses.
+  mutating func subquery() throws(PostgresError) -> SelectQuery {
+    try expect(sign: "(")
+    let query = try query()
+    try expect(sign: ")")
+    return query
+  }
+
   private mutating func wholeQuery() throws(PostgresError) -> SelectQuery {
     var query = SelectQuery(body: .values([]))
     if accept("with") {
@@ -61,7 +69,7 @@ extension Parser {
     if accept("order", "by") { query.order = try sortKeys() }
     try limits(of: &query)
     if isAt("for") {
-      throw PostgresError(.featureNotSupported, "rows are not locked here", position: token.place)
+      throw .notOffered("rows are not locked here", at: token.place)
     }
     return query
   }
@@ -71,10 +79,7 @@ extension Parser {
     let columns = isAt(sign: "(") ? try names() : []
     try expect("as")
     _ = accept("not", "materialized") || accept("materialized")
-    try expect(sign: "(")
-    let query = try query()
-    try expect(sign: ")")
-    return SelectQuery.CommonTable(name: name, columns: columns, query: query)
+    return SelectQuery.CommonTable(name: name, columns: columns, query: try subquery())
   }
 
   private mutating func names() throws(PostgresError) -> [String] {
@@ -145,11 +150,7 @@ extension Parser {
   }
 
   private mutating func simpleQuery() throws(PostgresError) -> QueryBody {
-    if accept(sign: "(") {
-      let query = try query()
-      try expect(sign: ")")
-      return .nested(query)
-    }
+    if isAt(sign: "(") { return .nested(try subquery()) }
     if accept("table") {
       let place = token.place
       let (schema, name) = try tableName()
@@ -174,10 +175,9 @@ extension Parser {
     var select = Select()
     if accept("distinct") {
       if isAt("on") {
-        throw PostgresError(
-          .featureNotSupported, "DISTINCT ON is not offered here",
-          hint: "GROUP BY with min() or max(), or row_number() OVER (…), says the same.",
-          position: token.place)
+        throw notOffered(
+          "DISTINCT ON",
+          hint: "GROUP BY with min() or max(), or row_number() OVER (…), says the same.")
       }
       select.isDistinct = true
     } else {
@@ -190,16 +190,14 @@ extension Parser {
       } while accept(sign: ",")
     }
     if isAt("into") {
-      throw PostgresError(.featureNotSupported, "no table is made here", position: token.place)
+      throw .notOffered("no table is made here", at: token.place)
     }
     if accept("from") { repeat { select.tables.append(try table()) } while accept(sign: ",") }
     if accept("where") { select.condition = try expression() }
     if accept("group", "by") { select.groups = try groups() }
     if accept("having") { select.groupCondition = try expression() }
     if isAt("window") {
-      throw PostgresError(
-        .featureNotSupported, "WINDOW is not offered here", hint: "Write it out after OVER.",
-        position: token.place)
+      throw notOffered("WINDOW", hint: "Write it out after OVER.")
     }
     return select
   }
@@ -328,10 +326,10 @@ extension Parser {
         return table
       }
       if isLateral {
-        throw PostgresError(
-          .featureNotSupported, "LATERAL subqueries are not offered here",
+        throw .notOffered(
+          "LATERAL subqueries are not offered here",
           hint: "A subquery in the list of SELECT, or a join with GROUP BY, often says the same.",
-          position: place)
+          at: place)
       }
       let query = try query()
       try expect(sign: ")")

@@ -24,12 +24,7 @@ extension Parser {
 
   private mutating func bracket() throws(PostgresError) -> Expression {
     let place = token.place
-    if isQuery(at: 1) {
-      advance()
-      let query = try query()
-      try expect(sign: ")")
-      return .query(query, place: place)
-    }
+    if isQuery(at: 1) { return .query(try subquery(), place: place) }
     advance()
     let values = try expressions()
     try expect(sign: ")")
@@ -49,10 +44,7 @@ extension Parser {
     case "case": return try choice()
     case "exists" where ahead() == .sign("("):
       advance()
-      advance()
-      let query = try query()
-      try expect(sign: ")")
-      return .exists(query)
+      return .exists(try subquery())
     case "array":
       advance()
       return try array(at: place)
@@ -107,21 +99,16 @@ extension Parser {
       return .cast(.string(text), type)
     }
     guard Double(text) != nil else {
-      throw PostgresError(
-        .featureNotSupported, "\(unit) behind an interval is offered with a number only",
-        hint: "Write the units into the quotation marks, and AS before a name.",
-        position: token.place)
+      throw .notOffered(
+        "\(unit) behind an interval is offered with a number only",
+        hint: "Write the units into the quotation marks, and AS before a name.", at: token.place)
     }
     advance()
     return .cast(.string("\(text) \(unit)"), type)
   }
 
   private mutating func array(at place: Int) throws(PostgresError) -> Expression {
-    if accept(sign: "(") {
-      let query = try query()
-      try expect(sign: ")")
-      return .arrayOfQuery(query, place: place)
-    }
+    if isAt(sign: "(") { return .arrayOfQuery(try subquery(), place: place) }
     try expect(sign: "[")
     let elements = isAt(sign: "]") ? [] : try expressions()
     try expect(sign: "]")
@@ -202,14 +189,12 @@ extension Parser {
   private mutating func window() throws(PostgresError) -> FunctionCall.Window {
     var window = FunctionCall.Window()
     guard accept(sign: "(") else {
-      throw PostgresError(
-        .featureNotSupported, "named windows are not offered here", position: token.place)
+      throw .notOffered("named windows are not offered here", at: token.place)
     }
     if accept("partition", "by") { window.partition = try expressions() }
     if accept("order", "by") { window.order = try sortKeys() }
     if !isAt(sign: ")") {
-      throw PostgresError(
-        .featureNotSupported, "frames of windows are not offered here", position: token.place)
+      throw .notOffered("frames of windows are not offered here", at: token.place)
     }
     advance()
     return window

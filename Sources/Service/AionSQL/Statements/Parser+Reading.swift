@@ -44,14 +44,7 @@ extension Parser {
   mutating func copy() throws(PostgresError) -> Statement {
     let (place, table) = (token.place, tableAhead)
     advance()
-    let query: SelectQuery
-    if isAt(sign: "("), isQuery(at: 1) {
-      advance()
-      query = try self.query()
-      try expect(sign: ")")
-    } else {
-      query = try copiedTable()
-    }
+    let query = try isAt(sign: "(") && isQuery(at: 1) ? subquery() : copiedTable()
     guard accept("to") else { throw .readOnly("COPY FROM", table, at: place) }
     guard accept("stdout") else {
       throw PostgresError(

@@ -58,10 +58,10 @@ extension Parser {
       return .validUntil(WallTime(microsecondsSince2000: try Timestamp.read(text)))
     }
     if ["replication", "bypassrls", "in", "role", "admin", "user", "sysid"].contains(right) {
-      throw PostgresError(
-        .featureNotSupported, "roles have no \(word.uppercased()) here",
+      throw .notOffered(
+        "roles have no \(word.uppercased()) here",
         hint: "Leave it out. A role reads its own databases; a superuser reads and follows all.",
-        position: token.place)
+        at: token.place)
     }
     throw unexpected()
   }

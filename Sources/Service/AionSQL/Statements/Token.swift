@@ -16,11 +16,6 @@ package struct Token: Hashable, Sendable {
   package var kind: Kind
   /// Its offset in bytes.
   package var place: Int
-
-  init(_ kind: Kind, at place: Int) {
-    self.kind = kind
-    self.place = place
-  }
 }
 
 /// Cuts a text into tokens as PostgreSQL does.
@@ -45,7 +40,7 @@ package struct Lexer {
   private mutating func next() throws(PostgresError) -> Token {
     try skipSpace()
     let start = place
-    guard let first = peek() else { return Token(.end, at: start) }
+    guard let first = peek() else { return Token(kind: .end, place: start) }
     let kind: Token.Kind
     switch first {
     case UInt8(ascii: "'"): kind = .string(try quoted(by: first, escapes: false))
@@ -63,7 +58,7 @@ package struct Lexer {
     case _ where first.beginsWord: kind = word()
     default: kind = .sign(try sign())
     }
-    return Token(kind, at: start)
+    return Token(kind: kind, place: start)
   }
 
   private mutating func skipSpace() throws(PostgresError) {
@@ -73,7 +68,7 @@ package struct Lexer {
       } else if byte == UInt8(ascii: "-"), peek(1) == UInt8(ascii: "-") {
         while let byte = peek(), byte != 0x0A { place += 1 }
       } else if byte == UInt8(ascii: "/"), peek(1) == UInt8(ascii: "*") {
-        try skipRemark()
+        try skipComment()
       } else {
         return
       }
@@ -81,7 +76,7 @@ package struct Lexer {
   }
 
   /// Comments nest.
-  private mutating func skipRemark() throws(PostgresError) {
+  private mutating func skipComment() throws(PostgresError) {
     let start = place
     var depth = 0
     repeat {

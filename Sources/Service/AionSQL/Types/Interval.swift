@@ -41,16 +41,8 @@ struct Interval: Hashable {
       isAfterMinus = number < 0
     }
     if time != 0 || parts.isEmpty {
-      let (seconds, fraction) = time.magnitude.quotientAndRemainder(dividingBy: 1_000_000)
       let sign = time < 0 ? "-" : isAfterMinus ? "+" : ""
-      let pad = { (number: UInt64) in Timestamp.pad(Int64(number), 2) }
-      var clock = "\(sign)\(pad(seconds / 3_600)):\(pad(seconds / 60 % 60)):\(pad(seconds % 60))"
-      if fraction > 0 {
-        var digits = Timestamp.pad(Int64(fraction), 6)
-        while digits.last == "0" { digits.removeLast() }
-        clock += ".\(digits)"
-      }
-      parts.append(clock)
+      parts.append(sign + Timestamp.clock(time.magnitude))
     }
     return parts.joined(separator: " ")
   }
@@ -64,9 +56,7 @@ struct Interval: Hashable {
     var clock = written([(time / 3_600_000_000, "H"), (time / 60_000_000 % 60, "M")])
     let rest = abs(time % 60_000_000)
     if rest > 0 || date.isEmpty && clock.isEmpty {
-      var fraction = ".\(Timestamp.pad(rest % 1_000_000, 6))"
-      while fraction.last == "0" { fraction.removeLast() }
-      clock += "\(time < 0 ? "-" : "")\(rest / 1_000_000)\(fraction == "." ? "" : fraction)S"
+      clock += "\(time < 0 ? "-" : "")\(rest / 1_000_000)\(Timestamp.fraction(of: time.magnitude))S"
     }
     return "P\(date)\(clock.isEmpty ? "" : "T")\(clock)"
   }

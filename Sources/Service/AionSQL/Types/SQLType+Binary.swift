@@ -140,9 +140,7 @@ extension SQLType {
         let count: UInt32 = try reader.integer()
         _ = try reader.integer(UInt32.self)
         for _ in 0..<count {
-          let length = Int32(bitPattern: try reader.integer())
-          values.append(
-            length == -1 ? .null : try element.value(binary: Array(try reader.take(Int(length)))))
+          values.append(try element.value(reader.value().map { Array($0) }, as: .binary))
         }
       }
       try reader.end()

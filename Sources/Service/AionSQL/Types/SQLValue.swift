@@ -43,6 +43,8 @@ package enum SQLValue: Hashable, Sendable {
     }
   }
 
+  var oid: TypeID { TypeID(truncatingIfNeeded: integer ?? 0) }
+
   var real: Double? {
     switch self {
     case .integer(let number): Double(number)

@@ -19,18 +19,10 @@ package enum Timestamp {
     let days = floorDivide(moment, by: day)
     let rest = moment - days * day
     let (year, month, dayOfMonth) = civilDate(days + 10_957)
-    let seconds = rest / 1_000_000
     let era = year > 0 ? "" : " BC"
-    var text = "\(pad(year > 0 ? year : 1 - year, 4))-\(pad(month, 2))-\(pad(dayOfMonth, 2))"
+    let text = "\(pad(year > 0 ? year : 1 - year, 4))-\(pad(month, 2))-\(pad(dayOfMonth, 2))"
     if type == .date { return text + era }
-    text += " \(pad(seconds / 3_600, 2)):\(pad(seconds / 60 % 60, 2)):\(pad(seconds % 60, 2))"
-    let fraction = rest % 1_000_000
-    if fraction > 0 {
-      var digits = pad(fraction, 6)
-      while digits.last == "0" { digits.removeLast() }
-      text += ".\(digits)"
-    }
-    return text + (type == .timestamptz ? "+00" : "") + era
+    return "\(text) \(clock(UInt64(rest)))" + (type == .timestamptz ? "+00" : "") + era
   }
 
   /// Reads `2026-01-02`, `2026-01-02 03:04[:05[.25]]` and an offset such as `Z`, `+02` or `+02:30`;
@@ -121,6 +113,21 @@ package enum Timestamp {
   static func floorDivide(_ value: Int64, by divisor: Int64) -> Int64 {
     let quotient = value / divisor
     return value % divisor < 0 ? quotient - 1 : quotient
+  }
+
+  /// Formats microseconds as `03:04:05.25`.
+  static func clock(_ time: UInt64) -> String {
+    let seconds = Int64(time / 1_000_000)
+    return "\(pad(seconds / 3_600, 2)):\(pad(seconds / 60 % 60, 2)):\(pad(seconds % 60, 2))"
+      + fraction(of: time)
+  }
+
+  /// The fraction of a second without trailing zeros, such as `.25`. Empty for whole seconds.
+  static func fraction(of time: UInt64) -> String {
+    guard time % 1_000_000 > 0 else { return "" }
+    var digits = pad(Int64(time % 1_000_000), 6)
+    while digits.last == "0" { digits.removeLast() }
+    return ".\(digits)"
   }
 
   static func pad(_ number: Int64, _ width: Int) -> String {
