@@ -60,7 +60,7 @@ private struct Line {
     try channel.connect(to: SocketAddress(ipAddress: "127.0.0.1", port: 5_432)).wait()
   }
 
-  /// What came of a question so far, in words.
+  /// Describes the outcome of a question so far.
   final class Outcome {
     var text = "waits"
   }

@@ -91,7 +91,7 @@ struct PrimaryReaderTests {
     try await server.close()
   }
 
-  /// Asks until there is a report; the pauses are over each time.
+  /// Polls until there is a report, skipping the backoff each time.
   private func report(
     of reader: PrimaryReader, from start: ContinuousClock.Instant
   ) async throws -> PrimaryReport {
@@ -112,7 +112,7 @@ struct PrimaryReaderTests {
     let reader = try reader(server.target)
     let now = ContinuousClock.now
     await #expect(throws: ClientFault.refused(refusal)) { try await reader.read(at: now) }
-    // It takes connections, and says nothing any more.
+    // The server accepts connections but no longer answers.
     server.isSilent = true
     for _ in 1...3 {
       await #expect(throws: ClientFault.refused(refusal)) {

@@ -46,7 +46,8 @@ struct PrimaryReportTests {
     #expect(gone.shownState == "catchup")
   }
 
-  /// Seconds of silence after each report, with the standby's reply and what the clocks make of it.
+  /// The corrected silence after each report, given the standby's reply and its uncorrected
+  /// silence.
   private func silence(
     after reports: [(second: Int, reply: String?, clocks: Int)]
   ) -> [Duration] {

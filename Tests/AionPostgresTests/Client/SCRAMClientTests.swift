@@ -6,7 +6,7 @@ import Testing
 struct SCRAMClientTests {
   private let verifier = SCRAMVerifier(password: "secret", salt: Array("salt".utf8))
 
-  /// The mechanism, and which side believed the other.
+  /// The mechanism, and which side accepted the other's proof.
   private func exchange(
     password: String = "secret", client: [UInt8]?, server: [UInt8]?, offer: [String]? = nil
   ) throws -> String {

@@ -34,7 +34,7 @@ struct AnswersTests {
     return exchanges
   }()
 
-  /// Parts of statements that ask about the server rather than the tables: this one has other rows.
+  /// Marks of statements that query the server rather than the tables. This server has other rows.
   private static let ownRows = [
     "pg_database", "FROM pg_catalog.pg_roles r", "n.nspacl", "(work_mem)", "'jit'", "version()",
     "current_user", "pg_table_size", "pg_relation_size", "NOT pg_catalog.pg_opclass.opcdefault",

@@ -4,7 +4,7 @@ import AionPostgres
 import AionRPC
 import Testing
 
-/// PostgreSQL's own program that writes changes down.
+/// Tests with `pg_recvlogical`, which writes a change stream to a file.
 private enum Recvlogical {
   static let reason = "pg_recvlogical is not installed; the package postgresql-client-15 has it"
   static let path = Program.find("pg_recvlogical")

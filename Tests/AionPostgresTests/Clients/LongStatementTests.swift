@@ -3,10 +3,10 @@ import AionRPC
 import NIOCore
 import Testing
 
-/// Statements are read, checked and written anew before they run; a long one takes its time.
+/// Parsing and compiling a long statement takes time, which must not block other clients.
 @Suite("A long statement holds up no other client", .timeLimit(.minutes(1)))
 struct LongStatementTests {
-  /// Makes a statement longer than those that are worked on where all clients are served.
+  /// Pads a statement beyond the length that the event loop compiles itself.
   private static let remark = "/*" + String(repeating: "-", count: 20_000) + "*/"
 
   private static func server(readers: Int) async throws -> PostgresServer {
@@ -16,20 +16,20 @@ struct LongStatementTests {
     }
   }
 
-  /// A message as it is sent.
+  /// Encodes a client message.
   private static func message(_ letter: Character, _ body: [UInt8]) -> [UInt8] {
     let length = UInt32(body.count + 4)
     return [letter.asciiValue ?? 0]
       + (0..<4).map { UInt8(truncatingIfNeeded: length >> (24 - 8 * $0)) } + body
   }
 
-  /// Has an endless query take the only thread, for which a long statement waits then.
+  /// Occupies the only query thread with an endless query, so that a long statement must wait.
   private static func block(
     _ long: inout RawClient, by busy: inout RawClient, while short: inout RawClient
   ) async throws {
     try await busy.query(RawClient.endless)
     _ = try await busy.next("T")
-    // It has the thread soon. The long one may still be at work when it seems to wait.
+    // The query takes the thread soon. The long statement may only seem to wait.
     while true {
       try await long.query("SELECT 1 \(remark)")
       for _ in 0..<3 {
@@ -42,16 +42,16 @@ struct LongStatementTests {
     }
   }
 
-  /// Cancels the statement that a client waits for, while another one keeps the thread.
+  /// Cancels a client's waiting statement while another statement occupies the thread.
   ///
-  /// - Parameter text: Sent again where the statement was only slow, and came to its end.
-  /// - Returns: The error that it ended with.
+  /// - Parameter text: Sent again if the statement was only slow and has finished.
+  /// - Returns: The statement's error.
   private static func cancel(
     _ text: String, of client: inout RawClient, _ key: [UInt8], on server: PostgresServer
   ) async throws -> String {
     var error: String?
     while true {
-      // A request that is there before the statement does nothing.
+      // A cancel request that arrives before the statement has no effect.
       guard !client.isSilent else {
         #expect(try await RawClient.cancel(key, on: server))
         continue
@@ -95,7 +95,7 @@ struct LongStatementTests {
     try await Self.block(&long, by: &busy, while: &short)
     var error = try await Self.cancel("SELECT 1 \(Self.remark)", of: &long, key, on: server)
     #expect(error.contains("C57014"))
-    // A short one is read at once, and waits only to run.
+    // A short statement is compiled at once, and waits only to run.
     let text = "SELECT count(*) FROM nodes"
     try await long.query(text)
     error = try await Self.cancel(text, of: &long, key, on: server)
@@ -134,7 +134,7 @@ struct LongStatementTests {
     while letters.count < expected.count {
       let message = try await client.next()
       letters.append(message.letter)
-      // Before the value are the number of columns and its length.
+      // The column count and the value's length precede the value.
       if message.letter == "D" { sums.append(String(decoding: message.body[6...], as: UTF8.self)) }
     }
     #expect(letters == expected)

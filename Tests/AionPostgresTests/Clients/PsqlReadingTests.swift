@@ -10,7 +10,7 @@ struct PsqlReadingTests {
 
   init() throws { source = try .sample() }
 
-  /// What psql prints, aligned as people see it.
+  /// psql's aligned output.
   private func output(
     _ commands: String..., arguments: [String] = [], errors: String = "",
     from server: PostgresServer

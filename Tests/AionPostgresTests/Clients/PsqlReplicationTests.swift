@@ -42,7 +42,7 @@ struct PsqlReplicationTests {
         """)
     let slots = "SELECT slot_name, plugin, active, confirmed_flush_lsn FROM pg_replication_slots"
     #expect(try await run(slots, on: server).output == "sync|pgoutput|f|0/C\n")
-    // Subscriptions drop again what is gone.
+    // A subscription may drop a slot that no longer exists.
     let drop = "DROP_REPLICATION_SLOT sync WAIT"
     let dropped = try await run(drop, drop, on: server)
     #expect(dropped.status == 0)

@@ -9,7 +9,7 @@ struct PsycopgTests {
 
   init() throws { source = try .sample() }
 
-  /// What lines of Python print.
+  /// Runs lines of Python and returns their output.
   private func output(_ lines: String) async throws -> String {
     let server = try await PostgresServer.start(for: source)
     let program = try await Psycopg.run(lines, on: server)

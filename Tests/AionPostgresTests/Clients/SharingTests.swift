@@ -29,7 +29,7 @@ struct SharingTests {
     try await first.ask("SELECT 1")
     var bob = try await client("bob", of: server)
     #expect(try await second.answer().hasPrefix("53300 terminating connection to make room"))
-    // Two and one: taking another would only turn that round.
+    // At two sessions to one, an eviction would only reverse the imbalance.
     await #expect(throws: PostgresError.self) { try await client("bob", of: server) }
     #expect(
       try await [first.ask("SELECT 1"), third.ask("SELECT 1"), bob.ask("SELECT 1")] == [
@@ -84,7 +84,7 @@ struct SharingTests {
     let server = try await PostgresServer.start(for: source) {
       $0.limits.queries.heldMemory = 12 << 20
     }
-    // Each holds so many megabytes, or twice as many, once it has sorted them.
+    // After sorting, each cursor holds this many megabytes, or twice as many.
     let open = { (name: String, size: Int) in
       """
       DECLARE \(name) CURSOR WITH HOLD FOR SELECT length(t) \

@@ -7,7 +7,7 @@ import Testing
 struct SmallStackTests {
   @Test("Where their stacks are small, deep ones are refused, and the member lives")
   func refusal() async throws {
-    // As much as threads have on macOS.
+    // The default stack size of a thread on macOS.
     let group = try ServedGroup(founders: 1, after: "ulimit -s 512")
     defer { group.rig.close() }
     _ = try await group.rig.leader()

@@ -23,7 +23,7 @@ struct StandbyTests {
       ], timeout: .seconds(3_600))
   }
 
-  /// The shard as it is once its replica on a node has a role.
+  /// Waits until the shard's replica on a node has a role, and returns the shard.
   private func wait(
     until role: ReplicaRole, on node: NodeID, _ plane: RemoteControlPlane
   ) async throws {
@@ -76,7 +76,7 @@ struct StandbyTests {
     #expect(lines.compactMap(\.first) == ["NODE", "node-b", "node-c"], "\(shown.errors)")
     #expect(lines.compactMap(\.last) == ["UP", "yes", "no"])
 
-    // Bytes count that come after the first report.
+    // Only bytes after the first report count.
     try await primary.query("SELECT pg_logical_emit_message(true, 'x', 'y')")
     try await third.stop()
     try await primary.wait(

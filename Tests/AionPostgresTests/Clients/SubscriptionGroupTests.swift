@@ -10,7 +10,7 @@ import Testing
   .enabled(if: PostgresProgram.isInstalled, "\(PostgresProgram.reason)"), .serialized,
   .timeLimit(.minutes(5)))
 struct SubscriptionGroupTests {
-  /// What the PostgreSQL has of the nodes, and what it should have.
+  /// The subscriber's rows of `nodes`, and the expected rows.
   private static let nodes = """
     SELECT string_agg(concat_ws(' ', node, endpoint, is_live), ',' ORDER BY node) FROM nodes
     """
@@ -56,7 +56,7 @@ struct SubscriptionGroupTests {
     try await plane.upsertNode(NodeDescriptor(id: "node-0", rpcEndpoint: "10.0.0.0:1"))
     try await fill(plane, besideQueryAt: group.address(first))
     let database = try await PostgresProgram()
-    // The leader serves it.
+    // The leader serves the subscription.
     try await database.subscribe(to: "catalog", at: group.target([first] + others))
     try await database.wait(
       until: "SELECT count(*) = 5 AND every(srsubstate = 'r') FROM pg_subscription_rel")
@@ -75,7 +75,7 @@ struct SubscriptionGroupTests {
 
     let heir = try #require(
       try await plane.status().members.first { $0.peer.name == "n\(others[0])" })
-    // On a busy machine the heir may not take over in time.
+    // On a busy machine the leadership transfer may time out.
     while try await plane.status().leader != heir.peer.replica {
       _ = try? await plane.manage(.transferLeadership(to: heir.peer.replica))
     }
@@ -86,7 +86,7 @@ struct SubscriptionGroupTests {
       try await change(number)
       try group.start(member)
     }
-    // All have begun anew by now; none of them has served the whole time.
+    // Every member has restarted by now, so none has served the whole time.
     try await change(5)
     await plane.close()
     try await database.remove()

@@ -38,7 +38,7 @@ struct SubscriptionTests {
     try await database.wait(until: "SELECT count(*) = 12 FROM replicas")
     #expect(server.meters.copies.value == 0)
 
-    // The same member. It copies only if the change comes before the PostgreSQL does.
+    // The same member sends a full copy only if the change precedes the reconnection.
     await server.close()
     server = try await PostgresServer.start(for: source) {
       $0.address = address
@@ -49,7 +49,7 @@ struct SubscriptionTests {
     // A stream that ends before its copy is committed leaves the copy to the next stream.
     #expect(server.meters.copies.value <= server.meters.sessionsStarted.value, "\(database.log)")
 
-    // Another member, which knows neither the slot nor what the PostgreSQL has.
+    // Another member has neither the slot nor the subscriber's version.
     await server.close()
     try source.apply(CommandBatch(.role("bob", password: nil)))
     server = try await PostgresServer.start(for: source) { $0.address = address }
@@ -80,7 +80,7 @@ struct SubscriptionTests {
 }
 
 extension PostgresServer {
-  /// How a subscription reaches it.
+  /// The connection string of a subscription.
   fileprivate var target: String {
     "host=\(address.host) port=\(address.port) user=root password=other dbname=aion"
   }

@@ -49,7 +49,7 @@ struct TargetTests {
         try await client.query(question)
         var message = try await client.next()
         while message.letter != "Z" {
-          // Before the value of a row are the number of columns and its length.
+          // The column count and the value's length precede the value.
           if message.letter == "D" { message.body.removeFirst(6) }
           if ["S", "D"].contains(message.letter) {
             answers.append(String(decoding: message.body, as: UTF8.self))
@@ -71,7 +71,7 @@ struct TargetTests {
     let group = try ServedGroup()
     defer { group.rig.close() }
     _ = try await group.rig.leader()
-    // One of them does not begin with the leader.
+    // At least one of the orders does not begin with the leader.
     for order in [[1, 2, 3], [3, 2, 1]] {
       let role = "r\(order[0])"
       let arguments = [

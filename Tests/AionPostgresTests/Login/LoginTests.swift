@@ -20,7 +20,7 @@ struct LoginTests {
         certificateRole: certificate, anonymousRole: anonymous, now: Self.now, nonce: "server"))
   }
 
-  /// What a client with this password comes to.
+  /// The outcome of a login with this password.
   private func attempt(
     _ name: String, _ password: String, in source: MemorySource
   ) throws -> Login.Step {

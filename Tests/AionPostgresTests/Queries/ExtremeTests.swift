@@ -3,7 +3,7 @@ import AionRPC
 import Foundation
 import Testing
 
-/// What would end the process, and with it a member of the control plane.
+/// Inputs that could crash the process, and with it a member of the control plane.
 @Suite("No query harms the process that answers it")
 struct ExtremeTests {
   private let reader: Reader
@@ -98,12 +98,12 @@ struct ExtremeTests {
     #expect(
       try reader.rows("SELECT '\(String(repeating: "a", count: 1_100_000))' ~ 'a.*b'")
         == ["error 54000 the text is too long for this regular expression"])
-    // If it began anew at each character, that would be 10^11 steps.
+    // Restarting at each character would take 10^11 steps.
     #expect(
       try reader.rows("SELECT '\(String(repeating: "a", count: 1_000_000))' ~ 'a.*b'") == ["f"])
   }
 
-  /// Numbers and times at the ends of what there is.
+  /// Numbers and times at the limits of their ranges.
   private static let values = [
     "9223372036854775807", "(-9223372036854775807 - 1)", "-1", "1e308", "'infinity'::timestamptz",
     "'-infinity'::timestamptz + '1 us'", "'106751991 days'::interval", "ARRAY[NULL, 1]",
@@ -195,13 +195,13 @@ struct ExtremeTests {
   @Test("What aggregates collect is counted together")
   func collecting() throws {
     let query = { (count: Int) in
-      // SQLite makes one of those that are the same.
+      // SQLite merges identical aggregates.
       let arrays = (1...count).map { "cardinality(array_agg(i + \($0)))" }
       return "SELECT \(arrays.joined(separator: ", ")) FROM generate_series(1, 100000) i"
     }
     #expect(try reader.rows(query(2)) == ["100000|100000"])
     #expect(try reader.rows(query(20)) == ["error 53200 out of memory"])
-    // What one group needed is there for the next one.
+    // The memory of one group is free again for the next.
     #expect(
       try reader.rows(
         "SELECT sum(n) FROM (SELECT cardinality(array_agg(x)) n FROM generate_series(1, 300000) i, "

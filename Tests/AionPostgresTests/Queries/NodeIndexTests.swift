@@ -53,7 +53,7 @@ struct NodeIndexTests {
       })
   }
 
-  /// Applies a command by chance. Some change nothing, as there is no such shard.
+  /// Applies a random command. Some name a missing shard and change nothing.
   private static func change(_ source: MemorySource, _ random: inout SplitMix64) throws {
     do throws(ClusterError) { try source.apply(CommandBatch(command(&random))) } catch {
       guard case .unknownShard = error else { throw error }
@@ -85,7 +85,7 @@ struct NodeIndexTests {
       }
       versions.append(source.snapshot)
       let question = try #require(Self.questions.randomElement(using: &random))
-      // Now and then that of a transaction that began earlier.
+      // Sometimes reads the version of an earlier transaction.
       plain.version = Bool.random(using: &random) ? nil : versions.randomElement(using: &random)
       indexed.version = plain.version
       #expect(try indexed.rows(question) == plain.rows(question), "seed \(seed): \(question)")
@@ -157,7 +157,7 @@ struct NodeIndexTests {
   func oldVersion() throws {
     let source = try large()
     let old = source.snapshot
-    // So many that the old index is made sooner than the newest one is changed into it.
+    // So many that building an index for the old version beats updating the newest one.
     for table in 0..<250 as Range<UInt64> {
       try source.apply(
         CommandBatch(.removeShards(of: TableKey(database: 1, relation: RelationID(table)))))

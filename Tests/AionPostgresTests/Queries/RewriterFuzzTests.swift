@@ -4,7 +4,7 @@ import AionSQL
 import Foundation
 import Testing
 
-/// Statements are parsed and written anew for SQLite. Any client may send any text.
+/// The compiler rewrites statements for SQLite, and any client may send any text.
 @Suite("Any text becomes a query that means the same, or an error")
 struct RewriterFuzzTests {
   private static let seeds = UInt64(1)...4
@@ -18,7 +18,7 @@ struct RewriterFuzzTests {
 
   init() throws {
     var reader = Reader(source: try .sample(), user: SessionUser("root", as: .admin))
-    // Chance makes queries that have billions of rows. What they give by then is of no interest.
+    // Random queries can have billions of rows. Their results do not matter here.
     reader.limits.time = .milliseconds(5)
     self.reader = reader
   }
@@ -34,7 +34,7 @@ struct RewriterFuzzTests {
     }
   }
 
-  /// What a session says and wants done at first, without the places of errors.
+  /// A session's first replies and work, without the positions of errors.
   private func start(_ text: String) -> [Session.Action] {
     var session = Session(user: reader.user)
     return session.handle(.query(text)).map { action in
@@ -53,7 +53,7 @@ struct RewriterFuzzTests {
     }
   }
 
-  /// What a query for SQLite gives: rows, or an error.
+  /// Runs SQL in SQLite's dialect, and returns the rows or the error.
   private func rows(of order: QueryOrder) -> [String] {
     do throws(PostgresError) {
       let cursor = try QueryCursor(
@@ -97,7 +97,7 @@ struct RewriterFuzzTests {
   enum Growth: CaseIterable {
     case conjunction, disjunction, list, choice, arguments, values, statements, text, remark, noise
 
-    /// - Returns: The start, what is repeated, what is between, and the end.
+    /// - Returns: The prefix, the repeated part, the separator and the suffix.
     func parts(_ generator: inout StatementGenerator) -> [String] {
       switch self {
       case .conjunction: ["SELECT ", generator.condition(), " AND ", " FROM replicas"]
@@ -118,7 +118,7 @@ struct RewriterFuzzTests {
     }
   }
 
-  /// With the square of the length, the longest would take minutes.
+  /// In quadratic time, the longest statement would take minutes.
   @Test("A long statement is answered", .timeLimit(.minutes(5)), arguments: Growth.allCases)
   func growth(growth: Growth) {
     var generator = StatementGenerator(seed: 5)

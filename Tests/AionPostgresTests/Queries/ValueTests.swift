@@ -2,7 +2,7 @@ import AionPostgres
 import AionRPC
 import Testing
 
-/// Where SQLite, or doubles, would give something else.
+/// Cases in which SQLite, or arithmetic on doubles, would give another result.
 @Suite("Values are those of PostgreSQL")
 struct ValueTests {
   private let reader: Reader

@@ -8,7 +8,7 @@ import Testing
 
 @Suite("Followers get every change once, and hold what the control plane holds")
 struct StreamTests {
-  /// A stream into a subscriber, until that has come to a place.
+  /// Streams into a subscriber until the subscriber reaches a position.
   private final class Link: Sendable {
     let subscriber: Mutex<Subscriber>
     private let reached: AsyncStream<UInt64>
@@ -47,7 +47,7 @@ struct StreamTests {
     try slots.create(request, at: source.snapshot, by: 1)
   }
 
-  /// Follows from the subscriber's place until it has all that `source` has.
+  /// Streams from the subscriber's position until it has caught up with `source`.
   private func follow(
     _ source: MemorySource, _ subscriber: Subscriber, in slots: ReplicationSlots? = nil,
     confirming: Bool = true, _ options: String = "proto_version '3', publication_names 'catalog'"
@@ -89,7 +89,7 @@ struct StreamTests {
     }
   }
 
-  /// Some change that may be refused.
+  /// A random change, which may be refused.
   private func change(_ random: inout SplitMix64) -> Command {
     let number = UInt32.random(in: 0..<4, using: &random)
     let node = (["node-a", "node-b", "node-c", "node-d"] as [NodeID])[Int(number)]
@@ -169,7 +169,7 @@ struct StreamTests {
     try create("CREATE_REPLICATION_SLOT \"s\" LOGICAL pgoutput (SNAPSHOT 'nothing')", source)
     var subscriber = try await follow(source, Subscriber(), "proto_version '3', copy")
     try source.apply(CommandBatch(.dropRole(name: "anna")))
-    // Used since, and all changes are there.
+    // The slot has been used since then, and all changes are still kept.
     slots.forget(before: .zero, unusedSince: .now - .seconds(3_600))
     subscriber = try await follow(source, subscriber)
     #expect(subscriber.truncations == 1)

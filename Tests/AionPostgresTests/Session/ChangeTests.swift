@@ -17,7 +17,7 @@ struct ChangeTests {
     ])
   }
 
-  /// A role that showed its password.
+  /// A role that logged in with its password.
   private func user(
     _ name: String, _ change: (inout ClusterRoleDescriptor) -> Void = { _ in }
   )
@@ -116,7 +116,7 @@ struct ChangeTests {
     for value in [UInt32(0x80)..<0x40000, 0xE0000..<0xF0000].joined() {
       guard let scalar = Unicode.Scalar(value) else { continue }
       let text = String(scalar)
-      // Its parts, if it has any, are what may be joined to it.
+      // The decomposition contains the scalars that may compose.
       for text in [text, text.decomposedStringWithCanonicalMapping] where text.isNormalized {
         let normal = text.precomposedStringWithCompatibilityMapping
         #expect(

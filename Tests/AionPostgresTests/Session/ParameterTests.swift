@@ -14,7 +14,7 @@ struct ParameterTests {
 
   init() throws { reader = Reader(source: try .sample()) }
 
-  /// What comes after `SELECT $1` was prepared, up to the next `sync`, and what that gives.
+  /// Prepares `SELECT $1`, sends messages up to the next `sync`, and returns the replies.
   private func answer(_ bytes: [UInt8], as type: TypeID) throws -> [String] {
     var session = Session(user: reader.user)
     let messages: [FrontendMessage] = [

@@ -6,7 +6,7 @@ import Testing
 
 @Suite("A session answers")
 struct SessionTests {
-  /// What a session says to simple queries, one line a message.
+  /// A session's replies to simple queries, one line for each message.
   private func transcript(_ texts: String...) -> [String] {
     var session = Session(user: SessionUser("anna", as: .reader))
     return texts.flatMap { session.handle(.query($0)) }.map(Self.line)

@@ -31,7 +31,7 @@ struct SettingTests {
     }.joined(separator: " ")
   }
 
-  /// As PostgreSQL 15 answers.
+  /// The expected values are PostgreSQL 15's answers.
   private static let honored = Answer.list(
     """
     BEGIN // SET LOCAL lock_timeout = '1d' // COMMIT // SHOW lock_timeout => 0

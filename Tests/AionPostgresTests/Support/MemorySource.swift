@@ -17,7 +17,7 @@ final class MemorySource: PostgresSource {
 
   private let contents: Mutex<Contents>
 
-  /// - Parameter kept: Commands that are kept for those who follow them.
+  /// - Parameter kept: How many commands are retained for change streams.
   init(_ commands: [Command] = [], kept: Int = 65_536) throws {
     contents = Mutex(Contents(history: ChangeHistory(after: .zero, limit: kept)))
     for command in commands { try apply(CommandBatch(command)) }
@@ -46,13 +46,13 @@ final class MemorySource: PostgresSource {
     set { contents.withLock { $0.isLeading = newValue } }
   }
 
-  /// Why the newest state cannot be read, as while nobody leads.
+  /// The error of a linearizable read, as during an election.
   var refusal: ClusterError? {
     get { contents.withLock { $0.refusal } }
     set { contents.withLock { $0.refusal = newValue } }
   }
 
-  /// How often it was asked for then.
+  /// The number of reads that failed with that error.
   var refusals: Int { contents.withLock { $0.refusals } }
 
   func snapshot(_ freshness: Freshness) async throws(ClusterError) -> ClusterSnapshot {

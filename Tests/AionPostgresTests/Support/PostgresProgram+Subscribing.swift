@@ -20,7 +20,7 @@ extension PostgresProgram {
     guard !tables.isEmpty, subscriptions.count == 1 else {
       throw Fault(text: "Docs/Postgres.md has no example of \(publication)")
     }
-    // Each by itself: a subscription is not made within a transaction.
+    // One at a time, because `CREATE SUBSCRIPTION` cannot run in a transaction.
     for statement in tables + subscriptions {
       try await query(statement.replacing(/CONNECTION '[^']*'/, with: "CONNECTION '\(target)'"))
     }

@@ -2,7 +2,7 @@ import Foundation
 
 /// A PostgreSQL server of its own, in a temporary folder, reached through a socket there.
 struct PostgresProgram {
-  /// Why tests that need it are passed over.
+  /// The reason for skipping tests that need PostgreSQL.
   static let reason = "PostgreSQL 15 is not installed; the package postgresql-15 has it"
   static var isInstalled: Bool { programs != nil }
 

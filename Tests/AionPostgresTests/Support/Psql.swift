@@ -3,7 +3,7 @@ import AionRPC
 
 /// PostgreSQL's own client.
 struct Psql {
-  /// Why tests that need it are passed over.
+  /// The reason for skipping tests that need psql.
   static let reason = "psql is not installed; the package postgresql-client has it"
   static var isInstalled: Bool { Program.find("psql") != nil }
 
@@ -37,7 +37,7 @@ struct Psql {
 }
 
 extension PostgresServer {
-  /// One at loopback that reads `source`.
+  /// A loopback server that reads `source`.
   static func start(
     for source: any PostgresSource, _ change: (inout Setup) -> Void = { _ in }
   ) async throws -> PostgresServer {

@@ -2,7 +2,7 @@ import AionPostgres
 
 /// PostgreSQL's clients for Python, psycopg 2 and 3.
 enum Psycopg {
-  /// Why tests that need them are passed over.
+  /// The reason for skipping tests that need psycopg.
   static let reason = "the packages python3-psycopg2 and python3-psycopg are not both installed"
   static var isInstalled: Bool { get async { await python.value != nil } }
 

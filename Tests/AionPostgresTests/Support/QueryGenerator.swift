@@ -1,8 +1,8 @@
 import AionModel
 
-/// Queries by chance that PostgreSQL answers in one way only; the same ones for the same seed.
+/// Generates random queries with deterministic results in PostgreSQL, reproducibly from a seed.
 struct QueryGenerator {
-  /// Columns of numbers, texts and truths, by the letters that templates have for them.
+  /// Numeric, text and boolean columns, by their letters in the templates.
   typealias Columns = [Character: [String]]
 
   var random: SplitMix64
@@ -73,7 +73,7 @@ struct QueryGenerator {
     for _ in 0..<Int.random(in: 0...2, using: &random) {
       let (other, more) = table()
       let kind = ["JOIN", "LEFT JOIN", "RIGHT JOIN", "FULL JOIN"].randomElement(using: &random)
-      // PostgreSQL has a full join by equal values only.
+      // PostgreSQL supports a full join only on equality.
       let letter: Character = Bool.random(using: &random) ? "n" : "t"
       let pair = [columns, more].map { $0[letter]?.randomElement(using: &random) ?? "" }
       text += " \(kind ?? "") \(other) ON \(pair[0]) = \(pair[1])"

@@ -33,7 +33,7 @@ struct RawClient {
     let value = Atomic(0)
   }
 
-  /// Takes longer than a test waits, and asks nobody for anything.
+  /// A query that outlasts any test and needs no I/O.
   static let endless =
     "SELECT count(*) FROM generate_series(1, 100000) a, generate_series(1, 100000) b"
 
@@ -58,7 +58,7 @@ struct RawClient {
       .connect(host: address.host, port: address.port).get()
   }
 
-  /// Goes over to TLS.
+  /// Upgrades the connection to TLS.
   mutating func protect(by context: NIOSSLContext) async throws {
     // 80877103, the code of that request.
     try await send([4, 0xD2, 0x16, 0x2F])
@@ -70,10 +70,10 @@ struct RawClient {
     }.get()
   }
 
-  /// Logs in where no password is asked for.
+  /// Logs in without a password.
   ///
-  /// - Parameter options: Further names and values, each with a zero behind it.
-  /// - Returns: What cancel requests have to show.
+  /// - Parameter options: Further names and values, each terminated by a zero byte.
+  /// - Returns: The key for cancel requests.
   mutating func login(_ options: String = "") async throws -> [UInt8] {
     try await send([0, 3, 0, 0] + Array("user\0admin\0database\0aion\0\(options)\0".utf8))
     let key = try await next("K")
@@ -119,7 +119,7 @@ struct RawClient {
     }
   }
 
-  /// - Returns: Whether the server hangs up without a word, as it should.
+  /// - Returns: Whether the server closes the connection without a reply, as it should.
   static func cancel(_ key: [UInt8], on server: PostgresServer) async throws -> Bool {
     try await cancel(key, at: server.address)
   }
@@ -133,7 +133,7 @@ struct RawClient {
 
   func query(_ text: String) async throws { try await send(Array(text.utf8) + [0], as: "Q") }
 
-  /// - Parameter letter: nil for what comes before a login.
+  /// - Parameter letter: nil for the messages that precede a login.
   func send(_ body: [UInt8], as letter: Character? = nil) async throws {
     var message = ByteBuffer()
     if let letter { message.writeString(String(letter)) }
@@ -149,7 +149,7 @@ struct RawClient {
     return taken
   }
 
-  /// Whether everything that has come was read.
+  /// Whether all received bytes have been read.
   var isSilent: Bool { received.value.load(ordering: .relaxed) == taken }
 
   /// The next message: its letter and its body.
@@ -170,6 +170,6 @@ struct RawClient {
 
   func close() async throws { try await channel.close() }
 
-  /// Whether the other side hangs up, and says nothing before.
+  /// Whether the server closes the connection without sending anything.
   mutating func ends() async -> Bool { await bytes.next() == nil }
 }

@@ -9,11 +9,11 @@ struct Reader {
   var source: MemorySource
   var user = SessionUser("anna", as: .reader)
   var limits = QueryCursor.Limits()
-  /// The version that it reads; nil: the newest one.
+  /// The version to read, or nil for the newest.
   var version: ClusterSnapshot?
   var nodes: NodeIndex?
 
-  /// What the session says, one line a message; rows have `|` between their values.
+  /// The session's replies, one line for each message. `|` separates the values of a row.
   func run(_ texts: String...) throws -> [String] {
     var session = Session(user: user)
     return try texts.flatMap { try run(.query($0), &session) }
@@ -59,7 +59,7 @@ struct Reader {
   }
 }
 
-/// Messages as lines that people can read.
+/// Formats messages as readable lines.
 enum Transcript {
   static func lines(_ action: Session.Action) -> [String] {
     switch action {

@@ -5,7 +5,7 @@ import NIOCore
 import NIOPosix
 import Synchronization
 
-/// A server on loopback that lets everybody in and answers every statement as a test wants.
+/// A loopback server that accepts every login and answers statements as the test directs.
 final class ScriptedPrimary: Sendable {
   private struct State {
     var rows: [PrimarySession.Row]
@@ -30,34 +30,33 @@ final class ScriptedPrimary: Sendable {
     listener.withLock { $0 = channel }
   }
 
-  /// How a client reaches it.
   var target: String {
     let port = listener.withLock { $0?.localAddress?.port } ?? 0
     return "host=127.0.0.1 port=\(port) user=aion sslmode=disable"
   }
 
-  /// Logins that there have been.
+  /// The number of logins so far.
   var count: Int { state.withLock { $0.connections.count } }
 
-  /// Whether a client that logged in is still there.
+  /// Whether a client that logged in is still connected.
   var isConnected: Bool { state.withLock { $0.connections.contains { $0.isActive } } }
 
-  /// Statements that there have been.
+  /// The number of statements so far.
   var questions: Int { state.withLock { $0.questions } }
 
-  /// Refuses logins from now on, unless it is nil.
+  /// Refuses further logins with this error; nil accepts them again.
   var refusal: PostgresError? {
     get { state.withLock { $0.refusal } }
     set { state.withLock { $0.refusal = newValue } }
   }
 
-  /// Answers nothing from now on, if it is true.
+  /// Stops or resumes answering.
   var isSilent: Bool {
     get { state.withLock { $0.isSilent } }
     set { state.withLock { $0.isSilent = newValue } }
   }
 
-  /// Ends the connections that there are.
+  /// Closes all open connections.
   func hangUp() async throws {
     for channel in state.withLock({ $0.connections }) { try? await channel.close() }
   }

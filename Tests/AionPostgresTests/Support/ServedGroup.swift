@@ -45,7 +45,7 @@ struct ServedGroup {
     return "host=\(hosts) port=\(ports) user=root dbname=aion"
   }
 
-  /// A client that waits for as long as it takes until there is a leader again.
+  /// A client that waits without a time limit for a new leader.
   var client: RemoteControlPlane {
     var configuration = rig.client
     configuration.timeout = .seconds(3_600)

@@ -2,7 +2,7 @@ import AionModel
 import AionPostgres
 import AionSQL
 
-/// Statements by chance, the same ones for the same seed.
+/// Generates random statements, reproducibly from a seed.
 struct StatementGenerator {
   var random: SplitMix64
 
@@ -37,7 +37,7 @@ struct StatementGenerator {
     return start + (0..<count).map { _ in one(of: Self.words) }.joined(separator: " ")
   }
 
-  /// A few tokens of `text` gone, doubled, swapped or replaced.
+  /// Deletes, doubles, swaps or replaces a few tokens of `text`.
   mutating func mutation(of text: String) -> String {
     var parts = Self.parts(of: text).map(\.text)
     for _ in 0..<Int.random(in: 1...4, using: &random) where !parts.isEmpty {
@@ -52,7 +52,7 @@ struct StatementGenerator {
     return parts.joined(separator: " ")
   }
 
-  // MARK: - What changes nothing
+  // MARK: - Equivalent texts
 
   private static func parts(of text: String) -> [(text: String, isWord: Bool)] {
     guard let tokens = try? Lexer.tokens(of: text) else { return [(text, false)] }
@@ -65,7 +65,7 @@ struct StatementGenerator {
     }
   }
 
-  /// The same tokens with other space between them, and words in other letters.
+  /// The same tokens with different white space and letter case.
   mutating func respaced(_ text: String) -> String {
     var result = ""
     for part in Self.parts(of: text) {
@@ -75,7 +75,7 @@ struct StatementGenerator {
     return result
   }
 
-  // MARK: - What SQLite takes as it is
+  // MARK: - Expressions that are also valid in SQLite
 
   /// A number; operators have the precedence that both dialects give them.
   mutating func number(_ depth: Int = 3) -> String {

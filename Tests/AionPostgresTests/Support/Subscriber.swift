@@ -1,7 +1,7 @@
 import AionPostgres
 import Synchronization
 
-/// What a subscription does with a stream of `pgoutput`: tables, kept by its messages.
+/// Acts as a subscription: applies a `pgoutput` stream to tables in memory.
 struct Subscriber {
   struct Fault: Error { var text: String }
 
@@ -12,9 +12,9 @@ struct Subscriber {
 
   /// Rows by the names of the tables and their keys.
   private(set) var tables: [String: [[String?]: [String?]]] = [:]
-  /// The place behind the last transaction.
+  /// The position after the last transaction.
   private(set) var position: UInt64 = 0
-  /// How often all tables were emptied.
+  /// The number of times that all tables were truncated.
   private(set) var truncations = 0
   private var known: [UInt32: Table] = [:]
   private var transaction: UInt64?
@@ -28,7 +28,7 @@ struct Subscriber {
       return bytes.prefix(count).reduce(0) { $0 << 8 | UInt64($1) }
     }
 
-    /// - Parameter count: nil: up to a zero.
+    /// - Parameter count: nil reads up to a zero byte.
     mutating func text(_ count: Int? = nil) -> String {
       let end = count.map { bytes.startIndex + $0 } ?? bytes.firstIndex(of: 0) ?? bytes.endIndex
       defer { bytes = bytes[end...].dropFirst(count == nil ? 1 : 0) }
@@ -42,7 +42,7 @@ struct Subscriber {
     }
   }
 
-  /// Takes whole messages of the server.
+  /// Handles complete server messages.
   mutating func receive(_ bytes: [UInt8]) throws {
     var rest = Reader(bytes: bytes[...])
     while !rest.bytes.isEmpty {
@@ -105,7 +105,7 @@ struct Subscriber {
     _ = body.number(1)
     let row = body.row()
     let key = Array(row.prefix(table.keyLength))
-    // A PostgreSQL stops at a second row of the same key, and passes over one that it lacks.
+    // PostgreSQL stops at a duplicate key, and skips a change to a missing row.
     let isKnown = tables[table.name]?[key] != nil
     guard isKnown == (kind != "I") else {
       throw Fault(text: "\(kind) of \(table.name) \(key), \(isKnown ? "there" : "not there")")

@@ -1,19 +1,18 @@
 package import AionSQL
 
-/// Why a PostgreSQL server gave no answer that is of use.
+/// The reason why a PostgreSQL server gave no usable answer.
 package enum ClientFault: Error, Hashable, Sendable, CustomStringConvertible {
-  /// With the reason of the system or of TLS.
+  /// Carries the reason from the system or from TLS.
   case unreachable(String)
   case silent(Duration)
   case closed
   /// The server's own error.
   case refused(PostgresError)
-  /// It does not keep to PostgreSQL's protocol.
+  /// The server violated PostgreSQL's protocol.
   case malformed
-  /// It answers, and is not what is needed; with what to do.
+  /// The server answers but is unsuitable. The text says what to do.
   case unfit(String)
 
-  /// For people.
   package var description: String {
     switch self {
     case .unreachable(let reason): reason
@@ -23,7 +22,7 @@ package enum ClientFault: Error, Hashable, Sendable, CustomStringConvertible {
         : "no answer within \(Int(time / .seconds(1))) s"
     case .closed: "the server closed the connection"
     case .refused(let error):
-      // PostgreSQL ends its details and hints with a full stop, its messages not.
+      // PostgreSQL ends details and hints with a full stop, but not messages.
       [error.detail, error.hint].compactMap { $0 }.reduce(error.message) { text, sentence in
         text.hasSuffix(".") ? "\(text) \(sentence)" : "\(text). \(sentence)"
       }

@@ -2,15 +2,15 @@ import AionRPC
 package import NIOCore
 import NIOSSL
 
-/// Carries a `PrimarySession` over a channel. The login and statements are written to the channel
-/// as questions, one at a time.
+/// Runs a `PrimarySession` over a channel. The login and each statement are written to the channel
+/// as a `Question`, one at a time.
 package final class ClientHandler: ChannelDuplexHandler {
   package typealias InboundIn = ByteBuffer
   package typealias OutboundIn = Question
   package typealias OutboundOut = ByteBuffer
 
   package struct Question: Sendable {
-    /// nil: the login. Its rows are the settings that the server reports.
+    /// nil requests the login, whose rows are the settings that the server reports.
     var statement: String?
     var answer: EventLoopPromise<[PrimarySession.Row]>
 
@@ -23,7 +23,7 @@ package final class ClientHandler: ChannelDuplexHandler {
   /// How the server's certificate is checked.
   package struct Protection: Sendable {
     var context: NIOSSLContext
-    /// nil for an address.
+    /// nil for an IP address.
     var host: String?
   }
 
@@ -35,7 +35,7 @@ package final class ClientHandler: ChannelDuplexHandler {
   private var isProtected = false
   private var fault = ClientFault.closed
 
-  /// - Parameter timeLimit: For the login, and for each statement.
+  /// - Parameter timeLimit: Applies to the login and to each statement.
   package init(_ terms: PrimarySession.Terms, _ protection: Protection?, timeLimit: Duration) {
     session = PrimarySession(terms)
     self.protection = protection

@@ -1,11 +1,11 @@
 import AionRPC
 
-/// Asks one host of a PostgreSQL cluster for its standbys, again and again, over one connection.
+/// Polls one host of a PostgreSQL cluster for its standbys, over one connection.
 ///
-/// No caller waits for a host that failed to answer: it is asked again in the background, after a
-/// pause that is longer each time.
+/// Callers do not wait for a host that has failed. It is retried in the background, with
+/// exponential backoff.
 actor HostReader {
-  /// A standby has no report.
+  /// nil if the host is a standby.
   typealias Answer = Result<PrimaryReport?, ClientFault>
 
   private let target: PostgresTarget
@@ -16,7 +16,7 @@ actor HostReader {
   private var failure: (fault: ClientFault, until: ContinuousClock.Instant)?
   private var replies = StandbyReplies()
   private var reading: Task<Answer, Never>?
-  /// Whether a connection that is being made is still wanted.
+  /// Whether a connection that is still being opened should be kept.
   private var isWanted = false
 
   init(_ target: PostgresTarget, at address: Address, timeLimit: Duration, seed: UInt64) {
@@ -26,10 +26,10 @@ actor HostReader {
     backoff = Backoff(seed: seed, within: .seconds(1) ... .seconds(30))
   }
 
-  /// - Parameter now: Decides whether a host that failed is asked again.
+  /// - Parameter now: Decides whether a failed host is retried.
   func read(at now: ContinuousClock.Instant) async -> Answer {
     let start = ContinuousClock.now
-    // The answer that is on its way may be older than this question.
+    // A request in flight began before this call, so its answer may be stale.
     while failure == nil, let other = reading { _ = await other.value }
     if let failure {
       if reading == nil, now >= failure.until { ask(at: now, since: start) }
@@ -68,7 +68,7 @@ actor HostReader {
     }
   }
 
-  /// Hangs up; the next reading connects again.
+  /// Closes the connection. The next read reconnects.
   func close() {
     isWanted = false
     client?.close()
@@ -80,7 +80,7 @@ actor HostReader {
       do throws(ClientFault) { return .success(try await report(over: client)) } catch {
         client.close()
         self.client = nil
-        // A machine that is gone does not answer to a new connection either.
+        // After a timeout, a new connection would most likely time out too.
         if case .silent = error { return .failure(error) }
       }
     }

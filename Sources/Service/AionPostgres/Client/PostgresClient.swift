@@ -3,10 +3,11 @@ import NIOCore
 import NIOPosix
 import NIOSSL
 
-/// A connection to a PostgreSQL server, for statements whose rows are few. It ends with the object.
+/// A connection to a PostgreSQL server, for statements with small results. It closes when the
+/// object is released.
 package final class PostgresClient: Sendable {
   private let channel: any Channel
-  /// What the server reports of its settings.
+  /// The settings that the server reported at the login.
   package let settings: [String: String]
 
   private init(_ channel: any Channel, settings: [String: String]) {
@@ -18,7 +19,7 @@ package final class PostgresClient: Sendable {
 
   /// Connects to one address of the target, and logs in.
   ///
-  /// - Parameter timeLimit: For the connection, for the login and for each statement.
+  /// - Parameter timeLimit: Applies to connecting, to the login and to each statement.
   package static func open(
     _ target: PostgresTarget, at address: Address, timeLimit: Duration
   ) async throws(ClientFault) -> PostgresClient {
@@ -54,7 +55,7 @@ package final class PostgresClient: Sendable {
     return PostgresClient(channel, settings: Dictionary(reported) { $1 })
   }
 
-  /// Executes one statement; not while another one is executed.
+  /// Executes one statement. Calls must not overlap.
   package func rows(of statement: String) async throws(ClientFault) -> [PrimarySession.Row] {
     try await Self.answer(to: statement, over: channel)
   }
@@ -70,19 +71,19 @@ package final class PostgresClient: Sendable {
     }
   }
 
-  /// Hangs up; a statement that is executed fails.
+  /// Closes the connection. A statement in progress fails.
   package func close() { channel.close(promise: nil) }
 }
 
 extension Address {
-  /// PostgreSQL's name for its socket in a folder.
+  /// The path of PostgreSQL's Unix socket, if the host is a directory.
   fileprivate var socketPath: String? {
     host.hasPrefix("/") ? "\(host)/.s.PGSQL.\(port)" : nil
   }
 }
 
 extension PostgresTarget {
-  /// nil: in the clear, as over a socket of this machine.
+  /// nil for a connection without TLS, such as over a Unix socket.
   fileprivate func clientProtection(
     at address: Address
   ) throws(ClientFault) -> ClientHandler.Protection? {

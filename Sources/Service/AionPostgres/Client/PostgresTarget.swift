@@ -1,27 +1,27 @@
 package import AionRPC
 import AionText
 
-/// A PostgreSQL server and how to log in there, written like a connection string of libpq:
+/// A PostgreSQL server and its login, written as a libpq connection string:
 /// `host=10.0.0.7 user=aion passfile=/etc/aiond/pgpass sslmode=verify-full sslrootcert=ca.pem`.
 package struct PostgresTarget: Hashable, Sendable {
-  /// Whether the connection is encrypted, and what the server's certificate is checked for.
+  /// libpq's `sslmode`.
   package enum Protection: String, CaseIterable, Hashable, Sendable {
     case disable
-    /// TLS if the server has it.
+    /// TLS if the server supports it.
     case prefer
     case require
     case verifyAuthority = "verify-ca"
     case verifyHost = "verify-full"
   }
 
-  /// Tried in their order. A host that begins with `/` is the folder of a Unix socket.
+  /// Tried in order. A host that begins with `/` is the directory of a Unix socket.
   package let addresses: [Address]
   package let user: String
   package let database: String
   package let protection: Protection
-  /// The file with the authority's certificate, in PEM.
+  /// The PEM file with the certificate authority.
   package let authority: String?
-  /// The file with the passwords of several servers; it is read at each login.
+  /// A file in the format of `~/.pgpass`. It is read at each login.
   package let passwordFile: String?
   private let givenPassword: String?
 
@@ -29,7 +29,7 @@ package struct PostgresTarget: Hashable, Sendable {
     var given: [String: String] = [:]
     for (name, value) in try Self.parameters(in: text) {
       guard Self.names.contains(name) else {
-        // What follows a password without quotes may be the rest of it.
+        // The word may be the rest of an unquoted password, so the error must not repeat it.
         guard given["password"] == nil else { throw .notAList }
         throw ConnectionStringFault(
           "there is no parameter \"\(name)\"; there are " + Self.names.joined(separator: ", "))
@@ -49,7 +49,7 @@ package struct PostgresTarget: Hashable, Sendable {
       let modes = Protection.allCases.map(\.rawValue).joined(separator: ", ")
       throw ConnectionStringFault("sslmode is one of \(modes)")
     }
-    // As in libpq: who names an authority wants it to count.
+    // As in libpq, `require` with a root certificate means `verify-ca`.
     self.protection = protection == .require && authority != nil ? .verifyAuthority : protection
     let verifies = [.verifyAuthority, .verifyHost].contains(self.protection)
     if verifies, authority == nil {
@@ -86,13 +86,13 @@ package struct PostgresTarget: Hashable, Sendable {
   }
 }
 
-/// What is wrong with a connection string.
+/// An error in a connection string.
 package struct ConnectionStringFault: Error, Hashable, Sendable, CustomStringConvertible {
   package let description: String
 
   fileprivate init(_ description: String) { self.description = description }
 
-  /// The text may be a part of a password, so it is not repeated.
+  /// Does not quote the text, which may be part of a password.
   fileprivate static let notAList = ConnectionStringFault(
     "it is a list of name=value; a value with blanks stands in quotes: password='a b'")
 
@@ -102,11 +102,11 @@ package struct ConnectionStringFault: Error, Hashable, Sendable, CustomStringCon
   }
 }
 
-// MARK: - The text
+// MARK: - Parsing
 
 extension PostgresTarget {
-  /// `name = value`, with white space between them. A value in quotes may have white space, and a
-  /// backslash before a character takes it as it is.
+  /// Parses `name = value` pairs separated by white space. A quoted value may contain white space,
+  /// and a backslash escapes the next character.
   private static func parameters(
     in text: String
   ) throws(ConnectionStringFault) -> [(name: String, value: String)] {
@@ -146,9 +146,9 @@ extension PostgresTarget {
 // MARK: - The password
 
 extension PostgresTarget {
-  /// The password for one of the addresses; nil: there is none.
+  /// The password for one of the addresses, or nil if there is none.
   ///
-  /// - Throws: Why the password file cannot be read.
+  /// - Throws: If the password file cannot be read.
   package func password(at address: Address) throws(TextFileFault) -> String? {
     if let givenPassword { return givenPassword }
     guard let passwordFile else { return nil }

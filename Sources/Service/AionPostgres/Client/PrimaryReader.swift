@@ -1,15 +1,15 @@
 import AionRPC
 
-/// Asks all hosts of a PostgreSQL cluster, and takes the report of the primary with the highest
-/// timeline. Each promotion begins a new timeline, so a former primary that is back has a lower
-/// one.
+/// Queries all hosts of a PostgreSQL cluster, and returns the report of the primary with the
+/// highest timeline. Each promotion begins a new timeline, so a former primary that returns has a
+/// lower one.
 package actor PrimaryReader {
   private let addresses: [Address]
   private let hosts: [HostReader]
-  /// By host: its timeline, if it was a primary when it answered last.
+  /// Each host's timeline, if it was a primary at its last answer.
   private var timelines: [UInt32?]
 
-  /// - Parameter timeLimit: For connecting, for the login and for the answer each.
+  /// - Parameter timeLimit: Applies separately to connecting, to the login and to the answer.
   package init(_ target: PostgresTarget, timeLimit: Duration = .seconds(3), seed: UInt64) {
     addresses = target.addresses
     hosts = addresses.map { HostReader(target, at: $0, timeLimit: timeLimit, seed: seed) }
@@ -18,8 +18,8 @@ package actor PrimaryReader {
 
   private typealias Answer = HostReader.Answer
 
-  /// - Parameter now: Decides whether a host that failed is asked again.
-  /// - Throws: Why there is no report; the same as before until a host has answered again.
+  /// - Parameter now: Decides whether a failed host is retried.
+  /// - Throws: The reason why there is no report. It repeats until a host answers again.
   package func read(
     at now: ContinuousClock.Instant = .now
   ) async throws(ClientFault) -> PrimaryReport {
@@ -67,7 +67,7 @@ package actor PrimaryReader {
     return .unfit(zip(addresses, faults).map { "\($0): \($1)" }.joined(separator: "; "))
   }
 
-  /// Hangs up; the next reading connects again.
+  /// Closes the connections. The next read reconnects.
   package func close() async {
     for host in hosts { await host.close() }
   }

@@ -1,9 +1,9 @@
 package import AionModel
 
-// What a report says of the nodes of the control plane.
+// Relates a report to the nodes in the catalog.
 
 extension PrimaryReport {
-  /// The same without the standbys that are called like no node.
+  /// Keeps only the standbys that have the name of a node.
   package func of(_ nodes: [NodeDescriptor]) -> PrimaryReport {
     let names = Set(nodes.map(\.id.name))
     var report = self
@@ -11,8 +11,8 @@ extension PrimaryReport {
     return report
   }
 
-  /// One standby for each name. Of two, of which one ended without a word or belongs to a copy, the
-  /// one that is further behind.
+  /// One standby for each name. A name repeats if a stream died silently or a standby was cloned;
+  /// the standby with the greater lag then counts.
   package func slowestStandbys(within limit: ByteCount) -> [PrimaryReport.Standby] {
     func rank(_ standby: Standby) -> (Int, UInt64) {
       (isCaughtUp(standby, within: limit) ? 0 : 1, lag(of: standby) ?? .max)
@@ -29,8 +29,8 @@ extension PrimaryReport {
     return Set(caughtUp.compactMap { try? NodeID($0.name) })
   }
 
-  /// Whether the primary has the data of the shard's leader. One that is called like a node speaks
-  /// for the shards which that node leads, any other one for all.
+  /// Whether the primary holds the data of the shard's leader. A primary with the name of a node
+  /// covers the shards which that node leads. Any other primary covers all shards.
   package func concerns(_ shard: ShardDescriptor, on nodes: [NodeDescriptor]) -> Bool {
     guard nodes.contains(where: { $0.id.name == name }) else { return true }
     return shard.leader?.node.name == name

@@ -1,25 +1,25 @@
 package import AionModel
 package import AionSQL
 
-/// What a PostgreSQL primary says of itself and of the standbys that stream from it.
+/// The status of a PostgreSQL primary and of the standbys that stream from it.
 package struct PrimaryReport: Hashable, Sendable {
   /// A row of `pg_stat_replication` that is neither a backup nor a subscription.
   package struct Standby: Hashable, Sendable {
-    /// `application_name`, else the name of its slot.
+    /// `application_name`, or else the name of its slot.
     package var name: String
-    /// Tells its stream from earlier ones.
+    /// Identifies the stream among the standby's earlier streams.
     package var stream: String
     package var state: String
-    /// What it has written; nil before its first message.
+    /// `write_lsn`, or nil before the standby's first message.
     package var written: LogSequenceNumber?
-    /// What its database shows; nil also for programs that only keep the log.
+    /// `replay_lsn`. It is nil also for programs that only archive the log.
     package var replayed: LogSequenceNumber?
-    /// When it said so, in PostgreSQL's form, by its own clock.
+    /// `reply_time`, by the standby's clock.
     package var reported: String?
-    /// How long ago that was.
+    /// The time since the last reply.
     package var silence: Duration
 
-    /// Whether it gets new changes at once, and no longer old ones.
+    /// Whether the standby has finished catching up.
     package var isStreaming: Bool { state == "streaming" }
 
     package init(
@@ -36,23 +36,23 @@ package struct PrimaryReport: Hashable, Sendable {
       self.silence = silence
     }
 
-    /// PostgreSQL's word for its state; `silent` where the primary still takes it for streaming, as
-    /// it does for up to `wal_sender_timeout`, and its machine may be gone.
+    /// PostgreSQL's state, or `silent` if a streaming standby has stopped replying. The primary
+    /// shows a dead standby as streaming for up to `wal_sender_timeout`.
     package var shownState: String { isStreaming && isSilent ? "silent" : state }
 
     /// Standbys report every 10 seconds (`wal_receiver_status_interval`).
     fileprivate var isSilent: Bool { silence > .seconds(20) }
   }
 
-  /// Its `cluster_name`.
+  /// `cluster_name`
   package var name: String
-  /// The end of its log.
+  /// The end of the primary's write-ahead log.
   package var position: LogSequenceNumber
   package var standbys: [Standby]
   package var timeline: UInt32 = 1
-  /// When its process started, in PostgreSQL's form. It tells two servers apart.
+  /// `pg_postmaster_start_time()`, which distinguishes two servers.
   var started = ""
-  /// The other servers that are primaries too, in words; nil if there are none.
+  /// Describes the conflict if several servers are primaries.
   package var conflict: String?
 
   package init(name: String, position: LogSequenceNumber, standbys: [Standby]) {
@@ -61,13 +61,13 @@ package struct PrimaryReport: Hashable, Sendable {
     self.standbys = standbys
   }
 
-  /// How many bytes of the log a standby has yet to replay; nil when that is not known.
+  /// The bytes of log that a standby has yet to replay, or nil if that is unknown.
   package func lag(of standby: Standby) -> UInt64? {
     standby.replayed.map { position.rawValue - min(position.rawValue, $0.rawValue) }
   }
 
-  /// Whether a standby is there, streams and lacks no more than that. While there are two
-  /// primaries none is, because it is not known which log will count.
+  /// Whether a standby is alive, streaming, and within the lag limit. No standby is caught up while
+  /// there are two primaries, because it is unknown which log will survive.
   package func isCaughtUp(_ standby: Standby, within limit: ByteCount) -> Bool {
     guard conflict == nil, standby.isStreaming, !standby.isSilent, let lag = lag(of: standby) else {
       return false
@@ -79,8 +79,9 @@ package struct PrimaryReport: Hashable, Sendable {
 // MARK: - Reading
 
 extension PrimaryReport {
-  /// One row for each standby, and one at least. Subscriptions read changes of some tables, so they
-  /// are left out; they are told by their slots, which physical streams need not have.
+  /// Returns one row for each standby, and at least one row. Subscriptions are excluded, because
+  /// they replicate only some tables. Their logical slots identify them; physical streams may have
+  /// no slot.
   package static let query = """
     SELECT pg_catalog.pg_is_in_recovery(), \
     pg_catalog.pg_has_role('pg_read_all_stats', 'USAGE'), \
@@ -98,10 +99,10 @@ extension PrimaryReport {
     ON r.state <> 'backup' AND s.slot_type IS DISTINCT FROM 'logical'
     """
 
-  /// nil for a standby.
+  /// Returns nil if the server is a standby.
   ///
-  /// - Parameter rows: Those of `query`.
-  /// - Throws: `unfit`, when they do not tell how far standbys are.
+  /// - Parameter rows: The result of `query`.
+  /// - Throws: `unfit` if the role may not see the standbys' positions.
   package init?(_ rows: [PrimarySession.Row], user: String) throws(ClientFault) {
     guard let first = rows.first, rows.allSatisfy({ $0.count == 13 }) else { throw .malformed }
     guard first[0] == "f" else { return nil }
@@ -109,7 +110,7 @@ extension PrimaryReport {
       throw .unfit(
         "role \(user) may not see how far standbys are; GRANT pg_monitor TO \(user)")
     }
-    // The name of a file of the log begins with its timeline.
+    // The name of a log segment begins with its timeline.
     guard let position = first[3].flatMap(LogSequenceNumber.init),
       let timeline = first[11].flatMap({ UInt32($0.prefix(8), radix: 16) })
     else { throw .malformed }

@@ -1,16 +1,14 @@
 import AionSQL
 
-/// The client's side of a connection to a PostgreSQL server: the login, then one statement after
-/// another. Without network, clock or randomness.
+/// The client's side of a connection to a PostgreSQL server: the login, then one statement at a
+/// time. It uses no network, clock or randomness.
 package struct PrimarySession: Sendable {
-  /// What is to be done, in this order.
+  /// An action for the caller. Steps must be performed in order.
   package enum Step: Hashable, Sendable {
-    /// These bytes go to the server.
     case send([UInt8])
-    /// From here on the connection is encrypted.
+    /// Start TLS.
     case protect
-    /// The rows of the statement; after the login each setting that the server reports, and its
-    /// value.
+    /// The rows of the statement. After the login, the name and value of each reported setting.
     case rows([Row])
   }
 
@@ -19,14 +17,14 @@ package struct PrimarySession: Sendable {
 
   private enum Phase { case protection, login, idle, statement }
 
-  /// How the login goes.
+  /// The parameters of the login.
   package struct Terms: Sendable {
     package var user: String
     package var database: String
     package var password: String?
-    /// Fresh, random and printable.
+    /// Must be fresh, random and printable.
     package var nonce: String
-    /// Whether to ask for TLS, and whether to do without when the server has none.
+    /// Whether to request TLS. With `needsTLS`, a server without TLS is refused.
     package var asksForTLS = false
     package var needsTLS = false
 
@@ -79,7 +77,7 @@ package struct PrimarySession: Sendable {
     return message.bytes
   }
 
-  /// The bytes that ask the server to execute a statement; only while none is executed.
+  /// Encodes a simple query. No other statement may be in progress.
   package mutating func query(_ text: String) -> [UInt8] {
     phase = .statement
     rows = []
@@ -98,12 +96,12 @@ package struct PrimarySession: Sendable {
 // MARK: - Messages of the server
 
 extension PrimarySession {
-  /// The longest message that is taken, and the most rows of a statement.
+  /// Limits on the length of a message and on the rows of a statement.
   private static var lengthLimit: Int { 1 << 20 }
   private static var rowLimit: Int { 10_000 }
 
-  /// - Parameter new: Bytes from the server, wherever they are cut.
-  /// - Throws: The connection is of no use afterwards.
+  /// - Parameter new: Bytes from the server, split at any point.
+  /// - Throws: A fault after which the connection is unusable.
   package mutating func receive(_ new: some Sequence<UInt8>) throws(ClientFault) -> [Step] {
     bytes.append(contentsOf: new)
     var steps: [Step] = []
@@ -130,7 +128,7 @@ extension PrimarySession {
   private mutating func protect(_ answer: UInt8) throws(ClientFault) -> [Step] {
     switch answer {
     case UInt8(ascii: "S"):
-      // More bytes may have been added by somebody between client and server.
+      // Further plain text may have been injected by a third party.
       guard bytes.count == 1 else { throw .malformed }
       bytes = []
       phase = .login
@@ -235,7 +233,7 @@ extension PrimarySession {
 }
 
 extension PostgresError {
-  /// Of an `ErrorResponse`.
+  /// Decodes an `ErrorResponse`.
   fileprivate init(_ body: inout MessageReader) throws(PostgresError) {
     self.init(.internalError, "")
     while case let field = try body.byte(), field != 0 {

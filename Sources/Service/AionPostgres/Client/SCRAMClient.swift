@@ -6,7 +6,7 @@ package struct SCRAMClient: Sendable {
   private let nonce: String
   /// The mechanism that the client chose.
   package let mechanism: String
-  /// The first part of the client's message: whether it binds the login to the TLS connection.
+  /// The GS2 header, which says whether the login is bound to the TLS connection.
   private let header: String
   private let binding: [UInt8]
   private var signature: [UInt8] = []
@@ -24,12 +24,12 @@ package struct SCRAMClient: Sendable {
     let isBound = binding != nil && mechanisms.contains(SCRAMExchange.bound)
     guard isBound || mechanisms.contains(SCRAMExchange.plain) else { return nil }
     mechanism = isBound ? SCRAMExchange.bound : SCRAMExchange.plain
-    // "y" has the server notice that somebody removed the stronger mechanism from its offer.
+    // "y" lets the server detect a downgrade attack that removed the stronger mechanism.
     header = isBound ? "p=tls-server-end-point,," : binding == nil ? "n,," : "y,,"
     self.binding = isBound ? binding ?? [] : []
   }
 
-  /// Without a name: the startup message has it.
+  /// The user name is empty, because the startup message has it.
   private var bareMessage: String { "n=,r=\(nonce)" }
 
   /// The client's first message.

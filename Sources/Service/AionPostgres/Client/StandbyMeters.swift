@@ -2,8 +2,8 @@ package import AionRPC
 import AionSQL
 import Synchronization
 
-/// What the streams of standbys did, as far as the reports of their primary tell: what happened
-/// between two reports counts once.
+/// Counters of the standbys' streams, derived from their primary's reports. Several events between
+/// two reports count as one.
 package final class StandbyMeters: Sendable {
   private struct Stream {
     var hasSucceeded: Bool
@@ -13,33 +13,33 @@ package final class StandbyMeters: Sendable {
 
   private struct State {
     var streams: [String: Stream] = [:]
-    /// Standbys that had a stream.
+    /// The standbys that have had a stream.
     var names: Set<String> = []
   }
 
   package let sessionsStarted = Meter()
-  /// Those that came to get new changes at once.
+  /// Streams that reached the state `streaming`.
   package let sessionsSucceeded = Meter()
-  /// Those that ended before.
+  /// Streams that ended before that state.
   package let sessionsFailed = Meter()
-  /// Those of `sessionsStarted` whose standby had one before.
+  /// Streams of a standby that had one before.
   package let reconnects = Meter()
   /// Bytes of the primary's log that standbys have written.
   package let bytesReceived = Meter()
-  /// Reports in which a standby had said anew how far it is.
+  /// Reports in which a standby had sent a new status update.
   package let statusUpdates = Meter()
   private let state = Mutex(State())
 
   package init() {}
 
-  /// Until the next report another member leads, and counts the bytes.
+  /// Stops counting bytes until the next report, because another member leads and counts them.
   package func rest() {
     state.withLock { state in
       for stream in state.streams.keys { state.streams[stream]?.written = nil }
     }
   }
 
-  /// Counts what is new since the last report.
+  /// Counts the events since the last report.
   package func note(_ standbys: [PrimaryReport.Standby]) {
     state.withLock { state in
       var streams: [String: Stream] = [:]

@@ -1,23 +1,23 @@
-/// When standbys were heard last.
+/// Tracks the last contact with each standby.
 ///
-/// They date their replies by their own clocks, which may be wrong. Two reports of the primary tell
-/// whether there was a reply between them, and correct what the clocks say.
+/// Standbys date their replies by their own clocks, which may be wrong. Two consecutive reports of
+/// the primary show whether a reply came between them, which bounds the true time.
 package struct StandbyReplies: Sendable {
   private struct Reply {
     /// By the standby's clock.
     var time: String?
-    /// It came between these two reports; nil: before the first.
+    /// The reply arrived between these two reports. `after` is nil if it preceded the first one.
     var after: ContinuousClock.Instant?
     var before: ContinuousClock.Instant
   }
 
-  /// The newest one of each stream.
+  /// The newest reply of each stream.
   private var replies: [String: Reply] = [:]
   private var lastReport: ContinuousClock.Instant?
 
   package init() {}
 
-  /// Takes the next report of the primary, and corrects how long its standbys have been silent.
+  /// Corrects how long each standby in the primary's next report has been silent.
   package mutating func correct(_ report: inout PrimaryReport, at now: ContinuousClock.Instant) {
     var current: [String: Reply] = [:]
     for place in report.standbys.indices {

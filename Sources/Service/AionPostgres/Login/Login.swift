@@ -9,9 +9,9 @@ package import AionSQL
 /// A client authenticates with a certificate or a password. Where anonymous clients are allowed
 /// (`AccessPolicy.anonymousRole`), a name without a password is enough.
 package struct Login: Sendable {
-  /// What the login depends on beside the client's messages.
+  /// The inputs of a login apart from the client's messages.
   package struct Terms: Sendable {
-    /// The access that the client's certificate gives; nil without one.
+    /// The access that the client's certificate grants, or nil without a certificate.
     package var certificateRole: ClientRole?
     package var anonymousRole: ClientRole?
     /// The channel binding of the TLS connection; nil without TLS.
@@ -66,7 +66,7 @@ package struct Login: Sendable {
       } else {
         nil
       }
-    // An unknown role goes through the same exchange, so that it cannot be told from a known one.
+    // An unknown role goes through the same exchange, so that a client cannot detect it.
     let nobody = SCRAMVerifier(nobody: name, secret: Self.secret(of: state))
     verifier = problem == nil ? known ?? nobody : nobody.with(termsOf: known)
     exchange = SCRAMExchange(verifier, nonce: terms.nonce, binding: terms.binding)
@@ -119,7 +119,7 @@ package struct Login: Sendable {
       SessionUser(role), [.authentication(.final(answer)), .authentication(.okay)])
   }
 
-  /// The author of the admitted client's changes. Only a password proves the name of a role.
+  /// The author of the admitted client's changes. Only a password proves a role name.
   func author(at address: String, certificate: Certificate?) -> ChangeOrigin.Author {
     if hasBegun, let role {
       return ChangeOrigin.Author(
@@ -131,7 +131,7 @@ package struct Login: Sendable {
       address: address)
   }
 
-  /// The access of an admitted client that has shown neither a certificate nor a password.
+  /// The access of an admitted client that presented neither a certificate nor a password.
   var anonymousRole: ClientRole? {
     hasBegun || terms.certificateRole != nil ? nil : terms.anonymousRole
   }
@@ -140,7 +140,7 @@ package struct Login: Sendable {
     SessionRights(of: user, role: role, at: index, drops)
   }
 
-  /// Concurrent sessions of the role; nil: no limit.
+  /// The role's limit on concurrent sessions, or nil for no limit.
   package var connectionLimit: Int? { role?.connectionLimit.map(Int.init) }
 }
 

@@ -1,8 +1,8 @@
 extension StringProtocol {
-  /// Whether PostgreSQL's clients and servers take the text as it is for a password.
+  /// Whether SASLprep (RFC 4013) leaves the password unchanged.
   ///
-  /// They map some characters and bring the rest to Unicode's form NFKC first (RFC 4013). It is
-  /// false for a few texts, too, that this would not change.
+  /// PostgreSQL's clients and servers map some characters and normalize the rest to NFKC. This
+  /// check is conservative: it also rejects a few texts that they would not change.
   package var isNormalized: Bool {
     var last = Unicode.CanonicalCombiningClass.notReordered
     return unicodeScalars.allSatisfy { scalar in
@@ -14,13 +14,13 @@ extension StringProtocol {
 }
 
 extension Unicode.Scalar {
-  /// Whether the scalar is kept, and joined with none before it.
+  /// Whether normalization keeps the scalar and never composes it with the preceding one.
   fileprivate var isItsOwnForm: Bool {
     guard !isASCII else { return true }
     guard !Self.joining.contains(where: { $0.contains(value) }) else { return false }
-    // A space and a hyphen that NFKC would keep.
+    // SASLprep maps this space and this hyphen, although NFKC keeps them.
     guard value != 0x1680, value != 0x1806 else { return false }
-    // The standard library tells what NFKC and the folding of case do together.
+    // The standard library only reports the combined effect of NFKC and case folding.
     guard properties.changesWhenNFKCCaseFolded else { return true }
     let small = properties.lowercaseMapping
     return "ßẞςİ".unicodeScalars.contains(self)
@@ -28,8 +28,7 @@ extension Unicode.Scalar {
         && !small.unicodeScalars.contains { $0.properties.changesWhenNFKCCaseFolded }
   }
 
-  /// Those that may become one with the scalar before them, such as accents and the parts of Korean
-  /// syllables.
+  /// Scalars that may compose with the preceding one, such as accents and Hangul jamo.
   private static let joining: [ClosedRange<UInt32>] = [
     0x0300...0x0345, 0x0653...0x0655, 0x093C...0x093C, 0x09BE...0x09BE, 0x09D7...0x09D7,
     0x0B3E...0x0B3E, 0x0B56...0x0B57, 0x0BBE...0x0BBE, 0x0BD7...0x0BD7, 0x0C56...0x0C56,

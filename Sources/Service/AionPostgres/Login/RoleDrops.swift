@@ -4,12 +4,12 @@ import AionRPC
 import AionSQL
 import Synchronization
 
-/// When roles were last dropped. Roles have no identity but their names, so only the log tells a
-/// changed role from a new one. It is read once for all sessions.
+/// Tracks when roles were last dropped. A role's only identity is its name, so only the log tells
+/// an altered role from a recreated one. All sessions share one pass over the log.
 final class RoleDrops: Sendable {
   private struct State {
     var last: [FoldedName: LogIndex] = [:]
-    /// `last` has all drops of these entries.
+    /// The entries whose drops `last` contains.
     var known = LogIndex.zero.next..<LogIndex.zero.next
 
     mutating func add(_ page: ChangePage) {
@@ -29,9 +29,9 @@ final class RoleDrops: Sendable {
 
   private let state = Mutex(State())
 
-  /// Whether a role of that name was dropped after `index`, up to `snapshot` at least.
+  /// Whether a role of that name was dropped after `index`. Covers at least up to `snapshot`.
   ///
-  /// - Returns: nil: this member no longer has the commands that would tell.
+  /// - Returns: nil if this member no longer has those log entries.
   func contains(
     _ name: String, after index: LogIndex, in snapshot: ClusterSnapshot,
     _ source: any PostgresSource

@@ -26,7 +26,7 @@ package struct SCRAMExchange: Sendable {
     self.binding = binding
   }
 
-  /// The strongest one first.
+  /// Strongest first.
   package var mechanisms: [String] { (binding == nil ? [] : [Self.bound]) + [Self.plain] }
 
   /// - Returns: The server's first message.
@@ -42,7 +42,7 @@ package struct SCRAMExchange: Sendable {
     try checkFlag(parts[0], mechanism)
     let bare = parts[2]
     let fields = bare.split(separator: ",", omittingEmptySubsequences: false)
-    // The name in here is ignored: the StartupMessage has the role.
+    // The user name in this message is ignored: the startup message names the role.
     guard fields.count >= 2, fields[0].hasPrefix("n="), fields[1].hasPrefix("r="),
       (8...256).contains(fields[1].utf8.count)
     else { throw .malformed("malformed SCRAM message") }

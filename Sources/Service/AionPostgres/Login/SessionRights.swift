@@ -4,7 +4,7 @@ package import AionRPC
 package import AionSQL
 import Synchronization
 
-/// The rights of a session. Those of a role follow the catalog; those of a certificate or of an
+/// The rights of a session. A role's rights follow the catalog. The rights of a certificate or an
 /// anonymous client do not depend on it.
 final class SessionRights: Sendable {
   /// The role as it was last seen.
@@ -14,12 +14,12 @@ final class SessionRights: Sendable {
   }
 
   private let admitted: SessionUser
-  /// The password that the client has proven.
+  /// The password that the client proved.
   private let password: PasswordHash?
   private let drops: RoleDrops
   private let last: Mutex<Sighting>
 
-  /// - Parameter index: That of the version by which the client logged in.
+  /// - Parameter index: The applied index of the version that the login used.
   init(of user: SessionUser, role: ClusterRoleDescriptor?, at index: LogIndex, _ drops: RoleDrops) {
     admitted = user
     password = role?.passwordHash
@@ -29,8 +29,8 @@ final class SessionRights: Sendable {
 
   /// The session's user at a version of the state.
   ///
-  /// - Parameter state: nil: the newest version that this member has.
-  /// - Throws: A fatal error once its role was dropped, also if another role has the name by now.
+  /// - Parameter state: By default, this member's newest version.
+  /// - Throws: A fatal error once the role has been dropped, even if a new role has its name.
   func user(
     in state: ClusterSnapshot? = nil, _ source: any PostgresSource
   ) async throws(PostgresError) -> SessionUser {
@@ -43,7 +43,8 @@ final class SessionRights: Sendable {
         .insufficientPrivilege, "role \"\(name)\" of this session was dropped",
         hint: "Connect again.", isFatal: true)
     }
-    // Without the log it may be a new role: the session gets nothing that a login would not get.
+    // Without the log, the role may have been recreated. The session continues only if a new login
+    // would succeed.
     guard isDropped == false || role == seen.role && wouldAdmit(role) else {
       throw PostgresError(
         .invalidAuthorization, "terminating connection: role \"\(name)\" has changed",
@@ -59,7 +60,7 @@ final class SessionRights: Sendable {
     role.passwordHash == password && role.canLogin && role.validUntil.map { $0 > .now } != false
   }
 
-  /// Refuses a user that may not follow changes, or no longer.
+  /// Refuses a user that may not stream changes.
   func checkMayFollow(_ source: any PostgresSource) async throws(PostgresError) {
     guard try await user(source).reading == .everything else { throw .mayNotFollow }
   }

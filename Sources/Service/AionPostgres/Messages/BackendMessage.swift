@@ -12,7 +12,7 @@ package enum BackendMessage: Hashable, Sendable {
   case rowDescription([ResultColumn], formats: [ValueFormat])
   /// Values as text; nil for null.
   case textRow([String?])
-  /// Messages that were written on another thread, as the rows of a query are.
+  /// Messages that another thread has already encoded, such as the rows of a query.
   case rows(RowPart)
   /// Values in the formats that the client asked for; nil for null.
   case row([[UInt8]?])
@@ -31,7 +31,7 @@ package enum BackendMessage: Hashable, Sendable {
   case copyOut(columns: Int)
   case copyData(String)
   case copyDone
-  /// Begins a stream in both directions.
+  /// Begins a replication stream.
   case copyBoth
 
   package enum Authentication: Hashable, Sendable {

@@ -7,9 +7,8 @@ package import AionSQL
 package struct FrontendDecoder: Sendable {
   /// Maximum lengths of messages in bytes.
   package struct Limits: Sendable {
-    /// The startup message; the same as in PostgreSQL.
+    /// The startup message has the same limit as in PostgreSQL.
     package var startup = 10_000
-    /// Messages of a login.
     package var login = 10_000
     package var message = 4 << 20
 
@@ -25,7 +24,7 @@ package struct FrontendDecoder: Sendable {
 
   package init(limits: Limits = Limits()) { self.limits = limits }
 
-  /// Buffered bytes.
+  /// The number of buffered bytes.
   package var count: Int { bytes.count - read }
   package var isEmpty: Bool { count == 0 }
 
@@ -67,7 +66,7 @@ package struct FrontendDecoder: Sendable {
       try body.end()
       return message
     } catch {
-      // Where the next message begins is known; as in PostgreSQL the session goes on with it.
+      // The next message boundary is known, so the session continues, as in PostgreSQL.
       guard phase == .session, let isExtended = Self.isExtended(letter) else { throw error }
       var error = error
       error.isFatal = false
@@ -75,7 +74,7 @@ package struct FrontendDecoder: Sendable {
     }
   }
 
-  /// - Returns: nil for messages that have no contents, and for letters that stand for none.
+  /// - Returns: nil for a message without a body, and for an unknown type.
   private static func isExtended(_ letter: UInt8) -> Bool? {
     switch letter {
     case UInt8(ascii: "Q"), UInt8(ascii: "F"): false
@@ -141,7 +140,7 @@ package struct FrontendDecoder: Sendable {
     case UInt8(ascii: "C"): return .close(try target(&body))
     case UInt8(ascii: "E"):
       let portal = try body.string()
-      // Zero and less mean all rows.
+      // A count of zero or less means all rows.
       let rows = Int32(bitPattern: try body.integer())
       return .execute(portal: portal, maximumRows: max(0, Int(rows)))
     case UInt8(ascii: "H"): return .flush

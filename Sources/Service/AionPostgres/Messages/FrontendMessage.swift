@@ -2,7 +2,7 @@ package import AionSQL
 
 /// A message from a client.
 package enum FrontendMessage: Hashable, Sendable {
-  // Before the login; these have no letter.
+  // These precede the login and have no type byte.
   case tlsRequest
   case gssRequest
   case cancelRequest(ProcessKey)
@@ -29,8 +29,8 @@ package enum FrontendMessage: Hashable, Sendable {
   case functionCall
   case terminate
 
-  /// One that cannot be read, with what is wrong with it. In the extended protocol those after it
-  /// are ignored up to the next `sync`.
+  /// A message that cannot be decoded. In the extended protocol, the session then ignores all
+  /// messages up to the next `sync`.
   case malformed(PostgresError, isExtended: Bool)
 
   /// The object of `describe` and `close`.
@@ -53,9 +53,9 @@ package struct ProcessKey: Hashable, Sendable {
 
 /// The first message of a client: role, database and settings.
 package struct StartupMessage: Hashable, Sendable {
-  /// Of protocol 3.
+  /// The major version is 3.
   package var minorVersion: UInt16
-  /// In the order in which they came.
+  /// In the order in which the client sent them.
   package var parameters: [Parameter]
 
   package struct Parameter: Hashable, Sendable {
@@ -80,7 +80,7 @@ package struct StartupMessage: Hashable, Sendable {
 package struct Binding: Hashable, Sendable {
   package var portal: String
   package var statement: String
-  /// Empty: all text; one element: for all values.
+  /// An empty list means text. A single format applies to all values.
   package var formats: [ValueFormat]
   /// nil for null.
   package var values: [[UInt8]?]

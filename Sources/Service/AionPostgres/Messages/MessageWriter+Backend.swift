@@ -84,7 +84,7 @@ extension MessageWriter {
       $0.integer(UInt16(columns.count))
       for (place, column) in columns.enumerated() {
         $0.string(column.name)
-        // Table and column number: unknown.
+        // The table OID and the column number are unknown.
         $0.integer(0 as UInt32)
         $0.integer(0 as UInt16)
         $0.integer(column.type.id)

@@ -1,19 +1,19 @@
 package import AionRPC
 
-/// What the clients that follow the control plane got from this member since it started.
+/// Counters of this member's replication streams since the process started.
 package struct ReplicationMeters: Sendable {
   package let sessionsStarted = Meter()
-  /// Ended by the client, or with this member.
+  /// Streams that the client ended, or that ended at shutdown.
   package let sessionsSucceeded = Meter()
-  /// Ended by an error, or because the client was silent for too long.
+  /// Streams that ended with an error or a timeout.
   package let sessionsFailed = Meter()
-  /// Those of `sessionsStarted` whose slot had one before.
+  /// Streams on a slot that had been used before.
   package let reconnects = Meter()
   package let bytesSent = Meter()
-  /// What clients said of how far they are.
+  /// Standby status updates received.
   package let statusUpdates = Meter()
   package let rowsSent = Meter()
-  /// Times that all rows of the catalog were sent anew.
+  /// Full copies of the catalog sent.
   package let copies = Meter()
 
   package init() {}

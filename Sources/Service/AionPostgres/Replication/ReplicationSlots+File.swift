@@ -9,10 +9,10 @@ import Synchronization
   import Foundation
 #endif
 
-// The slots that outlive the process, a line for each: name, plugin, place.
+// The file of persistent slots has one line for each slot: name, plugin and position.
 
 extension ReplicationSlots {
-  /// Reads what `save` wrote; lines that it did not write say nothing.
+  /// Malformed lines are ignored.
   func load(_ path: String) {
     let lines = (try? TextFile.lines(of: path, atMost: TextFile.listLimit)) ?? []
     for line in lines {
@@ -25,14 +25,14 @@ extension ReplicationSlots {
     }
   }
 
-  /// Replaces the file in one step, if there is anything new. After a crash a slot may be at an
-  /// earlier place: its client gets some changes again.
+  /// Replaces the file atomically if a slot has changed. After a crash a slot may be at an earlier
+  /// position, and its client then receives some changes again.
   func save(_ path: String) {
     file.withLock { _ in
       guard let slots = takeChanged() else { return }
       let lines = slots.map { "\($0.name) \($0.plugin) \($0.confirmed)\n" }
       do { try lines.joined().write(toFile: path, atomically: true, encoding: .utf8) } catch {
-        // A full disk, for example; the next change tries again.
+        // The disk may be full. The next save tries again.
         markChanged()
       }
     }

@@ -3,10 +3,10 @@ package import AionModel
 package import AionSQL
 import Synchronization
 
-/// What this member remembers of clients that follow the control plane: up to where each has
-/// everything. A slot keeps no part of the log, so a forgotten one costs nothing but its place.
+/// This member's replication slots: the confirmed position of each client that follows the control
+/// plane. A slot retains no log, so an abandoned one only counts against the limit.
 package final class ReplicationSlots: Sendable {
-  /// A version of the state that the client had, or will have, at a place of the stream.
+  /// The version of the state at a position of the stream.
   struct Checkpoint: Sendable {
     var position: LogSequenceNumber
     var state: ClusterSnapshot
@@ -14,16 +14,15 @@ package final class ReplicationSlots: Sendable {
 
   fileprivate struct Slot {
     var status: SlotStatus
-    /// The connection with which a temporary one ends.
+    /// The connection that owns a temporary slot.
     var owner: UInt32?
-    /// Whether it was made for a subscription of another member, which keeps its place itself: it
-    /// is on no disk, and gives way to others.
+    /// Whether the slot was created implicitly for a subscription that came from another member.
+    /// Such a slot is not saved and may be evicted, because the subscription tracks its position.
     var isSpare = false
-    /// In their order; of those that the client has confirmed only the newest is needed.
+    /// In stream order. Only the newest confirmed checkpoint and later ones are kept.
     var checkpoints: [Checkpoint] = []
-    /// Up to where the client may have received anything.
+    /// The highest position that the client may have received.
     var reach = LogSequenceNumber.zero
-    /// Whether anybody has streamed from it.
     var wasUsed = false
     var lastUse = ContinuousClock.now
 
@@ -34,13 +33,13 @@ package final class ReplicationSlots: Sendable {
 
   private struct State {
     var slots: [String: Slot] = [:]
-    /// Whether the file has other slots or places.
+    /// Whether the file is out of date.
     var isChanged = false
-    /// They wait for the end of some stream.
+    /// Tasks that wait for a stream to end.
     var waiting: [AsyncStream<Void>.Continuation] = []
   }
 
-  /// Versions that a slot keeps; they share all that did not change between them.
+  /// The limit for each slot. Versions share all data that did not change between them.
   private static let mostCheckpoints = 32
 
   private let state = Mutex(State())
@@ -50,17 +49,17 @@ package final class ReplicationSlots: Sendable {
 
   package init(limit: Int) { self.limit = limit }
 
-  /// In the order of their names.
+  /// Sorted by name.
   package var all: [SlotStatus] { statuses { _ in true } }
 
   private func statuses(where isMeant: (Slot) -> Bool) -> [SlotStatus] {
     state.withLock { $0.slots.values.filter(isMeant).map(\.status) }.sorted { $0.name < $1.name }
   }
 
-  /// Brings back a slot of an earlier run of the process.
+  /// Restores a slot from an earlier run of the process.
   func restore(_ status: SlotStatus) { state.withLock { $0.slots[status.name] = Slot(status) } }
 
-  /// Those that outlive the process; nil when nothing about them has changed since the last call.
+  /// The persistent slots, or nil if none has changed since the last call.
   func takeChanged() -> [SlotStatus]? {
     let isChanged = state.withLock { state in
       defer { state.isChanged = false }
@@ -71,9 +70,9 @@ package final class ReplicationSlots: Sendable {
 
   func markChanged() { state.withLock { $0.isChanged = true } }
 
-  // MARK: - Making and dropping
+  // MARK: - Creating and dropping
 
-  /// - Parameter state: The version from which the slot goes on.
+  /// - Parameter state: The version at which the slot starts.
   package func create(
     _ request: ReplicationCommand.SlotRequest, at state: ClusterSnapshot, by process: UInt32
   ) throws(PostgresError) {
@@ -104,7 +103,7 @@ package final class ReplicationSlots: Sendable {
     state.isChanged = state.isChanged || slot.isLasting
   }
 
-  /// - Returns: Whether there was one.
+  /// - Returns: Whether the slot existed.
   func drop(_ name: String) throws(PostgresError) -> Bool {
     try state.withLock { state throws(PostgresError) in
       guard let slot = state.slots[name] else { return false }
@@ -115,7 +114,7 @@ package final class ReplicationSlots: Sendable {
     }
   }
 
-  /// Returns once nobody streams from a slot, or when the task is cancelled.
+  /// Returns once the slot has no active stream, or the task is cancelled.
   func waitForEnd(of name: String) async {
     while !Task.isCancelled {
       let (ends, waiter) = AsyncStream<Void>.makeStream()
@@ -129,10 +128,10 @@ package final class ReplicationSlots: Sendable {
     }
   }
 
-  /// Ends the stream from a slot.
+  /// Ends the slot's stream.
   func end(_ name: String, by process: UInt32) { end(by: process) { $0 == name } }
 
-  /// Ends what belongs to a connection.
+  /// Ends a connection's streams and drops its temporary slots.
   func leave(_ process: UInt32) {
     state.withLock { state in
       state.slots = state.slots.filter { $0.value.owner != process }
@@ -155,19 +154,19 @@ package final class ReplicationSlots: Sendable {
 
   // MARK: - Versions
 
-  /// The last entry in the oldest version that is held; nil: none is.
+  /// The applied index of the oldest checkpoint, or nil if there is none.
   var oldestVersion: LogIndex? {
     state.withLock { state in
       state.slots.values.compactMap(\.checkpoints.first?.state.applied).min()
     }
   }
 
-  /// Lets go of versions: of those from which the changes are no longer all kept, and of those of
-  /// forgotten slots. Their clients get a whole copy, should they come again.
+  /// Releases the checkpoints of abandoned slots, and those whose later changes have been
+  /// compacted. A client that returns then receives a full copy.
   ///
   /// - Parameters:
-  ///   - oldest: Every change from there on is kept.
-  ///   - time: Slots without a client since then are forgotten.
+  ///   - oldest: The first change that is still kept.
+  ///   - time: A slot that has had no client since then is abandoned.
   package func forget(before oldest: LogIndex, unusedSince time: ContinuousClock.Instant) {
     state.withLock { state in
       for (name, slot) in state.slots {
@@ -181,22 +180,21 @@ package final class ReplicationSlots: Sendable {
 
   // MARK: - Streaming
 
-  /// Where a stream begins.
+  /// The starting point of a stream.
   struct Start: Sendable {
-    /// How changes are written.
     var plugin: OutputPlugin
-    /// From where on the client wants them.
+    /// The client needs the changes from this position on.
     var position: LogSequenceNumber
-    /// The last version before that which is still known.
+    /// The newest checkpoint at or before `position`.
     var checkpoint: Checkpoint?
-    /// Whether there was a stream from the slot before.
+    /// Whether the slot has had a stream before.
     var isAgain: Bool
   }
 
-  /// Takes a slot for a stream.
+  /// Acquires a slot for a stream.
   ///
-  /// Subscriptions know themselves how far they are, and clients may say it. They go on also where
-  /// their slot is not known: on another member than before.
+  /// A subscription tracks its own position, and other clients may state theirs. These clients can
+  /// resume on a member that does not have their slot.
   func begin(
     _ request: ReplicationCommand.StreamRequest, for stream: SlotStatus.Stream
   ) throws(PostgresError) -> Start {
@@ -229,17 +227,17 @@ package final class ReplicationSlots: Sendable {
     }
   }
 
-  /// Up to where everything was sent in the current stream.
+  /// The position up to which the current stream has sent everything.
   func position(of name: String) -> LogSequenceNumber {
     state.withLock { $0.slots[name]?.status.stream?.sent ?? .zero }
   }
 
-  /// The client may confirm everything before this place from now on.
+  /// Allows the client to confirm positions up to this one.
   func sends(_ name: String, through position: LogSequenceNumber) {
     state.withLock { $0.slots[name]?.reach = position }
   }
 
-  /// - Parameter state: The version at that place, to go on from later.
+  /// - Parameter state: The version at that position, from which a later stream can resume.
   func sent(_ name: String, through position: LogSequenceNumber, _ state: ClusterSnapshot?) {
     self.state.withLock { all in
       all.slots[name]?.status.stream?.sent = position
@@ -249,14 +247,14 @@ package final class ReplicationSlots: Sendable {
     }
   }
 
-  /// - Returns: Up to where everything was sent.
+  /// - Returns: The position up to which everything has been sent.
   func received(_ status: StandbyStatus, for name: String) -> LogSequenceNumber {
     state.withLock { state in
       guard var slot = state.slots[name], let sent = slot.status.stream?.sent else { return .zero }
       slot.status.stream?.written = status.written
       slot.status.stream?.applied = status.applied
       slot.status.stream?.lastReply = status.time
-      // Nobody has what was not sent.
+      // A client cannot confirm more than was sent.
       let flushed = min(status.flushed, slot.reach)
       if flushed > slot.status.confirmed {
         slot.status.confirmed = flushed
@@ -275,7 +273,7 @@ extension ReplicationSlots.Slot {
     checkpoints.removeSubrange(..<newest)
   }
 
-  /// A stream that goes on between two versions takes the changes from the earlier one on.
+  /// Drops every second checkpoint. A stream that resumes in a gap replays from the earlier one.
   fileprivate mutating func thin(to most: Int) {
     guard checkpoints.count > most else { return }
     checkpoints = checkpoints.enumerated().filter { $0.offset % 2 == 0 }.map(\.element)

@@ -4,12 +4,12 @@ import AionRPC
 package import AionSQL
 import Synchronization
 
-/// Sends one client what changes, for as long as it listens.
+/// Streams changes to one client until the client or the member ends the stream.
 ///
-/// It holds a version of the state, applies the log's entries to it, and sends the rows in which
-/// the next version differs.
+/// The stream holds a version of the state, applies log entries to it, and sends the rows that
+/// differ between consecutive versions.
 package final class ReplicationStream: Sendable {
-  /// Hands messages to the client's connection; returns once the system has taken them.
+  /// Writes messages to the client's connection. Returns once the kernel has accepted them.
   package typealias Send = @Sendable ([UInt8]) async throws -> Void
 
   private let request: ReplicationCommand.StreamRequest
@@ -23,11 +23,11 @@ package final class ReplicationStream: Sendable {
 
   private struct Contact {
     var lastContact = ContinuousClock.now
-    /// Why the stream cannot go on, if the client is to blame.
+    /// Set if the client caused the stream to fail.
     var failure: PostgresError?
   }
 
-  /// - Parameter silence: How long the client may say nothing.
+  /// - Parameter silence: How long the client may be silent.
   package init(
     _ request: ReplicationCommand.StreamRequest, for client: SlotStatus.Stream,
     _ source: any PostgresSource, _ slots: ReplicationSlots, _ meters: ReplicationMeters,
@@ -42,23 +42,22 @@ package final class ReplicationStream: Sendable {
     self.send = send
   }
 
-  /// What a stream has sent.
   private struct Progress {
     var writer: StreamWriter
     var publications: [Publication]
-    /// The client has everything before it.
+    /// The client has everything before this position.
     var position: LogSequenceNumber
-    /// The version of the client's tables, or an earlier one; nil: it has none of them.
+    /// The version of the client's tables or an earlier one, or nil if it has no tables.
     var state: ClusterState?
 
-    /// The next entry that is needed.
+    /// The next entry to read.
     var next: LogIndex { state?.snapshot.applied.next ?? LogIndex(position.rawValue) }
   }
 
-  /// Takes what the client sent while it listens.
+  /// Handles a `CopyData` message from the client.
   ///
-  /// - Returns: What is answered at once; nil when it cannot be read: the caller ends the stream,
-  ///   and `run` returns what the client is told.
+  /// - Returns: The immediate reply, or nil if the message is malformed. The caller then ends the
+  ///   stream, and `run` returns the error for the client.
   package func handle(_ bytes: [UInt8]) -> [UInt8]? {
     contact.withLock { $0.lastContact = .now }
     let status: StandbyStatus
@@ -82,10 +81,10 @@ package final class ReplicationStream: Sendable {
     return writer.bytes
   }
 
-  /// Looks whether the client is still there; the caller does so now and then.
+  /// Checks that the client is alive. The caller does this periodically.
   ///
-  /// - Returns: What a silent one is sent, so that it answers; empty: nothing.
-  /// - Throws: When it has said nothing for too long: its connection is of no use.
+  /// - Returns: A keepalive that requests a reply if the client has been quiet, else no bytes.
+  /// - Throws: If the client has timed out. The connection must then be closed.
   package func question(at now: ContinuousClock.Instant = .now) throws(PostgresError) -> [UInt8] {
     let quiet = now - contact.withLock(\.lastContact)
     guard quiet <= silence else {
@@ -98,9 +97,9 @@ package final class ReplicationStream: Sendable {
     return Self.keepAlive(slots.position(of: request.slot), wantsAnswer: true)
   }
 
-  /// Runs until the task is cancelled.
+  /// Runs until the task is cancelled or the stream fails.
   ///
-  /// - Returns: Why it ended before that, or why the caller had to; nil: the client wished it.
+  /// - Returns: The failure, or nil if the client requested the end.
   package func run() async -> PostgresError? {
     let start: ReplicationSlots.Start
     do throws(PostgresError) { start = try slots.begin(request, for: client) } catch {
@@ -120,7 +119,7 @@ package final class ReplicationStream: Sendable {
       }
       defer { group.cancelAll() }
       let first = await group.next() ?? nil
-      // What fails after the end was wished fails because the client is gone.
+      // Errors after a requested end only mean that the client has disconnected.
       return Task.isCancelled ? nil : first
     }
     let failure = contact.withLock(\.failure) ?? end
@@ -128,8 +127,8 @@ package final class ReplicationStream: Sendable {
     return failure
   }
 
-  /// Ends once the member has reached no leader for as long as the client might be silent: others
-  /// may have changes that it does not get.
+  /// Throws once the member has reached no leader for the length of `silence`. The rest of the
+  /// group may have changes that this member does not receive.
   private func watchLeader() async throws(PostgresError) {
     while !Task.isCancelled {
       try? await Task.sleep(for: silence / 4)
@@ -167,8 +166,8 @@ package final class ReplicationStream: Sendable {
       }
       let isEmpty = progress.writer.rowCount == 0
       try await flush(&progress)
-      // Entries without rows may come by the thousand, and each page causes a message. After a full
-      // page more changes wait, and pauses would let the stream fall out of the history.
+      // Thousands of entries may yield no rows, and each page costs a keepalive. There is no pause
+      // after a full page: the stream could fall behind the retained history.
       if isEmpty, page.changes.count < ChangePage.longest {
         try? await Task.sleep(for: .milliseconds(20))
       }
@@ -182,7 +181,7 @@ package final class ReplicationStream: Sendable {
     }
   }
 
-  /// Finds the version that the client's tables have, or sends them anew.
+  /// Finds the version that matches the client's tables, or sends a full copy.
   private func begin(
     _ progress: inout Progress, _ checkpoint: ReplicationSlots.Checkpoint?
   ) async throws(PostgresError) {
@@ -200,7 +199,7 @@ package final class ReplicationStream: Sendable {
     try await flush(&progress)
   }
 
-  /// - Returns: False when the changes do not fit to the version that is held.
+  /// - Returns: false if the changes do not apply to the version that the stream holds.
   private func apply(
     _ page: ChangePage, _ progress: inout Progress
   ) async throws(PostgresError) -> Bool {
@@ -211,7 +210,7 @@ package final class ReplicationStream: Sendable {
         let before = state.snapshot
         guard state.apply(change) else { return false }
         progress.state = state
-        // The client has entries before its place.
+        // The client already has the entries before its position.
         guard change.index.rawValue >= progress.position.rawValue else { continue }
         rows = state.snapshot.rowChanges(since: before)
       }
@@ -229,7 +228,7 @@ package final class ReplicationStream: Sendable {
     return true
   }
 
-  /// Replaces all that the client has by a version of the state, in one transaction.
+  /// Replaces the client's tables with a version of the state, in one transaction.
   private func copy(
     _ progress: inout Progress, _ state: ClusterSnapshot
   ) async throws(PostgresError) {
@@ -270,7 +269,7 @@ package final class ReplicationStream: Sendable {
 
   // MARK: - Sending
 
-  /// The client takes a long transaction in parts.
+  /// A long transaction is sent in chunks.
   private func write(
     _ change: RowChange, _ progress: inout Progress
   ) async throws(PostgresError) {
@@ -281,7 +280,7 @@ package final class ReplicationStream: Sendable {
     }
   }
 
-  /// Sends what is written, and how far it goes.
+  /// Sends the buffered rows and a keepalive with the current position.
   private func flush(_ progress: inout Progress) async throws(PostgresError) {
     slots.sends(request.slot, through: progress.position)
     meters.rowsSent.add(progress.writer.takeRowCount())

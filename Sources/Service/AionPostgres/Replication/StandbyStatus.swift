@@ -1,20 +1,19 @@
 import AionSQL
 
-/// What a client says of how far it is.
+/// A standby status update: the positions that a client has reached.
 package struct StandbyStatus: Hashable, Sendable {
   var written: LogSequenceNumber
-  /// On its disk.
   var flushed: LogSequenceNumber
   var applied: LogSequenceNumber
-  /// When it said so, by its own clock, in microseconds since 2000.
+  /// The client's clock, in microseconds since 2000.
   var time: Int64
   var wantsAnswer: Bool
 
-  /// The letter, four numbers of 8 bytes, and whether an answer is wanted.
+  /// The type byte, four numbers of 8 bytes, and the flag that requests a reply.
   private static let length = 34
 
-  /// - Parameter bytes: The contents of a `CopyData` message.
-  /// - Returns: nil for another message, such as that of a hot standby.
+  /// - Parameter bytes: The body of a `CopyData` message.
+  /// - Returns: nil for another kind of message, such as hot standby feedback.
   init?(_ bytes: [UInt8]) throws(PostgresError) {
     guard bytes.first == UInt8(ascii: "r") else { return nil }
     guard bytes.count >= Self.length else {

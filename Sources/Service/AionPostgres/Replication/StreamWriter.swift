@@ -1,24 +1,24 @@
 import AionModel
 import AionSQL
 
-/// Writes transactions of the log as a client gets them, each row in a `CopyData` message.
+/// Encodes log entries as transactions of a replication stream, one row for each `CopyData`
+/// message.
 ///
-///     w   place of the data (8 bytes), end of what is known (8), clock (8), data
-///     k   place up to which everything was sent (8), clock (8), whether an answer is wanted (1)
+///     w   position of the data (8 bytes), end of the log (8), clock (8), data
+///     k   position up to which everything was sent (8), clock (8), reply requested (1)
 ///
-/// What a client confirms is a place from which it goes on. So all rows of an entry stand at the
-/// place before it, and only its end behind it.
+/// A client resumes at the position that it confirmed. So all rows of an entry carry the position
+/// before the entry, and only the commit carries the position after it.
 struct StreamWriter: Sendable {
-  /// What was written and not taken out yet.
   var bytes: [UInt8] { message.bytes }
   private(set) var rowCount: UInt64 = 0
 
   private let plugin: OutputPlugin
   private var message = MessageWriter()
   private var entry = Entry()
-  /// The last line of JSON: it ends its transaction, if no other follows.
+  /// The last JSON line is held back, because it may be the end of its transaction.
   private var line: String?
-  /// Tables whose columns the client knows.
+  /// The tables for which a `Relation` message has been sent.
   private var described: Set<TypeID> = []
 
   private struct Entry {
@@ -31,7 +31,7 @@ struct StreamWriter: Sendable {
 
   mutating func removeAll() { message.removeAll() }
 
-  /// How many rows were written since the last call.
+  /// The number of rows written since the last call.
   mutating func takeRowCount() -> UInt64 {
     defer { rowCount = 0 }
     return rowCount
@@ -47,7 +47,7 @@ struct StreamWriter: Sendable {
     data("B") {
       $0.integer(index.rawValue)
       $0.integer(entry.time.microsecondsSince2000)
-      // The transaction's number; clients show it.
+      // The transaction ID, which clients display.
       $0.integer(UInt32(truncatingIfNeeded: index.rawValue))
     }
   }
@@ -89,7 +89,6 @@ struct StreamWriter: Sendable {
     }
   }
 
-  /// Says that all rows of these tables are gone.
   mutating func truncate(_ tables: [PublishedTable]) throws(PostgresError) {
     guard plugin == .pgoutput else {
       for table in tables { try add("truncate", table.relation.name) { _ in } }
@@ -138,7 +137,7 @@ struct StreamWriter: Sendable {
     }
   }
 
-  /// Once in each stream, before the first row of the table.
+  /// Sends the `Relation` message once for each stream, before the table's first row.
   private mutating func describe(_ table: PublishedTable) {
     guard described.insert(table.relation.id).inserted else { return }
     data("R") {

@@ -3,27 +3,27 @@ import AionRPC
 import AionSQL
 import NIOCore
 
-// The session's steps, and what they ask for.
+// Runs the session's steps and performs the work that they request.
 
 /// A client that has logged in.
 struct AdmittedClient: Sendable {
   var rights: SessionRights
-  /// What it has proven: a role's password or a certificate; empty: nothing. Clients with the same
-  /// credential share their part of the sessions and of the memory, whatever names they give.
+  /// The identity that the client proved by password or certificate, or empty. Clients with the
+  /// same credential share one quota of sessions and memory, whatever user names they give.
   var credential: String
 }
 
 extension PostgresHandler {
-  /// Bytes of messages that are handled on the event loop before other clients get their turn.
+  /// The message bytes that the event loop handles for one client before it serves others.
   static let bytesPerIteration = 16 << 10
 
-  /// Has the session take a step.
+  /// Runs one step of the session.
   ///
-  /// - Parameter isLong: Whether it may take long, as statements are compiled in it. It is taken
-  ///   where queries run then, since the event loop serves other clients, too.
+  /// - Parameter isLong: Whether the step may compile long statements. Such a step runs on a query
+  ///   thread, because the event loop serves other clients too.
   func step(_ context: ChannelHandlerContext, _ input: Session.Input, isLong: Bool) {
     guard case .session(var session) = phase else { return }
-    // Nobody else holds it now, so that it is changed in place.
+    // Drops the other reference, so that the session is mutated in place.
     phase = .stepping
     if case .message = input, let source = shared.source {
       for message in session.note(isLeading: source.isLeading) { writer.write(message) }
@@ -45,7 +45,7 @@ extension PostgresHandler {
   ) {
     phase = .session(session)
     let isLate = timers.isLate
-    // A request to cancel that came too late does not concern the next statement.
+    // A cancel request that arrived too late must not affect the next statement.
     if session.isReady { (isCancelled, timers.isLate) = (false, false) }
     if !session.isRepeatable || session.transactionCount != transactionCount {
       forgetSnapshot()
@@ -67,7 +67,7 @@ extension PostgresHandler {
     return session.isInTransaction ? .inTransaction : .idle
   }
 
-  /// Goes on with the result of the last work.
+  /// Continues with the result of the last work.
   func finished(_ outcome: Session.Outcome, _ context: ChannelHandlerContext) {
     guard case .session(let session) = phase else { return }
     step(
@@ -78,7 +78,7 @@ extension PostgresHandler {
   private func perform(_ work: Session.Work, _ context: ChannelHandlerContext) {
     guard !isCancelled else { return finished(.failed(.cancelled), context) }
     guard case .session(let session) = phase, let source = shared.source, let client else { return }
-    // The client has what came before, before more is made for it.
+    // Backpressure: more rows are computed only after the earlier ones have been written.
     let written = flush(context)
     limitStatement(of: session, context)
     let isRepeatable = session.isRepeatable

@@ -2,10 +2,9 @@ import AionModel
 import AionSQL
 import NIOCore
 
-// A stream of changes: messages go both ways until one side ends it.
+// A replication stream: messages flow both ways until one side ends it.
 
 extension PostgresHandler {
-  /// Answers a command of the replication protocol.
   func perform(
     _ command: ReplicationCommand, by session: Session, _ rights: SessionRights,
     _ source: any PostgresSource,
@@ -49,8 +48,8 @@ extension PostgresHandler {
     }
   }
 
-  /// Asks a silent client whether it is there, and hangs up when it does not answer. What was
-  /// written to it need not have left: it may have stopped to read.
+  /// Probes a silent client, and closes the connection if it does not answer. The timer does not
+  /// wait for writes, because the client may have stopped reading.
   private func watch(_ stream: ReplicationStream, _ context: ChannelHandlerContext) {
     let time = TimeAmount(shared.limits.silence / 4)
     _ = context.eventLoop.assumeIsolated().scheduleTask(in: time) { [weak self] in
@@ -67,7 +66,7 @@ extension PostgresHandler {
     }
   }
 
-  /// - Parameter failure: nil: the client wished it, or cancelled the command.
+  /// - Parameter failure: nil if the client ended the stream or cancelled the command.
   private func ended(_ failure: PostgresError?, _ context: ChannelHandlerContext) {
     // Set by the client's `copyDone`.
     let isRequested = isWaiting
@@ -83,7 +82,6 @@ extension PostgresHandler {
     process(context)
   }
 
-  /// Takes a message that comes while changes are sent.
   func handle(
     _ message: FrontendMessage, during stream: ReplicationStream, _ context: ChannelHandlerContext
   ) throws(PostgresError) {
@@ -96,7 +94,7 @@ extension PostgresHandler {
       guard !answer.isEmpty else { return }
       context.writeAndFlush(wrapOutboundOut(ByteBuffer(bytes: answer)), promise: nil)
     case .copyDone:
-      // What the client sends next waits for the end of the stream.
+      // The client's next messages wait until the stream has ended.
       isWaiting = true
       task?.cancel()
     case .copyFail, .terminate: end(with: nil, context)

@@ -3,12 +3,11 @@ import AionRPC
 import AionSQL
 import NIOCore
 
-/// The times and time limits of a session.
 struct SessionTimers {
   var transactionStart: WallTime?
-  /// Whether `statement_timeout`, and not the client, has cancelled the statement.
+  /// Whether `statement_timeout`, and not the client, cancelled the statement.
   var isLate = false
-  /// The statement that `statement` was last set for, by its number in the session.
+  /// The session's number for the statement that the timer `statement` belongs to.
   fileprivate var statementNumber = 0
   fileprivate var statement: Scheduled<Void>?
   fileprivate var idle: Scheduled<Void>?
@@ -20,7 +19,7 @@ struct SessionTimers {
 }
 
 extension PostgresHandler {
-  /// A transaction that was forgotten would keep what it reads for ever.
+  /// Starts the idle timeout. An abandoned transaction would pin its version for ever.
   func limitIdleness(_ context: ChannelHandlerContext) {
     timers.idle.take()?.cancel()
     guard case .session(let session) = phase, !isWaiting else { return }
@@ -39,8 +38,8 @@ extension PostgresHandler {
     }
   }
 
-  /// Counts `statement_timeout` from a statement's first work on, with all that it waits for: the
-  /// leader, a thread, or the client.
+  /// Starts `statement_timeout` at a statement's first work. It includes all waits: for the leader,
+  /// for a thread, and for the client.
   func limitStatement(of session: Session, _ context: ChannelHandlerContext) {
     guard timers.statementNumber != session.statementCount else { return }
     timers.statementNumber = session.statementCount

@@ -5,8 +5,8 @@ import AionSQL
 import NIOCore
 import NIOSSL
 
-/// One connection: bytes to messages, messages to a login and then to a session, and what they ask
-/// for to where it is done.
+/// One connection. Decodes messages, passes them to the login and then to the session, and performs
+/// the actions that these return.
 final class PostgresHandler: ChannelInboundHandler {
   typealias InboundIn = ByteBuffer
   typealias OutboundOut = ByteBuffer
@@ -15,7 +15,7 @@ final class PostgresHandler: ChannelInboundHandler {
     case beginning
     case login(Login, StartupMessage)
     case session(Session)
-    /// The session takes a step, here or on another thread.
+    /// The session is running a step, on the event loop or on a query thread.
     case stepping
     case over
   }
@@ -24,30 +24,29 @@ final class PostgresHandler: ChannelInboundHandler {
   var phase = Phase.beginning
   private var decoder: FrontendDecoder
   var writer = MessageWriter()
-  /// Whether a task is running whose result the next message has to wait for.
+  /// Whether the next message must wait for the result of a task.
   var isWaiting = false
-  /// Bytes of the messages that were handled since others had their turn.
+  /// The message bytes handled since the event loop last served other clients.
   private(set) var handled = 0
   private var isProtected = false
-  /// The authorities of the TLS handshake.
+  /// The certificate authorities at the time of the TLS handshake.
   private var authorities = Authorities()
-  /// The access of a client that has shown neither a certificate nor a password.
+  /// The access of a client that presented neither a certificate nor a password.
   private var anonymousRole: ClientRole?
   private var key: ProcessKey?
-  /// The client as the author of changes; nil before its login.
+  /// Identifies the client as the author of changes. nil before the login.
   private(set) var origin: ChangeOrigin?
   private(set) var client: AdmittedClient?
-  /// What computes rows for the client.
+  /// The cursor that is being read.
   var cursor: QueryCursor?
-  /// Whether the client no longer wants the statement that is under way.
+  /// Whether the client cancelled the statement in progress.
   var isCancelled = false
-  /// What waits for a snapshot or a change.
+  /// The task in progress, such as a read or a proposal.
   var task: Task<Void, Never>?
-  /// What sends changes to the client.
   var stream: ReplicationStream?
-  /// What a transaction reads, where all its statements read one version.
+  /// The version that a repeatable-read transaction reads.
   var snapshot: ClusterSnapshot?
-  /// Transactions that had begun when the session took its last step.
+  /// The session's transaction count after its last step.
   var transactionCount = 0
   private var loginDeadline: Scheduled<Void>?
   var timers = SessionTimers()
@@ -116,14 +115,14 @@ final class PostgresHandler: ChannelInboundHandler {
     if let key { shared.sessions.note(activity, of: key) }
   }
 
-  /// It may be the last to hold an old version of all shards. That is freed on another thread, as
-  /// this one serves other clients, too.
+  /// The snapshot may hold the last reference to an old version of all shards. Another thread frees
+  /// it, because the event loop serves other clients too.
   func forgetSnapshot() {
     guard let old = snapshot.take() else { return }
     Task { withExtendedLifetime(old) {} }
   }
 
-  /// Ends the statement that runs, if one does.
+  /// Cancels the statement in progress, if any.
   func cancel() {
     isCancelled = isWaiting
     cursor?.cancel()
@@ -132,7 +131,7 @@ final class PostgresHandler: ChannelInboundHandler {
 
   var isOver: Bool { if case .over = phase { true } else { false } }
 
-  /// Stops reading from a client that has sent too much ahead.
+  /// Stops reading from a client that has pipelined too much.
   private func throttle(_ context: ChannelHandlerContext) {
     let isAhead = isWaiting && decoder.count > shared.limits.ahead
     context.channel.setOption(.autoRead, value: !isAhead).whenFailure { _ in }
@@ -142,7 +141,7 @@ final class PostgresHandler: ChannelInboundHandler {
     for message in messages { writer.write(message) }
   }
 
-  /// - Returns: When the system has taken it; nil: there was nothing.
+  /// - Returns: The completion of the write, or nil if there was nothing to write.
   @discardableResult
   func flush(_ context: ChannelHandlerContext) -> EventLoopFuture<Void>? {
     guard !writer.bytes.isEmpty else { return nil }
@@ -150,7 +149,7 @@ final class PostgresHandler: ChannelInboundHandler {
     return context.writeAndFlush(wrapOutboundOut(ByteBuffer(bytes: writer.bytes)))
   }
 
-  /// - Parameter error: Sent to the client first; nil: nothing.
+  /// - Parameter error: Sent to the client before the connection closes.
   func end(with error: PostgresError?, _ context: ChannelHandlerContext) {
     guard !isOver else { return }
     phase = .over
@@ -159,7 +158,7 @@ final class PostgresHandler: ChannelInboundHandler {
     context.close(promise: nil)
   }
 
-  /// Closes the connection if the client's certificate or anonymous access holds no more.
+  /// Closes the connection if the client's certificate or anonymous access is no longer valid.
   private func review(_ context: ChannelHandlerContext) {
     do throws(PostgresError) { try checkAccess(context) } catch { end(with: error, context) }
   }
@@ -295,7 +294,7 @@ final class PostgresHandler: ChannelInboundHandler {
     do throws(HelloRefusal) { terms.certificateRole = try certificateRole(context) } catch {
       throw PostgresError(.invalidAuthorization, "\(error)", isFatal: true)
     }
-    // A member that is cut off has no changes to follow.
+    // A member that is cut off from the leader receives no changes to stream.
     let election = startup.wantsReplication ? shared.limits.election : nil
     wait(context) { [shared, terms] in
       do throws(ClusterError) {
@@ -343,13 +342,13 @@ final class PostgresHandler: ChannelInboundHandler {
           at: context.remoteAddress?.ipAddress ?? "", certificate: shown.map { Certificate($0) }))
       let credential = origin?.author?.credential ?? ""
       var session = Session(user: user)
-      // Said with the other settings.
+      // The greeting reports the value, with the other settings.
       _ = session.note(isLeading: shared.source?.isLeading ?? true)
       let greeting = try session.begin(startup, key: key)
       anonymousRole = login.anonymousRole
       // The policy may have changed during the login.
       try checkAccess(context)
-      // The last that can refuse the login, since it may end the session of another client.
+      // This is the last step that can refuse the login, because it may evict another session.
       let client = AdmittedClient(
         rights: login.rights(of: user, shared.drops), credential: credential)
       try shared.sessions.login(key, as: user, client, roleLimit: login.connectionLimit)

@@ -1,32 +1,31 @@
 package import AionSQL
 
-/// Limits of the connections of PostgreSQL clients.
+/// Limits on the connections of PostgreSQL clients.
 package struct PostgresLimits: Sendable {
   /// Concurrent sessions; a further login is refused.
   package var connections = 100
-  /// Connections beyond those, for cancel requests and for logins that are refused.
+  /// Extra connections for cancel requests, and for logins that will be refused.
   package var standingRoom = 16
-  /// Time limit of a login.
   package var loginTime = Duration.seconds(10)
-  /// How long a client may do nothing within a transaction.
+  /// How long a client may be idle in a transaction.
   package var idleTransaction = Duration.seconds(600)
   package var messages = FrontendDecoder.Limits()
-  /// Bytes buffered from a client while a statement runs; then its connection is no longer read.
+  /// The bytes buffered from a client while a statement runs. Reading pauses above this.
   package var ahead = 1 << 20
 
-  /// Queries that compute at a time; further ones wait.
+  /// Queries that run concurrently; further ones wait.
   package var readers = 4
   package var queries = QueryCursor.Limits()
-  /// How long the index of nodes is kept without a query that uses it.
+  /// How long an unused node index is kept.
   package var indexMemory = Duration.seconds(60)
 
-  /// Clients whose place in the stream of changes is remembered.
+  /// The number of replication slots.
   package var slots = 64
-  /// How long a slot without a client keeps versions of the state, from which it could go on.
+  /// How long an unused slot keeps the versions of the state from which it can resume.
   package var slotMemory = Duration.seconds(3_600)
-  /// How long a client that is to follow changes waits for the group to have a leader.
+  /// How long a replication login waits for the group to have a leader.
   package var election = Duration.seconds(5)
-  /// How long a client may say nothing while it follows changes.
+  /// How long a client may be silent during a replication stream.
   package var silence = Duration.seconds(60)
 
   package init() {}

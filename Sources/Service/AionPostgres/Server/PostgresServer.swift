@@ -7,7 +7,6 @@ import Synchronization
 
 /// A server of PostgreSQL's protocol (version 3), on an event loop of its own.
 package final class PostgresServer: Sendable {
-  /// The configuration of a server.
   package struct Setup: Sendable {
     /// The address to listen on; port 0 lets the system choose.
     package var address: Address
@@ -15,10 +14,10 @@ package final class PostgresServer: Sendable {
     package var security = TransportSecurity.plaintext()
     package var policy = AccessPolicy.trustful
     package var limits = PostgresLimits()
-    /// Where slots of clients that follow changes are kept; nil: only in memory.
+    /// The file that stores replication slots, or nil to keep them in memory only.
     package var slotsFile: String?
-    /// Called with the client's address, the error that it was sent and the reason for the log,
-    /// when a login fails; from any thread.
+    /// Called from any thread when a login fails, with the client's address, the error that the
+    /// client received, and the reason for the log.
     package var refused: @Sendable (_ client: String, PostgresError, String?) -> Void = {
       _, _, _ in
     }
@@ -26,7 +25,7 @@ package final class PostgresServer: Sendable {
     package init(address: Address) { self.address = address }
   }
 
-  /// The address that it listens on, with the actual port.
+  /// The listening address, with the actual port.
   package let address: Address
   private let channel: any Channel
   private let group: MultiThreadedEventLoopGroup
@@ -69,7 +68,7 @@ package final class PostgresServer: Sendable {
       let address = Address(host: host, port: channel.localAddress?.port ?? port)
       group.next().scheduleRepeatedTask(initialDelay: .minutes(1), delay: .minutes(1)) { _ in
         Task {
-          // That may free an old version of all shards, for which no connection is to wait.
+          // This may free an old version of all shards, so it runs off the event loop.
           shared.readers.nodes.forget(unusedSince: .now - limits.indexMemory)
           await shared.tidySlots()
         }
@@ -82,18 +81,17 @@ package final class PostgresServer: Sendable {
     }
   }
 
-  /// What followers of changes got.
   package var meters: ReplicationMeters { shared.meters }
-  /// The followers of changes, by the names of their slots.
+  /// Sorted by name.
   package var slots: [SlotStatus] { shared.slots.all }
 
   /// Accepts logins from now on.
   package func serve(_ source: any PostgresSource) { shared.source = source }
 
-  /// Reads the files of TLS again, and lets in by another policy. Connections that are made from
-  /// now on go by that; an open one ends if its certificate or anonymous access holds no more.
+  /// Reloads the TLS files and replaces the access policy. Both apply to new connections. An open
+  /// connection ends if its certificate or anonymous access is no longer valid.
   ///
-  /// - Throws: Why the files are of no use; everything stays as it was then.
+  /// - Throws: If the files are unusable. Nothing has changed then.
   package func renew(
     _ security: TransportSecurity, _ policy: AccessPolicy
   ) throws(TLSFault) {
@@ -101,7 +99,7 @@ package final class PostgresServer: Sendable {
     for entry in shared.sessions.all { entry.review() }
   }
 
-  /// Takes no more clients, and ends the connections of those that there are.
+  /// Stops accepting clients and closes all connections.
   package func close() async {
     try? await channel.close()
     let error = PostgresError(

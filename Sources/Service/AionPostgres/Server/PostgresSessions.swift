@@ -10,11 +10,11 @@ final class PostgresSessions: Sendable {
     var cancel: @Sendable () -> Void
     /// Closes the connection after sending the error.
     var end: @Sendable (PostgresError) -> Void
-    /// Closes the connection if its certificate or anonymous access holds no more.
+    /// Closes the connection if its certificate or anonymous access is no longer valid.
     var review: @Sendable () -> Void
   }
 
-  /// What a session does, in the order in which sessions give way to new ones.
+  /// The cases are in the order in which sessions are evicted.
   enum Activity: Int {
     case idle, inTransaction, running
   }
@@ -26,7 +26,7 @@ final class PostgresSessions: Sendable {
     var credential = ""
     var rights: SessionRights?
     var activity = Activity.idle
-    /// When it last got a message or finished some work, by `State.uses`.
+    /// The value of `State.uses` at the last message or result.
     var lastUse = 0
     var controls: Controls
   }
@@ -54,10 +54,10 @@ final class PostgresSessions: Sendable {
     }
   }
 
-  /// Records the user of a connection after its login. When all places are taken, a credential
-  /// with more than its share gives up a session: an idle one first, and the least recently used.
+  /// Records the user of a connection after its login. At the session limit, a credential with more
+  /// than its share loses a session: idle sessions first, then the least recently used.
   ///
-  /// - Parameter roleLimit: Connections that the role may have, unless it is a superuser.
+  /// - Parameter roleLimit: The role's connection limit, which does not apply to a superuser.
   /// - Throws: `tooManyConnections`.
   func login(
     _ key: ProcessKey, as user: SessionUser, _ client: AdmittedClient, roleLimit: Int?
@@ -94,7 +94,7 @@ final class PostgresSessions: Sendable {
         hint: "Keep fewer connections open."))
   }
 
-  /// The session that gives way to a new one; nil: the new one is refused.
+  /// The session to evict for a new one, or nil if the new one is refused.
   private static func yielding(
     among sessions: [UInt32: Entry], to user: SessionUser, _ credential: String
   ) -> UInt32? {
@@ -102,14 +102,15 @@ final class PostgresSessions: Sendable {
     let own = counts[credential] ?? 0
     let count = { (entry: Entry) in counts[entry.credential] ?? 0 }
     let rank = { (entry: Entry) in (-entry.activity.rawValue, count(entry), -entry.lastUse) }
-    // A role with CREATEROLE can take all places with one session a role.
+    // A role with CREATEROLE could take all sessions, by using one role for each.
     let isFirstOfSuperuser = user.isSuperuser && own == 0
     return sessions.filter {
       count($0.value) > own + 1 || isFirstOfSuperuser && $0.value.user?.isSuperuser == false
     }.max { rank($0.value) < rank($1.value) }?.key
   }
 
-  /// Ends the sessions of dropped roles of that name, which a new role is not to pay for.
+  /// Ends the sessions of dropped roles of that name, so that they do not count against a new
+  /// role's connection limit.
   func endDropped(named name: String, _ source: any PostgresSource) async {
     let entries = state.withLock { state in
       state.entries.filter { $0.value.user.map { FoldedName($0.name) } == FoldedName(name) }

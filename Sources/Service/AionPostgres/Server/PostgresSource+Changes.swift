@@ -4,13 +4,13 @@ import AionRPC
 package import AionSQL
 
 extension PostgresSource {
-  /// Executes a statement that changes the catalog; atomic.
+  /// Executes a statement that changes the catalog, atomically.
   ///
   /// - Parameter salt: A fresh random salt, for a password sent in plain text.
   func perform(
     _ statement: ChangeStatement, with rights: SessionRights, _ origin: ChangeOrigin?, salt: [UInt8]
   ) async -> Session.Outcome {
-    // Retries when the catalog changed in between; bounded, because it may keep changing.
+    // Retries after a concurrent change. The retries are bounded, because changes may continue.
     for _ in 1...10 {
       if let outcome = await attempt(statement, with: rights, origin, salt: salt) { return outcome }
     }
@@ -28,7 +28,7 @@ extension PostgresSource {
       let user = try await rights.user(in: state, self)
       commands = try statement.commands(in: state, by: user, salt: salt, now: .now)
     } catch {
-      // As in PostgreSQL, a dropped role's change is refused and its script goes on.
+      // As in PostgreSQL, the change of a dropped role is refused but its session continues.
       var error = error
       if error.sqlState == .insufficientPrivilege { error.isFatal = false }
       return .failed(error)

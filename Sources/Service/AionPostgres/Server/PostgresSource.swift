@@ -9,31 +9,30 @@ package protocol PostgresSource: Sendable {
   func snapshot(_ freshness: Freshness) async throws(ClusterError) -> ClusterSnapshot
   /// Proposes a change; refused unless this member leads.
   func propose(_ batch: CommandBatch) async throws(ClusterError) -> Applied
-  /// What happened at `index` and after it, as soon as anything there has been applied.
+  /// The changes from `index` on. Waits until that entry has been applied.
   ///
-  /// - Throws: Also `compacted`: not everything from there on is kept.
+  /// - Throws: Also `compacted`, if some of these changes are no longer kept.
   func changes(from index: LogIndex) async throws(ClusterError) -> ChangePage
-  /// Tells the control plane from others; clients show it.
+  /// Reported to clients as the system identifier.
   var cluster: ClusterID { get }
-  /// Whether this member leads, as far as it knows; true unless it is said. Clients that look for
-  /// a primary find the leader by it, since others refuse changes.
+  /// Whether this member believes that it is the leader; true by default. Clients that look for a
+  /// primary find the leader by this, because other members refuse changes.
   var isLeading: Bool { get }
 }
 
 extension PostgresSource {
   package var isLeading: Bool { true }
 
-  /// `snapshot`, with the errors of PostgreSQL.
+  /// Like `snapshot`, but throws PostgreSQL errors.
   func state(_ freshness: Freshness) async throws(PostgresError) -> ClusterSnapshot {
     do throws(ClusterError) { return try await snapshot(freshness) } catch {
       throw error == .cancelled ? .cancelled : PostgresError(error)
     }
   }
 
-  /// The newest state, also while a leader is elected or has too much to do.
+  /// The newest state. Retries during an election and while the leader is busy.
   ///
-  /// - Parameter limit: How long to wait for it. A member that is cut off from the others
-  ///   reaches none.
+  /// - Parameter limit: How long to retry. A member that is cut off never reaches a leader.
   func newest(within limit: Duration) async throws(ClusterError) -> ClusterSnapshot {
     let end = ContinuousClock.now + limit
     while true {
@@ -48,7 +47,7 @@ extension PostgresSource {
     }
   }
 
-  /// The changes between two entries, both included; the latter has been applied.
+  /// The changes in a closed range of entries. `last` must have been applied.
   func changes(
     from first: LogIndex, through last: LogIndex
   ) async throws(ClusterError) -> [Change] {
@@ -62,10 +61,10 @@ extension PostgresSource {
     return changes
   }
 
-  /// Those that are still kept, up to an entry that has been applied.
+  /// All changes that are still kept, up to an applied entry.
   func keptChanges(through last: LogIndex) async throws(ClusterError) -> [Change] {
     var first = LogIndex.zero.next
-    // While they are read, further ones may be dropped.
+    // Compaction may drop further changes during the read.
     while true {
       do throws(ClusterError) { return try await changes(from: first, through: last) } catch {
         guard case .compacted(_, let oldest) = error, oldest > first else { throw error }
@@ -87,7 +86,7 @@ extension PostgresError {
     }
   }
 
-  /// For those who follow changes. Clients that know several members go on to the next one.
+  /// Ends a replication connection. A client that knows several members tries the next one.
   static let leaderless = PostgresError(
     .cannotConnectNow, "this member does not reach the leader of its group", isFatal: true)
 }

@@ -4,10 +4,10 @@ import AionRPC
 import AionSQL
 import NIOPosix
 
-/// Runs queries on threads of their own, so that a slow one holds up neither the log nor other
+/// Runs queries on a thread pool, so that a slow query blocks neither the log nor other
 /// connections.
 final class QueryReaders: Sendable {
-  /// A query that was begun, or why not, and the version that it reads.
+  /// The outcome of opening a query, and the version that the query reads.
   struct Opened: Sendable {
     var outcome: Session.Outcome
     var snapshot: ClusterSnapshot?
@@ -25,7 +25,7 @@ final class QueryReaders: Sendable {
     memory = CursorMemory(limit: limits.heldMemory)
   }
 
-  /// - Parameter snapshot: What the transaction reads already.
+  /// - Parameter snapshot: The version that the transaction already reads, if any.
   func open(
     _ order: QueryOrder, for client: AdmittedClient, _ snapshot: ClusterSnapshot?,
     _ source: any PostgresSource,
@@ -65,10 +65,10 @@ final class QueryReaders: Sendable {
     await run { () throws(PostgresError) in .rows(try cursor.read(atMost: maximum, as: output)) }
   }
 
-  /// Has a session take a step. When the client cancels it before there is a thread for it, the
-  /// session says so at once.
+  /// Runs one step of a session. If the client cancels before a thread is free, the session reports
+  /// the cancellation at once.
   ///
-  /// - Returns: The session, from where it goes on; nil when this member shuts down.
+  /// - Returns: The updated session and its actions, or nil if this member is shutting down.
   func step(
     _ session: Session, _ input: Session.Input
   ) async -> (Session, [Session.Action])? {
@@ -87,8 +87,8 @@ final class QueryReaders: Sendable {
     }
   }
 
-  /// The same actions with the messages as bytes, of which there may be many; nothing is done
-  /// before they are sent.
+  /// Encodes the messages on this thread, because there may be many. They are sent before the other
+  /// actions run.
   private static func written(_ actions: [Session.Action]) -> [Session.Action] {
     var writer = MessageWriter()
     var others: [Session.Action] = []

@@ -1,20 +1,20 @@
 import NIOPosix
 import Synchronization
 
-/// Work that waits for a thread of a pool, and can be cancelled until it has one.
+/// Work that can be cancelled while it waits for a thread of a pool.
 ///
-/// `NIOThreadPool` itself ends cancelled work only when a thread gets to it.
+/// `NIOThreadPool` notices a cancellation only when a thread reaches the work.
 final class QueuedWork<Value: Sendable>: Sendable {
   enum Outcome: Sendable {
     case done(Value)
     /// The task was cancelled before a thread began the work.
     case cancelled
-    /// The pool shuts down.
+    /// The pool is shutting down.
     case closing
   }
 
   private struct State {
-    /// nil once it was begun or cancelled.
+    /// nil once the work has begun or been cancelled.
     var work: (@Sendable () -> Value)?
     var waiting: CheckedContinuation<Outcome, Never>?
   }
@@ -23,7 +23,7 @@ final class QueuedWork<Value: Sendable>: Sendable {
 
   init(_ work: @escaping @Sendable () -> Value) { state = Mutex(State(work: work)) }
 
-  /// Runs the work once; called once.
+  /// Must be called only once.
   func run(on threads: NIOThreadPool) async -> Outcome {
     await withTaskCancellationHandler {
       await withCheckedContinuation { continuation in
@@ -45,7 +45,7 @@ final class QueuedWork<Value: Sendable>: Sendable {
     waiting.resume(returning: isActive ? .done(work()) : .closing)
   }
 
-  /// What the work holds on to is freed at once, though the pool still has its place in the queue.
+  /// Releases the work's captures at once, although its item remains in the pool's queue.
   private func take() -> State {
     state.withLock { state in
       defer { state = State() }

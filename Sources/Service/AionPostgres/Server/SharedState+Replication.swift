@@ -4,9 +4,9 @@ import AionRPC
 import AionSQL
 
 extension SharedState {
-  /// Executes a command of the replication protocol, except for streams.
+  /// Executes a replication command other than `START_REPLICATION`.
   ///
-  /// - Parameter process: The number of the client's connection.
+  /// - Parameter process: The process ID of the client's connection.
   func perform(
     _ command: ReplicationCommand, by process: UInt32, with rights: SessionRights,
     _ source: any PostgresSource
@@ -36,7 +36,7 @@ extension SharedState {
         ]
       case .dropSlot(let name, let waits):
         if waits { await slots.waitForEnd(of: name) }
-        // Who drops a subscription wants it gone, and the slot may be on another member.
+        // `DROP SUBSCRIPTION` must succeed even if the slot is on another member.
         if try !slots.drop(name) {
           guard waits else { throw .unknownSlot(name) }
           answer.more = [.notice(.slotElsewhere(name))]
@@ -50,7 +50,8 @@ extension SharedState {
     }
   }
 
-  /// Lets go of what slots keep in vain, and writes down how far they are; done every minute.
+  /// Saves the slots' positions and releases checkpoints that are no longer of use. Runs every
+  /// minute.
   func tidySlots(now: ContinuousClock.Instant = .now) async {
     saveSlots()
     guard let source, let first = slots.oldestVersion else { return }

@@ -2,7 +2,7 @@ package import AionSQL
 
 /// The result of a statement that reads no table.
 package struct Answer: Hashable, Sendable {
-  /// Empty for a statement that gives no rows.
+  /// Empty if the statement returns no rows.
   package var columns: [ResultColumn] = []
   /// Values as text; nil for null.
   package var rows: [[String?]] = []

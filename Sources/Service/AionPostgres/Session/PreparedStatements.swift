@@ -5,31 +5,31 @@ struct PreparedStatements: Sendable {
   struct Prepared: Sendable {
     /// nil for an empty statement.
     var statement: Statement?
-    /// What it reads, if it reads.
+    /// nil unless the statement reads tables.
     var query: CompiledQuery?
     var types: [TypeID]
-    /// Length of its text in bytes.
+    /// The length of the text in bytes.
     var length: Int
   }
 
-  /// A statement with its values, or a cursor: PostgreSQL has one set of names for both.
+  /// A bound statement or a cursor. In PostgreSQL the two share one namespace.
   struct Portal: Sendable {
     var statement: Statement?
     var query: CompiledQuery?
     var values: [SQLValue] = []
     var formats: [ValueFormat] = []
-    /// From where it goes on.
+    /// Set while execution is suspended.
     var cursor: QueryCursor?
-    /// Whether all its rows were read.
+    /// Whether all rows have been read.
     var isDone = false
     /// Whether it outlives the transaction.
     var isHeld = false
   }
 
-  /// Total length of the texts in bytes.
+  /// The limit on the total length of the texts, in bytes.
   private static let room = 16 << 20
   private static let most = 10_000
-  /// Each may hold on to a version of the state.
+  /// Each portal may pin a version of the state.
   private static let mostPortals = 50
 
   private var prepared: [String: Prepared] = [:]
@@ -77,7 +77,7 @@ struct PreparedStatements: Sendable {
     return statement
   }
 
-  /// nil: all of them.
+  /// nil deallocates all statements.
   mutating func deallocate(_ name: String?) throws(PostgresError) {
     guard let name else {
       prepared = [:]
@@ -132,7 +132,7 @@ struct PreparedStatements: Sendable {
 
   func hasPortal(_ name: String) -> Bool { portals[name] != nil }
 
-  /// Keeps a cursor that `DECLARE` made, to be described and fetched from.
+  /// Stores the cursor of a `DECLARE`.
   mutating func declare(
     _ name: String, _ query: CompiledQuery, _ cursor: QueryCursor, isHeld: Bool,
     formats: [ValueFormat]
@@ -144,13 +144,13 @@ struct PreparedStatements: Sendable {
 
   mutating func keep(_ cursor: QueryCursor?, in name: String) { portals[name]?.cursor = cursor }
 
-  /// All rows were read; the version that they came from is no longer needed.
+  /// Releases the version of the state once all rows have been read.
   mutating func finish(_ name: String) {
     portals[name]?.cursor = nil
     portals[name]?.isDone = true
   }
 
-  /// nil: all of them.
+  /// nil closes all cursors.
   mutating func closeCursor(_ name: String?) throws(PostgresError) {
     guard let name else { return portals = [:] }
     guard portals.removeValue(forKey: name) != nil else {
@@ -165,7 +165,7 @@ struct PreparedStatements: Sendable {
     }
   }
 
-  /// At the end of a transaction.
+  /// Only cursors declared `WITH HOLD` survive the end of a transaction.
   mutating func removePortals() { portals = portals.filter(\.value.isHeld) }
 
   mutating func removeUnnamed() {

@@ -1,9 +1,9 @@
 import AionSQL
 
-// What the session knows itself.
+// Statements that the session answers without the control plane.
 
 extension Session {
-  /// What a statement gives; empty for one that gives no rows, and for a query.
+  /// The result columns. Empty for a query, and for a statement that returns no rows.
   func columns(of statement: Statement) -> [ResultColumn] {
     switch statement {
     case .constants(let constants): constants.map { ResultColumn($0.name, $0.type) }
@@ -50,9 +50,9 @@ extension Session {
     return answer
   }
 
-  /// Takes note of whether this member leads the control plane.
+  /// Records whether this member is the leader.
   ///
-  /// - Returns: What the client is told when that has changed.
+  /// - Returns: The messages that notify the client of a change.
   package mutating func note(isLeading: Bool) -> [BackendMessage] {
     guard settings.isLeading != isLeading else { return [] }
     settings.isLeading = isLeading

@@ -1,7 +1,7 @@
 import AionSQL
 
 extension Session {
-  /// The result of a `SELECT` without tables.
+  /// Evaluates a `SELECT` without tables.
   mutating func answer(to constants: [Constant]) throws(PostgresError) -> Answer {
     var answer = Answer(
       columns: constants.map { ResultColumn($0.name, $0.type) }, tag: "SELECT 1")
@@ -21,7 +21,6 @@ extension Session {
     return answer
   }
 
-  /// The value of a function as text.
   private func value(
     of function: SessionFunction, _ arguments: [String]
   ) throws(PostgresError) -> String? {

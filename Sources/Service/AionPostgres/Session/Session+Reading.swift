@@ -1,21 +1,21 @@
 import AionModel
 package import AionSQL
 
-/// A query that is to run, with all that it needs to know.
+/// A request to run a query, with its parameters and session state.
 package struct QueryOrder: Hashable, Sendable {
   package var query: CompiledQuery
   package var values: [SQLValue] = []
   package var session: SessionView
-  /// Whether what this member has is fresh enough.
+  /// Whether the member's local state is fresh enough.
   package var isLocal: Bool
 }
 
-/// A query whose rows the client gets, or will.
+/// A query in progress.
 struct Reading: Sendable {
   enum Purpose: Sendable {
     case select
     case copy(CopyFormat)
-    /// A cursor is made, and nothing read yet.
+    /// Opens a cursor without reading rows.
     case declare(String, isHeld: Bool, formats: [ValueFormat])
     case fetch(String)
   }
@@ -23,16 +23,16 @@ struct Reading: Sendable {
   var purpose: Purpose
   var query: CompiledQuery
   var output = RowOutput.rows([])
-  /// Rows that the client still wants; nil: all.
+  /// The remaining row limit, or nil for all rows.
   var left: Int?
   var count = 0
   var cursor: QueryCursor?
-  /// In the extended protocol, where the cursor stays for the next time.
+  /// In the extended protocol, the portal that keeps the cursor between executions.
   var portal: String?
 }
 
 extension Session {
-  /// Begins to read for a statement of the simple protocol.
+  /// Starts a query of the simple protocol.
   mutating func read(_ statement: Statement) throws(PostgresError) -> [Action] {
     if case .fetch(let name, let count) = statement { return try fetch(count, from: name) }
     guard let tree = statement.query else { preconditionFailure("\(statement) reads nothing") }
@@ -70,7 +70,7 @@ extension Session {
     ]
   }
 
-  /// Runs a portal of the extended protocol, or goes on with it.
+  /// Starts or resumes a portal of the extended protocol.
   mutating func execute(
     _ portal: PreparedStatements.Portal, _ name: String, _ maximum: Int
   ) throws(PostgresError) -> [Action] {
@@ -92,7 +92,7 @@ extension Session {
     return next(reading)
   }
 
-  /// - Parameter formats: Those of the extended protocol, which override the cursor's own.
+  /// - Parameter formats: The result formats of the extended protocol, which override the cursor's.
   mutating func fetch(
     _ count: Int?, from name: String, as formats: [ValueFormat] = []
   ) throws(PostgresError) -> [Action] {
@@ -103,7 +103,7 @@ extension Session {
     if let statement = portal.statement, case .query = statement, portal.cursor == nil,
       !portal.isDone, count != 0
     {
-      // It was bound, and not executed yet.
+      // The portal is bound but has not been executed.
       return try open(query, portal.values, for: statement) { reading in
         reading.purpose = .fetch(name)
         reading.output = .rows(formats)
@@ -127,7 +127,7 @@ extension Session {
     return [.work(.read(cursor, atMost: reading.left, as: reading.output))]
   }
 
-  // MARK: - What came of it
+  // MARK: - Results
 
   mutating func opened(_ cursor: QueryCursor, _ reading: Reading) -> [Action] {
     var reading = reading

@@ -3,11 +3,11 @@ import AionSQL
 // Transactions, and the settings that begin and end with them.
 
 extension Session {
-  /// Whether all statements up to the end of the transaction read one version.
+  /// Whether all statements of the transaction read one version.
   package var isRepeatable: Bool { transaction.before != nil && settings.isRepeatable }
   package var isInTransaction: Bool { transaction.isOpen }
 
-  /// Begins a statement, and a transaction for it unless there is one.
+  /// Begins a statement, and an implicit transaction if none is open.
   mutating func start(_ statement: Statement) throws(PostgresError) {
     try transaction.check(statement)
     statementCount += 1
@@ -56,11 +56,11 @@ extension Session {
     return answer
   }
 
-  /// - Returns: What the client is told beside the result.
+  /// - Returns: Notices and parameter reports for the client.
   mutating func set(
     _ assignment: Assignment, isLocal: Bool
   ) throws(PostgresError) -> [BackendMessage] {
-    // pgbouncer passes on the zone of a client's startup message so, and hangs up at an error.
+    // pgbouncer forwards a client's startup time zone as `SET`, and disconnects on an error.
     if assignment.isOtherZone, !isLocal {
       return warning(.staysUTC) + [.parameterStatus(name: "TimeZone", value: "UTC")]
     }
@@ -75,7 +75,7 @@ extension Session {
     settings.sendsWarnings ? [.notice(warning)] : []
   }
 
-  /// The reported settings whose values the client does not know yet.
+  /// Reports the settings that changed since the client was last notified.
   mutating func changedSettings() -> [BackendMessage] {
     guard reported != settings.values.current else { return [] }
     defer { reported = settings.values.current }

@@ -1,13 +1,13 @@
 package import AionSQL
 
-/// The session of a client after its login, as a state machine: messages and results in, actions
-/// out.
+/// A client's session after the login, as a state machine: messages and results in, actions out.
 ///
-/// What needs the control plane is handed out as `Work`; the next message comes after `finished`.
+/// Operations on the control plane are returned as `Work`. The caller passes the next message only
+/// after `finished`.
 package struct Session: Sendable {
   package enum Action: Hashable, Sendable {
     case send(BackendMessage)
-    /// To be executed by the caller, who passes the result to `finished`.
+    /// The caller executes the work and passes the result to `finished`.
     case work(Work)
     case close
   }
@@ -16,30 +16,29 @@ package struct Session: Sendable {
   package enum Work: Hashable, Sendable {
     case change(ChangeStatement)
     case open(QueryOrder)
-    /// At most so many rows; nil: as many as fit into one part.
+    /// A limit of nil fills one chunk.
     case read(QueryCursor, atMost: Int?, as: RowOutput)
     case replicate(ReplicationCommand)
   }
 
-  /// The result of some work.
+  /// The result of `Work`.
   package enum Outcome: Hashable, Sendable {
     case changed
     case opened(QueryCursor)
     case rows(RowPart)
     case answered(Answer)
-    /// The client wants no more changes.
+    /// The client ended the replication stream.
     case streamed
     case failed(PostgresError)
   }
 
-  /// What a session goes on with.
   package enum Input: Sendable {
     case message(FrontendMessage)
     /// The result of the last work.
     case outcome(Outcome)
   }
 
-  /// What the client waits for.
+  /// The operation in progress.
   enum Current: Sendable {
     case change(ChangeStatement)
     case reading(Reading)
@@ -50,24 +49,24 @@ package struct Session: Sendable {
   private(set) var key = ProcessKey(process: 0, secret: 0)
   package internal(set) var settings: SessionSettings
   var transaction = Transaction()
-  /// Transactions that have begun.
+  /// The number of transactions begun.
   var transactionCount = 0
-  /// Statements that have begun.
+  /// The number of statements begun.
   var statementCount = 0
-  /// The settings as the client knows them.
+  /// The settings as last reported to the client.
   var reported: [String: String] = [:]
   var statements = PreparedStatements()
   /// The remaining statements of a simple query.
   private var rest: ArraySlice<Statement> = []
   var current: Current?
   var isSimple = false
-  /// After an error in the extended protocol: messages are ignored up to the next `sync`.
+  /// Set after an error in the extended protocol: messages are ignored up to the next `sync`.
   private var isSkipping = false
-  /// Whether the client wants no further statement of its simple query.
+  /// Whether the client cancelled the rest of its simple query.
   private var isCancelled = false
-  /// Whether the client was told that the next statement may come, and has sent nothing since.
+  /// Whether the client has received `ReadyForQuery` and sent nothing since.
   private(set) var isReady = false
-  /// Whether it takes commands of the replication protocol.
+  /// Whether the session accepts replication commands.
   private var isReplication = false
 
   package init(user: SessionUser) {
@@ -76,19 +75,18 @@ package struct Session: Sendable {
     reported = settings.values.current
   }
 
-  /// Whether the simple query goes on after the current statement.
   var hasStatementsLeft: Bool { !rest.isEmpty }
 
-  /// The messages that begin a session.
+  /// Returns the messages that begin a session.
   ///
-  /// - Throws: When the startup message has an invalid setting.
+  /// - Throws: If the startup message has an invalid setting.
   package mutating func begin(
     _ startup: StartupMessage, key: ProcessKey
   ) throws(PostgresError) -> [BackendMessage] {
     var messages: [BackendMessage] = []
     for option in try startup.options() { try settings.open(with: option.name, option.value) }
     for parameter in startup.settings {
-      // JDBC names the zone of its machine unasked, and converts times by their offsets.
+      // JDBC always sends its machine's time zone, and converts times by their offsets.
       if Assignment(parameter.name, parameter.value).isOtherZone {
         messages += warning(.staysUTC)
         continue
@@ -111,7 +109,7 @@ package struct Session: Sendable {
     }
   }
 
-  /// The same for a client that has cancelled its statement: none is begun.
+  /// Like `handle`, after a cancel request: no further statement begins.
   package mutating func cancel(_ input: Input) -> [Action] {
     switch input {
     case .message(let message):
@@ -146,7 +144,7 @@ package struct Session: Sendable {
       isSkipping = false
       if !transaction.isOpen { statements.removePortals() }
       return ready()
-    // Sent by clients that have not received the error of their `COPY` yet.
+    // A client sends copy messages until it receives the error of its `COPY`.
     case .flush, .copyData, .copyDone, .copyFail: return []
     case .terminate: return [.close]
     case .parse, .bind, .describe, .execute, .close:
@@ -242,7 +240,6 @@ package struct Session: Sendable {
     return actions + ready()
   }
 
-  /// The work that a statement needs.
   private mutating func work(for statement: Statement) throws(PostgresError) -> [Action] {
     if case .replicate(let command) = statement {
       guard isReplication, isSimple else { throw .notReplicating }

@@ -2,13 +2,13 @@ import AionSQL
 
 extension StartupMessage {
   /// - Returns: The requested role.
-  /// - Throws: When the role is missing, or physical replication is requested.
+  /// - Throws: If the role is missing, or physical replication is requested.
   func checkedUser() throws(PostgresError) -> String {
     guard let user = self["user"], !user.isEmpty else {
       throw PostgresError(
         .invalidAuthorization, "no PostgreSQL user name specified in startup packet", isFatal: true)
     }
-    // As a boolean it asks for PostgreSQL's own log.
+    // A true value requests physical replication.
     let replication = self["replication"]?.lowercased() ?? "false"
     guard ["false", "off", "no", "0", "database"].contains(replication) else {
       throw PostgresError.physicalReplication("this kind of replication").fatal
@@ -16,7 +16,6 @@ extension StartupMessage {
     return user
   }
 
-  /// Whether it is to take commands of the replication protocol.
   var wantsReplication: Bool { self["replication"]?.lowercased() == "database" }
 
   func checkDatabase() throws(PostgresError) {
@@ -28,7 +27,7 @@ extension StartupMessage {
     }
   }
 
-  /// The answer to a newer minor version of the protocol.
+  /// The reply to a newer minor version of the protocol, or to unknown protocol options.
   var negotiation: [BackendMessage] {
     let unknown = parameters.map(\.name).filter { $0.hasPrefix("_pq_.") }
     return minorVersion > 0 || !unknown.isEmpty
@@ -60,7 +59,7 @@ extension StartupMessage {
     return given
   }
 
-  /// Blanks part them, except after a backslash.
+  /// Splits at white space, unless a backslash escapes it.
   private var optionWords: [String] {
     var words = [""]
     var rest = (self["options"] ?? "")[...]

@@ -1,16 +1,16 @@
 import AionSQL
 
-/// The transaction that a session is in. Without `BEGIN` it ends with the simple query, or at the
-/// next `sync`.
+/// A session's current transaction. Without `BEGIN` it ends with the simple query, or at the next
+/// `sync`.
 struct Transaction: Sendable {
   private(set) var status = BackendMessage.TransactionStatus.idle
-  /// The settings at its beginning; nil: no statement has begun one.
+  /// The settings at the start of the transaction, or nil if none has begun.
   var before: SessionSettings.Values?
   /// Whether a statement has read the state.
   var hasRead = false
   private var savepoints: [(name: String, settings: SessionSettings.Values)] = []
 
-  /// Whether it is a block that `BEGIN` has opened.
+  /// Whether `BEGIN` has opened a transaction block.
   var isOpen: Bool { status != .idle }
 
   mutating func open() { status = .inTransaction }
@@ -28,7 +28,7 @@ struct Transaction: Sendable {
     }
   }
 
-  /// Refuses modes that come too late for the statements that have run.
+  /// Refuses a change of modes after the first query or savepoint.
   func checkModes(from old: SessionSettings, to new: SessionSettings) throws(PostgresError) {
     guard hasRead || !savepoints.isEmpty else { return }
     for name in SessionSetting.modes where old[name] != new[name] {
@@ -49,9 +49,9 @@ struct Transaction: Sendable {
     savepoints.removeSubrange(try place(of: name, for: "RELEASE SAVEPOINT")...)
   }
 
-  /// Goes back to a savepoint, which ends the failed state.
+  /// Rolls back to a savepoint, which clears the failed state.
   ///
-  /// - Returns: The settings at that point.
+  /// - Returns: The settings at the savepoint.
   mutating func rollBack(to name: String) throws(PostgresError) -> SessionSettings.Values {
     let place = try place(of: name, for: "ROLLBACK TO SAVEPOINT")
     savepoints.removeSubrange((place + 1)...)

@@ -3,7 +3,7 @@ extension Compiler {
     "count", "sum", "avg", "min", "max", "bool_and", "bool_or", "every", "array_agg", "string_agg",
   ]
 
-  /// Aggregates of PostgreSQL that are not offered.
+  /// PostgreSQL's aggregates that are unsupported here.
   static let otherAggregates: Set<String> = [
     "bit_and", "bit_or", "bit_xor", "corr", "covar_pop", "covar_samp", "json_agg",
     "json_object_agg", "jsonb_agg", "jsonb_object_agg", "range_agg", "range_intersect_agg",
@@ -46,7 +46,7 @@ extension Compiler {
     return try condition(filter, "FILTER")
   }
 
-  /// - Parameter suffix: What SQLite wants behind the function: its filter and window.
+  /// - Parameter suffix: The `FILTER` and `OVER` clauses.
   private func number(
     _ call: FunctionCall, _ term: Term, _ suffix: String
   ) throws(PostgresError) -> (String, SQLType) {
@@ -82,13 +82,13 @@ extension Compiler {
     }
   }
 
-  /// The sum of intervals: that of their months, of their days and of their times.
+  /// Sums intervals: months, days and times separately.
   private func spans(_ term: Term, _ suffix: String) -> String {
     let parts = (0..<3).map { "sum(\(Self.call("span_part", [term.sql, "\($0)"])))\(suffix)" }
     return Self.call("span", parts)
   }
 
-  /// `array_agg` and `string_agg`, which keep an order of their own: SQLite has that from 3.44 on.
+  /// `array_agg` and `string_agg` sort their own input. SQLite can do that only from 3.44 on.
   private mutating func collection(
     _ call: FunctionCall, _ terms: inout [Term], _ suffix: String
   ) throws(PostgresError) -> (String, SQLType) {
@@ -112,7 +112,7 @@ extension Compiler {
       terms.append(term)
       keys.append(term.type.kind == .span ? Self.call("length", [term.sql]) : term.sql)
       let direction = key.isDescending ? "d" : "a"
-      // Nulls are as long as can be, unless the statement says where they go.
+      // Nulls sort as the largest values by default.
       let isUsual = key.nullsFirst.map { $0 == key.isDescending } ?? true
       directions += isUsual ? direction : direction.uppercased()
     }
@@ -147,7 +147,7 @@ extension Compiler {
     case ("ntile", 1):
       let count = try rowCount(terms, at: 0, call)
       let tile = "ntile(\(Self.positive(count, call)))\(suffix)"
-      // PostgreSQL reads it in the first row of a partition, and in the next one while it is null.
+      // PostgreSQL takes the first non-null count in each partition.
       guard count.uses.isEmpty, !count.hasAggregate else {
         throw .notOffered("ntile takes the same number for all rows here", at: call.place)
       }
@@ -184,7 +184,7 @@ extension Compiler {
     let count = try rowCount(terms, at: 1, call)
     var (name, distance) = (call.name, count.sql)
     if name == "nth_value" { distance = Self.positive(count, call) }
-    // SQLite's `lag` sees no later rows; its `lead` sees the whole partition.
+    // SQLite's `lag` cannot reach later rows, but its `lead` reaches the whole partition.
     if name == "lag", count.constant ?? -1 < 0 { (name, distance) = ("lead", "(- \(count.sql))") }
     let arguments: [String] = [values[0].sql, distance] + values.dropFirst().map(\.sql)
     return (Self.unlessNull(count, "\(name)(\(arguments.joined(separator: ", ")))\(suffix)"), type)
@@ -198,7 +198,7 @@ extension Compiler {
     return count
   }
 
-  /// SQLite takes no null here; `unlessNull` discards the result for it.
+  /// SQLite refuses a null count, so 1 stands in and `unlessNull` discards the result.
   private static func positive(_ count: Term, _ call: FunctionCall) -> String {
     Self.call("positive", ["coalesce(\(count.sql), 1)", "'\(call.name)'"])
   }

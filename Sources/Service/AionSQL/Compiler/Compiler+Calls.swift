@@ -60,15 +60,15 @@ extension Compiler {
     "\(name)(\(terms.map(\.sql).joined(separator: ", ")))"
   }
 
-  /// Functions that PostgreSQL has for several types without preferring one, and the places of the
-  /// arguments that tell them apart.
+  /// Functions that PostgreSQL overloads without a preferred type, and the positions of the
+  /// arguments that select the overload.
   private static let overloaded: [String: [Int]] = [
     "array_agg": [0], "avg": [0], "date_part": [1], "date_trunc": [1], "extract": [1],
     "generate_series": [0, 1, 2], "pg_size_pretty": [0], "sum": [0], "to_char": [0], "trunc": [0],
     "unnest": [0],
   ]
 
-  /// Refuses a call that does not say which of several functions it means.
+  /// Refuses a call whose overload is ambiguous.
   func checkChoice(_ call: FunctionCall, _ terms: [Term]) throws(PostgresError) {
     let deciding = (Self.overloaded[call.name] ?? []).filter(terms.indices.contains)
     guard !deciding.isEmpty, deciding.allSatisfy({ terms[$0].isOpen }) else { return }
@@ -93,7 +93,7 @@ extension Compiler {
     if call.name == "extract" || call.name == "date_part" {
       if let part = try part(call, terms) { return part.scaled(Self.scale(of: call, terms)) }
     }
-    // `substr` has no such form.
+    // Untyped arguments select the form with a regular expression, which `substr` lacks.
     if call.name == "substring", terms.count > 1, terms.dropFirst().allSatisfy(\.isOpen) {
       throw .notOffered(
         "\(call.name) by a regular expression is not offered here",
@@ -117,7 +117,7 @@ extension Compiler {
     }
     let type: SQLType
     switch function.result {
-    // `date_trunc` gives a zone only to what has one.
+    // `date_trunc` of a timestamp without time zone returns the same type.
     case .type(.timestamptz) where terms.last?.type == .timestamp: type = .timestamp
     case .type(let known): type = known
     case .first: type = terms[0].type
@@ -136,7 +136,7 @@ extension Compiler {
         ? try Self.written(terms[0]).sql : Self.call("texts", [terms[0].sql, "\(element.id)"])
     }
     var arguments = terms.map(\.sql)
-    // Vectors begin at 0.
+    // Only vectors have a lower bound of 0.
     if call.name == "generate_subscripts", !terms[0].type.isVector { arguments.append("1") }
     var sql: String
     switch function.work {
@@ -147,13 +147,13 @@ extension Compiler {
     return Term(sql, type, name: call.name, of: terms).scaled(Self.scale(of: call, terms))
   }
 
-  /// A number that was computed with doubles, as one of its type.
+  /// Converts the result of a computation with doubles to `type`, and checks its range.
   static func checked(_ sql: String, _ type: SQLType) -> String {
     guard type.kind == .float else { return sql }
     return call(type == .numeric ? "decimal" : type == .float4 ? "single" : "finite", [sql])
   }
 
-  /// `round` and `trunc`. Of double precision, halves go to the even number.
+  /// `round` and `trunc`. Halves of double precision round to even.
   private mutating func rounded(
     _ call: FunctionCall, _ function: String
   ) throws(PostgresError) -> Term {
@@ -161,7 +161,7 @@ extension Compiler {
     guard (1...2).contains(terms.count) else { throw noFunction(call, terms) }
     terms[0] = try adapted(terms[0], to: terms.count == 2 ? .numeric : .float8)
     if terms.count == 2 { terms[1] = try adapted(terms[1], to: .int4) }
-    // Double precision has no places behind the point that could be counted.
+    // As in PostgreSQL, double precision cannot be rounded to a number of places.
     guard terms[0].type.isNumber, !terms[0].type.isIdentity,
       terms.count == 1 || terms[1].type.kind == .integer && !terms[0].type.isDouble
     else { throw noFunction(call, terms) }
@@ -174,7 +174,7 @@ extension Compiler {
       .scaled(Self.scale(of: call, terms))
   }
 
-  /// What `extract` and `date_part` do other than a function of times; nil: nothing.
+  /// The special cases of `extract` and `date_part`. Returns nil if the ordinary function applies.
   private mutating func part(
     _ call: FunctionCall, _ terms: [Term]
   ) throws(PostgresError) -> Term? {
@@ -197,20 +197,20 @@ extension Compiler {
       Self.call("date_part", [terms[0].sql, time.sql]), type, name: call.name, of: terms)
   }
 
-  /// Nulls are passed over, and everything is written as text.
+  /// `concat` and `concat_ws` skip nulls and convert all other arguments to text.
   private mutating func concatenation(_ call: FunctionCall) throws(PostgresError) -> Term {
     var terms: [Term] = []
     guard call.arguments.count > (call.name == "concat" ? 0 : 1) else { throw noFunction(call, []) }
     for argument in call.arguments {
       var term = try expression(argument)
-      // Truth is written as clients get it, and not as a cast gives it.
+      // A boolean becomes `t` or `f` here, unlike in a cast.
       if term.type == .bool { term = Term("substr('ft', \(term.sql) + 1, 1)", .text, of: [term]) }
       terms.append(try cast(term, to: .text))
     }
     return Term(Self.call(call.name, terms.map(\.sql)), .text, name: call.name, of: terms)
   }
 
-  /// `AT TIME ZONE` takes the zone from what has one, and gives it to what has none.
+  /// `AT TIME ZONE` converts between `timestamptz` and `timestamp`.
   private mutating func zoned(_ call: FunctionCall) throws(PostgresError) -> Term {
     guard case .string(let zone)? = call.arguments.first,
       ["utc", "gmt", "etc/utc"].contains(zone.lowercased())
@@ -248,13 +248,13 @@ extension Compiler {
     return Term("(\(text))", .json, name: call.name, of: terms)
   }
 
-  /// A value as it stands in JSON.
+  /// The SQL that encodes a value as JSON.
   private mutating func json(_ term: Term) throws(PostgresError) -> String {
     switch term.type.kind {
     case .bool: "(CASE \(term.sql) WHEN 1 THEN 'true' WHEN 0 THEN 'false' ELSE 'null' END)"
     case .text where term.type == .json: "coalesce(\(term.sql), 'null')"
     case .integer: "coalesce(\(term.sql), 'null')"
-    // Zeros at the end of a number mean nothing in JSON.
+    // Trailing zeros have no meaning in JSON, so an unknown scale does no harm.
     case .float where term.type == .numeric && term.knownScale == nil:
       "coalesce(\(try Self.written(term.scaled(0)).sql), 'null')"
     case .float: "coalesce(\(try cast(term, to: .text).sql), 'null')"

@@ -1,10 +1,11 @@
 extension Compiler {
-  /// A function of this server's in SQLite's words.
+  /// The SQL that calls one of our functions.
   static func call(_ name: String, _ arguments: [String]) -> String {
     "\(ScalarFunction.sqliteName(name))(\(arguments.joined(separator: ", ")))"
   }
 
-  /// SQLite reads some decimal numbers as their neighbours: 9093.159267 as 9093.159266999999.
+  /// Passes doubles as text, because SQLite misreads some literals: 9093.159267 as
+  /// 9093.159266999999.
   static func literal(_ value: SQLValue) -> String {
     guard case .real(let number) = value, number.isFinite else { return value.literal }
     return call("real", ["'\(number)'"])
@@ -16,7 +17,8 @@ extension Compiler {
     return terms
   }
 
-  /// What is written once may be needed twice, and so may its parts: nested deeply it has no end.
+  /// Limits the output: some constructs compile an operand twice, so nesting grows it
+  /// exponentially.
   mutating func expression(_ expression: Expression) throws(PostgresError) -> Term {
     expressionCount += 1
     guard expressionCount <= Self.mostExpressions else { throw Self.tooComplex }
@@ -26,7 +28,7 @@ extension Compiler {
     return term
   }
 
-  /// In bytes; several times the longest message of a client.
+  /// In bytes; several times the longest client message.
   private static let longestText = 16_000_000
   private static let mostExpressions = 500_000
   private static let tooComplex = PostgresError(
@@ -130,7 +132,7 @@ extension Compiler {
         conditions.append(try truth(try expression(branch.condition), "CASE/WHEN"))
       }
     }
-    // PostgreSQL looks at ELSE first, for the type and for the name.
+    // PostgreSQL considers `ELSE` first, for both the type and the column name.
     let results = try expressions((otherwise.map { [$0] } ?? []) + branches.map(\.result))
     let (joined, type) = try joined(results, "CASE")
     var sql = "(CASE"
@@ -176,7 +178,7 @@ extension Compiler {
       first = one
       items.append(other)
     }
-    // A later item may have made a double of the value.
+    // A later item may have converted the value to a double.
     let all = items.map { Self.comparable($0, with: first).sql }.joined(separator: ", ")
     return Term(
       "(\(first.sql) \(isNegated ? "NOT " : "")IN (\(all)))", .bool, of: [first] + items)
@@ -218,7 +220,7 @@ extension Compiler {
       .scaled(like: terms)
   }
 
-  /// A function of SQLite takes 127 arguments at most.
+  /// Builds a long array in parts, because an SQLite function takes at most 127 arguments.
   private static func array(of elements: ArraySlice<String>) -> String {
     guard elements.count > 100 else { return call("array", Array(elements)) }
     let length = max(100, (elements.count + 99) / 100)

@@ -57,7 +57,7 @@ extension Compiler {
         try expression(left), try expression(right), sign, at: place)
       let order = one.type.collateClause
       let comparison = "(\(one.sql)\(order) \(sign) \(other.sql))"
-      // Whatever this is a part of would be grouped and compared in that order, too.
+      // Without the reset, the array collation would propagate to the enclosing expression.
       return Term(
         order.isEmpty ? comparison : "(\(comparison) COLLATE BINARY)", .bool, of: [one, other])
     }
@@ -78,13 +78,13 @@ extension Compiler {
     _ sign: String, _ left: Expression, _ right: Expression, at place: Int
   ) throws(PostgresError) -> Term {
     var (one, other) = (try expression(left), try expression(right))
-    // Beside a time or a span of time, an open value is a span of time, or how often that is taken.
+    // Next to a time or an interval, an untyped operand is an interval or a factor.
     let isTime = { (term: Term) in term.type.kind == .time || term.type.isDuration }
     let beside: (SQLType) -> SQLType = { type in
       if type.isDuration, sign == "*" || sign == "/" { return .float8 }
       return type.kind == .time && sign == "+" ? .interval : type
     }
-    // Days can be added to a date as well.
+    // Ambiguous: either days or an interval can be added to a date.
     if sign == "+", one.isOpen && other.type == .date || other.isOpen && one.type == .date {
       throw noOperator(sign, [one, other], at: place, isVague: true)
     }
@@ -119,7 +119,7 @@ extension Compiler {
     return Term(isWhole ? result : Self.checked(result, type), type, of: [one, other])
   }
 
-  /// Times and intervals.
+  /// Arithmetic on times and intervals.
   private func span(
     _ sign: String, _ one: Term, _ other: Term, at place: Int
   ) throws(PostgresError) -> Term {
@@ -136,7 +136,7 @@ extension Compiler {
       return Self.later(one, sign, other, by: Timestamp.day, .date)
     case (.integer, "+", .time) where other.type == .date:
       return Self.later(other, sign, one, by: Timestamp.day, .date)
-    // A date and an interval make a time.
+    // A date plus an interval is a timestamp.
     case (.time, "+", .interval), (.time, "-", .interval), (.time, "+", .span),
       (.time, "-", .span):
       return Self.shifted(one, sign, other)
@@ -159,7 +159,7 @@ extension Compiler {
     return Term(call("shifted", [time.sql, span.sql, "\(sign)1"]), type, of: [time, span])
   }
 
-  /// - Parameter length: That of what `count` counts, in microseconds.
+  /// - Parameter length: The unit of `count`, in microseconds.
   private static func later(
     _ time: Term, _ sign: String, _ count: Term, by length: Int64, _ type: SQLType
   ) -> Term {
@@ -178,7 +178,7 @@ extension Compiler {
       guard let element = elements[0].joined(with: elements[1]),
         let array = element == known.element ? known : element.array
       else { throw noOperator("||", [one, other], at: place) }
-      // What is no array becomes one.
+      // A scalar operand becomes an array of one element.
       let parts = [one, other].map { term in
         term.type.kind == .array ? term.sql : Self.call("array", [term.sql])
       }
@@ -228,7 +228,7 @@ extension Compiler {
     }
     var term: Term
     if case .number(let digits) = value, type.kind == .float, type != .numeric {
-      // Double precision has more digits than others.
+      // Skips `numeric`, which holds fewer digits than double precision.
       term = Term(Self.literal(try type.value(of: digits)), type)
     } else {
       term = try expression(value)
@@ -260,7 +260,7 @@ extension Compiler {
       limited.sql = call("fitted", [term.sql, "\(limit)", "\(name.limits.dropFirst().first ?? 0)"])
       limited = limited.scaled(name.limits.dropFirst().first ?? 0)
     case .time: limited.sql = call("rounded_time", [term.sql, "\(limit)"])
-    // Up to 24 bits are those of another type.
+    // A precision of up to 24 bits would mean `real`.
     case .float where (25...53).contains(limit): break
     default:
       throw PostgresError.notOffered(
@@ -269,7 +269,7 @@ extension Compiler {
     return limited
   }
 
-  /// Refuses what PostgreSQL refuses in the brackets behind a type.
+  /// Refuses the type modifiers that PostgreSQL refuses.
   private static func check(_ limits: [Int], of type: SQLType) throws(PostgresError) {
     let (first, title) = (limits[0], type == .bpchar ? "char" : type.name)
     let complaint: String? =

@@ -1,15 +1,15 @@
 extension Compiler {
-  /// A whole query in SQLite's words; its columns are called `column1`, `column2`, ….
+  /// A complete query in SQLite's dialect. Its columns are named `column1`, `column2`, ….
   struct Rows {
     var sql: String
     var columns: [ResultColumn]
-    /// Columns of the queries around it.
+    /// References to columns of outer queries.
     var uses: [Term.Use] = []
-    /// Whether it gives one row at most, whatever the tables have.
+    /// Whether the query always returns at most one row.
     var isSingle = false
   }
 
-  /// A query whose values may still take another type.
+  /// A query whose column types are not final yet.
   indirect enum Body {
     case select(SelectBody)
     case values([[Term]], [ResultColumn])
@@ -48,7 +48,7 @@ extension Compiler {
     let body = try body(of: query.body, order: query.order)
     let columns = body.finalColumns
     var text = try text(of: body, as: columns.map(\.type))
-    // SQLite sorts and limits no bare `VALUES`.
+    // SQLite allows no `ORDER BY` or `LIMIT` on a bare `VALUES`.
     if case .values = body, !query.order.isEmpty || query.limit != nil || query.offset != nil {
       text = "SELECT * FROM (\(text))"
     }
@@ -72,7 +72,7 @@ extension Compiler {
           .datatypeMismatch, "argument of \(word) must be type bigint, not type \(term.type.title)")
       }
       uses += term.uses
-      // Null stands for no limit, and less than nothing is an error.
+      // Null means no limit, and a negative count is an error.
       sql += " \(word) \(Self.call("limit", [term.sql, word == "LIMIT" ? "-1" : "0"]))"
       if word == "LIMIT", term.sql == "1" { isSingle = true }
     }
@@ -139,7 +139,7 @@ extension Compiler {
     return .values(terms, columns)
   }
 
-  /// - Parameter types: What its values are to be, where their own types are open or differ.
+  /// - Parameter types: The final column types, to which the values are converted.
   mutating func text(of body: Body, as types: [SQLType]) throws(PostgresError) -> String {
     switch body {
     case .rows(let rows): return "SELECT * FROM (\(rows.sql))"
@@ -154,13 +154,13 @@ extension Compiler {
       return "VALUES \(lines.joined(separator: ", "))"
     case .combined(let word, let left, let right, _):
       let second = try text(of: right, as: types)
-      // SQLite goes from left to right, whatever the words are.
+      // SQLite evaluates all set operators from left to right, with equal precedence.
       return "\(try text(of: left, as: types)) \(word) "
         + (right.isCombined ? "SELECT * FROM (\(second))" : second)
     }
   }
 
-  /// Of what is no simple `SELECT`: by names and numbers of columns only.
+  /// `ORDER BY` on anything but a simple `SELECT` takes only column names and positions.
   private func order(
     _ keys: [SelectQuery.SortKey], of columns: [ResultColumn]
   ) throws(PostgresError) -> String {
@@ -179,7 +179,7 @@ extension Compiler {
     return parts.isEmpty ? "" : " ORDER BY \(parts.joined(separator: ", "))"
   }
 
-  /// Which column of the result is meant; nil: none of them.
+  /// The index of the result column that a sort key refers to, if any.
   func position(_ key: Expression, in names: [String]) throws(PostgresError) -> Int? {
     if let number = key.place {
       guard names.indices.contains(number - 1) else {
@@ -218,7 +218,7 @@ extension Compiler {
     return ("WITH \(query.isRecursive ? "RECURSIVE " : "")\(parts.joined(separator: ", ")) ", uses)
   }
 
-  /// The first part says what columns there are, the second one may read them.
+  /// The non-recursive term defines the columns, which the recursive term may read.
   private mutating func recursion(
     _ table: SelectQuery.CommonTable, _ first: QueryBody, _ rest: QueryBody, _ word: String,
     as name: String
@@ -249,7 +249,7 @@ extension Compiler {
 }
 
 extension SelectQuery.SortKey {
-  /// Nulls come last unless the order is turned round, other than in SQLite.
+  /// PostgreSQL sorts nulls last in ascending order; SQLite sorts them first.
   var direction: String {
     let isNullFirst = nullsFirst ?? isDescending
     return "\(isDescending ? " DESC" : "") NULLS \(isNullFirst ? "FIRST" : "LAST")"
@@ -257,7 +257,7 @@ extension SelectQuery.SortKey {
 }
 
 extension PostgresError {
-  /// SQLite would tell 1 day from 24 hours there.
+  /// In these places SQLite would treat 1 day and 24 hours as different.
   static func computedIntervals(in place: String) -> PostgresError {
     .notOffered(
       "intervals that were added, multiplied or averaged are not offered in \(place) here",

@@ -1,11 +1,12 @@
-// A `numeric` is an integer or a double while a query runs, so 1.50 and 1.5 are one value. Its text
-// needs the scale, which the compiler derives by PostgreSQL's rules where the statement fixes it.
+// A running query holds a `numeric` as an integer or a double, so 1.50 and 1.5 are one value. Its
+// text needs the scale, which the compiler derives by PostgreSQL's rules where the statement fixes
+// it.
 
 extension Term {
   /// As in `numeric(1000, 1000)`.
   private static let largestScale = 1_000
 
-  /// The scale that it has as a `numeric`.
+  /// The term's scale as a `numeric`.
   var knownScale: Int? { (type.element ?? type).kind == .integer || sql == "NULL" ? 0 : scale }
 
   func scaled(_ scale: Int?) -> Term {
@@ -14,7 +15,7 @@ extension Term {
     return scaled
   }
 
-  /// The same term, whose value is one of `choices` or is made of them.
+  /// Takes the scale of `choices` if they all have the same one.
   func scaled(like choices: [Term]) -> Term {
     let scales = Set(choices.filter { $0.sql != "NULL" }.map(\.knownScale))
     return scaled(scales.count == 1 ? scales.first ?? nil : nil)
@@ -22,7 +23,7 @@ extension Term {
 }
 
 extension Compiler {
-  /// Of a number as it is written: 2 for `1.50`, 3 for `1.5e-2`.
+  /// 2 for `1.50`, 3 for `1.5e-2`.
   static func scale(ofLiteral text: String) -> Int? {
     let parts = text.trimmed.split { $0 == "e" || $0 == "E" }
     guard let digits = parts.first, let exponent = parts.count > 1 ? Int16(parts[1]) : 0 else {
@@ -31,13 +32,12 @@ extension Compiler {
     return digits.drop { $0 != "." }.dropFirst().count - Int(exponent)
   }
 
-  /// Of a result of arithmetic. That of a quotient depends on the values.
+  /// The scale of a quotient depends on the values, so it is nil.
   static func scale(of sign: String, _ one: Term, _ other: Term) -> Int? {
     guard let first = one.knownScale, let second = other.knownScale else { return nil }
     return sign == "*" ? first + second : sign == "/" ? nil : max(first, second)
   }
 
-  /// Of the result of a function.
   static func scale(of call: FunctionCall, _ terms: [Term]) -> Int? {
     switch call.name {
     case "abs", "sum", "min", "max", "array_agg", "first_value", "last_value", "nth_value":
@@ -57,7 +57,7 @@ extension Compiler {
     "dow": 0, "isodow": 0, "doy": 0, "week": 0, "month": 0, "quarter": 0, "year": 0, "isoyear": 0,
   ]
 
-  /// A `numeric` as a text, or an array of them as an array of texts.
+  /// Converts a `numeric` to text, or an array of them to an array of texts.
   static func written(_ term: Term) throws(PostgresError) -> Term {
     guard let scale = term.knownScale else {
       throw PostgresError.notOffered(

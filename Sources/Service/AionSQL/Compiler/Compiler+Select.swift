@@ -1,17 +1,17 @@
 extension Compiler {
-  /// A `SELECT` whose literals may still take another type.
+  /// A `SELECT` whose literals have no final type yet.
   struct SelectBody {
     var isDistinct: Bool
     var items: [Term]
-    /// From `FROM` to `HAVING`.
+    /// The clauses from `FROM` to `HAVING`.
     var tail: String
     var order = ""
-    /// Columns of the queries around it.
+    /// References to columns of outer queries.
     var uses: [Term.Use] = []
     var isSingle = false
   }
 
-  /// Something that a `SELECT` gives, `*` written out.
+  /// An item of the select list, after `*` has been expanded.
   private enum Item {
     case column(Scope.Column, place: Int)
     case expression(Expression, name: String?)
@@ -34,7 +34,7 @@ extension Compiler {
     scopes[level].groups = Set(groups.map(\.term.sql))
     var terms: [Term] = []
     for (place, item) in items.enumerated() {
-      // A query in it would be another one if it were compiled again.
+      // Reuses the grouping term: compiling a subquery again would yield different SQL.
       if let group = groups.first(where: { $0.item == place })?.term {
         terms.append(grouped(group))
       } else {
@@ -56,13 +56,13 @@ extension Compiler {
     let isGrouped = !groups.isEmpty || !having.isEmpty || checked.contains(where: \.hasAggregate)
     if isGrouped {
       try checkGrouping(checked)
-      // SQLite decides by the columns alone whether all rows make one group.
+      // SQLite looks only at the select list to decide whether all rows form one group.
       guard !groups.isEmpty || terms.contains(where: \.hasAggregate) else {
         throw PostgresError.notOffered(
           "without GROUP BY, HAVING and aggregates in ORDER BY need an aggregate column here",
           hint: "Add count(*) to the columns.")
       }
-      // PostgreSQL groups before it makes these rows; here they are made first.
+      // PostgreSQL expands set-returning functions after grouping; our SQL expands them before.
       guard !tail.hasSets else {
         throw PostgresError.notOffered(
           "functions that give rows are not offered beside aggregates or GROUP BY",
@@ -95,7 +95,7 @@ extension Compiler {
     for (place, (item, type)) in zip(select.items, types).enumerated() {
       items.append("\(try converted(item, to: type).sql) AS column\(place + 1)")
     }
-    // SQLite knows no rows without columns.
+    // SQLite has no rows without columns.
     if items.isEmpty { items = ["NULL"] }
     return "SELECT \(select.isDistinct ? "DISTINCT " : "")\(items.joined(separator: ", "))"
       + select.tail
@@ -139,7 +139,7 @@ extension Compiler {
 
   // MARK: - Groups
 
-  /// - Returns: What the rows are grouped by, and which item says so, if one does.
+  /// - Returns: The grouping terms, each with the select-list item that it refers to, if any.
   private mutating func groups(
     _ groups: [Expression], _ items: [Item]
   ) throws(PostgresError) -> [(term: Term, item: Int?)] {
@@ -174,9 +174,7 @@ extension Compiler {
     return terms
   }
 
-  /// A column as an expression reads it.
-  ///
-  /// - Parameter level: That of the query whose tables have it.
+  /// - Parameter level: The nesting level of the query that the column belongs to.
   func term(of column: Scope.Column, at level: Int, _ place: Int) -> Term {
     var term = Term(column.sql, column.type, name: column.name)
     if !scopes[level].isSettled(column) {
@@ -186,7 +184,7 @@ extension Compiler {
     return term
   }
 
-  /// What the rows are grouped by has one value for each group.
+  /// A grouping expression has one value for each group, so its columns need no aggregate.
   func grouped(_ term: Term) -> Term {
     var term = term
     for (level, scope) in scopes.enumerated() where scope.groups.contains(term.sql) {
@@ -207,7 +205,7 @@ extension Compiler {
 
   // MARK: - Conditions and order
 
-  /// Something that is true or not, and reads one row at a time.
+  /// Compiles a boolean expression in which aggregates are not allowed.
   mutating func condition(
     _ expression: Expression, _ word: String
   ) throws(PostgresError) -> Term {
@@ -261,7 +259,7 @@ extension Compiler {
 }
 
 extension Expression {
-  /// The place of a column, where a whole number stands for one.
+  /// The column position, if the expression is an integer literal.
   var place: Int? {
     switch self {
     case .number(let digits): Int(digits)
@@ -272,7 +270,7 @@ extension Expression {
 }
 
 extension Term {
-  /// To group and sort by. SQLite would take a number for the place of a column.
+  /// The SQL for `GROUP BY` and `ORDER BY`. SQLite would read a bare number as a column position.
   var key: String {
     if type.kind == .span { return Compiler.call("length", [sql]) }
     return sql.allSatisfy { $0.isNumber || "(-)".contains($0) } ? "\(sql) || ''" : sql

@@ -7,7 +7,7 @@ extension Compiler {
     case .query(let query, let place):
       let rows = try column(of: query, at: place)
       let column = rows.columns[0]
-      // SQLite would take the first of many rows.
+      // SQLite would take the first of several rows, where PostgreSQL reports an error.
       let sql =
         rows.isSingle
         ? "(\(rows.sql))"
@@ -76,7 +76,7 @@ extension Compiler {
     return term
   }
 
-  /// `x = ANY (array)` and its kin.
+  /// `x op ANY (array)` and `x op ALL (array)`.
   private mutating func quantified(
     _ value: Expression, _ sign: String, _ isAll: Bool, _ array: Expression, at place: Int
   ) throws(PostgresError) -> Term {
@@ -86,7 +86,7 @@ extension Compiler {
       throw PostgresError(
         "42809", "op ANY/ALL (array) requires array on right side", position: place)
     }
-    // SQLite would count the aggregate to the subquery that is written here.
+    // SQLite would attribute the aggregate to the subquery that is generated here.
     guard !many.hasAggregate, !one.hasAggregate || sign == "=" && !isAll else {
       throw .notOffered(
         "an aggregate is not offered with this ANY or ALL here",
@@ -97,7 +97,7 @@ extension Compiler {
     let parts = [one, many]
     let (table, item) = (Self.table(of: many), pair.1.sql)
     if sign == "=", !isAll {
-      // Without an array nothing is known, as with an array of a null. SQLite finds rows by this.
+      // `IN` lets SQLite use an index. A null array yields null, like an array of one null.
       var known = many
       known.sql = "coalesce(\(many.sql), '[null]')"
       return Term(

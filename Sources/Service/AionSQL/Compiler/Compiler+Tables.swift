@@ -1,10 +1,10 @@
 extension Compiler {
-  /// What follows the items of a `SELECT`.
+  /// The `FROM` and `WHERE` clauses of a `SELECT`.
   struct Tail {
     var tables = ""
     var conditions: [String] = []
     var terms: [Term] = []
-    /// Arrays that the rows go through, one element a row.
+    /// The results of set-returning functions in the select list, as arrays.
     private(set) var sets: [Term] = []
     private var setName = ""
 
@@ -19,7 +19,7 @@ extension Compiler {
       return conditions.isEmpty ? text : "\(text) WHERE \(conditions.joined(separator: " AND "))"
     }
 
-    /// Several sets go in step; the shorter ones end in nulls.
+    /// Several sets advance in lockstep, and shorter ones are padded with nulls.
     mutating func add(_ set: Term, _ compiler: inout Compiler) -> Term {
       if sets.isEmpty { setName = compiler.alias("s") }
       let element = Compiler.call("element", ["\(setName).value", "\(sets.count)"])
@@ -32,7 +32,7 @@ extension Compiler {
     var tail = Tail()
     for reference in references {
       let text = try table(reference, &tail.terms)
-      // Joins that keep what has no partner bind closer than a comma does.
+      // A right or full join binds more tightly than a comma.
       let joined = reference.keepsRight ? "(\(text))" : text
       tail.tables += tail.tables.isEmpty ? " FROM \(joined)" : " JOIN \(joined)"
     }
@@ -46,7 +46,7 @@ extension Compiler {
     case .table(let schema, let name, let alias, let place):
       return try named(name, in: schema, alias, at: place)
     case .query(let query, let alias, let place):
-      // It does not see the tables beside it.
+      // The subquery is not lateral, so it cannot see the other tables of this level.
       let scope = scopes[level]
       scopes[level] = Scope()
       let rows = try rows(of: query)
@@ -95,7 +95,7 @@ extension Compiler {
     return "\(relation.moduleName.quotedName) AS \(shown)"
   }
 
-  /// Columns as the query around sees them: `columns` called as the alias says.
+  /// The columns as the enclosing query sees them, renamed by the alias.
   private func columns(
     _ columns: [ResultColumn], of name: String, _ alias: TableAlias?, at place: Int
   ) throws(PostgresError) -> [Scope.Column] {
@@ -160,18 +160,18 @@ extension Compiler {
     return "\(Self.table(of: set)) AS \(name)"
   }
 
-  /// The elements of an array as a table of SQLite's, which would misread numbers as in literals.
+  /// The elements of an array as a table. Doubles go as text, because SQLite misreads some.
   static func table(of array: Term) -> String {
     let isWritten = array.type.element?.kind == .float
     return "json_each(\(isWritten ? call("written", [array.sql]) : array.sql))"
   }
 
-  /// - Parameter column: `value` of such a table.
+  /// - Parameter column: The `value` column of `table(of:)`.
   static func value(_ column: String, of array: SQLType) -> String {
     array.element?.kind == .float ? call("real", [column]) : column
   }
 
-  /// A function whose rows have several columns: a table of SQLite's that takes an argument.
+  /// A function that returns several columns becomes a table-valued function of SQLite.
   private mutating func rows(
     of relation: Relation, _ call: FunctionCall, as name: String, _ alias: TableAlias?,
     _ terms: inout [Term]
@@ -188,7 +188,7 @@ extension Compiler {
     return "\(relation.moduleName.quotedName)(\(arguments[0].sql)) AS \(name)"
   }
 
-  /// The rows of a function that gives several, as an array; nil for every other function.
+  /// The rows of a set-returning function as an array, or nil for any other function.
   mutating func set(_ call: FunctionCall) throws(PostgresError) -> Term? {
     guard let function = ScalarFunction.sets[call.name] else { return nil }
     return try self.call(function, call)
@@ -225,7 +225,7 @@ extension Compiler {
     return text
   }
 
-  /// Columns that both sides have become one.
+  /// Merges the common columns of `USING` or `NATURAL`, and returns the join condition.
   private mutating func merge(
     _ names: [String], _ left: Range<Int>, _ kind: TableReference.Join, at place: Int
   ) throws(PostgresError) -> String {
@@ -248,7 +248,7 @@ extension Compiler {
       let (sides, type) = try joined(pair, "JOIN/USING", at: place)
       var column = columns[first]
       (column.table, column.type, column.sql) = ("", type, sides[0].sql)
-      // Rows without a partner have the value of the other side, whatever this side's key is.
+      // An unmatched row takes the right side's value, so the left key does not determine it.
       if kind == .right { (column.sql, column.key) = (sides[1].sql, columns[second].key) }
       if kind == .full { (column.sql, column.key) = (Self.list("coalesce", sides), []) }
       merged.append(column)
@@ -261,7 +261,7 @@ extension Compiler {
 }
 
 extension TableReference {
-  /// Whether it keeps rows of its right side that have no partner.
+  /// Whether it contains a right or full join.
   fileprivate var keepsRight: Bool {
     guard case .join(let kind, let left, let right, _, _) = self else { return false }
     return kind == .right || kind == .full || left.keepsRight || right.keepsRight

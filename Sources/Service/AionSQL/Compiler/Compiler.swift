@@ -9,18 +9,18 @@ package struct ResultColumn: Hashable, Sendable {
   }
 }
 
-/// A query that SQLite can run, with what clients are told about it.
+/// A query in SQLite's dialect, with the description that clients receive.
 package struct CompiledQuery: Hashable, Sendable {
   package var sql: String
   package var columns: [ResultColumn]
   package var parameters: [SQLType]
-  /// Names of the tables that it reads.
+  /// The names of the tables that the query reads.
   package var relations: Set<String> = []
-  /// Those that it names without a schema.
+  /// The tables that the query names without a schema.
   var unqualified: Set<String> = []
 
-  /// No two schemas have a table of one name, so `search_path` decides only whether it is found.
-  /// That is checked at each run: the path may change after a statement was prepared.
+  /// Table names are unique across schemas, so `search_path` decides only whether a table is found.
+  /// Each execution checks this, because the path may change after a statement is prepared.
   package func checkNames(in schemas: [Relation.Schema]) throws(PostgresError) {
     for name in unqualified.sorted() {
       guard let schema = Relation.named(name, in: nil)?.schema, !schemas.contains(schema) else {
@@ -33,11 +33,11 @@ package struct CompiledQuery: Hashable, Sendable {
   }
 }
 
-/// Turns queries of PostgreSQL's dialect into such of SQLite's.
+/// Translates queries from PostgreSQL's dialect into SQLite's.
 ///
-/// SQLite joins, groups, sorts and computes. What it would answer differently is written another
-/// way here, or refused: it has no types of its own, takes the first row of many, and groups
-/// loosely.
+/// SQLite joins, groups, sorts and computes. Where it would answer differently, the compiler
+/// rewrites or refuses the query: SQLite has no static types, takes the first row of a scalar
+/// subquery, and allows ungrouped columns.
 package struct Compiler {
   struct CommonTable {
     var name: String
@@ -47,23 +47,22 @@ package struct Compiler {
 
   var scopes: [Scope] = []
   var commonTables: [CommonTable] = []
-  /// By their numbers less one; nil: nothing said yet of what type it is.
+  /// The types of `$1`, `$2`, …, or nil where a type has not been inferred yet.
   private(set) var parameters: [SQLType?]
   private var aliases = 0
-  /// Those that were compiled so far.
   var expressionCount = 0
-  /// How many expressions, queries and joins lie around what is being compiled.
+  /// The current nesting depth of expressions, queries and joins.
   private var depth = 0
   private let stack = StackGauge()
   var relations: Set<String> = []
   var unqualified: Set<String> = []
 
-  /// As in PostgreSQL; messages have two bytes for the number.
+  /// As in PostgreSQL. Messages carry the count in two bytes.
   static let mostColumns = 1_664
   static let tooManyColumns = PostgresError(
     "54011", "target lists can have at most \(mostColumns) entries")
 
-  /// - Parameter parameters: Their types, as far as the client says; 0 where it does not.
+  /// - Parameter parameters: The types that the client specified, with 0 for unspecified.
   package static func compile(
     _ query: SelectQuery, parameters: [TypeID] = []
   ) throws(PostgresError) -> CompiledQuery {
@@ -84,13 +83,13 @@ package struct Compiler {
 
   private init(parameters: [SQLType?]) { self.parameters = parameters }
 
-  /// Clients may send any interval.
+  /// A client may send any interval, including one with months.
   private static func parameterType(_ type: SQLType) -> SQLType {
     type.isDuration ? .span : type
   }
 
-  /// Compiles what lies in something else. Brackets side by side may hold more levels together than
-  /// the parser lets one have.
+  /// Compiles a nested construct. The tree can be deeper than the parser's limit, because the
+  /// depths of adjacent parenthesized parts add up.
   mutating func nested<Result>(
     _ body: (inout Compiler) throws(PostgresError) -> Result
   ) throws(PostgresError) -> Result {
@@ -111,7 +110,7 @@ package struct Compiler {
     return "\(letter)\(aliases)"
   }
 
-  /// Level of the query that is being read.
+  /// The nesting level of the current query.
   var level: Int { scopes.count - 1 }
 
   mutating func parameter(_ number: Int) -> Term {
@@ -121,7 +120,7 @@ package struct Compiler {
     return term
   }
 
-  /// The same value as one of that type, where its own is still open.
+  /// Gives an untyped literal or parameter the type. Any other term is returned unchanged.
   mutating func adapted(_ term: Term, to type: SQLType) throws(PostgresError) -> Term {
     guard term.isOpen, type.kind != .unknown else { return term }
     var adapted = term
@@ -150,7 +149,7 @@ package struct Compiler {
     return adapted
   }
 
-  /// Both as values that can be compared.
+  /// Converts both operands so that they can be compared.
   mutating func matched(
     _ left: Term, _ right: Term, _ sign: String, at place: Int
   ) throws(PostgresError) -> (Term, Term) {
@@ -163,8 +162,8 @@ package struct Compiler {
     return (Self.comparable(first, with: second), Self.comparable(second, with: first))
   }
 
-  /// Intervals are compared by their lengths. Beside a double, PostgreSQL rounds other numbers to
-  /// doubles, where SQLite would compare them exactly.
+  /// Intervals are compared by length. Next to a double, PostgreSQL rounds the other number to a
+  /// double, whereas SQLite would compare exactly.
   static func comparable(_ term: Term, with other: Term) -> Term {
     if other.type.isDouble, !term.type.isDouble {
       return Term("CAST(\(term.sql) AS REAL)", .float8, name: term.name, of: [term])
@@ -173,7 +172,8 @@ package struct Compiler {
     return Term(call("length", [term.sql]), .interval, name: term.name, of: [term])
   }
 
-  /// - Parameter isVague: Whether several operators would do; nil: where no operand has a type.
+  /// - Parameter isVague: Whether the operator is ambiguous. By default it is if no operand has a
+  ///   type.
   func noOperator(
     _ sign: String, _ terms: [Term], at place: Int, isVague: Bool? = nil
   ) -> PostgresError {
@@ -186,7 +186,7 @@ package struct Compiler {
       hint: "A cast, such as x::text, may give it a type that it knows.", position: place)
   }
 
-  /// Several values as values of one type, such as those of `CASE`.
+  /// Converts values to their common type, such as the branches of `CASE`.
   mutating func joined(
     _ terms: [Term], _ what: String, at place: Int = 0
   ) throws(PostgresError) -> (terms: [Term], type: SQLType) {
@@ -205,10 +205,10 @@ package struct Compiler {
     return (joined, type)
   }
 
-  /// A value of a type that is joined with others, as one of the type that they have in common.
+  /// Converts a value to the common type that it shares with others.
   mutating func converted(_ term: Term, to type: SQLType) throws(PostgresError) -> Term {
     var term = try adapted(term, to: type)
-    // Numbers of the type `numeric` may be integers.
+    // A `numeric` may be stored as an integer.
     if type.kind == .float, type != .numeric, term.type.kind != .float || term.type == .numeric {
       term.sql = "CAST(\(term.sql) AS REAL)"
     }

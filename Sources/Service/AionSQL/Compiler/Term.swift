@@ -1,16 +1,16 @@
-/// An expression in SQLite's words, with what PostgreSQL says of it.
+/// A compiled expression: SQLite's SQL, with PostgreSQL's type and column name.
 struct Term {
   enum Origin {
-    /// A literal in quotation marks, which takes the type that is wanted.
+    /// A quoted literal, which takes its type from the context.
     case string(String)
     case null
     case parameter(Int)
     case other
   }
 
-  /// A column that is read outside of an aggregate.
+  /// A column reference outside an aggregate.
   struct Use {
-    /// Of the query whose tables have it; 0 is the outermost one.
+    /// The nesting level of the column's query; 0 is the outermost.
     var level: Int
     var name: String
     var place: Int
@@ -18,16 +18,16 @@ struct Term {
 
   var sql: String
   var type: SQLType
-  /// What its column is called unless the statement says.
+  /// The default column name.
   var name = "?column?"
   var origin = Origin.other
   var uses: [Use] = []
   var hasAggregate = false
-  /// The digits behind the point that PostgreSQL writes of a `numeric`, or of each one in an array;
-  /// nil: they depend on the values.
+  /// The display scale of a `numeric`, or of each element of an array. nil if it depends on the
+  /// values.
   var scale: Int?
 
-  /// - Parameter parts: What it is made of.
+  /// - Parameter parts: The subexpressions.
   init(_ sql: String, _ type: SQLType, name: String = "?column?", of parts: [Term] = []) {
     self.sql = sql
     self.type = type
@@ -36,10 +36,10 @@ struct Term {
     hasAggregate = parts.contains(where: \.hasAggregate)
   }
 
-  /// Whether its type is still open.
+  /// Whether the type has yet to be inferred.
   var isOpen: Bool { type.kind == .unknown }
 
-  /// Its value, where it is a whole number that the statement spells out.
+  /// The value of an integer literal.
   var constant: Int? {
     guard type.kind == .integer else { return nil }
     return sql.hasPrefix("(-") ? Int(sql.dropFirst().dropLast()) : Int(sql)
@@ -52,63 +52,62 @@ struct Term {
   }
 }
 
-/// The tables that a query reads, by the names that it gives them.
+/// The tables and columns that are visible in one query.
 struct Scope {
   struct Column {
     var table: String
     var name: String
     var sql: String
     var type: SQLType
-    /// Whether it is found without its table's name, and by `*`.
+    /// Whether an unqualified name and `*` find the column.
     var isPlain = true
-    /// The columns of its table's key; empty: there is none.
+    /// The primary key columns of its table, if any.
     var key: [String] = []
   }
 
   var columns: [Column] = []
   var tables: Set<String> = []
-  /// What the rows are grouped by.
+  /// The grouping expressions.
   var groups: Set<String> = []
   var hasWindow = false
 
-  /// Whether a column has one value for each group, since all rows of the group have the same key.
+  /// Whether the column is functionally dependent on the grouping: its table's key is grouped.
   func isSettled(_ column: Column) -> Bool {
     !column.key.isEmpty && column.key.allSatisfy(groups.contains)
   }
 }
 
 extension String {
-  /// As a name that SQLite takes as it is.
+  /// The text as a quoted identifier.
   var quotedName: String { "\"\(replacing("\"", with: "\"\""))\"" }
 }
 
 extension SQLType {
-  /// What SQLite has to be told to sort and compare values of this type.
+  /// The clause that SQLite needs to sort and compare values of this type.
   var collateClause: String { kind == .array ? " COLLATE \(FunctionModule.arrayOrder)" : "" }
 
-  /// Whether its values are intervals.
   var isDuration: Bool { kind == .interval || kind == .span }
 
   var isNumber: Bool { [.integer, .registered, .float].contains(kind) }
 
   var isDouble: Bool { kind == .float && self != .numeric }
 
-  /// Whether its values are the numbers of things, with which nothing is calculated.
+  /// Whether the values are identifiers, which allow no arithmetic.
   var isIdentity: Bool { kind == .registered || self == .oid || self == .xid }
 
-  /// Whether values of both can be compared without a cast.
+  /// Whether values of the two types can be compared without a cast.
   func isComparable(with other: SQLType) -> Bool {
     if isNumber, other.isNumber {
       return !(isIdentity && other.kind == .float || other.isIdentity && kind == .float)
     }
     if kind == .array, other.kind == .array, let element, let second = other.element {
-      // Their numbers are written differently.
+      // Arrays of integers and of doubles encode their numbers differently.
       return element.kind == second.kind
     }
     return kind == other.kind || isDuration && other.isDuration
   }
 
-  /// The type that holds the values of both; nil: there is none.
+  /// The common type of the two, or nil if there is none.
   func joined(with other: SQLType) -> SQLType? {
     if self == other || other.kind == .unknown { return self }
     if kind == .unknown { return other }
@@ -116,7 +115,7 @@ extension SQLType {
     switch kind {
     case .text where other == .name && [.varchar, .bpchar].contains(self): return other
     case .text where [self, other].contains(.char) || [self, other].contains(.json): return nil
-    // Each of these is taken for the other, so the first one stays.
+    // These types convert to each other implicitly, so the first one wins.
     case .text where [.text, .name, .varchar, .bpchar].contains(self): return self
     case .text: return .text
     case _ where kind == .float || other.kind == .float:

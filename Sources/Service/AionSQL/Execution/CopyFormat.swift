@@ -2,9 +2,9 @@
 package struct CopyFormat: Hashable, Sendable {
   var isCSV = false
   package var hasHeader = false
-  /// One character; nil: a tab, or a comma in CSV.
+  /// The default is a tab, or a comma in CSV.
   var delimiter: Character?
-  /// How null is written; nil: `\N`, or nothing in CSV.
+  /// The text of null. The default is `\N`, or the empty string in CSV.
   package var null: String?
 
   package func line(_ texts: [String?]) -> String {

@@ -1,9 +1,9 @@
 import Synchronization
 
-/// The memory that cursors hold while their clients do not read. When it is too much, the client
-/// that holds the most loses cursors, so that it takes nothing from the queries of others.
+/// Limits the memory that idle cursors hold. Above the limit, it closes cursors of the client that
+/// holds the most, so that one client cannot starve the queries of others.
 package final class CursorMemory: Sendable {
-  /// Where the memory of a cursor is counted, and for whom.
+  /// The credential to which a cursor's memory is charged.
   package struct Account: Sendable {
     let memory: CursorMemory
     let credential: String
@@ -44,7 +44,8 @@ package final class CursorMemory: Sendable {
     Account(memory: self, credential: credential)
   }
 
-  /// Notes what a cursor holds now. It may close any cursor, so the caller holds the lock of none.
+  /// Records a cursor's current size. This may close any cursor, so the caller must hold no
+  /// cursor's lock.
   func note(_ cursor: QueryCursor, of credential: String, holding bytes: Int) {
     let closed = state.withLock { state in
       state.set(

@@ -1,17 +1,17 @@
 import CSQLite
 
-/// `sum` and `avg` of the type `numeric`: SQLite's own add doubles.
+/// Exact `sum` and `avg` for `numeric`. SQLite's own aggregates add doubles.
 extension FunctionModule {
-  /// What was added so far; SQLite keeps the pointer to it.
+  /// The running total of one group or window.
   private final class Sum {
-    /// With `scale` digits behind the point.
+    /// Has `scale` digits after the point.
     private var total: Int128 = 0
     private var scale = 0
-    /// Whether a quotient was added, which was cut to 15 digits itself.
+    /// Whether an addend was a quotient that had been truncated to 15 digits.
     private var isCut = false
     private(set) var count: Int64 = 0
 
-    /// nil: it has too many digits.
+    /// nil if the sum has too many digits.
     var sum: Decimal? {
       guard let sum = decimal(cutting: isCut) else { return nil }
       return sum.value == nil && isCut ? sum.shortened() : sum
@@ -19,9 +19,9 @@ extension FunctionModule {
 
     var average: Decimal? { decimal(cutting: true).flatMap { $0 / Decimal(count) } }
 
-    /// Adds a value, or takes it away.
+    /// Adds or subtracts a value.
     ///
-    /// - Returns: Whether the sum still has all its digits.
+    /// - Returns: false on overflow.
     func add(_ value: SQLValue, times sign: Int64) -> Bool {
       if value == .null { return true }
       guard let number = Decimal(value) else { return false }
@@ -82,7 +82,7 @@ extension FunctionModule {
     }
   }
 
-  /// Of a row that the window has left behind.
+  /// SQLite's `xInverse` callback, for a row that leaves the window.
   private static let takeAway: Step = { result, count, values in
     guard let sum = SQLite.state(of: result, creating: Sum.init) else { return }
     if !sum.add(SQLite.values(count, values)[0], times: -1) {

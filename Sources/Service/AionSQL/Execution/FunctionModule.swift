@@ -1,6 +1,6 @@
 import CSQLite
 
-/// This server's functions, for SQLite to call.
+/// Registers our functions, aggregates and collation with SQLite.
 enum FunctionModule {
   private final class Function {
     let isStrict: Bool
@@ -66,7 +66,7 @@ enum FunctionModule {
   /// The collation by which arrays are compared.
   static let arrayOrder = "aion_arrays"
 
-  /// By their elements, and then by their length. SQLite compares their texts otherwise.
+  /// Compares by elements, then by length. SQLite would compare the JSON texts.
   private static func compare(
     _ left: UnsafeRawBufferPointer, _ right: UnsafeRawBufferPointer
   ) -> Int32 {
@@ -86,7 +86,7 @@ enum FunctionModule {
   private static func finish(
     _ result: OpaquePointer?, _ value: (Collection) throws(PostgresError) -> SQLValue
   ) {
-    // Without a row there is nothing, and that is null.
+    // An aggregate of no rows is null.
     guard let collection: Collection = SQLite.state(of: result) else {
       return sqlite3_result_null(result)
     }
@@ -98,14 +98,15 @@ enum FunctionModule {
   }
 }
 
-/// Values of an aggregate that keeps them all: value, separator, directions (`!` for distinct, then
-/// `a` or `d` for each key, as a capital if nulls go to the other end than usual), keys.
+/// The inputs of an aggregate that keeps all of them. Each row is: value, separator, directions,
+/// sort keys. Directions are `!` for distinct, then `a` or `d` for each key, in upper case if the
+/// position of nulls is reversed.
 private final class Collection {
   private var rows: [[SQLValue]] = []
-  /// In bytes, roughly.
+  /// An estimate, in bytes.
   private(set) var size = 0
 
-  /// - Returns: How many bytes longer it is now.
+  /// - Returns: The growth in bytes.
   func add(_ row: [SQLValue]) -> Int {
     rows.append(row)
     let length = row.reduce(64) { $0 + 16 + ($1.text?.utf8.count ?? 0) }
@@ -113,12 +114,12 @@ private final class Collection {
     return length
   }
 
-  /// The rows that are wanted, in their order.
+  /// Applies `ORDER BY` and `DISTINCT`.
   private var sorted: [[SQLValue]] {
     var directions = (rows.first.flatMap { $0.count > 2 ? $0[2].text : nil } ?? "")[...]
     let isDistinct = directions.first == "!"
     if isDistinct { directions.removeFirst() }
-    // Without keys, the distinct ones are sorted by themselves.
+    // `DISTINCT` without sort keys sorts by the value.
     let keys = isDistinct && directions.isEmpty ? [(0, "a")] : Array(zip(3..., directions))
     guard !keys.isEmpty else { return rows }
     var sorted = rows
@@ -138,7 +139,7 @@ private final class Collection {
 
   func array() -> SQLValue { SQLValue(JSONList.text(of: sorted.map { $0[0] })) }
 
-  /// Each text but the first one has its own separator before it.
+  /// Each value but the first is preceded by its own separator.
   func text() -> SQLValue {
     var text = ""
     var isEmpty = true

@@ -1,18 +1,18 @@
 import AionCatalog
 import AionModel
 
-/// The replicas on one node, by the index of the nodes. The index has their keys, so a shard is
-/// looked up only for the role or the epoch of its replica.
+/// Reads the replicas on one node from the node index. The index has the keys, so a shard is looked
+/// up only for a replica's role or epoch.
 struct IndexedReplicas {
   private let context: ReadContext
   private let conditions: ShardConditions
   private let node: NodeID
   private var keys: ShardKeyList.Iterator
   private var key = ShardKey(database: 0, relation: 0, shard: 0)
-  /// The current replica and its place in its shard, once it was looked up.
+  /// The current replica and its position in its shard, once looked up.
   private var found: (replica: ShardPlacement, place: Int)?
 
-  /// Stands before the first row. Nil if the index does not serve these conditions.
+  /// Starts before the first row. Fails if the index is of no use for the conditions.
   init?(_ conditions: ShardConditions, _ context: ReadContext) {
     guard let node = conditions.node, let keys = context.indexed(conditions, ofReplicas: true),
       !context.isOver()
@@ -40,7 +40,7 @@ struct IndexedReplicas {
     return lookUp().replica.value(column, in: key)
   }
 
-  /// The shard, and the place of the replica in it.
+  /// The shard, and the replica's position in it.
   mutating func position() -> (ShardKey, Int) { (key, lookUp().place) }
 
   private mutating func lookUp() -> (replica: ShardPlacement, place: Int) {
@@ -54,7 +54,7 @@ struct IndexedReplicas {
 }
 
 extension ReadContext {
-  /// The shards on the node that the conditions name; nil if a search by keys is faster.
+  /// The shards on the node that the conditions name, or nil if a search by key is faster.
   func indexed(_ conditions: ShardConditions, ofReplicas: Bool) -> ShardKeyList? {
     guard let node = conditions.node, let index = server.nodes else { return nil }
     let counts = state.replicaCounts(on: node)

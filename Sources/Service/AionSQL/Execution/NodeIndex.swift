@@ -2,11 +2,12 @@ import AionCatalog
 import AionModel
 import Synchronization
 
-/// Which shards have a replica on which node, for queries that know the node and no table.
+/// An index of shards by node, for queries that name a node but no table.
 ///
-/// The state has no such index: it would cost memory and time at every write. So the first such
-/// query makes it, in a few bytes a replica, and later ones bring it up to date by what has
-/// changed. No query waits for another one: while the index is being made, others read all shards.
+/// The state has no such index, because it would cost memory and time on every write. The first
+/// such query builds it, at a few bytes for each replica, and later queries update it
+/// incrementally. No query waits for another: while one builds the index, the others scan all
+/// shards.
 package final class NodeIndex: Sendable {
   private struct State {
     var newest: NodeShards?
@@ -21,10 +22,9 @@ package final class NodeIndex: Sendable {
   }
 
   private let state = Mutex(State())
-  /// With fewer shards to look through, an index is not worth its while.
+  /// A scan of fewer shards than this does not use the index.
   let fewest: Int
-  /// Nor is it with fewer for each replica on the node, as looking up a shard takes longer than
-  /// passing one over.
+  /// The same threshold for each replica on the node: a lookup costs more than skipping a shard.
   private let fewestForReplica: Int
 
   package init(fewest: Int = 2_048, forReplica fewestForReplica: Int = 4) {
@@ -32,21 +32,20 @@ package final class NodeIndex: Sendable {
     self.fewestForReplica = fewestForReplica
   }
 
-  /// Whether it finds the replicas on a node sooner than a look at `count` shards does.
+  /// Whether the index finds a node's replicas faster than a scan of `count` shards.
   func isFaster(than count: Int, for replicas: Int) -> Bool {
     count >= max(fewest, fewestForReplica * replicas)
   }
 
-  /// How many shards were looked at for making the index and bringing it up to date.
+  /// The number of shards visited to build and update the index.
   package var visits: Int { state.withLock { $0.visits } }
 
-  /// Whether there is one now.
   package var isMade: Bool { state.withLock { $0.newest != nil } }
 
   /// The index for a version of the state.
   ///
-  /// - Parameter isOver: Whether the query is to end before its time.
-  /// - Returns: nil while another query makes it, and when this one is over.
+  /// - Parameter isOver: Whether the query must stop.
+  /// - Returns: nil while another query builds the index, or if this query must stop.
   func shards(in snapshot: ClusterSnapshot, isOver: () -> Bool) -> NodeShards? {
     let known = state.withLock { state in
       state.lastUse = .now
@@ -58,7 +57,7 @@ package final class NodeIndex: Sendable {
         return found
       }
       if isOver() { return nil }
-      // A transaction may read an old version for long, and newer ones want the index.
+      // A transaction may keep reading an old version. Newer queries keep the shared index.
       if snapshot.applied < known.applied {
         let own = NodeShards().updated(to: snapshot, isOver: isOver)
         state.withLock { $0.visits += own?.visits ?? 0 }
@@ -68,11 +67,11 @@ package final class NodeIndex: Sendable {
     let isFree: Bool? = change { state in
       guard state.newest?.applied == known?.applied else { return nil }
       defer { state.isBeingMade = true }
-      // What could not be brought up to date keeps an old version of all shards in memory.
+      // An index that could not be updated would pin an old version of all shards.
       if !state.isBeingMade { state.newest = nil }
       return !state.isBeingMade
     }
-    // Another query has made one in the meantime.
+    // Another query has built an index in the meantime.
     guard let isFree else { return shards(in: snapshot, isOver: isOver) }
     guard isFree else { return nil }
     let made = NodeShards().updated(to: snapshot, isOver: isOver)
@@ -83,8 +82,8 @@ package final class NodeIndex: Sendable {
     return made
   }
 
-  /// An index that is replaced may be the last to hold much of an old version of the state. That is
-  /// freed after the lock, for which other queries would wait.
+  /// A replaced index may hold the last reference to an old version of the state. It is freed
+  /// outside the lock, so that other queries do not wait.
   private func change<Result: Sendable>(_ body: (inout State) -> Result) -> Result {
     let (result, old) = state.withLock { state in
       let old = state.newest
@@ -94,7 +93,7 @@ package final class NodeIndex: Sendable {
     return result
   }
 
-  /// Gives the memory back, with that of the version of the state that the index is of.
+  /// Frees an unused index, and the version of the state that it pins.
   package func forget(unusedSince time: ContinuousClock.Instant) {
     change { state in
       if state.lastUse < time { state.newest = nil }
@@ -107,15 +106,14 @@ struct NodeShards: Sendable {
   private var version = ShardVersion()
   private var lists: [NodeID: ShardKeyList] = [:]
   private(set) var applied = LogIndex.zero
-  /// How many shards were looked at for this version.
+  /// The number of shards visited for this version.
   private(set) var visits = 0
 
   func keys(on node: NodeID) -> ShardKeyList { lists[node] ?? ShardKeyList() }
 
-  /// The same for another version of the state; the time depends on what differs.
+  /// The index for another version of the state, in time proportional to the difference.
   ///
-  /// - Returns: nil when the query is over, and when so many shards have moved that making it anew
-  ///   is cheaper.
+  /// - Returns: nil if the query must stop, or if so many shards moved that a rebuild is cheaper.
   func updated(to snapshot: ClusterSnapshot, isOver: () -> Bool) -> NodeShards? {
     var updated = self
     updated.applied = snapshot.applied
@@ -140,9 +138,9 @@ struct NodeShards: Sendable {
     return updated
   }
 
-  /// A shard has one replica on a node at most.
+  /// A shard has at most one replica on a node.
   ///
-  /// - Returns: Whether the nodes are others than before; other roles on the same change nothing.
+  /// - Returns: Whether the list of nodes changed. A change of roles does not count.
   private mutating func move(
     _ key: ShardKey, from old: [ShardPlacement], to new: [ShardPlacement]
   ) -> Bool {

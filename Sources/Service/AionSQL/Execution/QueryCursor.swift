@@ -3,17 +3,16 @@ package import AionModel
 import CSQLite
 import Synchronization
 
-/// A query that runs: its rows come a part at a time, all of them from one version of the state.
+/// A running query. It returns its rows in chunks, all from one version of the state.
 ///
-/// One thread at a time reads it, and any may cancel it.
+/// One thread at a time may read it; any thread may cancel it.
 package final class QueryCursor: Sendable {
-  /// What one query may take.
   package struct Limits: Sendable {
-    /// Time that it computes, without that in which the client is slow to read.
+    /// The compute time of a query. Time spent waiting for the client does not count.
     package var time = Duration.seconds(60)
-    /// Bytes that rows are handed over in.
+    /// The size of a chunk of rows, in bytes.
     package var part = 64 << 10
-    /// Bytes that all cursors hold together while their clients do not read.
+    /// The bytes that all idle cursors may hold together.
     package var heldMemory = 320 << 20
 
     package init() {}
@@ -21,14 +20,14 @@ package final class QueryCursor: Sendable {
 
   private struct State: ~Copyable {
     var run: QueryRun?
-    /// Why there are no more rows, if not because all were read.
+    /// The error that ended the query early.
     var failure: PostgresError?
     var spent = Duration.zero
-    /// What it has of SQLite's memory.
+    /// The query's share of SQLite's heap.
     var bytes = 0
   }
 
-  /// The rights that it was opened with.
+  /// The rights with which the cursor was opened.
   package let reading: SessionUser.Reading
   private let state: Mutex<State>
   private let cancellation: Cancellation
@@ -68,7 +67,7 @@ package final class QueryCursor: Sendable {
     account.memory.note(self, of: account.credential, holding: bytes)
   }
 
-  /// Frees its memory for other clients; reading it fails from now on.
+  /// Frees the cursor's memory for other clients. Further reads fail.
   func displace() {
     cancellation.displace()
     state.withLock { state in
@@ -76,9 +75,9 @@ package final class QueryCursor: Sendable {
     }
   }
 
-  /// The next rows as messages.
+  /// Encodes the next rows as messages.
   ///
-  /// - Parameter maximum: How many at most; nil: as many as fit into one part.
+  /// - Parameter maximum: The row limit, or nil to fill one chunk.
   package func read(
     atMost maximum: Int?, as output: RowOutput
   ) throws(PostgresError) -> RowPart {
@@ -104,10 +103,10 @@ package final class QueryCursor: Sendable {
     }
   }
 
-  /// Ends what it computes, now or when it is next read.
+  /// Fails the current read, or else the next one.
   package func cancel() { cancellation.cancel() }
 
-  /// Forgets a cancellation that came after the last rows were read.
+  /// Clears a cancellation that arrived after the last read.
   package func resume() { cancellation.resume() }
 }
 
@@ -116,11 +115,10 @@ extension QueryCursor: Hashable {
   package func hash(into hasher: inout Hasher) { hasher.combine(ObjectIdentifier(self)) }
 }
 
-/// Rows as bytes that are sent as they are.
+/// A chunk of rows, encoded as messages.
 package struct RowPart: Hashable, Sendable {
   package var bytes: [UInt8]
   package var count = 0
-  /// Whether none come after them.
   package var isLast: Bool
 
   package init(bytes: [UInt8] = [], isLast: Bool = false) {
@@ -128,11 +126,11 @@ package struct RowPart: Hashable, Sendable {
   }
 }
 
-/// Why a query is to end before its time; asked for by the thread that runs it.
+/// Signals that a query must stop. The thread that runs the query polls it.
 final class Cancellation: Sendable {
   private let isCancelled = Atomic(false)
   private let isDisplaced = Atomic(false)
-  /// In nanoseconds of the continuous clock, from `origin` on.
+  /// Nanoseconds since `origin`.
   private let deadline = Atomic<Int64>(.max)
   private let origin = ContinuousClock.now
 
@@ -150,7 +148,7 @@ final class Cancellation: Sendable {
     return seconds * 1_000_000_000 + attoseconds / 1_000_000_000 > deadline.load(ordering: .relaxed)
   }
 
-  /// nil: it may go on.
+  /// nil while the query may continue.
   var reason: PostgresError? {
     if isCancelled.load(ordering: .relaxed) { return .cancelled }
     if isDisplaced.load(ordering: .relaxed) { return .displaced }

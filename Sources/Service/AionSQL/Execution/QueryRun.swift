@@ -1,17 +1,17 @@
 import CSQLite
 
-/// A connection to an empty database in memory, which knows this server's relations and functions,
-/// and one statement on it.
+/// One statement on its own SQLite connection. The database is in memory and empty, apart from our
+/// relations and functions.
 final class QueryRun {
   private let database: OpaquePointer
   private let statement: OpaquePointer
   private let columns: [ResultColumn]
-  /// For each column of integers, the values that its type has.
+  /// The range of each integer column's type.
   private let ranges: [ClosedRange<Int64>?]
   private let context: ReadContext
   private let cancellation: Cancellation
 
-  /// Bytes that its aggregates keep outside of SQLite.
+  /// The bytes that aggregates hold outside SQLite.
   var collected: Int { context.collected }
 
   /// In bytes.
@@ -35,7 +35,7 @@ final class QueryRun {
     }
     do throws(PostgresError) {
       sqlite3_limit(database, SQLITE_LIMIT_LENGTH, Int32(Self.longestValue))
-      // Sorting stays in memory, too.
+      // Sorts stay in memory too.
       sqlite3_exec(database, "PRAGMA temp_store = MEMORY", nil, nil, nil)
       RelationModule.register(on: database, context)
       FunctionModule.register(on: database, context)
@@ -79,7 +79,7 @@ final class QueryRun {
     }
   }
 
-  /// What SQLite complains of, in PostgreSQL's terms.
+  /// Translates an SQLite error into a PostgreSQL error.
   private static func error(
     _ code: Int32, _ database: OpaquePointer, _ context: ReadContext
   ) -> PostgresError {
@@ -118,7 +118,7 @@ final class QueryRun {
     var part = RowPart()
     while writer.bytes.count < bytes, part.count < maximum ?? .max {
       let code = sqlite3_step(statement)
-      // Values were not compared any more then.
+      // After a failure the array collation stops comparing, so the row may be wrong.
       if context.failure != nil { throw Self.error(code, database, context) }
       if code == SQLITE_DONE {
         part.isLast = true
@@ -160,7 +160,7 @@ final class QueryRun {
     _ place: Int, to writer: inout MessageWriter, as format: ValueFormat
   ) throws(PostgresError) {
     let stored = sqlite3_column_value(statement, Int32(place))
-    // The usual values go from SQLite's memory into the message.
+    // Fast path: common values are copied straight from SQLite's memory into the message.
     switch sqlite3_value_type(stored) {
     case SQLITE_NULL: return writer.null()
     case SQLITE_INTEGER where format != .binary:
@@ -182,15 +182,15 @@ final class QueryRun {
   }
 }
 
-/// How rows go to the client.
+/// The encoding of result rows.
 package enum RowOutput: Hashable, Sendable {
   case rows([ValueFormat])
   case copy(CopyFormat)
 }
 
-/// What SQLite's interface lacks in Swift.
+/// Swift wrappers for SQLite's C interface.
 enum SQLite {
-  /// Has SQLite copy what it is given (`SQLITE_TRANSIENT`).
+  /// `SQLITE_TRANSIENT`, which makes SQLite copy the argument.
   static var copied: sqlite3_destructor_type { unsafeBitCast(-1, to: sqlite3_destructor_type.self) }
 
   static func value(_ value: OpaquePointer?) -> SQLValue {
@@ -240,7 +240,7 @@ enum SQLite {
     case .text(var text):
       text.withUTF8 { bytes in
         bytes.withMemoryRebound(to: CChar.self) {
-          // An empty text has no address, and null would be no text.
+          // An empty string has no address, and a null pointer would yield NULL.
           if let start = $0.baseAddress {
             sqlite3_result_text(result, start, Int32($0.count), copied)
           } else {

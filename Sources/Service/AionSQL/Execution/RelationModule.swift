@@ -1,10 +1,10 @@
 import AionCatalog
 import CSQLite
 
-/// Relations as virtual tables of SQLite (its manual, "The Virtual Table Mechanism"). They are
-/// there without a `CREATE TABLE`, since the module has no `xCreate`.
+/// Exposes relations as SQLite virtual tables (its manual, "The Virtual Table Mechanism"). The
+/// module has no `xCreate`, so the tables are eponymous and need no `CREATE TABLE`.
 enum RelationModule {
-  /// What a table is made of. It lives as long as the connection.
+  /// The client data of a module. It lives as long as the connection.
   private final class Source {
     let relation: Relation
     unowned let context: ReadContext
@@ -15,7 +15,7 @@ enum RelationModule {
     }
   }
 
-  /// SQLite wants a reader that it can point to.
+  /// Boxes a reader, so that SQLite can hold a pointer to it.
   private final class Cursor {
     let reader: any RowReader
 
@@ -31,7 +31,7 @@ enum RelationModule {
     }
   }
 
-  // Written once, before anybody reads it; SQLite only reads it.
+  // Safe to share: it is written once during initialization, and SQLite only reads it.
   nonisolated(unsafe) private static let module: UnsafePointer<sqlite3_module> = {
     let module = UnsafeMutablePointer<sqlite3_module>.allocate(capacity: 1)
     var methods = sqlite3_module()
@@ -117,7 +117,7 @@ enum RelationModule {
       return SQLITE_OK
     }
 
-  /// Says which conditions a reader is told of, and how many rows that leaves.
+  /// `xBestIndex`: chooses the constraints that the reader receives, and estimates the rows.
   private static let plan:
     @convention(c) (
       UnsafeMutablePointer<sqlite3_vtab>?, UnsafeMutablePointer<sqlite3_index_info>?
@@ -131,7 +131,7 @@ enum RelationModule {
       return SQLITE_OK
     }
 
-  /// By the first column that is known; numbers of rows tell which one finds most.
+  /// Uses the first equality constraint. The row estimate makes SQLite prefer the key.
   private static func planList(_ info: UnsafeMutablePointer<sqlite3_index_info>) {
     let equal = conditions(info) { column, operation in
       operation == SQLITE_INDEX_CONSTRAINT_EQ ? column : nil
@@ -146,7 +146,7 @@ enum RelationModule {
     info.pointee.estimatedCost = rows
   }
 
-  /// By all conditions on keys, nodes and roles.
+  /// Uses all constraints on keys, nodes and roles.
   private static func planShards(
     _ info: UnsafeMutablePointer<sqlite3_index_info>, _ source: Source
   ) {
@@ -169,9 +169,9 @@ enum RelationModule {
     info.pointee.estimatedCost = cost
   }
 
-  /// The first condition of each kind that SQLite has a value for, in the order of their numbers.
+  /// The first usable constraint of each kind, sorted by number.
   ///
-  /// - Parameter number: That of a column's comparison; nil: it is of no use.
+  /// - Parameter number: Numbers a comparison on a column, or returns nil to ignore it.
   private static func conditions(
     _ info: UnsafeMutablePointer<sqlite3_index_info>,
     _ number: (_ column: Int, _ operation: Int32) -> Int?
@@ -189,7 +189,7 @@ enum RelationModule {
 }
 
 extension Relation {
-  /// Column types say here how SQLite compares values.
+  /// The declared types set the column affinity, which decides how SQLite compares values.
   fileprivate var declaration: String {
     let isFunction = Self.functions.contains { $0.name == name }
     let columns = columns.enumerated().map { place, column in
@@ -199,7 +199,7 @@ extension Relation {
         case .float: "REAL"
         case .text, .array, .unknown, .span: "TEXT"
         }
-      // Hidden columns are what SQLite takes for arguments.
+      // SQLite passes the arguments of a table-valued function in hidden columns.
       return "\(column.name.quotedName) \(kind)\(isFunction && place == 0 ? " HIDDEN" : "")"
     }
     return "CREATE TABLE x(\(columns.joined(separator: ", ")))"

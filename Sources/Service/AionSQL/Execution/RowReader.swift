@@ -1,19 +1,18 @@
 import AionCatalog
 import AionModel
 
-/// Goes through rows of a relation, for SQLite. Where the rows begin depends on what it is looking
-/// for (`RelationModule.plan`).
+/// Iterates over the rows of a relation for SQLite, under the constraints that
+/// `RelationModule.plan` chose.
 protocol RowReader: AnyObject {
-  /// Begins anew.
+  /// Restarts the scan.
   ///
-  /// - Parameter plan: Which conditions `values` belong to, as `RelationModule.plan` numbers them.
+  /// - Parameter plan: Identifies the constraints that `values` belong to.
   func start(_ plan: Int, _ values: [SQLValue])
   var isAtEnd: Bool { get }
   func advance()
   func value(_ column: Int) -> SQLValue
-  /// Tells the row apart from all others of the relation, however they are found: conditions with
-  /// `OR`, and joins that keep rows without a partner, look each one up by several plans. nil: the
-  /// context says why there is none.
+  /// The row ID. It must not depend on the plan: `OR` conditions and outer joins find one row by
+  /// several plans. nil on failure, with the error in the context.
   var number: Int64? { get }
 }
 
@@ -34,7 +33,7 @@ private final class ListReader: RowReader {
 
   init(_ list: RelationList) { self.list = list }
 
-  /// - Parameter plan: The column that has to have the value, counted from 1; 0: there is none.
+  /// - Parameter plan: The 1-based column that must equal the value, or 0 for a full scan.
   func start(_ plan: Int, _ values: [SQLValue]) {
     next = 0
     places = values.first.map { list.places(where: plan - 1, is: $0.normal) }
@@ -47,15 +46,15 @@ private final class ListReader: RowReader {
   var number: Int64? { Int64(place) }
 }
 
-/// Shards in the order of their keys, a thousand at a time out of the tree.
+/// Reads shards from the tree in key order, a thousand at a time.
 private final class ShardReader: RowReader {
   private let context: ReadContext
-  /// Whether the rows are replicas, each on its node, and not shards, which have their leader's.
+  /// Whether a node constraint matches any replica, or only the leader.
   private let isOfReplicas: Bool
   private var search: ShardSearch?
   private(set) var node: NodeID?
   private(set) var role: ReplicaRole?
-  /// How many replicas, or leaders, on that node are still to be found.
+  /// The number of replicas, or leaders, still to be found on that node.
   private var left = 0
   private var shards: [ShardDescriptor] = []
   private var place = 0
@@ -73,7 +72,7 @@ private final class ShardReader: RowReader {
     start(conditions, among: conditions.flatMap { context.indexed($0, ofReplicas: isOfReplicas) })
   }
 
-  /// - Parameter keys: The shards on the node, if the index has them.
+  /// - Parameter keys: The shards on the node, if the index is used.
   func start(_ conditions: ShardConditions?, among keys: ShardKeyList?) {
     (node, role) = (conditions?.node, conditions?.role)
     if let node {
@@ -89,7 +88,7 @@ private final class ShardReader: RowReader {
   private func fill() {
     (shards, place) = ([], 0)
     repeat {
-      // SQLite does not ask while few are found among many.
+      // SQLite cannot check for cancellation while this loop skips shards.
       guard node == nil || left > 0, !context.isOver() else { return shards = [] }
       shards = search?.next(1_000) ?? []
       if shards.isEmpty { return }
@@ -122,10 +121,10 @@ private final class ShardReader: RowReader {
 private final class ReplicaReader: RowReader {
   private let context: ReadContext
   private let shards: ShardReader
-  /// In place of `shards`, where the index of the nodes has the rows.
+  /// Replaces `shards` when the node index is used.
   private var indexed: IndexedReplicas?
   private var key = ShardKey(database: 0, relation: 0, shard: 0)
-  /// Those of one shard, and which of them the row is.
+  /// The replicas of the current shard. `place` is the current row.
   private var replicas: [ShardPlacement] = []
   private var place = 0
   private(set) var isAtEnd = true
@@ -151,7 +150,7 @@ private final class ReplicaReader: RowReader {
     (key, replicas) = (shard.key, shard.placements)
   }
 
-  /// Goes on to the next replica that is looked for, which this one may be.
+  /// Advances to the first matching replica, starting at the current one.
   private func skipOthers() {
     while !isAtEnd {
       while place < replicas.count {
@@ -187,7 +186,7 @@ private final class ReplicaReader: RowReader {
 }
 
 extension SQLValue {
-  /// Equal numbers as equal values.
+  /// Converts an integral double to an integer, so that equal numbers hash alike.
   var normal: SQLValue {
     guard case .real(let number) = self, let whole = Int64(exactly: number) else { return self }
     return .integer(whole)

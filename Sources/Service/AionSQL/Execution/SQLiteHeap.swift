@@ -9,22 +9,22 @@ import Synchronization
   import Darwin
 #endif
 
-/// SQLite's memory. SQLite counts and limits it for the whole process only, and nothing else in the
-/// process uses SQLite. Here it is also counted for each thread, which tells what one query holds.
+/// Accounts for SQLite's memory. SQLite counts and limits it only for the whole process, in which
+/// nothing else uses SQLite. A count for each thread gives the share of one query.
 enum SQLiteHeap {
-  /// Bytes for the queries that compute.
+  /// The bytes available to running queries.
   private static let room = 256 << 20
-  /// Bytes that open cursors hold; they leave the room to others.
+  /// The bytes that open cursors hold. They do not count against `room`.
   private static let held = Mutex(0)
 
-  /// SQLite's own allocator. It has functions only.
+  /// SQLite's default allocator. Safe to share: it holds only function pointers.
   nonisolated(unsafe) private static let system = {
     var methods = sqlite3_mem_methods()
     aion_config_memory(SQLITE_CONFIG_GETMALLOC, &methods)
     return methods
   }()
 
-  /// The value of this key is no pointer: it is the thread's balance in bytes.
+  /// The thread-specific value is not a pointer but the thread's balance in bytes.
   private static let key = {
     var key = pthread_key_t()
     pthread_key_create(&key, nil)
@@ -61,7 +61,7 @@ enum SQLiteHeap {
     sqlite3_hard_heap_limit64(Int64(room))
   }()
 
-  /// Runs `body`, which uses SQLite, and adds to `bytes` what it has allocated and not freed.
+  /// Runs `body` and adds its net SQLite allocations to `bytes`.
   static func counting<Result>(
     into bytes: inout Int, _ body: () throws(PostgresError) -> Result
   ) throws(PostgresError) -> Result {
@@ -71,12 +71,12 @@ enum SQLiteHeap {
     return try body()
   }
 
-  /// Notes that open cursors hold so many bytes more, or fewer.
+  /// Adjusts the bytes that open cursors hold.
   static func hold(_ bytes: Int) {
     held.withLock { held in
       held += bytes
       sqlite3_hard_heap_limit64(Int64(room + held))
-      // It falls with the hard limit, but does not rise with it.
+      // The soft limit falls with the hard limit, but does not rise with it.
       sqlite3_soft_heap_limit64(Int64(room + held))
     }
   }

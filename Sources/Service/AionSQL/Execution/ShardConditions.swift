@@ -2,14 +2,14 @@ import AionCatalog
 import AionModel
 import CSQLite
 
-/// What SQLite knows of the shards or replicas that it looks for, so that not all have to be read.
-/// More than it wants may be left: SQLite compares each row itself.
+/// The constraints that SQLite pushes down into a scan of shards or replicas. They may let extra
+/// rows through, because SQLite checks each row again.
 package struct ShardConditions {
-  /// How a column compares with a value. With the column's place it numbers the bits of a plan.
+  /// A comparison operator. The operator and the column give a bit of a plan.
   package enum Test: Int, Sendable {
     case equal, atLeast, atMost
 
-    /// - Parameter operation: As SQLite numbers it; an order without equality is not told apart.
+    /// - Parameter operation: SQLite's constraint operator. `<` counts as `<=`, and `>` as `>=`.
     init?(_ operation: Int32) {
       switch operation {
       case SQLITE_INDEX_CONSTRAINT_EQ: self = .equal
@@ -23,27 +23,26 @@ package struct ShardConditions {
   private(set) var databases: ClosedRange<UInt32>
   private(set) var relations: ClosedRange<UInt64>
   private(set) var shards: ClosedRange<UInt32>
-  /// That of the replica, or of the shard's leader.
+  /// The node of the replica, or of the shard's leader.
   private(set) var node: NodeID?
-  /// That of the replica.
   private(set) var role: ReplicaRole?
 
-  /// The column of both tables that has a node.
+  /// The node column of both tables.
   static let nodeColumn = 3
-  /// The column of `replicas` that has a role.
+  /// The role column of `replicas`.
   private static let roleColumn = 4
 
-  /// The bit of a plan that stands for a condition; nil: it narrows nothing.
+  /// The plan bit of a constraint, or nil if the constraint cannot narrow the scan.
   package static func bit(_ column: Int, _ test: Test?, ofReplicas: Bool = false) -> Int? {
     let isName = column == nodeColumn || ofReplicas && column == roleColumn
     guard let test, column < nodeColumn || isName && test == .equal else { return nil }
     return 3 * column + test.rawValue
   }
 
-  /// How many of `count` shards they leave, roughly, and what it takes to find them: a shard that
-  /// is on another node costs less than one that SQLite gets.
+  /// Estimates how many of `count` shards match, and the cost of finding them. Skipping a shard on
+  /// another node costs less than returning one to SQLite.
   ///
-  /// - Parameter nodes: How many nodes the shards are on, where an index tells them apart.
+  /// - Parameter nodes: The number of nodes, if the node index applies.
   static func estimate(
     _ plan: Int, of count: Int, on nodes: Int?
   ) -> (rows: Double, cost: Double) {
@@ -64,14 +63,14 @@ package struct ShardConditions {
   }
 
   /// - Parameters:
-  ///   - plan: The bits of the conditions.
-  ///   - values: What is compared with, in the order of the bits.
-  /// - Returns: nil when no shard is like that.
+  ///   - plan: The bits of the constraints.
+  ///   - values: The operands, in the order of the bits.
+  /// - Returns: nil if no shard can match.
   package init?(_ plan: Int, _ values: [SQLValue]) {
     var (low, high) = ([Int64](repeating: .min, count: 3), [Int64](repeating: .max, count: 3))
     var rest = values[...]
     for bit in 0...3 * Self.roleColumn where plan >> bit & 1 == 1 {
-      // Nothing is equal to null, and nothing before or after it.
+      // A comparison with null is never true.
       guard let value = rest.popFirst(), value != .null else { return nil }
       let (column, test) = (bit / 3, Test(rawValue: bit % 3))
       if column == Self.nodeColumn {
@@ -90,11 +89,11 @@ package struct ShardConditions {
     guard low[1] <= high[1], let databases = Self.range(low[0], high[0]),
       let shards = Self.range(low[2], high[2])
     else { return nil }
-    // To SQL, ids from 2^63 on are negative.
+    // IDs from 2^63 on are negative in SQL.
     let isOneRun = low[1] >= 0 || high[1] < 0
     let relations =
       isOneRun ? UInt64(bitPattern: low[1])...UInt64(bitPattern: high[1]) : 0 ... .max
-    // Going from key to key takes longer than reading what lies between them, unless few are left.
+    // Seeking from key to key is slower than scanning, unless few keys match.
     self.databases = databases
     self.relations = databases.isSingle || relations.isSingle ? relations : 0 ... .max
     self.shards = self.relations.isSingle || shards.isSingle ? shards : 0 ... .max
@@ -110,8 +109,8 @@ package struct ShardConditions {
   var first: ShardKey { key(databases.lowerBound, relations.lowerBound, shards.lowerBound) }
   var last: ShardKey { key(databases.upperBound, relations.upperBound, shards.upperBound) }
 
-  /// How many shards a search by them alone may have to look at; nil: those of one table, which lie
-  /// together.
+  /// The number of shards that a search by key may visit, or nil for a single table, whose shards
+  /// are contiguous.
   func reach(in state: ClusterSnapshot) -> Int? {
     if relations.isSingle { return nil }
     guard isByNumber else {
@@ -120,7 +119,7 @@ package struct ShardConditions {
     return state.shardPlaces.elements(from: ShardPlace(first), through: ShardPlace(last)).count
   }
 
-  /// Whether they name a shard's number, and no table.
+  /// Whether the constraints name a shard number but no table.
   var isByNumber: Bool { shards.isSingle && !relations.isSingle }
 
   private func key(_ database: UInt32, _ relation: UInt64, _ shard: UInt32) -> ShardKey {
@@ -128,7 +127,7 @@ package struct ShardConditions {
       database: DatabaseID(database), relation: RelationID(relation), shard: ShardID(shard))
   }
 
-  /// The lowest key that they allow, from `start` on.
+  /// The lowest matching key at or after `start`.
   func first(from start: ShardKey) -> ShardKey? {
     let (database, relation) = (start.database.rawValue, start.table.relation.rawValue)
     let shard = start.shard.rawValue
@@ -146,7 +145,7 @@ package struct ShardConditions {
     return key(database + 1, relations.lowerBound, shards.lowerBound)
   }
 
-  /// The last key up to which they allow all, from an allowed one on.
+  /// The end of the contiguous range of matching keys that begins at `start`.
   func end(from start: ShardKey) -> ShardKey {
     let (database, relation) = (start.database.rawValue, start.table.relation.rawValue)
     guard shards == 0 ... .max else { return key(database, relation, shards.upperBound) }
@@ -160,7 +159,7 @@ extension ClosedRange {
 }
 
 extension ShardKey {
-  /// nil: there is none.
+  /// nil after the last possible key.
   var next: ShardKey? {
     if shard.rawValue < .max {
       return ShardKey(table: table, shard: ShardID(shard.rawValue + 1))
@@ -175,7 +174,7 @@ extension ShardKey {
 }
 
 extension SQLValue {
-  /// The whole numbers next to it, on either side; nil: it is no number.
+  /// The floor and the ceiling, or nil if the value is not a number.
   fileprivate var wholeNumbers: ClosedRange<Int64>? {
     switch self {
     case .integer(let number): return number...number

@@ -1,17 +1,16 @@
 import AionModel
 
-/// Keys of shards in ascending order, in a few bytes each: a key is written as its distance from
-/// the one before it.
+/// Shard keys in ascending order, delta-encoded in a few bytes each.
 struct ShardKeyList: Sequence, Sendable {
   private var bytes: [UInt8] = []
   private var count = 0
   private var last = ShardKey(database: 0, relation: 0, shard: 0)
-  /// What changed since the bytes were written: whether the list has the key.
+  /// Pending insertions (true) and removals (false) that `bytes` does not reflect.
   private var changes: [ShardKey: Bool] = [:]
 
   private static let mostChanges = 64
 
-  /// - Parameter key: Higher than all others, of which none has changed.
+  /// - Parameter key: Higher than all other keys. No changes may be pending.
   mutating func append(_ key: ShardKey) {
     if count > 0, key.table == last.table {
       write(UInt64(key.shard.rawValue - last.shard.rawValue))
@@ -30,17 +29,17 @@ struct ShardKeyList: Sequence, Sendable {
     count += 1
   }
 
-  /// Adds or removes a key, in a time that does not depend on the length of the list.
+  /// Adds or removes a key in amortized constant time.
   mutating func change(_ key: ShardKey, isThere: Bool) {
     changes[key] = isThere
-    // Then writing them costs no more than the changes did.
+    // At this threshold, re-encoding the list costs no more than the changes did.
     guard changes.count > Self.mostChanges, changes.count > count / 8 else { return }
     var list = ShardKeyList()
     for key in self { list.append(key) }
     self = list
   }
 
-  /// Seven bits a byte, the lowest first; the last byte is below 128.
+  /// Writes a varint: seven bits a byte, lowest first.
   private mutating func write(_ number: UInt64) {
     var rest = number
     while rest >= 0x80 {
@@ -54,14 +53,14 @@ struct ShardKeyList: Sequence, Sendable {
 
   func makeIterator() -> Iterator { Iterator(bytes, changes) }
 
-  /// Reads one key at a time out of the bytes, which all share: a query may stay open for long.
+  /// Decodes one key at a time from the shared bytes, because a cursor may stay open for long.
   struct Iterator: IteratorProtocol {
     private let bytes: [UInt8]
     private var place = 0
     private var (database, relation, shard) = (UInt32(0), UInt64(0), UInt32(0))
-    /// The next one that was written; nil: there is none.
+    /// The next encoded key, or nil at the end.
     private var written: ShardKey?
-    /// In the order of the keys.
+    /// In key order.
     private let changes: [(key: ShardKey, isThere: Bool)]
     private var nextChange = 0
 

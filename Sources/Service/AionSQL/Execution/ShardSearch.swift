@@ -1,24 +1,24 @@
 package import AionCatalog
 package import AionModel
 
-/// Finds the shards that conditions leave, from key to key, without reading what lies between them.
+/// Finds the shards that match the constraints, seeking past the keys between them.
 package struct ShardSearch {
   private let state: ClusterSnapshot
   private let conditions: ShardConditions
-  /// Shards that lie together.
+  /// The current contiguous range.
   private var run: ShardRun?
-  /// Where the next run may begin; nil: nowhere.
+  /// The lowest key of the next range, or nil at the end.
   private var start: ShardKey?
-  /// All tables' shards of one number.
+  /// Used for one shard number across all tables.
   private var places: OrderedTree<ShardPlace, Void>.Iterator?
-  /// Those on one node.
+  /// Used for the shards on one node.
   private var keys: ShardKeyList.Iterator?
 
   package init(_ conditions: ShardConditions, in state: ClusterSnapshot) {
     self.init(conditions, in: state, among: nil)
   }
 
-  /// - Parameter keys: nil: any of the state's shards may be looked for.
+  /// - Parameter keys: Restricts the search to these shards.
   init(_ conditions: ShardConditions, in state: ClusterSnapshot, among keys: ShardKeyList?) {
     self.state = state
     self.conditions = conditions
@@ -32,7 +32,7 @@ package struct ShardSearch {
     }
   }
 
-  /// Removes and returns up to `limit` shards, in the order of their keys; none at the end.
+  /// Returns the next shards in key order, at most `limit`. The result is empty at the end.
   package mutating func next(_ limit: Int) -> [ShardDescriptor] {
     guard keys == nil, places == nil else { return listed(limit) }
     while true {

@@ -2,7 +2,7 @@ import AionCatalog
 import AionModel
 
 extension ScalarFunction {
-  /// What clients ask about tables, roles and databases.
+  /// Functions that describe tables, roles and databases.
   static let catalog: [String: ScalarFunction] = {
     var functions: [String: ScalarFunction] = [
       "format_type": ScalarFunction([.oid, .int4], .text, isStrict: false) { _, values in
@@ -51,7 +51,7 @@ extension ScalarFunction {
         return SQLValue(size(bytes))
       },
     ]
-    // Nothing of this kind is there, or nobody measures it.
+    // These return null: such objects do not exist here, and sizes are not measured.
     for (name, parameters, optional) in [
       ("pg_get_expr", [.text, .oid, .bool], 1), ("pg_get_triggerdef", [.oid, .bool], 1),
       ("pg_get_statisticsobjdef_columns", [.oid], 0), ("pg_get_viewdef", [.oid, .bool], 1),
@@ -113,7 +113,7 @@ extension ScalarFunction {
     return functions
   }()
 
-  /// - Parameter modifier: Of type `numeric`; less than 4 for one without limits.
+  /// - Parameter modifier: The type modifier of a `numeric`; below 4 if it has no limits.
   private static func precision(_ modifier: Int64) -> String {
     guard modifier >= 4 else { return "" }
     let scale = ((modifier - 4) & 0x7FF ^ 0x400) - 0x400
@@ -130,7 +130,7 @@ extension ScalarFunction {
 }
 
 extension Relation {
-  /// The relation whose key's index has this number.
+  /// The relation whose primary key index has this OID.
   fileprivate static func indexed(by number: SQLValue) -> Relation? {
     guard let id = number.integer, id % 2 == 1 else { return nil }
     let relation = numbered(TypeID(truncatingIfNeeded: id - 1))

@@ -1,5 +1,5 @@
 extension ScalarFunction {
-  /// What arithmetic becomes where SQLite's is that of doubles.
+  /// Exact `numeric` arithmetic, where SQLite would compute with doubles.
   static let decimals: [String: ScalarFunction] = [
     "plus": exact({ $0 + $1 }, or: { $0 + $1 }),
     "minus": exact({ $0 - $1 }, or: { $0 - $1 }),
@@ -18,12 +18,12 @@ extension ScalarFunction {
       else { throw .tooManyDigits }
       return ratio
     },
-    // An average, a root or a sum of doubles as `numeric`.
+    // Converts an average, a root or a sum of doubles to `numeric`.
     "decimal": ScalarFunction([.float8], .numeric) { _, values throws(PostgresError) in
       if case .real(let number) = values[0] { return try shortened(number) }
       return values[0]
     },
-    // Single precision has six digits that are sure.
+    // Single precision has six reliable digits.
     "single_decimal": ScalarFunction([.float4], .numeric) { _, values throws(PostgresError) in
       guard let value = Decimal(values[0])?.rounded(digits: 6).value else { throw .tooManyDigits }
       return value
@@ -66,12 +66,12 @@ extension ScalarFunction {
     },
   ]
 
-  /// A number as text, with zeros up to so many digits behind the point.
+  /// Formats a number, padded with zeros to `scale` digits after the point.
   private static func written(_ value: SQLValue, scale: Int) throws(PostgresError) -> SQLValue {
     guard let number = Decimal(value), max(number.scale, 0) < scale else {
       return SQLValue(try SQLType.numeric.text(of: value))
     }
-    // The digits that a quotient lost need not be zeros.
+    // The digits that a truncated quotient lost need not be zeros.
     guard !number.mayBeCut else { throw .tooManyDigits }
     let zeros = String(repeating: "0", count: scale - max(number.scale, 0))
     return .text(number.text + (number.scale > 0 ? "" : ".") + zeros)
@@ -81,7 +81,8 @@ extension ScalarFunction {
     Int(min(max(value.integer ?? 0, -1_000), 1_000))
   }
 
-  /// - Parameter roughly: For a quotient that was cut itself: there is no exact result to miss.
+  /// - Parameter roughly: The fallback if an operand is a truncated quotient, and so already
+  ///   inexact.
   private static func exact(
     _ combine: @escaping @Sendable (Decimal, Decimal) -> Decimal?,
     or roughly: @escaping @Sendable (Double, Double) -> Double
@@ -104,7 +105,7 @@ extension ScalarFunction {
 }
 
 extension Decimal {
-  /// nil: null, or a double without an end.
+  /// Fails for null, text and infinity.
   init?(_ value: SQLValue) {
     switch value {
     case .integer(let number): self.init(number)

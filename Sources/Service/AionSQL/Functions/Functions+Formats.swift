@@ -1,5 +1,5 @@
 extension ScalarFunction {
-  /// What makes texts of a certain form.
+  /// Formatting functions.
   static let formats: [String: ScalarFunction] = [
     "to_char": ScalarFunction([.timestamptz, .text], .text) { _, values throws(PostgresError) in
       let moment = values[0].integer ?? 0
@@ -14,7 +14,7 @@ extension ScalarFunction {
       guard !isTooLong, length <= QueryRun.longestValue else { throw .tooLong }
       return SQLValue(length == 0 ? "" : String(repeating: text, count: count))
     },
-    // Words consist of letters and digits of ASCII, as by the collation C.
+    // Words consist of ASCII letters and digits, as under the collation C.
     "initcap": ScalarFunction([.text], .text) { _, values in
       var isInWord = false
       var text: [UInt8] = []
@@ -47,14 +47,14 @@ extension ScalarFunction {
   }
 }
 
-/// The patterns of `to_char` that consist of numbers.
+/// The numeric patterns of `to_char`.
 private enum TimeFormat {
   private static let fields = [
     ("YYYY", 4), ("MM", 2), ("DD", 2), ("HH24", 2), ("MI", 2), ("SS", 2), ("MS", 3), ("US", 6),
   ]
-  /// What begins like one of those and means something else.
+  /// Unsupported patterns that begin like a supported one.
   private static let others = ["DDD", "SSSS"]
-  /// In bytes. A query can be cancelled between two calls only.
+  /// In bytes. The limit keeps a call short, because a query can be cancelled only between calls.
   private static let longest = 1_000
 
   static func text(of moment: Int64, as pattern: String) throws(PostgresError) -> String {

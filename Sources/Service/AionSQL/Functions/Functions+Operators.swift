@@ -1,5 +1,5 @@
 extension ScalarFunction {
-  /// What operators and words of SQL become where SQLite has nothing that does the same.
+  /// Operators and SQL constructs that have no equivalent in SQLite.
   static let operators: [String: ScalarFunction] = {
     var functions: [String: ScalarFunction] = [
       "cast": ScalarFunction([nil, .oid, .oid], .text) { context, values throws(PostgresError) in
@@ -41,7 +41,7 @@ extension ScalarFunction {
         return .integer(limit)
       },
     ]
-    // The count of `ntile` or `nth_value`, and which of them takes it.
+    // Arguments: the count of `ntile` or `nth_value`, and the function's name.
     functions["positive"] = ScalarFunction([.int8, .text], .int8) {
       _, values throws(PostgresError) in
       if let count = values[0].integer, count > 0 { return values[0] }
@@ -49,12 +49,12 @@ extension ScalarFunction {
       throw PostgresError(
         name == "ntile" ? "22014" : "22016", "argument of \(name) must be greater than zero")
     }
-    // A time with so many spans of that length after it.
+    // Arguments: a time, a count of units to add, and the unit's length.
     functions["later"] = ScalarFunction([.timestamptz, .int8, .int8], .timestamptz) {
       _, values throws(PostgresError) in
       let (moment, length) = (values[0].integer ?? 0, values[2].integer ?? 1)
       guard Timestamp.finite.contains(moment) else { return .integer(moment) }
-      // SQLite makes a fraction of a whole number that is too large.
+      // SQLite turns an integer that overflows into a double.
       if let count = values[1].integer {
         let (span, isTooLong) = count.multipliedReportingOverflow(by: length)
         let (sum, isTooLate) = moment.addingReportingOverflow(span)
@@ -71,7 +71,7 @@ extension ScalarFunction {
       let unit = (digits..<6).reduce(into: 1 as Int64) { unit, _ in unit *= 10 }
       return .integer(Timestamp.floorDivide(moment + unit / 2, by: unit) * unit)
     }
-    // The elements of an array as clients get them.
+    // Converts the elements of an array to their text format.
     functions["texts"] = ScalarFunction([nil, .int4], .text) {
       context, values throws(PostgresError) in
       let type = SQLType[id: values[1].oid] ?? .text
@@ -84,11 +84,11 @@ extension ScalarFunction {
     functions["array"] = ScalarFunction([], .text, isStrict: false) { _, values in
       SQLValue(JSONList.text(of: values))
     }
-    // A number that SQLite got as text.
+    // Parses a double that was passed through SQLite as text.
     functions["real"] = ScalarFunction([nil], .float8) { _, values in
       values[0].text.flatMap { Double($0) }.map { .real($0) } ?? values[0]
     }
-    // An array whose numbers SQLite gets as texts.
+    // Converts the doubles of an array to text, which SQLite passes on unchanged.
     functions["written"] = ScalarFunction([nil], .text) { _, values in
       let written = list(values[0]).map { value in
         if case .real(let number) = value { SQLValue.text("\(number)") } else { value }
@@ -100,7 +100,7 @@ extension ScalarFunction {
       let place = Int(values[1].integer ?? -1)
       return elements.indices.contains(place) ? elements[place] : .null
     }
-    // The first elements of all arrays in one, then the second ones, and so on.
+    // Zips arrays: the first elements of all of them, then the second elements, and so on.
     functions["abreast"] = ScalarFunction([], .text, isStrict: false) { _, values in
       let lists = values.map(list)
       let rows = (0..<(lists.map(\.count).max() ?? 0)).map { place in
@@ -112,7 +112,7 @@ extension ScalarFunction {
       values.allSatisfy { $0 == .null } ? .null : SQLValue(JSONList.text(of: values.flatMap(list)))
     }
     functions["contains"] = ScalarFunction([nil, nil], .bool) { _, values in
-      // Null is equal to nothing, and so in no array.
+      // Null equals nothing, so no array contains it.
       SQLValue(Set(list(values[1])).isSubset(of: list(values[0]).filter { $0 != .null }))
     }
     functions["overlaps"] = ScalarFunction([nil, nil], .bool) { _, values in
@@ -125,14 +125,14 @@ extension ScalarFunction {
     _ value: SQLValue, _ from: SQLType, _ to: SQLType, _ style: TextStyle
   ) throws(PostgresError) -> SQLValue {
     if value == .null { return .null }
-    // One by one, as vectors are not written like arrays.
+    // Casts each element, because vectors and arrays have different text formats.
     if let from = from.element, let to = to.element {
       var elements: [SQLValue] = []
       for element in list(value) { elements.append(try cast(element, from, to, style)) }
       return .text(JSONList.text(of: elements))
     }
     if from.kind == .float, to.kind == .integer, case .real(let number) = value {
-      // Halves of double precision go to the even number, those of others away from zero.
+      // Halves round to even for floating-point types, and away from zero for `numeric`.
       let rounded = number.rounded(from == .numeric ? .toNearestOrAwayFromZero : .toNearestOrEven)
       guard let whole = Int64(exactly: rounded) else {
         throw PostgresError(.numericValueOutOfRange, "\(to.title) out of range")
@@ -147,7 +147,7 @@ extension ScalarFunction {
     return try to.value(of: try from.text(of: value, in: style) ?? "")
   }
 
-  /// Texts with a separator between them. A short list of long ones would not fit into memory.
+  /// Checks the length first: a few long texts could exhaust memory.
   static func joined(
     _ texts: [String], by separator: String
   ) throws(PostgresError) -> SQLValue {

@@ -1,7 +1,7 @@
 import AionModel
 
 extension ScalarFunction {
-  /// What only the session knows.
+  /// Functions that read the session.
   static let session: [String: ScalarFunction] = {
     var functions: [String: ScalarFunction] = [:]
     for function in SessionFunction.allCases {

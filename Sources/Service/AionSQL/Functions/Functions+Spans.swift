@@ -1,5 +1,5 @@
 extension ScalarFunction {
-  /// What operators on times and intervals become.
+  /// Operators on times and intervals.
   static let spans: [String: ScalarFunction] = [
     "length": ScalarFunction([.span], .interval) { _, values throws(PostgresError) in
       .integer(try span(values[0]).length())
@@ -32,14 +32,14 @@ extension ScalarFunction {
     "span_field": ScalarFunction([.text, .span], .float8) { _, values throws(PostgresError) in
       try field(values[0].text ?? "", of: try span(values[1]))
     },
-    // A time with an interval after it, or before it.
+    // Adds an interval to a time, or subtracts it.
     "shifted": ScalarFunction([.timestamptz, .span, .int4], .timestamptz) {
       _, values throws(PostgresError) in
       let (moment, span) = (values[0].integer ?? 0, try span(values[1]))
       guard Timestamp.finite.contains(moment) else { return .integer(moment) }
       return .integer(try Timestamp.moment(moment, shiftedBy: span, values[2].integer ?? 1))
     },
-    // From one time to another; the last argument is the unit, a day for dates.
+    // Subtracts two times. The last argument is the unit, which is a day for dates.
     "since": ScalarFunction([.timestamptz, .timestamptz, .int8], .int8) {
       _, values throws(PostgresError) in
       let (last, first) = (values[0].integer ?? 0, values[1].integer ?? 0)
@@ -66,7 +66,7 @@ extension ScalarFunction {
   ) throws(PostgresError) -> SQLValue {
     let seconds = Double(span.time % 60_000_000) / 1e6
     switch name.lowercased() {
-    // A year has 365.25 days here.
+    // A year counts as 365.25 days.
     case "epoch":
       let days = Double(span.months / 12) * 365.25 + Double(span.months % 12 * 30 + span.days)
       return .real(days * 86_400 + Double(span.time) / 1e6)
@@ -82,7 +82,7 @@ extension ScalarFunction {
 }
 
 extension Timestamp {
-  /// First the months, then the days, then the time. A day that the month lacks becomes its last.
+  /// Adds the months, then the days, then the time. The day is clamped to the end of the month.
   fileprivate static func moment(
     _ moment: Int64, shiftedBy span: Interval, _ sign: Int64
   ) throws(PostgresError) -> Int64 {

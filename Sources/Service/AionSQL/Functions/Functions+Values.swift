@@ -93,7 +93,7 @@ extension ScalarFunction {
       [.text, .text], SQLType.text.array ?? .text, isStrict: false
     ) { _, values in
       guard let text = values[0].text else { return .null }
-      // Null stands between all characters.
+      // A null separator splits the text into characters.
       guard let separator = values[1].text else {
         return SQLValue(JSONList.text(of: text.unicodeScalars.map { SQLValue(String($0)) }))
       }
@@ -107,11 +107,11 @@ extension ScalarFunction {
     return count == 0 || values[1] != .integer(1) ? .null : SQLValue(count)
   }.giving(.type(.int4), isOfArrays: true)
 
-  /// Functions that give rows: here as the array of their values.
+  /// Set-returning functions. Each returns its rows as an array.
   static let sets: [String: ScalarFunction] = [
     "unnest": ScalarFunction([nil], .text) { _, values in values[0] }
       .giving(.first, isOfArrays: true),
-    // The last argument is the first subscript.
+    // The last argument is the array's lower bound.
     "generate_subscripts": ScalarFunction(
       [nil, .int4, .int4], SQLType.int4.array ?? .text, optional: 1
     ) { _, values in
@@ -228,7 +228,7 @@ extension ScalarFunction {
     return SQLValue(text.utf8.prefix(place).count { !UTF8.isContinuation($0) } + 1)
   }
 
-  /// The first or last characters; a negative number says how many are left out.
+  /// `left` and `right`. A negative count is the number of characters to drop.
   private static func part(
     _ take: @escaping @Sendable (Substring.UnicodeScalarView, Int) -> Substring.UnicodeScalarView
   ) -> ScalarFunction {
@@ -240,14 +240,14 @@ extension ScalarFunction {
 }
 
 extension SQLValue {
-  /// A number of characters or parts; more than PostgreSQL's `integer` has are as many as that has.
+  /// Clamped to the range of PostgreSQL's `integer`.
   fileprivate var int4: Int {
     Int(min(max(integer ?? 0, Int64(Int32.min)), Int64(Int32.max)))
   }
 }
 
 extension String {
-  /// Whether it consists of small letters of ASCII, digits and `_`, with no digit in front.
+  /// Whether the name matches `[a-z_][a-z0-9_]*`.
   fileprivate var isPlainName: Bool {
     guard let first = utf8.first, first > UInt8(ascii: "9") else { return false }
     return utf8.allSatisfy { byte in
@@ -261,7 +261,7 @@ extension String {
   }
 }
 
-/// Parts of moments, in UTC.
+/// Fields of timestamps, in UTC.
 private enum Calendar {
   private static let day = Timestamp.day
   private static let lengths: [String: Int64] = [
@@ -310,7 +310,7 @@ private enum Calendar {
     case "isodow": return .real(Double(weekday(days)))
     case "doy": return .real(Double(days - firstDay(of: year) + 1))
     case "week":
-      // That of its Thursday, by the number of Thursdays since the year began.
+      // An ISO week is numbered by the position of its Thursday in the year.
       let thursday = days + 4 - weekday(days)
       let year = Timestamp.civilDate(thursday + 10_957).0
       return .real(Double((thursday - firstDay(of: year)) / 7 + 1))
@@ -331,7 +331,7 @@ private enum Calendar {
 }
 
 extension PostgresError {
-  /// Tells a unit of PostgreSQL that is not offered from a word that is no unit.
+  /// Distinguishes a PostgreSQL unit that is unsupported here from an invalid unit.
   static func unknownUnit(_ unit: String, for type: String) -> PostgresError {
     let starts = [
       "microsec", "millisec", "second", "minute", "hour", "day", "week", "month", "quarter", "year",

@@ -6,7 +6,7 @@
   import Darwin
 #endif
 
-/// Regular expressions that a query uses, each compiled once.
+/// The compiled regular expressions of one query.
 struct PatternCache {
   private var patterns: [String: Pattern] = [:]
 
@@ -16,14 +16,14 @@ struct PatternCache {
     let key = (ignoringCase ? "i" : "c") + pattern
     if let known = patterns[key] { return try known.matches(text) }
     let new = try Pattern(pattern, ignoringCase: ignoringCase)
-    // Patterns may come from a column.
+    // Bounded, because patterns may come from a column.
     if patterns.count >= 100 { patterns = [:] }
     patterns[key] = new
     return try new.matches(text)
   }
 }
 
-/// A regular expression by the C library, which takes time in proportion to the text.
+/// A POSIX regular expression. The C library matches it in time linear in the text.
 private final class Pattern {
   private let translation: PatternTranslation
   private var compiled = regex_t()
@@ -31,7 +31,7 @@ private final class Pattern {
   init(_ pattern: String, ignoringCase: Bool) throws(PostgresError) {
     translation = try PatternTranslation(pattern, ignoringCase: ignoringCase)
     let flags = REG_EXTENDED | REG_NOSUB | (ignoringCase ? REG_ICASE : 0)
-    // The C library would begin anew at each character of the text; so it begins at the first only.
+    // Anchored, because the C library would otherwise restart at each character of the text.
     let bytes = Array("^.*(".utf8) + translation.bytes + Array(")".utf8)
     let code = regcomp(&compiled, Self.characters(bytes), flags)
     guard code == 0 else {
@@ -46,11 +46,11 @@ private final class Pattern {
 
   deinit { regfree(&compiled) }
 
-  /// The most that text and pattern may have, one multiplied by the other: less than a second, in
-  /// which nothing can stop the C library.
+  /// The limit on the product of text length and pattern size. It keeps a match, which cannot be
+  /// interrupted, under a second.
   private static let mostWork = 1 << 22
 
-  /// `REG_NOMATCH`, which not every C library has as a plain number.
+  /// `REG_NOMATCH`, which some C libraries do not define as a plain integer.
   private static let noMatch: Int32 = 1
 
   func matches(_ text: String) throws(PostgresError) -> Bool {
@@ -77,7 +77,7 @@ private final class Pattern {
 
 /// `SIMILAR TO`, whose pattern is a regular expression with `%` and `_`.
 enum SimilarPattern {
-  /// The same in PostgreSQL's regular expressions.
+  /// Translates the pattern into a PostgreSQL regular expression.
   static func regular(_ pattern: String, escape: String) throws(PostgresError) -> String {
     let marks = escape.unicodeScalars
     guard marks.count <= 1 else {
@@ -113,7 +113,8 @@ enum SimilarPattern {
 
 /// `LIKE`, whose pattern has `%` for any text and `_` for any character.
 enum LikePattern {
-  /// - Parameter cancellation: Asked now and then: a match may take the product of both lengths.
+  /// - Parameter cancellation: Polled periodically, because the time can be the product of both
+  ///   lengths.
   static func matches(
     _ text: String, _ pattern: String, escape: String, _ cancellation: Cancellation?
   ) throws(PostgresError) -> Bool {
@@ -123,7 +124,7 @@ enum LikePattern {
     }
     let (text, pattern) = (Array(text.utf8), try parts(of: Array(pattern.utf8), marks.first))
     var (place, part) = (0, 0)
-    // Where the last `%` is, and where the text after it began.
+    // The backtracking point: the last `%`, and the text position after it.
     var last: (part: Int, place: Int)?
     var steps = 0
     while place < text.count {
@@ -172,7 +173,7 @@ enum LikePattern {
     return parts
   }
 
-  /// The next character of UTF-8.
+  /// The offset of the next UTF-8 character.
   private static func after(_ place: Int, in text: [UInt8]) -> Int {
     var next = place + 1
     while next < text.count, text[next] & 0xC0 == 0x80 { next += 1 }

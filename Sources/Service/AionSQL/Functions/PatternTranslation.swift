@@ -1,10 +1,10 @@
-/// A regular expression of PostgreSQL's in the words of the C library.
+/// Translates a PostgreSQL regular expression into a POSIX one for the C library.
 ///
-/// That one reads bytes. So each character beyond ASCII becomes a single byte: one of its own where
-/// the pattern has it, else the last one. As by the collation C, none of them is a letter, and none
-/// has another case.
+/// The C library matches bytes, so each non-ASCII character becomes a single byte: a distinct one
+/// if the pattern contains the character, otherwise 0xFF. As under the collation C, these
+/// characters are not letters and have no case.
 struct PatternTranslation {
-  /// What a quantifier may find before it.
+  /// The kind of the preceding item, which decides whether a quantifier is valid.
   private enum Before { case nothing, atom, quantifier }
 
   private(set) var bytes: [UInt8] = []
@@ -17,11 +17,11 @@ struct PatternTranslation {
   private var marks = 0
   private var choices = 0
 
-  /// Whether `^` or `$` stands in it, for each group that is open, and for the last one that ended.
+  /// Whether each open group contains `^` or `$`. `wasAnchored` is for the last closed group.
   private var anchors = [false]
   private var wasAnchored = false
 
-  /// In bytes, as the C library has it, which writes repetitions out.
+  /// The size in bytes after the C library has expanded bounded repetitions.
   var size: Int { bytes.count * repeats }
 
   private static let other: UInt8 = 0xFF
@@ -34,12 +34,12 @@ struct PatternTranslation {
     }
     while let character = rest.popFirst() { try read(character) }
     guard depth == 0 else { throw Self.invalid("parentheses () not balanced") }
-    // The C library's compiler would recurse too deeply into the others, or take seconds.
+    // Beyond these limits, the C library's compiler recurses too deeply or takes seconds.
     guard marks <= 100, choices <= 1_000, marks * repeats <= 1_000, bytes.count <= 20_000 / repeats
     else { throw Self.tooComplex }
   }
 
-  /// A text as the pattern reads it.
+  /// Maps a text to the pattern's single-byte alphabet.
   func bytes(of text: String) -> [UInt8] {
     text.unicodeScalars.map { $0.isASCII ? UInt8($0.value) : codes[$0] ?? Self.other }
   }
@@ -105,10 +105,10 @@ struct PatternTranslation {
   // MARK: - Quantifiers
 
   private mutating func quantify(_ sign: Unicode.Scalar) throws(PostgresError) {
-    // After another one it asks for the shortest match, and that there is one is all that counts.
+    // `?` after a quantifier makes it lazy, which does not change whether there is a match.
     if before == .quantifier, sign == "?" { return before = .nothing }
     guard before == .atom else { throw Self.invalid("quantifier operand invalid") }
-    // The C library finds more than there is then.
+    // The C library reports false matches for such a group.
     guard !wasAnchored || sign == "?" else {
       throw PostgresError.notOffered(
         "^ and $ in a group that is repeated are not offered in regular expressions")
@@ -130,7 +130,7 @@ struct PatternTranslation {
       let most = numbers.count == 2 && !numbers[1].isEmpty ? Int(numbers[1]) : least,
       (least...255).contains(most)
     else { throw Self.invalid("invalid repetition count(s)") }
-    // Each repetition is written out when it is compiled.
+    // The C library expands each repetition when it compiles the pattern.
     repeats *= max(1, most)
     guard repeats <= 1_000 else { throw Self.tooComplex }
     for character in text { write(character) }
@@ -156,7 +156,7 @@ struct PatternTranslation {
     return true
   }
 
-  /// What follows a backslash: a character, or several of which it may be one.
+  /// Parses an escape: a single character or a character class.
   private mutating func escaped() throws(PostgresError) -> (byte: UInt8?, members: Set<UInt8>) {
     guard let letter = rest.popFirst() else { throw Self.invalid("invalid escape \\ sequence") }
     if let members = CharacterSet.members[String(letter)] { return (nil, members) }
@@ -214,7 +214,7 @@ struct PatternTranslation {
     return (byte, [byte])
   }
 
-  /// Writes a set so that no member of it has a meaning of its own.
+  /// Writes a bracket expression, ordered so that no member has a special meaning.
   private mutating func write(_ members: Set<UInt8>, isNegated: Bool) {
     var members = members
     if ignoresCase {
@@ -238,7 +238,7 @@ struct PatternTranslation {
     text += special.filter(members.contains)
     if !isNegated, text.first == UInt8(ascii: "^") {
       guard text.count > 1 else { return writeLiteral(text[0]) }
-      // A minus is all that may come after it.
+      // A leading `^` would negate the set. The only other member can be `-`.
       text.reverse()
     }
     bytes += Array((isNegated ? "[^" : "[").utf8) + text + Array("]".utf8)
@@ -253,7 +253,7 @@ struct PatternTranslation {
   private static let tooComplex = invalid("regular expression is too complex")
 }
 
-/// Classes of ASCII characters, by their names and by the letters of their escapes.
+/// ASCII character classes, by name and by escape letter.
 private enum CharacterSet {
   static let members: [String: Set<UInt8>] = {
     let (digit, upper, lower) = (Set("0123456789".utf8), set(0x41...0x5A), set(0x61...0x7A))

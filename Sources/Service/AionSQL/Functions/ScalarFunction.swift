@@ -1,32 +1,32 @@
-/// A function that a statement may call, and how it is done.
+/// The signature and the implementation of a function.
 struct ScalarFunction: Sendable {
   typealias Body = @Sendable (ReadContext, [SQLValue]) throws(PostgresError) -> SQLValue
 
   enum Result: Sendable {
     case type(SQLType)
-    /// That of its first argument.
+    /// The type of the first argument.
     case first
-    /// An array of it.
+    /// An array of the first argument's type.
     case array
-    /// `numeric` for such numbers, else double precision.
+    /// `numeric` for `numeric` arguments, otherwise double precision.
     case number
   }
 
   enum Work: Sendable {
-    /// A function of SQLite that does the same.
+    /// An equivalent function of SQLite.
     case sqlite(String)
     case swift(Body)
   }
 
-  /// nil: any type.
+  /// nil accepts any type.
   var parameters: [SQLType?]
-  /// How many parameters, from the last one on, may be left out.
+  /// The number of trailing parameters that may be omitted.
   var optional = 0
   var result: Result
   var work: Work
-  /// Whether its first argument has to be an array.
+  /// Whether the first argument must be an array.
   var isOfArrays = false
-  /// Whether null in any argument makes it null, without a call.
+  /// Whether a null argument yields null without a call.
   var isStrict = true
 
   init(
@@ -54,19 +54,19 @@ struct ScalarFunction: Sendable {
     return changed
   }
 
-  /// What statements may call.
+  /// The functions that statements can call by name.
   static let table: [String: ScalarFunction] =
     session.merging(catalog) { first, _ in first }.merging(texts) { first, _ in first }
     .merging(numbers) { first, _ in first }.merging(arrays) { first, _ in first }
     .merging(formats) { first, _ in first }
 
-  /// Everything that SQLite has to be told of; operators among them, which have no types here.
+  /// All functions to register with SQLite, including those that only the compiler emits.
   static let registered: [(name: String, isStrict: Bool, body: Body)] =
     [table, sets, operators, spans, decimals].joined().compactMap { name, function in
       guard case .swift(let body) = function.work else { return nil }
       return (sqliteName(name), function.isStrict, body)
     }
 
-  /// Apart from SQLite's own functions, which may have the same names.
+  /// The prefix avoids collisions with SQLite's own functions.
   static func sqliteName(_ name: String) -> String { "aion_\(name)" }
 }

@@ -1,15 +1,15 @@
-// A query can be cancelled only between two calls of functions, so none may take the product of two
-// lengths, as SQLite's `instr`, `replace` and `trim` do.
+// A query can be cancelled only between function calls, so no function may take quadratic time, as
+// SQLite's `instr`, `replace` and `trim` do.
 
 extension String {
-  /// Finds `part`, without overlaps, in linear time (Knuth, Morris and Pratt). An empty part is
-  /// found nowhere.
+  /// Finds non-overlapping occurrences of `part` in linear time (Knuth, Morris and Pratt). An empty
+  /// part never matches.
   ///
-  /// - Parameter found: Takes the offset in bytes, and returns whether the search goes on.
+  /// - Parameter found: Receives the byte offset, and returns whether to continue.
   func search(_ part: String, found: (Int) -> Bool) {
     let part = Array(part.utf8)
     guard !part.isEmpty else { return }
-    // For each start of the part, the length of the longest shorter start that also ends it.
+    // For each prefix of `part`, the length of its longest proper prefix that is also a suffix.
     var borders = [0]
     func extended(_ length: Int, by byte: UInt8) -> Int {
       var length = length
@@ -26,7 +26,7 @@ extension String {
     }
   }
 
-  /// The parts between each `separator`; the whole text where that is empty.
+  /// An empty separator yields the whole text.
   func split(on separator: String) -> [String] {
     let bytes = Array(utf8)
     var (parts, start) = ([String](), 0)

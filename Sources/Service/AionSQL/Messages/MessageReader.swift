@@ -35,7 +35,7 @@ package struct MessageReader {
     return bytes[place..<place + count]
   }
 
-  /// Up to a zero byte.
+  /// Reads a zero-terminated string.
   package mutating func string() throws(PostgresError) -> String {
     guard let end = bytes[place...].firstIndex(of: 0) else { throw .malformed }
     defer { place = end + 1 }
@@ -45,7 +45,7 @@ package struct MessageReader {
     return text
   }
 
-  /// A list with its length before it, in two bytes.
+  /// Reads a list that has a 16-bit count before it.
   @inlinable
   package mutating func list<Element>(
     _ element: (inout MessageReader) throws(PostgresError) -> Element

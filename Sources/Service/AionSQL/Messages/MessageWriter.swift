@@ -1,4 +1,4 @@
-/// Messages of a server as bytes: letter, length (4 bytes, its own included), body.
+/// Encodes messages: type byte, length (4 bytes, its own included), body.
 @usableFromInline
 package struct MessageWriter: Sendable {
   @usableFromInline package internal(set) var bytes: [UInt8] = []
@@ -7,14 +7,13 @@ package struct MessageWriter: Sendable {
 
   package mutating func removeAll() { bytes.removeAll(keepingCapacity: true) }
 
-  /// Writes one message whose body `body` writes.
   package mutating func message(_ letter: Character, _ body: (inout MessageWriter) -> Void) {
     let start = begin(letter)
     body(&self)
     end(start)
   }
 
-  /// Begins a message that `end` ends.
+  /// - Returns: The offset to pass to `end`.
   mutating func begin(_ letter: Character) -> Int {
     bytes.append(letter.asciiValue ?? 0)
     integer(0 as UInt32)
@@ -34,7 +33,7 @@ package struct MessageWriter: Sendable {
     withUnsafeBytes(of: number.bigEndian) { bytes.append(contentsOf: $0) }
   }
 
-  /// Zero-terminated, so zero bytes inside are left out.
+  /// The string is zero-terminated, so its own zero bytes are dropped.
   package mutating func string(_ text: String) {
     bytes.append(contentsOf: text.utf8.lazy.filter { $0 != 0 })
     bytes.append(0)
@@ -43,7 +42,7 @@ package struct MessageWriter: Sendable {
   @inlinable
   package mutating func raw(_ more: some Sequence<UInt8>) { bytes.append(contentsOf: more) }
 
-  /// Writes a value with its length before it.
+  /// Writes a length-prefixed value.
   package mutating func value(_ write: (inout MessageWriter) -> Void) {
     let start = bytes.count
     integer(0 as UInt32)
@@ -51,9 +50,9 @@ package struct MessageWriter: Sendable {
     patch(UInt32(bytes.count - start - 4), at: start)
   }
 
-  /// Writes an integer as text, with its length before it.
+  /// Writes a length-prefixed integer as text.
   mutating func value(digitsOf number: Int64) {
-    // The length, a sign and 19 digits, from the last byte to the first.
+    // Room for the length, a sign and 19 digits, filled from the end.
     withUnsafeTemporaryAllocation(of: UInt8.self, capacity: 24) { room in
       var (start, rest) = (room.count, number.magnitude)
       func prepend(_ byte: UInt8) {

@@ -1,15 +1,14 @@
 /// An error or notice of PostgreSQL's protocol.
 @usableFromInline
 package struct PostgresError: Error, Hashable, Sendable {
-  /// SQLSTATE.
   package var sqlState: SQLState
   package var message: String
   package var detail: String?
   /// What the user can do about it.
   package var hint: String?
-  /// The position in the statement, as a character number from 1.
+  /// The 1-based character position in the statement.
   package var position: Int?
-  /// Whether it closes the connection.
+  /// Whether the server closes the connection after it.
   package var isFatal = false
 
   package init(
@@ -31,7 +30,6 @@ package struct PostgresError: Error, Hashable, Sendable {
     return fatal
   }
 
-  /// The client no longer wants the result.
   package static let cancelled = PostgresError(
     .queryCanceled, "canceling statement due to user request")
 
@@ -44,7 +42,7 @@ package struct PostgresError: Error, Hashable, Sendable {
   }
 }
 
-/// Codes of errors (PostgreSQL's manual, appendix A), that this server uses.
+/// The error codes that this server uses (PostgreSQL's manual, appendix A).
 package struct SQLState: Hashable, Sendable, ExpressibleByStringLiteral, CustomStringConvertible {
   package let description: String
 

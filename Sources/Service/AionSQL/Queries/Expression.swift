@@ -1,15 +1,15 @@
-/// An expression as it was written. Places are in bytes of the statement.
+/// The syntax tree of an expression. A `place` is a byte offset in the statement.
 indirect enum Expression: Hashable, Sendable {
   case null
   case bool(Bool)
   case number(String)
   case string(String)
   case parameter(Int, place: Int)
-  /// The parts of its name: column, table and column, or schema, table and column.
+  /// `column`, `table.column` or `schema.table.column`
   case column([String], place: Int)
   /// `not`, `-`, `+`
   case prefix(String, Expression, place: Int)
-  /// Signs, `and`, `or`.
+  /// Operators, `and` and `or`.
   case infix(String, Expression, Expression, place: Int)
   case cast(Expression, TypeName)
   case call(FunctionCall)
@@ -51,7 +51,7 @@ indirect enum Expression: Hashable, Sendable {
 }
 
 extension Expression {
-  /// Whether a `CASE` that ends with it, or a cast of it, is called like it.
+  /// Whether an enclosing cast, or a `CASE` that ends with it, takes its column name.
   var givesName: Bool {
     switch self {
     case .column, .call, .array, .arrayOfQuery, .exists, .query: true
@@ -64,7 +64,7 @@ extension Expression {
 
 struct TypeName: Hashable, Sendable {
   var name: String
-  /// Those of `varchar(3)`, `numeric(5, 2)` and `timestamp(0)`.
+  /// Type modifiers, as in `varchar(3)`, `numeric(5, 2)` and `timestamp(0)`.
   var limits: [Int] = []
   var isArray = false
   var place: Int

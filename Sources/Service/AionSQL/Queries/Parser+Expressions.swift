@@ -17,7 +17,7 @@ extension Parser {
     try chain(of: "and") { parser throws(PostgresError) in try parser.negation() }
   }
 
-  /// Programs write long ones. They are halved again and again, so that none is nested deeply.
+  /// Builds a balanced tree, because programs generate chains that would nest too deeply.
   private mutating func chain(
     of word: String, _ part: (inout Parser) throws(PostgresError) -> Expression
   ) throws(PostgresError) -> Expression {
@@ -91,7 +91,7 @@ extension Parser {
     return left
   }
 
-  /// What follows a comparing sign: `ANY (…)`, `ALL (…)`, or a value.
+  /// Parses the right side of a comparison: `ANY (…)`, `ALL (…)`, or a value.
   private mutating func compared(
     _ left: Expression, _ sign: String, at place: Int
   ) throws(PostgresError) -> Expression {
@@ -117,7 +117,7 @@ extension Parser {
     return .isIn(left, query, isNegated: isAll, place: place)
   }
 
-  /// `BETWEEN`, `IN`, `LIKE` and their kin.
+  /// `BETWEEN`, `IN`, `LIKE`, `ILIKE` and `SIMILAR TO`.
   private mutating func range() throws(PostgresError) -> Expression {
     var left = try operation()
     while true {
@@ -185,7 +185,7 @@ extension Parser {
     "&&", "&", "|", "#", "<<", ">>",
   ]
 
-  /// Signs that have no place of their own in the order of precedence.
+  /// Operators that have no precedence level of their own.
   private mutating func operation() throws(PostgresError) -> Expression {
     var left = try sum()
     while true {
@@ -257,7 +257,7 @@ extension Parser {
     return try operand()
   }
 
-  /// A value with what hangs on it: casts, subscripts, a collation.
+  /// A value with its suffixes: casts, subscripts and a collation.
   mutating func operand() throws(PostgresError) -> Expression {
     var value = try primary()
     while true {
@@ -272,7 +272,7 @@ extension Parser {
         try expect(sign: "]")
         value = .element(of: value, index, place: place)
       } else if accept("collate") {
-        // Names are compared byte by byte, whatever the collation.
+        // Text is compared byte by byte under every collation.
         _ = try label()
         if accept(sign: ".") { _ = try label() }
       } else if accept("at", "time", "zone") {
@@ -294,7 +294,7 @@ extension Parser {
     if !isQuoted {
       if type.name == "double" { try expect("precision") }
       if type.name == "character" || type.name == "char" {
-        // Without a length it has one character.
+        // The default length is 1.
         (type.name, type.limits) = accept("varying") ? ("varchar", []) : ("bpchar", [1])
       }
     }

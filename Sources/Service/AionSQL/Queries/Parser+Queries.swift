@@ -1,5 +1,5 @@
 extension Parser {
-  /// Reads what lies in something else, as far as that may go.
+  /// Parses a nested construct, within the limits on depth and stack.
   mutating func nested<Result>(
     _ body: (inout Parser) throws(PostgresError) -> Result
   ) throws(PostgresError) -> Result {
@@ -10,8 +10,8 @@ extension Parser {
     return try body(&self)
   }
 
-  /// Counts one more level, up to the end of what is being read: what was read so far becomes a
-  /// part of something else, as `1 + 2` of `1 + 2 + 3`.
+  /// Adds a nesting level until the enclosing construct ends. Left-associative operators need this:
+  /// `1 + 2` becomes a subtree of `1 + 2 + 3`.
   mutating func deepen() throws(PostgresError) {
     guard depth < Self.deepest else {
       throw PostgresError(
@@ -20,7 +20,7 @@ extension Parser {
     depth += 1
   }
 
-  /// Whether a query begins at the token so many further on.
+  /// Whether a query begins `distance` tokens ahead.
   func isQuery(at distance: Int = 0) -> Bool {
     var start = distance
     while start < distance + 50, ahead(start) == .sign("(") { start += 1 }
@@ -28,12 +28,12 @@ extension Parser {
   }
 
   private static let beginnings = Set(["select", "values", "with", "table"].map(Token.Kind.word))
-  /// What may follow a query in brackets that is, or is a part of, all that is in those around it.
+  /// Tokens after a parenthesized query that show that the enclosing parentheses hold a query too.
   private static let continuations = Set(
     [.end, .sign(")"), .sign(";")]
       + ["union", "intersect", "except", "order", "limit", "offset", "fetch"].map(Token.Kind.word))
 
-  /// Whether a query is all that lies in the brackets around it: `((SELECT 1) + 1)` is a sum.
+  /// Whether the parentheses around a query hold only queries: `((SELECT 1) + 1)` is a sum.
   private func isAlone(at distance: Int, in brackets: Int) -> Bool {
     var (place, around, depth) = (distance, brackets, brackets)
     while around > 0, ahead(place) != .end {
@@ -203,7 +203,7 @@ extension Parser {
   }
 
   private mutating func groups() throws(PostgresError) -> [Expression] {
-    // They differ for grouping sets only.
+    // `ALL` and `DISTINCT` differ only for grouping sets.
     _ = accept("all") || accept("distinct")
     var groups: [Expression] = []
     repeat {
@@ -219,7 +219,7 @@ extension Parser {
     return groups
   }
 
-  /// `SELECT FROM t` gives rows without columns.
+  /// `SELECT FROM t` is valid and returns rows without columns.
   private var isEndOfItems: Bool {
     isAtEnd || isAt("from") || isAt("where") || isAt(sign: ";") || isAt(sign: ")")
   }
@@ -243,14 +243,14 @@ extension Parser {
     }
   }
 
-  /// After `AS` every word is a name.
+  /// After `AS`, reserved words are identifiers too.
   mutating func label() throws(PostgresError) -> String {
     guard case .word(let word) = token.kind else { return try name() }
     advance()
     return word
   }
 
-  /// The parts of a name such as `public."Nodes"`.
+  /// Splits a qualified name such as `public."Nodes"`.
   static func parts(ofName text: String) throws(PostgresError) -> [String] {
     do throws(PostgresError) {
       var parser = try Parser(text)

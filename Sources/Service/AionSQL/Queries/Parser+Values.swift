@@ -1,5 +1,5 @@
 extension Parser {
-  /// A literal, a column, a call, or something in brackets.
+  /// A literal, a column, a call, or a parenthesized expression.
   mutating func primary() throws(PostgresError) -> Expression {
     let place = token.place
     switch token.kind {
@@ -31,7 +31,7 @@ extension Parser {
     return values.count == 1 ? values[0] : .row(values, place: place)
   }
 
-  /// Words that are values or have a grammar of their own.
+  /// Parses keywords that are values or have their own syntax.
   private mutating func special(_ word: String) throws(PostgresError) -> Expression? {
     let place = token.place
     switch word {
@@ -132,7 +132,7 @@ extension Parser {
 
   private mutating func columnOrCall() throws(PostgresError) -> Expression {
     let place = token.place
-    // A word before a bracket is a function, whatever else it means.
+    // The reserved words `left` and `right` are function names before a parenthesis.
     var parts: [String] = []
     if case .word(let word) = token.kind, ahead() == .sign("("), ["left", "right"].contains(word) {
       advance()
@@ -158,7 +158,7 @@ extension Parser {
     return .call(try call(parts[parts.count - 1], at: place))
   }
 
-  /// The arguments of a function, and what may follow them.
+  /// Parses the arguments of a function, with `FILTER` and `OVER`.
   mutating func call(_ name: String, at place: Int) throws(PostgresError) -> FunctionCall {
     var call = FunctionCall(name: name, arguments: [], place: place)
     try expect(sign: "(")
@@ -200,7 +200,7 @@ extension Parser {
     return window
   }
 
-  /// Functions whose arguments have words between them.
+  /// Parses functions that have keywords between their arguments.
   private mutating func wordyCall(_ name: String) throws(PostgresError) -> Expression {
     let place = token.place
     advance()

@@ -1,4 +1,4 @@
-/// A `SELECT` with all that belongs to it, as it was written.
+/// The syntax tree of a query.
 package struct SelectQuery: Hashable, Sendable {
   struct CommonTable: Hashable, Sendable {
     var name: String
@@ -9,7 +9,7 @@ package struct SelectQuery: Hashable, Sendable {
   struct SortKey: Hashable, Sendable {
     var expression: Expression
     var isDescending = false
-    /// nil: last, or first in descending order.
+    /// By default nulls come last, or first in descending order.
     var nullsFirst: Bool?
   }
 
@@ -43,7 +43,7 @@ struct Select: Hashable, Sendable {
 
   var isDistinct = false
   var items: [Item] = []
-  /// Tables between commas.
+  /// The comma-separated items of `FROM`.
   var tables: [TableReference] = []
   var condition: Expression?
   var groups: [Expression] = []

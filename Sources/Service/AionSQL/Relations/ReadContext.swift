@@ -1,18 +1,17 @@
 package import AionCatalog
 package import AionModel
 
-/// What a query reads: one version of the state, as one user sees it. Used by one thread at a time.
+/// One version of the state as one user sees it, for one query. Not thread-safe.
 final class ReadContext {
   let state: ClusterSnapshot
   let session: SessionView
   let now: WallTime
   let server: ServerView
-  /// Why the query fails, where SQLite knows only that it does.
+  /// The cause of a failure, which SQLite's result code does not carry.
   var failure: PostgresError?
   var patterns = PatternCache()
-  /// Says when the query is to end before its time.
   var cancellation: Cancellation?
-  /// Bytes that all aggregates of the query keep together. SQLite does not count them.
+  /// The bytes that the query's aggregates hold. SQLite does not count them.
   var collected = 0
   static let mostCollected = 64 << 20
 
@@ -20,7 +19,7 @@ final class ReadContext {
   private var lists: [TypeID: RelationList] = [:]
   private var numbers: [ShardKey: Int64] = [:]
 
-  /// Some 64 MB of numbers.
+  /// Limits `numbers` to about 64 MB.
   private static let mostNumbers = 1 << 20
 
   init(
@@ -32,22 +31,22 @@ final class ReadContext {
     self.server = server
   }
 
-  /// Whether the query is to end, with a `failure` then. SQLite asks for that after some thousand
-  /// steps only, and each may be a call of ours that takes long.
+  /// Whether the query must stop; `failure` then has the reason. SQLite checks only every few
+  /// thousand steps, and each step may call a slow function.
   func isOver() -> Bool {
     if failure == nil { failure = cancellation?.reason }
     return failure != nil
   }
 
-  /// The shards that have a replica on a node, in the order of their keys.
+  /// The shards that have a replica on a node, in key order.
   ///
-  /// - Returns: nil when all shards have to be looked through.
+  /// - Returns: nil if the index is not available and all shards must be scanned.
   func shards(on node: NodeID) -> ShardKeyList? {
     nodeShards = nodeShards ?? server.nodes?.shards(in: state, isOver: isOver)
     return nodeShards?.keys(on: node)
   }
 
-  /// The rows of a small relation; made once.
+  /// The rows of a small relation, computed once for each query.
   func list(of relation: Relation) -> RelationList {
     if let list = lists[relation.id] { return list }
     guard case .listed(let rows) = relation.rows else {
@@ -58,9 +57,9 @@ final class ReadContext {
     return list
   }
 
-  /// A number for a shard, whose key is longer than SQLite's row numbers.
+  /// Assigns a row ID to a shard, because a shard key does not fit into SQLite's 64 bits.
   ///
-  /// - Returns: nil, with a `failure`, when too many have one.
+  /// - Returns: nil, and sets `failure`, if too many shards have one.
   func number(of shard: ShardKey) -> Int64? {
     if let number = numbers[shard] { return number }
     guard numbers.count < Self.mostNumbers else {
@@ -73,7 +72,7 @@ final class ReadContext {
     return numbers[shard]
   }
 
-  /// Databases whose shards the user may see; nil: all.
+  /// The databases whose shards the user may see, or nil for all.
   lazy var visibleDatabases: Set<DatabaseID>? =
     session.user.reading == .everything
     ? nil : Set(state.databases().lazy.filter(session.user.owns).map(\.id))
@@ -83,16 +82,16 @@ final class ReadContext {
   lazy var roleNumbers = RoleNumbers(of: state)
   lazy var style = session.settings.style
 
-  /// What `now()` gives: one time for a whole transaction.
+  /// The result of `now()`, which is constant within a transaction.
   var transactionTime: WallTime { session.transactionStart ?? now }
 }
 
-/// What a query may know of the session that runs it.
+/// The session state that a query can read.
 package struct SessionView: Hashable, Sendable {
   package var user: SessionUser
   var settings: SessionSettings
   var process: UInt32
-  /// nil: the transaction begins with the query.
+  /// nil if the transaction begins with the query.
   package var transactionStart: WallTime?
 
   package init(user: SessionUser, settings: SessionSettings, process: UInt32) {
@@ -100,12 +99,12 @@ package struct SessionView: Hashable, Sendable {
   }
 }
 
-/// What a query may know of the server that runs it, beside the state.
+/// The server state that a query can read, apart from the catalog.
 package struct ServerView: Sendable {
-  /// In the order of the log, up to the version that the query reads.
+  /// In log order, up to the version that the query reads.
   package var changes: [Change] = []
   package var slots: [SlotStatus] = []
-  /// nil: queries look for a node's shards among all.
+  /// Without the index, a query scans all shards for those on a node.
   package var nodes: NodeIndex?
 
   package init(
@@ -117,19 +116,19 @@ package struct ServerView: Sendable {
   }
 }
 
-/// Roles have names only; PostgreSQL's catalogs want numbers too.
+/// Assigns OIDs to roles. Our roles have only names, but PostgreSQL's catalogs need numbers.
 struct RoleNumbers {
-  /// Whom the tables here belong to.
+  /// The owner of all relations.
   static let system: (id: TypeID, name: String) = (10, "aion")
 
   private var numbers: [String: TypeID] = [:]
   private var names: [TypeID: String] = [:]
 
-  /// The same name has the same number on all members, as long as no other one is in its place.
+  /// An OID is a hash of the name, so it is the same on all members unless two hashes collide.
   init(of state: ClusterSnapshot) {
     add(Self.system.name, as: Self.system.id)
     for role in state.roles() { add(role.name) }
-    // A database may belong to a role that was never made.
+    // The owner of a database need not exist as a role.
     for database in state.databases() { add(database.owner) }
   }
 
@@ -148,14 +147,14 @@ struct RoleNumbers {
   subscript(id: TypeID) -> String? { names[id] }
 }
 
-/// The rows of a small relation, found by the value of any column.
+/// The rows of a small relation, with a lazily built index on each column.
 final class RelationList {
   let rows: [[SQLValue]]
   private var places: [Int: [SQLValue: [Int]]] = [:]
 
   init(rows: [[SQLValue]]) { self.rows = rows }
 
-  /// - Parameter value: In its normal form.
+  /// - Parameter value: Normalized by `SQLValue.normal`.
   func places(where column: Int, is value: SQLValue) -> [Int] {
     if places[column] == nil {
       places[column] = Dictionary(grouping: rows.indices) { rows[$0][column].normal }

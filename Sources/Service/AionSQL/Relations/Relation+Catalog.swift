@@ -1,7 +1,7 @@
 import AionCatalog
 import AionModel
 
-// PostgreSQL's catalogs (its manual, chapter 53), as far as clients ask for them.
+// The parts of PostgreSQL's system catalogs that clients query (its manual, chapter 53).
 
 extension Relation {
   static let catalog: [Relation] =
@@ -92,7 +92,7 @@ extension Relation {
     limit.map { SQLValue($0) } ?? .integer(-1)
   }
 
-  /// The databases of the cluster, and the one that the session is in.
+  /// The databases of the cluster, and the database that the session is connected to.
   private static func databases(_ context: ReadContext) -> [[SQLValue]] {
     var databases = context.state.databases()
     if context.state.database(named: Relation.database) == nil {
@@ -138,7 +138,7 @@ extension Relation {
     }
   ]
 
-  /// What there is none of.
+  /// Catalogs that are always empty here.
   private static let empty: [(String, String)] = [
     ("pg_attrdef", "oid oid, adrelid oid, adnum int2, adbin text"),
     (
@@ -215,9 +215,9 @@ extension Relation {
   ]
 }
 
-/// Encodings by PostgreSQL's numbers for them.
+/// PostgreSQL's character encodings and their numbers.
 enum Encoding {
-  /// In the order of the numbers, from 0 on.
+  /// The index is the number.
   private static let names = """
     SQL_ASCII EUC_JP EUC_CN EUC_KR EUC_TW EUC_JIS_2004 UTF8 MULE_INTERNAL LATIN1 LATIN2 LATIN3 \
     LATIN4 LATIN5 LATIN6 LATIN7 LATIN8 LATIN9 LATIN10 WIN1256 WIN1258 WIN866 WIN874 KOI8R WIN1251 \
@@ -225,7 +225,7 @@ enum Encoding {
     KOI8U
     """.split(separator: " ").map(String.init)
 
-  /// - Returns: -1 for an unknown name. Only letters and digits count, in any case.
+  /// - Returns: -1 for an unknown name. Case and punctuation are ignored.
   static func number(of name: String) -> Int {
     let plain = { (name: String) in name.uppercased().filter { $0.isLetter || $0.isNumber } }
     let asked = plain(name).replacing("WINDOWS", with: "WIN")

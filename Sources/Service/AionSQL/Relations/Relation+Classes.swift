@@ -71,7 +71,7 @@ extension Relation {
       all.filter { $0.keyLength > 0 }.map { relation in
         let (yes, no, none) = (SQLValue(true), SQLValue(false), SQLValue.integer(0))
         return [
-          // A table's constraint and its index may share a number: they are of different catalogs.
+          // A constraint and its index can share an OID, because they are in different catalogs.
           SQLValue(relation.keyID), SQLValue(relation.keyName), SQLValue(relation.schema.id),
           SQLValue("p"), no, no, yes, SQLValue(relation.id), none, SQLValue(relation.keyID), none,
           none, SQLValue(" "), SQLValue(" "), SQLValue(" "), yes, none, yes,
@@ -126,7 +126,7 @@ extension Relation {
     },
   ]
 
-  /// What it and its columns are for; 0 stands for the relation.
+  /// The descriptions of the relation (column 0) and of its columns.
   var summaries: [(column: Int, text: String)] {
     (summary.map { [(0, $0)] } ?? [])
       + columns.enumerated().compactMap { place, column in
@@ -140,7 +140,7 @@ extension Relation {
 
   var keyDefinition: String { keyDefinition(on: "\(schema.rawValue).\(name)") }
 
-  /// - Parameter table: The name of the relation, as it is to be shown.
+  /// - Parameter table: The relation's name, with or without its schema.
   func keyDefinition(on table: String) -> String {
     "CREATE UNIQUE INDEX \(keyName) ON \(table) USING btree (\(keyColumns))"
   }
@@ -174,7 +174,7 @@ extension Relation {
 }
 
 extension SQLType {
-  /// `default` for what is text.
+  /// Text types have the collation `default`.
   fileprivate var collation: TypeID { kind == .text && self != .char && self != .json ? 100 : 0 }
 
   fileprivate var row: [SQLValue] {

@@ -1,4 +1,4 @@
-// The information schema of the SQL standard, as far as clients ask for it.
+// The parts of the SQL standard's information schema that clients query.
 
 extension Relation {
   static let information: [Relation] = [

@@ -1,4 +1,4 @@
-// Who follows changes, as PostgreSQL shows it.
+// PostgreSQL's views of replication slots and streams.
 
 extension Relation {
   static let replication: [Relation] = [

@@ -1,4 +1,4 @@
-/// A table that can be read: what it is called, its columns, and where its rows come from.
+/// A readable table: its name, its columns and the source of its rows.
 package struct Relation: Sendable {
   package enum Schema: String, CaseIterable {
     case tables = "public"
@@ -22,24 +22,24 @@ package struct Relation: Sendable {
   }
 
   enum Rows: Sendable {
-    /// Few enough to be made all at once; values in the order of the columns.
+    /// Few enough rows to compute at once. Values are in column order.
     case listed(@Sendable (ReadContext) -> [[SQLValue]])
-    /// As many as the control plane has shards or replicas, read one after the other.
+    /// One row for each shard or replica, read incrementally.
     case shards
     case replicas
   }
 
   package var schema: Schema
   package var name: String
-  /// `pg_class.oid`; that of its key's index is one more.
+  /// `pg_class.oid`. The primary key's index has the next OID.
   package var id: TypeID = 0
   var columns: [Column]
-  /// How many columns, from the first on, are its primary key; 0: it has none.
+  /// The number of leading columns that form the primary key, or 0 if there is none.
   package var keyLength = 0
   var summary: String?
   var rows: Rows
 
-  /// - Parameter columns: `name type, …`, as `CREATE TABLE` has them.
+  /// - Parameter columns: `name type, …`, as in `CREATE TABLE`.
   init(
     _ schema: Schema, _ name: String, _ columns: String,
     rows: @escaping @Sendable (ReadContext) -> [[SQLValue]] = { _ in [] }
@@ -72,7 +72,7 @@ package struct Relation: Sendable {
   var keyName: String { "\(name)_pkey" }
   var keyID: TypeID { id + 1 }
 
-  /// How SQLite finds it.
+  /// The name of its virtual table in SQLite.
   var moduleName: String { "\(schema.rawValue).\(name)" }
 }
 
@@ -80,7 +80,7 @@ extension Relation {
   /// The name of the only database that clients connect to.
   package static let database = "aion"
 
-  /// In the order of their numbers, which begin where PostgreSQL's own tables begin.
+  /// In OID order. The OIDs begin where PostgreSQL's OIDs for user objects begin.
   static let all: [Relation] = (tables + catalog + information).enumerated().map {
     place, relation in
     var numbered = relation
@@ -103,7 +103,7 @@ extension Relation {
   }
 }
 
-/// Numbers of things that have names, both ways.
+/// Converts between names and OIDs, for `regclass` and the other OID alias types.
 enum Registry {
   static func number(of text: String, as type: SQLType) throws(PostgresError) -> Int64 {
     if let number = UInt32(text) { return Int64(number) }
@@ -132,7 +132,7 @@ enum Registry {
     }
   }
 
-  /// - Parameter schemas: Those whose tables need no prefix.
+  /// - Parameter schemas: Tables in these schemas are written without a prefix.
   static func name(of number: Int64, as type: SQLType, in schemas: [Relation.Schema]) -> String {
     guard number != 0 else { return "-" }
     let id = TypeID(truncatingIfNeeded: number)

@@ -1,7 +1,7 @@
-/// The functions that `pg_type` names, with PostgreSQL's numbers. None can be called: drivers tell
-/// types apart by them.
+/// The functions that `pg_type` refers to, with PostgreSQL's OIDs. They cannot be called; drivers
+/// use them to identify types.
 enum TypeFunctions {
-  /// By the start of their names, in the order of `endings`.
+  /// OIDs by name prefix, in the order of `endings`.
   private static let families: [String: [TypeID]] = [
     "bool": [1242, 1243, 2436, 2437], "int2": [38, 39, 2404, 2405], "int4": [42, 43, 2406, 2407],
     "int8": [460, 461, 2408, 2409], "oid": [1798, 1799, 2418, 2419], "xid": [50, 51, 2440, 2441],
@@ -36,11 +36,11 @@ enum TypeFunctions {
     return names
   }()
 
-  /// The only `regprocedure`; Active Record 6 finds arrays by it.
+  /// The only `regprocedure`. Active Record 6 identifies array types by it.
   private static let signatures: [TypeID: String] = [750: "array_in(cstring,oid,integer)"]
 
   /// `typinput`, `typoutput`, `typreceive`, `typsend`, `typmodin`, `typmodout`, `typanalyze` and
-  /// `typsubscript`; 0: none.
+  /// `typsubscript`, with 0 for none.
   static func numbers(of type: SQLType) -> [TypeID] {
     let isArray = type.kind == .array && !type.isVector
     let family = { (name: String) in families[name] ?? families["\(name)_"] ?? [] }

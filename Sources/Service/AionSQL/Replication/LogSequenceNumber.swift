@@ -1,16 +1,15 @@
 package import AionModel
 
-/// A place in the stream of changes, as clients name it (`pg_lsn`): everything that stands in the
-/// control plane's log before this index.
+/// A position in the change stream (`pg_lsn`). It covers all entries of the control plane's log
+/// before this index.
 package struct LogSequenceNumber: Hashable, Comparable, Sendable, CustomStringConvertible {
   package let rawValue: UInt64
 
   package init(rawValue: UInt64) { self.rawValue = rawValue }
 
-  /// The place behind an entry.
   package init(after index: LogIndex) { rawValue = index.rawValue + 1 }
 
-  /// - Returns: nil for what is not written like `16/B374D848`.
+  /// - Returns: nil unless the text has the form `16/B374D848`.
   package init?(_ text: String) {
     let parts = text.split(separator: "/", omittingEmptySubsequences: false)
     guard parts.count == 2, let high = UInt32(parts[0], radix: 16),
@@ -19,10 +18,10 @@ package struct LogSequenceNumber: Hashable, Comparable, Sendable, CustomStringCo
     rawValue = UInt64(high) << 32 | UInt64(low)
   }
 
-  /// Where nothing was received yet.
+  /// The position of a client that has received nothing.
   package static let zero = LogSequenceNumber(rawValue: 0)
 
-  /// The last entry before it.
+  /// The last entry before this position.
   package var lastIndex: LogIndex { LogIndex(rawValue == 0 ? 0 : rawValue - 1) }
 
   package static func < (left: LogSequenceNumber, right: LogSequenceNumber) -> Bool {

@@ -1,7 +1,7 @@
 extension Parser {
-  /// Reads a command of the replication protocol.
+  /// Parses a command of the replication protocol.
   ///
-  /// - Returns: nil for every other statement.
+  /// - Returns: nil for any other statement.
   mutating func replicationCommand(
     _ word: String
   ) throws(PostgresError) -> ReplicationCommand? {
@@ -34,13 +34,13 @@ extension Parser {
       name: name, plugin: try plugin(), isTemporary: isTemporary)
     let isList = accept(sign: "(")
     while !isAtEnd, !isAt(sign: ";"), !isAt(sign: ")") {
-      // Each way of saying it is that of one version of PostgreSQL.
+      // The syntax differs between PostgreSQL versions.
       if accept("snapshot") {
         request.usesSnapshot = try usesSnapshot(try string())
       } else if accept("use_snapshot") {
         request.usesSnapshot = true
       } else if accept("two_phase") {
-        // There are no prepared transactions, so none is held back.
+        // The option has no effect, because there are no prepared transactions.
         if case .string = token.kind { advance() }
       } else if !accept("noexport_snapshot"), !accept("export_snapshot"), !accept(sign: ",") {
         throw unexpected()
@@ -59,7 +59,7 @@ extension Parser {
     return word == "use"
   }
 
-  /// Slots have names that need no quotation marks, as in PostgreSQL.
+  /// As in PostgreSQL, a slot name must be valid without quotes.
   private mutating func slotName() throws(PostgresError) -> String {
     let name = try name()
     let isPlain = name.utf8.allSatisfy {
@@ -122,7 +122,7 @@ extension Parser {
       request.publications = publications
     case "copy": request.copies = ["true", "on", "yes", "1"].contains(value.lowercased())
     case "proto_version": request.isSubscription = true
-    // Nothing that is sent depends on these.
+    // These options do not affect the stream.
     case "binary", "streaming", "two_phase", "messages", "origin": break
     default:
       throw PostgresError(
@@ -131,7 +131,7 @@ extension Parser {
     }
   }
 
-  /// The token after a slash may look like a number, a word, or both.
+  /// Reads the raw text, because the part after the slash may lex as a number, a word, or both.
   private mutating func position() throws(PostgresError) -> LogSequenceNumber {
     let place = token.place
     let word = rest.prefix { !$0.isWhitespace && $0 != "(" && $0 != ";" }

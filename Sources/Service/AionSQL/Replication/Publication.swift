@@ -1,17 +1,17 @@
-/// Tables that clients subscribe to under one name (`CREATE SUBSCRIPTION … PUBLICATION catalog`).
+/// A named set of tables that clients subscribe to (`CREATE SUBSCRIPTION … PUBLICATION catalog`).
 package enum Publication: String, CaseIterable, Hashable, Sendable {
-  /// What exists and where it runs.
+  /// Databases, roles, nodes, shards and replicas.
   case catalog
-  /// The commands that made it so.
+  /// The applied commands.
   case changes
 
-  /// `pg_publication.oid`; smaller than those of the tables.
+  /// `pg_publication.oid`, below the OIDs of the tables.
   var id: TypeID { self == .catalog ? 16_300 : 16_301 }
 
   var tables: [PublishedTable] { self == .catalog ? PublishedTable.catalog : [.changes] }
 }
 
-/// A table as subscribers get it: its first columns, which depend on nothing but their row.
+/// A table as subscribers receive it: the leading columns, which depend only on their own record.
 package struct PublishedTable: Sendable {
   package let relation: Relation
   package let columnCount: Int
@@ -25,14 +25,14 @@ package struct PublishedTable: Sendable {
   }
 
   package var columns: ArraySlice<Relation.Column> { relation.columns.prefix(columnCount) }
-  /// Numbers of its columns, from 1 on, as one value.
+  /// The 1-based column numbers, as an array.
   var columnNumbers: SQLValue {
     SQLValue(JSONList.text(of: (1...columnCount).map { .integer(Int64($0)) }))
   }
 
   static let databases = PublishedTable("databases")
   static let roles = PublishedTable("roles")
-  /// Without the numbers of its replicas, which every change of a shard would change.
+  /// Omits the replica counts, which would change with every change of a shard.
   static let nodes = PublishedTable("nodes", columns: 6)
   static let shards = PublishedTable("shards")
   static let replicas = PublishedTable("replicas")
@@ -41,7 +41,7 @@ package struct PublishedTable: Sendable {
   package static let catalog = [databases, roles, nodes, shards, replicas]
 }
 
-// MARK: - What subscribers ask about them
+// MARK: - Catalogs that subscribers query
 
 extension Relation {
   static let publications: [Relation] = [
@@ -86,7 +86,7 @@ extension Relation {
     },
   ]
 
-  /// Functions that give rows of several columns; the first columns are their arguments.
+  /// Functions that return rows of several columns. The leading columns are the arguments.
   static let functions: [Relation] = [
     Relation(
       .catalog, "pg_get_publication_tables",

@@ -2,28 +2,28 @@
 package enum ReplicationCommand: Hashable, Sendable {
   case identifySystem
   case createSlot(SlotRequest)
-  /// - Parameter waits: For the end of a stream, as subscriptions ask; a slot that is not there
-  ///   counts as dropped then.
+  /// - Parameter waits: Whether to wait for an active stream to end, as subscriptions request. A
+  ///   missing slot then counts as dropped.
   case dropSlot(String, waits: Bool)
   case start(StreamRequest)
 
   package struct SlotRequest: Hashable, Sendable {
     package var name: String
     package var plugin: OutputPlugin
-    /// Whether it ends with the connection.
+    /// Whether the slot ends with the connection.
     package var isTemporary = false
-    /// Whether the transaction reads the version from which the slot goes on.
+    /// Whether the transaction reads the version at which the slot starts.
     package var usesSnapshot = false
   }
 
   package struct StreamRequest: Hashable, Sendable {
     package var slot: String
-    /// `zero`: where the slot is.
+    /// `zero` starts at the slot's confirmed position.
     package var position: LogSequenceNumber
     package var publications: [Publication]?
-    /// Whether the rows that there are come before the changes.
+    /// Whether a copy of all rows precedes the changes.
     package var copies = false
-    /// Whether a PostgreSQL asks, which keeps its place itself.
+    /// Whether the client is a PostgreSQL subscription, which tracks its own position.
     package var isSubscription = false
   }
 
@@ -52,9 +52,9 @@ package enum ReplicationCommand: Hashable, Sendable {
   }
 }
 
-/// How changes are written to a client.
+/// The format of a change stream.
 package enum OutputPlugin: String, Hashable, Sendable {
-  /// For subscriptions of a PostgreSQL.
+  /// For PostgreSQL subscriptions.
   case pgoutput
   /// A line of JSON for each row.
   case json

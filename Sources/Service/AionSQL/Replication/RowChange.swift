@@ -1,16 +1,16 @@
 package import AionCatalog
 package import AionModel
 
-/// A row that one version of the state has and the one before it had not, or the other way round.
+/// A row that differs between two versions of the state.
 package struct RowChange: Sendable {
   package enum Action: String, Sendable { case insert, update, delete }
 
   package var action: Action
   package var table: PublishedTable
-  /// As it is now; of a row that is gone only the key counts.
+  /// The new values. For a deletion only the key matters.
   package var row: [SQLValue]
 
-  /// How a row got from one version to the next; a row with another key is another row.
+  /// A change of the key yields a deletion and an insertion.
   static func changes(
     of table: PublishedTable, from old: [SQLValue]?, to new: [SQLValue]?
   ) -> [RowChange] {
@@ -38,7 +38,7 @@ extension ClusterSnapshot {
       + nodes().map(\.row).map(PublishedTable.nodes.insertion)
   }
 
-  /// What the tables of `Publication.catalog` have other than in an earlier version.
+  /// The changes to the tables of `Publication.catalog` since an earlier version.
   package func rowChanges(since older: ClusterSnapshot) -> [RowChange] {
     var changes: [RowChange] = []
     let add = { (table: PublishedTable, old: [SQLValue]?, new: [SQLValue]?) in
@@ -78,7 +78,7 @@ extension ShardDescriptor {
 extension Change {
   package var insertions: [RowChange] { rows.map(PublishedTable.changes.insertion) }
 
-  /// Its commands as rows of `changes`; none when it was refused.
+  /// The commands as rows of `changes`. A refused batch has none.
   var rows: [[SQLValue]] {
     guard case .success = outcome else { return [] }
     return batch.commands.enumerated().map { number, command in

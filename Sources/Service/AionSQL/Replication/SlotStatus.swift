@@ -3,9 +3,9 @@ package struct SlotStatus: Hashable, Sendable {
   package var name: String
   package var plugin: OutputPlugin
   package var isTemporary: Bool
-  /// Everything before it has reached the client's disk.
+  /// The client has flushed everything before this position.
   package var confirmed: LogSequenceNumber
-  /// The connection that streams from it; nil: none.
+  /// The active stream, if any.
   package var stream: Stream?
 
   package init(name: String, plugin: OutputPlugin, isTemporary: Bool, confirmed: LogSequenceNumber)
@@ -21,11 +21,11 @@ package struct SlotStatus: Hashable, Sendable {
     package var user: String
     package var application: String
     package var address: String?
-    /// Everything before it has been sent.
+    /// Everything before this position has been sent.
     package var sent = LogSequenceNumber.zero
     package var written = LogSequenceNumber.zero
     package var applied = LogSequenceNumber.zero
-    /// When the client last said how far it is, in microseconds since 2000; nil: not yet.
+    /// The time of the client's last status update, in microseconds since 2000.
     package var lastReply: Int64?
 
     package init(process: UInt32, user: String, application: String) {

@@ -1,16 +1,15 @@
-/// The settings of one session.
 package struct SessionSettings: Hashable, Sendable {
-  /// What a rollback puts back. A setting that is missing has its standard value.
+  /// The state that a rollback restores. A missing setting has its default value.
   package struct Values: Hashable, Sendable {
     package var current: [String: String]
-    /// The values after a commit: without those of `SET LOCAL`.
+    /// The values that survive a commit, which excludes those of `SET LOCAL`.
     var lasting: [String: String]
   }
 
   package var values: Values
-  /// The values that the session began with, to which `RESET` goes back.
+  /// The values that the session began with, which `RESET` restores.
   private var opening: [String: String]
-  /// Whether this member leads the control plane. To clients the others are standbys.
+  /// Whether this member is the leader. Clients see the other members as standbys.
   package var isLeading = true
 
   package init(user: SessionUser) {
@@ -33,7 +32,7 @@ package struct SessionSettings: Hashable, Sendable {
     return self[setting.name]
   }
 
-  /// The value that the session has chosen, whichever member leads.
+  /// The session's own value, regardless of leadership.
   package subscript(name: String) -> String {
     if let value = values.current[name] { return value }
     if SessionSetting.modes.contains(name) { return self["default_\(name)"] }
@@ -55,7 +54,7 @@ package struct SessionSettings: Hashable, Sendable {
 
   // MARK: - Changes
 
-  /// The setting to change, which may be a new one of the client's own.
+  /// Finds the setting to change, or creates a custom one.
   private func changing(_ name: String) throws(PostgresError) -> SessionSetting {
     guard let custom = SessionSetting.custom(name) else { return try Self.setting(name) }
     let others = values.current.keys.count { $0 != custom.name && SessionSetting.named($0) == nil }
@@ -66,7 +65,7 @@ package struct SessionSettings: Hashable, Sendable {
     return custom
   }
 
-  /// Takes a setting of the startup message.
+  /// Applies a setting of the startup message.
   package mutating func open(with name: String, _ text: String) throws(PostgresError) {
     let setting = try changing(name)
     guard !SessionSetting.modes.contains(setting.name) else {
@@ -78,8 +77,8 @@ package struct SessionSettings: Hashable, Sendable {
   }
 
   /// - Parameters:
-  ///   - text: nil: the value that the session began with.
-  ///   - isLocal: Whether it ends with the transaction, as its modes always do.
+  ///   - text: nil restores the value that the session began with.
+  ///   - isLocal: Whether the value ends with the transaction. Transaction modes always do.
   package mutating func set(_ name: String, to text: String?, isLocal: Bool) throws(PostgresError) {
     let setting = try changing(name)
     var new = resetValue(of: setting)
@@ -99,16 +98,16 @@ package struct SessionSettings: Hashable, Sendable {
   /// The values of `SessionSetting.modes`.
   package var modes: [String] { SessionSetting.modes.map { self[$0] } }
 
-  /// Fixes the modes of this transaction, so that a new default concerns later ones only.
+  /// Pins the modes of this transaction, so that a new default affects only later ones.
   package mutating func keepModes(_ given: [String]? = nil) {
     for (name, value) in zip(SessionSetting.modes, given ?? modes) { values.current[name] = value }
   }
 
   package mutating func commit() { values.current = values.lasting }
 
-  // MARK: - What they mean
+  // MARK: - Parsed values
 
-  /// The client's own `statement_timeout`; nil: none.
+  /// nil if the session has set no timeout.
   package var statementTimeout: Duration? { duration("statement_timeout") }
   package var idleTimeout: Duration? { duration("idle_in_transaction_session_timeout") }
   package var sessionTimeout: Duration? { duration("idle_session_timeout") }
@@ -123,7 +122,7 @@ package struct SessionSettings: Hashable, Sendable {
     !SessionSetting.quietLevels.contains(self["client_min_messages"])
   }
 
-  /// A change is a transaction of its own, so a default that was just set holds for it, too.
+  /// A change is its own transaction, so a default that was just set applies to it.
   package var isReadOnly: Bool {
     self["transaction_read_only"] == "on" || self["default_transaction_read_only"] == "on"
   }

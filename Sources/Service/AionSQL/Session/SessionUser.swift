@@ -3,24 +3,24 @@ package import AionModel
 
 /// The user of a session and its rights.
 package struct SessionUser: Hashable, Sendable {
-  /// The name of the role, spelled as in the catalog.
+  /// The role name, spelled as in the catalog.
   package var name: String
   package var reading: Reading
-  /// Whether it may create, change and drop roles.
+  /// Whether the user may create, alter and drop roles.
   package var mayChangeRoles: Bool
   var mayCreateDatabases: Bool
-  /// Whether it may make superusers and change them.
+  /// Whether the user may create and alter superusers.
   package var isSuperuser: Bool
-  /// Whether it may change the password of the role of its name. Only a client that
-  /// logged in with that password may: the others choose their names freely.
+  /// Whether the user may change the password of the role with its name. That needs write access or
+  /// a login with the password, because other clients choose their names freely.
   var mayChangeOwnPassword: Bool
-  /// Whether its rights are those of a role, whose password it has shown.
+  /// Whether the user logged in as a role, with its password.
   package private(set) var isRole = false
 
   package enum Reading: Hashable, Sendable {
     case everything
-    /// Shards and replicas of the databases that it owns; of everything else what PostgreSQL shows
-    /// to everybody.
+    /// Only the shards and replicas of the user's own databases. Of other tables, the rows that
+    /// PostgreSQL shows to every role.
     case owned
   }
 
@@ -45,7 +45,7 @@ package struct SessionUser: Hashable, Sendable {
     mayChangeOwnPassword = mayWrite
   }
 
-  /// Names of roles are compared as the catalog does, without ASCII case.
+  /// Role names are compared as in the catalog, ignoring ASCII case.
   func owns(_ database: DatabaseDescriptor) -> Bool {
     FoldedName(database.owner) == FoldedName(name)
   }

@@ -1,18 +1,18 @@
 extension SessionSetting {
-  /// The other settings that a session of PostgreSQL 15 can change. `SHOW ALL` leaves them out.
+  /// The remaining settings that a PostgreSQL 15 session can change. `SHOW ALL` omits them.
   static let unlisted = withoutEffect + kept
 
-  /// Other values would change answers.
+  /// These are fixed, because other values would change query results.
   private static let kept =
     list("array_nulls=on timezone_abbreviations=Default", .fixed)
     + list("exit_on_error quote_all_identifiers transform_null_equals", .fixed, "off")
     + list("backslash_quote=safe_encoding", .choice(["safe_encoding", "on"]))
 
-  /// They tune parts of PostgreSQL that do not exist here.
+  /// These tune parts of PostgreSQL that do not exist here.
   private static let withoutEffect =
     list(switchedOn, .truth, "on") + list(switchedOff, .truth, "off") + list(valued, .text)
 
-  /// A setting of the client's own, such as `my.tenant`; nil for another name.
+  /// A custom setting such as `my.tenant`, or nil if the name is not of that form.
   static func custom(_ name: String) -> SessionSetting? {
     let parts = name.asciiSmall.split(separator: ".", omittingEmptySubsequences: false)
     guard parts.count > 1, parts[0] != "aion", !parts.contains(""), name.utf8.count <= 255 else {
@@ -21,7 +21,7 @@ extension SessionSetting {
     return SessionSetting(name.asciiSmall, "", .text, "")
   }
 
-  /// - Parameter words: Each is `name=standard`, or a name alone.
+  /// - Parameter words: Each is `name=default` or a bare name.
   private static func list(
     _ words: String, _ values: Values, _ standard: String = ""
   ) -> [SessionSetting] {

@@ -1,8 +1,8 @@
 extension SessionSetting {
-  /// The value as `SHOW` gives it.
+  /// Validates a value and returns it as `SHOW` displays it.
   ///
-  /// - Parameter present: The value that the setting has now.
-  /// - Throws: For a value that is invalid, or that the server would not honor.
+  /// - Parameter present: The current value.
+  /// - Throws: If the value is invalid, or the server would not honor it.
   func accepted(_ text: String, inPlaceOf present: String) throws(PostgresError) -> String {
     let truth = SQLType.truth(text).map { $0 ? "on" : "off" }
     switch values {
@@ -47,7 +47,7 @@ extension SessionSetting {
     }
   }
 
-  /// The order of day and month never matters: only dates that begin with the year are read.
+  /// The order of day and month has no effect: only dates that begin with the year are parsed.
   private func dateStyle(_ text: String, inPlaceOf present: String) throws(PostgresError) -> String
   {
     let orders = [
@@ -65,7 +65,7 @@ extension SessionSetting {
     return style
   }
 
-  /// Whether it is one of the names of UTC, or an offset of zero.
+  /// Whether the zone is a name of UTC or an offset of zero.
   static func isUTC(_ zone: String) -> Bool {
     var rest = zone.asciiSmall.trimmingPrefix("etc/")
     if ["uct", "universal", "zulu", "greenwich"].contains(rest) { return true }
@@ -92,7 +92,7 @@ extension SessionSetting {
 }
 
 extension Assignment {
-  /// Whether it asks for a time zone that is not UTC.
+  /// Whether the assignment sets a time zone other than UTC.
   package var isOtherZone: Bool {
     name.asciiSmall == "timezone" && value.map(SessionSetting.isUTC) == false
   }

@@ -1,16 +1,16 @@
 import AionModel
 
-/// A setting of a session, for `SHOW` and `SET`. It takes only values that the server honors.
+/// A session setting, for `SHOW` and `SET`. It accepts only values that the server honors.
 package struct SessionSetting: Sendable {
   enum Values: Sendable {
-    /// Read-only: `SET` takes only the value that it has.
+    /// Read-only: `SET` accepts only the current value.
     case fixed
     case truth
     case choice([String])
     /// A duration in milliseconds, or with a unit.
     case duration
     case encoding
-    /// Any text; it is cut to 63 characters.
+    /// Any text, truncated to 63 characters.
     case name
     /// Any text of up to 4,096 bytes.
     case text
@@ -48,12 +48,12 @@ package struct SessionSetting: Sendable {
   /// The values of `client_min_messages` at which only errors are sent.
   static let quietLevels = ["error", "fatal", "panic"]
 
-  /// The version of PostgreSQL that clients adapt to.
+  /// The PostgreSQL version that clients adapt to.
   static let versionNumber = "15.0"
   /// The result of `version()`. Clients parse the first number.
   static let version = "PostgreSQL \(versionNumber) (aion-cluster \(Release.version))"
 
-  /// In the order of their names.
+  /// Sorted by name.
   package static let table: [SessionSetting] = [
     SessionSetting(
       "aion.freshness", "linearizable", .choice(["linearizable", "local"]), isReported: true,
@@ -130,7 +130,7 @@ package struct SessionSetting: Sendable {
       "transaction_read_only", "off", .truth, "on: no changes, or another member takes them."),
   ]
 
-  /// The modes of a transaction. Each begins as the setting with `default_` before its name.
+  /// The transaction modes. Each starts with the value of its `default_` setting.
   package static let modes = [
     "transaction_isolation", "transaction_read_only", "transaction_deferrable",
   ]

@@ -16,12 +16,10 @@ package enum ChangeStatement: Hashable, Sendable {
     }
   }
 
-  /// The equivalent commands of the control plane.
+  /// Translates the statement into commands of the control plane.
   ///
-  /// - Parameters:
-  ///   - user: The session's user.
-  ///   - now: The creation time of a new database.
-  /// - Throws: Also when the user lacks the right.
+  /// - Parameter now: The creation time of a new database.
+  /// - Throws: Also if the user lacks the privilege.
   package func commands(
     in state: ClusterSnapshot, by user: SessionUser, now: WallTime, hash: PasswordHashing
   ) throws(PostgresError) -> [Command] {

@@ -1,13 +1,13 @@
-/// An item of a `SELECT` without tables, such as clients send when they connect. The
-/// session evaluates it without the control plane.
+/// An item of a `SELECT` without tables, such as drivers send when they connect. The session
+/// evaluates it without reading the control plane.
 package struct Constant: Hashable, Sendable {
   package enum Value: Hashable, Sendable {
-    /// As text; nil for null.
+    /// The text, or nil for null.
     case literal(String?, SQLType)
     case call(SessionFunction, [String])
   }
 
-  /// The name of its column.
+  /// The column name.
   package var name: String
   package var value: Value
 
@@ -19,7 +19,7 @@ package struct Constant: Hashable, Sendable {
   }
 }
 
-/// Functions that the session evaluates.
+/// Functions that depend only on the session.
 package enum SessionFunction: String, Hashable, Sendable, CaseIterable {
   case version
   case currentUser = "current_user"
@@ -45,7 +45,7 @@ package enum SessionFunction: String, Hashable, Sendable, CaseIterable {
     }
   }
 
-  /// Whether it is written without brackets; `current_schema` may be written either way.
+  /// Whether it can be called without parentheses.
   var isWord: Bool {
     switch self {
     case .currentUser, .sessionUser, .user, .currentRole, .currentCatalog, .currentSchema: true
@@ -53,7 +53,7 @@ package enum SessionFunction: String, Hashable, Sendable, CaseIterable {
     }
   }
 
-  /// How many arguments it takes.
+  /// The allowed argument counts.
   var arguments: ClosedRange<Int> {
     switch self {
     case .setting: 1...2

@@ -2,7 +2,6 @@ import AionCatalog
 import AionModel
 
 extension DatabaseStatement {
-  /// The equivalent commands of the control plane.
   func commands(
     in state: ClusterSnapshot, by user: SessionUser, now: WallTime
   ) throws(PostgresError) -> [Command] {
@@ -39,7 +38,7 @@ extension DatabaseStatement {
     }
   }
 
-  /// A database that the user may change: its own, or any for a superuser.
+  /// Finds a database that the user may change: its own, or any for a superuser.
   private static func database(
     _ name: String, in state: ClusterSnapshot, of user: SessionUser
   ) throws(PostgresError) -> DatabaseDescriptor {
@@ -94,7 +93,7 @@ extension DatabaseOption {
   private static func owner(
     _ name: String, _ user: SessionUser, _ state: ClusterSnapshot
   ) throws(PostgresError) -> String {
-    // A client with a certificate, or an anonymous one, owns databases without being a role.
+    // A client with a certificate, or an anonymous client, can own databases without a role.
     if name.isEmpty || FoldedName(name) == FoldedName(user.name) { return user.name }
     guard let role = state.role(named: name) else {
       throw PostgresError(.undefinedObject, "role \"\(name)\" does not exist")

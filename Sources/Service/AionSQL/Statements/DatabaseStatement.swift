@@ -1,4 +1,3 @@
-/// Creates, changes or drops a database.
 package enum DatabaseStatement: Hashable, Sendable {
   case create(String, [DatabaseOption])
   case alter(String, [DatabaseOption])
@@ -21,7 +20,7 @@ package enum DatabaseOption: Hashable, Sendable {
   case collate(String)
   case ctype(String)
   case tablespace(String)
-  /// nil: no limit.
+  /// nil means no limit.
   case connectionLimit(UInt32?)
   case allowsConnections(Bool)
   case isTemplate(Bool)

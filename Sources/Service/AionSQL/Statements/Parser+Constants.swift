@@ -1,7 +1,7 @@
 extension Parser {
-  /// Reads a `SELECT` of literals and session functions.
+  /// Parses a `SELECT` of literals and session functions.
   ///
-  /// - Returns: nil for every other `SELECT`; no token is consumed then.
+  /// - Returns: nil for any other `SELECT`, without consuming a token.
   mutating func constants() -> [Constant]? {
     let start = self
     advance()
@@ -42,7 +42,7 @@ extension Parser {
     return Constant(name: word, value: .call(function, arguments))
   }
 
-  /// - Returns: Its value as text, which is nil for null.
+  /// - Returns: The text, which is nil for null, and the type.
   private mutating func literal() -> (String?, SQLType)? {
     if accept("null") { return (nil, .text) }
     if accept("true") { return ("t", .bool) }

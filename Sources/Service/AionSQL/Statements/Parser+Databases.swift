@@ -1,5 +1,5 @@
 extension Parser {
-  /// - Returns: nil for what creates, changes or drops something else.
+  /// - Returns: nil if the statement concerns another kind of object.
   mutating func databaseStatement() throws(PostgresError) -> DatabaseStatement? {
     guard ahead() == .word("database") else { return nil }
     let (isCreation, isDrop) = (isAt("create"), isAt("drop"))
@@ -9,7 +9,7 @@ extension Parser {
       let ifExists = accept("if", "exists")
       let name = try name()
       _ = accept("with")
-      // No client is connected to it through this server.
+      // FORCE has no effect: this server has no connections to that database.
       if accept(sign: "(") {
         try expect("force")
         try expect(sign: ")")
@@ -35,7 +35,7 @@ extension Parser {
     return .alter(name, options)
   }
 
-  /// Options of `CREATE DATABASE`, most of which may stand with or without `=`.
+  /// Parses an option of `CREATE DATABASE`. The `=` is optional.
   private mutating func creationOption() throws(PostgresError) -> [DatabaseOption] {
     if accept("owner") {
       _ = accept(sign: "=")
@@ -63,7 +63,7 @@ extension Parser {
     throw unexpected()
   }
 
-  /// -1 stands for none.
+  /// Returns nil for -1, which means no limit.
   mutating func connectionLimit() throws(PostgresError) -> UInt32? {
     let limit = try wholeNumber()
     guard limit >= -1, limit <= Int(Int32.max) else {
@@ -79,7 +79,7 @@ extension Parser {
     throw unexpected()
   }
 
-  /// Empty for the session's role.
+  /// The empty name stands for the session's role.
   private mutating func ownerName() throws(PostgresError) -> String {
     accept("current_user") || accept("session_user") ? "" : try name()
   }

@@ -40,7 +40,7 @@ extension Parser {
     return .fetch(try name(), count)
   }
 
-  /// `COPY (query) TO STDOUT [[WITH] (options)]`, or a table's name in place of the query.
+  /// `COPY (query) TO STDOUT [[WITH] (options)]`, or a table name in place of the query.
   mutating func copy() throws(PostgresError) -> Statement {
     let (place, table) = (token.place, tableAhead)
     advance()
@@ -118,7 +118,7 @@ extension Parser {
     }
   }
 
-  /// The current token in lower case: values of options come with and without quotation marks.
+  /// The current token in lower case. Option values may be quoted or not.
   private var optionValue: String? {
     switch token.kind {
     case .word(let text), .name(let text), .string(let text), .number(let text): text.asciiSmall

@@ -1,7 +1,7 @@
 import AionModel
 
 extension Parser {
-  /// - Returns: nil for what creates, changes or drops something else.
+  /// - Returns: nil if the statement concerns another kind of object.
   mutating func roleStatement() throws(PostgresError) -> RoleStatement? {
     guard case .word(let object) = ahead(), ["role", "user", "group"].contains(object) else {
       return nil
@@ -27,7 +27,7 @@ extension Parser {
     _ = accept("with")
     var options = isCreation && object == "user" ? [RoleOption.login(true)] : []
     while !isAtEnd, !isAt(sign: ";") {
-      // No role has these rights.
+      // No role has these attributes.
       if accept("noreplication") || accept("nobypassrls") { continue }
       options.append(try roleOption())
     }

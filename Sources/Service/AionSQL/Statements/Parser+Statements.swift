@@ -93,7 +93,7 @@ extension Parser {
     return .set([Assignment(name, isDefault ? nil : try value())], isLocal: isLocal)
   }
 
-  /// The value of a setting; several are joined with commas.
+  /// Parses the value of a setting. A list is joined with commas.
   private mutating func value() throws(PostgresError) -> String? {
     if accept("default") { return nil }
     var values: [String] = []
@@ -141,7 +141,7 @@ extension Parser {
     return isCommit ? .commit(chains: chains) : .rollback(chains: chains)
   }
 
-  /// The modes of a transaction, as the settings that they stand for.
+  /// Parses transaction modes into the equivalent settings.
   private mutating func transactionModes() throws(PostgresError) -> [Assignment] {
     var modes: [Assignment] = []
     while !isAtEnd, !isAt(sign: ";") {
@@ -168,7 +168,7 @@ extension Parser {
     return "read uncommitted"
   }
 
-  // MARK: - What is not offered
+  // MARK: - Unsupported statements
 
   private func refusal(of word: String) -> PostgresError {
     let error = { (state: SQLState, message: String, hint: String?) in
@@ -191,7 +191,7 @@ extension Parser {
     }
   }
 
-  /// What to do in place of a statement of PostgreSQL; nil: the word begins none.
+  /// The alternative to an unsupported statement, or nil if no statement begins with the word.
   private static func hint(for word: String) -> String? {
     switch word {
     case "vacuum", "analyze", "analyse", "cluster", "reindex", "refresh", "checkpoint":
@@ -209,7 +209,7 @@ extension Parser {
     }
   }
 
-  /// The table that is named behind the first word, as in `DELETE FROM public.nodes`.
+  /// The table named after the first word, as in `DELETE FROM public.nodes`.
   var tableAhead: String? {
     let others = ["into", "from", "only", "table", "public"].map(Token.Kind.word) + [.sign(".")]
     var distance = 1
@@ -222,14 +222,14 @@ extension Parser {
 }
 
 extension PostgresError {
-  /// Refuses to write into a table.
+  /// The refusal of a write to a table.
   static func readOnly(_ command: String, _ table: String?, at place: Int) -> PostgresError {
     PostgresError(
       "25006", "cannot execute \(command): tables are only read here", hint: advice(for: table),
       position: place)
   }
 
-  /// What changes that which a table shows.
+  /// Names the commands that change the table.
   fileprivate static func advice(for table: String?) -> String {
     switch table {
     case "nodes": "`aionctl nodes add`, `mark` and `remove` change them."

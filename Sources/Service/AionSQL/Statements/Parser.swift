@@ -1,4 +1,4 @@
-/// Reads statements: tokens in, values out.
+/// A recursive-descent parser of PostgreSQL's statements.
 package struct Parser {
   private let text: String
   private let tokens: [Token]
@@ -75,7 +75,7 @@ package struct Parser {
     guard accept(sign: sign) else { throw unexpected() }
   }
 
-  /// Consumes a name that is not a reserved word.
+  /// Consumes an identifier. A reserved word must be quoted.
   mutating func name() throws(PostgresError) -> String {
     switch token.kind {
     case .name(let name):
@@ -104,7 +104,7 @@ package struct Parser {
     return isNegative ? -number : number
   }
 
-  /// `0x10` is not 0 under the name `x10`.
+  /// Refuses `0x10`, which would otherwise parse as 0 with the alias `x10`.
   func checkEnd(ofNumber digits: String) throws(PostgresError) {
     let next = tokens[min(index + 1, tokens.count - 1)]
     guard case .word = next.kind, next.place == token.place + digits.utf8.count else { return }
@@ -113,7 +113,7 @@ package struct Parser {
       position: token.place)
   }
 
-  /// Refuses valid SQL that begins at the current token.
+  /// The refusal of valid SQL that begins at the current token.
   func notOffered(_ what: String, hint: String? = nil) -> PostgresError {
     PostgresError(
       .featureNotSupported, "\(what) is not offered here", hint: hint, position: token.place)
@@ -123,7 +123,7 @@ package struct Parser {
     if isAtEnd {
       return PostgresError(.syntaxError, "syntax error at end of input", position: token.place)
     }
-    // Not all of the text: this is also how a reader finds that something else comes.
+    // Copies only a prefix: the parser also creates this error each time it backtracks.
     let length = tokens[min(index + 1, tokens.count - 1)].place - token.place
     let word = String(decoding: rest.utf8.prefix(min(length, 240)), as: UTF8.self)
     let shown = word.prefix { !$0.isWhitespace }.prefix(60)
@@ -133,7 +133,7 @@ package struct Parser {
 }
 
 enum Keywords {
-  /// Words that are names only when quoted.
+  /// Words that are identifiers only when quoted.
   package static let reserved: Set<String> = Set(
     """
     all and any array as asc both case cast check collate column constraint create cross \
@@ -145,7 +145,7 @@ enum Keywords {
     then to trailing true union unique user using variadic when where window with
     """.split(separator: " ").map(String.init))
 
-  /// Further words that PostgreSQL puts in quotation marks, though some of them may go without.
+  /// Words that `quote_ident` quotes, although some are valid identifiers without quotes.
   static let quoted: Set<String> = reserved.union(
     """
     analyse analyze asymmetric authorization between bigint binary bit boolean char character \

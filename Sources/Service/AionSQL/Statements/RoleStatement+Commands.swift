@@ -2,7 +2,7 @@ import AionCatalog
 import AionModel
 
 extension RoleStatement {
-  /// Whether it only changes the password of this role.
+  /// Whether the statement changes nothing but the password of the named role.
   func isOwnPassword(of name: String) -> Bool {
     guard case .alter(let role, let options) = self, !options.isEmpty,
       role.isEmpty || FoldedName(role) == FoldedName(name)
@@ -20,7 +20,6 @@ extension RoleStatement {
       hint: "A superuser, or a role with CREATEROLE, may.")
   }
 
-  /// The equivalent commands of the control plane.
   func commands(
     in state: ClusterSnapshot, by user: SessionUser, hash: PasswordHashing
   ) throws(PostgresError) -> [Command] {
@@ -65,7 +64,7 @@ extension RoleStatement {
     return role
   }
 
-  /// A later role of the same name would own its databases.
+  /// A later role of the same name would inherit the databases.
   private static func checkOwnsNothing(
     _ role: ClusterRoleDescriptor, in state: ClusterSnapshot
   ) throws(PostgresError) {

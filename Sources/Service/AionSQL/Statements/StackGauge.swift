@@ -6,16 +6,15 @@
   import Darwin
 #endif
 
-/// Measures how much of its thread's stack a statement takes while it is parsed and compiled, both
-/// of which call themselves for each level of nesting.
+/// Measures the stack that parsing or compiling a statement uses. Both recurse for each level of
+/// nesting, and a stack overflow ends the process.
 ///
 /// Threads with the default stack size, such as NIO's, have 8 MiB on most Linux systems, 2 MiB
-/// where `ulimit -s` is unlimited, 512 KiB on macOS and 128 KiB with musl. A stack that overflows
-/// ends the process.
+/// where `ulimit -s` is unlimited, 512 KiB on macOS and 128 KiB with musl.
 struct StackGauge: Sendable {
   private let start = Self.here
 
-  /// - Throws: When no further level may fit.
+  /// - Throws: If another level might not fit.
   func check(at place: Int? = nil) throws(PostgresError) {
     guard start - Self.here < Self.size / 4 * 3 else {
       throw PostgresError(
@@ -24,7 +23,7 @@ struct StackGauge: Sendable {
     }
   }
 
-  /// An address at the current end of the stack, which grows towards smaller ones.
+  /// An address at the top of the stack, which grows downwards.
   @inline(never) private static var here: Int {
     var local: UInt8 = 0
     return withUnsafeMutablePointer(to: &local) { Int(bitPattern: $0) }

@@ -6,17 +6,17 @@ package enum Statement: Hashable, Sendable {
   case query(SelectQuery)
   case copy(SelectQuery, CopyFormat)
   case declare(String, SelectQuery, isHeld: Bool, isBinary: Bool)
-  /// nil: all rows that are left.
+  /// A count of nil fetches all remaining rows.
   case fetch(String, Int?)
-  /// nil: all cursors.
+  /// nil closes all cursors.
   case close(String?)
   case show(String)
   case showAll
-  /// `isLocal`: up to the end of the transaction.
+  /// A local value lasts until the end of the transaction.
   case set([Assignment], isLocal: Bool)
   case resetAll
   case begin(tag: String, modes: [Assignment])
-  /// `chains`: a transaction with the same modes follows.
+  /// `AND CHAIN` begins a new transaction with the same modes.
   case commit(chains: Bool)
   case rollback(chains: Bool)
   case savepoint(String)
@@ -30,7 +30,6 @@ package enum Statement: Hashable, Sendable {
   case change(ChangeStatement)
   case replicate(ReplicationCommand)
 
-  /// What it reads.
   package var query: SelectQuery? {
     switch self {
     case .query(let query), .copy(let query, _), .declare(_, let query, _, _): query
@@ -66,7 +65,7 @@ package enum Statement: Hashable, Sendable {
 /// A new value for a setting.
 package struct Assignment: Hashable, Sendable {
   package var name: String
-  /// nil: the value that the session began with.
+  /// nil restores the value that the session began with.
   package var value: String?
 
   package init(_ name: String, _ value: String?) {
@@ -75,7 +74,6 @@ package struct Assignment: Hashable, Sendable {
   }
 }
 
-/// Creates, changes or drops roles.
 package enum RoleStatement: Hashable, Sendable {
   case create(String, [RoleOption])
   case alter(String, [RoleOption])
@@ -96,9 +94,9 @@ package enum RoleOption: Hashable, Sendable {
   case createRole(Bool)
   case inherit(Bool)
   case login(Bool)
-  /// nil: no limit.
+  /// nil means no limit.
   case connectionLimit(UInt32?)
-  /// nil: removes it.
+  /// nil removes the password.
   case password(String?)
   case validUntil(WallTime?)
 }

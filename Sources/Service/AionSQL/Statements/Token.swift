@@ -1,12 +1,11 @@
-/// A token of a statement.
 package struct Token: Hashable, Sendable {
   package enum Kind: Hashable, Sendable {
-    /// A keyword or an unquoted name, in lower case.
+    /// A keyword or an unquoted identifier, in lower case.
     case word(String)
-    /// A quoted name.
+    /// A quoted identifier.
     case name(String)
     case string(String)
-    /// Digits, perhaps with a point and an exponent.
+    /// Digits, with an optional point and exponent.
     case number(String)
     case parameter(Int)
     case sign(String)
@@ -14,18 +13,18 @@ package struct Token: Hashable, Sendable {
   }
 
   package var kind: Kind
-  /// Its offset in bytes.
+  /// The byte offset in the text.
   package var place: Int
 }
 
-/// Cuts a text into tokens as PostgreSQL does.
+/// Splits a text into tokens by PostgreSQL's rules.
 package struct Lexer {
   private let text: [UInt8]
   private var place = 0
 
   init(_ text: String) { self.text = Array(text.utf8) }
 
-  /// With `end` as the last one.
+  /// The last token is `end`.
   package static func tokens(of text: String) throws(PostgresError) -> [Token] {
     var lexer = Lexer(text)
     var tokens: [Token] = []
@@ -138,7 +137,7 @@ package struct Lexer {
     }
   }
 
-  /// `$1`, or a string between `$…$` and the same again.
+  /// Reads `$1`, or a dollar-quoted string.
   private mutating func afterDollar() throws(PostgresError) -> Token.Kind {
     let start = place
     place += 1
@@ -200,7 +199,7 @@ package struct Lexer {
     "!~~*", "!~~", "~~*", "!~*", "->>", "#>>", "::", "!~", "~~", "~*", "<>", "!=", "<=", ">=", "||",
     "->", "#>", "@>", "<@", "&&", "<<", ">>", ":=", "=>",
   ].map { Array($0.utf8) }
-  /// By their first two bytes, the longest first.
+  /// Operators by their first two bytes, longest first.
   private static let longSigns = Dictionary(grouping: signs) { UInt16($0[0]) << 8 | UInt16($0[1]) }
 
   private mutating func sign() throws(PostgresError) -> String {
@@ -233,14 +232,15 @@ extension UInt8 {
 }
 
 extension String {
-  /// ASCII letters in lower case.
+  /// Lowercases ASCII letters only.
   var asciiSmall: String {
     String(decoding: utf8.map { (0x41...0x5A).contains($0) ? $0 | 0x20 : $0 }, as: UTF8.self)
   }
 }
 
 extension PostgresError {
-  /// The same error with its position as a character number from 1, as clients expect.
+  /// Converts the position from a byte offset to the 1-based character position that clients
+  /// expect.
   package func located(in text: String) -> PostgresError {
     guard let position else { return self }
     var located = self

@@ -1,11 +1,11 @@
-/// A number of the type `numeric`: a whole number and a power of ten.
+/// A value of the type `numeric`: an integer coefficient and a power of ten.
 ///
-/// While a query runs such a number is an integer or a double. Every one of up to 15 digits is told
-/// apart as a double, and many with more; what is not is refused.
+/// A running query holds the value as an integer or a double. A double represents every decimal of
+/// up to 15 digits distinctly, and many longer ones. The rest are refused.
 struct Decimal: Hashable {
-  /// Without zeros at its end.
+  /// Has no trailing zeros.
   let coefficient: Int64
-  /// How many of its digits stand behind the point; below zero: how many zeros follow them.
+  /// The number of digits after the decimal point. A negative scale counts trailing zeros.
   let scale: Int
 
   static let digits = 15
@@ -17,10 +17,10 @@ struct Decimal: Hashable {
     self.scale = rest == 0 ? 0 : digits
   }
 
-  /// The number that the double is written as.
+  /// The decimal that the double prints as.
   init?(_ number: Double) { self.init("\(number)") }
 
-  /// - Returns: nil for no number, and for one of more than 18 digits.
+  /// - Returns: nil if the text is not a number or has more than 18 digits.
   init?(_ text: String) {
     let parts = text.split(omittingEmptySubsequences: false) { $0 == "e" || $0 == "E" }
     let exponent = parts.count == 1 ? 0 : parts.count == 2 ? Int(parts[1]) : nil
@@ -45,7 +45,7 @@ struct Decimal: Hashable {
     self.init(coefficient, scale: scale)
   }
 
-  /// As a query has it; nil: a double is not exact enough.
+  /// The representation in a running query, or nil if a double is not exact enough.
   var value: SQLValue? {
     if (-18...0).contains(scale) {
       let (whole, isTooLong) = coefficient.multipliedReportingOverflow(by: Self.power(-scale))
@@ -57,7 +57,7 @@ struct Decimal: Hashable {
     return .real(real)
   }
 
-  /// Without an exponent, as PostgreSQL writes it, and without zeros at the end.
+  /// Has no exponent, as in PostgreSQL, and no trailing zeros after the point.
   var text: String {
     let sign = coefficient < 0 ? "-" : ""
     var digits = String(coefficient.magnitude)
@@ -66,31 +66,29 @@ struct Decimal: Hashable {
     return "\(sign)\(digits.dropLast(scale)).\(digits.suffix(scale))"
   }
 
-  /// Whether it may be a quotient that was cut to 15 digits.
+  /// Whether the value may be a quotient that was truncated to 15 digits.
   var mayBeCut: Bool {
     scale > 0 && String(coefficient.magnitude).utf8.count == Self.digits
   }
 
-  /// Whether it is less than 10 to that power, whatever its sign.
+  /// Compares the absolute value.
   func isBelow(powerOfTen power: Int) -> Bool {
     coefficient == 0 || String(coefficient.magnitude).utf8.count - scale <= power
   }
 
-  /// The nearest number with so many digits behind the point; halves go away from zero.
+  /// Rounds to `places` digits after the point; halves round away from zero.
   ///
   /// - Parameter places: From -1000 to 1000.
   func rounded(to places: Int) -> Decimal { without(scale - places) { $0 >= $1 - $0 } }
 
-  /// The nearest number with so many digits, wherever the point is.
+  /// Rounds to `digits` significant digits.
   func rounded(digits: Int) -> Decimal {
     without(String(coefficient.magnitude).utf8.count - digits) { $0 >= $1 - $0 }
   }
 
-  /// The next number towards zero with so many digits behind the point.
   func truncated(to places: Int) -> Decimal { without(scale - places) { _, _ in false } }
 
-  /// The nearest number with 15 digits, or the next one towards zero; nil: there are more before
-  /// the point.
+  /// Rounds or truncates to 15 digits. Returns nil if more than 15 precede the point.
   func shortened(towardsZero isCut: Bool = false) -> Decimal? {
     let surplus = String(coefficient.magnitude).utf8.count - Self.digits
     if surplus <= 0 { return self }
@@ -100,7 +98,7 @@ struct Decimal: Hashable {
 
   private func without(_ count: Int, _ isUp: (UInt64, UInt64) -> Bool) -> Decimal {
     if count <= 0 { return self }
-    // Integers have up to 19 digits, and the power of ten that has 20 is none of them.
+    // An `Int64` has up to 19 digits, but cannot hold 10^19.
     if count == 19, isUp(coefficient.magnitude, 10_000_000_000_000_000_000) {
       return Decimal(coefficient.signum(), scale: scale - count)
     }
@@ -117,7 +115,7 @@ struct Decimal: Hashable {
 
   // MARK: - Arithmetic
 
-  /// nil: the result has too many digits.
+  /// Each operator returns nil if the result has too many digits.
   static func + (left: Decimal, right: Decimal) -> Decimal? {
     combined(left, right) { $0.addingReportingOverflow($1) }
   }
@@ -126,12 +124,13 @@ struct Decimal: Hashable {
     combined(left, right) { $0.subtractingReportingOverflow($1) }
   }
 
-  /// What is left of `left` when `right`, which is not 0, is taken away as often as it fits.
+  /// - Parameter right: Not 0.
   static func % (left: Decimal, right: Decimal) -> Decimal? {
     combined(left, right) { $0.remainderReportingOverflow(dividingBy: $1) }
   }
 
-  /// Has 15 digits when it has no end. Cut and not rounded, so that `floor` of it is right.
+  /// A quotient that does not terminate has 15 digits. It is truncated, not rounded, so that its
+  /// `floor` is correct.
   ///
   /// - Parameter right: Not 0.
   static func / (left: Decimal, right: Decimal) -> Decimal? {
@@ -142,7 +141,7 @@ struct Decimal: Hashable {
       let next = divisor.dividingFullWidth(rest.multipliedFullWidth(by: 10))
       (digits, rest, scale) = (digits * 10 + next.quotient, next.remainder, scale + 1)
     }
-    // Digits before the point that are not known would be shown as zeros.
+    // Unknown digits before the point would print as zeros.
     guard rest == 0 || scale >= 0, let number = Int64(exactly: digits) else { return nil }
     let isNegative = (left.coefficient < 0) != (right.coefficient < 0)
     let quotient = Decimal(isNegative ? -number : number, scale: scale)
@@ -176,8 +175,8 @@ struct Decimal: Hashable {
 }
 
 extension Decimal {
-  /// PostgreSQL's binary format: the number of groups of four digits, the first one's power of
-  /// 10,000, the sign, the number of digits behind the point, and the groups.
+  /// PostgreSQL's binary format: the number of four-digit groups, the weight of the first group (a
+  /// power of 10,000), the sign, the display scale, and the groups.
   var groups: [Int16] {
     let text = text.drop { $0 == "-" }.split(separator: ".", omittingEmptySubsequences: false)
     let (whole, rest) = (text[0], text.count > 1 ? text[1] : "")

@@ -1,4 +1,4 @@
-/// A span of time: months and days, whose length varies, and microseconds.
+/// Months and days, whose lengths vary, and microseconds.
 struct Interval: Hashable {
   var months: Int64 = 0
   var days: Int64 = 0
@@ -6,7 +6,7 @@ struct Interval: Hashable {
 
   static let daysOfMonth: Int64 = 30
 
-  /// The days and the time of a span in microseconds.
+  /// Splits microseconds into days and time.
   init(_ span: Int64) { (days, time) = span.quotientAndRemainder(dividingBy: Timestamp.day) }
 
   init(months: Int64, days: Int64, time: Int64) throws(PostgresError) {
@@ -16,7 +16,8 @@ struct Interval: Hashable {
 
   static let outOfRange = PostgresError("22008", "interval out of range")
 
-  /// In microseconds, as PostgreSQL compares it: months have 30 days, and those 24 hours.
+  /// The length in microseconds by which PostgreSQL compares intervals: a month has 30 days, and a
+  /// day 24 hours.
   func length() throws(PostgresError) -> Int64 {
     let days = days + months * Self.daysOfMonth
     let (span, isTooMany) = days.multipliedReportingOverflow(by: Timestamp.day)
@@ -25,12 +26,12 @@ struct Interval: Hashable {
     return length
   }
 
-  /// Whether its length says how it is written: the type `interval` has such spans only.
+  /// Whether the length alone determines the text. `SQLType.interval` holds only such values.
   var isPlain: Bool { (try? Interval(length())) == self }
 
   // MARK: - Text
 
-  /// As PostgreSQL writes it: `1 mon -2 days +03:04:05.6`.
+  /// PostgreSQL's default style: `1 mon -2 days +03:04:05.6`.
   var text: String {
     var parts: [String] = []
     var isAfterMinus = false
@@ -47,7 +48,7 @@ struct Interval: Hashable {
     return parts.joined(separator: " ")
   }
 
-  /// By ISO 8601, each number with its own sign: `P1M-2DT3H4M5.6S`.
+  /// ISO 8601, with a sign on each number: `P1M-2DT3H4M5.6S`.
   var isoText: String {
     let written = { (parts: [(number: Int64, unit: String)]) in
       parts.filter { $0.number != 0 }.map { "\($0.number)\($0.unit)" }.joined()
@@ -61,7 +62,7 @@ struct Interval: Hashable {
     return "P\(date)\(clock.isEmpty ? "" : "T")\(clock)"
   }
 
-  /// In months, days or microseconds, whichever is the longest that it is made of.
+  /// Each unit is given in the largest of months, days and microseconds that divides it.
   private static let units: [(names: Set<String>, months: Double, days: Double, time: Double)] = [
     (["y", "yr", "yrs", "year", "years"], 12, 0, 0), (["mon", "mons", "month", "months"], 1, 0, 0),
     (["w", "week", "weeks"], 0, 7, 0), (["d", "day", "days"], 0, 1, 0),
@@ -95,7 +96,7 @@ struct Interval: Hashable {
         known.insert(place).inserted
       else { throw Self.invalid(text) }
       let unit = Self.units[place]
-      // Years have whole months. What is no whole month is days, and what is no whole day is time.
+      // Years round to whole months. Fractions of a month become days, and fractions of a day time.
       let ofMonths = sign * number * unit.months
       let wholeMonths = ofMonths.rounded(
         unit.months == 12 ? .toNearestOrAwayFromZero : .towardZero)
@@ -112,7 +113,7 @@ struct Interval: Hashable {
     try self.init(months: months, days: days, time: time)
   }
 
-  /// `2:03` has hours and minutes, `2:03.5` minutes and seconds, `2:03:04.5` all of them.
+  /// `2:03` is hours and minutes, `2:03.5` minutes and seconds, `2:03:04.5` all three.
   private static func clock(_ text: Substring) -> Double? {
     var parts = text.split(separator: ":", omittingEmptySubsequences: false)
     if parts.count == 2 { parts = parts[1].contains(".") ? ["0"] + parts : parts + ["0"] }
@@ -129,7 +130,7 @@ struct Interval: Hashable {
       hint: "Write it as 1 month 2 days 3 hours, or 03:04:05.")
   }
 
-  /// To the nearest millionth, where PostgreSQL looks for whole days.
+  /// Rounds to a millionth, as PostgreSQL does before it takes whole days.
   private static func exact(_ number: Double) -> Double { (number * 1e6).rounded() / 1e6 }
 
   // MARK: - Arithmetic
@@ -143,7 +144,7 @@ struct Interval: Hashable {
       months: months + sign * other.months, days: days + sign * other.days, time: sum)
   }
 
-  /// Fractions of months become days, and those of days time.
+  /// Fractions of a month become days, and fractions of a day become time.
   func scaled(_ scale: (Double) -> Double) throws(PostgresError) -> Interval {
     let (ofMonths, ofDays) = (scale(Double(months)), scale(Double(days)))
     let (wholeMonths, wholeDays) = (ofMonths.rounded(.towardZero), ofDays.rounded(.towardZero))
@@ -161,7 +162,7 @@ struct Interval: Hashable {
 }
 
 extension Interval {
-  /// As a query has it: microseconds if they say all, else the three parts.
+  /// The representation of `SQLType.span` in a running query.
   var value: SQLValue { SQLValue("\(months) \(days) \(time)") }
 
   /// - Parameter value: Of the type `interval` or `span`.

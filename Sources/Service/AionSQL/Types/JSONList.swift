@@ -107,7 +107,7 @@ package enum JSONList {
   }
 }
 
-/// Arrays as clients write and read them: `{1,NULL,"two words"}`.
+/// The text format of arrays: `{1,NULL,"two words"}`.
 enum ArrayText {
   static func text(of elements: [String?], isVector: Bool) -> String {
     if isVector { return elements.map { $0 ?? "" }.joined(separator: " ") }
@@ -120,7 +120,7 @@ enum ArrayText {
     return "\"" + text.replacing("\\", with: "\\\\").replacing("\"", with: "\\\"") + "\""
   }
 
-  /// - Returns: nil for what is no array of one dimension.
+  /// - Returns: nil unless the text is a one-dimensional array.
   static func elements(of text: String) -> [String?]? {
     let characters = Array(text.utf8)
     guard characters.first == UInt8(ascii: "{"), characters.last == UInt8(ascii: "}"),
@@ -163,11 +163,10 @@ enum ArrayText {
 }
 
 extension String {
-  /// Without white space around it, and with one blank where there are several. Regular expressions
-  /// would try each of them anew.
+  /// Trims the text and collapses each run of white space, on which a regular expression would
+  /// backtrack.
   var withSingleBlanks: String { split(whereSeparator: \.isWhitespace).joined(separator: " ") }
 
-  /// Without the white space around it.
   var trimmed: String {
     let start = drop { $0.isWhitespace }
     return String(start.reversed().drop { $0.isWhitespace }.reversed())

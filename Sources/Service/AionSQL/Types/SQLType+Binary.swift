@@ -1,11 +1,11 @@
 extension SQLType {
-  /// A value in PostgreSQL's binary format.
+  /// Encodes a value in PostgreSQL's binary format.
   package func binary(_ value: SQLValue) throws(PostgresError) -> [UInt8] {
     switch kind {
     case .bool: return [value == .integer(0) ? 0 : 1]
     case .text, .unknown: return Array((try text(of: value) ?? "").utf8)
     case .integer:
-      // Says so when it does not fit.
+      // Throws if the value is out of range.
       _ = try text(of: value)
       return Self.bytes(value.integer ?? 0, size)
     case .registered: return Self.bytes(value.integer ?? 0, 4)
@@ -27,7 +27,7 @@ extension SQLType {
         : Self.bytes(Int64(bitPattern: number.bitPattern), 8)
     case .array:
       guard let element, let values = value.text.flatMap(JSONList.values) else { return [] }
-      // Dimensions, whether there are nulls, the type; then length and first subscript.
+      // The header: dimensions, a flag for nulls, element type; then length and lower bound.
       var bytes =
         Self.bytes(values.isEmpty ? 0 : 1, 4) + Self.bytes(values.contains(.null) ? 1 : 0, 4)
       bytes += Self.bytes(Int64(element.id), 4)
@@ -98,7 +98,7 @@ extension SQLType {
       months: Int64(Int32(bitPattern: try reader.integer())), days: days, time: time)
   }
 
-  /// Reads a `numeric` (`Decimal.groups`).
+  /// Decodes the format of `Decimal.groups`.
   private func numeric(_ bytes: [UInt8]) throws(PostgresError) -> SQLValue {
     guard bytes.count >= 8, bytes.count % 2 == 0 else { throw malformed }
     let parts = stride(from: 0, to: bytes.count, by: 2).map { place in
@@ -117,7 +117,7 @@ extension SQLType {
     return try value(of: "\(parts[2] == 0 ? "" : "-")\(digits)e\(exponent)")
   }
 
-  /// Reads an array that `binary(_:)` could have written.
+  /// Decodes an array.
   private func list(_ bytes: [UInt8]) throws(PostgresError) -> SQLValue {
     guard let element else { throw malformed }
     var reader = MessageReader(bytes[...])
@@ -126,7 +126,7 @@ extension SQLType {
       let hasNulls: UInt32 = try reader.integer()
       let type: UInt32 = try reader.integer()
       guard dimensions <= 6, hasNulls <= 1 else { throw malformed }
-      // Elements that are arrays could nest without end.
+      // Arrays as elements could nest without limit.
       guard type == element.id else {
         throw PostgresError(
           .datatypeMismatch,
@@ -146,7 +146,7 @@ extension SQLType {
       try reader.end()
       return .text(JSONList.text(of: values))
     } catch {
-      // The reader's own errors are fatal, as those of a login are.
+      // The reader's errors are fatal, but a bad parameter must not end the session.
       throw error.isFatal ? malformed : error
     }
   }
@@ -173,7 +173,6 @@ package enum ValueFormat: UInt16, Hashable, Sendable {
 }
 
 extension [ValueFormat] {
-  /// The format of the value at `index`.
   package func format(at index: Int) -> ValueFormat {
     isEmpty ? .text : count == 1 ? self[0] : index < count ? self[index] : .text
   }

@@ -1,18 +1,18 @@
-/// What a session's settings say about the text of values.
+/// The session settings that affect the text of values.
 package struct TextStyle {
-  /// Whether intervals are written by ISO 8601.
+  /// Whether intervals are written in ISO 8601.
   package var isISO = false
-  /// The schemas whose tables need no prefix.
+  /// Tables in these schemas are written without a prefix.
   var schemas: [Relation.Schema] = [.catalog, .tables]
 
   package static let standard = TextStyle()
 }
 
 extension SQLType {
-  /// Reads a value as clients write it.
+  /// Parses a value in the text format.
   package func value(of text: String) throws(PostgresError) -> SQLValue {
     switch kind {
-    // "char" has one character.
+    // The type "char" holds one character.
     case .text where self == .char:
       return .text(String(String.UnicodeScalarView(text.unicodeScalars.prefix(1))))
     case .text, .unknown: return .text(text)
@@ -41,9 +41,7 @@ extension SQLType {
     }
   }
 
-  /// A value as clients read it.
-  ///
-  /// - Returns: nil for null.
+  /// Formats a value in the text format. Returns nil for null.
   package func text(
     of value: SQLValue, in style: TextStyle = .standard
   ) throws(PostgresError) -> String? {
@@ -83,7 +81,7 @@ extension SQLType {
     guard let number = self == .float4 ? Float(text).map(Double.init) : Double(text) else {
       throw invalid(text)
     }
-    // SQLite takes it for null.
+    // SQLite would turn NaN into null.
     guard !number.isNaN else { throw PostgresError.notOffered("NaN is not offered here") }
     let digits = text.prefix { $0 != "e" && $0 != "E" }.filter(\.isNumber)
     guard digits.isEmpty || number.isFinite && (number != 0 || digits.allSatisfy { $0 == "0" })
@@ -93,10 +91,10 @@ extension SQLType {
     return value
   }
 
-  /// `int2vector` and its kin.
+  /// True for `int2vector` and `oidvector`.
   var isVector: Bool { kind == .array && !name.hasPrefix("_") }
 
-  /// What fits into it.
+  /// The values of an integer type.
   var range: ClosedRange<Int64> {
     switch (name, size) {
     case ("oid", _), ("xid", _): 0...Int64(UInt32.max)
@@ -122,8 +120,8 @@ extension SQLType {
     return nil
   }
 
-  /// The shortest digits that say the same number, without a point where none is needed. From so
-  /// many digits before the point on, all but one stand behind it.
+  /// The shortest text that parses to the same number. As in PostgreSQL, it has an exponent below
+  /// 1e-4 and from 1e15 on (1e6 for `real`).
   static func text(of number: some BinaryFloatingPoint & LosslessStringConvertible) -> String {
     if number.isNaN { return "NaN" }
     if number.isInfinite { return number > 0 ? "Infinity" : "-Infinity" }
@@ -143,7 +141,7 @@ extension SQLType {
 }
 
 extension PostgresError {
-  /// That a number of the type `numeric` is not exact any more.
+  /// A `numeric` value cannot be represented exactly.
   static let tooManyDigits = PostgresError(
     .featureNotSupported, "numeric has \(Decimal.digits) digits here",
     hint: "Double precision takes more, and rounds them: x::float8.")

@@ -1,35 +1,35 @@
 /// The number of a type (`pg_type.oid`).
 package typealias TypeID = UInt32
 
-/// A type of PostgreSQL.
+/// A PostgreSQL data type.
 package struct SQLType: Hashable, Sendable {
   /// `pg_type.oid`
   package let id: TypeID
   /// `pg_type.typname`
   package let name: String
-  /// Its SQL name (`format_type`).
+  /// The name in SQL (`format_type`).
   package let title: String
-  /// Length of a value in bytes; -1: variable.
+  /// The length of a value in bytes, or -1 if it varies.
   package let size: Int16
   package let kind: Kind
-  /// `pg_type.typarray`; 0: there is none.
+  /// `pg_type.typarray`, or 0 if the type has no array type.
   let arrayID: TypeID
-  /// The type of an array's elements.
+  /// `pg_type.typelem`
   let elementID: TypeID
 
-  /// How values of the type are represented here.
+  /// How a running query represents values of the type.
   package enum Kind: Hashable, Sendable {
     case bool
     case integer
-    /// The number of something that has a name, and is shown by it.
+    /// An OID that prints as the name of its object, such as `regclass`.
     case registered
     case float
     case text
-    /// Microseconds since 2000-01-01 00:00 UTC; of a date, to its beginning.
+    /// Microseconds since 2000-01-01 00:00 UTC. A date is its midnight.
     case time
-    /// Microseconds, of which whole days are written as days.
+    /// Microseconds. Whole days print as days.
     case interval
-    /// An interval that was read or computed: its months, days and microseconds.
+    /// A parsed or computed interval, which keeps months, days and microseconds apart.
     case span
     case array
     /// A quoted literal or a parameter, before its type is inferred.
@@ -58,7 +58,7 @@ package struct SQLType: Hashable, Sendable {
   package static let float4 = SQLType(700, "float4", .float, size: 4, title: "real")
   package static let float8 = SQLType(
     701, "float8", .float, size: 8, title: "double precision", array: 1022)
-  /// Integers, and doubles where they are exact enough (`Decimal`).
+  /// An integer, or a double where that is exact enough (`Decimal`).
   package static let numeric = SQLType(1700, "numeric", .float, array: 1231)
   package static let text = SQLType(25, "text", .text, array: 1009)
   package static let name = SQLType(19, "name", .text, size: 64, array: 1003)
@@ -69,12 +69,12 @@ package struct SQLType: Hashable, Sendable {
   package static let json = SQLType(114, "json", .text, array: 199)
   package static let timestamptz = SQLType(
     1184, "timestamptz", .time, size: 8, title: "timestamp with time zone", array: 1185)
-  /// In UTC, as all times of a session are.
+  /// In UTC, like all times of a session.
   package static let timestamp = SQLType(
     1114, "timestamp", .time, size: 8, title: "timestamp without time zone", array: 1115)
   package static let date = SQLType(1082, "date", .time, size: 4, array: 1182)
   package static let interval = SQLType(1186, "interval", .interval, size: 16)
-  /// To clients, it is the same.
+  /// Clients see this type as `interval`.
   package static let span = SQLType(1186, "interval", .span, size: 16)
   static let void = SQLType(2278, "void", .text, size: 4)
   package static let unknown = SQLType(705, "unknown", .unknown, size: -2)
@@ -83,39 +83,36 @@ package struct SQLType: Hashable, Sendable {
   static let regnamespace = SQLType(4089, "regnamespace", .registered, size: 4, array: 4090)
   static let regproc = SQLType(24, "regproc", .registered, size: 4, array: 1008)
   static let regprocedure = SQLType(2202, "regprocedure", .registered, size: 4, array: 2207)
-  /// Subscripts begin at 0; written without braces.
+  /// Vectors have subscripts from 0 and are written without braces.
   static let int2vector = SQLType(22, "int2vector", .array, element: 21)
   static let oidvector = SQLType(30, "oidvector", .array, element: 26)
 
-  /// Types that are not arrays.
+  /// Includes the vectors, but no other arrays.
   static let scalars = [
     bool, int2, int4, int8, oid, xid, float4, float8, numeric, text, name, varchar, bpchar, char,
     json, timestamptz, timestamp, date, interval, void, unknown, regclass, regtype, regnamespace,
     regproc, regprocedure, int2vector, oidvector,
   ]
 
-  /// Their arrays.
   package static let arrays = scalars.compactMap(\.array)
 
   package static let all = scalars + arrays
 
-  /// The array type of this one.
   package var array: SQLType? {
     guard arrayID != 0 else { return nil }
     return SQLType(arrayID, "_\(name)", .array, title: "\(title)[]", element: id)
   }
 
-  /// The element type of an array.
   package var element: SQLType? {
     elementID == 0 ? nil : Self.scalars.first { $0.id == elementID }
   }
 
-  /// By what statements call it.
+  /// Accepts SQL's aliases, such as `integer`.
   package static func named(_ name: String) -> SQLType? { byName[name] }
 
   private static let byName: [String: SQLType] = {
     var types = Dictionary(all.map { ($0.name, $0) }) { first, _ in first }
-    // "char" in quotation marks is another type; the parser tells them apart.
+    // The parser tells `char` from the quoted "char", which is another type.
     for (name, type) in [
       ("boolean", bool), ("smallint", int2), ("integer", int4), ("int", int4), ("bigint", int8),
       ("real", float4), ("double", float8), ("float", float8), ("decimal", numeric),

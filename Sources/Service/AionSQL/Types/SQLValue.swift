@@ -1,12 +1,12 @@
-/// A value while a query runs, as SQLite has it: booleans are 0 and 1, times microseconds since
-/// 2000-01-01 UTC, intervals microseconds, and arrays JSON.
+/// A value in a running query, as SQLite stores it: booleans are 0 and 1, times are microseconds
+/// since 2000-01-01 UTC, intervals are microseconds, and arrays are JSON.
 package enum SQLValue: Hashable, Sendable {
   case null
   case integer(Int64)
   case real(Double)
   case text(String)
 
-  /// Texts are equal when their bytes are; `String` looks at what Unicode holds for the same.
+  /// Texts are compared by their bytes. `String` would apply Unicode's canonical equivalence.
   package static func == (left: SQLValue, right: SQLValue) -> Bool {
     switch (left, right) {
     case (.null, .null): true
@@ -21,11 +21,11 @@ package enum SQLValue: Hashable, Sendable {
   package init(_ flag: Bool) { self = .integer(flag ? 1 : 0) }
   init(_ number: some BinaryInteger) { self = .integer(Int64(truncatingIfNeeded: number)) }
 
-  /// As a literal of SQLite.
+  /// The value as an SQLite literal.
   var literal: String {
     switch self {
     case .null: "NULL"
-    // The lowest number cannot be written with its sign before it.
+    // The magnitude of the smallest integer does not fit into an integer literal.
     case .integer(.min): "(-9223372036854775807 - 1)"
     case .integer(let number): "\(number)"
     case .real(let number) where number.isNaN: "NULL"
@@ -55,7 +55,7 @@ package enum SQLValue: Hashable, Sendable {
 
   var text: String? { if case .text(let text) = self { text } else { nil } }
 
-  /// In the order in which PostgreSQL sorts values of one type; nulls come last.
+  /// PostgreSQL's sort order for values of one type: nulls come last.
   static func precedes(_ left: SQLValue, _ right: SQLValue) -> Bool {
     switch (left, right) {
     case (.null, _): false

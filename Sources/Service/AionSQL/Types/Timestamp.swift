@@ -2,18 +2,18 @@ package import AionModel
 
 /// Timestamps as PostgreSQL represents them: microseconds since 2000-01-01 00:00 UTC.
 package enum Timestamp {
-  /// The length of a day.
+  /// In microseconds.
   static let day: Int64 = 86_400_000_000
   private static let secondsFrom1970: Int64 = 946_684_800
 
-  /// From 4714-11-24 BC to the end of 294276, as PostgreSQL has it.
+  /// From 4714-11-24 BC to the end of 294276, as in PostgreSQL.
   static let finite: ClosedRange<Int64> = -211_813_488_000_000_000...9_223_371_331_199_999_999
 
-  /// What a time or an interval may have, in bytes, of several blanks one; PostgreSQL reads no more
-  /// either.
+  /// The longest text of a time or an interval, in bytes after collapsing white space. PostgreSQL
+  /// accepts no longer one.
   static let longestText = 256
 
-  /// `2026-01-02 03:04:05.25+00`; without the zone, or the time, where the type has none.
+  /// `2026-01-02 03:04:05.25+00`, without the zone or the time if the type has none.
   package static func text(of moment: Int64, as type: SQLType = .timestamptz) -> String {
     guard finite.contains(moment) else { return moment < 0 ? "-infinity" : "infinity" }
     let days = floorDivide(moment, by: day)
@@ -25,8 +25,9 @@ package enum Timestamp {
     return "\(text) \(clock(UInt64(rest)))" + (type == .timestamptz ? "+00" : "") + era
   }
 
-  /// Reads `2026-01-02`, `2026-01-02 03:04[:05[.25]]` and an offset such as `Z`, `+02` or `+02:30`;
-  /// without one it is UTC. As in PostgreSQL, it counts only for the type that has a zone.
+  /// Parses `2026-01-02` or `2026-01-02 03:04[:05[.25]]`, with an optional offset such as `Z`,
+  /// `+02` or `+02:30`. The default is UTC. As in PostgreSQL, only `timestamptz` applies the
+  /// offset.
   static func read(
     _ text: String, as type: SQLType = .timestamptz
   ) throws(PostgresError) -> Int64 {
@@ -74,13 +75,13 @@ package enum Timestamp {
     finite.contains(moment) ? floorDivide(moment, by: day) * day : moment
   }
 
-  /// The number of a date, as clients have it in binary: days since 2000-01-01.
+  /// The binary format of a date: days since 2000-01-01.
   static func number(ofDay moment: Int64) -> Int32 {
     guard finite.contains(moment) else { return moment < 0 ? .min : .max }
     return Int32(floorDivide(moment, by: day))
   }
 
-  /// - Returns: nil when times do not reach as far.
+  /// - Returns: nil if the day is outside the range of timestamps.
   static func moment(ofDay number: Int32) -> Int64? {
     if number == .max { return .max }
     if number == .min { return .min }
@@ -88,7 +89,7 @@ package enum Timestamp {
     return moment.overflow || !finite.contains(moment.partialValue) ? nil : moment.partialValue
   }
 
-  /// The Gregorian date of a day, counted in eras of 400 years that begin on 1 March.
+  /// The Gregorian year, month and day. Counts in eras of 400 years that begin on 1 March.
   static func civilDate(_ daysSince1970: Int64) -> (Int64, Int64, Int64) {
     let shifted = daysSince1970 + 719_468
     let era = floorDivide(shifted, by: 146_097)
