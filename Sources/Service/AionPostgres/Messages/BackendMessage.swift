@@ -41,9 +41,9 @@ package enum BackendMessage: Hashable, Sendable {
     case final(String)
   }
 
-  package enum TransactionStatus: Hashable, Sendable {
-    case idle
-    case inTransaction
-    case failed
+  package enum TransactionStatus: Character, Hashable, Sendable {
+    case idle = "I"
+    case inTransaction = "T"
+    case failed = "E"
   }
 }

@@ -20,7 +20,7 @@ extension MessageWriter {
         $0.integer(key.process)
         $0.integer(key.secret)
       }
-    case .readyForQuery(let status): self.message("Z") { $0.byte(status.letter) }
+    case .readyForQuery(let status): self.message("Z") { $0.byte(status.rawValue.asciiValue ?? 0) }
     case .rowDescription(let columns, let formats): write(columns, formats)
     case .textRow(let values): write(BackendMessage.row(values.map { $0.map { Array($0.utf8) } }))
     case .rows(let part): raw(part.bytes)
@@ -106,15 +106,5 @@ extension MessageWriter {
       string(text)
     }
     byte(0)
-  }
-}
-
-extension BackendMessage.TransactionStatus {
-  fileprivate var letter: UInt8 {
-    switch self {
-    case .idle: UInt8(ascii: "I")
-    case .inTransaction: UInt8(ascii: "T")
-    case .failed: UInt8(ascii: "E")
-    }
   }
 }

@@ -5,7 +5,7 @@ package struct CopyFormat: Hashable, Sendable {
   /// The default is a tab, or a comma in CSV.
   var delimiter: Character?
   /// The text of null. The default is `\N`, or the empty string in CSV.
-  package var null: String?
+  var null: String?
 
   package func line(_ texts: [String?]) -> String {
     let delimiter = delimiter ?? (isCSV ? "," : "\t")

@@ -75,19 +75,13 @@ extension FunctionModule {
     ("avg_decimal", { finish($0) { $0.average } }, { show($0) { $0.average } }),
   ]
 
-  private static let add: Step = { result, count, values in
-    guard let sum = SQLite.state(of: result, creating: Sum.init) else { return }
-    if !sum.add(SQLite.values(count, values)[0], times: 1) {
-      SQLite.fail(result, with: .tooManyDigits)
-    }
-  }
-
+  private static let add: Step = { step($0, SQLite.values($1, $2), sign: 1) }
   /// SQLite's `xInverse` callback, for a row that leaves the window.
-  private static let takeAway: Step = { result, count, values in
+  private static let takeAway: Step = { step($0, SQLite.values($1, $2), sign: -1) }
+
+  private static func step(_ result: OpaquePointer?, _ values: [SQLValue], sign: Int64) {
     guard let sum = SQLite.state(of: result, creating: Sum.init) else { return }
-    if !sum.add(SQLite.values(count, values)[0], times: -1) {
-      SQLite.fail(result, with: .tooManyDigits)
-    }
+    if !sum.add(values[0], times: sign) { SQLite.fail(result, with: .tooManyDigits) }
   }
 
   private static func finish(_ result: OpaquePointer?, _ value: (Sum) -> Decimal?) {

@@ -3,8 +3,7 @@ extension ScalarFunction {
   static let operators: [String: ScalarFunction] = {
     var functions: [String: ScalarFunction] = [
       "cast": ScalarFunction([nil, .oid, .oid], .text) { context, values throws(PostgresError) in
-        guard let from = SQLType[id: values[1].oid],
-          let to = SQLType[id: values[2].oid]
+        guard let from = SQLType[id: values[1].oid], let to = SQLType[id: values[2].oid]
         else { return .null }
         return try cast(values[0], from, to, context.style)
       },

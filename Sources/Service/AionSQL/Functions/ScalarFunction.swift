@@ -40,9 +40,8 @@ struct ScalarFunction: Sendable {
     work = .swift(body)
   }
 
-  init(_ parameters: [SQLType?], _ result: SQLType, optional: Int = 0, sqlite name: String) {
+  init(_ parameters: [SQLType?], _ result: SQLType, sqlite name: String) {
     self.parameters = parameters
-    self.optional = optional
     self.result = .type(result)
     work = .sqlite(name)
   }

@@ -103,14 +103,11 @@ package struct SessionView: Hashable, Sendable {
 package struct ServerView: Sendable {
   /// In log order, up to the version that the query reads.
   package var changes: [Change] = []
-  package var slots: [SlotStatus] = []
+  var slots: [SlotStatus]
   /// Without the index, a query scans all shards for those on a node.
-  package var nodes: NodeIndex?
+  var nodes: NodeIndex?
 
-  package init(
-    changes: [Change] = [], slots: [SlotStatus] = [], nodes: NodeIndex? = nil
-  ) {
-    self.changes = changes
+  package init(slots: [SlotStatus] = [], nodes: NodeIndex? = nil) {
     self.slots = slots
     self.nodes = nodes
   }

@@ -134,7 +134,7 @@ package struct Parser {
 
 enum Keywords {
   /// Words that are identifiers only when quoted.
-  package static let reserved: Set<String> = Set(
+  static let reserved: Set<String> = Set(
     """
     all and any array as asc both case cast check collate column constraint create cross \
     current_catalog current_date current_role current_time current_timestamp current_user \

@@ -50,35 +50,35 @@ package struct SQLType: Hashable, Sendable {
   }
 
   package static let bool = SQLType(16, "bool", .bool, size: 1, title: "boolean", array: 1000)
-  package static let int2 = SQLType(21, "int2", .integer, size: 2, title: "smallint", array: 1005)
+  static let int2 = SQLType(21, "int2", .integer, size: 2, title: "smallint", array: 1005)
   static let int4 = SQLType(23, "int4", .integer, size: 4, title: "integer", array: 1007)
-  package static let int8 = SQLType(20, "int8", .integer, size: 8, title: "bigint", array: 1016)
-  package static let oid = SQLType(26, "oid", .integer, size: 4, array: 1028)
+  static let int8 = SQLType(20, "int8", .integer, size: 8, title: "bigint", array: 1016)
+  static let oid = SQLType(26, "oid", .integer, size: 4, array: 1028)
   static let xid = SQLType(28, "xid", .integer, size: 4)
-  package static let float4 = SQLType(700, "float4", .float, size: 4, title: "real")
-  package static let float8 = SQLType(
+  static let float4 = SQLType(700, "float4", .float, size: 4, title: "real")
+  static let float8 = SQLType(
     701, "float8", .float, size: 8, title: "double precision", array: 1022)
   /// An integer, or a double where that is exact enough (`Decimal`).
-  package static let numeric = SQLType(1700, "numeric", .float, array: 1231)
+  static let numeric = SQLType(1700, "numeric", .float, array: 1231)
   package static let text = SQLType(25, "text", .text, array: 1009)
-  package static let name = SQLType(19, "name", .text, size: 64, array: 1003)
-  package static let varchar = SQLType(
+  static let name = SQLType(19, "name", .text, size: 64, array: 1003)
+  static let varchar = SQLType(
     1043, "varchar", .text, title: "character varying", array: 1015)
   static let bpchar = SQLType(1042, "bpchar", .text, title: "character", array: 1014)
   static let char = SQLType(18, "char", .text, size: 1, title: "\"char\"", array: 1002)
-  package static let json = SQLType(114, "json", .text, array: 199)
-  package static let timestamptz = SQLType(
+  static let json = SQLType(114, "json", .text, array: 199)
+  static let timestamptz = SQLType(
     1184, "timestamptz", .time, size: 8, title: "timestamp with time zone", array: 1185)
   /// In UTC, like all times of a session.
-  package static let timestamp = SQLType(
+  static let timestamp = SQLType(
     1114, "timestamp", .time, size: 8, title: "timestamp without time zone", array: 1115)
-  package static let date = SQLType(1082, "date", .time, size: 4, array: 1182)
-  package static let interval = SQLType(1186, "interval", .interval, size: 16)
+  static let date = SQLType(1082, "date", .time, size: 4, array: 1182)
+  static let interval = SQLType(1186, "interval", .interval, size: 16)
   /// Clients see this type as `interval`.
-  package static let span = SQLType(1186, "interval", .span, size: 16)
+  static let span = SQLType(1186, "interval", .span, size: 16)
   static let void = SQLType(2278, "void", .text, size: 4)
-  package static let unknown = SQLType(705, "unknown", .unknown, size: -2)
-  package static let regclass = SQLType(2205, "regclass", .registered, size: 4, array: 2210)
+  static let unknown = SQLType(705, "unknown", .unknown, size: -2)
+  static let regclass = SQLType(2205, "regclass", .registered, size: 4, array: 2210)
   static let regtype = SQLType(2206, "regtype", .registered, size: 4, array: 2211)
   static let regnamespace = SQLType(4089, "regnamespace", .registered, size: 4, array: 4090)
   static let regproc = SQLType(24, "regproc", .registered, size: 4, array: 1008)
@@ -94,21 +94,21 @@ package struct SQLType: Hashable, Sendable {
     regproc, regprocedure, int2vector, oidvector,
   ]
 
-  package static let arrays = scalars.compactMap(\.array)
+  static let arrays = scalars.compactMap(\.array)
 
   package static let all = scalars + arrays
 
-  package var array: SQLType? {
+  var array: SQLType? {
     guard arrayID != 0 else { return nil }
     return SQLType(arrayID, "_\(name)", .array, title: "\(title)[]", element: id)
   }
 
-  package var element: SQLType? {
+  var element: SQLType? {
     elementID == 0 ? nil : Self.scalars.first { $0.id == elementID }
   }
 
   /// Accepts SQL's aliases, such as `integer`.
-  package static func named(_ name: String) -> SQLType? { byName[name] }
+  static func named(_ name: String) -> SQLType? { byName[name] }
 
   private static let byName: [String: SQLType] = {
     var types = Dictionary(all.map { ($0.name, $0) }) { first, _ in first }
@@ -121,7 +121,7 @@ package struct SQLType: Hashable, Sendable {
     return types
   }()
 
-  package static subscript(id id: TypeID) -> SQLType? { byID[id] }
+  static subscript(id id: TypeID) -> SQLType? { byID[id] }
 
   private static let byID = Dictionary(all.map { ($0.id, $0) }) { first, _ in first }
 }

@@ -60,11 +60,11 @@ package enum Timestamp {
       throw PostgresError("22008", "date/time field value out of range: \"\(text)\"")
     }
     // A seventh digit rounds the sixth.
-    let digits = String(match.7 ?? "0").padding(7)
+    let digits = (String(match.7 ?? "") + "0000000").prefix(7)
     let offset = (number(match.10) * 60 + number(match.11)) * (match.9 == "-" ? -60 : 60)
     let local = days * 86_400 + hour * 3_600 + minute * 60 + second - secondsFrom1970
     let seconds = type == .timestamptz ? local - offset : local
-    let moment = seconds * 1_000_000 + (number(digits[...]) + 5) / 10
+    let moment = seconds * 1_000_000 + (number(digits) + 5) / 10
     guard finite.contains(moment) else {
       throw PostgresError("22008", "date/time field value out of range: \"\(text)\"")
     }
@@ -134,13 +134,6 @@ package enum Timestamp {
   static func pad(_ number: Int64, _ width: Int) -> String {
     let digits = String(number)
     return String(repeating: "0", count: max(0, width - digits.count)) + digits
-  }
-}
-
-extension String {
-  /// The first `width` digits, padded with zeros.
-  fileprivate func padding(_ width: Int) -> String {
-    String(prefix(width)) + String(repeating: "0", count: max(0, width - count))
   }
 }
 
