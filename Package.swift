@@ -361,7 +361,7 @@ let package = Package(
 // `tools/test core` leaves out what speaks to a network: most of what takes long to build.
 if Context.environment["AION_TESTS"] == "core" {
   let network = ["swift-nio", "swift-nio-ssl", "swift-service-lifecycle", "swift-crypto"]
-  var leftOut: Set<String> = []
+  var leftOut: Set = ["AionSQL"]  // Its tests are those of AionPostgres.
   for target in package.targets {
     let isLeftOut = target.dependencies.contains { dependency in
       switch dependency {
