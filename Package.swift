@@ -66,7 +66,6 @@ let core: [Target] = [
 
 // Clients and the server.
 let service: [Target] = [
-  .target(name: "AionHash"),
   .target(
     name: "AionRPC",
     dependencies: [
@@ -77,8 +76,8 @@ let service: [Target] = [
   .target(
     name: "AionPostgres",
     dependencies: [
-      "AionModel", "AionText", "AionHash", "AionCatalog", "AionRPC", "AionSQL", nioCore, nioPosix,
-      nioSSL, crypto, cryptoExtras,
+      "AionModel", "AionText", "AionCatalog", "AionRPC", "AionSQL", nioCore, nioPosix, nioSSL,
+      crypto, cryptoExtras, asn1,
     ]),
   .target(
     name: "AionConfiguration",
@@ -278,8 +277,8 @@ let tests: [Target] = [
   .testTarget(
     name: "AionPostgresTests",
     dependencies: [
-      "AionModel", "AionHash", "AionCatalog", "AionRPC", "AionPostgres", "ClusterRig", "StockTools",
-      "AionSQL", "aiond", "aionctl", nioCore, nioPosix, nioEmbedded,
+      "AionModel", "AionCatalog", "AionRPC", "AionPostgres", "ClusterRig", "StockTools", "AionSQL",
+      "aiond", "aionctl", nioCore, nioPosix, nioEmbedded, crypto,
     ]),
   .testTarget(
     name: "AionOutputTests",

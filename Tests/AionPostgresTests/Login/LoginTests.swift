@@ -1,9 +1,10 @@
 import AionCatalog
-import AionHash
 import AionModel
 import AionPostgres
 import AionRPC
 import AionSQL
+import Crypto
+import Foundation
 import Testing
 
 @Suite("Who is let in")
@@ -43,16 +44,18 @@ struct LoginTests {
   private static func proof(_ password: String, _ bare: String, _ answer: String) throws -> String {
     let fields = answer.split(separator: ",")
     let salt = try #require(Base64.decode(fields[1].dropFirst(2)))
-    let code = HMAC(key: Array(password.utf8))
-    var round = code.code(salt + [0, 0, 0, 1])
+    func code(_ message: some Sequence<UInt8>, _ key: some Sequence<UInt8>) -> [UInt8] {
+      Array(HMAC<SHA256>.authenticationCode(for: Array(message), using: .init(data: Array(key))))
+    }
+    var round = code(salt + [0, 0, 0, 1], password.utf8)
     var salted = round
     for _ in 1..<4_096 {
-      round = code.code(round)
+      round = code(round, password.utf8)
       salted = zip(salted, round).map { $0 ^ $1 }
     }
-    let key = HMAC(key: salted).code("Client Key".utf8)
+    let key = code("Client Key".utf8, salted)
     let withoutProof = "c=biws,\(fields[0])"
-    let signature = HMAC(key: SHA256.hash(key)).code("\(bare),\(answer),\(withoutProof)".utf8)
+    let signature = code("\(bare),\(answer),\(withoutProof)".utf8, SHA256.hash(data: key))
     return "\(withoutProof),p=\(Base64.encode(zip(key, signature).map { $0 ^ $1 }))"
   }
 

@@ -13,7 +13,7 @@ enum Layers {
     Layer(
       name: "vocabulary",
       modules: [
-        "AionModel", "AionWire", "AionText", "AionHash", "CLZ4", "CCRC32C", "CJemalloc", "CEpoll",
+        "AionModel", "AionWire", "AionText", "CLZ4", "CCRC32C", "CJemalloc", "CEpoll",
         "CLinuxFiles",
         "CSQLite", "CWallClock",
       ],
@@ -29,6 +29,7 @@ enum Layers {
       name: "service", modules: ["AionRPC", "AionPostgres", "AionConfiguration", "AionOutput"],
       outside: pure.union(system).union([
         "NIOCore", "NIOPosix", "NIOSSL", "Configuration", "SystemPackage",
+        "SwiftASN1", "Crypto", "CryptoExtras",
       ])),
     Layer(
       name: "server", modules: ["AionServer"],
@@ -59,6 +60,7 @@ enum Layers {
     name: "programs", modules: [],
     outside: pure.union(system).union([
       "ArgumentParser", "Logging", "UnixSignals", "NIOCore", "NIOEmbedded", "NIOSSL",
+      "SwiftASN1", "Crypto", "X509",
     ]))
 
   /// No clock, no files, no threads: what a deterministic module may use.

@@ -1,5 +1,3 @@
-import AionHash
-
 /// The client's side of SCRAM-SHA-256 and SCRAM-SHA-256-PLUS; `SCRAMExchange` is the server's.
 package struct SCRAMClient: Sendable {
   private let password: String
@@ -47,8 +45,8 @@ package struct SCRAMClient: Sendable {
     let own = "c=\(Base64.encode(Array(header.utf8) + binding)),\(fields[0])"
     let all = "\(bareMessage),\(message),\(own)"
     let keys = SCRAMVerifier.Keys(password: password, salt: salt, iterations: iterations)
-    let mask = HMAC(key: SHA256.hash(keys.client)).code(all.utf8)
-    signature = HMAC(key: keys.server).code(all.utf8)
+    let mask = SCRAMHash.code(all, key: SCRAMHash.digest(keys.client))
+    signature = SCRAMHash.code(all, key: keys.server)
     return "\(own),p=\(Base64.encode(zip(keys.client, mask).map { $0 ^ $1 }))"
   }
 

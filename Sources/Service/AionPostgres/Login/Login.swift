@@ -1,5 +1,4 @@
 package import AionCatalog
-import AionHash
 package import AionModel
 package import AionRPC
 package import AionSQL
@@ -76,7 +75,7 @@ package struct Login: Sendable {
   /// members and after a restart. Without any password in the catalog it hides nothing.
   private static func secret(of state: ClusterSnapshot) -> [UInt8] {
     let first = state.roles().lazy.compactMap(\.passwordHash).first
-    return SHA256.hash((first?.revealed ?? "").utf8)
+    return SCRAMHash.digest(Array((first?.revealed ?? "").utf8))
   }
 
   package mutating func begin() throws(PostgresError) -> Step {

@@ -1,4 +1,3 @@
-import AionHash
 package import AionSQL
 
 /// The server's side of SCRAM-SHA-256 and SCRAM-SHA-256-PLUS (RFC 5802, RFC 7677).
@@ -85,12 +84,12 @@ package struct SCRAMExchange: Sendable {
     }
     let withoutProof = fields.dropLast().joined(separator: ",")
     let all = "\(firstMessages),\(withoutProof)"
-    let signature = HMAC(key: verifier.storedKey).code(all.utf8)
-    let key = SHA256.hash(zip(proof, signature).map { $0 ^ $1 })
+    let signature = SCRAMHash.code(all, key: verifier.storedKey)
+    let key = SCRAMHash.digest(zip(proof, signature).map { $0 ^ $1 })
     // Constant time: every byte is compared.
     let difference = zip(key, verifier.storedKey).reduce(0 as UInt8) { $0 | $1.0 ^ $1.1 }
     guard difference == 0 else { return nil }
-    return "v=\(Base64.encode(HMAC(key: verifier.serverKey).code(all.utf8)))"
+    return "v=\(Base64.encode(SCRAMHash.code(all, key: verifier.serverKey)))"
   }
 }
 

@@ -1,4 +1,3 @@
-import AionHash
 package import AionModel
 
 /// The stored form of a password, as PostgreSQL has it:
@@ -31,9 +30,9 @@ package struct SCRAMVerifier: Hashable, Sendable {
     var server: [UInt8]
 
     init(password: String, salt: [UInt8], iterations: Int) {
-      let salted = HMAC(key: Array(password.utf8)).derivedKey(salt: salt, iterations: iterations)
-      client = HMAC(key: salted).code("Client Key".utf8)
-      server = HMAC(key: salted).code("Server Key".utf8)
+      let salted = SCRAMHash.salted(password, salt: salt, iterations: iterations)
+      client = SCRAMHash.code("Client Key", key: salted)
+      server = SCRAMHash.code("Server Key", key: salted)
     }
   }
 
@@ -42,17 +41,16 @@ package struct SCRAMVerifier: Hashable, Sendable {
     let keys = Keys(password: password, salt: salt, iterations: iterations)
     self.iterations = iterations
     self.salt = salt
-    storedKey = SHA256.hash(keys.client)
+    storedKey = SCRAMHash.digest(keys.client)
     serverKey = keys.server
   }
 
   /// A verifier that no password matches, for an unknown name; the same for the same name.
   package init(nobody name: String, secret: [UInt8]) {
-    let code = HMAC(key: secret)
     iterations = 4_096
-    salt = Array(code.code("salt \(name)".utf8).prefix(16))
-    storedKey = code.code("stored \(name)".utf8)
-    serverKey = code.code("server \(name)".utf8)
+    salt = Array(SCRAMHash.code("salt \(name)", key: secret).prefix(16))
+    storedKey = SCRAMHash.code("stored \(name)", key: secret)
+    serverKey = SCRAMHash.code("server \(name)", key: secret)
   }
 
   package var hash: PasswordHash {

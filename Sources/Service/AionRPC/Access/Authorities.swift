@@ -45,7 +45,7 @@ package struct Authorities: Sendable {
 
   /// The chain of the first certificate in a file, which may have intermediate ones after it.
   package func chain(ofFile file: String) throws(TLSFault) -> CertificateChain {
-    let shown = try NIOSSLCertificate.all(in: file).map { Certificate($0) }
+    let shown = try Certificate.all(in: file)
     var chain = CertificateChain(certificates: [shown[0]])
     while let last = chain.certificates.last, !last.lineage.isRoot {
       func issuer(among candidates: [Certificate]) -> Certificate? {

@@ -12,7 +12,9 @@ package struct Certificate: Hashable, Sendable {
   package var serial: CertificateSerial
   /// The common name of its holder, for people; empty when it has none.
   package var name: String
-  let lineage: Lineage
+  /// All of it, in DER.
+  package let encoded: [UInt8]
+  package let lineage: Lineage
 
   /// Reads the first certificate in a PEM file, which is the holder's.
   ///
@@ -28,7 +30,13 @@ package struct Certificate: Hashable, Sendable {
     notAfter = WallTime(secondsSince1970: certificate.notValidAfter)
     serial = CertificateSerial(certificate.serialNumber)
     name = Self.name(of: certificate)
-    lineage = Lineage((try? certificate.toDERBytes()) ?? [])
+    encoded = (try? certificate.toDERBytes()) ?? []
+    lineage = Lineage(encoded)
+  }
+
+  /// The certificates in a PEM file, of which there is at least one.
+  package static func all(in file: String) throws(TLSFault) -> [Certificate] {
+    try NIOSSLCertificate.all(in: file).map { Certificate($0) }
   }
 
   /// How the log names it as the author of a change.

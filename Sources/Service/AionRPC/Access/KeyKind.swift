@@ -1,4 +1,5 @@
 import NIOSSL
+import SwiftASN1
 
 /// The kind of a certificate's key.
 package enum KeyKind: Equatable, Sendable, CustomStringConvertible {
@@ -12,25 +13,24 @@ package enum KeyKind: Equatable, Sendable, CustomStringConvertible {
 
   /// Reads a certificate's SubjectPublicKeyInfo (RFC 5280, 4.1.2.7); nil for other bytes.
   package init?(subjectPublicKeyInfo bytes: [UInt8]) {
-    var outside = DERReader(bytes[...])
-    guard var information = outside.sequence(), var algorithm = information.sequence(),
-      let identifier = algorithm.next(.objectIdentifier), let key = information.next(.bitString)
+    guard let fields = (try? BER.parse(bytes))?.children, fields.count == 2,
+      let key = fields[1].bytes(of: .bitString)
     else { return nil }
-    switch Array(identifier) {
-    case Self.rsaEncryption:
+    // The curve follows the identifier of elliptic curves as its parameter.
+    let algorithm = fields[0].children.drop {
+      Self.identifier($0) == .AlgorithmIdentifier.idEcPublicKey
+    }
+    guard let kind = algorithm.first, let encoded = kind.bytes(of: .objectIdentifier) else {
+      return nil
+    }
+    if Self.identifier(kind) == .AlgorithmIdentifier.rsaEncryption {
       // The first byte of a bit string is the number of unused bits in its last one.
-      var inside = DERReader(key.dropFirst())
-      guard var numbers = inside.sequence(), let modulus = numbers.next(.integer) else {
-        return nil
-      }
+      let numbers = (try? BER.parse(key.dropFirst()))?.children
+      guard let modulus = numbers?.first?.bytes(of: .integer) else { return nil }
       let significant = modulus.drop { $0 == 0 }
-      let unused = significant.first?.leadingZeroBitCount ?? 0
-      self = .rsa(bits: significant.count * 8 - unused)
-    case Self.ellipticCurve:
-      guard let curve = algorithm.next(.objectIdentifier) else { return nil }
-      self = Self.curves.first { $0.identifier == Array(curve) }?.kind ?? .other(Self.hex(curve))
-    case Self.edwards: self = .ed25519
-    default: self = .other(Self.hex(identifier))
+      self = .rsa(bits: significant.count * 8 - (significant.first?.leadingZeroBitCount ?? 0))
+    } else {
+      self = Self.identifier(kind).flatMap { Self.curves[$0] } ?? .other(Self.hex(encoded))
     }
   }
 
@@ -54,17 +54,16 @@ package enum KeyKind: Equatable, Sendable, CustomStringConvertible {
     }
   }
 
-  // 1.2.840.113549.1.1.1, 1.2.840.10045.2.1, 1.3.101.112
-  private static let rsaEncryption: [UInt8] = [0x2a, 0x86, 0x48, 0x86, 0xf7, 0x0d, 1, 1, 1]
-  private static let ellipticCurve: [UInt8] = [0x2a, 0x86, 0x48, 0xce, 0x3d, 2, 1]
-  private static let edwards: [UInt8] = [0x2b, 0x65, 0x70]
-  // 1.2.840.10045.3.1.7, 1.3.132.0.34, 1.3.132.0.35
-  private static let curves: [(identifier: [UInt8], kind: KeyKind)] = [
-    ([0x2a, 0x86, 0x48, 0xce, 0x3d, 3, 1, 7], .p256), ([0x2b, 0x81, 4, 0, 0x22], .p384),
-    ([0x2b, 0x81, 4, 0, 0x23], .p521),
+  private static let curves: [ASN1ObjectIdentifier: KeyKind] = [
+    .NamedCurves.secp256r1: .p256, .NamedCurves.secp384r1: .p384, .NamedCurves.secp521r1: .p521,
+    [1, 3, 101, 112]: .ed25519,
   ]
 
-  private static func hex(_ bytes: ArraySlice<UInt8>) -> String {
+  private static func identifier(_ node: ASN1Node) -> ASN1ObjectIdentifier? {
+    try? ASN1ObjectIdentifier(berEncoded: node)
+  }
+
+  private static func hex(_ bytes: [UInt8]) -> String {
     bytes.map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
   }
 }

@@ -91,8 +91,7 @@ extension TLSFiles {
 extension TLSFiles.Identity {
   /// The certificate in DER, without the rest of its chain.
   package func encodedCertificate() throws(TLSFault) -> [UInt8] {
-    let first = try NIOSSLCertificate.all(in: certificate)[0]
-    do { return try first.toDERBytes() } catch { throw .notACertificate(file: certificate) }
+    try Certificate(file: certificate).encoded
   }
 
   fileprivate var files: String { "\(certificate) and \(key)" }

@@ -35,7 +35,7 @@ package enum TextFile {
 
   /// A file in PEM, with LF. Text around its blocks may be in any encoding, so bytes that are not
   /// UTF-8 stay as they are.
-  static func pem(of path: String) throws(TextFileFault) -> [UInt8] {
+  package static func pem(of path: String) throws(TextFileFault) -> [UInt8] {
     let bytes = try bytes(of: path, atMost: listLimit)
     let lines = try? LineReader.lines(of: bytes)
     // The library takes no empty buffer.
