@@ -178,12 +178,10 @@ struct CertificateProgramTests {
     #expect(try files == ["ca.key", "ca.pem"])
   }
 
-  @Test("Without openssl it says how to install it")
-  func noOpenSSL() async throws {
-    let ended = try await certs("ca", environment: ["PATH": "/nowhere"])
-    #expect(ended.exitCode == 1)
-    #expect(ended.errors.contains("apt-get install openssl"), "\(ended.errors)")
-    #expect(!FileManager.default.fileExists(atPath: folder.path))
+  @Test("It needs no other program")
+  func alone() async throws {
+    defer { try? FileManager.default.removeItem(at: folder) }
+    #expect(try await certs("ca", environment: ["PATH": "/nowhere"]).exitCode == 0)
   }
 
   @Test("Every kind of key makes connections", arguments: ["p256", "p384"])

@@ -15,6 +15,7 @@ struct ExpiryTests {
     let expiry = CertificateExpiry(hour(0), authority: "root")
     #expect(expiry.warning(at: hour(-721)) == nil)
     #expect(expiry.warning(at: hour(-719))?.contains("\"root\" of its certificate expires") == true)
+    #expect(expiry.warning(at: hour(-1))?.contains("(aionctl certs renew ca)") == true)
     #expect(expiry.problem(at: hour(0)) == nil && expiry.problem(at: hour(1)) != nil)
     let due = (-800...30).filter { expiry.isDue(at: hour($0), after: hour($0 - 1)) }
     #expect(due == Array(stride(from: -719, through: 25, by: 24)))

@@ -44,6 +44,26 @@ struct CertificateFolder {
     }
   }
 
+  /// The certificates in a file, of which there is at least one.
+  static func read(_ file: String) throws(CertificateFault) -> [Certificate] {
+    do throws(TLSFault) { return try Certificate.all(in: file) } catch { throw .unreadable(error) }
+  }
+
+  /// The file with the certificates that renewals have replaced. They are valid with the same key.
+  func replacedFile(_ name: String) -> String { "\(path)/\(name).replaced" }
+
+  func replaced(_ name: String) throws(CertificateFault) -> [Certificate] {
+    FileManager.default.fileExists(atPath: replacedFile(name))
+      ? try Self.read(replacedFile(name)) : []
+  }
+
+  /// Waits for other processes that renew or revoke here, and makes later ones wait until this
+  /// process ends. Does nothing on a file system without such locks.
+  func lock() {
+    let descriptor = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
+    while flock(descriptor, LOCK_EX) != 0, errno == EINTR {}
+  }
+
   /// Creates the directory if it does not exist. Only its owner can use it.
   func make() throws(CertificateFault) {
     do {
@@ -100,8 +120,25 @@ struct CertificateFolder {
     guard try !revoked().contains(serial) else { return }
     var text = try revocationText()
     text += remark.isEmpty ? "\(serial)\n" : "\(serial) \(remark)\n"
-    do { try Data(text.utf8).write(to: URL(filePath: revocationFile), options: .atomic) } catch {
-      throw .system("cannot write \(revocationFile): \(error.reason)")
+    try Self.replace(revocationFile, by: text)
+  }
+}
+
+// MARK: - Writing whole files
+
+extension CertificateFolder {
+  /// Replaces a file in one step. Its permissions stay, and its owner if this user may give files
+  /// away. A symbolic link is followed and stays.
+  static func replace(_ path: String, by text: String) throws(CertificateFault) {
+    let file = URL(filePath: path).resolvingSymlinksInPath().path
+    var old = stat()
+    let exists = stat(file, &old) == 0
+    try write(text, as: file, mode: exists ? 0o600 : 0o666) { part, descriptor in
+      if exists {
+        _ = fchown(descriptor, old.st_uid, old.st_gid)
+        _ = fchmod(descriptor, old.st_mode & 0o777)
+      }
+      return rename(part, file) == 0
     }
   }
 
@@ -109,18 +146,31 @@ struct CertificateFolder {
   private static func create(
     _ file: String, holding text: String, mode: mode_t
   ) throws(CertificateFault) {
-    let descriptor = open(file, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode)
-    guard descriptor >= 0 else {
-      if errno == EEXIST { throw .exists(file: file) }
-      throw .system("\(file): \(String(cString: strerror(errno)))")
+    try write(text, as: file, mode: mode) { part, _ in
+      // Some file systems have no hard links.
+      link(part, file) == 0 || (errno != EEXIST && rename(part, file) == 0)
     }
-    defer { close(descriptor) }
+  }
+
+  /// Writes and syncs the text under another name.
+  ///
+  /// - Parameter publish: Gives that file its name; sets `errno` if it returns false.
+  private static func write(
+    _ text: String, as file: String, mode: mode_t, publish: (String, Int32) -> Bool
+  ) throws(CertificateFault) {
+    let part = "\(file).\(UUID().uuidString)"
     do throws(OutputFailure) {
+      let descriptor = open(part, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode)
+      guard descriptor >= 0 else { throw OutputFailure(errno) }
+      defer {
+        close(descriptor)
+        unlink(part)
+      }
       try OpenFile(descriptor).writeAll(Array(text.utf8))
-      guard fsync(descriptor) == 0 else { throw OutputFailure(errno) }
+      guard fsync(descriptor) == 0, publish(part, descriptor) else { throw OutputFailure(errno) }
     } catch {
-      unlink(file)
-      throw .system("\(file): \(error)")
+      if error == OutputFailure(EEXIST) { throw .exists(file: file) }
+      throw .system("cannot write \(file): \(error)")
     }
   }
 }

@@ -29,7 +29,15 @@ struct StartTime: ExpressibleByArgument {
 }
 
 extension WallTime {
-  func advanced(bySeconds seconds: Int64) -> WallTime {
+  /// Since 1970. A certificate has no fractions of seconds.
+  var wholeSeconds: Int64 { nanosecondsSince1970 / 1_000_000_000 }
+
+  /// From an hour before this time, because clocks differ, until so many days after it.
+  func validity(days: Int) -> ClosedRange<WallTime> {
+    advanced(bySeconds: -3_600)...advanced(bySeconds: Int64(days) * 86_400)
+  }
+
+  private func advanced(bySeconds seconds: Int64) -> WallTime {
     WallTime(nanosecondsSince1970: nanosecondsSince1970 + seconds * 1_000_000_000)
   }
 

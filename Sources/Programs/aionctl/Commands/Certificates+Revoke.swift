@@ -10,6 +10,9 @@ extension Certificates {
         Copy the file to every member yourself (aiond --tls-revoked), and send each aiond SIGHUP. \
         It then closes connections that were made with the certificate, and refuses new ones. \
         Clients can use the file, too (--revoked; in a program TLSFiles.revoked).
+
+        With a name, the certificates that aionctl certs renew has replaced are revoked, too: they \
+        have the same key.
         """)
 
     @Argument(help: "The name of the certificate's file without .pem, such as client-anna.")
@@ -33,31 +36,34 @@ extension Certificates {
 
     func run() async throws {
       let folder = CertificateFolder(path: directory)
+      folder.lock()
       let revoked = try Certificates.explained { () throws(CertificateFault) in
         try revoke(in: folder)
       }
       var sheet = Sheet("serial", "holder", "list")
-      sheet.add(
-        .text(revoked.serial.description), .text(revoked.holder), .text(folder.revocationFile))
+      for (serial, holder) in revoked {
+        sheet.add(.text(serial.description), .text(holder), .text(folder.revocationFile))
+      }
       printing.print(sheet)
     }
 
     private func revoke(
       in folder: CertificateFolder
-    ) throws(CertificateFault) -> (serial: CertificateSerial, holder: String) {
+    ) throws(CertificateFault) -> [(serial: CertificateSerial, holder: String)] {
       if let serial = serial.flatMap({ CertificateSerial($0) }) {
         try folder.revoke(serial, "")
-        return (serial, "")
+        return [(serial, "")]
       }
       let name = name ?? ""
       guard name != CertificateFolder.authorityName else { throw .authorityRevoked }
-      let certificate: Certificate
-      do throws(TLSFault) { certificate = try Certificate(file: folder.certificate(name)) } catch {
-        throw .unreadable(error)
+      let current = try CertificateFolder.read(folder.certificate(name))[0]
+      let earlier = try folder.replaced(name).filter {
+        $0 != current && $0.lineage.holder == current.lineage.holder
       }
-      let holder = "\(certificate.claims)"
-      try folder.revoke(certificate.serial, "\(name), \(holder)")
-      return (certificate.serial, holder)
+      let holder = "\(current.claims)"
+      let serials = ([current] + earlier).map(\.serial)
+      for serial in serials { try folder.revoke(serial, "\(name), \(holder)") }
+      return serials.map { ($0, holder) }
     }
   }
 }

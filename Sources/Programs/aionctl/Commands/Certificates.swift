@@ -10,12 +10,23 @@ struct Certificates: AsyncParsableCommand {
     discussion: """
       All files are in one directory: ca.pem and ca.key, replica-NAME.pem and .key for members of \
       the group, node-NAME.pem and .key, client-NAME.pem and .key, and revoked.txt. Only their \
-      owner can read keys, and no file is overwritten. Keep ca.key away from the servers: with it, \
+      owner can read keys, and no key is overwritten. Keep ca.key away from the servers: with it, \
       anybody can make a certificate for any role.
 
-      The program openssl must be installed. Docs/Operations.md says how to use the files.
+      Docs/Operations.md says how to use the files.
       """,
-    subcommands: [CA.self, Replica.self, Node.self, Client.self, Revoke.self, List.self])
+    subcommands: [
+      CA.self, Replica.self, Node.self, Client.self, Renew.self, Revoke.self, List.self,
+    ])
+
+  /// The days for which a certificate may be valid.
+  static let days = 1...36_500
+
+  static func check(days count: Int) throws {
+    guard days.contains(count) else {
+      throw ValidationError("--days is \(days.lowerBound) to \(days.upperBound)")
+    }
+  }
 
   /// The options that all commands for making a certificate have.
   struct Making: ParsableArguments {
@@ -41,15 +52,14 @@ struct Certificates: AsyncParsableCommand {
       _ holder: CertificateOrder.Holder, named name: String, at hosts: [CertificateHost] = [],
       days: Int
     ) throws {
-      guard (1...36_500).contains(days) else { throw ValidationError("--days is 1 to 36500") }
-      let start = notBefore?.time ?? .now
+      try Certificates.check(days: days)
+      let usual = (notBefore?.time ?? .now).validity(days: days)
       let order = CertificateOrder(
         holder: holder, name: name, hosts: hosts, key: keyType,
-        notBefore: notBefore?.time ?? start.advanced(bySeconds: -3_600),
-        notAfter: start.advanced(bySeconds: Int64(days) * 86_400))
+        valid: (notBefore?.time ?? usual.lowerBound)...usual.upperBound)
       let folder = CertificateFolder(path: directory)
       let certificate = try Certificates.explained {
-        () throws(CertificateFault) in try CertificateMaker(folder: folder).make(order)
+        () throws(CertificateFault) in try order.make(in: folder)
       }
       printing.print(sheet(of: certificate, order, in: folder))
     }
@@ -71,15 +81,13 @@ struct Certificates: AsyncParsableCommand {
   static func explained<Result>(
     _ body: () throws(CertificateFault) -> Result
   ) throws -> Result {
-    do throws(CertificateFault) { return try body() } catch {
-      StandardError.print("aionctl: \(error)")
-      throw ExitCode(1)
-    }
+    do throws(CertificateFault) { return try body() } catch { throw refusal(error) }
   }
-}
 
-extension CertificateOrder {
-  fileprivate var isAuthority: Bool { if case .authority = holder { true } else { false } }
+  static func refusal(_ fault: CertificateFault) -> ExitCode {
+    StandardError.print("aionctl: \(fault)")
+    return ExitCode(1)
+  }
 }
 
 extension CertificateOrder.KeyType: ExpressibleByArgument {}

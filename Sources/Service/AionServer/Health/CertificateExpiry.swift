@@ -23,13 +23,17 @@ package struct CertificateExpiry: Equatable, Sendable {
   /// nil until it has passed.
   package func problem(at now: WallTime) -> String? {
     guard now > time else { return nil }
-    return "\(subject) has expired on \(time), so new connections fail; renew it, and send SIGHUP"
+    return "\(subject) has expired on \(time), so new connections fail; \(advice)"
   }
 
   /// The problem, or before it a warning in the last 30 days.
   package func warning(at now: WallTime) -> String? {
     guard time.nanosecondsSince1970 < now.nanosecondsSince1970 + Self.notice else { return nil }
-    return problem(at: now) ?? "\(subject) expires soon, on \(time); renew it, and send SIGHUP"
+    return problem(at: now) ?? "\(subject) expires soon, on \(time); \(advice)"
+  }
+
+  private var advice: String {
+    "renew it (aionctl certs renew\(authority == nil ? "" : " ca")), and send SIGHUP"
   }
 
   private var subject: String {
