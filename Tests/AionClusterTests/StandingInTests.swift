@@ -71,6 +71,22 @@ struct StandingInTests {
     #expect(watched.wakes == 1)
   }
 
+  @Test("A caller that stands in gets writes only; requests, such as tasks, wait for the consumer")
+  func writesOnly() throws {
+    let watched = Watched()
+    var contents = IntQueue.Contents()
+    #expect(watched.poll()?.isEmpty == true)
+    #expect(try watched.queue.submitStandingIn(1, from: -1))
+    try watched.queue.submit(7)
+    try watched.queue.submit(2, from: -2)
+    watched.queue.takeAll(into: &contents)
+    #expect(contents.writes == [1, 2] && contents.callers == [-1, -2] && contents.requests == [])
+    watched.queue.handBack()
+    #expect(watched.wakes == 1)
+    watched.queue.takeAll(into: &contents)
+    #expect(contents.writes == [] && contents.requests == [7])
+  }
+
   @Test("No caller takes the place of a consumer that is awake")
   func isAwake() throws {
     let watched = Watched()

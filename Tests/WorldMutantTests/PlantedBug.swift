@@ -43,7 +43,6 @@ extension PlantedBug {
     // Node
     PlantedBug(.acknowledgesBeforeTheSync, .failing, seeds: 20),
     PlantedBug(.doesNotSyncWhoIsAMember, .changing, seeds: 110),
-    PlantedBug(.answersWritesOfAFailedSync, .alone, seeds: 37),
     PlantedBug(.forgetsItsVoteAtRestart, .electing, seeds: 25),
     PlantedBug(.appliesTwiceAfterRestart, .failing, seeds: 5),
     PlantedBug(.deletesSegmentsBeforeTheSnapshotIsDurable, .failing, seeds: 65),

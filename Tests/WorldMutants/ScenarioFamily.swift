@@ -17,8 +17,6 @@ package enum ScenarioFamily: String, Sendable, CaseIterable {
   case hoarding
   /// Syncs and writes fail or are slow, and processes crash while their machine runs on.
   case failing
-  /// The only member has syncs that fail.
-  case alone
   /// Members are added and removed.
   case changing
   /// Machines move, backups are restored, and processes join at the same time.
@@ -82,11 +80,6 @@ package enum ScenarioFamily: String, Sendable, CaseIterable {
       set(.heavy, .failedSync, .compaction, .tornWrite)
       set(.frequent, .failedWrite, .slowSync, .crash)
       set(.rare, .crashOfAll, .partition)
-    case .alone:
-      scenario.replicas = 1
-      scenario.clients = 4
-      set(.heavy, .failedSync, .tornWrite)
-      set(.frequent, .slowSync, .crash)
     case .changing:
       scenario.duration = .seconds(20)
       scenario.clients = 1

@@ -100,7 +100,7 @@ extension DurableControlPlane {
   ///
   /// A single writer is faster this way: while the member's thread is idle, the calling thread
   /// writes and syncs the batch itself, and no thread has to wake another one. Writes that arrive
-  /// meanwhile form the next log batch.
+  /// meanwhile form the next log batch. The calling thread never runs a task of `executor`.
   ///
   /// - Never call it in a task, or in a function that a task calls. Swift runs all tasks on a few
   ///   threads, and a stalled disk would block them all.

@@ -1,6 +1,5 @@
 public import AionLog
 public import AionModel
-import Synchronization
 
 #if os(Linux)
   import CLinuxFiles
@@ -20,15 +19,6 @@ public final class PosixLogFile: LogFile {
   public let path: String
   private let syncs: SyncHistogram?
   private let reserve: DescriptorReserve?
-  private let writeback = Mutex(Writeback())
-
-  private struct Writeback {
-    /// The bytes of the last `beginSync`, until the next sync.
-    var range: Range<ByteCount>?
-    /// When that call began, if syncs are measured.
-    var start: SuspendingClock.Instant?
-    var polling = WritebackPolling()
-  }
 
   /// Takes over an open descriptor.
   init(
@@ -71,13 +61,12 @@ public final class PosixLogFile: LogFile {
   /// `fsync` leaves the data in the drive's cache there.
   public func sync() throws(FileError) {
     guard let syncs else { return try syncNow() }
-    let start = writeback.withLock { $0.start.take() } ?? .now
+    let start = SuspendingClock.now
     defer { syncs.add(start.duration(to: .now)) }
     try syncNow()
   }
 
   private func syncNow() throws(FileError) {
-    pollWriteback()
     // Not repeated after EINTR either: an interrupted sync may have lost data.
     #if canImport(Darwin)
       let result = fcntl(descriptor, F_FULLFSYNC)
@@ -85,30 +74,6 @@ public final class PosixLogFile: LogFile {
       let result = fdatasync(descriptor)
     #endif
     if result == -1 { throw FileError(errno, .sync, path: path) }
-  }
-
-  /// Begins to write these bytes to the disk (`sync_file_range`); only on Linux. From Linux 6.5 on,
-  /// the next `sync` polls for the end of that write, for at most 50 µs.
-  public func beginSync(of range: Range<ByteCount>) {
-    #if os(Linux)
-      guard !range.isEmpty else { return }
-      writeback.withLock { ($0.range, $0.start) = (range, syncs == nil ? nil : .now) }
-      aion_begin_writeback(descriptor, range.fileOffset, range.fileLength)
-    #endif
-  }
-
-  private func pollWriteback() {
-    #if os(Linux)
-      writeback.withLock { writeback in
-        guard let range = writeback.range.take(), !SystemCallFilter.isPresent else { return }
-        writeback.polling.poll {
-          let pages = aion_pages_in_writeback(descriptor, range.fileOffset, range.fileLength)
-          return pages < 0 ? nil : pages > 0
-        } now: {
-          SuspendingClock.now
-        }
-      }
-    #endif
   }
 
   /// Begins to write complete pages to the disk (`sync_file_range`); only on Linux.
@@ -131,9 +96,4 @@ public final class PosixLogFile: LogFile {
     _ = try retrying(.size, path) { Int(fstat(descriptor, &status)) }
     return ByteCount(Int(status.st_size))
   }
-}
-
-extension Range<ByteCount> {
-  fileprivate var fileOffset: Int64 { Int64(lowerBound.bytes) }
-  fileprivate var fileLength: Int64 { Int64(upperBound.bytes - lowerBound.bytes) }
 }

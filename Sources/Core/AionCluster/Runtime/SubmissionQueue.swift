@@ -37,6 +37,8 @@ package final class SubmissionQueue<Write: Sendable, Caller: Sendable, Request: 
     var consumer = Parking()
     /// Whether the consumer is in `waitForWrites`.
     var isWaitingForWrites = false
+    /// Whether a caller does the consumer's work, from `submitStandingIn` until `handBack`.
+    var hasStandIn = false
     /// The end of the commit delay; nil if no write is being delayed.
     var commitDelayEnd: DispatchTime?
 
@@ -99,15 +101,19 @@ extension SubmissionQueue {
     _ write: Write, from caller: Caller
   ) throws(ClusterError) -> Bool {
     guard try append(write, from: caller) else { return false }
-    guard isWaitingForWrites else { return true }
-    wake()
-    return false
+    let standsIn = state.withLock { state in
+      state.hasStandIn = !state.isWaitingForWrites
+      return state.hasStandIn
+    }
+    if !standsIn { wake() }
+    return standsIn
   }
 
   /// Returns the role of the consumer to the thread that sleeps. That thread is woken only if
   /// something was queued meanwhile, or if the queue was closed.
   package func handBack() {
     let mustWake = state.withLock { state in
+      state.hasStandIn = false
       state.consumer.park(for: 1)
       return state.takeWake()
     }
@@ -214,9 +220,16 @@ extension SubmissionQueue {
   package var isWaitingForWrites: Bool { state.withLock { $0.isWaitingForWrites } }
 
   /// Swaps everything that waits into `contents`, and does not block when there is nothing.
+  ///
+  /// A caller that stands in gets only the writes. A request may be a task of the executor, which
+  /// must not run on the caller's thread: it would delay the caller, and might need its locks.
   package func takeAll(into contents: inout Contents) {
     contents.removeAll()
-    state.withLock { swap(&contents, &$0.contents) }
+    state.withLock { state in
+      swap(&contents.writes, &state.contents.writes)
+      swap(&contents.callers, &state.contents.callers)
+      if !state.hasStandIn { swap(&contents.requests, &state.contents.requests) }
+    }
   }
 
   /// Drains the queue into `contents`; blocks up to `timeout` while it is empty. Writes that are

@@ -52,13 +52,6 @@ extension Log {
     if let hardState { self.hardState = hardState }
   }
 
-  /// Lets the disk begin to write the batches so far, so that `sync` waits less. It makes nothing
-  /// durable, and leaves errors to `sync`.
-  package func beginSync() {
-    guard let segment = current else { return }
-    segment.file.beginSync(of: segment.syncedOffset..<segment.offset)
-  }
-
   /// Makes all batches so far durable.
   ///
   /// - Throws: `poisoned`; the batches since the last sync may then be on the disk or not.

@@ -23,9 +23,8 @@ public protocol LogFile: AnyObject, Sendable {
   /// After a failure, the state of those writes on the disk is unknown. Callers do not retry.
   func sync() throws(FileError)
 
-  /// Begins to move the bytes that were written since the last sync to the disk. The caller syncs
-  /// within microseconds, and that sync may poll for a short time before it sleeps. This call makes
-  /// nothing durable, and leaves errors to the sync. By default it does nothing.
+  /// Has no effect.
+  @available(*, deprecated, message: "nothing calls it: the log only calls sync()")
   func beginSync(of range: Range<ByteCount>)
 
   /// Begins to move the bytes before `end` to the disk, so that the next `sync` has less to do. It
@@ -41,6 +40,7 @@ public protocol LogFile: AnyObject, Sendable {
 
 extension LogFile {
   /// Does nothing.
+  @available(*, deprecated, message: "nothing calls it: the log only calls sync()")
   public func beginSync(of range: Range<ByteCount>) {}
 
   /// Does nothing.

@@ -6,19 +6,9 @@ import Synchronization
 ///
 /// The lock is held for one command or one read, and never during a sync.
 public final class SharedMachine<Machine: StateMachine>: Sendable {
-  private struct State {
-    var machine: Machine
-    /// The state at the last `hideChanges`.
-    var earlier: Machine.View?
-    var areChangesHidden = false
+  private let state: Mutex<Machine>
 
-    /// The state that readers see.
-    var view: Machine.View { if areChangesHidden, let earlier { earlier } else { machine.view } }
-  }
-
-  private let state: Mutex<State>
-
-  init(_ machine: Machine) { state = Mutex(State(machine: machine)) }
+  init(_ machine: Machine) { state = Mutex(machine) }
 
   /// The current state. Taking it costs the same, whatever the size of the state.
   public var view: Machine.View { state.withLock { $0.view } }
@@ -38,8 +28,8 @@ public final class SharedMachine<Machine: StateMachine>: Sendable {
     _ command: Machine.Command, at index: LogIndex, changes: inout [Machine.Change]
   ) -> Result<Machine.Outcome, ClusterError> {
     state.withLock { state in
-      let outcome = state.machine.apply(command, at: index)
-      if let change = state.machine.change(by: command, at: index, to: outcome) {
+      let outcome = state.apply(command, at: index)
+      if let change = state.change(by: command, at: index, to: outcome) {
         changes.append(change)
       }
       return outcome
@@ -47,28 +37,10 @@ public final class SharedMachine<Machine: StateMachine>: Sendable {
   }
 
   /// Records that the entry at `index` is not for the state machine.
-  func advance(to index: LogIndex) { state.withLock { $0.machine.advance(to: index) } }
+  func advance(to index: LogIndex) { state.withLock { $0.advance(to: index) } }
 
   /// Replaces the state by one that came in a snapshot.
-  func replace(by view: Machine.View) { state.withLock { $0 = State(machine: Machine(view)) } }
-
-  /// Readers see the present state until `showChanges` or `undoChanges`.
-  func hideChanges() {
-    // The state that this replaces is freed outside the lock.
-    _ = state.withLock { state in
-      state.areChangesHidden = true
-      return exchange(&state.earlier, with: state.machine.view)
-    }
-  }
-
-  /// Shows the changes since `hideChanges`, and does not free the earlier state yet.
-  func showChanges() { state.withLock { $0.areChangesHidden = false } }
-
-  /// Returns to the state that readers see.
-  func undoChanges() { replace(by: view) }
-
-  /// Frees the state that `showChanges` has left.
-  func forgetEarlierState() { _ = state.withLock { $0.earlier.take() } }
+  func replace(by view: Machine.View) { state.withLock { $0 = Machine(view) } }
 }
 
 /// The applied state of the catalog.
@@ -86,9 +58,8 @@ extension SharedMachine<ClusterState> {
     try state.withLock { state throws(Failure) in try body(state.view) }
   }
 
-  /// The current versions, without a copy of the state. Only for the member's thread, between two
-  /// calls of the member: the versions include hidden changes.
+  /// The current versions, without a copy of the state.
   package var versions: (catalog: CatalogVersion, placement: PlacementEpoch) {
-    state.withLock { ($0.machine.snapshot.catalogVersion, $0.machine.snapshot.placementEpoch) }
+    state.withLock { ($0.snapshot.catalogVersion, $0.snapshot.placementEpoch) }
   }
 }

@@ -21,7 +21,7 @@ public protocol StateMachine: Sendable {
 
   /// The state before the first entry.
   init()
-  /// The state that a view shows: that of a snapshot, or the one before a failed sync.
+  /// The state that a view shows, such as that of a snapshot.
   init(_ view: View)
 
   /// - Throws: `WireError` if the bytes are not a command. A member that finds such an entry in its
@@ -34,10 +34,8 @@ public protocol StateMachine: Sendable {
   /// The feature level of a state.
   static func featureLevel(of view: View) -> FeatureLevel
 
-  /// Whether a member that is alone may apply this command while the disk writes it. The member
-  /// holds the earlier view meanwhile and until its next write, and returns to it by `init(_:)` if
-  /// the sync fails. So allow it only if the command has no effect outside the state, and copies
-  /// little of the state while a view is held.
+  /// Has no effect.
+  @available(*, deprecated, message: "nothing calls it: entries are applied after their sync")
   static func mayApplyBeforeSync(_ command: Command) -> Bool
 
   /// Applies the entry at `index`. A refused command changes nothing except the record of its
@@ -85,7 +83,8 @@ extension StateMachine {
   /// The default, for a state machine without feature levels.
   public static func featureLevel(of view: View) -> FeatureLevel { .first }
 
-  /// The default: entries are applied once they are durable.
+  /// Always false.
+  @available(*, deprecated, message: "nothing calls it: entries are applied after their sync")
   public static func mayApplyBeforeSync(_ command: Command) -> Bool { false }
 
   /// Decodes a command like a release that knows feature levels up to `level`.
@@ -138,18 +137,6 @@ extension ClusterState: StateMachine {
   public static func levels(of batch: CommandBatch) -> CommandLevels { batch.levels }
 
   public static func featureLevel(of view: ClusterSnapshot) -> FeatureLevel { view.featureLevel }
-
-  /// True for up to 16 commands, unless one of them removes or searches shards without a limit. The
-  /// others change a bounded number of records.
-  public static func mayApplyBeforeSync(_ batch: CommandBatch) -> Bool {
-    batch.commands.count <= 16
-      && batch.commands.allSatisfy { command in
-        switch command {
-        case .dropDatabase, .removeShards, .removeNode: false
-        default: true
-        }
-      }
-  }
 
   /// The same as `snapshot`.
   public var view: ClusterSnapshot { snapshot }

@@ -7,30 +7,24 @@ import AionWire
 extension Node {
   /// Does the work that the Raft core asks for, until it asks for none: sends the messages that
   /// need no sync, saves and syncs, sends the other messages, applies, and answers
-  /// (Docs/Architecture.md, "The way of one write"). With `appliesEarly` the sync comes after the
-  /// entries are applied, and still before the answers.
+  /// (Docs/Architecture.md, "The way of one write").
   ///
   /// After a crash at any point, each log batch is complete or absent. No write of an absent one
   /// was acknowledged.
-  ///
-  /// - Parameter appliesEarly: The result of `mayApplyEarly`; it holds for the first output.
   @_specialize(kind:partial,where Machine == ClusterState)
-  mutating func advance(appliesEarly: Bool = false, effects: inout Effects<Machine>) {
-    var appliesEarly = appliesEarly
+  mutating func advance(effects: inout Effects<Machine>) {
     while fault == nil, raft.hasOutput {
-      defer { appliesEarly = false }
       let output = raft.takeOutput()
       send(output.messages, effects: &effects)
       if output.requiresSync { flushEnvelopes(&effects) }
       do throws(LogFault) {
-        try persist(output, appliesEarly: appliesEarly, effects: &effects)
+        try persist(output, effects: &effects)
       } catch {
         fail(error, writing: output, effects: &effects)
         if fault == nil { continue }
         return
       }
-      // From here on this member's own copy counts for the majority. After an early application
-      // it is not synced yet, and `endSync` undoes everything if that fails.
+      // From here on this member's own copy counts for the majority.
       raft.persisted(through: output.receipt)
       send(output.messagesAfterSync, effects: &effects)
       // Other members continue while this one applies.
@@ -41,7 +35,6 @@ extension Node {
       for read in output.reads { reads.confirm(read) }
       if output.wantsSnapshot, snapshotPause == 0 { requestSnapshot(effects: &effects) }
     }
-    if let before = early.take() { endSync(before, effects: &effects) }
     reads.answer(applied: applied, into: &effects.reads)
     askForSnapshotIfDue(effects: &effects)
   }
@@ -56,12 +49,9 @@ extension Node {
   /// written with the next batch: a restart that finds an older one applies the same entries again.
   /// A membership change is the exception: its commit index is synced, because a removed member may
   /// be shut down once the change is applied.
-  ///
-  /// - Parameter appliesEarly: Leaves the sync to `endSync`.
   @inline(__always)
-  private mutating func persist(
-    _ output: Output, appliesEarly: Bool, effects: inout Effects<Machine>
-  ) throws(LogFault) {
+  private mutating func persist(_ output: Output, effects: inout Effects<Machine>) throws(LogFault)
+  {
     if let hardState = output.hardState { unsavedHardState = hardState }
     if let snapshot = output.snapshot {
       try install(snapshot, unsavedHardState, effects: &effects)
@@ -73,20 +63,12 @@ extension Node {
       if case .configuration = entry.payload { true } else { false }
     }
     guard output.requiresSync || changesMembership else { return }
-    precondition(early == nil, "a write before the sync of the entries through \(applied)")
-    let last = log.last
     try log.append(hardState: unsavedHardState, entries: output.entries)
     unsavedHardState = nil
-    if appliesEarly { return beginEarlyApplication(after: last, effects: effects) }
-    machine.forgetEarlierState()
     try log.sync()
-    countSync(entries: output.entries.count)
-  }
-
-  mutating func countSync(entries: Int) {
     shortage = nil
     syncedBatches += 1
-    syncedEntries += entries
+    syncedEntries += output.entries.count
   }
 
   @_specialize(kind:partial,where Machine == ClusterState)

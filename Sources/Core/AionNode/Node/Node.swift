@@ -77,9 +77,6 @@ public struct Node<Directory: LogDirectory, Machine: StateMachine>: ~Copyable {
   /// it.
   var unsavedHardState: HardState?
 
-  /// Set from an early application until the end of its sync; never between two calls.
-  var early: EarlyApplication?
-
   /// The last entry that the state machine has applied.
   public internal(set) var applied: LogIndex
   /// The encoded size of the commands that were applied since a snapshot was last begun.

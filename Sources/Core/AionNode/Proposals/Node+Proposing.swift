@@ -24,15 +24,13 @@ extension Node {
       let batch = batch(of: submissions, from: start)
       let batchID = SubmissionID(first.rawValue + UInt64(start))
       start = batch.upperBound
-      var appliesEarly = false
       do throws(ClusterError) {
         try propose(batch, of: submissions, from: batchID, at: now, effects: &effects)
-        appliesEarly = mayApplyEarly(batch, of: submissions)
       } catch {
         refuse(batch.count, from: batchID, error, effects: &effects)
       }
       raft.sendDeferredCommit()
-      advance(appliesEarly: appliesEarly, effects: &effects)
+      advance(effects: &effects)
     }
     // Without submissions, this call only sends the deferred commit index.
     guard submissions.isEmpty else { return }

@@ -33,17 +33,4 @@ extension RaftCore {
     }
     return core
   }
-
-  /// The core of a member that is alone, after the sync of entries has failed that it had already
-  /// reported as durable. It is a follower, and has no entries in memory.
-  ///
-  /// - Parameter last: The entry before them. It is applied, and the membership is as it was there.
-  package func withoutEntries(after last: LogPosition) -> RaftCore {
-    var core = self
-    core.role = .follower(leader: nil)
-    core.log = RaftLog(after: last, applyLimit: options.maximumApplyingSize)
-    let isAfterSnapshot = last.index > snapshot.position.index
-    core.origin = isAfterSnapshot ? SnapshotMetadata(position: last, membership: membership) : nil
-    return core
-  }
 }

@@ -175,12 +175,6 @@ extension RaftCore {
   /// recovering.
   var isElectable: Bool { membership.isVoter(id) && log.incoming == nil && !isRecovering }
 
-  /// Whether this member leads a group without other members, and has applied all entries but the
-  /// newest `count`. Its own disk commits these.
-  package func isLeadingAlone(with count: Int) -> Bool {
-    log.applied.advanced(by: count) == log.last.index && isLeader && membership.hasOnly(id)
-  }
-
   var isLeader: Bool {
     if case .leader = role { return true }
     return false

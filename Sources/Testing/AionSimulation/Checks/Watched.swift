@@ -71,11 +71,6 @@ public struct Watched<Base: StateMachine>: StateMachine {
     Base.featureLevel(of: view.base)
   }
 
-  /// Whether `Base` allows an early application of the command.
-  public static func mayApplyBeforeSync(_ command: Base.Command) -> Bool {
-    Base.mayApplyBeforeSync(command)
-  }
-
   public mutating func apply(
     _ command: Base.Command, at index: LogIndex
   ) -> Result<Outcome, ClusterError> {

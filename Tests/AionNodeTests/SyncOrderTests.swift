@@ -7,8 +7,8 @@ import AionWire
 import Synchronization
 import Testing
 
-@Suite("A member that is alone applies entries while the disk writes them")
-struct EarlyApplicationTests {
+@Suite("A member syncs entries before it applies them")
+struct SyncOrderTests {
   /// A member on an observed disk, with one write applied.
   private final class World {
     let disk = InMemoryDisk()
@@ -42,7 +42,7 @@ struct EarlyApplicationTests {
     func append(_ element: Element) { kept.withLock { $0.append(element) } }
   }
 
-  @Test("Checklist 5: readers see a write only after its sync", arguments: 1...6)
+  @Test("Checklist 5: readers see a write only after its sync", arguments: [1, 6])
   func hiddenUntilSynced(count: Int) throws {
     let world = try World()
     let catalog = world.node.catalog
@@ -60,8 +60,8 @@ struct EarlyApplicationTests {
     #expect(world.disk.isSynced)
   }
 
-  @Test("Checklist 5: a failed sync leaves no trace of its writes", arguments: 1...6)
-  func undone(count: Int) throws {
+  @Test("Checklist 5: a failed sync leaves no trace of its writes", arguments: [1, 6])
+  func failedSync(count: Int) throws {
     let world = try World()
     let (state, before) = (world.node.catalog.snapshot, world.node.status)
     world.disk.faults.failsSync = true
@@ -86,7 +86,7 @@ struct EarlyApplicationTests {
     #expect(view.digest == state.digest && metadata.position.index == before.applied)
   }
 
-  @Test("A failed sync does not undo the log batch before it in the same call")
+  @Test("A failed sync does not affect the log batch before it in the same call")
   func earlierBatchStays() throws {
     let world = try World(options: NodeOptions(batchSize: 1))
     let syncs = Trace<Void>()
@@ -116,7 +116,7 @@ struct EarlyApplicationTests {
   }
 
   @Test("No snapshot is taken of entries whose sync fails")
-  func noSnapshotOfUndoneEntries() throws {
+  func noSnapshotOfUnsyncedEntries() throws {
     let world = try World(options: NodeOptions(snapshotAfter: 40))
     #expect(world.node.isWritingSnapshot == false)
     world.disk.faults.failsSync = true
@@ -124,12 +124,12 @@ struct EarlyApplicationTests {
     #expect(world.effects.work.isEmpty)
   }
 
-  // MARK: When it happens
-
   private static let applications = Trace<String>()
 
-  /// Reports its commands to `applications`. It does not allow early application.
-  private struct Careful: StateMachine {
+  /// Reports its commands to `applications`. Like the files of `ObservedDirectory`, it is written
+  /// against release 0.2.0, which applied entries early if the state machine allowed it.
+  private struct Eager: StateMachine {
+    static func mayApplyBeforeSync(_ command: Void) -> Bool { true }
     init() {}
     init(_ view: Void) {}
     var view: Void { () }
@@ -146,41 +146,30 @@ struct EarlyApplicationTests {
     static func decode(at index: LogIndex, next: () throws(NodeFault) -> [UInt8]?) {}
   }
 
-  @Test("A state machine that does not allow it gets each entry after its sync")
-  func notByDefault() throws {
+  @Test("A state machine gets each entry after its sync, even if it allows an earlier one")
+  func neverEarly() throws {
     let directory = ObservedDirectory(base: InMemoryDisk().root)
-    var node = try Node<ObservedDirectory, Careful>(
+    var node = try Node<ObservedDirectory, Eager>(
       opening: directory, as: NodeWorld.identity, seed: 42)
-    var effects = Effects<Careful>()
+    var effects = Effects<Eager>()
     node.start(effects: &effects)
     directory.observer.handler.withLock { $0 = { Self.applications.append("\($0)") } }
     node.propose([Submission((), encoded: [1])], from: 0, at: .epoch, effects: &effects)
     #expect(Self.applications.elements == ["sync", "apply"])
   }
 
-  @Test("Batches that may change much of the catalog are not applied early")
-  func largeChanges() {
-    let batches = [(1...16).map(write), (1...17).map(write), [write(1), .dropDatabase(.default)]]
-    #expect(
-      batches.map { ClusterState.mayApplyBeforeSync(CommandBatch($0)) } == [true, false, false])
-  }
-
-  @Test("It happens for up to four commands, and not once the group has a learner")
-  func conditions() throws {
-    let world = try World()
-    let catalog = world.node.catalog
-    let versions = Trace<CatalogVersion>()
-    world.observer.handler.withLock { handler in
-      handler = { if $0 == .sync { versions.append(catalog.versions.catalog) } }
+  @available(*, deprecated, message: "uses the former requirements")
+  @Test("The requirements of release 0.2.0 still reach a conformance, and have defaults")
+  func formerRequirements() throws {
+    func allows<Machine: StateMachine>(_: Machine.Type, _ command: Machine.Command) -> Bool {
+      Machine.mayApplyBeforeSync(command)
     }
-    func isAppliedEarly(_ numbers: ClosedRange<Int>) -> Bool {
-      world.propose(numbers.map(write))
-      return versions.elements.last == catalog.snapshot.catalogVersion
-    }
-    #expect([1...1, 11...14, 21...25, 31...31].map(isAppliedEarly) == [true, true, false, true])
-    let change = ConfigurationChange(steps: [.addLearner(2)])
-    world.node.changeMembership(change, 1, at: .epoch, effects: &world.effects)
-    #expect(!isAppliedEarly(41...41))
-    #expect(catalog.snapshot.role(named: "role-41") != nil)
+    #expect(allows(Eager.self, ()) && !allows(ClusterState.self, CommandBatch(write(1))))
+    let directory = ObservedDirectory(base: InMemoryDisk().root)
+    let events = Trace<ObservedDirectory.Event>()
+    directory.observer.handler.withLock { $0 = { events.append($0) } }
+    let files: [any LogFile] = [try directory.create("own"), try directory.base.create("default")]
+    for file in files { file.beginSync(of: ByteCount.zero..<ByteCount(1)) }
+    #expect(events.elements == [.beginSync])
   }
 }
