@@ -79,14 +79,8 @@ let service: [Target] = [
       "AionModel", "AionText", "AionCatalog", "AionRPC", "AionSQL", nioCore, nioPosix, nioSSL,
       crypto, cryptoExtras, asn1,
     ]),
-  .target(
-    name: "AionConfiguration",
-    dependencies: [
-      "AionModel", "AionText", "AionPlacement",
-      .product(name: "Configuration", package: "swift-configuration"),
-      .product(name: "SystemPackage", package: "swift-system"),
-    ]),
-  .target(name: "AionOutput"),
+  .target(name: "AionConfiguration", dependencies: ["AionModel", "AionText", "AionPlacement"]),
+  .target(name: "AionOutput", dependencies: ["AionText"]),
   .target(
     name: "AionServer",
     dependencies: [
@@ -211,7 +205,7 @@ let tests: [Target] = [
   .testTarget(
     name: "AionModelTests", dependencies: ["AionModel", "ErrorSamples"]),
   .testTarget(name: "AionWireTests", dependencies: ["AionWire"]),
-  .testTarget(name: "AionTextTests", dependencies: ["AionText"]),
+  .testTarget(name: "AionTextTests", dependencies: ["AionModel", "AionText"]),
   .testTarget(
     name: "AionRaftTests",
     dependencies: ["AionModel", "AionWire", "AionRaft", "AionRaftTranscript", "StockTools"]),
@@ -347,11 +341,9 @@ let package = Package(
     .package(url: "https://github.com/apple/swift-asn1", from: "1.7.4"),
     .package(url: "https://github.com/apple/swift-certificates", from: "1.21.1"),
     .package(url: "https://github.com/apple/swift-crypto", from: "4.5.2"),
-    .package(url: "https://github.com/apple/swift-configuration", from: "1.4.0", traits: []),
     .package(url: "https://github.com/apple/swift-log", from: "1.16.2"),
     .package(url: "https://github.com/apple/swift-nio", from: "2.101.2"),
     .package(url: "https://github.com/apple/swift-nio-ssl", from: "2.37.6"),
-    .package(url: "https://github.com/apple/swift-system", from: "1.8.1"),
     .package(url: "https://github.com/swift-server/swift-service-lifecycle", from: "2.13.0"),
   ],
   targets: folders.flatMap(\.value) + tests

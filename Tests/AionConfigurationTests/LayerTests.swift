@@ -6,8 +6,8 @@ import Testing
 @Suite("Where values come from")
 struct LayerTests {
   @Test("A flag wins over the environment, that over a file, and that over the default")
-  func precedence() async throws {
-    let file = try await fileLayer(
+  func precedence() throws {
+    let file = try fileLayer(
       #"{"listen": "f:1", "threads": 9, "timeout": "1m", "cluster": {"peers": ["f:2"]}}"#)
     let environment = ConfigurationLayer.environment(
       ["AIOND_LISTEN": "e:1", "AIOND_THREADS": "7"], claiming: Settings.prefixes)
@@ -25,8 +25,8 @@ struct LayerTests {
   }
 
   @Test("A file has flags, numbers and texts, lists of them, objects, comments and names with dots")
-  func file() async throws {
-    let file = try await fileLayer(
+  func file() throws {
+    let file = try fileLayer(
       """
       // what this server does
       {
@@ -44,30 +44,30 @@ struct LayerTests {
   }
 
   @Test("A flag is not a number in a file, nor a number a flag")
-  func types() async throws {
-    let (_, _, refusal) = read(try await fileLayer(#"{"threads": true, "verbose": 3}"#))
+  func types() throws {
+    let (_, _, refusal) = read(try fileLayer(#"{"threads": true, "verbose": 3}"#))
     let lines = refusal.split(separator: "\n")
     #expect(lines.first?.hasPrefix("threads = \"true\" (file ") == true)
     #expect(lines.first?.hasSuffix("allowed: a whole number from 1 to 64") == true)
     #expect(lines.last?.hasPrefix("verbose = \"3\"") == true)
-    let (_, _, half) = read(try await fileLayer(#"{"threads": 2.5}"#))
+    let (_, _, half) = read(try fileLayer(#"{"threads": 2.5}"#))
     #expect(half.hasPrefix("threads = \"2.5\""))
   }
 
   @Test("A file that cannot be read says which and why")
-  func faults() async throws {
+  func faults() throws {
     #expect(
-      try await fault("{\"listen\": ").hasPrefix("the configuration in FILE cannot be read: "))
-    #expect(try await fault("").hasPrefix("the configuration in FILE cannot be read: "))
-    #expect(try await fault("[1]").hasSuffix("it is not one object in braces"))
-    #expect(try await fault(#"{"a": [1, [2]]}"#).contains("the list a has something other than"))
+      try fault("{\"listen\": ").hasPrefix("the configuration in FILE cannot be read: "))
+    #expect(try fault("").hasPrefix("the configuration in FILE cannot be read: "))
+    #expect(try fault("[1]").hasSuffix("it is not one object in braces"))
+    #expect(try fault(#"{"a": [1, [2]]}"#).contains("the list a has something other than"))
     let large = "{\"a\": \"\(String(repeating: "x", count: 1 << 20))\"}"
-    #expect(try await fault(large).hasSuffix("at most 1048576 are read"))
+    #expect(try fault(large).hasSuffix("at most 1048576 are read"))
     let deep =
       String(repeating: "{\"a\":", count: 2_000) + "1" + String(repeating: "}", count: 2_000)
-    #expect(try await fault(deep).hasPrefix("the configuration in FILE cannot be read: "))
-    await #expect(throws: ConfigurationFileFault.self) {
-      try await ConfigurationLayer.file("/nowhere/aiond.json")
+    #expect(try fault(deep).hasPrefix("the configuration in FILE cannot be read: "))
+    #expect(throws: ConfigurationFileFault.self) {
+      try ConfigurationLayer.file("/nowhere/aiond.json")
     }
   }
 
@@ -101,50 +101,67 @@ struct LayerTests {
         "line 3: a.b.c stands twice, before in line 1"
       ),
     ])
-  func lineOfFault(text: String, reason: String) async throws {
-    #expect(try await fault(text) == "the configuration in FILE cannot be read: \(reason)")
+  func lineOfFault(text: String, reason: String) throws {
+    #expect(try fault(text) == "the configuration in FILE cannot be read: \(reason)")
   }
 
   @Test("The same key in several objects is not the same")
-  func sameKeyInOthers() async throws {
+  func sameKeyInOthers() throws {
     let text =
       "{\"a\": {\"name\": 1}, \"b\": {\"name\": 2}, \"name\": [{\"name\": 3}, {\"name\": 4}]}"
-    #expect(try await fault(text).contains("the list name has something other than"))
+    #expect(try fault(text).contains("the list name has something other than"))
     #expect(
-      try await fault("{\"a\": {\"name\": 1}, \"b\": {\"name\": 2}, \"name\": 3,}").hasPrefix(
+      try fault("{\"a\": {\"name\": 1}, \"b\": {\"name\": 2}, \"name\": 3,}").hasPrefix(
         "read"))
     let apart = "{\"a\": {\"x\": 1, \"y\": null}, \"a.y\": 2, \"a.z\": {\"x\": 3}, \"b\": [1, 1]}"
-    #expect(try await fault(apart).hasPrefix("read"))
+    #expect(try fault(apart).hasPrefix("read"))
   }
 
   @Test("A file may come from any editor; one that is no text is refused with the line")
-  func savedElsewhere() async throws {
+  func savedElsewhere() throws {
     let text = "\u{FEFF}{ // two\r\n  \"listen\": \"é:1\",\r  \"threads\": 3 }\r\n"
     let utf16 = text.utf16.flatMap { [UInt8($0 & 0xFF), UInt8($0 >> 8)] }
     for bytes in [Array(text.utf8), utf16] {
-      let layer = try await withFile(bytes) { path in try await ConfigurationLayer.file(path) }
+      let layer = try withFile(bytes) { path in try ConfigurationLayer.file(path) }
       let (read, _, refusal) = read(layer)
       #expect(refusal.isEmpty && read.listen == "é:1" && read.threads == 3)
     }
     let latin = "{\n  \"listen\": \"é:1\" }".unicodeScalars.map { UInt8($0.value) }
     #expect(
-      try await fault(latin).hasSuffix("line 2: text that is not UTF-8; save the file as UTF-8"))
-    let endless = await #expect(throws: ConfigurationFileFault.self) {
-      try await ConfigurationLayer.file("/dev/zero")
+      try fault(latin).hasSuffix("line 2: text that is not UTF-8; save the file as UTF-8"))
+    let endless = #expect(throws: ConfigurationFileFault.self) {
+      try ConfigurationLayer.file("/dev/zero")
     }
     #expect(endless?.reason.hasSuffix("at most 1048576 are read") == true)
   }
 
   @Test("A name that no setting has is refused, with those that it may stand for")
-  func misspelled() async throws {
+  func misspelled() throws {
     let (_, _, refusal) = read(
       .flags(["lisen": "x"]),
-      try await fileLayer(#"{"cluster": {"peer": "x", "quorum": {"size": 3}}}"#))
+      try fileLayer(#"{"cluster": {"peer": "x", "quorum": {"size": 3}}}"#))
     let lines = refusal.split(separator: "\n")
     #expect(lines.count == 3, "\(refusal)")
     #expect(
       lines[0].hasPrefix("lisen = \"…\" (flags): there is no such setting; allowed: listen, "))
     #expect(lines[1].contains("cluster.peer = ") && lines[2].contains("cluster.quorum.size = "))
+  }
+
+  @Test("Of many unknown names the first are listed, and none can steer a terminal")
+  func manyUnknown() throws {
+    let members = (0..<2_000).map { "\"\\u009b\($0)\": 1" }.joined(separator: ",")
+    let lines = read(try fileLayer("{\(members)}")).refusal.split(separator: "\n")
+    #expect(lines.count == 21 && lines[0].hasPrefix("\\u009b0 = "))
+    #expect(lines.last == "further names that are no settings: 1980")
+    let long = "{\(String(repeating: "a", count: 255)): {\nb: 1}}"
+    #expect(try fault(long).hasSuffix("line 2: the key is longer than 256 bytes"))
+  }
+
+  @Test(
+    "A number means the same in each form that JSON5 has",
+    arguments: ["16", "+16", "16.", "16.0", "1.6e1", ".16E+2", "0x10"])
+  func numbers(_ form: String) throws {
+    #expect(read(try fileLayer("{threads: \(form)}")).configuration.threads == 16)
   }
 
   @Test("A variable that no setting has is warned of; others may have put it there")

@@ -1,6 +1,7 @@
 import AionConfiguration
 import AionModel
 import AionPlacement
+import AionText
 import Testing
 
 @Suite("Reading settings")
@@ -36,7 +37,9 @@ struct ReadingTests {
     ])
   func refusals(key: String, value: String, rest: String) {
     let (_, refusal) = read(["AIOND_\(key)": value])
-    #expect(refusal.hasPrefix("AIOND_\(key) = \"\(value)\" (environment): \(rest)"), "\(refusal)")
+    #expect(
+      refusal.hasPrefix("AIOND_\(key) = \"\(value.withoutControls)\" (environment): \(rest)"),
+      "\(refusal)")
   }
 
   @Test("A list may end with a comma or a semicolon", arguments: ["a,b,", "a, b;"])
@@ -71,14 +74,14 @@ struct ReadingTests {
   }
 
   @Test("A secret is in no rendering and no refusal")
-  func secrets() async throws {
+  func secrets() throws {
     let secret = "hunter2!!"
     let (_, wrong) = read(["AIOND_CLIENT_TOKEN": secret])
     #expect(
       wrong
         == "AIOND_CLIENT_TOKEN = \"<redacted>\" (environment): allowed: at most 8 bytes, or nothing"
     )
-    let file = try await fileLayer(#"{"client.token": "hunter2"}"#)
+    let file = try fileLayer(#"{"client.token": "hunter2"}"#)
     let (configuration, effective, _) = AionConfigurationTests.read(file)
     #expect(configuration.token == "hunter2")
     #expect(effective.map { "\($0)" }?.contains("hunter2") == false)
@@ -89,7 +92,7 @@ struct ReadingTests {
   }
 
   @Test("What is printed is a file that gives the same values, each with where it came from")
-  func printed() async throws {
+  func printed() throws {
     let (first, effective, _) = AionConfigurationTests.read(
       .flags(["listen": "quote\" backslash\\ é:1"]),
       .environment(
@@ -105,7 +108,7 @@ struct ReadingTests {
     #expect(text.contains("// environment, AIOND_TIMEOUT\n"))
     #expect(text.contains("\"cache\": \"1536KiB\","))
     #expect(text.contains("\"log_level\": \"quiet\","))
-    let (second, _, refusal) = AionConfigurationTests.read(try await fileLayer(text))
+    let (second, _, refusal) = AionConfigurationTests.read(try fileLayer(text))
     #expect(second == first, "\(refusal)")
   }
 

@@ -31,12 +31,12 @@ struct ShardingTests {
     """
 
   @Test("Every key has its value from the file, the environment wins, a flag wins over both")
-  func precedence() async throws {
+  func precedence() throws {
     let (sharding, effective) = try read(
       .flags(["distributed.sharding.max_learners_per_node": "7"]),
       environment([
         "AIONDB_SHARDING_REPLICATION_FACTOR": "7", "AIONDB_SHARDING_MAX_LEARNERS_PER_NODE": "9",
-      ]), try await fileLayer(file))
+      ]), try fileLayer(file))
     #expect(sharding.isEnabled && sharding.replicationFactor == 7)
     #expect(sharding.maxLearnersPerNode == 7)
     #expect(sharding.spreadAttributes == ["region", "zone"])
@@ -58,11 +58,11 @@ struct ShardingTests {
   }
 
   @Test("The times of maintenance come from every source; 0 needs no unit")
-  func times() async throws {
+  func times() throws {
     let (sharding, _) = try read(
       .flags(["distributed.sharding.replace_after": "0"]),
       environment(["AIONDB_SHARDING_SETTLING_TIME": "2m"]),
-      try await fileLayer(#"{"distributed.sharding.learner_timeout": "1h"}"#))
+      try fileLayer(#"{"distributed.sharding.learner_timeout": "1h"}"#))
     #expect(sharding.replaceAfter == .zero && sharding.settlingTime == .seconds(120))
     #expect(sharding.learnerTimeout == .seconds(3_600))
     #expect(throws: SettingsRefusal.self) {
@@ -71,11 +71,11 @@ struct ShardingTests {
   }
 
   @Test("The number of shards of a new table is a setting; virtual nodes do nothing and say so")
-  func newTables() async throws {
+  func newTables() throws {
     let (sharding, effective) = try read(
       environment([
         "AIONDB_SHARDING_DEFAULT_SHARD_COUNT": "8", "AIONDB_SHARDING_VIRTUAL_NODES_PER_SHARD": "64",
-      ]), try await fileLayer("{\"distributed.sharding.default_shard_count\": 4}"))
+      ]), try fileLayer("{\"distributed.sharding.default_shard_count\": 4}"))
     #expect(sharding.defaultShardCount == 8)
     #expect(effective.settings.last?.value == "8")
     #expect(effective.warnings.count == 1)
@@ -84,7 +84,7 @@ struct ShardingTests {
   }
 
   @Test("Each key is read under its name in the file and under its name in the environment")
-  func names() async throws {
+  func names() throws {
     let odd: [ShardingKey: String] = [
       .enabled: "true", .autoRebalance: "false", .replicationFactor: "5", .maxLearnersPerShard: "2",
       .maxLearnersPerNode: "63", .leadershipMaxTransfers: "0", .leadershipMinLoadDelta: "4",
@@ -93,7 +93,7 @@ struct ShardingTests {
     ]
     #expect(odd.count == ShardingKey.allCases.count)
     for (key, value) in odd {
-      let (fromFile, _) = try read(try await fileLayer("{\"\(key.fileName)\": \"\(value)\"}"))
+      let (fromFile, _) = try read(try fileLayer("{\"\(key.fileName)\": \"\(value)\"}"))
       #expect(fromFile.value(of: key) == value)
       let (fromEnvironment, _) = try read(environment([key.environmentName: value]))
       #expect(fromEnvironment.value(of: key) == value)
@@ -102,12 +102,12 @@ struct ShardingTests {
   }
 
   @Test("Wrong and misspelled values are refused, those of the program's own settings with them")
-  func refused() async throws {
+  func refused() throws {
     var reading = ConfigurationReading([
       environment([
         "AIONDB_SHARDING_REPLICATION_FACTOR": "65", "AIONDB_SHARDING_AUTO_REBALANCE": "2",
       ]),
-      try await fileLayer(#"{"threads": 0, "distributed": {"sharding": {"enabled": "perhaps"}}}"#),
+      try fileLayer(#"{"threads": 0, "distributed": {"sharding": {"enabled": "perhaps"}}}"#),
     ])
     #expect(reading.readSharding() == ShardingConfiguration())
     _ = reading.read(Settings.threads)
@@ -123,9 +123,9 @@ struct ShardingTests {
   }
 
   @Test("What is printed for sharding can be read back")
-  func printed() async throws {
-    let (first, effective) = try read(try await fileLayer(file))
-    let (second, _) = try read(try await fileLayer("\(effective)"))
+  func printed() throws {
+    let (first, effective) = try read(try fileLayer(file))
+    let (second, _) = try read(try fileLayer("\(effective)"))
     for key in ShardingKey.allCases { #expect(second.value(of: key) == first.value(of: key)) }
   }
 }

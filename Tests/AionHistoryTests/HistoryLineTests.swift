@@ -11,7 +11,7 @@ struct HistoryLineTests {
       key: HistoryKey("placement/1/7"), time: 1_500, request: .init(session: 9, sequence: 2))
     #expect(
       invoke.line == #"{"process":3,"type":"invoke","f":"cas","key":"placement/1/7","#
-        + #""value":["a\u000a\"",5,null,true],"time":1500,"session":9,"sequence":2}"#)
+        + #""value":["a\n\"",5,null,true],"time":1500,"session":9,"sequence":2}"#)
     let ok = HistoryEvent(
       client: 3, step: .ok(.nothing), operation: "read", key: HistoryKey("register"), time: 2,
       index: 17, isLocal: true)

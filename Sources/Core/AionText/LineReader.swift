@@ -21,6 +21,7 @@ package struct LineReader: Sendable {
   private var number = 0
   private var isFinished = false
   private let longestLine: Int
+  private var takesAnyBytes = false
 
   /// - Parameter longestLine: In bytes of UTF-8; a longer line is refused.
   package init(longestLine: Int = .max) { self.longestLine = longestLine }
@@ -64,6 +65,7 @@ package struct LineReader: Sendable {
   }
 
   private func checked(_ line: ArraySlice<UInt8>) throws(TextFault) -> TextLine {
+    if takesAnyBytes { return TextLine(number: number, bytes: line) }
     guard !line.contains(0) else { throw TextFault(line: number, reason: .nul) }
     let isText = line.allSatisfy { $0 < 0x80 } || String(validating: line, as: UTF8.self) != nil
     guard isText else { throw TextFault(line: number, reason: .notUTF8) }
@@ -74,7 +76,19 @@ package struct LineReader: Sendable {
 extension LineReader {
   /// All lines of a file.
   package static func lines(of file: [UInt8]) throws(TextFault) -> [TextLine] {
+    try lines(of: file, takingAnyBytes: false)
+  }
+
+  /// The file with line feeds between its lines. Bytes that are no text stay as they are.
+  static func normalized(_ file: [UInt8]) -> [UInt8] {
+    let lines = (try? lines(of: file, takingAnyBytes: true)) ?? []
+    return Array(lines.map(\.bytes).joined(separator: [lineFeed]))
+  }
+
+  private static func lines(of file: [UInt8], takingAnyBytes: Bool) throws(TextFault) -> [TextLine]
+  {
     var reader = LineReader()
+    reader.takesAnyBytes = takingAnyBytes
     reader.append(file[...])
     reader.finish()
     var lines: [TextLine] = []

@@ -40,7 +40,7 @@ struct RaftBenchmark: ParsableCommand {
     }
     samples.append(ticks)
     if json {
-      return StandardOutput.print(try oneObject(samples))
+      return StandardOutput.print(try samples.jsonText())
     }
     StandardOutput.print(Table(of: samples).text)
   }

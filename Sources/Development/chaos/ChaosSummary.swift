@@ -1,3 +1,4 @@
+import AionOutput
 import ClusterRig
 import Foundation
 
@@ -55,7 +56,7 @@ struct ChaosSummary: Encodable {
     lost = report.trial.violation == nil ? 0 : nil
   }
 
-  func json() throws -> String { try Self.encoded(self) }
+  func json() throws -> String { try jsonText() }
 
   /// Printed in place of the figures when a fault did not have its expected result.
   static func json(of failure: RigFailure, seed: UInt64) throws -> String {
@@ -63,13 +64,7 @@ struct ChaosSummary: Encodable {
       var seed: UInt64
       var failure: String
     }
-    return try encoded(Failed(seed: seed, failure: "\(failure)"))
-  }
-
-  private static func encoded(_ value: some Encodable) throws -> String {
-    let encoder = JSONEncoder()
-    encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
-    return String(decoding: try encoder.encode(value), as: UTF8.self)
+    return try Failed(seed: seed, failure: "\(failure)").jsonText()
   }
 }
 

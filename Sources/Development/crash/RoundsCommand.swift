@@ -77,9 +77,7 @@ struct RoundsCommand: AsyncParsableCommand {
 
   private func report(_ outcome: CrashRound.Outcome, of number: Int) throws {
     if json {
-      let encoder = JSONEncoder()
-      encoder.outputFormatting = .sortedKeys
-      StandardOutput.print(String(decoding: try encoder.encode(outcome), as: UTF8.self))
+      StandardOutput.print(try outcome.jsonText())
       return
     }
     StandardOutput.print(

@@ -1,6 +1,5 @@
 import AionOutput
 import AionRaftExplorer
-import Foundation
 
 /// The result of an exploration, as text and as JSON.
 struct Summary: Encodable {
@@ -33,11 +32,7 @@ struct Summary: Encodable {
   }
 
   var json: String {
-    get throws {
-      let encoder = JSONEncoder()
-      encoder.outputFormatting = [.prettyPrinted, .sortedKeys]
-      return String(decoding: try encoder.encode(self), as: UTF8.self)
-    }
+    get throws { try jsonText(isIndented: true) }
   }
 
   var text: String {

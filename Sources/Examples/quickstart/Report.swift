@@ -1,5 +1,5 @@
+import AionOutput
 import CrashRig
-import Foundation
 import PostgresCapture
 
 /// The result of a run, as `--json` prints it.
@@ -12,11 +12,7 @@ struct Report: Encodable {
   var inspector: InspectorReport?
 
   var json: String {
-    get throws {
-      let encoder = JSONEncoder()
-      encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
-      return String(decoding: try encoder.encode(self), as: UTF8.self)
-    }
+    get throws { try jsonText(isIndented: true) }
   }
 }
 

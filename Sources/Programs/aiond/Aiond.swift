@@ -59,7 +59,7 @@ struct Aiond: AsyncParsableCommand {
 
   func run() async throws {
     let hangups = await UnixSignalsSequence(trapping: .sighup)
-    let configuration = try await configuration()
+    let configuration = try configuration()
     if options.printConfig {
       for warning in configuration.effective.warnings { Self.complain(warning) }
       return StandardOutput.print("\(configuration.effective)", terminator: "")
@@ -83,8 +83,8 @@ struct Aiond: AsyncParsableCommand {
     }
   }
 
-  private func configuration() async throws -> DaemonConfiguration {
-    do { return try await DaemonConfiguration(options.sources) } catch {
+  private func configuration() throws -> DaemonConfiguration {
+    do { return try DaemonConfiguration(options.sources) } catch {
       Self.complain(error is ConfigurationFileFault ? "--config: \(error)" : "\(error)")
       throw ExitCode(ServerFault.configuration("").exitCode)
     }
@@ -149,7 +149,7 @@ struct ServerRun {
       group.addTask {
         for await _ in hangups {
           await server.reload {
-            let configuration = try await DaemonConfiguration(sources).server
+            let configuration = try DaemonConfiguration(sources).server
             return (configuration.security, configuration.policy)
           }
         }

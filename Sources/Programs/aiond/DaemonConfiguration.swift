@@ -17,7 +17,7 @@ struct DaemonConfiguration {
   let effective: EffectiveConfiguration
 
   /// - Throws: The errors of the other initializer, and `ConfigurationFileFault`.
-  init(_ sources: DaemonSources) async throws { try self.init(await sources.layers()) }
+  init(_ sources: DaemonSources) throws { try self.init(sources.layers()) }
 
   /// - Throws: `SettingsRefusal` with all problems; `ServerFault.configuration` for problems
   ///   in files that settings name.

@@ -152,12 +152,12 @@ struct DaemonSources: Sendable {
   /// The layers of settings, in order of precedence.
   ///
   /// - Throws: `ConfigurationFileFault`.
-  func layers() async throws(ConfigurationFileFault) -> [ConfigurationLayer] {
+  func layers() throws(ConfigurationFileFault) -> [ConfigurationLayer] {
     var layers = [
       ConfigurationLayer.flags(given),
       .environment(ProcessInfo.processInfo.environment, claiming: DaemonSettings.prefixes),
     ]
-    if let config { layers.append(try await .file(config)) }
+    if let config { layers.append(try .file(config)) }
     return layers
   }
 }

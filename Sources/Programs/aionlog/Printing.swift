@@ -1,12 +1,6 @@
 import AionModel
 import AionOutput
 
-#if canImport(FoundationEssentials)
-  import FoundationEssentials
-#else
-  import Foundation
-#endif
-
 /// Standard output, buffered because a dump has millions of lines.
 struct Output: ~Copyable {
   private var pending: [UInt8] = []
@@ -18,9 +12,7 @@ struct Output: ~Copyable {
   }
 
   mutating func json(_ value: some Encodable) throws {
-    let encoder = JSONEncoder()
-    encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
-    line(String(decoding: try encoder.encode(value), as: UTF8.self))
+    line(try value.jsonText())
   }
 
   mutating func flush() {

@@ -1,7 +1,7 @@
 import AionHistory
 import AionModel
+import AionOutput
 import ArgumentParser
-import Foundation
 
 /// Both checks of a history, for people and for programs.
 struct Judgement {
@@ -30,11 +30,7 @@ struct Judgement {
     return lines.joined(separator: "\n")
   }
 
-  func json() throws -> String {
-    let encoder = JSONEncoder()
-    encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
-    return String(decoding: try encoder.encode(Encoded(self, verdict)), as: UTF8.self)
-  }
+  func json() throws -> String { try Encoded(self, verdict).jsonText() }
 
   private struct Encoded: Encodable {
     struct Violation: Encodable {

@@ -1,7 +1,6 @@
 import AionOutput
 import AionSimulation
 import ArgumentParser
-import Foundation
 
 struct Nodes: ParsableCommand {
   static let configuration = CommandConfiguration(
@@ -46,14 +45,8 @@ struct Nodes: ParsableCommand {
         StandardError.print("\(number + 1) seeds, \(summary.failures.count) failures")
       }
     }
-    StandardOutput.print(json ? try Self.json(summary) : Self.text(summary))
+    StandardOutput.print(json ? try summary.jsonText(isIndented: true) : Self.text(summary))
     if !summary.failures.isEmpty { throw ExitCode(1) }
-  }
-
-  private static func json(_ summary: Summary) throws -> String {
-    let encoder = JSONEncoder()
-    encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
-    return String(decoding: try encoder.encode(summary), as: UTF8.self)
   }
 
   private static func text(_ summary: Summary) -> String {

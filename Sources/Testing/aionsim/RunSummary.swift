@@ -1,6 +1,6 @@
 import AionModel
+import AionOutput
 import AionSimulation
-import Foundation
 
 /// The result of a run, as text and as JSON.
 struct RunSummary: Encodable {
@@ -45,11 +45,7 @@ struct RunSummary: Encodable {
   }
 
   var json: String {
-    get throws {
-      let encoder = JSONEncoder()
-      encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
-      return String(decoding: try encoder.encode(self), as: UTF8.self)
-    }
+    get throws { try jsonText(isIndented: true) }
   }
 
   var text: String {

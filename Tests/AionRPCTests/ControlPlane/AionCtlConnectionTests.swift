@@ -144,6 +144,10 @@ final class AionCtlConnectionTests {
     try write(#"{"contexts": {"a": {"server": "h:1"}}}"#)
     let strange = try await run("databases", "--context", "a")
     #expect(strange.exitCode == 64 && strange.errors.contains("'server'; there are servers"))
+    try write("// none yet\n{contexts: {}, current: null,}")
+    #expect(try await run("context", "list").exitCode == 0)
+    try write(#"{"contexts": {}}"# + String(repeating: " ", count: 4 << 20))
+    #expect(try await run("databases").errors.contains("the most that is read"))
     try write("{")
     #expect(try await run("databases").exitCode == 64)
     let mistakes = [

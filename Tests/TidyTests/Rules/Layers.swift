@@ -28,8 +28,7 @@ enum Layers {
     Layer(
       name: "service", modules: ["AionRPC", "AionPostgres", "AionConfiguration", "AionOutput"],
       outside: pure.union(system).union([
-        "NIOCore", "NIOPosix", "NIOSSL", "Configuration", "SystemPackage",
-        "SwiftASN1", "Crypto", "CryptoExtras",
+        "NIOCore", "NIOPosix", "NIOSSL", "SwiftASN1", "Crypto", "CryptoExtras",
       ])),
     Layer(
       name: "server", modules: ["AionServer"],

@@ -1,5 +1,3 @@
-import AionModel
-
 /// JSON as a value; an object keeps the order of its members.
 package enum JSONValue: Hashable, Sendable {
   case null
@@ -41,64 +39,42 @@ extension JSONValue {
 
 extension JSONValue {
   /// On one line, without spaces.
-  package func write(to bytes: inout [UInt8]) {
+  package func write(to bytes: inout [UInt8], escaping: JSONEscaping = .forTerminals) {
     switch self {
     case .null: bytes.append(contentsOf: "null".utf8)
     case .flag(let flag): bytes.append(contentsOf: (flag ? "true" : "false").utf8)
     case .number(let number): bytes.append(contentsOf: String(number).utf8)
     case .unsigned(let number): bytes.append(contentsOf: String(number).utf8)
-    case .text(let text): Self.write(text, to: &bytes)
+    case .text(let text): escaping.write(text, to: &bytes)
     case .list(let elements):
       bytes.append(UInt8(ascii: "["))
       for (place, element) in elements.enumerated() {
         if place > 0 { bytes.append(UInt8(ascii: ",")) }
-        element.write(to: &bytes)
+        element.write(to: &bytes, escaping: escaping)
       }
       bytes.append(UInt8(ascii: "]"))
     case .object(let members):
       bytes.append(UInt8(ascii: "{"))
       for (place, member) in members.enumerated() {
         if place > 0 { bytes.append(UInt8(ascii: ",")) }
-        Self.write(member.name, to: &bytes)
+        escaping.write(member.name, to: &bytes)
         bytes.append(UInt8(ascii: ":"))
-        member.value.write(to: &bytes)
+        member.value.write(to: &bytes, escaping: escaping)
       }
       bytes.append(UInt8(ascii: "}"))
     }
   }
 
-  /// Escapes control characters, also those that JSON allows, because a terminal obeys them.
-  private static func write(_ text: String, to bytes: inout [UInt8]) {
-    bytes.append(UInt8(ascii: "\""))
-    var text = text
-    let isPlain = text.withUTF8 { utf8 in
-      guard utf8.allSatisfy({ $0 >= 0x20 && $0 < 0x7F && $0 != 0x22 && $0 != 0x5C }) else {
-        return false
-      }
-      bytes.append(contentsOf: utf8)
-      return true
-    }
-    if !isPlain { for scalar in text.unicodeScalars { write(scalar, to: &bytes) } }
-    bytes.append(UInt8(ascii: "\""))
-  }
-
-  private static func write(_ scalar: Unicode.Scalar, to bytes: inout [UInt8]) {
-    switch scalar.value {
-    case 0x22: bytes.append(contentsOf: #"\""#.utf8)
-    case 0x5C: bytes.append(contentsOf: #"\\"#.utf8)
-    case 0x0A: bytes.append(contentsOf: #"\n"#.utf8)
-    case _ where scalar.isHidden: bytes.append(contentsOf: scalar.jsonEscape.utf8)
-    default: bytes.append(contentsOf: UTF8.encode(scalar) ?? .init())
-    }
+  /// The same as a string.
+  package func written(escaping: JSONEscaping) -> String {
+    var bytes: [UInt8] = []
+    write(to: &bytes, escaping: escaping)
+    return String(decoding: bytes, as: UTF8.self)
   }
 }
 
 extension JSONValue: CustomStringConvertible {
-  package var description: String {
-    var bytes: [UInt8] = []
-    write(to: &bytes)
-    return String(decoding: bytes, as: UTF8.self)
-  }
+  package var description: String { written(escaping: .forTerminals) }
 }
 
 // MARK: - For Foundation's encoder

@@ -51,7 +51,7 @@ struct AgentsBenchmark: AsyncParsableCommand {
 
   func run() async throws {
     let report = try await measure()
-    StandardOutput.print(json ? try oneObject(report) : report.text)
+    StandardOutput.print(json ? try report.jsonText() : report.text)
   }
 
   private func measure() async throws -> AgentsReport {

@@ -40,7 +40,7 @@ struct CatalogBenchmark: ParsableCommand {
         samples[place].add(cost.nanoseconds)
       }
     }
-    if json { return StandardOutput.print(try oneObject(["catalog": samples])) }
+    if json { return StandardOutput.print(try ["catalog": samples].jsonText()) }
     StandardOutput.print(Table(of: samples, called: "ns for one, \(shards) shards").text)
   }
 }

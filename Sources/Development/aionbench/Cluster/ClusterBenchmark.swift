@@ -66,7 +66,7 @@ struct ClusterBenchmark: AsyncParsableCommand {
 
   func run() async throws {
     let report = try await measure()
-    StandardOutput.print(json ? try oneObject(report) : report.text)
+    StandardOutput.print(json ? try report.jsonText() : report.text)
   }
 
   private func measure() async throws -> ClusterReport {

@@ -83,7 +83,7 @@ struct CommitBenchmark: AsyncParsableCommand {
 
   private func report(plain: Sample, sides: [Sample]) throws {
     if json {
-      StandardOutput.print(try oneObject(["commit": [plain] + sides]))
+      StandardOutput.print(try ["commit": [plain] + sides].jsonText())
       return
     }
     var table = Table(header: ["durable writes/s", "median", "lowest", "highest", "× plain loop"])

@@ -56,7 +56,7 @@ struct FollowerBenchmark: AsyncParsableCommand {
         samples[place].add(try await measure(fault, of: program, in: folder.path + "/aiond"))
       }
     }
-    if json { return StandardOutput.print(try oneObject(["follower": samples])) }
+    if json { return StandardOutput.print(try ["follower": samples].jsonText()) }
     let tables = samples.map { Table(of: $0.figures, called: $0.fault.rawValue).text }
     StandardOutput.print(tables.joined(separator: "\n\n"))
   }

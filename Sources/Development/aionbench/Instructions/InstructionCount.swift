@@ -29,11 +29,9 @@ enum InstructionBaseline {
   static func save(_ counts: [InstructionCount], to file: String) throws {
     var all = try read(file)
     for count in counts { all[count.path] = count.instructions }
-    let encoder = JSONEncoder()
-    encoder.outputFormatting = [.prettyPrinted, .sortedKeys]
     try FileManager.default.createDirectory(
       at: URL(fileURLWithPath: file).deletingLastPathComponent(),
       withIntermediateDirectories: true)
-    try NamedFile.write(Array(encoder.encode(all)) + [UInt8(ascii: "\n")], to: file)
+    try NamedFile.write(Array((all.jsonText(isIndented: true) + "\n").utf8), to: file)
   }
 }

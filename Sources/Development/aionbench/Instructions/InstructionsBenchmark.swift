@@ -94,7 +94,7 @@ struct InstructionsBenchmark: AsyncParsableCommand {
 
   private func report(_ counts: [InstructionCount]) throws {
     if json {
-      StandardOutput.print(try oneObject(["instructions": counts]))
+      StandardOutput.print(try ["instructions": counts].jsonText())
       return
     }
     var table = Table(header: ["instructions an operation", "now", "baseline", "change"])

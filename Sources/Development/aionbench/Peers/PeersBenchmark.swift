@@ -60,7 +60,7 @@ struct PeersBenchmark: AsyncParsableCommand {
       try write(peers, in: folder.path, &report)
     }
     if shards > 0 { try open(peers, in: folder.path, &report) }
-    StandardOutput.print(json ? try oneObject(["peers": report]) : report.text)
+    StandardOutput.print(json ? try ["peers": report].jsonText() : report.text)
     if let plot { try NamedFile.write(Array(report.plot.svg.utf8), to: plot) }
   }
 

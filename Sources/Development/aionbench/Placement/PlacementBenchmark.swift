@@ -56,7 +56,7 @@ struct PlacementBenchmark: AsyncParsableCommand {
   private func report(_ growth: [PlacementGrowth]) throws {
     if json {
       let sides = Dictionary(uniqueKeysWithValues: growth.map { ($0.pass.rawValue, $0.points) })
-      StandardOutput.print(try oneObject(["placement": sides]))
+      StandardOutput.print(try ["placement": sides].jsonText())
       return
     }
     let sizes = growth.first?.points.map(\.shards) ?? []

@@ -41,7 +41,7 @@ struct QueriesBenchmark: AsyncParsableCommand {
         samples[place].add(cost.microseconds)
       }
     }
-    if json { return StandardOutput.print(try oneObject(["queries": samples])) }
+    if json { return StandardOutput.print(try ["queries": samples].jsonText()) }
     StandardOutput.print(Table(of: samples, called: "µs for one, \(shards) shards").text)
   }
 }

@@ -59,7 +59,7 @@ struct RecoverBenchmark: AsyncParsableCommand {
   private func report(_ opening: Sample) throws {
     let peak = MemoryUse.peakResident()
     if json {
-      StandardOutput.print(try oneObject(["recover": opening]))
+      StandardOutput.print(try ["recover": opening].jsonText())
       return
     }
     var table = Table(header: [

@@ -46,7 +46,7 @@ struct SnapshotBenchmark: AsyncParsableCommand {
     defer { folder.remove() }
     var samples = try await measureWriting(at: folder.path + "/plane")
     samples.append(try await measureLoading(from: program, in: folder.path + "/aiond"))
-    if json { return StandardOutput.print(try oneObject(["snapshot": samples])) }
+    if json { return StandardOutput.print(try ["snapshot": samples].jsonText()) }
     StandardOutput.print(Table(of: samples, called: "\(shards) shards, \(writers) writers").text)
   }
 

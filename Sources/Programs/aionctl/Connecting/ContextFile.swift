@@ -1,4 +1,7 @@
+import AionModel
 import AionOutput
+import AionRPC
+import AionText
 import ArgumentParser
 
 #if canImport(FoundationEssentials)
@@ -9,11 +12,13 @@ import ArgumentParser
 
 /// A user's contexts, which are connection settings by name, in one file (Docs/Operations.md).
 struct ContextFile {
-  private struct Contents: Codable {
+  private struct Contents: Encodable {
     var current: String?
     /// Settings by their `ConnectionSettings.Name`.
     var contexts: [String: [String: String]] = [:]
   }
+
+  private static let sizeLimit = ByteCount.mebibytes(4)
 
   /// Empty if there is no place for the file.
   let path: String
@@ -27,18 +32,18 @@ struct ContextFile {
     let settings = value("XDG_CONFIG_HOME") ?? value("HOME").map { "\($0)/.config" }
     path = value("AIONCTL_CONTEXTS") ?? settings.map { "\($0)/aionctl/contexts.json" } ?? ""
     guard FileManager.default.fileExists(atPath: path) else { return }
-    var data = Data()
     do {
-      data = try Data(contentsOf: URL(filePath: path))
-      contents = try JSONDecoder().decode(Contents.self, from: data)
-      warnOfReaders()
-    } catch is DecodingError {
-      let line = ContextSyntax.faultyLine(in: [UInt8](data)).map { ", line \($0)" } ?? ""
-      throw ValidationError(
-        #"\#(path)\#(line) is not {"contexts": {"NAME": {"servers": "host:port", …}}}; correct it"#)
-    } catch {
-      throw ValidationError("cannot read \(path): \(error.reason)")
+      contents = try decode(ParsedJSON(file: TextFile.bytes(of: path, atMost: Self.sizeLimit)))
+    } catch TextFileFault.unreadable(_, let number) {
+      throw ValidationError("cannot read \(path): \(OutputFailure(number))")
+    } catch let fault as TextFileFault {
+      throw ValidationError("\(fault)")
+    } catch let fault as TextFault {
+      throw ValidationError("\(path), \(fault)")
+    } catch let fault as JSONFault {
+      throw mistake(in: fault.line, fault.reason)
     }
+    warnOfReaders()
   }
 
   var names: [String] { contents.contexts.keys.sorted() }
@@ -77,6 +82,44 @@ struct ContextFile {
   }
 }
 
+// MARK: - Reading it
+
+extension ContextFile {
+  private func decode(_ root: ParsedJSON) throws -> Contents {
+    let members = try members(of: root)
+    guard let contexts = members["contexts"] else {
+      throw mistake(in: root.line, #""contexts" is missing"#)
+    }
+    var contents = Contents()
+    contents.contexts = try self.members(of: contexts).mapValues { context in
+      try self.members(of: context).mapValues(text)
+    }
+    if case .null? = members["current"]?.content { return contents }
+    contents.current = try members["current"].map(text)
+    return contents
+  }
+
+  /// Of two members with one name, the first counts.
+  private func members(of object: ParsedJSON) throws -> [String: ParsedJSON] {
+    guard case .object(let members) = object.content else {
+      throw mistake(in: object.line, "the value must be an object in braces")
+    }
+    return Dictionary(members.map { ($0.name, $0.value) }) { first, _ in first }
+  }
+
+  private func text(of value: ParsedJSON) throws -> String {
+    guard case .text(let text) = value.content else {
+      throw mistake(in: value.line, "the value must be a text in quotes")
+    }
+    return text
+  }
+
+  private func mistake(in line: Int, _ reason: String) -> ValidationError {
+    let form = #"{"contexts": {"NAME": {"servers": "host:port", …}}}"#
+    return ValidationError("\(path), line \(line) is not \(form); correct it: \(reason)")
+  }
+}
+
 // MARK: - Changing it
 
 extension ContextFile {
@@ -102,10 +145,8 @@ extension ContextFile {
     }
     try FileManager.default.createDirectory(
       at: URL(filePath: path).deletingLastPathComponent(), withIntermediateDirectories: true)
-    let encoder = JSONEncoder()
-    encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
-    let text = try encoder.encode(contents) + Data("\n".utf8)
-    try NamedFile.write([UInt8](text), to: path, isSecret: true)
+    let text = try contents.jsonText(isIndented: true) + "\n"
+    try NamedFile.write(Array(text.utf8), to: path, isSecret: true)
   }
 }
 

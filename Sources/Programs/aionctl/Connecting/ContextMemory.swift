@@ -59,9 +59,7 @@ struct ContextMemory {
     var entries = entries
     guard entries[context] != entry else { return }
     entries[context] = entry
-    let encoder = JSONEncoder()
-    encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
-    guard let text = try? encoder.encode(entries) else { return }
-    try? NamedFile.write([UInt8](text) + "\n".utf8, to: path)
+    guard let text = try? entries.jsonText(isIndented: true) else { return }
+    try? NamedFile.write(Array("\(text)\n".utf8), to: path)
   }
 }

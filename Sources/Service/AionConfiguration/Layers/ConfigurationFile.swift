@@ -1,129 +1,111 @@
 import AionText
-import SystemPackage
 
-#if canImport(FoundationEssentials)
-  import FoundationEssentials
+#if canImport(Glibc)
+  import Glibc
+#elseif canImport(Musl)
+  import Musl
 #else
-  import Foundation
+  import Darwin
 #endif
 
 /// A configuration file as texts by key. The forms of the settings check the values later.
-///
-/// The library's own provider of JSON takes `3` for a flag and `true` for a number, does not list
-/// the names in the file, and reads a file of any size.
 struct ConfigurationFile {
-  let values: [String: String]
+  private static let byteLimit = 1 << 20
+  /// Each key repeats the names of the objects around it, so long ones would fill the memory.
+  private static let keyLimit = 256
 
-  /// Contents that are valid JSON, but no valid configuration.
-  enum Fault: Error, Hashable, CustomStringConvertible {
-    case tooLarge
-    case notAnObject
-    case twice(String)
-    case nested(String)
+  private let path: String
+  private(set) var values: [String: String] = [:]
+  /// The line of each key in `values`.
+  private var lines: [String: Int] = [:]
 
-    var description: String {
-      switch self {
-      case .tooLarge: "it is too long; of its bytes at most \(byteLimit) are read"
-      case .notAnObject: "it is not one object in braces"
-      case .twice(let key): "\(key) stands twice"
-      case .nested(let key):
-        "the list \(key) has something other than texts, numbers and flags in it"
+  init(path: String) throws(ConfigurationFileFault) {
+    self.path = path
+    let bytes = try bytes()
+    let root: ParsedJSON
+    do { root = try ParsedJSON(file: bytes) } catch { throw fault("\(error)") }
+    try addMembers(of: root, below: "")
+  }
+
+  private func bytes() throws(ConfigurationFileFault) -> [UInt8] {
+    var bytes = [UInt8](repeating: 0, count: Self.byteLimit + 1)
+    guard let file = fopen(path, "re") else { throw systemFault(errno) }
+    defer { fclose(file) }
+    let count = fread(&bytes, 1, Self.byteLimit + 1, file)
+    guard ferror(file) == 0 else { throw systemFault(errno) }
+    guard count <= Self.byteLimit else {
+      throw fault("it is too long; of its bytes at most \(Self.byteLimit) are read")
+    }
+    return Array(bytes[..<count])
+  }
+
+  /// `"a.b"` and the key `b` in the object `a` are the same.
+  private mutating func addMembers(
+    of object: ParsedJSON, below prefix: String
+  ) throws(ConfigurationFileFault) {
+    guard case .object(let members) = object.content else {
+      throw fault("it is not one object in braces")
+    }
+    if let (member, first) = object.repeatedName {
+      throw twice(prefix + member.name, in: member.line, after: first)
+    }
+    for member in members {
+      let key = prefix + member.name
+      guard key.utf8.count <= Self.keyLimit else {
+        throw fault("line \(member.line): the key is longer than \(Self.keyLimit) bytes")
       }
-    }
-  }
-
-  static let byteLimit = 1 << 20
-
-  /// Reads a file in UTF-8, or in UTF-16 or UTF-32 as JSON's decoder detects them.
-  init(path: String) throws {
-    let bytes = try Self.bytes(of: path)
-    let decoder = JSONDecoder()
-    decoder.allowsJSON5 = true
-    let root: JSONValue
-    do { root = try decoder.decode(JSONValue.self, from: Data(bytes)) } catch {
-      throw LineReader.fault(in: bytes) ?? JSONOutline(of: bytes).fault ?? error
-    }
-    let outline = JSONOutline(of: bytes)
-    if outline.fault == nil, let repeated = outline.repeatedKey { throw repeated }
-    guard case .object(let members) = root else { throw Fault.notAnObject }
-    var values: [String: String] = [:]
-    try Self.flatten(members, below: "", into: &values)
-    self.values = values
-  }
-
-  private static func bytes(of path: String) throws -> [UInt8] {
-    let file = try FileDescriptor.open(FilePath(path), .readOnly)
-    return try file.closeAfter {
-      var bytes: [UInt8] = []
-      var chunk = [UInt8](repeating: 0, count: 1 << 16)
-      while bytes.count <= byteLimit {
-        let count = try chunk.withUnsafeMutableBytes { try file.read(into: $0) }
-        guard count > 0 else { return bytes }
-        bytes += chunk[..<count]
-      }
-      throw Fault.tooLarge
-    }
-  }
-
-  private static func flatten(
-    _ members: [String: JSONValue], below prefix: String, into values: inout [String: String]
-  ) throws(Fault) {
-    // Sorted, so that the same one of several faults is always reported.
-    for (name, value) in members.sorted(by: { $0.key < $1.key }) {
-      let key = prefix + name
-      switch value {
+      switch member.value.content {
       case .null: break
-      case .object(let members): try flatten(members, below: key + ".", into: &values)
-      case .text(let text):
-        guard values.updateValue(text, forKey: key) == nil else { throw .twice(key) }
-      case .list(let items):
-        let texts = items.compactMap { item in if case .text(let text) = item { text } else { nil }
-        }
-        guard texts.count == items.count else { throw .nested(key) }
-        guard values.updateValue(texts.joined(separator: ","), forKey: key) == nil else {
-          throw .twice(key)
-        }
+      case .object: try addMembers(of: member.value, below: key + ".")
+      case .list(let elements): try add(elements, as: key, in: member.line)
+      case .flag, .number, .text: try add([member.value], as: key, in: member.line)
       }
     }
+  }
+
+  private mutating func add(
+    _ elements: [ParsedJSON], as key: String, in line: Int
+  ) throws(ConfigurationFileFault) {
+    if let first = lines.updateValue(line, forKey: key) { throw twice(key, in: line, after: first) }
+    let texts = elements.compactMap(\.settingText)
+    guard texts.count == elements.count else {
+      throw fault("the list \(key) has something other than texts, numbers and flags in it")
+    }
+    values[key] = texts.joined(separator: ",")
+  }
+
+  private func twice(_ key: String, in line: Int, after first: Int) -> ConfigurationFileFault {
+    fault("line \(line): \(key) stands twice, before in line \(first)")
+  }
+
+  private func systemFault(_ number: Int32) -> ConfigurationFileFault {
+    fault(String(cString: strerror(number)).lowercased())
+  }
+
+  private func fault(_ reason: String) -> ConfigurationFileFault {
+    ConfigurationFileFault(path: path, reason: reason.withoutControls)
   }
 }
 
-/// A JSON value. Flags and numbers are kept as texts.
-private enum JSONValue: Decodable {
-  case null
-  case text(String)
-  case list([JSONValue])
-  case object([String: JSONValue])
+/// Why a configuration file cannot be used.
+package struct ConfigurationFileFault: Error, Hashable, Sendable, CustomStringConvertible {
+  package let path: String
+  package let reason: String
 
-  init(from decoder: any Decoder) throws {
-    if let members = try? decoder.container(keyedBy: MemberName.self) {
-      var values: [String: JSONValue] = [:]
-      for name in members.allKeys {
-        values[name.stringValue] = try members.decode(JSONValue.self, forKey: name)
-      }
-      self = .object(values)
-    } else if var items = try? decoder.unkeyedContainer() {
-      var values: [JSONValue] = []
-      while !items.isAtEnd { values.append(try items.decode(JSONValue.self)) }
-      self = .list(values)
-    } else {
-      self = try Self.scalar(in: try decoder.singleValueContainer())
+  package var description: String { "the configuration in \(path) cannot be read: \(reason)" }
+}
+
+extension ParsedJSON {
+  /// A text, flag or number as a flag of the command line has it: `1e3` and `0x3E8` are `1000`.
+  fileprivate var settingText: String? {
+    switch content {
+    case .text(let text): return text
+    case .flag(let flag): return "\(flag)"
+    case .number(let text):
+      let parts = text.lowercased().split(separator: "x")
+      if let whole = Int(parts.joined(), radix: parts.count > 1 ? 16 : 10) { return "\(whole)" }
+      return Double(text).map { number in Int(exactly: number).map { "\($0)" } ?? "\(number)" }
+    case .null, .list, .object: return nil
     }
-  }
-
-  private static func scalar(in container: any SingleValueDecodingContainer) throws -> JSONValue {
-    if container.decodeNil() { return .null }
-    if let flag = try? container.decode(Bool.self) { return .text("\(flag)") }
-    if let number = try? container.decode(Int.self) { return .text("\(number)") }
-    if let number = try? container.decode(Double.self) { return .text("\(number)") }
-    return .text(try container.decode(String.self))
-  }
-
-  private struct MemberName: CodingKey {
-    let stringValue: String
-    var intValue: Int? { nil }
-
-    init(stringValue: String) { self.stringValue = stringValue }
-    init?(intValue: Int) { nil }
   }
 }

@@ -3,7 +3,7 @@ package import AionText
 
 /// Reads settings one by one, and collects the problems, so that all are reported together.
 ///
-///     var reading = ConfigurationReading([.flags(given), .environment(…), try await .file(path)])
+///     var reading = ConfigurationReading([.flags(given), .environment(…), try .file(path)])
 ///     let listen = reading.read(Settings.listen)
 ///     let sharding = reading.readSharding()
 ///     let effective = try reading.finish()
@@ -109,11 +109,13 @@ package struct ConfigurationReading: Sendable {
   /// - Throws: All missing and wrong values, and all unknown names in layers that only this program
   ///   uses.
   package func finish() throws(SettingsRefusal) -> EffectiveConfiguration {
-    let all = layers.filter { !$0.isShared }.flatMap { unknownNames(in: $0) } + problems
-    guard all.isEmpty, missing.isEmpty else {
-      throw SettingsRefusal(missing: missing, problems: all)
+    let unknown = unknownNames(inShared: false)
+    guard unknown.isEmpty, problems.isEmpty, missing.isEmpty else {
+      let listed = unknown.prefix(SettingsRefusal.listedNames).map(problem)
+      throw SettingsRefusal(
+        missing: missing, problems: listed + problems, unlistedNames: unknown.count - listed.count)
     }
-    let ignored = layers.filter(\.isShared).flatMap { unknownNames(in: $0) }
+    let ignored = unknownNames(inShared: true).map(problem)
     return EffectiveConfiguration(
       settings: rows,
       warnings: warnings
@@ -142,13 +144,19 @@ package struct ConfigurationReading: Sendable {
         origin: origin, isSecret: setting.isSecret))
   }
 
-  private func unknownNames(in layer: ConfigurationLayer) -> [ConfigurationRefusal.Problem] {
-    let names = Set(known.map(layer.claimedName))
-    return layer.claimed.filter { !names.contains($0) }.map { name in
-      ConfigurationRefusal.Problem(
-        name: name, source: layer.name, value: "…", complaint: "there is no such setting",
-        allowed: closest(to: name, among: names))
+  private func unknownNames(inShared: Bool) -> [(name: String, layer: ConfigurationLayer)] {
+    layers.filter { $0.isShared == inShared }.flatMap { layer in
+      let names = Set(known.map(layer.claimedName))
+      return layer.claimed.filter { !names.contains($0) }.map { (name: $0, layer: layer) }
     }
+  }
+
+  private func problem(
+    ofUnknown name: String, in layer: ConfigurationLayer
+  ) -> ConfigurationRefusal.Problem {
+    ConfigurationRefusal.Problem(
+      name: name, source: layer.name, value: "…", complaint: "there is no such setting",
+      allowed: closest(to: name, among: Set(known.map(layer.claimedName))))
   }
 
   /// The most similar names. A list of all names would hide them.

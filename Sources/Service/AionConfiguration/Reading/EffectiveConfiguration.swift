@@ -23,7 +23,7 @@ package struct EffectiveConfiguration: Hashable, Sendable, CustomStringConvertib
   /// commented out.
   package var description: String {
     let lines = settings.map { setting in
-      let line = "\(quoted(setting.key)): \(quoted(setting.value)),"
+      let line = "\(JSONValue.text(setting.key)): \(JSONValue.text(setting.value)),"
       return (
         help: "\(setting.summary)", left: setting.isSecret ? "// " + line : line,
         origin: "\(setting.origin)"
@@ -35,20 +35,5 @@ package struct EffectiveConfiguration: Hashable, Sendable, CustomStringConvertib
       return "  // \(line.help)\n  \(line.left)\(padding)  // \(line.origin)\n"
     }
     return "{\n\(rows.joined())}\n"
-  }
-
-  private func quoted(_ text: String) -> String {
-    var quoted = "\""
-    for scalar in text.unicodeScalars {
-      switch scalar {
-      case "\"": quoted += "\\\""
-      case "\\": quoted += "\\\\"
-      case _ where scalar.value < 0x20 || scalar.value == 0x7F:
-        let hexadecimal = String(scalar.value, radix: 16)
-        quoted += "\\u" + String(repeating: "0", count: 4 - hexadecimal.count) + hexadecimal
-      default: quoted.unicodeScalars.append(scalar)
-      }
-    }
-    return quoted + "\""
   }
 }

@@ -45,7 +45,7 @@ package enum TextFile {
   private static let newline = Array("\n".utf8)
 
   /// The contents of a file, up to its end rather than its size: a pipe has no size.
-  static func bytes(
+  package static func bytes(
     of path: String, atMost limit: ByteCount
   ) throws(TextFileFault) -> [UInt8] {
     let descriptor = open(path, O_RDONLY | O_CLOEXEC)

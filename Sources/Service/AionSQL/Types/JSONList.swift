@@ -1,3 +1,5 @@
+import AionText
+
 /// Arrays as a query has them: one level of JSON, which SQLite can go through.
 package enum JSONList {
   static func text(of values: [SQLValue]) -> String {
@@ -15,94 +17,21 @@ package enum JSONList {
   }
 
   package static func quoted(_ string: String) -> String {
-    var text = "\""
-    for scalar in string.unicodeScalars {
-      switch scalar {
-      case "\"": text += "\\\""
-      case "\\": text += "\\\\"
-      case "\n": text += "\\n"
-      case "\t": text += "\\t"
-      case "\r": text += "\\r"
-      case _ where scalar.value < 0x20:
-        let digits = String(scalar.value, radix: 16)
-        text += "\\u" + String(repeating: "0", count: 4 - digits.count) + digits
-      default: text.unicodeScalars.append(scalar)
-      }
-    }
-    return text + "\""
+    JSONValue.text(string).written(escaping: .asPostgres)
   }
 
-  /// - Returns: nil for what `text` would not write, nor SQLite.
+  /// - Returns: nil for a text that is no such list.
   static func values(of text: String) -> [SQLValue]? {
-    var reader = Reader(bytes: Array(text.utf8))
-    return reader.list()
-  }
-
-  private struct Reader {
-    let bytes: [UInt8]
-    var place = 0
-
-    private func peek() -> UInt8? { place < bytes.count ? bytes[place] : nil }
-
-    private mutating func accept(_ character: Character) -> Bool {
-      guard peek() == character.asciiValue else { return false }
-      place += 1
-      return true
-    }
-
-    mutating func list() -> [SQLValue]? {
-      guard accept("[") else { return nil }
-      var values: [SQLValue] = []
-      if accept("]") { return values }
-      repeat {
-        guard let value = value() else { return nil }
-        values.append(value)
-      } while accept(",")
-      return accept("]") && place == bytes.count ? values : nil
-    }
-
-    private mutating func value() -> SQLValue? {
-      if peek() == UInt8(ascii: "\"") { return string().map { .text($0) } }
-      let start = place
-      while let byte = peek(), byte != UInt8(ascii: ","), byte != UInt8(ascii: "]") { place += 1 }
-      let word = String(decoding: bytes[start..<place], as: UTF8.self)
-      switch word {
-      case "null": return .null
-      case "true": return .integer(1)
-      case "false": return .integer(0)
-      default: return Int64(word).map { .integer($0) } ?? Double(word).map { .real($0) }
+    guard
+      case .list(let elements)? = try? ParsedJSON(line: ArraySlice(text.utf8), deepest: 1).content
+    else { return nil }
+    return elements.map { element in
+      switch element.content {
+      case .flag(let flag): SQLValue(flag)
+      case .number(let text): Int64(text).map { .integer($0) } ?? .real(Double(text) ?? .nan)
+      case .text(let text): .text(text)
+      case .null, .list, .object: .null
       }
-    }
-
-    private mutating func string() -> String? {
-      place += 1
-      var text: [UInt8] = []
-      while let byte = peek() {
-        place += 1
-        if byte == UInt8(ascii: "\"") { return String(decoding: text, as: UTF8.self) }
-        guard byte == UInt8(ascii: "\\") else {
-          text.append(byte)
-          continue
-        }
-        guard let letter = peek() else { return nil }
-        place += 1
-        switch letter {
-        case UInt8(ascii: "n"): text.append(0x0A)
-        case UInt8(ascii: "t"): text.append(0x09)
-        case UInt8(ascii: "r"): text.append(0x0D)
-        case UInt8(ascii: "b"): text.append(0x08)
-        case UInt8(ascii: "f"): text.append(0x0C)
-        case UInt8(ascii: "u"):
-          let digits = String(decoding: bytes[place..<min(place + 4, bytes.count)], as: UTF8.self)
-          guard let code = UInt32(digits, radix: 16), let scalar = Unicode.Scalar(code) else {
-            return nil
-          }
-          place += 4
-          text += Array(String(scalar).utf8)
-        default: text.append(letter)
-        }
-      }
-      return nil
     }
   }
 }

@@ -1,5 +1,6 @@
 package import AionModel
 import AionRPC
+import AionText
 package import Logging
 
 /// Writes each event as one line, as text or as JSON. It begins with the time, in UTC (RFC 3339).
@@ -38,7 +39,7 @@ package struct LineLogHandler: LogHandler {
   }
 
   private func text(_ event: LogEvent, _ pairs: [(String, String)], at time: String) -> String {
-    let rest = pairs.map { " \($0)=\($1.isOneWord ? $1 : $1.quoted)" }.joined()
+    let rest = pairs.map { " \($0)=\($1.isOneWord ? $1 : JSONValue.text($1).description)" }.joined()
     return "\(time) \(event.level) \("\(event.message)".withoutControls)\(rest)\n"
   }
 
@@ -47,8 +48,7 @@ package struct LineLogHandler: LogHandler {
       ("time", time), ("level", "\(event.level)"), ("logger", label),
       ("message", "\(event.message)"),
     ]
-    let fields = (head + pairs).map { "\($0.quoted):\($1.quoted)" }
-    return "{\(fields.joined(separator: ","))}\n"
+    return "\(JSONValue.object((head + pairs).map { JSONValue.Member($0, .text($1)) }))\n"
   }
 }
 

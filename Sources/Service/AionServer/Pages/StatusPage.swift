@@ -1,15 +1,10 @@
 import AionCatalog
 import AionCluster
 package import AionModel
+import AionOutput
 import AionPlacement
 import AionRPC
 import AionRaft
-
-#if canImport(FoundationEssentials)
-  import FoundationEssentials
-#else
-  import Foundation
-#endif
 
 /// The content of `/status`, as JSON.
 package struct StatusPage: Codable, Equatable {
@@ -117,10 +112,8 @@ package struct StatusPage: Codable, Equatable {
   }
 
   package var json: String {
-    let encoder = JSONEncoder()
-    encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
     // Encoding strings and numbers does not fail.
-    return (try? encoder.encode(self)).map { String(decoding: $0, as: UTF8.self) + "\n" } ?? "{}\n"
+    return ((try? jsonText()) ?? "{}") + "\n"
   }
 }
 

@@ -1,3 +1,5 @@
+import AionText
+
 /// An argument or an answer of an operation: a JSON value, without objects and without fractions.
 public enum HistoryValue: Hashable, Sendable, CustomStringConvertible {
   case nothing
@@ -7,10 +9,16 @@ public enum HistoryValue: Hashable, Sendable, CustomStringConvertible {
   case list([HistoryValue])
 
   /// As in JSON.
-  public var description: String {
-    var text: [UInt8] = []
-    JSONText.append(self, to: &text)
-    return String(decoding: text, as: UTF8.self)
+  public var description: String { json.description }
+
+  var json: JSONValue {
+    switch self {
+    case .nothing: .null
+    case .flag(let flag): .flag(flag)
+    case .number(let number): .number(number)
+    case .text(let text): .text(text)
+    case .list(let elements): .list(elements.map(\.json))
+    }
   }
 }
 

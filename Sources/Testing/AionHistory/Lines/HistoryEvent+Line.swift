@@ -1,4 +1,5 @@
 import AionModel
+import AionText
 
 /// The JSON form of an event, one object on each line (Docs/History.md):
 ///
@@ -15,45 +16,38 @@ import AionModel
 /// | `local`     | invoke    | true when one replica answers from its own state           |
 extension HistoryEvent {
   /// The line, without its end.
-  public var line: String {
-    var text: [UInt8] = []
-    append(to: &text)
-    return String(decoding: text, as: UTF8.self)
-  }
+  public var line: String { json.description }
 
   /// Appends the line, without its end.
-  public func append(to text: inout [UInt8]) {
-    var value = HistoryValue.nothing
-    text += "{\"process\":\(client),\"type\":\"".utf8
-    switch step {
-    case .invoke(let argument):
-      text += "invoke".utf8
-      value = argument
-    case .ok(let answer):
-      text += "ok".utf8
-      value = answer
-    case .fail: text += "fail".utf8
-    case .info: text += "info".utf8
-    }
-    text += "\",\"f\":".utf8
-    JSONText.append(operation, to: &text)
-    text += ",\"key\":".utf8
-    JSONText.append(key.description, to: &text)
-    if value != .nothing {
-      text += ",\"value\":".utf8
-      JSONText.append(value, to: &text)
-    }
-    text += ",\"time\":\(time)".utf8
-    if let index { text += ",\"index\":\(index)".utf8 }
-    if let request {
-      text += ",\"session\":\(request.session),\"sequence\":\(request.sequence)".utf8
-    }
-    if isLocal { text += ",\"local\":true".utf8 }
-    text.append(UInt8(ascii: "}"))
+  public func append(to text: inout [UInt8]) { json.write(to: &text) }
+
+  private var json: JSONValue {
+    let (type, value): (String, HistoryValue) =
+      switch step {
+      case .invoke(let argument): ("invoke", argument)
+      case .ok(let answer): ("ok", answer)
+      case .fail: ("fail", .nothing)
+      case .info: ("info", .nothing)
+      }
+    var json = JSONValue.object([])
+    json.add("process", .unsigned(client.rawValue))
+    json.add("type", .text(type))
+    json.add("f", .text(operation))
+    json.add("key", .text(key.description))
+    json.add("value", value == .nothing ? nil : value.json)
+    json.add("time", .unsigned(time.rawValue))
+    json.add("index", index.map { .unsigned($0.rawValue) })
+    json.add("session", request.map { .unsigned($0.session) })
+    json.add("sequence", request.map { .unsigned($0.sequence) })
+    json.add("local", isLocal ? .flag(true) : nil)
+    return json
   }
 
-  init(line: ArraySlice<UInt8>) throws(JSONParser.Problem) {
-    var fields = Fields(try JSONParser.object(in: line))
+  /// Why a line is no event.
+  struct Problem: Error { var text: String }
+
+  init(line: ArraySlice<UInt8>) throws(Problem) {
+    var fields = try Fields(line)
     let type = try fields.text("type")
     let value = fields.take("value")
     switch type {
@@ -61,7 +55,7 @@ extension HistoryEvent {
     case "ok": step = .ok(value ?? .nothing)
     case "fail": step = .fail
     case "info": step = .info
-    default: throw JSONParser.Problem(text: "the type \"\(type)\"")
+    default: throw Problem(text: "the type \(JSONValue.text(type))")
     }
     client = HistoryClient(try fields.number("process"))
     operation = try fields.text("f")
@@ -78,42 +72,72 @@ extension HistoryEvent {
 
 /// The fields of a JSON object by name. Unknown fields belong to other programs, and are ignored.
 private struct Fields {
+  typealias Problem = HistoryEvent.Problem
+
   private var fields: [(name: String, value: HistoryValue)]
 
-  init(_ fields: [(name: String, value: HistoryValue)]) { self.fields = fields }
+  init(_ line: ArraySlice<UInt8>) throws(Problem) {
+    let object: ParsedJSON
+    // The object, and 32 lists in it.
+    do throws(JSONFault) { object = try ParsedJSON(line: line, deepest: 33) } catch {
+      throw Problem(text: "column \(error.column): \(error.reason)")
+    }
+    guard case .object(let members) = object.content else {
+      throw Problem(text: "not one object in braces")
+    }
+    if let name = object.repeatedName?.member.name {
+      throw Problem(text: "\(JSONValue.text(name)) twice")
+    }
+    fields = try members.map { member throws(Problem) in (member.name, try Self.value(member.value))
+    }
+  }
+
+  private static func value(_ json: ParsedJSON) throws(Problem) -> HistoryValue {
+    switch json.content {
+    case .null: return .nothing
+    case .flag(let flag): return .flag(flag)
+    case .text(let text): return .text(text)
+    case .list(let elements): return .list(try elements.map(value))
+    case .object: throw Problem(text: "an object inside the object")
+    case .number(let text):
+      if let number = Int64(text) { return .number(number) }
+      let isWhole = !text.contains { ".eE".contains($0) }
+      throw Problem(text: isWhole ? "the number \(text)" : "a number that is not whole")
+    }
+  }
 
   mutating func take(_ name: String) -> HistoryValue? {
     guard let place = fields.firstIndex(where: { $0.name == name }) else { return nil }
     return fields.remove(at: place).value
   }
 
-  mutating func text(_ name: String) throws(JSONParser.Problem) -> String {
+  mutating func text(_ name: String) throws(Problem) -> String {
     guard case .text(let text) = take(name) else {
-      throw JSONParser.Problem(text: "\"\(name)\" is missing or no text")
+      throw Problem(text: "\"\(name)\" is missing or no text")
     }
     return text
   }
 
-  mutating func number(_ name: String) throws(JSONParser.Problem) -> UInt64 {
+  mutating func number(_ name: String) throws(Problem) -> UInt64 {
     guard let number = try optionalNumber(name) else {
-      throw JSONParser.Problem(text: "\"\(name)\" is missing")
+      throw Problem(text: "\"\(name)\" is missing")
     }
     return number
   }
 
-  mutating func optionalNumber(_ name: String) throws(JSONParser.Problem) -> UInt64? {
+  mutating func optionalNumber(_ name: String) throws(Problem) -> UInt64? {
     switch take(name) {
     case nil, .nothing: return nil
     case .number(let number) where number >= 0: return UInt64(number)
-    default: throw JSONParser.Problem(text: "\"\(name)\" is no whole number from 0")
+    default: throw Problem(text: "\"\(name)\" is no whole number from 0")
     }
   }
 
-  mutating func flag(_ name: String) throws(JSONParser.Problem) -> Bool {
+  mutating func flag(_ name: String) throws(Problem) -> Bool {
     switch take(name) {
     case nil, .nothing: return false
     case .flag(let flag): return flag
-    default: throw JSONParser.Problem(text: "\"\(name)\" is neither true nor false")
+    default: throw Problem(text: "\"\(name)\" is neither true nor false")
     }
   }
 }
