@@ -67,7 +67,8 @@ struct StockToolTests {
   @Test("The commands in the manual print all of a closed segment, and of the one being written")
   func manual() throws {
     let page = try String(
-      contentsOf: Self.repository.appendingPathComponent("Docs/LogFormat.md"), encoding: .utf8)
+      contentsOf: Self.repository.appendingPathComponent("Docs/Reference/LogFormat.md"),
+      encoding: .utf8)
     let commands = page.matches(of: /\n    ((?:lz4|perl) (?:.*\|\n)?.*)/).map { String($0.1) }
     try #require(commands.count == 2)
     let names = try folder.names(in: "log")

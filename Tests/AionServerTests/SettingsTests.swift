@@ -27,7 +27,7 @@ struct SettingsTests {
   @Test("Docs/Settings.md has every setting, as it is declared, and no other")
   func page() async throws {
     let file = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-      .deletingLastPathComponent().appending(path: "Docs/Settings.md")
+      .deletingLastPathComponent().appending(path: "Docs/Reference/Settings.md")
     let rows = try String(contentsOf: file, encoding: .utf8)
       .matches(of: /\n\| `([\w.]+)` \| ([^|]+) \| ([^|]+) \| ([^|]+) \|/)
     let documented = Dictionary(

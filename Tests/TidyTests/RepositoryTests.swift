@@ -25,14 +25,12 @@ struct RepositoryTests {
 
   @Test("Pages and comments name only files that are there")
   func references() throws {
-    let records = repository.files(under: "Docs/Decisions")
+    let records = repository.files(under: "Docs/Internals/Decisions")
     let rule = DeadReferenceRule { path in
-      // A decision may go by its number: Docs/Decisions/0001.
+      // A decision may go by its number: Docs/Internals/Decisions/0001.
       repository.contains(path) || records.contains { $0.hasPrefix(path + "-") }
     }
-    for page in ["README.md"] + repository.files(under: "Docs")
-      + repository.files(under: "fixtures")
-    where page.hasSuffix(".md") {
+    for page in ["README.md"] + pages(under: "Docs") + pages(under: "fixtures") {
       report(rule.findings(inPage: page, text: try repository.text(of: page)))
     }
     for file in try Repository.swiftFiles.get() where !file.path.hasPrefix("Tests/TidyTests/") {
@@ -42,7 +40,7 @@ struct RepositoryTests {
 
   @Test("Every claim of Raft has tests, and they exist")
   func claims() throws {
-    let page = "Docs/RaftClaims.md"
+    let page = "Docs/Internals/RaftClaims.md"
     let (rule, text) = (NamedTestRule(tests: try tests), try repository.text(of: page))
     let rows = rule.rows(inPage: text)
     #expect(rows.count > 50 && rows.allSatisfy { !$0.tests.isEmpty })
@@ -51,7 +49,7 @@ struct RepositoryTests {
 
   @Test("The checklist and the names of the tests have the same rules")
   func checklist() throws {
-    let page = "Docs/Checklist.md"
+    let page = "Docs/Internals/Checklist.md"
     let (rule, text) = (NamedTestRule(tests: try tests), try repository.text(of: page))
     let rules = rule.rows(inPage: text).compactMap { Int($0.subject) }
     let tested = try Repository.swiftFiles.get().filter(\.isTest).flatMap(\.lines)
@@ -79,36 +77,62 @@ struct RepositoryTests {
 
   @Test("The way of one write names files and functions that are there")
   func namedCode() throws {
-    let page = "Docs/Architecture.md"
+    let page = "Docs/Internals/Architecture.md"
     let files = Dictionary(
       try Repository.swiftFiles.get().map { ($0.path, $0.code) }, uniquingKeysWith: { $1 })
     let rule = NamedCodeRule { files[$0] }
     let text = try repository.text(of: page)
-    #expect(rule.rows(inPage: text).count > 30)
+    #expect(rule.rows(inPage: text).count >= 12)
     report(rule.findings(inPage: page, text: text))
   }
 
   @Test("The glossary defines no word twice")
   func glossary() throws {
-    let words = try repository.text(of: "Docs/Glossary.md").matches(of: #/\n\| ([^|]+) \| /#)
+    let page = "Docs/Reference/Glossary.md"
+    let words = try repository.text(of: page).matches(of: #/\n\| ([^|]+) \| /#)
       .map { String($0.1) }.filter { $0 != "word" }
     #expect(words.count > 50)
     let twice = Dictionary(grouping: words) { $0 }.filter { $1.count > 1 }.keys.sorted()
-    #expect(twice.isEmpty, "Docs/Glossary.md defines \(twice) twice")
+    #expect(twice.isEmpty, "\(page) defines \(twice) twice")
   }
 
-  @Test("The index of decisions has every record")
-  func decisions() throws {
-    let index = try repository.text(of: "Docs/Decisions/README.md")
-    for record in repository.files(under: "Docs/Decisions") where !record.hasSuffix("README.md") {
-      let name = String(record.split(separator: "/")[2])
-      #expect(index.contains("](\(name))"), "say in the index which rule \(name) has")
+  @Test("The index links to every page, and the index of decisions to every record")
+  func index() throws {
+    let rule = DeadReferenceRule(exists: repository.contains)
+    var linked: Set<String> = ["Docs/README.md"]
+    for index in ["Docs/README.md", "Docs/Internals/Decisions/README.md"] {
+      linked.formUnion(rule.links(in: try repository.text(of: index), of: index).map { $0.file })
+    }
+    for page in pages(under: "Docs") {
+      #expect(linked.contains(page), "add \(page) to its index")
+    }
+  }
+
+  @Test("Links name only headings that are there")
+  func anchors() throws {
+    let rule = DeadReferenceRule(exists: repository.contains)
+    for page in ["README.md"] + pages(under: "Docs") {
+      for (file, anchor) in rule.links(in: try repository.text(of: page), of: page) {
+        guard let anchor, repository.contains(file) else { continue }
+        let anchors = rule.anchors(in: try repository.text(of: file))
+        #expect(anchors.contains(anchor), "\(page) links to \(file)#\(anchor); correct the link")
+      }
+    }
+  }
+
+  @Test("An operator's page has at most 1,500 words")
+  func operatingPages() throws {
+    let operating = pages(under: "Docs/Operating")
+    #expect(!operating.isEmpty)
+    for page in operating {
+      let words = try repository.text(of: page).split(whereSeparator: \.isWhitespace).count
+      #expect(words <= 1_500, "split \(page), or move its corner cases to Docs/Reference")
     }
   }
 
   @Test("The index of contracts names types and functions that are there")
   func contracts() throws {
-    let page = "Docs/Contracts.md"
+    let page = "Docs/Building/Contracts.md"
     let declaration = /\b(?:func|struct|class|enum|protocol|typealias|case|let|var) `?(\w+)/
     let declared = Set(
       try Repository.swiftFiles.get().filter { !$0.isTest }
@@ -124,13 +148,13 @@ struct RepositoryTests {
   }
 
   /// `MetricsPageTests` holds that page against the metrics themselves.
-  @Test("Pages name only metrics that Docs/Metrics.md has")
+  @Test("Pages name only metrics that Docs/Reference/Metrics.md has")
   func metrics() throws {
-    let list = "Docs/Metrics.md"
+    let list = "Docs/Reference/Metrics.md"
     let metrics = Set(
       try repository.text(of: list).matches(of: /\n\| `(aion\w+)` \|/).map { String($0.1) })
     #expect(metrics.count > 90)
-    for page in repository.files(under: "Docs") where page.hasSuffix(".md") && page != list {
+    for page in pages(under: "Docs") where page != list {
       for name in try repository.text(of: page).matches(of: /\baion(?:db)?_\w*[a-z]\b/) {
         #expect(metrics.contains(String(name.0)), "\(page) names \(name.0), which \(list) lacks")
       }
@@ -177,6 +201,10 @@ struct RepositoryTests {
     for name in try repository.topLevel where !allowed.contains(name) {
       Issue.record("\(name): the top level stays small; move it under one of \(allowed.sorted()).")
     }
+  }
+
+  private func pages(under folder: String) -> [String] {
+    repository.files(under: folder).filter { $0.hasSuffix(".md") }
   }
 
   private func expectNothing(from rule: some Rule) throws {

@@ -16,7 +16,7 @@ struct PlantedBugTests {
   func page() throws {
     let root = URL(filePath: #filePath).appending(path: "../../..").standardized
     let page = try String(
-      contentsOf: root.appending(path: "Docs/Simulation.md"), encoding: .utf8)
+      contentsOf: root.appending(path: "Docs/Internals/Simulation.md"), encoding: .utf8)
     for bug in PlantedBug.all { #expect(page.contains(bug.row + "\n"), "\(bug.row)") }
     #expect(page.matches(of: /\| `\w+` \| \w+ \| \d+ \|/).count == PlantedBug.all.count)
   }

@@ -15,7 +15,8 @@ struct MetricsPageTests {
   @Test("It has every metric with its type and help, as /metrics declares them, and no other")
   func page() async throws {
     let file = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-      .deletingLastPathComponent().deletingLastPathComponent().appending(path: "Docs/Metrics.md")
+      .deletingLastPathComponent().deletingLastPathComponent()
+      .appending(path: "Docs/Reference/Metrics.md")
     let documented = Dictionary(
       try String(contentsOf: file, encoding: .utf8)
         .matches(of: /\n(\| `(aion\w+)` \| \w+ \| [^|\n]+ \|)/)

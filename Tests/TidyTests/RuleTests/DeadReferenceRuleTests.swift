@@ -32,6 +32,14 @@ struct DeadReferenceRuleTests {
     #expect(found(text) == 1)
   }
 
+  @Test("A link has a file and an anchor, and a heading has the anchor that GitHub gives it")
+  func anchors() {
+    let links = rule.links(in: "[a](#here), [b](../B.md#there), [c](C.md)", of: "Docs/A/A.md")
+    #expect(links.map { $0.file } == ["Docs/A/A.md", "Docs/B.md", "Docs/A/C.md"])
+    #expect(links.map { $0.anchor ?? "" } == ["here", "there", ""])
+    #expect(rule.anchors(in: "text\n## 5. Sessions: `a` write\n") == ["5-sessions-a-write"])
+  }
+
   @Test("Comments in code are read, code is not")
   func comments() {
     let text = "// The table is in Docs/Gone.md\nlet a = \"Docs/Gone.md\"\n"

@@ -19,14 +19,28 @@ struct DeadReferenceRule {
     }
   }
 
-  /// Markdown links, relative to the page that holds them.
-  private func deadLinks(in line: String, of page: String) -> [String] {
-    line.matches(of: link).compactMap { match in
+  /// The Markdown links of a page, with their files relative to the repository.
+  func links(in text: String, of page: String) -> [(file: String, anchor: String?)] {
+    let folder = page.split(separator: "/").dropLast().map(String.init)
+    return text.matches(of: link).compactMap { match -> (file: String, anchor: String?)? in
       let target = String(match.1)
       guard !target.contains(":") else { return nil }
-      let folder = page.split(separator: "/").dropLast().map(String.init)
-      return exists(resolve(target, from: folder)) ? nil : target
+      let file = target.isEmpty ? page : resolve(target, from: folder)
+      return (file: file, anchor: match.2.map { String($0) })
     }
+  }
+
+  /// The anchors of a page's headings: "## 4. Commands" has `4-commands`.
+  func anchors(in text: String) -> [String] {
+    text.linesKeepingEmpty.filter { $0.hasPrefix("#") }.map { line -> String in
+      let title = line.drop { $0 == "#" || $0 == " " }.lowercased()
+      let kept: String = title.filter { $0.isLetter || $0.isNumber || "-_ ".contains($0) }
+      return kept.replacing(" ", with: "-")
+    }
+  }
+
+  private func deadLinks(in line: String, of page: String) -> [String] {
+    links(in: line, of: page).map { $0.file }.filter { !exists($0) }
   }
 
   private func resolve(_ link: String, from folder: [String]) -> String {
@@ -37,7 +51,7 @@ struct DeadReferenceRule {
     return parts.joined(separator: "/")
   }
 
-  /// Paths in running text, such as `Docs/Glossary.md`. A path with a placeholder in it (`NAME`,
+  /// Paths in running text, such as `Docs/README.md`. A path with a placeholder in it (`NAME`,
   /// `NNNN`, `*`, `<…>`) names no file.
   private func deadPaths(in line: String) -> [String] {
     guard line.contains("/") else { return [] }
@@ -48,7 +62,7 @@ struct DeadReferenceRule {
     }
   }
 
-  private let link = /\]\(([^)\s#]+)(?:#[^)]*)?\)/
+  private let link = #/\]\(([^)\s#]*)(?:#([^)]*))?\)/#
   private let path =
     /(?:^|[\s`("])((?:Sources|Tests|Docs|tools|fixtures|\.ci)\/[\w.\-+\/*<>{}…]*[\w\-*>}])/
   private let placeholder = /[*<{…]|NNNN|NAME/

@@ -31,9 +31,7 @@ stage_completions() {
 stage_documents() {
   local folder=$1 licence name
   mkdir -p "$folder/licences"
-  cp -R "$package_root"/Docs/{*.md,Decisions,Examples} "$folder"
-  # They name tests, which the package does not have, and no other page refers to them.
-  rm "$folder"/{Checklist,RaftClaims}.md
+  cp -R "$package_root"/Docs/* "$folder"
   cp "$package_files/debian/copyright" "$folder"
   for licence in "$build_directory"/checkouts/*/{LICENSE,NOTICE}*; do
     [[ -f $licence ]] || continue
