@@ -21,8 +21,8 @@
 #     kubectl delete pod aiond-$i
 #   done
 #
-# To renew certificates, replace the secret, wait until the members have its files (a minute or
-# two), and have each read them: kubectl exec aiond-0 -- sh -c 'kill -HUP 1'
+# After `aionctl certs renew --all`, replace the secret, wait until the members have its files (a
+# minute or two), and have each read them: kubectl exec aiond-0 -- sh -c 'kill -HUP 1'
 #
 # A pod that has lost its volume replaces its former member by itself, while the other two run. To
 # replace a member by hand, delete its claim and its pod.
