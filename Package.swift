@@ -165,7 +165,9 @@ let development: [Target] = [
     dependencies: ["AionModel", "AionCatalog", "AionHistory", "AionRPC", "AionServer"]),
   .executableTarget(
     name: "cluster",
-    dependencies: ["AionOutput", "AionServer", "ClusterRig", "aiond", "aionctl", argumentParser],
+    dependencies: [
+      "AionText", "AionOutput", "AionServer", "ClusterRig", "aiond", "aionctl", argumentParser,
+    ],
     swiftSettings: driver),
   .executableTarget(
     name: "chaos",
@@ -177,6 +179,7 @@ let development: [Target] = [
       "AionModel", "AionWire", "AionRaft", "AionCatalog", "AionPlacement", "AionCluster", "AionRPC",
       "AionPostgres", "AionOutput", "AionServer", "ClusterRig", "aiond", argumentParser, nioCore,
       nioEmbedded, nioSSL, .target(name: "CEpoll", condition: .when(platforms: [.linux])),
+      "AionText",
     ]),
 ]
 

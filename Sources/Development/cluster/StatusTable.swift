@@ -1,4 +1,5 @@
 import AionServer
+import AionText
 import ClusterRig
 
 /// The status of a group's members, as a table.
@@ -8,15 +9,9 @@ enum StatusTable {
   ]
 
   static func text(of rig: ClusterRig) async -> String {
-    var rows = [header]
-    for number in rig.numbers { rows.append(await row(number, of: rig)) }
-    let widths = header.indices.map { column in rows.map { $0[column].count }.max() ?? 0 }
-    return rows.map { row in
-      let padded = zip(row, widths).map { cell, width in
-        cell + String(repeating: " ", count: width - cell.count)
-      }
-      return (padded.dropLast() + row.suffix(1)).joined(separator: "  ")
-    }.joined(separator: "\n") + "\n"
+    var table = TextTable(header.map { ($0, .left) })
+    for number in rig.numbers { table.add(await row(number, of: rig)) }
+    return table.text() + "\n"
   }
 
   private static func row(_ number: Int, of rig: ClusterRig) async -> [String] {

@@ -1,4 +1,5 @@
 import AionModel
+import AionText
 
 /// Rows with named columns. Printed as a table for people, or as JSON objects for programs.
 struct Sheet {
@@ -19,9 +20,10 @@ struct Sheet {
   }
 
   private(set) var columns: [String]
-  private(set) var rows: [[Cell]] = []
+  private(set) var rows: [[Cell]]
 
-  init(_ columns: String...) { self.columns = columns }
+  init(_ columns: String...) { self.init(columns: columns, rows: []) }
+  init(columns: [String], rows: [[Cell]]) { (self.columns, self.rows) = (columns, rows) }
 
   mutating func add(_ row: Cell...) {
     precondition(row.count == columns.count, "\(row.count) cells under \(columns)")
@@ -40,66 +42,21 @@ struct Sheet {
 
 extension Sheet {
   /// A table with aligned columns. Numbers are aligned to the right.
-  var table: String { table(atLeast: columns.map { _ in 0 }, hasHeader: true) }
+  var table: String { table(atLeast: nil, hasHeader: true) }
 
   /// A part of a table that is printed while it grows.
   ///
   /// - Parameter least: The minimum width of each column.
-  func table(atLeast least: [Int], hasHeader: Bool) -> String {
-    let header = columns.map { ShownCell($0.uppercased()) }
-    let shown = rows.map { row in row.map { ShownCell($0.shown) } }
-    let widths = columns.indices.map { column in
-      shown.reduce(max(least[column], header[column].width)) { max($0, $1[column].width) }
-    }
-    let isNumber = columns.indices.map { column in
+  func table(atLeast least: [Int]?, hasHeader: Bool) -> String {
+    let header = columns.indices.map { column -> (String, TextTable.Alignment) in
       // Unknown values do not matter for the alignment.
       let known = rows.lazy.map { $0[column] }.filter { !$0.isNone }
-      return !known.isEmpty && known.allSatisfy(\.isNumber)
+      let isNumber = !known.isEmpty && known.allSatisfy(\.isNumber)
+      return (columns[column].uppercased(), isNumber ? .right : .left)
     }
-    var text: [UInt8] = []
-    text.reserveCapacity((widths.reduce(0, +) + 2 * widths.count) * (rows.count + 1))
-    for line in (hasHeader ? [header] : []) + shown {
-      if !text.isEmpty { text.append(UInt8(ascii: "\n")) }
-      for (column, cell) in line.enumerated() {
-        if column > 0 { text.append(contentsOf: [space, space]) }
-        let padding = repeatElement(space, count: widths[column] - cell.width)
-        if isNumber[column] { text.append(contentsOf: padding) }
-        text.append(contentsOf: cell.text.utf8)
-        if !isNumber[column] { text.append(contentsOf: padding) }
-      }
-      while text.last == space { text.removeLast() }
-    }
-    return String(decoding: text, as: UTF8.self)
-  }
-}
-
-private let space = UInt8(ascii: " ")
-
-extension String {
-  /// The text on one line, with its control characters escaped.
-  var shown: String { ShownCell(self).text }
-}
-
-/// A cell's text on one line.
-private struct ShownCell {
-  let text: String
-  /// In columns of a terminal.
-  let width: Int
-
-  init(_ text: String) {
-    // Most texts are ASCII, where a byte is a character.
-    if text.utf8.allSatisfy({ 0x20..<0x7F ~= $0 }) {
-      (self.text, width) = (text, text.utf8.count)
-    } else {
-      self.text = text.unicodeScalars.reduce(into: "") { line, scalar in
-        if scalar.isHidden {
-          line += scalar.escaped(asASCII: true)
-        } else {
-          line.unicodeScalars.append(scalar)
-        }
-      }
-      width = self.text.columns
-    }
+    var table = TextTable(header, widths: least)
+    for row in rows { table.add(row.map(\.shown)) }
+    return table.text(hasHeader: hasHeader)
   }
 }
 
@@ -131,25 +88,28 @@ extension Sheet.Cell {
 extension Sheet {
   /// A JSON array of objects on one line, with sorted keys.
   var json: String {
-    var text = JSONText()
     let order = columns.indices.sorted { columns[$0] < columns[$1] }
-    text.array(rows) { row, text in
-      text.object(order.lazy.map { (columns[$0], row[$0]) }) { $1.encode(into: &$0) }
+    // Row by row, because a million rows as one value would take much more memory than their text.
+    var text = [UInt8(ascii: "[")]
+    for row in rows {
+      if text.count > 1 { text.append(UInt8(ascii: ",")) }
+      JSONValue.object(order.map { .init(columns[$0], row[$0].json) }).write(to: &text)
     }
-    return text.string
+    text.append(UInt8(ascii: "]"))
+    return String(decoding: text, as: UTF8.self)
   }
 }
 
 extension Sheet.Cell {
-  fileprivate func encode(into text: inout JSONText) {
+  fileprivate var json: JSONValue {
     switch self {
-    case .none: text.raw("null")
-    case .text(let value): text.string(value)
-    case .number(let number): text.raw(String(number))
-    case .size(let size): text.raw(String(size.bytes))
-    case .flag(let flag): text.raw(flag ? "true" : "false")
-    case .list(let list): text.array(list) { $1.string($0) }
-    case .object(let members): text.object(members) { $1.encode(into: &$0) }
+    case .none: .null
+    case .text(let text): .text(text)
+    case .number(let number): .unsigned(number)
+    case .size(let size): .number(Int64(size.bytes))
+    case .flag(let flag): .flag(flag)
+    case .list(let list): .list(list.map(JSONValue.text))
+    case .object(let members): .object(members.map { .init($0, $1.json) })
     }
   }
 }

@@ -1,15 +1,17 @@
 import AionInspection
 import AionModel
+import AionText
 
 extension Listing {
   var lines: [String] {
-    ["cluster \(cluster), replica \(replica), node \(escaped(node))", ""]
-      + segmentTable.lines + [""]
-      + (snapshots.isEmpty ? ["no snapshots"] : snapshotTable.lines)
+    [
+      "cluster \(cluster), replica \(replica), node \(escaped(node))", "", segmentTable.text(), "",
+      snapshots.isEmpty ? "no snapshots" : snapshotTable.text(),
+    ]
   }
 
-  private var segmentTable: Table {
-    var table = Table([
+  private var segmentTable: TextTable {
+    var table = TextTable([
       ("SEGMENT", .left), ("FIRST", .right), ("LAST", .right), ("ENTRIES", .right),
       ("BATCHES", .right), ("RAW", .right), ("DISK", .right), ("RATIO", .right),
       ("FILE", .right), ("STATE", .left),
@@ -26,8 +28,8 @@ extension Listing {
     return table
   }
 
-  private var snapshotTable: Table {
-    var table = Table([
+  private var snapshotTable: TextTable {
+    var table = TextTable([
       ("SNAPSHOT", .left), ("INDEX", .right), ("TERM", .right), ("VERSION", .right),
       ("RAW", .right), ("DISK", .right), ("RATIO", .right), ("FILE", .right),
       ("STATE", .left), ("DIGEST", .left), ("RECORDS", .left),

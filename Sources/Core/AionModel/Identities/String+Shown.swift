@@ -33,8 +33,18 @@ extension Unicode.Scalar {
 }
 
 extension String {
+  /// The text on one line, with its hidden characters escaped.
+  package var shown: String {
+    isPrintableASCII
+      ? self : unicodeScalars.map { $0.isHidden ? $0.inQuotes : String($0) }.joined()
+  }
+
   /// The columns that the text takes on a terminal, if nothing in it is hidden.
   package var columns: Int {
-    reduce(0) { $0 + ($1.unicodeScalars.contains(where: \.isWide) ? 2 : 1) }
+    if isPrintableASCII { return utf8.count }
+    return reduce(0) { $0 + ($1.unicodeScalars.contains(where: \.isWide) ? 2 : 1) }
   }
+
+  /// True of most texts. A byte is a character then.
+  private var isPrintableASCII: Bool { utf8.allSatisfy { $0 >= 0x20 && $0 < 0x7F } }
 }

@@ -1,8 +1,12 @@
-/// A table for people: the first column flush left, the others flush right.
-struct Table {
-  private var rows: [[String]]
+import AionText
 
-  init(header: [String]) { rows = [header] }
+/// A table of figures: the first column flush left, the others flush right.
+struct Table {
+  private var table: TextTable
+
+  init(header: [String]) {
+    table = TextTable(header.enumerated().map { ($1, $0 == 0 ? .left : .right) })
+  }
 
   /// A row for each sample, with whole numbers.
   init(of samples: [Sample], called title: String = "") {
@@ -12,20 +16,9 @@ struct Table {
     }
   }
 
-  mutating func add(_ row: [String]) { rows.append(row) }
+  mutating func add(_ row: [String]) { table.add(row) }
 
-  var text: String {
-    let columns = rows.map(\.count).max() ?? 0
-    let widths = (0..<columns).map { column in
-      rows.map { column < $0.count ? $0[column].count : 0 }.max() ?? 0
-    }
-    return rows.map { row in
-      row.enumerated().map { column, cell in
-        let padding = String(repeating: " ", count: widths[column] - cell.count)
-        return column == 0 ? cell + padding : padding + cell
-      }.joined(separator: "  ")
-    }.joined(separator: "\n")
-  }
+  var text: String { table.text() }
 }
 
 /// `1234567` as `1,234,567`.

@@ -2,6 +2,7 @@ import AionCatalog
 import AionFields
 import AionModel
 import AionRPC
+import AionText
 
 /// Selects the changes of a shard, a node or a database; without any of them, all changes.
 ///
@@ -92,7 +93,7 @@ extension DatabaseSubject {
     guard ids.isEmpty, let name else { return nil }
     return .other(
       sqlState: ClusterError.unknownDatabase(.name(name)).sqlState,
-      message: "database \(JSONText.quoted(name)) does not exist, and no change that was read "
+      message: "database \(JSONValue.text(name)) does not exist, and no change that was read "
         + "gives its id; for a dropped database give its id, or read the log with aionlog history")
   }
 }

@@ -138,25 +138,18 @@ struct Changes: AsyncParsableCommand {
 
   /// A JSON object on one line, for programs that read line by line.
   private func json(_ change: Change) -> String {
-    var fields: [(String, (inout JSONText) -> Void)] = [
-      ("commands", { $0.array(change.batch.commands) { $1.string($0.description) } }),
-      ("fields", { $0.array(change.batch.commands) { $1.raw($0.fields.description) } }),
-      ("index", { $0.raw("\(change.index)") }),
-    ]
-    if change.isTimeKnown { fields.append(("proposed", { $0.string("\(change.proposedAt)") })) }
-    if case .failure(let error) = change.outcome {
-      fields.append(("refused", { $0.string(error.description) }))
-    }
-    if let session = change.batch.stamp?.session {
-      fields.append(("session", { $0.raw("\(session)") }))
-    }
-    if let author = change.batch.origin?.author {
-      fields.append(("author", { $0.string(author.description) }))
-    }
-    if let cause = change.batch.origin?.cause { fields.append(("cause", { $0.string(cause) })) }
-    var text = JSONText()
-    text.object(fields) { $1(&$0) }
-    return text.string
+    let batch = change.batch
+    var object = JSONValue.object([
+      .init("commands", .list(batch.commands.map { .text($0.description) })),
+      .init("fields", .list(batch.commands.map(\.fields))),
+      .init("index", .unsigned(change.index.rawValue)),
+    ])
+    if change.isTimeKnown { object.add("proposed", .text("\(change.proposedAt)")) }
+    if case .failure(let error) = change.outcome { object.add("refused", .text(error.description)) }
+    object.add("session", batch.stamp.map { .unsigned($0.session.rawValue) })
+    object.add("author", batch.origin?.author.map { .text($0.description) })
+    object.add("cause", batch.origin?.cause.map(JSONValue.text))
+    return object.description
   }
 }
 
@@ -164,7 +157,7 @@ extension Change {
   /// Author and cause, for the end of a line.
   fileprivate var origin: String {
     (batch.origin?.author.map { "  by \($0)" } ?? "")
-      + (batch.origin?.cause.map { "  because \(JSONText.quoted($0))" } ?? "")
+      + (batch.origin?.cause.map { "  because \(JSONValue.text($0))" } ?? "")
   }
 
   /// Servers of release 0.1.0 do not send the time.

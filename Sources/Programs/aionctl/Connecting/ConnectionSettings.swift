@@ -1,3 +1,4 @@
+import AionModel
 import AionOutput
 import AionRPC
 import AionText
