@@ -1,4 +1,5 @@
 import AionModel
+import AionOutput
 public import AionRPC
 public import ArgumentParser
 
@@ -103,11 +104,12 @@ extension RemoteControlPlane {
   func id(of database: DatabaseReference) async throws(ClusterError) -> DatabaseID {
     switch database {
     case .id(let id):
-      guard try await self.database(id) == nil,
-        let named = try await self.database(named: "\(id)"),
-        try await shards(in: id).isEmpty
-      else { return id }
-      return named.id
+      guard let named = try await self.database(named: "\(id)"), named.id != id else { return id }
+      if try await self.database(id) == nil, try await shards(in: id).isEmpty { return named.id }
+      StandardError.print(
+        "aionctl: warning: \(id) is taken as an id; for the database named \(id), write \(named.id)"
+      )
+      return id
     case .name(let name):
       return try await id(ofDatabase: name)
     }

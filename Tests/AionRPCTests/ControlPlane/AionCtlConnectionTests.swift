@@ -117,7 +117,7 @@ final class AionCtlConnectionTests {
     }
     let mode = try FileManager.default.attributesOfItem(atPath: contexts.path)[.posixPermissions]
     #expect(mode as? Int == 0o600)
-    #expect(try await run("context", "use", "b").exitCode == 0)
+    #expect(try await run("context", "use", "b", "--json").exitCode == 0)
     let listed = try await run("context").output.split(separator: "\n").dropFirst()
     #expect(listed.map { $0.prefix(15) } == ["a     no    ha:", "b     yes   hb:"])
     #expect(try await run("context", "remove", "b").exitCode == 0)

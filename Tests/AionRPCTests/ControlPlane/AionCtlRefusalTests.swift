@@ -97,6 +97,9 @@ struct AionCtlRefusalTests {
       }
       let counts = [2, 3, 4].map { shared.snapshot.shards(in: $0).count }
       #expect(counts == [1, 1, 0])
+      #expect(try await run("shards", "list", "2").errors.contains("named 2, write 4"))
+      #expect(try await run("maintenance", "2").errors.contains("with that id, write shop"))
+      #expect(try await run("shards", "list", "99").errors.contains("database 99 does not exist"))
       #expect(try await run("shards", "list", "2024").output.contains("3/7/shard-0"))
       let changes = try await run("changes", "--from", "1", "--database", "2024")
       #expect(changes.output.contains("3/7/shard-0"), "\(changes)")

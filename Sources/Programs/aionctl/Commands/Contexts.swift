@@ -69,6 +69,8 @@ struct Contexts: AsyncParsableCommand {
       abstract: "Choose the default context.", discussion: "Without a name, there is no default.")
 
     @Argument(help: "Its name.") var name: String?
+    // Scripts pass --json to every command, also to those that print nothing.
+    @OptionGroup var printing: Printing
 
     func run() throws {
       var file = try ContextFile()
@@ -84,6 +86,7 @@ struct Contexts: AsyncParsableCommand {
       abstract: "Delete a context.")
 
     @Argument(help: "Its name.") var name: String
+    @OptionGroup var printing: Printing
 
     func run() throws {
       var file = try ContextFile()

@@ -93,11 +93,16 @@ struct Maintenance: AsyncParsableCommand {
   }
 
   private func id(on plane: RemoteControlPlane) async throws(ClusterError) -> DatabaseID {
-    if let named = try await plane.database(named: database) { return named.id }
-    guard let id = UInt32(database), try await plane.database(DatabaseID(id)) != nil else {
-      throw .unknownDatabase(.name(database))
+    let named = try await plane.database(named: database)
+    var numbered: DatabaseDescriptor?
+    if let id = UInt32(database) { numbered = try await plane.database(DatabaseID(id)) }
+    if let named, let numbered, named.id != numbered.id {
+      StandardError.print(
+        "aionctl: warning: \(database) is taken as a name; for the database with that id, write "
+          + numbered.name.shown)
     }
-    return DatabaseID(id)
+    guard let found = named ?? numbered else { throw .unknownDatabase(.name(database)) }
+    return found.id
   }
 }
 

@@ -1,5 +1,6 @@
 import AionCatalog
 import AionModel
+import AionOutput
 import AionRPC
 import ArgumentParser
 
@@ -47,7 +48,12 @@ extension Shards {
           let state = try await plane.snapshot()
           return Self.sheet(ofOrphansAmong: state.shards().filter(scope.contains), in: state)
         }
-        return Shards.sheet(of: try await scope.shards(on: plane).filter(scope.contains))
+        let shards = try await scope.shards(on: plane)
+        if shards.isEmpty, let id = scope.database, try await plane.database(id) == nil {
+          StandardError.print(
+            "aionctl: warning: database \(id) does not exist; aionctl databases lists the ids")
+        }
+        return Shards.sheet(of: shards.filter(scope.contains))
       }
     }
 
