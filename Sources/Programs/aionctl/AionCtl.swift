@@ -29,11 +29,11 @@ struct AionCtl: AsyncParsableCommand {
       Completion: aionctl --generate-completion-script bash|zsh|fish
       """,
     version: "aionctl \(Release.version), protocol \(ProtocolVersion.supported.upperBound)",
-    subcommands: [
+    subcommands: addingListings(to: [
       Status.self, Members.self, Databases.self, Roles.self, Nodes.self, Shards.self, Resolve.self,
       Changes.self, Transactions.self, Maintenance.self, Standbys.self, Streams.self,
       Snapshot.self, Compact.self, Upgrade.self, Certificates.self, Contexts.self,
-    ])
+    ]))
 
   static func main() async {
     StandardStreams.prepare()

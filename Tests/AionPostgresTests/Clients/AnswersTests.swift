@@ -63,6 +63,12 @@ struct AnswersTests {
     return "\(parts[0]) \(type?.name ?? parts[1])"
   }
 
+  /// The transcript knows the tables of the first three listings only.
+  private static func isOfLaterTable(_ row: String) -> Bool {
+    let cells = row.dropFirst("row ".count).split(separator: "|")
+    return KnownQueries.listings.dropFirst(3).contains { cells.contains($0.name[...]) }
+  }
+
   @Test("There is something to compare with")
   func fixture() { #expect(Self.exchanges.count > 90) }
 
@@ -77,7 +83,7 @@ struct AnswersTests {
         + numbered(row).components(separatedBy: "\t").map { $0 == "\\N" ? "null" : $0 }
         .joined(separator: "|")
     }
-    var rows = lines.filter { $0.hasPrefix("row ") }
+    var rows = lines.filter { $0.hasPrefix("row ") && !Self.isOfLaterTable($0) }
     if !exchange.statement.contains("ORDER BY") {
       expected.sort()
       rows.sort()

@@ -206,7 +206,7 @@ struct QueryTests {
       try reader.rows(
         """
         SELECT quote_ident(table_name) FROM information_schema.tables
-        WHERE table_name ~ '^[nv]' ORDER BY CASE WHEN \(isInPath) THEN 0 ELSE 1 END, 1
+        WHERE table_name ~ '^(nodes|version)' ORDER BY CASE WHEN \(isInPath) THEN 0 ELSE 1 END, 1
         """) == ["nodes", "version"])
     #expect(
       try reader.rows(

@@ -1,3 +1,4 @@
+import AionCatalog
 import AionModel
 import AionOutput
 import AionRPC
@@ -10,29 +11,7 @@ struct Databases: AsyncParsableCommand {
     subcommands: [List.self, Create.self, Rename.self, Drop.self, Restore.self],
     defaultSubcommand: List.self)
 
-  static func sheet(of databases: [DatabaseDescriptor]) -> Sheet {
-    var sheet = Sheet("id", "name", "owner", "encoding", "connections", "limit", "created")
-    for database in databases {
-      sheet.add(
-        .number(UInt64(database.id.rawValue)), .text(database.name), .text(database.owner),
-        .text(database.encoding), .flag(database.allowsConnections),
-        database.connectionLimit.map { .number(UInt64($0)) } ?? .none,
-        .text("\(database.createdAt)"))
-    }
-    return sheet
-  }
-
-  struct List: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(
-      commandName: "list",
-      abstract: "List the databases.")
-
-    @OptionGroup var connection: Connection
-
-    func run() async throws {
-      try await connection.show { Databases.sheet(of: try await $0.databases()) }
-    }
-  }
+  typealias List = ListingCommand<DatabaseListing>
 
   struct Create: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
@@ -48,7 +27,8 @@ struct Databases: AsyncParsableCommand {
       let request = CreateDatabaseRequest(name: name, owner: owner, template: template)
       try await connection.show { plane in
         try await plane.checkNew(databaseName: name)
-        return Databases.sheet(of: [try await plane.createDatabase(request)])
+        let database = try await plane.createDatabase(request)
+        return Sheet(DatabaseListing.self, rows: [DatabaseListing.row(of: database)])
       }
     }
   }
@@ -86,8 +66,8 @@ struct Databases: AsyncParsableCommand {
         let id = try await plane.id(ofDatabase: name)
         if !yes, Question.isPossible {
           let shards = try await plane.shards(in: id).count
-          guard shards == 0 || Question.ask("Drop database \(name) and its \(shards) shards?")
-          else {
+          let its = shards == 1 ? "its shard" : "its \(shards) shards"
+          guard shards == 0 || Question.ask("Drop database \(name.shown) and \(its)?") else {
             StandardError.print("aionctl: nothing was dropped")
             throw ExitCode(1)
           }

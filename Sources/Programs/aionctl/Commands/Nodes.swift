@@ -1,3 +1,4 @@
+import AionCatalog
 import AionModel
 import AionOutput
 import AionRPC
@@ -26,21 +27,19 @@ struct Nodes: AsyncParsableCommand {
 
     func run() async throws {
       try await connection.show { plane in
-        var sheet = Sheet(
-          "node", "endpoint", "live", "draining", "ttl", "registered", "left", "obstacle")
-        let nodes = try await plane.nodes()
-        let isDraining = nodes.contains(where: \.isDraining)
+        let rows = try await plane.answer(to: NodeListing())
+        let isDraining = NodeListing.values("is_draining", in: rows).contains(.flag(true))
         let status = isDraining ? try await plane.leadersStatus() : try? await plane.leadersStatus()
-        if !nodes.isEmpty { status?.warnIfNothingMoves() }
-        let drains = status?.drains ?? []
-        for node in nodes {
-          let drain = drains.first { $0.node == node.id }
-          sheet.add(
-            .text("\(node.id)"), .text(node.rpcEndpoint), .flag(node.isLive),
-            .flag(node.isDraining), Sheet.Cell(node.registration?.timeToLive),
-            node.registration.map { .number($0.epoch.rawValue) } ?? .none,
-            drain.map { .number(UInt64($0.replicasLeft)) } ?? .none, Sheet.Cell(drain?.obstacle))
+        if !rows.isEmpty { status?.warnIfNothingMoves() }
+        // The leader knows these two columns; the state does not have them.
+        let drains = NodeListing.values("node", in: rows).map { node -> ServiceStatus.Drain? in
+          guard case .text(let name) = node, let id = try? NodeID(name) else { return nil }
+          return status?.drains.first { $0.node == id }
         }
+        var sheet = Sheet(NodeListing.self, rows: rows)
+        sheet.add(
+          column: "left", drains.map { $0.map { .number(UInt64($0.replicasLeft)) } ?? .none })
+        sheet.add(column: "obstacle", drains.map { Sheet.Cell($0?.obstacle) })
         return sheet
       }
     }

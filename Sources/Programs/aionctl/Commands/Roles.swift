@@ -1,3 +1,4 @@
+import AionCatalog
 import AionModel
 import AionRPC
 import ArgumentParser
@@ -8,28 +9,7 @@ struct Roles: AsyncParsableCommand {
     abstract: "List and drop roles.",
     subcommands: [List.self, Drop.self], defaultSubcommand: List.self)
 
-  struct List: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(
-      commandName: "list",
-      abstract: "List the roles.", discussion: "Password hashes are not shown.")
-
-    @OptionGroup var connection: Connection
-
-    func run() async throws {
-      try await connection.show { plane in
-        var sheet = Sheet(
-          "name", "login", "superuser", "createdb", "createrole", "password", "limit", "expires")
-        for role in try await plane.roles() {
-          sheet.add(
-            .text(role.name), .flag(role.canLogin), .flag(role.isSuperuser),
-            .flag(role.canCreateDatabase), .flag(role.canCreateRole),
-            .flag(role.passwordHash != nil),
-            role.connectionLimit.map { .number(UInt64($0)) } ?? .none, Sheet.Cell(role.validUntil))
-        }
-        return sheet
-      }
-    }
-  }
+  typealias List = ListingCommand<RoleListing>
 
   struct Drop: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

@@ -1,3 +1,4 @@
+import AionCatalog
 import AionModel
 import AionRPC
 import ArgumentParser
@@ -17,17 +18,9 @@ struct Transactions: AsyncParsableCommand {
     @OptionGroup var connection: Connection
 
     func run() async throws {
-      try await connection.show { plane in
-        let query = undecided ? Query.undecided : .transactions
-        var sheet = Sheet("txn", "status", "decided", "shards", "participants")
-        for txn in try await plane.answer(to: query).transactions {
-          sheet.add(
-            .number(txn.id.rawValue), .text("\(txn.status)"),
-            txn.decidedAt.map { .number($0.rawValue) } ?? .none,
-            .list(txn.scope.shards.map(\.description)),
-            .list(txn.participants.map { "\($0.shard)@\($0.leader.map { "\($0)" } ?? "-")" }))
-        }
-        return sheet
+      let query = TransactionListing(isUndecidedOnly: undecided)
+      try await connection.show {
+        Sheet(TransactionListing.self, rows: try await $0.answer(to: query))
       }
     }
   }

@@ -28,6 +28,9 @@ extension ClusterError {
         + "upgrade it")
   }
 
+  static let queryUnknown = ClusterError.other(
+    sqlState: "0A000", message: "the server does not know this query; upgrade it")
+
   static let answerTooLong = ClusterError.other(
     sqlState: "54000", message: RequestFailure.answerTooLong.description)
 

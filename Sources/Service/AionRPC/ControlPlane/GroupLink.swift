@@ -230,6 +230,8 @@ extension GroupLink {
         isRenewed: silence != nil, credit: request.credit, eachItem: item)
       return .answered(try decode(payload, from: member))
     } catch {
+      // The caller can use this member's state instead, so the member has not failed.
+      if case .notUnderstood = error, operation is QueryRequest { return .notDone(.queryUnknown) }
       return attempt(at: member, failedBecause: error)
     }
   }

@@ -35,3 +35,8 @@ extension ShardHealthRequest: GroupRequest {
   package var mayBeRepeated: Bool { true }
   package var isShort: Bool { false }
 }
+
+extension QueryRequest: GroupRequest {
+  package var mayBeRepeated: Bool { true }
+  package var isShort: Bool { true }
+}

@@ -21,7 +21,7 @@ public final class RemoteControlPlane: ControlPlane, ClusterCatalog, TxnCoordina
   let link: GroupLink
   private let writes: SessionProposer<GroupLink>
   private let timeout: Duration
-  private let freshness: Freshness
+  let freshness: Freshness
   let cause: String?
 
   public convenience init(_ configuration: RemoteConfiguration) {

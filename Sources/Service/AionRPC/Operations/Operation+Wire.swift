@@ -67,11 +67,11 @@ extension Operation: WireMessage {
 }
 
 extension Freshness {
-  fileprivate func encode(into writer: inout WireWriter) {
+  func encode(into writer: inout WireWriter) {
     if case .local(let index) = self { writer.alwaysVarint(1, index.rawValue) }
   }
 
-  fileprivate init(_ fields: MessageFields) throws(WireError) {
+  init(_ fields: MessageFields) throws(WireError) {
     self =
       try fields.has(1) ? .local(atLeast: LogIndex(try fields.number(1))) : .linearizable
   }

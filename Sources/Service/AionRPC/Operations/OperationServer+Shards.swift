@@ -15,51 +15,8 @@ package protocol ShardService: Sendable {
   func shardHealth(_ request: ShardHealthRequest) async throws(ClusterError) -> ShardHealthPage
 }
 
-/// A request about shards that is no `Operation`.
-enum ShardRequest {
-  case maintain(MaintenanceRequest)
-  case health(ShardHealthRequest)
-
-  init?(_ payload: [UInt8]) {
-    if let request = try? MaintenanceRequest(decoding: payload) {
-      self = .maintain(request)
-    } else if let request = try? ShardHealthRequest(decoding: payload) {
-      self = .health(request)
-    } else {
-      return nil
-    }
-  }
-
-  var neededRole: ClientRole {
-    switch self {
-    case .maintain(let request): request.neededRole
-    case .health: .reader
-    }
-  }
-}
-
 extension OperationServer {
-  func serve(
-    _ request: ShardRequest, for client: ClientIdentity, through items: ItemStream
-  ) async -> Response {
-    guard client.role >= request.neededRole else {
-      return .failure(.forbidden(needs: request.neededRole, has: client.role))
-    }
-    do throws(ClusterError) {
-      // Going through many shards takes long.
-      try await withTaskExecutorPreference(globalConcurrentExecutor) { () throws(ClusterError) in
-        switch request {
-        case .maintain(let request): try await maintain(request.signed(by: client), through: items)
-        case .health(let request): try await sendHealth(request, through: items)
-        }
-      }
-      return .answer(OperationAnswer.status(await service.status()).encoded())
-    } catch {
-      return .answer(OperationAnswer.refused(error).encoded())
-    }
-  }
-
-  private func maintain(
+  func maintain(
     _ request: MaintenanceRequest, through items: ItemStream
   ) async throws(ClusterError) {
     let pages = StepPages(items)
@@ -72,7 +29,7 @@ extension OperationServer {
     guard await pages.finish() else { throw .cancelled }
   }
 
-  private func sendHealth(
+  func sendHealth(
     _ request: ShardHealthRequest, through items: ItemStream
   ) async throws(ClusterError) {
     guard let service = service as? any ShardService else { throw .watchesNoShards }

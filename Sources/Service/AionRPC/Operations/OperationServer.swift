@@ -26,7 +26,7 @@ public struct OperationServer<Service: ControlPlaneService>: Sendable {
   ) async -> Response {
     let operation: Operation
     do throws(RequestFailure) { operation = try read(request, of: client) } catch {
-      guard let asked = ShardRequest(request.payload) else { return .failure(error) }
+      guard let asked = FurtherRequest(request.payload) else { return .failure(error) }
       return await serve(asked, for: client, through: items)
     }
     do throws(ClusterError) {
@@ -56,7 +56,7 @@ public struct OperationServer<Service: ControlPlaneService>: Sendable {
   ) -> Bool {
     let operation: Operation
     do throws(RequestFailure) { operation = try read(request, of: client) } catch {
-      if ShardRequest(request.payload) != nil { return false }
+      if FurtherRequest(request.payload) != nil { return false }
       answer { .failure(error) }
       return true
     }

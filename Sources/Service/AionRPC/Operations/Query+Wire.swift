@@ -111,6 +111,7 @@ extension ReadAnswer: WireMessage {
     }
     for lease in leases { writer.message(10) { lease.encode(into: &$0) } }
     for key in keys { writer.message(11) { key.encode(into: &$0) } }
+    writer.bytes(12, encodedAnswer)
   }
 
   package init(from reader: inout WireReader) throws(WireError) {
@@ -124,6 +125,7 @@ extension ReadAnswer: WireMessage {
       case 4...11:
         var nested = try reader.message(field)
         try readRow(field.number, from: &nested, names: &names)
+      case 12: encodedAnswer = try reader.bytes(field)
       default: try reader.skip(field)
       }
     }

@@ -2,6 +2,8 @@ public import AionCatalog
 public import AionModel
 
 /// A read of the contracts as a value, which can be sent over a network.
+///
+/// It gets no new cases: a new read is a `StateQuery`.
 public enum Query: Hashable, Sendable {
   /// Only the versions of the state.
   case versions
@@ -56,6 +58,8 @@ public struct ReadAnswer: Hashable, Sendable {
   public var leases: [EpochLease] = []
   /// The key of the shard that a reference means; at most one.
   public var keys: [ShardKey] = []
+  /// The answer to a `StateQuery`, in that query's wire form.
+  var encodedAnswer: [UInt8] = []
 
   public init(
     index: LogIndex, catalogVersion: CatalogVersion, placementEpoch: PlacementEpoch

@@ -4,52 +4,14 @@ import AionModel
 // What the control plane knows, as tables.
 
 extension Relation {
-  static let tables: [Relation] = [
-    Relation(
-      .tables, "databases",
-      [
-        Column(name: "id", type: .int8), Column(name: "name", type: .text),
-        Column(name: "owner", type: .text, summary: "A role."),
-        Column(name: "encoding", type: .text), Column(name: "lc_collate", type: .text),
-        Column(name: "lc_ctype", type: .text),
-        Column(name: "tablespace_id", type: .int8, summary: "Null: the cluster's default."),
-        Column(name: "connection_limit", type: .int8, summary: "Null: no limit."),
-        Column(name: "is_template", type: .bool), Column(name: "allows_connections", type: .bool),
-        Column(name: "created_at", type: .timestamptz),
-      ], keyLength: 1, summary: "Databases of the cluster.",
-      rows: .listed { context in context.state.databases().map(\.row) }),
-    Relation(
-      .tables, "roles",
-      [
-        Column(name: "name", type: .text), Column(name: "can_login", type: .bool),
-        Column(name: "is_superuser", type: .bool),
-        Column(name: "can_create_databases", type: .bool),
-        Column(name: "can_create_roles", type: .bool), Column(name: "inherits", type: .bool),
-        Column(name: "connection_limit", type: .int8, summary: "Null: no limit."),
-        Column(name: "valid_until", type: .timestamptz, summary: "When its password expires."),
-        Column(name: "has_password", type: .bool),
-      ], keyLength: 1, summary: "Roles of the cluster, without their passwords.",
-      rows: .listed { context in context.state.roles().map(\.row) }),
-    Relation(
-      .tables, "nodes",
-      [
-        Column(name: "node", type: .text),
-        Column(name: "endpoint", type: .text, summary: "Where other nodes reach it."),
-        Column(name: "is_live", type: .bool), Column(name: "is_draining", type: .bool),
-        Column(
-          name: "time_to_live", type: .interval,
-          summary: "Silent for so long, it is marked down; null: it has no agent."),
-        Column(name: "registered_at", type: .int8, summary: "The log index of its registration."),
-        Column(name: "leaders", type: .int8), Column(name: "followers", type: .int8),
-        Column(name: "learners", type: .int8),
-      ], keyLength: 1, summary: "Nodes that host replicas of shards.",
-      rows: .listed { context in
-        context.state.nodes().map { node in
-          let counts = context.state.replicaCounts(on: node.id)
-          return node.row
-            + [SQLValue(counts.leaders), SQLValue(counts.followers), SQLValue(counts.learners)]
-        }
-      }),
+  /// The released tables keep their places, and with them their numbers.
+  static let tables: [Relation] = listed.prefix(3) + unlisted + listed.dropFirst(3)
+
+  private static let listed = KnownQueries.listings.compactMap { $0.relation }
+
+  /// Shards and replicas are too many for a listing: queries read them by their keys, a value at a
+  /// time.
+  private static let unlisted: [Relation] = [
     Relation(
       .tables, "shards",
       [
@@ -99,40 +61,65 @@ extension Relation {
   ]
 }
 
+extension CatalogListing {
+  /// nil if SQL shows none of its columns.
+  fileprivate static var relation: Relation? {
+    let shown = columns.filter(\.isInSQL).map {
+      Relation.Column(name: $0.name, type: SQLType(listed: $0.kind), summary: $0.summary)
+    }
+    guard !shown.isEmpty else { return nil }
+    return Relation(
+      .tables, name, shown, keyLength: 1, summary: summary,
+      rows: .listed { context in Self().records(in: context.state).map(sqlRow) })
+  }
+
+  fileprivate static func sqlRow(of record: Record) -> [SQLValue] {
+    columns.compactMap { $0.isInSQL ? SQLValue(listed: $0.value(record)) : nil }
+  }
+}
+
+extension SQLType {
+  fileprivate init(listed kind: ListingValue.Kind) {
+    self =
+      switch kind {
+      case .text: .text
+      case .number: .int8
+      case .flag: .bool
+      case .time: .timestamptz
+      case .duration: .interval
+      case .list: SQLType.text.array ?? .text
+      }
+  }
+}
+
 extension SQLValue {
-  fileprivate init(_ number: UInt32?) { self = number.map { SQLValue($0) } ?? .null }
   init(_ time: WallTime?) { self = time.map { .integer($0.microsecondsSince2000) } ?? .null }
+
+  fileprivate init(listed value: ListingValue) {
+    self =
+      switch value {
+      case .none: .null
+      case .text(let text): .text(text)
+      case .number(let number): SQLValue(number)
+      case .flag(let flag): SQLValue(flag)
+      case .time(let time): SQLValue(time)
+      case .duration(let duration): .integer(Int64(duration.milliseconds) * 1_000)
+      case .list(let texts): .text(JSONList.text(of: texts.map(SQLValue.text)))
+      }
+  }
 }
 
 extension DatabaseDescriptor {
-  var row: [SQLValue] {
-    [
-      SQLValue(id.rawValue), SQLValue(name), SQLValue(owner), SQLValue(encoding), SQLValue(collate),
-      SQLValue(ctype), SQLValue(tablespace?.rawValue), SQLValue(connectionLimit),
-      SQLValue(isTemplate), SQLValue(allowsConnections), SQLValue(createdAt),
-    ]
-  }
+  var row: [SQLValue] { DatabaseListing.sqlRow(of: self) }
 }
 
 extension ClusterRoleDescriptor {
-  var row: [SQLValue] {
-    [
-      SQLValue(name), SQLValue(canLogin), SQLValue(isSuperuser), SQLValue(canCreateDatabase),
-      SQLValue(canCreateRole), SQLValue(inheritsPrivileges), SQLValue(connectionLimit),
-      SQLValue(validUntil), SQLValue(passwordHash != nil),
-    ]
-  }
+  var row: [SQLValue] { RoleListing.sqlRow(of: self) }
 }
 
 extension NodeDescriptor {
   /// Without the numbers of its replicas.
-  var row: [SQLValue] {
-    [
-      SQLValue(id.name), SQLValue(rpcEndpoint), SQLValue(isLive), SQLValue(isDraining),
-      registration.map { SQLValue(Int64($0.timeToLive.milliseconds) * 1_000) } ?? .null,
-      registration.map { SQLValue($0.epoch.rawValue) } ?? .null,
-    ]
-  }
+  var row: [SQLValue] { Array(NodeListing.sqlRow(of: (self, ReplicaCounts())).prefix(6)) }
 }
 
 extension ShardKey {

@@ -172,8 +172,7 @@ extension Request {
   /// Whether a repeated request has the same effect as a single one.
   fileprivate var mayBeRepeated: Bool {
     if let operation = try? Operation(decoding: payload) { return operation.mayBeRepeated }
-    return (try? MaintenanceRequest(decoding: payload))?.mayBeRepeated
-      ?? ((try? ShardHealthRequest(decoding: payload)) != nil)
+    return FurtherRequest(payload)?.mayBeRepeated ?? false
   }
 
   /// Whether this is a request for the group's status, of which the leader knows most.

@@ -1,0 +1,13 @@
+/// The queries that this release answers.
+package enum KnownQueries {
+  /// Add new ones at the end: SQL numbers its tables in this order.
+  package static let all: [any StateQuery.Type] = [
+    DatabaseListing.self,
+    RoleListing.self,
+    NodeListing.self,
+    TransactionListing.self,
+  ]
+
+  /// The queries that `aionctl` and SQL show.
+  package static let listings = all.compactMap { $0 as? any CatalogListing.Type }
+}

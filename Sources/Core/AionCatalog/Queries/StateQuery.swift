@@ -1,0 +1,25 @@
+package import AionModel
+package import AionWire
+
+/// A read of the state as a type: its properties are the question, and it computes the answer.
+///
+/// One request carries all of them (aion.v1.StateQuery). A query has no role and no feature level
+/// of its own: a client that may ask may also fetch the complete state, and answers the query from
+/// that if the server does not know it.
+package protocol StateQuery: Sendable {
+  associatedtype Answer: Sendable
+
+  /// Identifies the query on the wire. It never changes once it is released. A query that gets a
+  /// new argument needs a new name, because older servers would skip the argument.
+  static var name: String { get }
+
+  func answer(from state: ClusterSnapshot) throws(ClusterError) -> Answer
+
+  /// The wire form of the question.
+  func encode(into writer: inout WireWriter)
+  init(_ question: MessageFields) throws(WireError)
+
+  /// The wire form of the answer.
+  static func encode(_ answer: Answer, into writer: inout WireWriter)
+  static func decodeAnswer(_ answer: MessageFields) throws(WireError) -> Answer
+}

@@ -1,0 +1,67 @@
+import AionCatalog
+import AionModel
+
+/// The requests of clients that came after `Operation`, a released enum that gets no new cases.
+package enum FurtherRequest: Sendable {
+  case maintain(MaintenanceRequest)
+  case health(ShardHealthRequest)
+  case query(QueryRequest)
+
+  package init?(_ payload: [UInt8]) {
+    if let request = try? MaintenanceRequest(decoding: payload) {
+      self = .maintain(request)
+    } else if let request = try? ShardHealthRequest(decoding: payload) {
+      self = .health(request)
+    } else if let request = try? QueryRequest(decoding: payload) {
+      self = .query(request)
+    } else {
+      return nil
+    }
+  }
+
+  var neededRole: ClientRole {
+    switch self {
+    case .maintain(let request): request.neededRole
+    case .health, .query: .reader
+    }
+  }
+
+  package var mayBeRepeated: Bool {
+    switch self {
+    case .maintain(let request): request.mayBeRepeated
+    case .health(let request): request.mayBeRepeated
+    case .query(let request): request.mayBeRepeated
+    }
+  }
+}
+
+extension OperationServer {
+  func serve(
+    _ request: FurtherRequest, for client: ClientIdentity, through items: ItemStream
+  ) async -> Response {
+    guard client.role >= request.neededRole else {
+      return .failure(.forbidden(needs: request.neededRole, has: client.role))
+    }
+    do throws(ClusterError) {
+      // Going through many records takes long.
+      return try await withTaskExecutorPreference(globalConcurrentExecutor) {
+        () throws(ClusterError) in
+        .answer(try await answer(to: request, for: client, through: items).encoded())
+      }
+    } catch {
+      return .answer(OperationAnswer.refused(error).encoded())
+    }
+  }
+
+  private func answer(
+    to request: FurtherRequest, for client: ClientIdentity, through items: ItemStream
+  ) async throws(ClusterError) -> OperationAnswer {
+    switch request {
+    case .maintain(let request): try await maintain(request.signed(by: client), through: items)
+    case .health(let request): try await sendHealth(request, through: items)
+    case .query(let request):
+      return .read(try request.query.readAnswer(from: await service.snapshot(request.freshness)))
+    }
+    return .status(await service.status())
+  }
+}

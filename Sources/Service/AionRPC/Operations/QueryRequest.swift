@@ -1,0 +1,78 @@
+// aion.v1.StateQuery (Docs/schema/aion/v1/operation.proto)
+
+package import AionCatalog
+import AionModel
+package import AionWire
+
+/// The request that carries every `StateQuery`. It is sent in place of an `Operation`.
+package struct QueryRequest: Sendable {
+  let query: any StateQuery
+  let freshness: Freshness
+
+  package init(_ query: some StateQuery, _ freshness: Freshness) {
+    self.query = query
+    self.freshness = freshness
+  }
+}
+
+extension QueryRequest: WireMessage {
+  /// The number of the request among the operations.
+  private static var number: UInt32 { 11 }
+
+  package func encode(into writer: inout WireWriter) {
+    writer.message(Self.number) {
+      $0.string(1, type(of: query).name)
+      $0.message(2) { query.encode(into: &$0) }
+      $0.message(3) { freshness.encode(into: &$0) }
+    }
+  }
+
+  /// - Throws: `missingField` for any other request, and for a query that is not known here.
+  package init(from reader: inout WireReader) throws(WireError) {
+    guard let fields = try MessageFields(reader).message(Self.number),
+      case let name = try fields.text(1),
+      let known = KnownQueries.all.first(where: { $0.name == name })
+    else { throw reader.missing(Self.number) }
+    query = try known.init(try fields.required(2))
+    freshness = try Freshness(try fields.required(3))
+  }
+}
+
+extension StateQuery {
+  /// The versions of the state, with the encoded answer.
+  func readAnswer(from state: ClusterSnapshot) throws(ClusterError) -> ReadAnswer {
+    var (read, writer) = (try state.answer(to: .versions), WireWriter())
+    Self.encode(try answer(from: state), into: &writer)
+    read.encodedAnswer = writer.take()
+    return read
+  }
+}
+
+extension RemoteControlPlane {
+  /// Has a member answer the query. If the member's release does not know the query or a column,
+  /// or if the answer is longer than a frame, it is computed here from the complete state.
+  package func answer<Asked: StateQuery>(
+    to query: Asked
+  ) async throws(ClusterError) -> Asked.Answer {
+    try await timed { () async throws(ClusterError) in
+      if let answer = try await self.membersAnswer(to: query) { return answer }
+      return try query.answer(from: try await self.link.snapshot(self.freshness))
+    }
+  }
+
+  private func membersAnswer<Asked: StateQuery>(
+    to query: Asked
+  ) async throws(ClusterError) -> Asked.Answer? {
+    let answer: OperationAnswer
+    do throws(ClusterError) {
+      answer = try await link.answer(to: QueryRequest(query, freshness))
+    } catch {
+      guard error == .queryUnknown || error == .answerTooLong else { throw error }
+      return nil
+    }
+    guard case .read(let read) = answer else { throw .unreadable }
+    return try? WireReader.reading(read.encodedAnswer) { reader throws(WireError) in
+      try Asked.decodeAnswer(MessageFields(reader))
+    }
+  }
+}
