@@ -52,7 +52,7 @@ struct StateTests {
     let data = try shop.data()
     #expect(try StateAtMoment(of: data, at: .index(4)).snapshot.digest == whole.digest)
     #expect(try StateAtMoment(of: data, at: .index(6)).snapshot.shardCount == 0)
-    var records: [CatalogRecord] = []
+    var records: [any StateRecord] = []
     var snapshot = try SnapshotRecords(of: data, at: nil)
     try snapshot.forEach { records.append($0) }
     #expect(records.map(\.title) == ["node a", "node b", "shard 1/16384/shard-7"])

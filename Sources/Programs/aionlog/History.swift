@@ -1,3 +1,4 @@
+import AionCatalog
 import AionFields
 import AionInspection
 import AionModel
@@ -21,7 +22,29 @@ struct History: ParsableCommand {
       is wrong.
       """)
 
-  enum Kind: String, ExpressibleByArgument, CaseIterable { case shard, node, database, role }
+  enum Kind: ExpressibleByArgument, CaseIterable, CustomStringConvertible {
+    case shard, node, database
+    case named(any NamedRecord.Type)
+
+    static var allCases: [Kind] {
+      [.shard, .node, .database]
+        + ClusterSnapshot.recordKinds.compactMap { $0 as? any NamedRecord.Type }.map { .named($0) }
+    }
+
+    init?(argument: String) {
+      guard let kind = Self.allCases.first(where: { "\($0)" == argument }) else { return nil }
+      self = kind
+    }
+
+    var description: String {
+      switch self {
+      case .shard: "shard"
+      case .node: "node"
+      case .database: "database"
+      case .named(let type): type.kind.name
+      }
+    }
+  }
 
   @Argument(help: "The data directory.")
   var directory: String
@@ -46,7 +69,7 @@ struct History: ParsableCommand {
       do throws(ClusterError) { _ = try NodeID(name) } catch {
         throw ValidationError(error.message)
       }
-    case .database, .role: break
+    case .database, .named: break
     }
   }
 
@@ -73,7 +96,7 @@ struct History: ParsableCommand {
     switch kind {
     case .shard: return ShardSubject(name)?.keys(in: data).map { .shard($0) } ?? []
     case .node: return [.node(try NodeID(name))]
-    case .role: return [.role(name)]
+    case .named(let type): return [.named(type, name)]
     case .database:
       if let id = UInt32(name) { return [.database(DatabaseID(id))] }
       return DatabaseNames.ids(named: name, in: data).sorted().map { .database($0) }

@@ -24,9 +24,7 @@ struct ProtocTests {
     }
     let bytes = state.snapshot.encoded()
     let text = try Protoc.decode(bytes, as: "SnapshotFile", in: "snapshot")
-    for field in [
-      "counters", "databases", "roles", "nodes", "shards", "txns", "sessions", "session_replies",
-    ] {
+    for field in ["counters"] + ClusterSnapshot.recordKinds.map({ $0.kind.plural }) {
       #expect(text.contains("\(field) {"))
     }
     #expect(!text.contains(#/^ *[0-9]+[:{ ]/#.anchorsMatchLineEndings()), "a field without a name")

@@ -3,8 +3,8 @@ public import AionModel
 /// A plan for restoring one database from a backup in a running group. `restoreDatabase` carries it
 /// out.
 ///
-/// Only the catalog's records come back, of the database and of its shards. The rows are on the
-/// nodes, or in a backup of the engine.
+/// Only the catalog's records come back, of the database and of all that belongs to it, such as its
+/// shards. The rows are on the nodes, or in a backup of the engine.
 public struct DatabaseRestoration: Sendable {
   /// The differences between the restored database and the one in the backup.
   public struct Options: Sendable {
@@ -46,6 +46,8 @@ public struct DatabaseRestoration: Sendable {
   /// The shards that the substitute leads. They begin with the data that the substitute has: none,
   /// unless it was a learner.
   public let emptied: [ShardKey]
+  /// The commands that write the records of the database, of all kinds.
+  let contents: [Command]
   /// The catalog version for which the plan was made.
   let version: CatalogVersion
   /// Whether `createDatabase` would assign this id.
@@ -74,8 +76,18 @@ public struct DatabaseRestoration: Sendable {
     let keepsID = !options.takesNewID && Self.isUnused(oldID, isOwn: isOwn, in: current)
     database.id = keepsID ? oldID : try current.nextDatabaseID()
     var filter = PlacementFilter(current, substitute: options.substitute)
-    shards = backup.snapshot.shards(in: oldID).map { filter.placed($0, in: database.id) }
-    if let lost = filter.lost.first {
+    var (contents, shards) = ([Command](), [ShardDescriptor]())
+    for records in ClusterSnapshot.recordKinds {
+      contents += records.commands(restoring: oldID, of: backup.snapshot, as: database.id)
+    }
+    for case (let place, .upsertShard(let shard)) in contents.enumerated() {
+      let placed = filter.placed(shard)
+      shards.append(placed)
+      contents[place] = .upsertShard(placed)
+    }
+    (self.contents, self.shards) = (contents, shards)
+    if var lost = filter.lost.first {
+      lost.table.database = oldID
       throw .withoutVoters(lost, count: filter.lost.count, nodes: filter.leftOut.keys.sorted())
     }
     (leftOut, emptied) = (filter.leftOut, filter.emptied)
@@ -96,6 +108,16 @@ public struct DatabaseRestoration: Sendable {
   }
 }
 
+extension StateRecord {
+  /// The commands that write a database's records of this kind into the database `new`.
+  fileprivate static func commands(
+    restoring old: DatabaseID, of backup: ClusterSnapshot, as new: DatabaseID
+  ) -> [Command] {
+    guard case .database(_, let restore) = parent else { return [] }
+    return run(in: old, of: backup).map { restore(Self($0, $1), new) }
+  }
+}
+
 /// Leaves out replicas on nodes that do not exist, and chooses leaders.
 private struct PlacementFilter {
   private let current: ClusterSnapshot
@@ -110,9 +132,8 @@ private struct PlacementFilter {
     self.substitute = substitute
   }
 
-  mutating func placed(_ shard: ShardDescriptor, in database: DatabaseID) -> ShardDescriptor {
-    let table = TableKey(database: database, relation: shard.key.table.relation)
-    let key = ShardKey(table: table, shard: shard.key.shard)
+  mutating func placed(_ shard: ShardDescriptor) -> ShardDescriptor {
+    let key = shard.key
     var placements: [ShardPlacement] = []
     for placement in shard.placements {
       if current.node(placement.node) == nil {

@@ -1,40 +1,25 @@
-package import AionModel
-
 /// A record in an earlier and in a later version of the state; nil if that version does not have
 /// it.
 package typealias Difference<Record> = (old: Record?, new: Record?)
 
 extension ClusterSnapshot {
-  /// The databases that differ from an earlier version, in the order of their keys. The time that
-  /// this takes depends on the number of changes, not on the size of the state. The functions below
-  /// do the same for other records.
-  package func databases(since older: ClusterSnapshot) -> [Difference<DatabaseDescriptor>] {
-    Self.differences(databaseRecords, older.databaseRecords)
-  }
-
-  package func roles(since older: ClusterSnapshot) -> [Difference<ClusterRoleDescriptor>] {
-    Self.differences(roleRecords, older.roleRecords)
-  }
-
-  package func nodes(since older: ClusterSnapshot) -> [Difference<NodeDescriptor>] {
-    Self.differences(nodeRecords, older.nodeRecords)
-  }
-
-  package func shards(since older: ClusterSnapshot) -> [Difference<ShardDescriptor>] {
-    var differences: [Difference<ShardDescriptor>] = []
-    forEachShardChanged(since: older.shardVersion) { old, new in
-      if old != new { differences.append((old, new)) }
-    }
-    return differences
-  }
-
-  private static func differences<Key, Record: Equatable>(
-    _ new: RecordTree<Key, Record>, _ old: RecordTree<Key, Record>
+  /// The records of a kind that differ from an earlier version, in the order of their keys. The
+  /// time that this takes depends on the number of changes, not on the size of the state.
+  package func differences<Record: StateRecord>(
+    of _: Record.Type, since older: ClusterSnapshot
   ) -> [Difference<Record>] {
     var differences: [Difference<Record>] = []
-    new.compare(with: old) { _, old, new in
-      if old?.record != new?.record { differences.append((old?.record, new?.record)) }
-    }
+    Record.compare(older, with: self) { differences.append(($0, $1)) }
     return differences
+  }
+}
+
+extension StateRecord {
+  package static func compare(
+    _ old: ClusterSnapshot, with new: ClusterSnapshot, _ body: (_ old: Self?, _ new: Self?) -> Void
+  ) {
+    new[keyPath: tree].compare(with: old[keyPath: tree]) { key, old, new in
+      if old?.hash != new?.hash { body(old.map { Self(key, $0) }, new.map { Self(key, $0) }) }
+    }
   }
 }

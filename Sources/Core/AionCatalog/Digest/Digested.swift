@@ -1,5 +1,3 @@
-import AionWire
-
 /// The records of one kind, each with its hash.
 package typealias RecordTree<Key: Comparable & Sendable, Record: StateRecord> = OrderedTree<
   Key, Digested<Record>
@@ -7,22 +5,26 @@ package typealias RecordTree<Key: Comparable & Sendable, Record: StateRecord> = 
 
 /// A record as the state stores it. When the record is replaced or removed, its hash is subtracted
 /// from the digest, and need not be computed again.
-package struct Digested<Record: StateRecord>: Sendable {
+package protocol StoredRecord: Sendable {
+  var hash: RecordHash { get }
+}
+
+package struct Digested<Record: StateRecord>: StoredRecord {
   /// Only fields that are not encoded may be changed here.
   package internal(set) var record: Record
-  let hash: RecordHash
+  package let hash: RecordHash
+}
 
-  /// - Parameter scratch: A buffer, which is reused to save allocations.
-  init(_ record: Record, using scratch: inout WireWriter) {
-    self.record = record
-    hash = record.hash(using: &scratch)
+extension StateRecord where Stored == Digested<Self> {
+  package init(_ key: Key, _ stored: Digested<Self>) { self = stored.record }
+
+  package func stored(with hash: RecordHash) -> Digested<Self> {
+    Digested(record: self, hash: hash)
   }
 }
 
-extension Digested: Equatable where Record: Equatable {}
-
 /// The digest of one record alone.
-struct RecordHash: Equatable, Sendable {
+package struct RecordHash: Equatable, Sendable {
   // Two halves, because a `UInt128` would be aligned to 16 bytes, and make each row longer.
   private let low: UInt64
   private let high: UInt64

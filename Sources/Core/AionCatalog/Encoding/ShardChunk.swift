@@ -43,7 +43,7 @@ package struct ShardChunkReader: Sendable {
     var shards: [ShardTree.Element] = []
     var digest = StateDigest.empty
     while let field = try reader.next() {
-      guard field.number == ShardDescriptor.field else { throw notCanonical }
+      guard field.number == ShardDescriptor.kind.field else { throw notCanonical }
       let message = try reader.borrowedBytes(field)
       let record = UnsafeRawBufferPointer(rebasing: chunk[field.offset..<reader.offset])
       let shard = try readShard(message)
@@ -138,4 +138,4 @@ package struct ShardChunkReader: Sendable {
 }
 
 /// Never leaves this file.
-private let notCanonical = WireError(.valueOutOfRange(field: ShardDescriptor.field), at: 0)
+private let notCanonical = WireError(.valueOutOfRange(field: ShardDescriptor.kind.field), at: 0)

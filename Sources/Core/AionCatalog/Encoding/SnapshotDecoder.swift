@@ -12,15 +12,8 @@ public import AionWire
 public struct SnapshotDecoder: Sendable {
   private var snapshot = ClusterSnapshot()
   private var hasCounters = false
-  private var databases = RecordTree<DatabaseID, DatabaseDescriptor>.Builder()
-  private var roles = RecordTree<FoldedName, ClusterRoleDescriptor>.Builder()
-  private var nodes = RecordTree<NodeID, NodeDescriptor>.Builder()
-  private var shards = ShardTree.Builder()
-  private var txns = RecordTree<TxnID, TxnRecord>.Builder()
-  private var sessions = SessionReading()
-  private var places: [ShardPlace] = []
-  /// The replicas on each node. `finish` puts them into a tree.
-  private var replicaCounts: [NodeID: ReplicaCounts] = [:]
+  /// The builders of the trees, by field number.
+  private var builders: [UInt32: any Sendable] = [:]
   private var shardChunks = ShardChunkReader()
   private var scratch = WireWriter(reservingCapacity: 512)
 
@@ -50,32 +43,22 @@ public struct SnapshotDecoder: Sendable {
     appliedThrough index: LogIndex
   ) throws(WireError) -> ClusterSnapshot {
     snapshot.applied = index
-    snapshot.databaseRecords = databases.finish()
-    snapshot.roleRecords = roles.finish()
-    snapshot.nodeRecords = nodes.finish()
-    snapshot.shardRecords = shards.finish()
-    snapshot.txnRecords = txns.finish()
-    try sessions.finish(into: &snapshot)
+    for records in ClusterSnapshot.recordKinds { finishTree(of: records) }
+    for records in ClusterSnapshot.recordKinds { try records.finishDecoding(&snapshot) }
     try checkCounters()
-    for (node, counts) in replicaCounts.sorted(by: { $0.key < $1.key }) {
-      snapshot.nodeCounts.updateValue(counts, forKey: node)
-    }
-    places.sortByShard()
-    var placesBuilder = OrderedTree<ShardPlace, Void>.Builder()
-    for place in places { _ = placesBuilder.append(place, ()) }
-    snapshot.shardPlaces = placesBuilder.finish()
     return snapshot
   }
 
   /// - Returns: false if the first shard is not above the last one before it. Nothing is appended
   ///   then.
   private mutating func append(_ chunk: ShardChunk) -> Bool {
+    var builder = takeBuilder(of: ShardDescriptor.self)
+    defer { builders[ShardDescriptor.kind.field] = builder }
     for (key, row) in chunk.shards {
-      guard shards.append(key, row) else { return false }
-      places.append(ShardPlace(key))
+      guard builder.append(key, row) else { return false }
     }
     for (node, counts) in chunk.replicaCounts {
-      replicaCounts[node] = counts + (replicaCounts[node] ?? ReplicaCounts())
+      snapshot.setCounts(snapshot.replicaCounts(on: node) + counts, on: node)
     }
     snapshot.recordDigest.add(chunk.digest)
     return true
@@ -94,16 +77,12 @@ public struct SnapshotDecoder: Sendable {
 
   private mutating func read(_ reader: inout WireReader) throws(WireError) {
     while let field = try reader.next() {
-      switch field.number {
-      case SnapshotField.counters: try readCounters(field, from: &reader)
-      case SnapshotField.database: try readDatabase(field, from: &reader)
-      case SnapshotField.role: try readRole(field, from: &reader)
-      case SnapshotField.node: try readNode(field, from: &reader)
-      case SnapshotField.shard: try readShard(field, from: &reader)
-      case SnapshotField.txn: try readTxn(field, from: &reader)
-      case SnapshotField.session: try readSession(field, from: &reader)
-      case SnapshotField.sessionReply: try readReply(field, from: &reader)
-      default: try reader.skip(field)
+      if let records = ClusterSnapshot.recordKinds.first(where: { $0.kind.field == field.number }) {
+        try records.decode(field, from: &reader, into: &self)
+      } else if field.number == SnapshotField.counters {
+        try readCounters(field, from: &reader)
+      } else {
+        try reader.skip(field)
       }
     }
   }
@@ -128,79 +107,52 @@ public struct SnapshotDecoder: Sendable {
     }
   }
 
-  private mutating func readDatabase(
-    _ field: WireReader.Field, from reader: inout WireReader
+  fileprivate mutating func readRecords<Record: StateRecord>(
+    _: Record.Type, _ first: WireReader.Field, from reader: inout WireReader
   ) throws(WireError) {
-    var nested = try reader.message(field)
-    let database = try DatabaseDescriptor(from: &nested)
-    let name = FoldedName(database.name)
-    guard snapshot.databaseNames.updateValue(database.id, forKey: name) == nil,
-      databases.append(database.id, digested(database))
-    else { throw reader.outOfRange(field) }
-  }
-
-  private mutating func readRole(
-    _ field: WireReader.Field, from reader: inout WireReader
-  ) throws(WireError) {
-    var nested = try reader.message(field)
-    let role = try ClusterRoleDescriptor(from: &nested)
-    guard roles.append(FoldedName(role.name), digested(role)) else {
-      throw reader.outOfRange(field)
+    var builder = takeBuilder(of: Record.self)
+    var next = Optional(first)
+    while let field = next {
+      var nested = try reader.message(field)
+      let record = try Record(from: &nested, names: &shardChunks.names)
+      let hash = record.hash(using: &scratch)
+      guard builder.append(record.key, record.stored(with: hash)),
+        record.addToIndexes(of: &snapshot)
+      else { throw reader.outOfRange(field) }
+      snapshot.recordDigest.add(hash)
+      next = try reader.next(like: field)
     }
+    builders[first.number] = builder
   }
 
-  private mutating func readNode(
-    _ field: WireReader.Field, from reader: inout WireReader
+  private mutating func finishTree<Record: StateRecord>(of _: Record.Type) {
+    var builder = takeBuilder(of: Record.self)
+    snapshot[keyPath: Record.tree] = builder.finish()
+  }
+
+  /// Removes the builder from the dictionary, so that appending does not copy it.
+  private mutating func takeBuilder<Record: StateRecord>(
+    of _: Record.Type
+  ) -> OrderedTree<Record.Key, Record.Stored>.Builder {
+    typealias Builder = OrderedTree<Record.Key, Record.Stored>.Builder
+    return builders.removeValue(forKey: Record.kind.field) as? Builder ?? Builder()
+  }
+}
+
+extension StateRecord {
+  package static func decode(
+    _ first: WireReader.Field, from reader: inout WireReader, into decoder: inout SnapshotDecoder
   ) throws(WireError) {
-    var nested = try reader.message(field)
-    let node = try NodeDescriptor(from: &nested, names: &shardChunks.names)
-    guard nodes.append(node.id, digested(node)) else { throw reader.outOfRange(field) }
+    try decoder.readRecords(Self.self, first, from: &reader)
   }
+}
 
-  private mutating func readShard(
-    _ field: WireReader.Field, from reader: inout WireReader
-  ) throws(WireError) {
-    var nested = try reader.message(field)
-    let shard = try ShardDescriptor(from: &nested, names: &shardChunks.names)
-    let row = ShardRow(shard, hash: shard.hash(using: &scratch))
-    guard shard.placementProblem == nil, shards.append(shard.key, row)
-    else { throw reader.outOfRange(field) }
-    places.append(ShardPlace(shard.key))
-    for placement in shard.placements {
-      replicaCounts[placement.node, default: ReplicaCounts()].count(placement.role, by: 1)
-    }
-    snapshot.recordDigest.add(row.hash)
-  }
-
-  private mutating func readTxn(
-    _ field: WireReader.Field, from reader: inout WireReader
-  ) throws(WireError) {
-    var nested = try reader.message(field)
-    let txn = try TxnRecord(from: &nested, names: &shardChunks.names)
-    guard txns.append(txn.id, digested(txn)) else { throw reader.outOfRange(field) }
-    if !txn.status.isDecided { snapshot.undecidedTxns.updateValue((), forKey: txn.id) }
-  }
-
-  private mutating func readSession(
-    _ field: WireReader.Field, from reader: inout WireReader
-  ) throws(WireError) {
-    var nested = try reader.message(field)
-    let session = digested(try SessionRecord(from: &nested))
-    guard sessions.append(session) else { throw reader.outOfRange(field) }
-  }
-
-  private mutating func readReply(
-    _ field: WireReader.Field, from reader: inout WireReader
-  ) throws(WireError) {
-    var nested = try reader.message(field)
-    let reply = digested(try SessionReply(from: &nested))
-    guard sessions.append(reply) else { throw reader.outOfRange(field) }
-  }
-
-  /// Adds a record to the digest.
-  private mutating func digested<Record>(_ record: Record) -> Digested<Record> {
-    let digested = Digested(record, using: &scratch)
-    snapshot.recordDigest.add(digested.hash)
-    return digested
+extension WireReader {
+  /// The next field if it has the number of `field`. Otherwise nothing is read.
+  fileprivate mutating func next(like field: Field) throws(WireError) -> Field? {
+    var ahead = self
+    guard let next = try ahead.next(), next.number == field.number else { return nil }
+    self = ahead
+    return next
   }
 }

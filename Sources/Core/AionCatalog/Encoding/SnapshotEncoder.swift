@@ -10,22 +10,11 @@ public import AionWire
 /// a chunk takes does not depend on the size of the state.
 public struct SnapshotEncoder: Sendable {
   private let snapshot: ClusterSnapshot
-  private var stage = Stage.counters
+  /// The kinds that are not complete yet, and the rank of the next record of the first one.
+  private var kinds = ClusterSnapshot.recordKinds[...]
+  private var rank = 0
   /// The number of records so far. The counters count as one.
   public private(set) var recordCount = 0
-
-  /// The next output: the counters, or the record with this rank among the records of its kind.
-  private enum Stage: Sendable {
-    case counters
-    case databases(rank: Int)
-    case roles(rank: Int)
-    case nodes(rank: Int)
-    case shards(rank: Int)
-    case txns(rank: Int)
-    case sessions(rank: Int)
-    case sessionReplies(rank: Int)
-    case end
-  }
 
   /// An encoder at the first record of `snapshot`. It keeps that version in memory.
   public init(_ snapshot: ClusterSnapshot) { self.snapshot = snapshot }
@@ -36,61 +25,31 @@ public struct SnapshotEncoder: Sendable {
   public mutating func fill(_ writer: inout WireWriter, upTo limit: Int) -> Bool {
     let start = writer.count
     while writer.count < limit {
-      switch stage {
-      case .counters:
+      guard recordCount > 0 else {
         snapshot.encodeCounters(into: &writer)
-        recordCount += 1
-        stage = .databases(rank: 0)
-      case .databases(let rank):
-        let next = append(snapshot.databaseRecords, from: rank, to: &writer, upTo: limit)
-        stage = next.map { .databases(rank: $0) } ?? .roles(rank: 0)
-      case .roles(let rank):
-        let next = append(snapshot.roleRecords, from: rank, to: &writer, upTo: limit)
-        stage = next.map { .roles(rank: $0) } ?? .nodes(rank: 0)
-      case .nodes(let rank):
-        let next = append(snapshot.nodeRecords, from: rank, to: &writer, upTo: limit)
-        stage = next.map { .nodes(rank: $0) } ?? .shards(rank: 0)
-      case .shards(let rank):
-        let next = append(snapshot.shardRecords, from: rank, to: &writer, upTo: limit) {
-          $1.shard($0)
-        }
-        stage = next.map { .shards(rank: $0) } ?? .txns(rank: 0)
-      case .txns(let rank):
-        let next = append(snapshot.txnRecords, from: rank, to: &writer, upTo: limit)
-        stage = next.map { .txns(rank: $0) } ?? .sessions(rank: 0)
-      case .sessions(let rank):
-        let next = append(snapshot.sessionRecords, from: rank, to: &writer, upTo: limit)
-        stage = next.map { .sessions(rank: $0) } ?? .sessionReplies(rank: 0)
-      case .sessionReplies(let rank):
-        let next = append(snapshot.sessionReplies, from: rank, to: &writer, upTo: limit)
-        stage = next.map { .sessionReplies(rank: $0) } ?? .end
-      case .end:
-        return writer.count > start
+        recordCount = 1
+        continue
       }
+      guard let records = kinds.first else { return writer.count > start }
+      let next = records.encode(snapshot, from: rank, into: &writer, upTo: limit)
+      recordCount += next - rank
+      (kinds, rank) = next < records.count(in: snapshot) ? (kinds, next) : (kinds.dropFirst(), 0)
     }
     return true
   }
+}
 
-  private mutating func append<Key, Record>(
-    _ records: RecordTree<Key, Record>, from rank: Int, to writer: inout WireWriter, upTo limit: Int
-  ) -> Int? {
-    append(records, from: rank, to: &writer, upTo: limit) { $1.record }
-  }
-
-  /// - Parameter record: Makes the record of a key and its value.
-  /// - Returns: The rank of the first record that was not written; nil if none is left.
-  private mutating func append<Key, Value>(
-    _ records: OrderedTree<Key, Value>, from rank: Int, to writer: inout WireWriter,
-    upTo limit: Int, as record: (Key, Value) -> some StateRecord
-  ) -> Int? {
+extension StateRecord {
+  package static func encode(
+    _ snapshot: ClusterSnapshot, from rank: Int, into writer: inout WireWriter, upTo limit: Int
+  ) -> Int {
     var rank = rank
-    for (key, value) in records.elements(fromRank: rank) {
-      if writer.count >= limit { return rank }
-      record(key, value).encodeField(into: &writer)
-      recordCount += 1
+    for (key, stored) in snapshot[keyPath: tree].elements(fromRank: rank) {
+      if writer.count >= limit { break }
+      Self(key, stored).encodeField(into: &writer)
       rank += 1
     }
-    return nil
+    return rank
   }
 }
 

@@ -60,12 +60,8 @@ extension ClusterSnapshot {
     }
   }
 
-  package func run(
-    in database: DatabaseID
-  ) -> ShardTree.Elements {
-    shardRecords.elements(
-      from: ShardKey(database: database, relation: 0, shard: 0),
-      through: ShardKey(database: database, relation: RelationID(.max), shard: ShardID(.max)))
+  package func run(in database: DatabaseID) -> ShardTree.Elements {
+    ShardDescriptor.run(in: database, of: self)
   }
 
   package func run(of table: TableKey) -> ShardTree.Elements {

@@ -31,6 +31,12 @@ public struct ClusterSnapshot: Sendable {
   package var sessionRecords = RecordTree<SessionID, SessionRecord>()
   package var sessionReplies = RecordTree<SessionReplyKey, SessionReply>()
 
+  /// The kind of each tree above, in the order of the field numbers.
+  package static let recordKinds: [any StateRecord.Type] = [
+    DatabaseDescriptor.self, ClusterRoleDescriptor.self, NodeDescriptor.self, ShardDescriptor.self,
+    TxnRecord.self, SessionRecord.self, SessionReply.self,
+  ]
+
   // Derived from the records above, and never encoded.
   package var databaseNames = OrderedTree<FoldedName, DatabaseID>()
   package var shardPlaces = OrderedTree<ShardPlace, Void>()
@@ -46,13 +52,24 @@ public struct ClusterSnapshot: Sendable {
   /// The state of a new, empty cluster.
   public init() {}
 
-  /// The state for a reader that knows feature levels up to `level`. Release 0.1.0 ignores the
-  /// feature level, and would compute another digest if it were there.
-  package func readable(at level: FeatureLevel) -> ClusterSnapshot {
+  /// The state for a reader that knows feature levels up to `level`. An earlier release skips the
+  /// records and the level that it does not know, and would then compute another digest.
+  package func readable(
+    at level: FeatureLevel, kinds: [any StateRecord.Type] = recordKinds
+  ) -> ClusterSnapshot {
     guard featureLevel > level else { return self }
-    var readable = self
-    readable.featureLevel = level
-    return readable
+    var state = ClusterState(self)
+    for records in kinds where records.kind.level > level { state.removeAll(records) }
+    state.snapshot.featureLevel = level
+    return state.snapshot
+  }
+
+  /// The numbers of records, for people. A kind appears once the state has its feature level.
+  package func recordCounts(
+    kinds: [any StateRecord.Type] = recordKinds
+  ) -> [(kind: RecordKind, count: Int)] {
+    kinds.filter { $0.kind.shown == .counted && $0.kind.level <= featureLevel }
+      .map { ($0.kind, $0.count(in: self)) }
   }
 }
 

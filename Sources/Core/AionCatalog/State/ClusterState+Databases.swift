@@ -52,7 +52,6 @@ extension ClusterState {
     guard !id.isCluster else { throw .protectedDatabase(id, .drop) }
     let database = try requireDatabase(id)
     guard !id.isDefault else { throw .protectedDatabase(id, .drop) }
-    remove(snapshot.run(in: id))
     remove(database)
   }
 

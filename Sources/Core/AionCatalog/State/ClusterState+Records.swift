@@ -4,40 +4,53 @@ import AionWire
 // Only these functions change records. Each also updates the derived indexes and the digest.
 
 extension ClusterState {
-  mutating func put(_ database: DatabaseDescriptor) {
-    if let old = snapshot.databaseRecords.updateValue(digested(database), forKey: database.id) {
-      removeFromDigest(old.hash)
-      snapshot.databaseNames.removeValue(forKey: FoldedName(old.record.name))
+  /// Adds a record, or replaces the one with its key.
+  mutating func put<Record: StateRecord>(_ record: Record) where Record.Stored == Digested<Record> {
+    let new = record.stored(with: record.hash(using: &scratch))
+    addToDigest(new.hash)
+    if let old = snapshot[keyPath: Record.tree].updateValue(new, forKey: record.key) {
+      unlist(old.record, old.hash)
     }
-    snapshot.databaseNames.updateValue(database.id, forKey: FoldedName(database.name))
-    effects.changedCatalog = true
+    _ = record.addToIndexes(of: &snapshot)
+    move(Record.kind.moves)
   }
 
+  /// Removes the record with the key of this one, if there is one.
+  mutating func remove<Record: StateRecord>(_ record: Record)
+  where Record.Stored == Digested<Record> {
+    remove(Record.self, forKey: record.key)
+  }
+
+  /// Also removes the records that belong to the database.
   mutating func remove(_ database: DatabaseDescriptor) {
-    removeFromDigest(snapshot.databaseRecords.removeValue(forKey: database.id)?.hash)
-    snapshot.databaseNames.removeValue(forKey: FoldedName(database.name))
-    effects.changedCatalog = true
+    for records in ClusterSnapshot.recordKinds { removeAll(records, in: database.id) }
+    remove(DatabaseDescriptor.self, forKey: database.id)
   }
 
-  mutating func put(_ role: ClusterRoleDescriptor) {
-    let old = snapshot.roleRecords.updateValue(digested(role), forKey: FoldedName(role.name))
-    removeFromDigest(old?.hash)
-    effects.changedCatalog = true
+  /// - Parameter database: Nil for all records of the kind.
+  mutating func removeAll<Record: StateRecord>(_: Record.Type, in database: DatabaseID? = nil) {
+    let run = database.map { Record.run(in: $0, of: snapshot) }
+    Record.remove(run ?? snapshot[keyPath: Record.tree].elements, from: &self)
   }
 
-  mutating func remove(_ role: ClusterRoleDescriptor) {
-    removeFromDigest(snapshot.roleRecords.removeValue(forKey: FoldedName(role.name))?.hash)
-    effects.changedCatalog = true
+  private mutating func remove<Record: StateRecord>(_: Record.Type, forKey key: Record.Key) {
+    guard let old = snapshot[keyPath: Record.tree].removeValue(forKey: key) else { return }
+    unlist(Record(key, old), old.hash)
+    move(Record.kind.moves)
   }
 
-  mutating func put(_ node: NodeDescriptor) {
-    removeFromDigest(snapshot.nodeRecords.updateValue(digested(node), forKey: node.id)?.hash)
-    effects.changedPlacement = true
+  /// For a record that leaves its tree.
+  fileprivate mutating func unlist(_ record: some StateRecord, _ hash: RecordHash) {
+    removeFromDigest(hash)
+    record.removeFromIndexes(of: &snapshot)
   }
 
-  mutating func remove(_ node: NodeDescriptor) {
-    removeFromDigest(snapshot.nodeRecords.removeValue(forKey: node.id)?.hash)
-    effects.changedPlacement = true
+  fileprivate mutating func move(_ version: RecordKind.Version?) {
+    switch version {
+    case .catalogVersion: effects.changedCatalog = true
+    case .placementEpoch: effects.changedPlacement = true
+    case nil: break
+    }
   }
 
   mutating func put(_ shard: ShardDescriptor) {
@@ -77,43 +90,16 @@ extension ClusterState {
   private mutating func noteChange(from old: ShardRow?, to new: ShardRow) {
     addToDigest(new.hash)
     removeFromDigest(old?.hash)
-    countReplicas(from: old?.placements ?? [], to: new.placements)
+    snapshot.countReplicas(from: old?.placements ?? [], to: new.placements)
     effects.changedPlacement = true
   }
 
   mutating func remove(_ shard: ShardDescriptor) {
     removeFromDigest(snapshot.shardRecords.removeValue(forKey: shard.key)?.hash)
     snapshot.shardPlaces.removeValue(forKey: ShardPlace(shard.key))
-    countReplicas(from: shard.placements, to: [])
+    snapshot.countReplicas(from: shard.placements, to: [])
     effects.changedCatalog = true
     effects.changedPlacement = true
-  }
-
-  mutating func put(_ txn: TxnRecord) {
-    removeFromDigest(snapshot.txnRecords.updateValue(digested(txn), forKey: txn.id)?.hash)
-    if txn.status.isDecided {
-      snapshot.undecidedTxns.removeValue(forKey: txn.id)
-    } else {
-      snapshot.undecidedTxns.updateValue((), forKey: txn.id)
-    }
-  }
-
-  mutating func remove(_ txn: TxnRecord) {
-    removeFromDigest(snapshot.txnRecords.removeValue(forKey: txn.id)?.hash)
-    snapshot.undecidedTxns.removeValue(forKey: txn.id)
-  }
-
-  mutating func put(_ session: SessionRecord) {
-    if let old = snapshot.sessionRecords.updateValue(digested(session), forKey: session.id) {
-      snapshot.sessionUses.removeValue(forKey: SessionUse(old.record))
-      removeFromDigest(old.hash)
-    }
-    snapshot.sessionUses.updateValue((), forKey: SessionUse(session))
-  }
-
-  mutating func remove(_ session: SessionRecord) {
-    removeFromDigest(snapshot.sessionRecords.removeValue(forKey: session.id)?.hash)
-    snapshot.sessionUses.removeValue(forKey: SessionUse(session))
   }
 
   /// Does nothing if the reply's session is not open.
@@ -121,7 +107,7 @@ extension ClusterState {
     let isOpen = snapshot.sessionRecords.changeValue(forKey: reply.key.session) {
       $0.record.keptLength += ByteCount(reply.encoded.count)
     }
-    if isOpen { snapshot.sessionReplies.updateValue(digested(reply), forKey: reply.key) }
+    if isOpen { put(reply) }
   }
 
   /// - Returns: The length of the outcomes that were removed.
@@ -152,9 +138,34 @@ extension ClusterState {
     }
   }
 
+  private mutating func addToDigest(_ hash: RecordHash) {
+    effects.changedRecords = true
+    snapshot.recordDigest.add(hash)
+  }
+
+  /// - Parameter hash: That of a record which was replaced or removed; nil if there was none.
+  mutating func removeFromDigest(_ hash: RecordHash?) {
+    guard let hash else { return }
+    effects.changedRecords = true
+    snapshot.recordDigest.subtract(hash)
+  }
+}
+
+extension StateRecord {
+  package static func remove(
+    _ run: OrderedTree<Key, Stored>.Elements, from state: inout ClusterState
+  ) {
+    guard let first = run.first?.key, let last = run.last?.key else { return }
+    for (key, stored) in run { state.unlist(Self(key, stored), stored.hash) }
+    state.snapshot[keyPath: tree].removeAll(in: first...last) { _ in }
+    state.move(kind.moves)
+  }
+}
+
+extension ClusterSnapshot {
   /// Updates the counts of the nodes that are new, gone, or have another role. Most changes leave
   /// most nodes as they are. Both lists are sorted by node.
-  private mutating func countReplicas(from old: [ShardPlacement], to new: [ShardPlacement]) {
+  mutating func countReplicas(from old: [ShardPlacement], to new: [ShardPlacement]) {
     var next = 0
     for placement in new {
       while next < old.count, old[next].node < placement.node {
@@ -175,45 +186,24 @@ extension ClusterState {
 
   private mutating func count(on node: NodeID, from old: ReplicaRole?, to new: ReplicaRole?) {
     var isEmpty = false
-    let isKnown = snapshot.nodeCounts.changeValue(forKey: node) { counts in
+    let isKnown = nodeCounts.changeValue(forKey: node) { counts in
       if let old { counts.count(old, by: -1) }
       if let new { counts.count(new, by: 1) }
       isEmpty = counts.isEmpty
     }
-    if isEmpty { snapshot.nodeCounts.removeValue(forKey: node) }
+    if isEmpty { nodeCounts.removeValue(forKey: node) }
     if !isKnown, let new {
       var counts = ReplicaCounts()
       counts.count(new, by: 1)
-      snapshot.nodeCounts.updateValue(counts, forKey: node)
+      nodeCounts.updateValue(counts, forKey: node)
     }
   }
 
   mutating func setCounts(_ counts: ReplicaCounts, on node: NodeID) {
     if counts.isEmpty {
-      snapshot.nodeCounts.removeValue(forKey: node)
+      nodeCounts.removeValue(forKey: node)
     } else {
-      snapshot.nodeCounts.updateValue(counts, forKey: node)
+      nodeCounts.updateValue(counts, forKey: node)
     }
-  }
-}
-
-extension ClusterState {
-  /// Adds a record to the digest. The caller must store the result.
-  private mutating func digested<Record>(_ record: Record) -> Digested<Record> {
-    let digested = Digested(record, using: &scratch)
-    addToDigest(digested.hash)
-    return digested
-  }
-
-  private mutating func addToDigest(_ hash: RecordHash) {
-    effects.changedRecords = true
-    snapshot.recordDigest.add(hash)
-  }
-
-  /// - Parameter hash: That of a record which was replaced or removed; nil if there was none.
-  mutating func removeFromDigest(_ hash: RecordHash?) {
-    guard let hash else { return }
-    effects.changedRecords = true
-    snapshot.recordDigest.subtract(hash)
   }
 }

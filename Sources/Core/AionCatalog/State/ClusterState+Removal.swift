@@ -12,7 +12,7 @@ extension ClusterState {
       }
     }
     for (node, counts) in removed.sorted(by: { $0.key < $1.key }) {
-      setCounts(snapshot.replicaCounts(on: node) - counts, on: node)
+      snapshot.setCounts(snapshot.replicaCounts(on: node) - counts, on: node)
     }
     removeRecords(of: run, in: first...last)
     effects.changedCatalog = true

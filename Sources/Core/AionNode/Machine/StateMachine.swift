@@ -144,10 +144,7 @@ extension ClusterState: StateMachine {
   public static func summary(of view: ClusterSnapshot) -> StateSummary {
     StateSummary(
       digest: SnapshotDigest(rawValue: view.digest.rawValue), catalogVersion: view.catalogVersion,
-      counts: [
-        .init("databases", view.databases().count), .init("roles", view.roles().count),
-        .init("nodes", view.nodes().count), .init("shards", view.shardCount),
-      ])
+      counts: view.recordCounts().map { .init($0.kind.plural, $0.count) })
   }
 
   private static var chunkLength: Int { 256 << 10 }

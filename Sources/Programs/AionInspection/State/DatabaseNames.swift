@@ -25,7 +25,7 @@ package struct DatabaseNames: Sendable {
       while let field = try reader.next() {
         switch field.number {
         case SnapshotField.counters: try reader.skip(field)
-        case SnapshotField.database:
+        case DatabaseDescriptor.kind.field:
           var nested = try reader.message(field)
           note(try DatabaseDescriptor(from: &nested))
         default: return true

@@ -6,25 +6,30 @@ import AionRaft
 import AionWire
 
 /// An object of the catalog whose history is requested.
-package enum CatalogObject: Hashable, Sendable {
+package enum CatalogObject: Sendable {
   case database(DatabaseID)
-  case role(String)
   case node(NodeID)
   case shard(ShardKey)
+  case named(any NamedRecord.Type, String)
 
-  fileprivate func record(in state: ClusterSnapshot) -> CatalogRecord? {
-    switch self {
-    case .database(let id): state.database(id).map(CatalogRecord.database)
-    case .role(let name): state.role(named: name).map(CatalogRecord.role)
-    case .node(let id): state.node(id).map(CatalogRecord.node)
-    case .shard(let key): state.shard(key).map(CatalogRecord.shard)
+  fileprivate func record(in state: ClusterSnapshot) -> (any StateRecord)? {
+    func record<Record: NamedRecord>(_: Record.Type, _ name: String) -> (any StateRecord)? {
+      guard let key = Record.key(named: name) else { return nil }
+      return state[keyPath: Record.tree][key].map { Record(key, $0) }
+    }
+    return switch self {
+    case .database(let id): state.database(id)
+    case .node(let id): state.node(id)
+    case .shard(let key): state.shard(key)
+    case .named(let type, let name): record(type, name)
     }
   }
 
   fileprivate func isMeant(by command: Command) -> Bool {
     switch self {
     case .database(let id): command.databaseByID == id
-    case .role(let name): command.concerns(role: name)
+    case .named(let type, let name):
+      type is ClusterRoleDescriptor.Type && command.concerns(role: name)
     case .node(let id): command.concerns(id)
     case .shard(let key): command.concerns(key)
     }
@@ -74,7 +79,7 @@ package struct ObjectHistory {
 
   private let objects: [CatalogObject]
   /// The newest record of each object.
-  private var records: [CatalogRecord?]
+  private var records: [(any StateRecord)?]
   private var databases: DatabaseNames
 
   /// - Parameter body: Called in the order of the log.
@@ -118,11 +123,12 @@ package struct ObjectHistory {
   ) {
     for (place, object) in objects.enumerated() {
       let now = object.record(in: state)
-      guard now != records[place] else { continue }
+      let change = RecordChange(before: records[place], after: now)
+      guard change.isChange else { continue }
       body(
         ObjectEvent(
-          index: state.applied, change: RecordChange(before: records[place], after: now),
-          skipped: skipped, database: database(of: object, in: state)))
+          index: state.applied, change: change, skipped: skipped,
+          database: database(of: object, in: state)))
       records[place] = now
     }
   }
@@ -137,11 +143,11 @@ package struct ObjectHistory {
       let commands = batch.commands.filter { object.isMeant(by: $0) }
       var refusal: ClusterError?
       if case .failure(let error) = outcome, !commands.isEmpty { refusal = error }
-      guard now != records[place] || refusal != nil else { continue }
+      let change = RecordChange(before: records[place], after: now)
+      guard change.isChange || refusal != nil else { continue }
       body(
         ObjectEvent(
-          index: entry.index, time: entry.proposedAt,
-          change: RecordChange(before: records[place], after: now),
+          index: entry.index, time: entry.proposedAt, change: change,
           commands: commands.isEmpty ? batch.commands : commands,
           session: batch.stamp?.session, author: batch.origin?.author,
           cause: object.cause(in: batch), refusal: refusal,

@@ -1,4 +1,4 @@
-import AionCatalog
+package import AionCatalog
 import AionCluster
 package import AionLog
 package import AionModel
@@ -25,12 +25,17 @@ package struct SnapshotRecords {
   package var description: SnapshotDescription { reader.description }
 
   /// - Throws: `LogFault` if the snapshot is damaged; `UnknownState` for unreadable records.
-  package mutating func forEach(_ body: (CatalogRecord) -> Void) throws {
+  package mutating func forEach(_ body: (any StateRecord) -> Void) throws {
+    let listed = ClusterSnapshot.recordKinds.filter { $0.kind.shown >= .listed }
     while let chunk = try reader.next() {
       do throws(WireError) {
         try WireReader.reading(chunk) { (records) throws(WireError) in
           while let field = try records.next() {
-            if let record = try record(field, from: &records) { body(record) }
+            var nested = try records.message(field)
+            guard let type = listed.first(where: { $0.kind.field == field.number }) else {
+              continue
+            }
+            body(try type.init(from: &nested, names: &names))
           }
         }
       } catch {
@@ -39,22 +44,6 @@ package struct SnapshotRecords {
             "the snapshot holds records that this release cannot read (\(error)); use the newer "
             + "one that wrote it")
       }
-    }
-  }
-
-  /// Nil for records that are not listed: counters, and answers that are kept for sessions.
-  private mutating func record(
-    _ field: WireReader.Field, from reader: inout WireReader
-  ) throws(WireError) -> CatalogRecord? {
-    var nested = try reader.message(field)
-    switch field.number {
-    case SnapshotField.database: return .database(try DatabaseDescriptor(from: &nested))
-    case SnapshotField.role: return .role(try ClusterRoleDescriptor(from: &nested))
-    case SnapshotField.node: return .node(try NodeDescriptor(from: &nested, names: &names))
-    case SnapshotField.shard: return .shard(try ShardDescriptor(from: &nested, names: &names))
-    case SnapshotField.txn: return .txn(try TxnRecord(from: &nested, names: &names))
-    case SnapshotField.session: return .session(try SessionRecord(from: &nested))
-    default: return nil
     }
   }
 }

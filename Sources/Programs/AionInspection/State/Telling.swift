@@ -9,12 +9,10 @@ package import AionText
 extension StateAtMoment {
   /// The position of the state, and the number of its records.
   package var words: String {
-    (firstUndecided == nil ? "" : Fate.unknownWords)
+    let counts = snapshot.recordCounts().map { counted($0.count, $0.kind.name, $0.kind.plural) }
+    return (firstUndecided == nil ? "" : Fate.unknownWords)
       + "entry \(snapshot.applied.words)\(time.map { " of \($0)" } ?? ""): "
-      + "\(counted(snapshot.databases().count, "database", "databases")), "
-      + "\(counted(snapshot.roles().count, "role", "roles")), "
-      + "\(counted(snapshot.nodes().count, "node", "nodes")), "
-      + "\(counted(snapshot.shardCount, "shard", "shards")); digest \(snapshot.digest)"
+      + "\(counts.joined(separator: ", ")); digest \(snapshot.digest)"
   }
 
   package var fields: JSONValue {
@@ -26,10 +24,7 @@ extension StateAtMoment {
     object.add("catalogVersion", .unsigned(snapshot.catalogVersion.rawValue))
     object.add("placementEpoch", .unsigned(snapshot.placementEpoch.rawValue))
     object.add("digest", .text(snapshot.digest.description))
-    object.add("databases", .number(Int64(snapshot.databases().count)))
-    object.add("roles", .number(Int64(snapshot.roles().count)))
-    object.add("nodes", .number(Int64(snapshot.nodes().count)))
-    object.add("shards", .number(Int64(snapshot.shardCount)))
+    for (kind, count) in snapshot.recordCounts() { object.add(kind.plural, .number(Int64(count))) }
     return object
   }
 }

@@ -44,10 +44,16 @@ extension ClusterSnapshot {
     let add = { (table: PublishedTable, old: [SQLValue]?, new: [SQLValue]?) in
       changes += RowChange.changes(of: table, from: old, to: new)
     }
-    for (old, new) in databases(since: older) { add(.databases, old?.row, new?.row) }
-    for (old, new) in roles(since: older) { add(.roles, old?.row, new?.row) }
-    for (old, new) in nodes(since: older) { add(.nodes, old?.row, new?.row) }
-    for (old, new) in shards(since: older) {
+    for (old, new) in differences(of: DatabaseDescriptor.self, since: older) {
+      add(.databases, old?.row, new?.row)
+    }
+    for (old, new) in differences(of: ClusterRoleDescriptor.self, since: older) {
+      add(.roles, old?.row, new?.row)
+    }
+    for (old, new) in differences(of: NodeDescriptor.self, since: older) {
+      add(.nodes, old?.row, new?.row)
+    }
+    for (old, new) in differences(of: ShardDescriptor.self, since: older) {
       add(.shards, old?.row, new?.row)
       var before = old?.replicaRows ?? [:]
       for placement in new?.placements ?? [] {

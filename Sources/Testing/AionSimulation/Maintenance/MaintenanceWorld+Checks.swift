@@ -5,7 +5,8 @@ import AionPlacement
 extension MaintenanceWorld {
   /// A node is never marked down for silence while its agent relies on its lease.
   func checkLeases(after before: ClusterSnapshot) {
-    for case (let old?, let new?) in state.snapshot.nodes(since: before)
+    for case (let old?, let new?) in state.snapshot.differences(
+      of: NodeDescriptor.self, since: before)
     where old.isLive && !new.isLive && !new.isHeldDown {
       guard let node = nodesByID[new.id], let lease = node.process?.lease,
         lease.registration == new.registration?.epoch

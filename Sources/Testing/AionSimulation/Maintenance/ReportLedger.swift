@@ -82,10 +82,11 @@ struct ReportLedger {
   }
 
   mutating func follow(from old: ClusterSnapshot, to new: ClusterSnapshot, at now: Moment) {
-    for (before, after) in new.nodes(since: old) where before?.registration != after?.registration {
+    for (before, after) in new.differences(of: NodeDescriptor.self, since: old)
+    where before?.registration != after?.registration {
       if let after { registered[after.id] = now }
     }
-    for (before, after) in new.shards(since: old) {
+    for (before, after) in new.differences(of: ShardDescriptor.self, since: old) {
       guard let before else { continue }
       for placement in before.placements where after?.placement(on: placement.node) == nil {
         reports[placement.node]?.entries[before.key] = nil

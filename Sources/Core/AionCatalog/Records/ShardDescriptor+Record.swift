@@ -1,10 +1,25 @@
 // aion.v1.Shard, Placement and ShardKey (Docs/schema/aion/v1/catalog.proto)
 
 package import AionModel
+import AionText
 package import AionWire
 
 extension ShardDescriptor: StateRecord {
-  package static var field: UInt32 { SnapshotField.shard }
+  /// Adding or removing a shard moves the catalog version, too: shards have their own `put` and
+  /// `remove`, which also keep their indexes.
+  package static let kind = RecordKind(
+    name: "shard", plural: "shards", field: 5, level: 0, moves: .placementEpoch, shown: .counted)
+  package static var tree: TreePath<ShardKey, ShardRow> { \.shardRecords }
+
+  package static var parent: RecordParent<Self> {
+    .database(
+      firstKey: { ShardKey(database: $0, relation: 0, shard: 0) },
+      restore: { shard, database in
+        var restored = shard
+        restored.key.table.database = database
+        return .upsertShard(restored)
+      })
+  }
 
   package func encode(into writer: inout WireWriter) {
     key.encode(with: placements, into: &writer)
@@ -30,6 +45,41 @@ extension ShardDescriptor: StateRecord {
     let placements = try [ShardPlacement](
       field: 4, of: start, count: count, shard: key.shard, names: &names)
     self.init(key: key, placements: placements)
+  }
+
+  package var title: String { "shard \(key)" }
+  package var words: String { Command.upsertShard(self).wordsOfRecord }
+
+  package var properties: RecordProperties {
+    [
+      "shard": .text(key.description),
+      "placements": .list(placements.map { .text("\($0.node):\($0.role)") }),
+      "epoch": leader.map { .unsigned($0.leaseEpoch.rawValue) },
+    ]
+  }
+
+  package init(_ key: ShardKey, _ row: ShardRow) { self = row.shard(key) }
+  package func stored(with hash: RecordHash) -> ShardRow { ShardRow(self, hash: hash) }
+
+  /// Only for decoding, which builds `shardPlaces` at once in `finishDecoding`.
+  package func addToIndexes(of snapshot: inout ClusterSnapshot) -> Bool {
+    guard placementProblem == nil else { return false }
+    snapshot.countReplicas(from: [], to: placements)
+    return true
+  }
+
+  package static func finishDecoding(_ snapshot: inout ClusterSnapshot) throws(WireError) {
+    var places: [ShardPlace] = []
+    places.reserveCapacity(snapshot.shardCount)
+    for (key, _) in snapshot.shardRecords.elements { places.append(ShardPlace(key)) }
+    places.sortByShard()
+    var builder = OrderedTree<ShardPlace, Void>.Builder()
+    for place in places { _ = builder.append(place, ()) }
+    snapshot.shardPlaces = builder.finish()
+  }
+
+  package static func remove(_ run: ShardTree.Elements, from state: inout ClusterState) {
+    state.remove(run)
   }
 }
 

@@ -1,11 +1,17 @@
 // aion.v1.Session and aion.v1.SessionReply (Docs/schema/aion/v1/snapshot.proto), and
 // aion.v1.SessionStamp (Docs/schema/aion/v1/command.proto)
 
-import AionModel
+package import AionModel
+import AionText
 package import AionWire
 
 extension SessionRecord: StateRecord {
-  package static var field: UInt32 { SnapshotField.session }
+  /// Not compared, because every write of a client changes its session.
+  package static let kind = RecordKind(
+    name: "session", plural: "sessions", field: 7, level: 0, moves: nil, shown: .listed)
+  package static var tree: TreePath<SessionID, Digested<Self>> { \.sessionRecords }
+  package static var parent: RecordParent<Self> { .cluster }
+  package var key: SessionID { id }
 
   package func encode(into writer: inout WireWriter) {
     writer.varint(1, id.rawValue)
@@ -13,7 +19,7 @@ extension SessionRecord: StateRecord {
     writer.varint(3, answeredBelow.rawValue)
   }
 
-  package init(from reader: inout WireReader) throws(WireError) {
+  package init(from reader: inout WireReader, names: inout NodeNames) throws(WireError) {
     self.init(id: 0, lastUsed: 0, answeredBelow: 0)
     while let field = try reader.next() {
       switch field.number {
@@ -25,10 +31,32 @@ extension SessionRecord: StateRecord {
     }
     guard answeredBelow >= .first else { throw reader.missing(3) }
   }
+
+  package var title: String { "session \(id)" }
+  package var words: String { "\(title), last used at \(lastUsed)" }
+
+  package var properties: RecordProperties {
+    [
+      "session": .unsigned(id.rawValue), "lastUsed": .unsigned(lastUsed.rawValue),
+      "answeredBelow": .unsigned(answeredBelow.rawValue),
+      "keptLength": .text(keptLength.description),
+    ]
+  }
+
+  package func addToIndexes(of snapshot: inout ClusterSnapshot) -> Bool {
+    snapshot.sessionUses.updateValue((), forKey: SessionUse(self)) == nil
+  }
+
+  package func removeFromIndexes(of snapshot: inout ClusterSnapshot) {
+    snapshot.sessionUses.removeValue(forKey: SessionUse(self))
+  }
 }
 
 extension SessionReply: StateRecord {
-  package static var field: UInt32 { SnapshotField.sessionReply }
+  package static let kind = RecordKind(
+    name: "sessionReply", plural: "session_replies", field: 8, level: 0, moves: nil, shown: .hidden)
+  package static var tree: TreePath<SessionReplyKey, Digested<Self>> { \.sessionReplies }
+  package static var parent: RecordParent<Self> { .cluster }
 
   package func encode(into writer: inout WireWriter) {
     writer.varint(1, key.session.rawValue)
@@ -37,7 +65,7 @@ extension SessionReply: StateRecord {
   }
 
   /// - Throws: `WireError`, also for an outcome that this release cannot read.
-  package init(from reader: inout WireReader) throws(WireError) {
+  package init(from reader: inout WireReader, names: inout NodeNames) throws(WireError) {
     key = SessionReplyKey(session: 0, sequence: 0)
     var outcome: [UInt8]?
     while let field = try reader.next() {
@@ -56,6 +84,21 @@ extension SessionReply: StateRecord {
     encoded = outcome
   }
 
+  package var title: String { "outcome \(key.sequence) of session \(key.session)" }
+  package var words: String { title }
+  package var properties: RecordProperties { [:] }
+
+  package static func finishDecoding(_ snapshot: inout ClusterSnapshot) throws(WireError) {
+    for (key, reply) in snapshot.sessionReplies.elements {
+      guard let session = snapshot.session(key.session), key.sequence >= session.answeredBelow,
+        key.sequence.rawValue - session.answeredBelow.rawValue < Limits.unansweredPerSession
+      else { throw WireError(.valueOutOfRange(field: kind.field), at: 0) }
+      _ = snapshot.sessionRecords.changeValue(forKey: key.session) {
+        $0.record.keptLength += ByteCount(reply.record.encoded.count)
+      }
+    }
+  }
+
   package init(_ outcome: BatchOutcome, key: SessionReplyKey) {
     self.key = key
     var writer = WireWriter(reservingCapacity: 48)
@@ -70,7 +113,7 @@ extension SessionReply: StateRecord {
         try BatchOutcome(from: &reader)
       }
     } catch {
-      preconditionFailure("outcome \(key.sequence) of session \(key.session): \(error)")
+      preconditionFailure("\(title): \(error)")
     }
   }
 }

@@ -1,10 +1,15 @@
 // aion.v1.Txn, TxnScope and TxnParticipant (Docs/schema/aion/v1/catalog.proto)
 
-package import AionModel
+public import AionModel
+import AionText
 package import AionWire
 
 extension TxnRecord: StateRecord {
-  package static var field: UInt32 { SnapshotField.txn }
+  package static let kind = RecordKind(
+    name: "txn", plural: "txns", field: 6, level: 0, moves: nil, shown: .compared)
+  package static var tree: TreePath<TxnID, Digested<Self>> { \.txnRecords }
+  package static var parent: RecordParent<Self> { .cluster }
+  package var key: TxnID { id }
 
   package func encode(into writer: inout WireWriter) {
     writer.varint(1, id.rawValue)
@@ -42,6 +47,43 @@ extension TxnRecord: StateRecord {
     self.init(
       id: id, scope: scope, status: status, participants: participants, decidedAt: decidedAt)
   }
+
+  package var title: String { "transaction \(id)" }
+
+  package var words: String {
+    "\(title), \(status)" + Command.beginTxn(scope).description.drop { $0 != "," }
+  }
+
+  package var properties: RecordProperties {
+    let participants = participants.map { "\($0.shard)" + ($0.leader.map { "@\($0)" } ?? "") }
+    return [
+      "txn": .unsigned(id.rawValue), "scope": JSONValue(omittingNil: scope.properties),
+      "status": .text(status.description),
+      "participants": .list(participants.map { .text($0) }),
+      "decidedAt": decidedAt.map { .unsigned($0.rawValue) },
+    ]
+  }
+
+  package func addToIndexes(of snapshot: inout ClusterSnapshot) -> Bool {
+    status.isDecided || snapshot.undecidedTxns.updateValue((), forKey: id) == nil
+  }
+
+  package func removeFromIndexes(of snapshot: inout ClusterSnapshot) {
+    if !status.isDecided { snapshot.undecidedTxns.removeValue(forKey: id) }
+  }
+}
+
+extension ClusterSnapshot {
+  /// The record of a transaction; nil if it is unknown or forgotten.
+  public func record(_ txn: TxnID) -> TxnRecord? { txnRecords[txn]?.record }
+
+  /// All transactions that have a record, in the order of their ids.
+  public func transactions() -> [TxnRecord] { txnRecords.elements.map(\.value.record) }
+
+  /// The transactions that are neither committed nor aborted, in the order of their ids.
+  public func undecided() -> [TxnRecord] {
+    undecidedTxns.elements.compactMap { txnRecords[$0.key]?.record }
+  }
 }
 
 extension TxnParticipant {
@@ -66,6 +108,18 @@ extension TxnParticipant {
 }
 
 extension TxnScope {
+  var properties: RecordProperties {
+    let keys = JSONValue.list(shards.map { .text($0.description) })
+    return switch self {
+    case .local: ["kind": .text("local")]
+    case .singleShard(let key): ["kind": .text("singleShard"), "shard": .text(key.description)]
+    case .readOnlyMultiShard(let time, _):
+      ["kind": .text("readOnlyMultiShard"), "snapshot": .unsigned(time.rawValue), "shards": keys]
+    case .multiShardWrite(let node, _):
+      ["kind": .text("multiShardWrite"), "coordinator": .text(node.name), "shards": keys]
+    }
+  }
+
   package func encode(into writer: inout WireWriter) {
     switch self {
     case .local: writer.message(1) { _ in }

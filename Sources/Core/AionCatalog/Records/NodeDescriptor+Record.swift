@@ -1,10 +1,15 @@
 // aion.v1.Node and NodeRegistration (Docs/schema/aion/v1/catalog.proto)
 
 package import AionModel
+import AionText
 package import AionWire
 
 extension NodeDescriptor: StateRecord {
-  package static var field: UInt32 { SnapshotField.node }
+  package static let kind = RecordKind(
+    name: "node", plural: "nodes", field: 4, level: 0, moves: .placementEpoch, shown: .counted)
+  package static var tree: TreePath<NodeID, Digested<Self>> { \.nodeRecords }
+  package static var parent: RecordParent<Self> { .cluster }
+  package var key: NodeID { id }
 
   package func encode(into writer: inout WireWriter) {
     writer.string(1, id.name)
@@ -37,9 +42,30 @@ extension NodeDescriptor: StateRecord {
       id: id, rpcEndpoint: rpcEndpoint, isLive: isLive, isDraining: isDraining,
       registration: registration)
   }
+
+  package var title: String {
+    "node " + String(Words.quoted(id.name).unicodeScalars.dropFirst().dropLast())
+  }
+
+  package var words: String { Command.upsertNode(self).wordsOfRecord }
+
+  package var properties: RecordProperties {
+    [
+      "node": .text(id.name), "rpcEndpoint": .text(rpcEndpoint), "isLive": .flag(isLive),
+      "isDraining": .flag(isDraining),
+      "registration": registration.map { JSONValue(omittingNil: $0.properties) },
+    ]
+  }
 }
 
 extension NodeRegistration {
+  fileprivate var properties: RecordProperties {
+    [
+      "epoch": .unsigned(epoch.rawValue), "agent": .unsigned(agent.rawValue),
+      "timeToLive": .text(timeToLive.description),
+    ]
+  }
+
   fileprivate func encode(into writer: inout WireWriter) {
     writer.varint(1, epoch.rawValue)
     writer.varint(2, agent.rawValue)

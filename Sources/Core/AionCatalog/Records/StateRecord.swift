@@ -1,0 +1,144 @@
+import AionModel
+package import AionText
+package import AionWire
+
+/// A kind of record of the state. Its conformance is its whole declaration: snapshots, the digest,
+/// differences, the view of old clients, `dropDatabase`, `restoreDatabase` and `aionlog` follow it.
+///
+/// A new kind also needs a tree in `ClusterSnapshot`, and an entry in `recordKinds` there.
+/// `ClusterRoleDescriptor` is the shortest example.
+package protocol StateRecord: Hashable, Sendable {
+  associatedtype Key: Comparable & Sendable
+  /// The form in which the tree stores a record. Only shards have their own.
+  associatedtype Stored: StoredRecord = Digested<Self>
+
+  static var kind: RecordKind { get }
+  static var tree: TreePath<Key, Stored> { get }
+  static var parent: RecordParent<Self> { get }
+  var key: Key { get }
+
+  /// Writes the fields of the message. Equal records give equal bytes.
+  func encode(into writer: inout WireWriter)
+  init(from reader: inout WireReader, names: inout NodeNames) throws(WireError)
+
+  /// The kind and the name, for people: `shard 1/16384/shard-7`.
+  var title: String { get }
+  /// The whole record on one line, for people.
+  var words: String { get }
+  var properties: RecordProperties { get }
+
+  // Only for a kind with derived indexes.
+
+  /// - Returns: false for an impossible record, such as a second one with a unique name. Decoding
+  ///   refuses it; commands check beforehand.
+  func addToIndexes(of snapshot: inout ClusterSnapshot) -> Bool
+  func removeFromIndexes(of snapshot: inout ClusterSnapshot)
+  /// Checks and derives what depends on other kinds, once all trees of a snapshot are decoded.
+  static func finishDecoding(_ snapshot: inout ClusterSnapshot) throws(WireError)
+
+  // The rest has defaults, which only shards replace. The loops are requirements so that the
+  // compiler specializes them for each kind.
+
+  init(_ key: Key, _ stored: Stored)
+  func stored(with hash: RecordHash) -> Stored
+  /// Appends records from `rank` on, until `writer` has `limit` bytes. Returns the next rank.
+  static func encode(
+    _ snapshot: ClusterSnapshot, from rank: Int, into writer: inout WireWriter, upTo limit: Int
+  ) -> Int
+  /// Decodes a record, and the records of its kind that follow it.
+  static func decode(
+    _ first: WireReader.Field, from reader: inout WireReader, into decoder: inout SnapshotDecoder
+  ) throws(WireError)
+  /// Calls `body` for each record that differs, in the order of the keys. The time depends on the
+  /// number of changes if one state was derived from the other.
+  static func compare(
+    _ old: ClusterSnapshot, with new: ClusterSnapshot, _ body: (_ old: Self?, _ new: Self?) -> Void)
+  static func remove(_ run: OrderedTree<Key, Stored>.Elements, from state: inout ClusterState)
+}
+
+/// The property of a snapshot that stores the records of one kind.
+package typealias TreePath<Key: Comparable & Sendable, Stored: Sendable> = WritableKeyPath<
+  ClusterSnapshot, OrderedTree<Key, Stored>
+>
+
+/// The members of a record's JSON object; nil values are left out. Programs read the names, so they
+/// never change.
+package typealias RecordProperties = KeyValuePairs<String, JSONValue?>
+
+/// A kind whose records `aionlog history` finds by one name.
+package protocol NamedRecord: StateRecord {
+  /// Nil if no record can have this name.
+  static func key(named name: String) -> Key?
+}
+
+extension StateRecord {
+  package init(from reader: inout WireReader) throws(WireError) {
+    var names = NodeNames()
+    try self.init(from: &reader, names: &names)
+  }
+
+  package func addToIndexes(of snapshot: inout ClusterSnapshot) -> Bool { true }
+  package func removeFromIndexes(of snapshot: inout ClusterSnapshot) {}
+  package static func finishDecoding(_ snapshot: inout ClusterSnapshot) throws(WireError) {}
+
+  /// Writes tag, length and message, as in a snapshot. The digest hashes the same bytes.
+  package func encodeField(into writer: inout WireWriter) {
+    writer.message(Self.kind.field) { encode(into: &$0) }
+  }
+
+  /// - Parameter scratch: A buffer, which is reused to save allocations.
+  func hash(using scratch: inout WireWriter) -> RecordHash {
+    scratch.removeAll()
+    encodeField(into: &scratch)
+    return scratch.withUnsafeBytes { RecordHash(of: $0) }
+  }
+
+  /// Whether the two records have the same encoding.
+  ///
+  /// This is not the same as `==`. Swift regards some strings with different bytes as equal, by a
+  /// table that depends on the version of Unicode, and members must agree.
+  package func hasSameBytes(as other: Self) -> Bool {
+    guard self == other else { return false }
+    var own = WireWriter()
+    encode(into: &own)
+    var others = WireWriter()
+    other.encode(into: &others)
+    return own.take() == others.take()
+  }
+
+  package static func count(in snapshot: ClusterSnapshot) -> Int { snapshot[keyPath: tree].count }
+
+  /// The records of a database; none for a kind that belongs to the cluster.
+  static func run(
+    in database: DatabaseID, of snapshot: ClusterSnapshot
+  ) -> OrderedTree<Key, Stored>.Elements {
+    let records = snapshot[keyPath: tree]
+    guard case .database(let firstKey, _) = parent else {
+      return .init(tree: records, ranks: 0..<0)
+    }
+    let next = database.rawValue < .max ? firstKey(DatabaseID(database.rawValue + 1)) : nil
+    let end = next.map { records.rank(of: $0) } ?? records.count
+    return .init(tree: records, ranks: records.rank(of: firstKey(database))..<end)
+  }
+}
+
+extension JSONValue {
+  /// An object of the members that are not nil.
+  package init(omittingNil members: RecordProperties) {
+    self = .object(members.compactMap { name, value in value.map { Member(name, $0) } })
+  }
+}
+
+extension Words {
+  /// The text in quotation marks, with its control characters escaped.
+  static func quoted(_ text: String) -> String {
+    var words = Words()
+    words.quote(text)
+    return words.text
+  }
+}
+
+extension Command {
+  /// For an upsert: its description without the verb.
+  var wordsOfRecord: String { String(description.dropFirst("upsert ".count)) }
+}
