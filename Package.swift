@@ -100,7 +100,7 @@ let programs: [Target] = [
       "AionConfiguration", "AionOutput", "AionServer", "CJemalloc", argumentParser, logging,
       .product(name: "UnixSignals", package: "swift-service-lifecycle"),
     ]),
-  .target(name: "AionFields", dependencies: ["AionModel", "AionText", "AionCatalog"]),
+  .target(name: "AionFields", dependencies: ["AionModel", "AionText"]),
   .executableTarget(
     name: "aionctl",
     dependencies: [
@@ -234,8 +234,7 @@ let tests: [Target] = [
   .testTarget(
     name: "AionCatalogTests",
     dependencies: [
-      "AionModel", "AionWire", "AionText", "AionCatalog", "AionFields", "ErrorSamples",
-      "StockTools",
+      "AionModel", "AionWire", "AionText", "AionCatalog", "ErrorSamples", "StockTools",
     ]),
   .testTarget(
     name: "AionPlacementTests", dependencies: ["AionModel", "AionCatalog", "AionPlacement"]),

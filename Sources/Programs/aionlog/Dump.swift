@@ -180,7 +180,7 @@ struct Dump: ParsableCommand {
     let name: String
 
     static let allValueStrings =
-      CommandKind.allCases.map(\.rawValue) + ["configuration", "empty", "undecodable"]
+      Command.kinds.map(\.name) + ["configuration", "empty", "undecodable"]
 
     init?(argument: String) {
       guard

@@ -6,66 +6,9 @@ import Testing
 struct CommandDescriptionTests {
   @Test("Each command says on one line what it does")
   func words() {
-    #expect(
-      SampleCommands.all.map(\.description) == [
-        #"bootstrap the default database, owner "postgres""#,
-        #"create database "sales", owner "app", encoding "UTF8", collate "C", ctype "C", "#
-          + "created 2026-03-01T11:54:56.789Z",
-        #"create database "größe \"x\"", owner "app", template "", encoding "LATIN1", "#
-          + #"collate "de_DE", ctype "", tablespace 1664, connection limit 0, a template, "#
-          + "no connections, created 1969-12-31T23:59:59.999Z",
-        "drop database 1",
-        #"rename database 2 to "archive""#,
-        #"set owner of database 2 to "other""#,
-        "set tablespace of database 2 to 1663",
-        "set tablespace of database 2 to the default",
-        "set connection limit of database 2 to 0",
-        "set connection limit of database 2 to none",
-        "allow connections to database 2",
-        "forbid connections to database 0",
-        "mark database 2 as a template",
-        #"restore database 7, created 2026-03-01T11:54:56.789Z: "sales", owner "app", "#
-          + #"encoding "UTF8", collate "C", ctype "C", tablespace 1663, connection limit 5"#,
-        #"upsert role "ada", login, superuser, createdb, createrole"#,
-        #"upsert role "bob", noinherit, connection limit 4294967295, "#
-          + "valid until 1970-01-01T00:00:00.000Z, password <redacted>",
-        #"drop role "ada""#,
-        #"upsert node node-eu-1 at "eu-1:7000", live"#,
-        #"upsert node übung at "", down"#,
-        "mark node node-eu-1 live",
-        "mark node node-eu-1 down",
-        "remove node node-eu-1",
-        #"upsert node a at "a:1", live, draining"#,
-        "drain node a",
-        "stop draining node a",
-        #"register node a at "a:1", agent 0, time to live 9s"#,
-        #"register node übung at "", agent 18446744073709551615, time to live 1500ms, "#
-          + "renewing 0",
-        "expire node a, registered at 300",
-        #"upsert node a at "a:1", live"#,
-        "upsert shard 1/16384/shard-7 on [a leader, b follower, c learner]",
-        "upsert shard 1/16384/shard-7 on []",
-        "remove the shards of table 1/16384",
-        "remove shard 1/16384/shard-7",
-        "place 1/16384/shard-7 on [b follower, a leader]",
-        "place 1/16384/shard-300 on [a leader], expecting [b leader, a learner]",
-        "place 1/16384/shard-300 on [], expecting []",
-        "transfer leadership of 1/16384/shard-7 to b",
-        "begin a transaction, local",
-        "begin a transaction, on 1/16384/shard-7",
-        "begin a transaction, reading 1/16384/shard-300, 1/16384/shard-7 at 12",
-        "begin a transaction, writing 1/16384/shard-7, 1/16384/shard-300, coordinator a",
-        "begin a transaction, writing , coordinator a",
-        "allocate a read snapshot of 1/16384/shard-7, 1/16384/shard-300",
-        "allocate a read snapshot of ",
-        "prepare transaction 5 with 1/16384/shard-7 led by a, 1/16384/shard-300",
-        "commit transaction 5",
-        "abort transaction 5",
-        "forget transaction 5",
-        "open a session",
-        "close session 12",
-        "raise the feature level to 1",
-      ])
+    for sample in CommandRow.all.flatMap(\.samples) {
+      #expect(sample.command.description == sample.words)
+    }
   }
 
   @Test("A long list is cut short")
@@ -99,7 +42,7 @@ struct CommandDescriptionTests {
   @Test("A password's hash is in no rendering of a command, a batch or what became of it")
   func redaction() throws {
     let role = ClusterRoleDescriptor(
-      name: "bob", passwordHash: PasswordHash(SampleCommands.secret))
+      name: "bob", passwordHash: PasswordHash(CommandRow.secret))
     let command = Command.upsertRole(role)
     var machine = Machine()
     let applied = try machine.apply(command)

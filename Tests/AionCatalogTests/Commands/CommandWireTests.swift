@@ -1,11 +1,12 @@
 import AionCatalog
 import AionModel
 import AionWire
+import Foundation
 import Testing
 
 @Suite("Commands as bytes")
 struct CommandWireTests {
-  @Test("Every command comes back as it was", arguments: SampleCommands.all)
+  @Test("Every command comes back as it was", arguments: CommandRow.commands)
   func roundTrip(command: Command) throws {
     var batch = CommandBatch([command, command], expecting: 0, placementEpoch: 7)
     #expect(try CommandBatch(decoding: batch.encoded()) == batch)
@@ -13,18 +14,30 @@ struct CommandWireTests {
     #expect(try CommandBatch(decoding: batch.encoded()) == batch)
   }
 
-  @Test("Each field of a command has a sample, and no other does")
-  func samplesAreComplete() throws {
-    var written: Set<UInt32> = []
-    for command in SampleCommands.all {
+  @Test("The decoding table has the names and numbers of command.proto, and no others")
+  func schema() throws {
+    let file = URL(filePath: #filePath)
+      .appending(path: "../../../../Docs/schema/aion/v1/command.proto")
+    let text = try String(contentsOf: file.standardized, encoding: .utf8)
+    let oneof = try #require(text.firstMatch(of: #/oneof command \{([^}]*)\}/#)).1
+    let declared = oneof.matches(of: #/(\w+) = (\d+);/#).map { field in
+      "\(field.1) = \(field.2)".replacing(#/_(.)/#) { $0.1.uppercased() }
+    }
+    #expect(Set(declared) == Set(Command.kinds.map { "\($0.name) = \($0.field)" }))
+  }
+
+  @Test("Each entry of the decoding table has a row, whose commands are written with its number")
+  func rowsAreComplete() throws {
+    #expect(
+      CommandRow.all.map(\.samples[0].command.kind).sorted() == Command.kinds.map(\.name).sorted())
+    for command in CommandRow.commands {
       let number = try WireReader.reading(CommandBatch(command).encoded()) { batch in
         let field = try #require(try batch.next())
         var nested = try batch.message(field)
         return try nested.next()?.number
       }
-      written.insert(try #require(number))
+      #expect(number == Command.kinds.first { $0.name == command.kind }?.field, "\(command)")
     }
-    #expect(written.sorted() == Array(Command.fields))
   }
 
   @Test("Random batches come back as they were", arguments: 0..<10 as Range<UInt64>)
@@ -117,13 +130,13 @@ struct CommandWireTests {
 
   @Test("A batch cut anywhere is an error or a shorter batch, never a trap")
   func truncated() {
-    let bytes = CommandBatch(SampleCommands.all).encoded()
+    let bytes = CommandBatch(CommandRow.commands).encoded()
     for count in 0..<bytes.count { _ = try? CommandBatch(decoding: Array(bytes[..<count])) }
   }
 
   @Test("A batch with bytes changed is an error or another batch that comes back as it is")
   func mutated() throws {
-    let bytes = CommandBatch(SampleCommands.all).encoded()
+    let bytes = CommandBatch(CommandRow.commands).encoded()
     var generator = SplitMix64(seed: 3)
     for turn in 0..<5_000 {
       var changed = bytes

@@ -245,3 +245,99 @@ struct DatabaseCommandTests {
       machine.refusal(of: .setDatabaseOwner(.default, to: "")) == .invalidName(.role, "", .empty))
   }
 }
+
+extension CommandRow {
+  static let databases: [CommandRow] = [
+    CommandRow(weight: 12) { .bootstrapDefault(owner: $0.name()) }
+      .sample(
+        .bootstrapDefault(owner: "postgres"), #"bootstrap the default database, owner "postgres""#,
+        #"{"kind":"bootstrapDefault","owner":"postgres"}"#),
+    CommandRow(weight: 25) {
+      .createDatabase(
+        CreateDatabaseRequest(
+          name: $0.name(), owner: $0.name(), encoding: $0.oneIn(4) ? "LATIN1" : "UTF8",
+          tablespace: $0.oneIn(3) ? .pgDefault : nil, connectionLimit: $0.limit(),
+          isTemplate: $0.oneIn(4), allowsConnections: !$0.oneIn(4),
+          template: $0.oneIn(8) ? $0.name() : nil),
+        createdAt: WallTime(nanosecondsSince1970: Int64($0.small(1_000)) - 500))
+    }
+    .sample(
+      .createDatabase(
+        CreateDatabaseRequest(name: "sales", owner: "app"),
+        createdAt: WallTime(nanosecondsSince1970: 1_772_366_096_789_000_000)),
+      #"create database "sales", owner "app", encoding "UTF8", collate "C", ctype "C", "#
+        + "created 2026-03-01T11:54:56.789Z",
+      #"{"kind":"createDatabase","name":"sales","owner":"app","encoding":"UTF8","#
+        + #""collate":"C","ctype":"C","isTemplate":false,"allowsConnections":true,"#
+        + #""createdAt":"2026-03-01T11:54:56.789Z"}"#
+    )
+    .sample(
+      .createDatabase(
+        CreateDatabaseRequest(
+          name: "größe \"x\"", owner: "app", encoding: "LATIN1", collate: "de_DE", ctype: "",
+          tablespace: .pgGlobal, connectionLimit: 0, isTemplate: true, allowsConnections: false,
+          template: ""),
+        createdAt: WallTime(nanosecondsSince1970: -1)),
+      #"create database "größe \"x\"", owner "app", template "", encoding "LATIN1", "#
+        + #"collate "de_DE", ctype "", tablespace 1664, connection limit 0, a template, "#
+        + "no connections, created 1969-12-31T23:59:59.999Z",
+      #"{"kind":"createDatabase","name":"größe \"x\"","owner":"app","encoding":"LATIN1","#
+        + #""collate":"de_DE","ctype":"","tablespace":1664,"connectionLimit":0,"#
+        + #""isTemplate":true,"allowsConnections":false,"template":"","#
+        + #""createdAt":"1969-12-31T23:59:59.999Z"}"#),
+    CommandRow(weight: 12) { .dropDatabase($0.databaseID()) }
+      .sample(
+        .dropDatabase(.default), "drop database 1", #"{"kind":"dropDatabase","database":1}"#),
+    CommandRow(weight: 12) { .renameDatabase($0.databaseID(), to: $0.name()) }
+      .sample(
+        .renameDatabase(2, to: "archive"), #"rename database 2 to "archive""#,
+        #"{"kind":"renameDatabase","database":2,"to":"archive"}"#),
+    CommandRow(weight: 20) { .setDatabaseOwner($0.databaseID(), to: $0.name()) }
+      .sample(
+        .setDatabaseOwner(2, to: "other"), #"set owner of database 2 to "other""#,
+        #"{"kind":"setDatabaseOwner","database":2,"to":"other"}"#),
+    CommandRow(weight: 20) {
+      .setDatabaseTablespace($0.databaseID(), to: $0.oneIn(2) ? nil : .pgGlobal)
+    }
+    .sample(
+      .setDatabaseTablespace(2, to: .pgDefault), "set tablespace of database 2 to 1663",
+      #"{"kind":"setDatabaseTablespace","database":2,"to":1663}"#
+    )
+    .sample(
+      .setDatabaseTablespace(2, to: nil), "set tablespace of database 2 to the default",
+      #"{"kind":"setDatabaseTablespace","database":2}"#),
+    CommandRow(weight: 20) { .setDatabaseConnectionLimit($0.databaseID(), to: $0.limit()) }
+      .sample(
+        .setDatabaseConnectionLimit(2, to: 0), "set connection limit of database 2 to 0",
+        #"{"kind":"setDatabaseConnectionLimit","database":2,"to":0}"#
+      )
+      .sample(
+        .setDatabaseConnectionLimit(2, to: nil), "set connection limit of database 2 to none",
+        #"{"kind":"setDatabaseConnectionLimit","database":2}"#),
+    CommandRow(weight: 20) { .setDatabaseAllowsConnections($0.databaseID(), to: $0.oneIn(2)) }
+      .sample(
+        .setDatabaseAllowsConnections(2, to: true), "allow connections to database 2",
+        #"{"kind":"setDatabaseAllowsConnections","database":2,"to":true}"#
+      )
+      .sample(
+        .setDatabaseAllowsConnections(0, to: false), "forbid connections to database 0",
+        #"{"kind":"setDatabaseAllowsConnections","database":0,"to":false}"#),
+    CommandRow(weight: 20) { .setDatabaseIsTemplate($0.databaseID(), to: $0.oneIn(2)) }
+      .sample(
+        .setDatabaseIsTemplate(2, to: true), "mark database 2 as a template",
+        #"{"kind":"setDatabaseIsTemplate","database":2,"to":true}"#),
+    CommandRow(weight: 12) {
+      .restoreDatabase(DatabaseDescriptor(id: $0.databaseID(), name: $0.name(), owner: $0.name()))
+    }
+    .sample(
+      .restoreDatabase(
+        DatabaseDescriptor(
+          id: 7, name: "sales", owner: "app", tablespace: .pgDefault, connectionLimit: 5,
+          createdAt: WallTime(nanosecondsSince1970: 1_772_366_096_789_000_000))),
+      #"restore database 7, created 2026-03-01T11:54:56.789Z: "sales", owner "app", "#
+        + #"encoding "UTF8", collate "C", ctype "C", tablespace 1663, connection limit 5"#,
+      #"{"kind":"restoreDatabase","database":7,"name":"sales","owner":"app","encoding":"UTF8","#
+        + #""collate":"C","ctype":"C","tablespace":1663,"connectionLimit":5,"isTemplate":false,"#
+        + #""allowsConnections":true,"createdAt":"2026-03-01T11:54:56.789Z"}"#),
+  ]
+}

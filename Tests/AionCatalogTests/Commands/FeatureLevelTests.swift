@@ -85,6 +85,19 @@ struct FeatureLevelTests {
     #expect(log.snapshot().applied == 3)
   }
 
+  @Test("A new command needs a level that no release has and that this one knows")
+  func newCommands() {
+    // Release 0.2.0 has level 1, and the commands up to field 31.
+    let unreleased = Command.kinds.filter { $0.field > 31 }.map(\.name)
+    for command in CommandRow.commands where unreleased.contains(command.kind) {
+      #expect(command.levels.needed >= 2, "give \(command.kind) the levels `.since(2)`")
+    }
+    let highest = CommandBatch(CommandRow.commands).levels.known
+    #expect(
+      FeatureLevel.newest >= highest,
+      "in FeatureLevel.swift, set `newest` to \(highest) and add the level to `summary`")
+  }
+
   @Test("Each level says what it brings")
   func summaries() {
     for level in 0...FeatureLevel.newest.rawValue { #expect(FeatureLevel(level).summary != nil) }

@@ -107,3 +107,80 @@ struct NodeCommandTests {
     #expect(machine.snapshot.nodes().isEmpty)
   }
 }
+
+extension CommandRow {
+  static let nodes: [CommandRow] = [
+    CommandRow(weight: 44) {
+      .upsertNode(
+        NodeDescriptor(
+          id: $0.nodeID(), rpcEndpoint: $0.endpoint(), isLive: !$0.oneIn(4), isDraining: $0.oneIn(4)
+        ))
+    }
+    .sample(
+      .upsertNode(NodeDescriptor(id: "node-eu-1", rpcEndpoint: "eu-1:7000", isLive: true)),
+      #"upsert node node-eu-1 at "eu-1:7000", live"#,
+      #"{"kind":"upsertNode","node":"node-eu-1","rpcEndpoint":"eu-1:7000","isLive":true,"#
+        + #""isDraining":false}"#
+    )
+    .sample(
+      .upsertNode(NodeDescriptor(id: "übung", rpcEndpoint: "", isLive: false)),
+      #"upsert node übung at "", down"#,
+      #"{"kind":"upsertNode","node":"übung","rpcEndpoint":"","isLive":false,"#
+        + #""isDraining":false}"#
+    )
+    .sample(
+      .upsertNode(NodeDescriptor(id: "a", rpcEndpoint: "a:1", isDraining: true)),
+      #"upsert node a at "a:1", live, draining"#,
+      #"{"kind":"upsertNode","node":"a","rpcEndpoint":"a:1","isLive":true,"isDraining":true}"#
+    )
+    .sample(
+      .upsertNode(
+        NodeDescriptor(
+          id: "a", rpcEndpoint: "a:1",
+          registration: NodeRegistration(epoch: 3, agent: 4, timeToLive: .seconds(5)))),
+      #"upsert node a at "a:1", live"#,
+      #"{"kind":"upsertNode","node":"a","rpcEndpoint":"a:1","isLive":true,"#
+        + #""isDraining":false,"registration":{"epoch":3,"agent":4,"timeToLive":"5s"}}"#),
+    CommandRow(weight: 44) { .markNode($0.nodeID(), live: !$0.oneIn(3)) }
+      .sample(
+        .markNode("node-eu-1", live: true), "mark node node-eu-1 live",
+        #"{"kind":"markNode","node":"node-eu-1","live":true}"#
+      )
+      .sample(
+        .markNode("node-eu-1", live: false), "mark node node-eu-1 down",
+        #"{"kind":"markNode","node":"node-eu-1","live":false}"#),
+    CommandRow(weight: 22) { .removeNode($0.nodeID()) }
+      .sample(
+        .removeNode("node-eu-1"), "remove node node-eu-1",
+        #"{"kind":"removeNode","node":"node-eu-1"}"#),
+    CommandRow(weight: 22) { .setNodeDraining($0.nodeID(), to: !$0.oneIn(3)) }
+      .sample(
+        .setNodeDraining("a", to: true), "drain node a",
+        #"{"kind":"setNodeDraining","node":"a","to":true}"#
+      )
+      .sample(
+        .setNodeDraining("a", to: false), "stop draining node a",
+        #"{"kind":"setNodeDraining","node":"a","to":false}"#),
+    CommandRow(weight: 44) {
+      .registerNode(
+        $0.nodeID(), rpcEndpoint: $0.endpoint(), agent: AgentID(UInt64($0.small(2))),
+        timeToLive: .seconds(UInt32($0.small(3)) + 1), renewing: $0.oneIn(2) ? $0.epoch() : nil)
+    }
+    .sample(
+      .registerNode("a", rpcEndpoint: "a:1", agent: 0, timeToLive: .seconds(9)),
+      #"register node a at "a:1", agent 0, time to live 9s"#,
+      #"{"kind":"registerNode","node":"a","rpcEndpoint":"a:1","agent":0,"timeToLive":"9s"}"#
+    )
+    .sample(
+      .registerNode(
+        "übung", rpcEndpoint: "", agent: .init(.max), timeToLive: .milliseconds(1_500), renewing: 0),
+      #"register node übung at "", agent 18446744073709551615, time to live 1500ms, "#
+        + "renewing 0",
+      #"{"kind":"registerNode","node":"übung","rpcEndpoint":"","agent":18446744073709551615,"#
+        + #""timeToLive":"1500ms","renewing":0}"#),
+    CommandRow(weight: 22) { .expireNode($0.nodeID(), registration: $0.epoch()) }
+      .sample(
+        .expireNode("a", registration: 300), "expire node a, registered at 300",
+        #"{"kind":"expireNode","node":"a","registration":300}"#),
+  ]
+}

@@ -48,3 +48,35 @@ struct RoleCommandTests {
     #expect(machine.refusal(of: .dropRole(name: "")) == .invalidName(.role, "", .empty))
   }
 }
+
+extension CommandRow {
+  static let roles: [CommandRow] = [
+    CommandRow(weight: 75) {
+      .upsertRole(
+        ClusterRoleDescriptor(
+          name: $0.name(), canLogin: $0.oneIn(2), isSuperuser: $0.oneIn(4),
+          inheritsPrivileges: $0.oneIn(2), connectionLimit: $0.limit(),
+          validUntil: $0.oneIn(3) ? WallTime(nanosecondsSince1970: -1) : nil,
+          passwordHash: $0.oneIn(2) ? PasswordHash("md5\($0.small(3))") : nil))
+    }
+    .sample(
+      .upsertRole(.superuser(named: "ada")),
+      #"upsert role "ada", login, superuser, createdb, createrole"#,
+      #"{"kind":"upsertRole","name":"ada","canLogin":true,"isSuperuser":true,"#
+        + #""canCreateDatabase":true,"canCreateRole":true,"inheritsPrivileges":true}"#
+    )
+    .sample(
+      .upsertRole(
+        ClusterRoleDescriptor(
+          name: "bob", inheritsPrivileges: false, connectionLimit: .max,
+          validUntil: WallTime(nanosecondsSince1970: 0), passwordHash: PasswordHash(secret))),
+      #"upsert role "bob", noinherit, connection limit 4294967295, "#
+        + "valid until 1970-01-01T00:00:00.000Z, password <redacted>",
+      #"{"kind":"upsertRole","name":"bob","canLogin":false,"isSuperuser":false,"#
+        + #""canCreateDatabase":false,"canCreateRole":false,"inheritsPrivileges":false,"#
+        + #""connectionLimit":4294967295,"validUntil":"1970-01-01T00:00:00.000Z","#
+        + #""passwordHash":"<redacted>"}"#),
+    CommandRow(weight: 25) { .dropRole(name: $0.name()) }
+      .sample(.dropRole(name: "ada"), #"drop role "ada""#, #"{"kind":"dropRole","name":"ada"}"#),
+  ]
+}

@@ -124,3 +124,63 @@ struct ShardCommandTests {
     #expect(machine.snapshot.shard(key)?.leader?.node == "b")
   }
 }
+
+extension CommandRow {
+  static let shards: [CommandRow] = [
+    CommandRow(weight: 112) {
+      let key = $0.shardKey()
+      return .upsertShard(ShardDescriptor(key: key, placements: $0.placements(of: key)))
+    }
+    .sample(
+      .upsertShard(
+        ShardDescriptor(
+          key: key,
+          placements: [
+            ShardPlacement(shard: 7, node: "a", role: .leader, leaseEpoch: 9),
+            ShardPlacement(shard: 7, node: "b", role: .follower),
+            ShardPlacement(shard: 8, node: "c", role: .learner),
+          ])),
+      "upsert shard 1/16384/shard-7 on [a leader, b follower, c learner]",
+      #"{"kind":"upsertShard","shard":"1/16384/shard-7","placements":["a:leader","#
+        + #""b:follower","c:learner"]}"#
+    )
+    .sample(
+      .upsertShard(ShardDescriptor(key: key, placements: [])),
+      "upsert shard 1/16384/shard-7 on []",
+      #"{"kind":"upsertShard","shard":"1/16384/shard-7","placements":[]}"#),
+    CommandRow(weight: 12) { .removeShards(of: $0.shardKey().table) }
+      .sample(
+        .removeShards(of: key.table), "remove the shards of table 1/16384",
+        #"{"kind":"removeShards","table":"1/16384"}"#),
+    CommandRow(weight: 8) { .removeShard($0.shardKey()) }
+      .sample(
+        .removeShard(key), "remove shard 1/16384/shard-7",
+        #"{"kind":"removeShard","shard":"1/16384/shard-7"}"#),
+    CommandRow(weight: 75) {
+      let key = $0.shardKey()
+      return .updatePlacement(
+        key, to: $0.placements(of: key), expecting: $0.oneIn(4) ? $0.placements(of: key) : nil)
+    }
+    .sample(
+      .updatePlacement(key, to: [.follower("b", of: 7), .leader("a", of: 7)]),
+      "place 1/16384/shard-7 on [b follower, a leader]",
+      #"{"kind":"updatePlacement","shard":"1/16384/shard-7","to":["b:follower","a:leader"]}"#
+    )
+    .sample(
+      .updatePlacement(
+        other, to: [.leader("a", of: 300)],
+        expecting: [.leader("b", of: 300), .learner("a", of: 1)]),
+      "place 1/16384/shard-300 on [a leader], expecting [b leader, a learner]",
+      #"{"kind":"updatePlacement","shard":"1/16384/shard-300","to":["a:leader"],"#
+        + #""expecting":["b:leader","a:learner"]}"#
+    )
+    .sample(
+      .updatePlacement(other, to: [], expecting: []),
+      "place 1/16384/shard-300 on [], expecting []",
+      #"{"kind":"updatePlacement","shard":"1/16384/shard-300","to":[],"expecting":[]}"#),
+    CommandRow(weight: 92) { .transferLeadership($0.shardKey(), to: $0.nodeID()) }
+      .sample(
+        .transferLeadership(key, to: "b"), "transfer leadership of 1/16384/shard-7 to b",
+        #"{"kind":"transferLeadership","shard":"1/16384/shard-7","to":"b"}"#),
+  ]
+}

@@ -165,3 +165,60 @@ struct TransactionCommandTests {
     #expect(try machine.apply(.beginTxn(.local)).outcomes == [.began(2)])
   }
 }
+
+extension CommandRow {
+  static let transactions: [CommandRow] = [
+    CommandRow(weight: 57) { .beginTxn($0.scope()) }
+      .sample(
+        .beginTxn(.local), "begin a transaction, local",
+        #"{"kind":"beginTxn","scope":{"kind":"local"}}"#
+      )
+      .sample(
+        .beginTxn(.singleShard(key)), "begin a transaction, on 1/16384/shard-7",
+        #"{"kind":"beginTxn","scope":{"kind":"singleShard","shard":"1/16384/shard-7"}}"#
+      )
+      .sample(
+        .beginTxn(.readOnlyMultiShard(snapshot: 12, shards: [other, key])),
+        "begin a transaction, reading 1/16384/shard-300, 1/16384/shard-7 at 12",
+        #"{"kind":"beginTxn","scope":{"kind":"readOnlyMultiShard","snapshot":12,"#
+          + #""shards":["1/16384/shard-300","1/16384/shard-7"]}}"#
+      )
+      .sample(
+        .beginTxn(.multiShardWrite(coordinator: "a", shards: [key, other])),
+        "begin a transaction, writing 1/16384/shard-7, 1/16384/shard-300, coordinator a",
+        #"{"kind":"beginTxn","scope":{"kind":"multiShardWrite","coordinator":"a","#
+          + #""shards":["1/16384/shard-7","1/16384/shard-300"]}}"#
+      )
+      .sample(
+        .beginTxn(.multiShardWrite(coordinator: "a", shards: [])),
+        "begin a transaction, writing , coordinator a",
+        #"{"kind":"beginTxn","scope":{"kind":"multiShardWrite","coordinator":"a","shards":[]}}"#),
+    CommandRow(weight: 29) { .allocateReadSnapshot($0.shardKeys()) }
+      .sample(
+        .allocateReadSnapshot([key, other]),
+        "allocate a read snapshot of 1/16384/shard-7, 1/16384/shard-300",
+        #"{"kind":"allocateReadSnapshot","shards":["1/16384/shard-7","1/16384/shard-300"]}"#
+      )
+      .sample(
+        .allocateReadSnapshot([]), "allocate a read snapshot of ",
+        #"{"kind":"allocateReadSnapshot","shards":[]}"#),
+    CommandRow(weight: 29) { .prepareTxn($0.txnID(), participants: $0.participants()) }
+      .sample(
+        .prepareTxn(
+          5,
+          participants: [TxnParticipant(shard: key, leader: "a"), TxnParticipant(shard: other)]),
+        "prepare transaction 5 with 1/16384/shard-7 led by a, 1/16384/shard-300",
+        #"{"kind":"prepareTxn","txn":5,"participants":["1/16384/shard-7@a","#
+          + #""1/16384/shard-300"]}"#),
+    CommandRow(weight: 57) { .decideTxn($0.txnID(), $0.oneIn(3) ? .abort : .commit) }
+      .sample(
+        .decideTxn(5, .commit), "commit transaction 5",
+        #"{"kind":"decideTxn","txn":5,"decision":"commit"}"#
+      )
+      .sample(
+        .decideTxn(5, .abort), "abort transaction 5",
+        #"{"kind":"decideTxn","txn":5,"decision":"abort"}"#),
+    CommandRow(weight: 29) { .forgetTxn($0.txnID()) }
+      .sample(.forgetTxn(5), "forget transaction 5", #"{"kind":"forgetTxn","txn":5}"#),
+  ]
+}

@@ -1,13 +1,14 @@
 import AionCatalog
 import AionModel
 import AionWire
+import ErrorSamples
 import Foundation
 import Testing
 
 @Suite("Refusals whose texts are part of the state")
 struct RefusalTextTests {
   struct Sample: Sendable, CustomTestStringConvertible {
-    /// The function of `ClusterError` that makes the refusal.
+    /// The constant of `Refusals`.
     let name: String
     let sqlState: String
     let message: String
@@ -24,7 +25,7 @@ struct RefusalTextTests {
       name: "needsFeatureLevel", sqlState: "0A000",
       message: "this needs feature level 1, the group is at 0; once every member runs this "
         + "release, raise it with aionctl upgrade --apply",
-      refused: .removeShard(SampleCommands.key)),
+      refused: .removeShard(CommandRow.key)),
     Sample(
       name: "reservedDatabase", sqlState: "42939",
       message: "database 1 is another one in each cluster; restore it under a new id",
@@ -56,42 +57,68 @@ struct RefusalTextTests {
     #expect(kept == [stored.bytes], why)
   }
 
-  @Test("Every refusal of this kind is among the samples")
+  @Test("Every named refusal is among the samples")
   func complete() throws {
-    let text = try String(contentsOf: Self.sources.appending(path: Self.home), encoding: .utf8)
-    let made = text.matches(of: #/static func (\w+)/#).map { String($0.1) }
+    let made = try Self.files().values.flatMap { text in
+      text.matches(of: #/static let (\w+) =\s+NamedRefusal/#).map { String($0.1) }
+    }
     #expect(
       made.sorted() == Self.samples.map(\.name).sorted(),
       """
-      Each function in \(Self.home) needs a sample here, which holds its text for ever: members \
-      of two releases that word a refusal differently do not have the same state.
+      Each constant of `Refusals` needs a sample here, which holds its text for ever: members of \
+      two releases that word a refusal differently do not have the same state.
       """)
+  }
+
+  @Test("Each has an SQLSTATE of its own, by which clients know a refusal of the state machine")
+  func codes() {
+    // Servers answer 0A000 before the log, too.
+    let codes = Self.samples.filter { $0.name != "needsFeatureLevel" }.map(\.sqlState)
+    #expect(Set(codes).count == codes.count, "take the next free code of the class ZA")
+    for code in codes {
+      #expect(code.count == 5 && Refusals.isOfStateMachine(code), "take a code of the class ZA")
+    }
+    for error in ClusterError.samples { #expect(!Refusals.isOfStateMachine(error.sqlState)) }
+  }
+
+  @Test("A caller matches a refusal by its constant, also one that came over the wire")
+  func matching() throws {
+    var writer = WireWriter()
+    Refusals.reservedDatabase(1).encode(into: &writer, inWords: true)
+    do {
+      throw try WireReader.reading(writer.bytes) { try ClusterError(from: &$0) }
+    } catch Refusals.needsFeatureLevel {
+      Issue.record("matched by another constant")
+    } catch Refusals.reservedDatabase {}
+    #expect(Refusals.needsFeatureLevel ~= ClusterError.needsFeatureLevel(2, current: 1))
+    let unknown = ClusterError.other(sqlState: "0A000", message: "this server maintains no shards")
+    #expect(!(Refusals.needsFeatureLevel ~= unknown))
   }
 
   @Test("The state machine has no refusals of this kind from elsewhere")
   func onePlace() throws {
-    var places: Set<String> = []
-    for module in ["AionModel", "AionCatalog"] {
-      let folder = Self.sources.appending(path: module)
-      for path in try FileManager.default.subpathsOfDirectory(atPath: folder.path)
-      where path.hasSuffix(".swift") {
-        let text = try String(contentsOf: folder.appending(path: path), encoding: .utf8)
-        if text.contains(#/\.other\(\s*sqlState:/#) { places.insert("\(module)/\(path)") }
-      }
-    }
+    let places = try Self.files().filter { $0.value.contains(#/\.other\(\s*sqlState:/#) }.keys
     #expect(
-      places == Self.outsideTheStateMachine.union([Self.home]),
+      Set(places) == Self.outsideTheStateMachine.union(["AionModel/Errors/Refusals.swift"]),
       """
-      If applying a command can throw the new `ClusterError.other`, make it in \(Self.home), where \
-      its text is held for ever. If not, add its file to the list here.
+      If applying a command can throw the new `ClusterError.other`, make it a constant of \
+      `Refusals`. If not, add its file to the list here.
       """)
+  }
+
+  /// The sources of the state machine, by path.
+  private static func files() throws -> [String: String] {
+    var files: [String: String] = [:]
+    for path in try FileManager.default.subpathsOfDirectory(atPath: sources.path)
+    where path.contains(#/^Aion(Model|Catalog)/.*\.swift$/#) {
+      files[path] = try String(contentsOf: sources.appending(path: path), encoding: .utf8)
+    }
+    return files
   }
 
   private static let sources = URL(filePath: #filePath).deletingLastPathComponent()
     .deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent()
     .appending(path: "Sources/Core")
-
-  private static let home = "AionModel/Errors/ClusterError+StateMachine.swift"
 
   /// Files with such errors for the callers of backups and proposers, and for readers of what a
   /// later release has written. They may be reworded.

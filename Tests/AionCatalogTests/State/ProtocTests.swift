@@ -8,7 +8,7 @@ struct ProtocTests {
   @Test("It encodes every command, read back from its text, to the bytes that we write")
   func commands() throws {
     let batch = CommandBatch(
-      SampleCommands.all, expecting: 0, placementEpoch: 9,
+      CommandRow.commands, expecting: 0, placementEpoch: 9,
       stamp: SessionStamp(session: 5, sequence: 300, answeredBelow: 299))
     let text = try Protoc.decode(batch.encoded(), as: "CommandBatch", in: "command")
     #expect(!text.contains(#/^ *[0-9]+[:{ ]/#.anchorsMatchLineEndings()), "a field without a name")

@@ -1,5 +1,6 @@
 import AionCatalog
 import AionModel
+import Testing
 
 extension ReferenceCluster {
   mutating func applyToTransactions(
@@ -45,7 +46,7 @@ extension ReferenceCluster {
       return .opened(SessionID(lastSession))
     case .closeSession(let id): sessions.removeAll { $0.id == id }
     case .raiseFeatureLevel(let level): if level > featureLevel { featureLevel = level }
-    default: break
+    default: Issue.record("ReferenceCluster lacks the rules of \(command.kind)")
     }
     return .done
   }

@@ -181,7 +181,7 @@ struct ReferenceCluster {
     _ database: DatabaseDescriptor
   ) throws(ClusterError) -> CommandOutcome {
     if featureLevel < 1 { throw .needsFeatureLevel(1, current: featureLevel) }
-    if database.id < 2 { throw .reservedDatabase(database.id) }
+    if database.id < 2 { throw Refusals.reservedDatabase(database.id) }
     if let taken = databases.first(where: { $0.id == database.id }) {
       throw .databaseExists(name: taken.name)
     }

@@ -4,6 +4,8 @@ public import AionModel
 ///
 /// A command carries everything that applying it needs, including times, so that every member
 /// reaches the same state.
+///
+/// Each case has a struct in a file of its name, which conforms to `CatalogCommand`.
 public enum Command: Hashable, Sendable {
   /// Creates the default database, unless it exists.
   case bootstrapDefault(owner: String)
@@ -86,13 +88,74 @@ public enum Command: Hashable, Sendable {
 }
 
 extension Command {
-  /// The feature levels that the command needs.
-  public var levels: CommandLevels {
+  /// Hands the struct of this command to the visitor.
+  @inline(__always)
+  func accept<Visitor: CommandVisitor>(
+    _: Visitor.Type, _ target: inout Visitor.Target
+  ) throws(Visitor.Failure) -> Visitor.Output {
     switch self {
-    case .removeShard, .restoreDatabase: CommandLevels(needed: 1, known: 1)
-    // Release 0.1.0 does not know the command itself.
-    case .raiseFeatureLevel(let level): CommandLevels(needed: .first, known: max(level, 1))
-    default: .first
+    case .bootstrapDefault(let owner): try Visitor.visit(BootstrapDefault(owner: owner), &target)
+    case .createDatabase(let request, let time):
+      try Visitor.visit(CreateDatabase(request: request, createdAt: time), &target)
+    case .dropDatabase(let id): try Visitor.visit(DropDatabase(id: id), &target)
+    case .renameDatabase(let id, let name):
+      try Visitor.visit(RenameDatabase(id: id, name: name), &target)
+    case .setDatabaseOwner(let id, let owner):
+      try Visitor.visit(SetDatabaseOwner(id: id, owner: owner), &target)
+    case .setDatabaseTablespace(let id, let tablespace):
+      try Visitor.visit(SetDatabaseTablespace(id: id, tablespace: tablespace), &target)
+    case .setDatabaseConnectionLimit(let id, let limit):
+      try Visitor.visit(SetDatabaseConnectionLimit(id: id, limit: limit), &target)
+    case .setDatabaseAllowsConnections(let id, let isAllowed):
+      try Visitor.visit(SetDatabaseAllowsConnections(id: id, isAllowed: isAllowed), &target)
+    case .setDatabaseIsTemplate(let id, let isTemplate):
+      try Visitor.visit(SetDatabaseIsTemplate(id: id, isTemplate: isTemplate), &target)
+    case .restoreDatabase(let database):
+      try Visitor.visit(RestoreDatabase(database: database), &target)
+    case .upsertRole(let role): try Visitor.visit(UpsertRole(role: role), &target)
+    case .dropRole(let name): try Visitor.visit(DropRole(name: name), &target)
+    case .upsertNode(let node): try Visitor.visit(UpsertNode(node: node), &target)
+    case .markNode(let id, let isLive): try Visitor.visit(MarkNode(id: id, isLive: isLive), &target)
+    case .removeNode(let id): try Visitor.visit(RemoveNode(id: id), &target)
+    case .setNodeDraining(let id, let isDraining):
+      try Visitor.visit(SetNodeDraining(id: id, isDraining: isDraining), &target)
+    case .registerNode(let id, let endpoint, let agent, let time, let renewing):
+      try Visitor.visit(
+        RegisterNode(
+          id: id, endpoint: endpoint, agent: agent, timeToLive: time, renewing: renewing), &target)
+    case .expireNode(let id, let registration):
+      try Visitor.visit(ExpireNode(id: id, registration: registration), &target)
+    case .upsertShard(let shard): try Visitor.visit(UpsertShard(shard: shard), &target)
+    case .removeShards(let table): try Visitor.visit(RemoveShards(table: table), &target)
+    case .removeShard(let key): try Visitor.visit(RemoveShard(key: key), &target)
+    case .updatePlacement(let key, let placements, let expected):
+      try Visitor.visit(
+        UpdatePlacement(key: key, placements: placements, expected: expected), &target)
+    case .transferLeadership(let key, let node):
+      try Visitor.visit(TransferLeadership(key: key, node: node), &target)
+    case .beginTxn(let scope): try Visitor.visit(BeginTxn(scope: scope), &target)
+    case .allocateReadSnapshot(let shards):
+      try Visitor.visit(AllocateReadSnapshot(shards: shards), &target)
+    case .prepareTxn(let txn, let participants):
+      try Visitor.visit(PrepareTxn(txn: txn, participants: participants), &target)
+    case .decideTxn(let txn, let decision):
+      try Visitor.visit(DecideTxn(txn: txn, decision: decision), &target)
+    case .forgetTxn(let txn): try Visitor.visit(ForgetTxn(txn: txn), &target)
+    case .openSession: try Visitor.visit(OpenSession(), &target)
+    case .closeSession(let session): try Visitor.visit(CloseSession(session: session), &target)
+    case .raiseFeatureLevel(let level): try Visitor.visit(RaiseFeatureLevel(level: level), &target)
     }
   }
+
+  /// The commands that can be decoded, in the order of the cases. No other command can be encoded.
+  static let decoders: [CommandDecoder] = [
+    BootstrapDefault.decoder, CreateDatabase.decoder, DropDatabase.decoder, RenameDatabase.decoder,
+    SetDatabaseOwner.decoder, SetDatabaseTablespace.decoder, SetDatabaseConnectionLimit.decoder,
+    SetDatabaseAllowsConnections.decoder, SetDatabaseIsTemplate.decoder, RestoreDatabase.decoder,
+    UpsertRole.decoder, DropRole.decoder, UpsertNode.decoder, MarkNode.decoder, RemoveNode.decoder,
+    SetNodeDraining.decoder, RegisterNode.decoder, ExpireNode.decoder, UpsertShard.decoder,
+    RemoveShards.decoder, RemoveShard.decoder, UpdatePlacement.decoder, TransferLeadership.decoder,
+    BeginTxn.decoder, AllocateReadSnapshot.decoder, PrepareTxn.decoder, DecideTxn.decoder,
+    ForgetTxn.decoder, OpenSession.decoder, CloseSession.decoder, RaiseFeatureLevel.decoder,
+  ]
 }

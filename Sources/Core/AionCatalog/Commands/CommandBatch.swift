@@ -37,11 +37,23 @@ public struct CommandBatch: Hashable, Sendable {
   @usableFromInline
   static func levels(of commands: [Command]) -> CommandLevels {
     var highest = CommandLevels.first
-    for place in commands.indices {
-      let levels = commands[place].levels
-      highest.needed = max(highest.needed, levels.needed)
-      highest.known = max(highest.known, levels.known)
-    }
+    for place in commands.indices { commands[place].accept(RaisingLevels.self, &highest) }
     return highest
+  }
+}
+
+extension Command {
+  /// The feature levels that the command needs.
+  public var levels: CommandLevels {
+    var levels = CommandLevels.first
+    accept(RaisingLevels.self, &levels)
+    return levels
+  }
+}
+
+private enum RaisingLevels: CommandVisitor {
+  static func visit(_ command: some CatalogCommand, _ highest: inout CommandLevels) {
+    highest.needed = max(highest.needed, command.levels.needed)
+    highest.known = max(highest.known, command.levels.known)
   }
 }

@@ -36,18 +36,39 @@ package struct Words: Sendable {
 
   package mutating func add(_ text: String) { bytes.append(text: text) }
 
-  mutating func add(_ number: UInt64) { bytes.append(decimal: number) }
-
-  mutating func add(_ identity: some Identity) {
-    add(UInt64(truncatingIfNeeded: identity.rawValue))
+  mutating func add(_ text: String, _ number: UInt64) {
+    add(text)
+    bytes.append(decimal: number)
   }
 
-  mutating func add(_ node: NodeID) { add(node.name) }
+  mutating func add(_ text: String, _ identity: some Identity) {
+    add(text, UInt64(truncatingIfNeeded: identity.rawValue))
+  }
 
-  mutating func add(_ table: TableKey) {
-    add(table.database)
-    bytes.append(UInt8(ascii: "/"))
-    add(table.relation)
+  mutating func add(_ text: String, _ node: NodeID) {
+    add(text)
+    add(node.name)
+  }
+
+  mutating func add(_ text: String, _ key: ShardKey) {
+    add(text)
+    add(key)
+  }
+
+  mutating func add(_ text: String, _ keys: [ShardKey]) {
+    add(text)
+    list(keys) { $0.add($1) }
+  }
+
+  mutating func add(_ text: String, _ placements: [ShardPlacement]) {
+    add(text)
+    bytes.append(UInt8(ascii: "["))
+    list(placements) { words, placement in
+      words.add(placement.node.name)
+      words.bytes.append(UInt8(ascii: " "))
+      words.add(placement.role.description)
+    }
+    bytes.append(UInt8(ascii: "]"))
   }
 
   mutating func add(_ key: ShardKey) {
@@ -103,5 +124,14 @@ package struct Words: Sendable {
       write(&self, elements[place])
     }
     if elements.count > 12 { add(", … (\(elements.count) in all)") }
+  }
+}
+
+extension String {
+  /// The text in quotation marks, with its control characters escaped.
+  var quoted: String {
+    var words = Words()
+    words.quote(self)
+    return words.text
   }
 }

@@ -3,28 +3,40 @@ package import AionWire
 
 /// The fields of a small message, found by number. If a field occurs twice, the last one counts.
 package struct MessageFields {
-  private let message: WireReader
+  /// At the start of the message.
+  let reader: WireReader
 
-  package init(_ message: WireReader) { self.message = message }
+  package init(_ message: WireReader) { reader = message }
 
-  private func last(
-    _ number: UInt32
-  ) throws(WireError) -> (field: WireReader.Field, reader: WireReader)? {
-    var found: (WireReader.Field, WireReader)?
-    var reader = message
+  /// Reads every occurrence of the field, so that an invalid one is an error wherever it stands.
+  @inline(__always)
+  func last<Value>(
+    _ number: UInt32, _ read: (WireReader.Field, inout WireReader) throws(WireError) -> Value
+  ) throws(WireError) -> Value? {
+    var found: Value?
+    var reader = reader
     while let field = try reader.next() {
-      if field.number == number { found = (field, reader) }
-      try reader.skip(field)
+      if field.number == number { found = try read(field, &reader) } else { try reader.skip(field) }
     }
     return found
   }
 
-  package func has(_ number: UInt32) throws(WireError) -> Bool { try last(number) != nil }
+  /// - Throws: `missingField` if there is none.
+  func required<Value>(
+    _ number: UInt32, _ read: (WireReader.Field, inout WireReader) throws(WireError) -> Value
+  ) throws(WireError) -> Value {
+    if let found = try last(number, read) { return found }
+    var end = reader
+    while let field = try end.next() { try end.skip(field) }
+    throw end.missing(number)
+  }
+
+  package func has(_ number: UInt32) throws(WireError) -> Bool {
+    try last(number) { field, reader throws(WireError) in try reader.skip(field) } != nil
+  }
 
   package func number(_ number: UInt32) throws(WireError) -> UInt64 {
-    guard let (field, start) = try last(number) else { return 0 }
-    var reader = start
-    return try reader.uint64(field)
+    try last(number) { field, reader throws(WireError) in try reader.uint64(field) } ?? 0
   }
 
   package func count(_ number: UInt32) throws(WireError) -> Int {
@@ -32,52 +44,48 @@ package struct MessageFields {
   }
 
   package func number32(_ number: UInt32) throws(WireError) -> UInt32 {
-    guard let (field, start) = try last(number) else { return 0 }
-    var reader = start
-    return try reader.uint32(field)
+    try optional32(number) ?? 0
+  }
+
+  func optional32(_ number: UInt32) throws(WireError) -> UInt32? {
+    try last(number) { field, reader throws(WireError) in try reader.uint32(field) }
   }
 
   package func text(_ number: UInt32) throws(WireError) -> String {
-    guard let (field, start) = try last(number) else { return "" }
-    var reader = start
-    return try reader.string(field)
+    try last(number) { field, reader throws(WireError) in try reader.string(field) } ?? ""
   }
 
   package func node(_ number: UInt32) throws(WireError) -> NodeID {
-    guard let (field, start) = try last(number) else { throw message.missing(number) }
-    var reader = start
-    guard let node = try? NodeID(try reader.string(field)) else { throw reader.outOfRange(field) }
-    return node
+    var names = NodeNames(storingAfter: .max)
+    return try node(number, names: &names)
+  }
+
+  func node(_ number: UInt32, names: inout NodeNames) throws(WireError) -> NodeID {
+    try required(number) { field, reader throws(WireError) in try names.read(field, from: &reader) }
   }
 
   package func shard(_ number: UInt32) throws(WireError) -> ShardKey {
-    guard let (field, start) = try last(number) else { throw message.missing(number) }
-    var reader = start
-    return try ShardKey.read(field, from: &reader)
+    try required(number, ShardKey.read)
   }
 
   package func message(_ number: UInt32) throws(WireError) -> MessageFields? {
-    guard let (field, start) = try last(number) else { return nil }
-    var reader = start
-    return MessageFields(try reader.message(field))
+    try last(number) { field, reader throws(WireError) in MessageFields(try reader.message(field)) }
   }
 
   /// - Throws: `missingField` if there is none.
   package func required(_ number: UInt32) throws(WireError) -> MessageFields {
-    guard let found = try message(number) else { throw message.missing(number) }
+    guard let found = try message(number) else { throw reader.missing(number) }
     return found
   }
 
   package func bytes(_ number: UInt32) throws(WireError) -> [UInt8] {
-    guard let (field, start) = try last(number) else { return [] }
-    var reader = start
-    return try reader.bytes(field)
+    try last(number) { field, reader throws(WireError) in try reader.bytes(field) } ?? []
   }
 
   /// Every message of a repeated field.
   package func messages(_ number: UInt32) throws(WireError) -> [WireReader] {
     var found: [WireReader] = []
-    var reader = message
+    var reader = reader
     while let field = try reader.next() {
       if field.number == number {
         found.append(try reader.message(field))

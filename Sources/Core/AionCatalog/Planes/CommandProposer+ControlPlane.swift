@@ -31,16 +31,6 @@ extension MetadataWriter where Self: CommandProposer {
     try await propose(.removeShards(of: table)).catalogVersion
   }
 
-  /// Removes one shard. Needs feature level 1. In one process the first call raises the level;
-  /// release 0.1.0 cannot open the directory afterwards. In a group, `aionctl upgrade --apply`
-  /// raises it.
-  ///
-  /// - Throws: `unknownShard`, `ambiguousShard`; `other` with the code 0A000 below that level.
-  @discardableResult
-  public func removeShard(_ shard: ShardReference) async throws(ClusterError) -> CatalogVersion {
-    try await propose(.removeShard(try await key(of: shard))).catalogVersion
-  }
-
   @discardableResult @inlinable @inline(__always)
   public func updatePlacement(
     of shard: ShardReference, to placements: [ShardPlacement],

@@ -126,7 +126,7 @@ extension ShardPlacement {
 }
 
 extension [ShardPlacement] {
-  /// Decodes the `count` placements in a repeated field. The message has been read once before.
+  /// Decodes the placements in a repeated field, with room for `count`. With 0, nothing is read.
   init(
     field number: UInt32, of message: WireReader, count: Int, shard: ShardID,
     names: inout NodeNames

@@ -282,8 +282,7 @@ extension ClusterError {
   /// server. Such an error says nothing about earlier attempts.
   fileprivate var mayPrecedeLog: Bool {
     switch self {
-    // The state machine refuses a reserved id.
-    case .other(let sqlState, _): sqlState != "42939"
+    case .other(let sqlState, _): !Refusals.isOfStateMachine(sqlState)
     case .unreachable, .membershipRefused, .limitExceeded(.commandBatchLength, _, _): true
     default: false
     }

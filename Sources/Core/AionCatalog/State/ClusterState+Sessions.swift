@@ -25,17 +25,6 @@ extension ClusterState {
     return outcome
   }
 
-  mutating func openSession(at index: LogIndex) -> CommandOutcome {
-    while snapshot.sessionRecords.count >= Limits.sessions, let oldest = snapshot.sessionUses.first
-    {
-      closeSession(oldest.key.session)
-    }
-    let id = SessionID(snapshot.lastSessionID.rawValue + 1)
-    snapshot.lastSessionID = id
-    put(SessionRecord(id: id, lastUsed: index))
-    return .opened(id)
-  }
-
   /// Does nothing if the session is not open.
   mutating func closeSession(_ id: SessionID) {
     guard let session = snapshot.session(id) else { return }

@@ -46,6 +46,9 @@ public struct ClusterState: Sendable {
   /// because its session stores the refusal. A duplicate changes nothing.
   public var wasChanged: Bool { effects.changedRecords }
 
+  /// The index of the entry that is being applied.
+  var index: LogIndex { snapshot.applied }
+
   /// Applies a batch without regard to its stamp.
   mutating func execute(_ batch: CommandBatch, at index: LogIndex) -> BatchOutcome {
     effects = Effects()
@@ -84,7 +87,7 @@ public struct ClusterState: Sendable {
   private mutating func applyCommands(
     _ batch: CommandBatch, at index: LogIndex
   ) throws(ClusterError) -> Applied {
-    let outcomes = try outcomes(of: batch.commands, at: index)
+    let outcomes = try outcomes(of: batch.commands)
     if effects.changedCatalog { snapshot.catalogVersion = CatalogVersion(index) }
     if effects.changedPlacement { snapshot.placementEpoch = PlacementEpoch(index) }
     return Applied(
@@ -93,20 +96,18 @@ public struct ClusterState: Sendable {
       hasChanges: effects.changedRecords)
   }
 
-  private mutating func outcomes(
-    of commands: [Command], at index: LogIndex
-  ) throws(ClusterError) -> [CommandOutcome] {
+  private mutating func outcomes(of commands: [Command]) throws(ClusterError) -> [CommandOutcome] {
     // A command makes all its checks before it changes anything. So only a batch of several
     // commands can fail halfway.
     if commands.count == 1 {
-      let outcome = try apply(commands[0], at: index)
+      let outcome = try commands[0].accept(Applying.self, &self)
       return if case .done = outcome { Self.done } else { [outcome] }
     }
     let before = snapshot
     var outcomes: [CommandOutcome] = []
     outcomes.reserveCapacity(commands.count)
     do throws(ClusterError) {
-      for command in commands { outcomes.append(try apply(command, at: index)) }
+      for command in commands { outcomes.append(try command.accept(Applying.self, &self)) }
     } catch {
       snapshot = before
       throw error
@@ -116,52 +117,13 @@ public struct ClusterState: Sendable {
 
   /// The usual outcomes, allocated once.
   static let done: [CommandOutcome] = [.done]
+}
 
-  private mutating func apply(
-    _ command: Command, at index: LogIndex
+private enum Applying: CommandVisitor {
+  static func visit(
+    _ command: some CatalogCommand, _ state: inout ClusterState
   ) throws(ClusterError) -> CommandOutcome {
-    switch command {
-    case .bootstrapDefault(let owner): return try bootstrapDefault(owner: owner)
-    case .createDatabase(let request, let time): return try create(request, createdAt: time)
-    case .dropDatabase(let id): try dropDatabase(id)
-    case .renameDatabase(let id, let name): try renameDatabase(id, to: name)
-    case .setDatabaseOwner(let id, let owner): try setOwner(of: id, to: owner)
-    case .setDatabaseTablespace(let id, let tablespace):
-      try changeDatabase(id) { $0.tablespace = tablespace }
-    case .setDatabaseConnectionLimit(let id, let limit):
-      try changeDatabase(id) { $0.connectionLimit = limit }
-    case .setDatabaseAllowsConnections(let id, let allowed):
-      try changeDatabase(id) { $0.allowsConnections = allowed }
-    case .setDatabaseIsTemplate(let id, let isTemplate):
-      try changeDatabase(id) { $0.isTemplate = isTemplate }
-    case .restoreDatabase(let database): return try restore(database)
-    case .upsertRole(let role): try upsert(role)
-    case .dropRole(let name): try dropRole(named: name)
-    case .upsertNode(let node): try upsert(node)
-    case .markNode(let id, let live): try markNode(id, live: live)
-    case .removeNode(let id): try removeNode(id)
-    case .setNodeDraining(let id, let draining): try setDraining(of: id, to: draining)
-    case .registerNode(let id, let endpoint, let agent, let timeToLive, let renewing):
-      let registration = NodeRegistration(
-        epoch: PlacementEpoch(index), agent: agent, timeToLive: timeToLive)
-      try register(id, at: endpoint, registration, renewing: renewing)
-    case .expireNode(let id, let registration): try expireNode(id, registration)
-    case .upsertShard(let shard): try upsert(shard, at: index)
-    case .removeShards(let table): removeShards(of: table)
-    case .removeShard(let key): try removeShard(key)
-    case .updatePlacement(let key, let placements, let expected):
-      try updatePlacement(of: key, to: placements, expecting: expected, at: index)
-    case .transferLeadership(let key, let node):
-      try transferLeadership(of: key, to: node, at: index)
-    case .beginTxn(let scope): return try begin(scope)
-    case .allocateReadSnapshot(let shards): return try allocateReadSnapshot(shards, at: index)
-    case .prepareTxn(let txn, let participants): try prepare(txn, participants)
-    case .decideTxn(let txn, let decision): return try decide(txn, decision, at: index)
-    case .forgetTxn(let txn): try forget(txn)
-    case .openSession: return openSession(at: index)
-    case .closeSession(let session): closeSession(session)
-    case .raiseFeatureLevel(let level): raiseFeatureLevel(to: level)
-    }
-    return .done
+    try state.requireFeatureLevel(command.levels.needed)
+    return try command.apply(to: &state)
   }
 }

@@ -108,7 +108,8 @@ public indirect enum ClusterError: Error, Hashable, Sendable {
   /// reopened, or the process needs more file descriptors.
   case storageFailed(path: String, reason: String)
 
-  /// Any other refusal, with its code and message. Refusals that are newer than this enum use it.
+  /// Any other refusal, with its code and message. Refusals that are newer than this enum use it;
+  /// `Refusals` names those of the state machine.
   case other(sqlState: String, message: String)
 }
 

@@ -1,5 +1,4 @@
-import AionCatalog
-package import AionFields
+package import AionCatalog
 package import AionModel
 import AionRaft
 
@@ -7,7 +6,7 @@ import AionRaft
 package struct EntryFilter: Sendable {
   package var since: WallTime?
   package var until: WallTime?
-  /// Names of `CommandKind`, and `configuration`, `empty` and `undecodable`.
+  /// Names of `Command.kinds`, and `configuration`, `empty` and `undecodable`.
   package var kinds: Set<String> = []
   package var database: DatabaseSubject?
   package var node: NodeID?
@@ -42,9 +41,10 @@ package struct EntryFilter: Sendable {
       guard written.contains(author.asciiLowercased) else { return false }
     }
     return batch.commands.contains { command in
-      (kinds.isEmpty || kinds.contains(command.kind.rawValue))
+      (kinds.isEmpty || kinds.contains(command.kind))
         && (database.map { command.concerns($0) } ?? true)
-        && (node.map { command.concerns($0) || (leavesNode && command.mayRemoveReplica) } ?? true)
+        && (node.map { command.concerns($0) || (leavesNode && command.subjects.mayRemoveReplica) }
+          ?? true)
         && (shards.map { $0.contains { command.concerns($0) } } ?? true)
         && (role.map { command.concerns(role: $0) } ?? true)
     }

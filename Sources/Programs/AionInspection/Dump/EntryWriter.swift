@@ -1,5 +1,4 @@
 import AionCatalog
-import AionFields
 package import AionModel
 import AionRaft
 import AionText
@@ -61,7 +60,9 @@ package struct EntryWriter: Sendable {
 
   private mutating func noteUnnamed(in batch: CommandBatch, at index: LogIndex) {
     for command in batch.commands {
-      guard let id = command.databaseByID, id != .default, databases[id] == nil else { continue }
+      guard let id = command.subjects.changedDatabase, id != .default, databases[id] == nil else {
+        continue
+      }
       unnamed = min(unnamed?.lowerBound ?? index, index)...max(unnamed?.upperBound ?? index, index)
     }
   }
@@ -165,11 +166,12 @@ extension EntryWriter {
     guard !databases.isEmpty else { return [] }
     // Most batches have one command, and need no set.
     if batch.commands.count == 1 {
-      guard let id = batch.commands[0].databaseByID, id != .default, let name = databases[id]
+      guard let id = batch.commands[0].subjects.changedDatabase, id != .default,
+        let name = databases[id]
       else { return [] }
       return [(id, name)]
     }
-    let ids = Set(batch.commands.compactMap(\.databaseByID)).subtracting([.default])
+    let ids = Set(batch.commands.compactMap(\.subjects.changedDatabase)).subtracting([.default])
     return ids.sorted().compactMap { id in databases[id].map { (id, $0) } }
   }
 }
@@ -215,7 +217,7 @@ extension EntryWriter {
     var commands = batch.commands.map(\.fields)
     if case .success(let applied)? = outcome {
       for (place, result) in applied.outcomes.enumerated() where result != .done {
-        commands[place].add("result", JSONValue(reflecting: result))
+        commands[place].add("result", result.fields)
       }
     }
     object.add("commands", .list(commands))

@@ -1,5 +1,4 @@
 import AionCatalog
-import AionFields
 import AionModel
 import AionRaft
 
@@ -17,19 +16,10 @@ extension NodeShards {
     if case .failure? = applied?.1 { isMade = false }
     var takesReplica = false
     for command in batch.commands {
-      let isUnnamed = command.mayRemoveReplica && !command.concerns(node)
+      let isUnnamed = command.subjects.mayRemoveReplica && !command.concerns(node)
       if isUnnamed, isConcerned(by: command) { takesReplica = true }
       if isMade { apply(command) }
     }
     return takesReplica
-  }
-}
-
-extension Command {
-  var mayRemoveReplica: Bool {
-    switch self {
-    case .upsertShard, .updatePlacement, .removeShard, .removeShards, .dropDatabase: true
-    default: false
-    }
   }
 }

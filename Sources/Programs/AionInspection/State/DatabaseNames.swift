@@ -62,7 +62,7 @@ package struct DatabaseNames: Sendable {
       guard case .entry(let entry) = step, let (batch, outcome) = try? log.replay.apply(entry)
       else { continue }
       names.learn(from: batch, outcome)
-      if batch.commands.contains(where: \.givesDatabaseName) {
+      if batch.commands.contains(where: \.subjects.givesDatabaseName) {
         ids.formUnion(names.ids(named: name))
       }
     }
@@ -73,14 +73,5 @@ package struct DatabaseNames: Sendable {
   package func ids(named name: String) -> Set<DatabaseID> {
     let folded = name.asciiLowercased
     return Set(names.filter { $0.value.asciiLowercased == folded }.keys)
-  }
-}
-
-extension Command {
-  fileprivate var givesDatabaseName: Bool {
-    switch self {
-    case .createDatabase, .renameDatabase, .bootstrapDefault, .restoreDatabase: true
-    default: false
-    }
   }
 }

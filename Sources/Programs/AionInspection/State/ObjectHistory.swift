@@ -27,7 +27,7 @@ package enum CatalogObject: Sendable {
 
   fileprivate func isMeant(by command: Command) -> Bool {
     switch self {
-    case .database(let id): command.databaseByID == id
+    case .database(let id): command.subjects.changedDatabase == id
     case .named(let type, let name):
       type is ClusterRoleDescriptor.Type && command.concerns(role: name)
     case .node(let id): command.concerns(id)

@@ -42,7 +42,7 @@ extension Operation {
   public var nodes: [NodeID] {
     switch self {
     case .heartbeat(let heartbeat): [heartbeat.node]
-    case .propose(let batch): batch.commands.compactMap(\.registeredNode)
+    case .propose(let batch): batch.commands.compactMap(\.subjects.registeredNode)
     case .read, .snapshot, .changes, .status, .manage: []
     }
   }
@@ -52,17 +52,6 @@ extension CommandBatch {
   /// Whether it raises the feature level. That concerns the members of the group, not the catalog.
   fileprivate var raisesFeatureLevel: Bool {
     commands.contains { if case .raiseFeatureLevel = $0 { true } else { false } }
-  }
-}
-
-extension Command {
-  /// The node whose address the command sets.
-  fileprivate var registeredNode: NodeID? {
-    switch self {
-    case .registerNode(let node, _, _, _, _): node
-    case .upsertNode(let descriptor): descriptor.id
-    default: nil
-    }
   }
 }
 

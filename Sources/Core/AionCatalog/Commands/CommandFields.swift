@@ -1,0 +1,74 @@
+import AionModel
+package import AionText
+
+/// The values of a command by name. Nil values are left out.
+typealias CommandFields = KeyValuePairs<String, JSONValue?>
+
+extension Command {
+  /// The command for programs: its `kind`, and its fields by name.
+  ///
+  ///     {"kind":"transferLeadership","shard":"1/16384/shard-7","to":"node-b"}
+  package var fields: JSONValue { value(of: Fields.self) }
+
+  /// The name of the case.
+  package var kind: String { value(of: Kind.self) }
+
+  /// The result of a visitor that changes nothing.
+  @inline(__always)
+  func value<Visitor: CommandVisitor>(of visitor: Visitor.Type) -> Visitor.Output
+  where Visitor.Target == Void, Visitor.Failure == Never {
+    var nothing: Void = ()
+    return accept(visitor, &nothing)
+  }
+
+  private enum Fields: CommandVisitor {
+    static func visit<Each: CatalogCommand>(_ command: Each, _: inout Void) -> JSONValue {
+      JSONValue(kind: Each.kind, fields: command.fields)
+    }
+  }
+
+  private enum Kind: CommandVisitor {
+    static func visit<Each: CatalogCommand>(_: Each, _: inout Void) -> String { Each.kind }
+  }
+}
+
+extension CommandOutcome {
+  /// The outcome for programs: its `kind`, and its fields by name.
+  package var fields: JSONValue {
+    switch self {
+    case .done: JSONValue(kind: "done", fields: [:])
+    case .created(let database):
+      JSONValue(kind: "created", fields: RestoreDatabase(database: database).fields)
+    case .began(let txn): JSONValue(kind: "began", fields: ["txn": .identity(txn)])
+    case .allocated(let time): JSONValue(kind: "allocated", fields: ["value": .identity(time)])
+    case .decided(let time): JSONValue(kind: "decided", fields: ["value": .identity(time)])
+    case .opened(let session): JSONValue(kind: "opened", fields: ["session": .identity(session)])
+    }
+  }
+}
+
+extension JSONValue {
+  init(kind: String? = nil, fields: CommandFields) {
+    var members: [Member] = []
+    members.reserveCapacity(fields.count + 1)
+    if let kind { members.append(Member("kind", .text(kind))) }
+    for case (let name, let value?) in fields { members.append(Member(name, value)) }
+    self = .object(members)
+  }
+
+  static func identity(_ identity: (some Identity)?) -> JSONValue? {
+    identity.map { .unsigned(UInt64($0.rawValue)) }
+  }
+
+  static func described(_ value: (some CustomStringConvertible)?) -> JSONValue? {
+    value.map { .text($0.description) }
+  }
+
+  static func limit(_ limit: UInt32?) -> JSONValue? { limit.map { .number(Int64($0)) } }
+
+  static func shards(_ keys: [ShardKey]) -> JSONValue { .list(keys.map { .text($0.description) }) }
+
+  static func placements(_ placements: [ShardPlacement]?) -> JSONValue? {
+    placements.map { .list($0.map { .text($0.node.name + ":" + $0.role.description) }) }
+  }
+}

@@ -1,0 +1,29 @@
+import AionModel
+import AionText
+import AionWire
+
+struct DropDatabase: CatalogCommand {
+  static let kind = "dropDatabase"
+  static let field: UInt32 = 3
+  let id: DatabaseID
+
+  var levels: CommandLevels { .first }
+  var subjects: CommandSubjects { .init(replicas: .removedDatabase(id)) }
+  var fields: CommandFields { ["database": .identity(id)] }
+
+  func write(to words: inout Words) { words.add("drop database \(id)") }
+
+  func encode(into writer: inout WireWriter) { writer.varint(1, id.rawValue) }
+
+  static func read(_ message: MessageFields, names: inout NodeNames) throws(WireError) -> Command {
+    .dropDatabase(DatabaseID(try message.number32(1)))
+  }
+
+  func apply(to state: inout ClusterState) throws(ClusterError) -> CommandOutcome {
+    guard !id.isCluster else { throw .protectedDatabase(id, .drop) }
+    let database = try state.requireDatabase(id)
+    guard !id.isDefault else { throw .protectedDatabase(id, .drop) }
+    state.remove(database)
+    return .done
+  }
+}

@@ -1,0 +1,52 @@
+import AionModel
+import AionText
+import AionWire
+
+struct RestoreDatabase: CatalogCommand {
+  static let kind = "restoreDatabase"
+  static let field: UInt32 = 31
+  let database: DatabaseDescriptor
+
+  var levels: CommandLevels { .since(1) }
+
+  var subjects: CommandSubjects {
+    .init(newDatabase: database.id, databaseName: database.name, role: database.owner)
+  }
+
+  var fields: CommandFields {
+    [
+      "database": .identity(database.id), "name": .text(database.name),
+      "owner": .text(database.owner), "encoding": .text(database.encoding),
+      "collate": .text(database.collate), "ctype": .text(database.ctype),
+      "tablespace": .identity(database.tablespace),
+      "connectionLimit": .limit(database.connectionLimit), "isTemplate": .flag(database.isTemplate),
+      "allowsConnections": .flag(database.allowsConnections),
+      "createdAt": .described(database.createdAt),
+    ]
+  }
+
+  func write(to words: inout Words) {
+    words.add("restore database \(database.id), created \(database.createdAt): ")
+    words.add(CreateDatabaseRequest(like: database).words)
+  }
+
+  func encode(into writer: inout WireWriter) { database.encode(into: &writer) }
+
+  static func read(_ message: MessageFields, names: inout NodeNames) throws(WireError) -> Command {
+    var reader = message.reader
+    return .restoreDatabase(try DatabaseDescriptor(from: &reader))
+  }
+
+  func apply(to state: inout ClusterState) throws(ClusterError) -> CommandOutcome {
+    guard database.id > .default else { throw Refusals.reservedDatabase(database.id) }
+    if let holder = state.snapshot.database(database.id) {
+      throw .databaseExists(name: holder.name)
+    }
+    try NameRule.database.check(database.name)
+    try state.requireFree(database.name, except: nil)
+    try CreateDatabaseRequest(like: database).checkOwnerAndLocale()
+    state.snapshot.lastDatabaseID = max(state.snapshot.lastDatabaseID, database.id)
+    state.put(database)
+    return .created(database)
+  }
+}

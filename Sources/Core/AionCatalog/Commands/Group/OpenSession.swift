@@ -1,0 +1,32 @@
+import AionModel
+import AionText
+import AionWire
+
+struct OpenSession: CatalogCommand {
+  static let kind = "openSession"
+  static let field: UInt32 = 25
+
+  var levels: CommandLevels { .first }
+  var subjects: CommandSubjects { .init() }
+  var fields: CommandFields { [:] }
+
+  func write(to words: inout Words) { words.add("open a session") }
+
+  func encode(into writer: inout WireWriter) {}
+
+  static func read(_ message: MessageFields, names: inout NodeNames) throws(WireError) -> Command {
+    .openSession
+  }
+
+  func apply(to state: inout ClusterState) throws(ClusterError) -> CommandOutcome {
+    while state.snapshot.sessionRecords.count >= Limits.sessions,
+      let oldest = state.snapshot.sessionUses.first
+    {
+      state.closeSession(oldest.key.session)
+    }
+    let id = SessionID(state.snapshot.lastSessionID.rawValue + 1)
+    state.snapshot.lastSessionID = id
+    state.put(SessionRecord(id: id, lastUsed: state.index))
+    return .opened(id)
+  }
+}

@@ -1,0 +1,35 @@
+import AionModel
+import AionText
+import AionWire
+
+struct SetNodeDraining: CatalogCommand {
+  static let kind = "setNodeDraining"
+  static let field: UInt32 = 24
+  let id: NodeID
+  let isDraining: Bool
+
+  var levels: CommandLevels { .first }
+  var subjects: CommandSubjects { .init(nodes: [id]) }
+  var fields: CommandFields { ["node": .text(id.name), "to": .flag(isDraining)] }
+
+  func write(to words: inout Words) {
+    words.add(isDraining ? "drain node " : "stop draining node ", id)
+  }
+
+  func encode(into writer: inout WireWriter) {
+    writer.string(1, id.name)
+    writer.bool(2, isDraining)
+  }
+
+  static func read(_ message: MessageFields, names: inout NodeNames) throws(WireError) -> Command {
+    .setNodeDraining(try message.node(1, names: &names), to: try message.number(2) != 0)
+  }
+
+  func apply(to state: inout ClusterState) throws(ClusterError) -> CommandOutcome {
+    var node = try state.requireNode(id)
+    guard node.isDraining != isDraining else { return .done }
+    node.isDraining = isDraining
+    state.put(node)
+    return .done
+  }
+}

@@ -1,0 +1,54 @@
+import AionModel
+import AionText
+import AionWire
+
+struct UpsertRole: CatalogCommand {
+  static let kind = "upsertRole"
+  static let field: UInt32 = 10
+  let role: ClusterRoleDescriptor
+
+  var levels: CommandLevels { .first }
+  var subjects: CommandSubjects { .init(role: role.name) }
+
+  var fields: CommandFields {
+    [
+      "name": .text(role.name), "canLogin": .flag(role.canLogin),
+      "isSuperuser": .flag(role.isSuperuser), "canCreateDatabase": .flag(role.canCreateDatabase),
+      "canCreateRole": .flag(role.canCreateRole),
+      "inheritsPrivileges": .flag(role.inheritsPrivileges),
+      "connectionLimit": .limit(role.connectionLimit), "validUntil": .described(role.validUntil),
+      "passwordHash": .described(role.passwordHash),
+    ]
+  }
+
+  func write(to words: inout Words) {
+    words.add("upsert role ")
+    words.quote(role.name)
+    if role.canLogin { words.add(", login") }
+    if role.isSuperuser { words.add(", superuser") }
+    if role.canCreateDatabase { words.add(", createdb") }
+    if role.canCreateRole { words.add(", createrole") }
+    if !role.inheritsPrivileges { words.add(", noinherit") }
+    if let limit = role.connectionLimit { words.add(", connection limit ", UInt64(limit)) }
+    if let validUntil = role.validUntil { words.add(", valid until \(validUntil)") }
+    if let passwordHash = role.passwordHash { words.add(", password \(passwordHash)") }
+  }
+
+  func encode(into writer: inout WireWriter) { role.encode(into: &writer) }
+
+  static func read(_ message: MessageFields, names: inout NodeNames) throws(WireError) -> Command {
+    var reader = message.reader
+    return .upsertRole(try ClusterRoleDescriptor(from: &reader))
+  }
+
+  func apply(to state: inout ClusterState) throws(ClusterError) -> CommandOutcome {
+    try NameRule.role.check(role.name)
+    let length = role.passwordHash?.revealed.utf8.count ?? 0
+    guard length <= Limits.passwordHashLength.bytes else {
+      throw .limitExceeded(
+        .passwordHashLength, asked: length, allowed: Limits.passwordHashLength.bytes)
+    }
+    if state.snapshot.role(named: role.name)?.hasSameBytes(as: role) != true { state.put(role) }
+    return .done
+  }
+}

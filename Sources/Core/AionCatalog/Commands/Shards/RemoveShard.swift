@@ -1,0 +1,41 @@
+public import AionModel
+import AionText
+import AionWire
+
+struct RemoveShard: CatalogCommand {
+  static let kind = "removeShard"
+  static let field: UInt32 = 30
+  let key: ShardKey
+
+  var levels: CommandLevels { .since(1) }
+  var subjects: CommandSubjects { .init(replicas: .removed(key)) }
+  var fields: CommandFields { ["shard": .described(key)] }
+
+  func write(to words: inout Words) { words.add("remove shard ", key) }
+
+  func encode(into writer: inout WireWriter) { key.encode(into: &writer) }
+
+  static func read(_ message: MessageFields, names: inout NodeNames) throws(WireError) -> Command {
+    var reader = message.reader
+    return .removeShard(try ShardKey(from: &reader))
+  }
+
+  func apply(to state: inout ClusterState) throws(ClusterError) -> CommandOutcome {
+    state.remove(try state.requireShard(key))
+    let version = CatalogVersion(state.index)
+    state.snapshot.shardRemovals?.note(key.table, at: version)
+    return .done
+  }
+}
+
+extension MetadataWriter where Self: CommandProposer {
+  /// Removes one shard. Needs feature level 1. In one process the first call raises the level;
+  /// release 0.1.0 cannot open the directory afterwards. In a group, `aionctl upgrade --apply`
+  /// raises it.
+  ///
+  /// - Throws: `unknownShard`, `ambiguousShard`; `Refusals.needsFeatureLevel` below that level.
+  @discardableResult
+  public func removeShard(_ shard: ShardReference) async throws(ClusterError) -> CatalogVersion {
+    try await propose(.removeShard(try await key(of: shard))).catalogVersion
+  }
+}

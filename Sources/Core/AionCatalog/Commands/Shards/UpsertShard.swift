@@ -1,0 +1,36 @@
+import AionModel
+import AionText
+import AionWire
+
+struct UpsertShard: CatalogCommand {
+  static let kind = "upsertShard"
+  static let field: UInt32 = 15
+  let shard: ShardDescriptor
+
+  var levels: CommandLevels { .first }
+  var subjects: CommandSubjects { .init(replicas: .placed(shard.key, shard.placements)) }
+
+  var fields: CommandFields {
+    ["shard": .described(shard.key), "placements": .placements(shard.placements)]
+  }
+
+  func write(to words: inout Words) {
+    words.add("upsert shard ", shard.key)
+    words.add(" on ", shard.placements)
+  }
+
+  func encode(into writer: inout WireWriter) { shard.encode(into: &writer) }
+
+  static func read(_ message: MessageFields, names: inout NodeNames) throws(WireError) -> Command {
+    var reader = message.reader
+    return .upsertShard(try ShardDescriptor(from: &reader, names: &names))
+  }
+
+  func apply(to state: inout ClusterState) throws(ClusterError) -> CommandOutcome {
+    try shard.checkPlacements()
+    let current = state.snapshot.shard(shard.key)
+    if let current, current.hasSameTopology(as: shard) { return .done }
+    state.put(shard.stamped(with: PlacementEpoch(state.index), keepingUnchangedOf: current))
+    return .done
+  }
+}
