@@ -104,7 +104,7 @@ let programs: [Target] = [
   .executableTarget(
     name: "aionctl",
     dependencies: [
-      "AionModel", "AionText", "AionCatalog", "AionRPC", "AionOutput", "AionFields", argumentParser,
+      "AionModel", "AionText", "AionCatalog", "AionRPC", "AionOutput", argumentParser,
       asn1, crypto, x509,
     ]),
   .target(

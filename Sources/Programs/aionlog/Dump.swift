@@ -1,4 +1,4 @@
-import AionFields
+import AionCatalog
 import AionInspection
 import AionLog
 import AionModel

@@ -173,7 +173,8 @@ extension CommandRow {
     )
     .sample(
       .registerNode(
-        "übung", rpcEndpoint: "", agent: .init(.max), timeToLive: .milliseconds(1_500), renewing: 0),
+        "übung", rpcEndpoint: "", agent: .init(.max), timeToLive: .milliseconds(1_500),
+        renewing: 0),
       #"register node übung at "", agent 18446744073709551615, time to live 1500ms, "#
         + "renewing 0",
       #"{"kind":"registerNode","node":"übung","rpcEndpoint":"","agent":18446744073709551615,"#

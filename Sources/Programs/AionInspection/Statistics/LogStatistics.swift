@@ -109,7 +109,7 @@ package struct LogStatistics: Sendable {
     }
     for (place, command) in found.enumerated() {
       if names[command.field] == nil {
-        names[command.field] = try CommandBatch(decoding: bytes).commands[place].kind.rawValue
+        names[command.field] = try CommandBatch(decoding: bytes).commands[place].kind
       }
       add(names[command.field] ?? "", command.length)
     }
