@@ -100,7 +100,6 @@ let programs: [Target] = [
       "AionConfiguration", "AionOutput", "AionServer", "CJemalloc", argumentParser, logging,
       .product(name: "UnixSignals", package: "swift-service-lifecycle"),
     ]),
-  .target(name: "AionFields", dependencies: ["AionModel", "AionText"]),
   .executableTarget(
     name: "aionctl",
     dependencies: [
@@ -111,12 +110,12 @@ let programs: [Target] = [
     name: "AionInspection",
     dependencies: [
       "AionModel", "AionWire", "AionText", "AionRaft", "AionCatalog", "AionLog", "AionNode",
-      "AionCluster", "AionFields",
+      "AionCluster",
     ]),
   .executableTarget(
     name: "aionlog",
     dependencies: [
-      "AionModel", "AionText", "AionCatalog", "AionLog", "AionCluster", "AionOutput", "AionFields",
+      "AionModel", "AionText", "AionCatalog", "AionLog", "AionCluster", "AionOutput",
       "AionInspection", argumentParser,
     ]),
 ]
@@ -301,7 +300,7 @@ let tests: [Target] = [
     name: "AionInspectionTests",
     dependencies: [
       "AionModel", "AionRaft", "AionCatalog", "AionLog", "AionNode", "AionCluster", "AionText",
-      "AionFields", "AionInspection",
+      "AionInspection",
     ]),
   .testTarget(name: "ReadmeTests", dependencies: ["AionCluster"]),
   // Outside the package, like the programs that still use these names.

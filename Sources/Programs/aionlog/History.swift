@@ -1,5 +1,4 @@
 import AionCatalog
-import AionFields
 import AionInspection
 import AionModel
 import AionOutput

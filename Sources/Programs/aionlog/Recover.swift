@@ -1,5 +1,4 @@
 import AionCluster
-import AionFields
 import AionInspection
 import AionLog
 import AionModel

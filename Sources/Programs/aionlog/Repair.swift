@@ -1,4 +1,3 @@
-import AionFields
 import AionInspection
 import AionModel
 import AionOutput

@@ -1,4 +1,3 @@
-import AionFields
 import AionInspection
 import AionText
 import ArgumentParser

@@ -1,6 +1,5 @@
 import AionCatalog
 import AionCluster
-import AionFields
 import AionInspection
 import AionModel
 import AionOutput

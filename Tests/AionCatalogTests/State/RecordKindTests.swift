@@ -94,7 +94,7 @@ private struct Later<Base: StateRecord>: StateRecord {
   var key: Base.Key { base.key }
   var title: String { base.title }
   var words: String { base.words }
-  var properties: RecordProperties { base.properties }
+  var properties: JSONFields { base.properties }
 
   init(_ key: Base.Key, _ stored: Base.Stored) { base = Base(key, stored) }
   init(from reader: inout WireReader, names: inout NodeNames) throws(WireError) {

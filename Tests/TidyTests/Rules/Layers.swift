@@ -37,7 +37,7 @@ enum Layers {
       name: "program support",
       modules: [
         "AionRaftTranscript", "AionRaftExplorer", "CrashRig", "PostgresCapture", "ClusterRig",
-        "AionFields", "AionInspection",
+        "AionInspection",
       ],
       outside: pure.union(system)),
   ]
@@ -47,7 +47,6 @@ enum Layers {
     Arrow(from: "AionText", to: "AionModel"),
     Arrow(from: "AionPlacement", to: "AionCatalog"),
     Arrow(from: "AionPostgres", to: "AionRPC"),
-    Arrow(from: "AionInspection", to: "AionFields"),
   ]
 
   struct Arrow: Equatable, Sendable {

@@ -1,4 +1,5 @@
 import AionModel
+import AionText
 import AionWire
 
 /// Everything about one case of `Command`, in one file. No requirement has a default, so the
@@ -17,7 +18,7 @@ protocol CatalogCommand: Sendable {
   /// The objects that it concerns.
   var subjects: CommandSubjects { get }
   /// Its values by name, for programs.
-  var fields: CommandFields { get }
+  var fields: JSONFields { get }
 
   /// Describes it on one line, for people.
   func write(to words: inout Words)

@@ -1,9 +1,6 @@
 import AionModel
 package import AionText
 
-/// The values of a command by name. Nil values are left out.
-typealias CommandFields = KeyValuePairs<String, JSONValue?>
-
 extension Command {
   /// The command for programs: its `kind`, and its fields by name.
   ///
@@ -37,8 +34,7 @@ extension CommandOutcome {
   package var fields: JSONValue {
     switch self {
     case .done: JSONValue(kind: "done", fields: [:])
-    case .created(let database):
-      JSONValue(kind: "created", fields: RestoreDatabase(database: database).fields)
+    case .created(let database): JSONValue(kind: "created", fields: database.properties)
     case .began(let txn): JSONValue(kind: "began", fields: ["txn": .identity(txn)])
     case .allocated(let time): JSONValue(kind: "allocated", fields: ["value": .identity(time)])
     case .decided(let time): JSONValue(kind: "decided", fields: ["value": .identity(time)])
@@ -48,14 +44,6 @@ extension CommandOutcome {
 }
 
 extension JSONValue {
-  init(kind: String? = nil, fields: CommandFields) {
-    var members: [Member] = []
-    members.reserveCapacity(fields.count + 1)
-    if let kind { members.append(Member("kind", .text(kind))) }
-    for case (let name, let value?) in fields { members.append(Member(name, value)) }
-    self = .object(members)
-  }
-
   static func identity(_ identity: (some Identity)?) -> JSONValue? {
     identity.map { .unsigned(UInt64($0.rawValue)) }
   }

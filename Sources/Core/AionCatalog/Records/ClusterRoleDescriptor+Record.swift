@@ -42,10 +42,10 @@ extension ClusterRoleDescriptor: NamedRecord {
     }
   }
 
-  package var title: String { "role \(Words.quoted(name))" }
+  package var title: String { "role \(name.quoted)" }
   package var words: String { Command.upsertRole(self).wordsOfRecord }
 
-  package var properties: RecordProperties {
+  package var properties: JSONFields {
     [
       "name": .text(name), "canLogin": .flag(canLogin), "isSuperuser": .flag(isSuperuser),
       "canCreateDatabase": .flag(canCreateDatabase), "canCreateRole": .flag(canCreateRole),

@@ -47,14 +47,14 @@ extension DatabaseDescriptor: StateRecord {
     }
   }
 
-  package var title: String { "database \(id) \(Words.quoted(name))" }
+  package var title: String { "database \(id) \(name.quoted)" }
 
   package var words: String {
     let creation = Command.createDatabase(CreateDatabaseRequest(like: self), createdAt: createdAt)
     return "database \(id)" + creation.description.dropFirst("create database".count)
   }
 
-  package var properties: RecordProperties {
+  package var properties: JSONFields {
     [
       "database": .unsigned(UInt64(id.rawValue)), "name": .text(name), "owner": .text(owner),
       "encoding": .text(encoding), "collate": .text(collate), "ctype": .text(ctype),

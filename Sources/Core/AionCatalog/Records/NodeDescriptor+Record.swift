@@ -44,22 +44,22 @@ extension NodeDescriptor: StateRecord {
   }
 
   package var title: String {
-    "node " + String(Words.quoted(id.name).unicodeScalars.dropFirst().dropLast())
+    "node " + String(id.name.quoted.unicodeScalars.dropFirst().dropLast())
   }
 
   package var words: String { Command.upsertNode(self).wordsOfRecord }
 
-  package var properties: RecordProperties {
+  package var properties: JSONFields {
     [
       "node": .text(id.name), "rpcEndpoint": .text(rpcEndpoint), "isLive": .flag(isLive),
       "isDraining": .flag(isDraining),
-      "registration": registration.map { JSONValue(omittingNil: $0.properties) },
+      "registration": registration.map { JSONValue(fields: $0.properties) },
     ]
   }
 }
 
 extension NodeRegistration {
-  fileprivate var properties: RecordProperties {
+  fileprivate var properties: JSONFields {
     [
       "epoch": .unsigned(epoch.rawValue), "agent": .unsigned(agent.rawValue),
       "timeToLive": .text(timeToLive.description),

@@ -35,7 +35,7 @@ extension SessionRecord: StateRecord {
   package var title: String { "session \(id)" }
   package var words: String { "\(title), last used at \(lastUsed)" }
 
-  package var properties: RecordProperties {
+  package var properties: JSONFields {
     [
       "session": .unsigned(id.rawValue), "lastUsed": .unsigned(lastUsed.rawValue),
       "answeredBelow": .unsigned(answeredBelow.rawValue),
@@ -86,7 +86,7 @@ extension SessionReply: StateRecord {
 
   package var title: String { "outcome \(key.sequence) of session \(key.session)" }
   package var words: String { title }
-  package var properties: RecordProperties { [:] }
+  package var properties: JSONFields { [:] }
 
   package static func finishDecoding(_ snapshot: inout ClusterSnapshot) throws(WireError) {
     for (key, reply) in snapshot.sessionReplies.elements {

@@ -50,7 +50,7 @@ extension ShardDescriptor: StateRecord {
   package var title: String { "shard \(key)" }
   package var words: String { Command.upsertShard(self).wordsOfRecord }
 
-  package var properties: RecordProperties {
+  package var properties: JSONFields {
     [
       "shard": .text(key.description),
       "placements": .list(placements.map { .text("\($0.node):\($0.role)") }),

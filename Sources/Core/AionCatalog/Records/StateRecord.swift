@@ -25,7 +25,8 @@ package protocol StateRecord: Hashable, Sendable {
   var title: String { get }
   /// The whole record on one line, for people.
   var words: String { get }
-  var properties: RecordProperties { get }
+  /// Its values by name, for programs. The names never change.
+  var properties: JSONFields { get }
 
   // Only for a kind with derived indexes.
 
@@ -60,10 +61,6 @@ package protocol StateRecord: Hashable, Sendable {
 package typealias TreePath<Key: Comparable & Sendable, Stored: Sendable> = WritableKeyPath<
   ClusterSnapshot, OrderedTree<Key, Stored>
 >
-
-/// The members of a record's JSON object; nil values are left out. Programs read the names, so they
-/// never change.
-package typealias RecordProperties = KeyValuePairs<String, JSONValue?>
 
 /// A kind whose records `aionlog history` finds by one name.
 package protocol NamedRecord: StateRecord {
@@ -119,22 +116,6 @@ extension StateRecord {
     let next = database.rawValue < .max ? firstKey(DatabaseID(database.rawValue + 1)) : nil
     let end = next.map { records.rank(of: $0) } ?? records.count
     return .init(tree: records, ranks: records.rank(of: firstKey(database))..<end)
-  }
-}
-
-extension JSONValue {
-  /// An object of the members that are not nil.
-  package init(omittingNil members: RecordProperties) {
-    self = .object(members.compactMap { name, value in value.map { Member(name, $0) } })
-  }
-}
-
-extension Words {
-  /// The text in quotation marks, with its control characters escaped.
-  static func quoted(_ text: String) -> String {
-    var words = Words()
-    words.quote(text)
-    return words.text
   }
 }
 

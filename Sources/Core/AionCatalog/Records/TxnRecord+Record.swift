@@ -54,10 +54,10 @@ extension TxnRecord: StateRecord {
     "\(title), \(status)" + Command.beginTxn(scope).description.drop { $0 != "," }
   }
 
-  package var properties: RecordProperties {
+  package var properties: JSONFields {
     let participants = participants.map { "\($0.shard)" + ($0.leader.map { "@\($0)" } ?? "") }
     return [
-      "txn": .unsigned(id.rawValue), "scope": JSONValue(omittingNil: scope.properties),
+      "txn": .unsigned(id.rawValue), "scope": JSONValue(fields: scope.properties),
       "status": .text(status.description),
       "participants": .list(participants.map { .text($0) }),
       "decidedAt": decidedAt.map { .unsigned($0.rawValue) },
@@ -108,7 +108,7 @@ extension TxnParticipant {
 }
 
 extension TxnScope {
-  var properties: RecordProperties {
+  var properties: JSONFields {
     let keys = JSONValue.list(shards.map { .text($0.description) })
     return switch self {
     case .local: ["kind": .text("local")]

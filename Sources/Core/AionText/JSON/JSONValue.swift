@@ -107,3 +107,17 @@ extension JSONValue: Encodable {
     }
   }
 }
+
+/// The members of an object, in their order; those that are nil are left out.
+package typealias JSONFields = KeyValuePairs<String, JSONValue?>
+
+extension JSONValue {
+  /// An object, with `kind` as its first member.
+  package init(kind: String? = nil, fields: JSONFields) {
+    var members: [Member] = []
+    members.reserveCapacity(fields.count + 1)
+    if let kind { members.append(Member("kind", .text(kind))) }
+    for case (let name, let value?) in fields { members.append(Member(name, value)) }
+    self = .object(members)
+  }
+}

@@ -1,5 +1,4 @@
 import AionCluster
-import AionFields
 package import AionLog
 package import AionModel
 package import AionText

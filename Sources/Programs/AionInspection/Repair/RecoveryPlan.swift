@@ -1,6 +1,5 @@
 import AionCatalog
 package import AionCluster
-import AionFields
 import AionLog
 package import AionModel
 package import AionText

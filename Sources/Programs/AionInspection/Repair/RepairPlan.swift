@@ -1,4 +1,3 @@
-import AionFields
 package import AionLog
 package import AionModel
 import AionRaft

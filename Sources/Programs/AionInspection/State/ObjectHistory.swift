@@ -1,5 +1,4 @@
 package import AionCatalog
-import AionFields
 import AionLog
 package import AionModel
 import AionRaft

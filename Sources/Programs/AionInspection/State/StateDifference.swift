@@ -25,7 +25,7 @@ package struct RecordChange: Sendable {
   }
 
   package var fields: JSONValue {
-    JSONValue(omittingNil: [
+    JSONValue(fields: [
       "change": .text(kind), "before": before?.fields, "after": after?.fields,
     ])
   }
@@ -36,7 +36,7 @@ package struct RecordChange: Sendable {
 extension StateRecord {
   /// The record for programs: `record` is its kind.
   package var fields: JSONValue {
-    .object([.init("record", .text(Self.kind.name))] + JSONValue(omittingNil: properties).members)
+    .object([.init("record", .text(Self.kind.name))] + JSONValue(fields: properties).members)
   }
 }
 

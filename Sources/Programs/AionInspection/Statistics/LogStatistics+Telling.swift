@@ -1,4 +1,3 @@
-import AionFields
 package import AionModel
 package import AionText
 

@@ -1,5 +1,4 @@
 import AionCatalog
-import AionFields
 package import AionLog
 package import AionModel
 import AionRaft

@@ -1,5 +1,4 @@
 import AionCatalog
-import AionFields
 import AionModel
 import AionText
 

@@ -9,7 +9,7 @@ struct BootstrapDefault: CatalogCommand {
 
   var levels: CommandLevels { .first }
   var subjects: CommandSubjects { .init(newDatabase: .default, role: owner) }
-  var fields: CommandFields { ["owner": .text(owner)] }
+  var fields: JSONFields { ["owner": .text(owner)] }
 
   func write(to words: inout Words) {
     words.add("bootstrap the default database, owner \(owner.quoted)")

@@ -12,7 +12,7 @@ struct CreateDatabase: CatalogCommand {
   var levels: CommandLevels { .first }
   var subjects: CommandSubjects { .init(databaseName: request.name, role: request.owner) }
 
-  var fields: CommandFields {
+  var fields: JSONFields {
     [
       "name": .text(request.name), "owner": .text(request.owner),
       "encoding": .text(request.encoding), "collate": .text(request.collate),

@@ -9,7 +9,7 @@ struct DropDatabase: CatalogCommand {
 
   var levels: CommandLevels { .first }
   var subjects: CommandSubjects { .init(replicas: .removedDatabase(id)) }
-  var fields: CommandFields { ["database": .identity(id)] }
+  var fields: JSONFields { ["database": .identity(id)] }
 
   func write(to words: inout Words) { words.add("drop database \(id)") }
 

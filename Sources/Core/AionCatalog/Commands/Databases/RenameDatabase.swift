@@ -10,7 +10,7 @@ struct RenameDatabase: CatalogCommand {
 
   var levels: CommandLevels { .first }
   var subjects: CommandSubjects { .init(database: id, databaseName: name) }
-  var fields: CommandFields { ["database": .identity(id), "to": .text(name)] }
+  var fields: JSONFields { ["database": .identity(id), "to": .text(name)] }
 
   func write(to words: inout Words) { words.add("rename database \(id) to \(name.quoted)") }
 

@@ -12,18 +12,7 @@ struct RestoreDatabase: CatalogCommand {
   var subjects: CommandSubjects {
     .init(newDatabase: database.id, databaseName: database.name, role: database.owner)
   }
-
-  var fields: CommandFields {
-    [
-      "database": .identity(database.id), "name": .text(database.name),
-      "owner": .text(database.owner), "encoding": .text(database.encoding),
-      "collate": .text(database.collate), "ctype": .text(database.ctype),
-      "tablespace": .identity(database.tablespace),
-      "connectionLimit": .limit(database.connectionLimit), "isTemplate": .flag(database.isTemplate),
-      "allowsConnections": .flag(database.allowsConnections),
-      "createdAt": .described(database.createdAt),
-    ]
-  }
+  var fields: JSONFields { database.properties }
 
   func write(to words: inout Words) {
     words.add("restore database \(database.id), created \(database.createdAt): ")

@@ -10,7 +10,7 @@ struct SetDatabaseAllowsConnections: CatalogCommand {
 
   var levels: CommandLevels { .first }
   var subjects: CommandSubjects { .init(database: id) }
-  var fields: CommandFields { ["database": .identity(id), "to": .flag(isAllowed)] }
+  var fields: JSONFields { ["database": .identity(id), "to": .flag(isAllowed)] }
 
   func write(to words: inout Words) {
     words.add("\(isAllowed ? "allow" : "forbid") connections to database \(id)")

@@ -10,7 +10,7 @@ struct SetDatabaseConnectionLimit: CatalogCommand {
 
   var levels: CommandLevels { .first }
   var subjects: CommandSubjects { .init(database: id) }
-  var fields: CommandFields { ["database": .identity(id), "to": .limit(limit)] }
+  var fields: JSONFields { ["database": .identity(id), "to": .limit(limit)] }
 
   func write(to words: inout Words) {
     words.add("set connection limit of database \(id) to \(limit?.description ?? "none")")

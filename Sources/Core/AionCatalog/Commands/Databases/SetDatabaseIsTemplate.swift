@@ -10,7 +10,7 @@ struct SetDatabaseIsTemplate: CatalogCommand {
 
   var levels: CommandLevels { .first }
   var subjects: CommandSubjects { .init(database: id) }
-  var fields: CommandFields { ["database": .identity(id), "to": .flag(isTemplate)] }
+  var fields: JSONFields { ["database": .identity(id), "to": .flag(isTemplate)] }
 
   func write(to words: inout Words) {
     words.add("mark database \(id) as \(isTemplate ? "a template" : "no template")")

@@ -10,7 +10,7 @@ struct SetDatabaseOwner: CatalogCommand {
 
   var levels: CommandLevels { .first }
   var subjects: CommandSubjects { .init(database: id, role: owner) }
-  var fields: CommandFields { ["database": .identity(id), "to": .text(owner)] }
+  var fields: JSONFields { ["database": .identity(id), "to": .text(owner)] }
 
   func write(to words: inout Words) { words.add("set owner of database \(id) to \(owner.quoted)") }
 

@@ -10,7 +10,7 @@ struct SetDatabaseTablespace: CatalogCommand {
 
   var levels: CommandLevels { .first }
   var subjects: CommandSubjects { .init(database: id) }
-  var fields: CommandFields { ["database": .identity(id), "to": .identity(tablespace)] }
+  var fields: JSONFields { ["database": .identity(id), "to": .identity(tablespace)] }
 
   func write(to words: inout Words) {
     words.add("set tablespace of database \(id) to \(tablespace?.description ?? "the default")")

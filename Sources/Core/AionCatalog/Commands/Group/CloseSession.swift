@@ -9,7 +9,7 @@ struct CloseSession: CatalogCommand {
 
   var levels: CommandLevels { .first }
   var subjects: CommandSubjects { .init() }
-  var fields: CommandFields { ["session": .identity(session)] }
+  var fields: JSONFields { ["session": .identity(session)] }
 
   func write(to words: inout Words) { words.add("close session ", session) }
 

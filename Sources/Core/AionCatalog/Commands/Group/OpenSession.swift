@@ -8,7 +8,7 @@ struct OpenSession: CatalogCommand {
 
   var levels: CommandLevels { .first }
   var subjects: CommandSubjects { .init() }
-  var fields: CommandFields { [:] }
+  var fields: JSONFields { [:] }
 
   func write(to words: inout Words) { words.add("open a session") }
 

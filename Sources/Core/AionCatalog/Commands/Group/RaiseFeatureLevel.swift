@@ -10,7 +10,7 @@ struct RaiseFeatureLevel: CatalogCommand {
   // Release 0.1.0 does not know the command itself.
   var levels: CommandLevels { CommandLevels(needed: .first, known: max(level, 1)) }
   var subjects: CommandSubjects { .init() }
-  var fields: CommandFields { ["to": .identity(level)] }
+  var fields: JSONFields { ["to": .identity(level)] }
 
   func write(to words: inout Words) { words.add("raise the feature level to ", level) }
 

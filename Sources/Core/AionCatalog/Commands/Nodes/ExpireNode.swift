@@ -10,7 +10,7 @@ struct ExpireNode: CatalogCommand {
 
   var levels: CommandLevels { .first }
   var subjects: CommandSubjects { .init(nodes: [id]) }
-  var fields: CommandFields { ["node": .text(id.name), "registration": .identity(registration)] }
+  var fields: JSONFields { ["node": .text(id.name), "registration": .identity(registration)] }
 
   func write(to words: inout Words) {
     words.add("expire node ", id)

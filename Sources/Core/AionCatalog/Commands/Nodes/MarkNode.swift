@@ -10,7 +10,7 @@ struct MarkNode: CatalogCommand {
 
   var levels: CommandLevels { .first }
   var subjects: CommandSubjects { .init(nodes: [id]) }
-  var fields: CommandFields { ["node": .text(id.name), "live": .flag(isLive)] }
+  var fields: JSONFields { ["node": .text(id.name), "live": .flag(isLive)] }
 
   func write(to words: inout Words) {
     words.add("mark node ", id)

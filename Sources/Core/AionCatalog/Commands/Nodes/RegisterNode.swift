@@ -14,7 +14,7 @@ struct RegisterNode: CatalogCommand {
   var levels: CommandLevels { .first }
   var subjects: CommandSubjects { .init(registeredNode: id) }
 
-  var fields: CommandFields {
+  var fields: JSONFields {
     [
       "node": .text(id.name), "rpcEndpoint": .text(endpoint), "agent": .identity(agent),
       "timeToLive": .described(timeToLive), "renewing": .identity(renewing),

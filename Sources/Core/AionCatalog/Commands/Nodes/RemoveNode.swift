@@ -9,7 +9,7 @@ struct RemoveNode: CatalogCommand {
 
   var levels: CommandLevels { .first }
   var subjects: CommandSubjects { .init(nodes: [id]) }
-  var fields: CommandFields { ["node": .text(id.name)] }
+  var fields: JSONFields { ["node": .text(id.name)] }
 
   func write(to words: inout Words) { words.add("remove node ", id) }
 

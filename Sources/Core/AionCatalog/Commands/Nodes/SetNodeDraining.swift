@@ -10,7 +10,7 @@ struct SetNodeDraining: CatalogCommand {
 
   var levels: CommandLevels { .first }
   var subjects: CommandSubjects { .init(nodes: [id]) }
-  var fields: CommandFields { ["node": .text(id.name), "to": .flag(isDraining)] }
+  var fields: JSONFields { ["node": .text(id.name), "to": .flag(isDraining)] }
 
   func write(to words: inout Words) {
     words.add(isDraining ? "drain node " : "stop draining node ", id)

@@ -9,19 +9,7 @@ struct UpsertNode: CatalogCommand {
 
   var levels: CommandLevels { .first }
   var subjects: CommandSubjects { .init(registeredNode: node.id) }
-
-  var fields: CommandFields {
-    [
-      "node": .text(node.id.name), "rpcEndpoint": .text(node.rpcEndpoint),
-      "isLive": .flag(node.isLive), "isDraining": .flag(node.isDraining),
-      "registration": node.registration.map {
-        JSONValue(fields: [
-          "epoch": .identity($0.epoch), "agent": .identity($0.agent),
-          "timeToLive": .described($0.timeToLive),
-        ])
-      },
-    ]
-  }
+  var fields: JSONFields { node.properties }
 
   func write(to words: inout Words) {
     words.add("upsert node ", node.id)

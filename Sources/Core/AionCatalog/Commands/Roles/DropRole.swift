@@ -9,7 +9,7 @@ struct DropRole: CatalogCommand {
 
   var levels: CommandLevels { .first }
   var subjects: CommandSubjects { .init(role: name) }
-  var fields: CommandFields { ["name": .text(name)] }
+  var fields: JSONFields { ["name": .text(name)] }
 
   func write(to words: inout Words) { words.add("drop role \(name.quoted)") }
 

@@ -9,17 +9,7 @@ struct UpsertRole: CatalogCommand {
 
   var levels: CommandLevels { .first }
   var subjects: CommandSubjects { .init(role: role.name) }
-
-  var fields: CommandFields {
-    [
-      "name": .text(role.name), "canLogin": .flag(role.canLogin),
-      "isSuperuser": .flag(role.isSuperuser), "canCreateDatabase": .flag(role.canCreateDatabase),
-      "canCreateRole": .flag(role.canCreateRole),
-      "inheritsPrivileges": .flag(role.inheritsPrivileges),
-      "connectionLimit": .limit(role.connectionLimit), "validUntil": .described(role.validUntil),
-      "passwordHash": .described(role.passwordHash),
-    ]
-  }
+  var fields: JSONFields { role.properties }
 
   func write(to words: inout Words) {
     words.add("upsert role ")

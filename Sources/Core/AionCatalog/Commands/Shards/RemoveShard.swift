@@ -9,7 +9,7 @@ struct RemoveShard: CatalogCommand {
 
   var levels: CommandLevels { .since(1) }
   var subjects: CommandSubjects { .init(replicas: .removed(key)) }
-  var fields: CommandFields { ["shard": .described(key)] }
+  var fields: JSONFields { ["shard": .described(key)] }
 
   func write(to words: inout Words) { words.add("remove shard ", key) }
 

@@ -9,7 +9,7 @@ struct RemoveShards: CatalogCommand {
 
   var levels: CommandLevels { .first }
   var subjects: CommandSubjects { .init(replicas: .removedTable(table)) }
-  var fields: CommandFields { ["table": .described(table)] }
+  var fields: JSONFields { ["table": .described(table)] }
 
   func write(to words: inout Words) { words.add("remove the shards of table \(table)") }
 

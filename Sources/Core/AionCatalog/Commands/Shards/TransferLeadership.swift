@@ -10,7 +10,7 @@ struct TransferLeadership: CatalogCommand {
 
   var levels: CommandLevels { .first }
   var subjects: CommandSubjects { .init(replicas: .led(key, by: node)) }
-  var fields: CommandFields { ["shard": .described(key), "to": .text(node.name)] }
+  var fields: JSONFields { ["shard": .described(key), "to": .text(node.name)] }
 
   func write(to words: inout Words) {
     words.add("transfer leadership of ", key)

@@ -12,7 +12,7 @@ struct UpdatePlacement: CatalogCommand {
   var levels: CommandLevels { .first }
   var subjects: CommandSubjects { .init(replicas: .placed(key, placements, expected: expected)) }
 
-  var fields: CommandFields {
+  var fields: JSONFields {
     ["shard": .described(key), "to": .placements(placements), "expecting": .placements(expected)]
   }
 

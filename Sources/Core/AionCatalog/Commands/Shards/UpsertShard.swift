@@ -10,7 +10,7 @@ struct UpsertShard: CatalogCommand {
   var levels: CommandLevels { .first }
   var subjects: CommandSubjects { .init(replicas: .placed(shard.key, shard.placements)) }
 
-  var fields: CommandFields {
+  var fields: JSONFields {
     ["shard": .described(shard.key), "placements": .placements(shard.placements)]
   }
 

@@ -9,7 +9,7 @@ struct AllocateReadSnapshot: CatalogCommand {
 
   var levels: CommandLevels { .first }
   var subjects: CommandSubjects { .init(shards: shards) }
-  var fields: CommandFields { ["shards": .shards(shards)] }
+  var fields: JSONFields { ["shards": .shards(shards)] }
 
   func write(to words: inout Words) { words.add("allocate a read snapshot of ", shards) }
 

@@ -15,25 +15,7 @@ struct BeginTxn: CatalogCommand {
     }
     return .init(nodes: [coordinator], shards: shards)
   }
-
-  var fields: CommandFields {
-    let fields: CommandFields =
-      switch scope {
-      case .local: ["kind": .text("local")]
-      case .singleShard(let key): ["kind": .text("singleShard"), "shard": .described(key)]
-      case .readOnlyMultiShard(let snapshot, let shards):
-        [
-          "kind": .text("readOnlyMultiShard"), "snapshot": .identity(snapshot),
-          "shards": .shards(shards),
-        ]
-      case .multiShardWrite(let node, let shards):
-        [
-          "kind": .text("multiShardWrite"), "coordinator": .text(node.name),
-          "shards": .shards(shards),
-        ]
-      }
-    return ["scope": JSONValue(fields: fields)]
-  }
+  var fields: JSONFields { ["scope": JSONValue(fields: scope.properties)] }
 
   func write(to words: inout Words) {
     words.add("begin a transaction, ")

@@ -10,7 +10,7 @@ struct DecideTxn: CatalogCommand {
 
   var levels: CommandLevels { .first }
   var subjects: CommandSubjects { .init() }
-  var fields: CommandFields { ["txn": .identity(txn), "decision": .described(decision)] }
+  var fields: JSONFields { ["txn": .identity(txn), "decision": .described(decision)] }
 
   func write(to words: inout Words) { words.add("\(decision) transaction ", txn) }
 

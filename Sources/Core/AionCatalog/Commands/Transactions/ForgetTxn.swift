@@ -9,7 +9,7 @@ struct ForgetTxn: CatalogCommand {
 
   var levels: CommandLevels { .first }
   var subjects: CommandSubjects { .init() }
-  var fields: CommandFields { ["txn": .identity(txn)] }
+  var fields: JSONFields { ["txn": .identity(txn)] }
 
   func write(to words: inout Words) { words.add("forget transaction ", txn) }
 

@@ -14,7 +14,7 @@ struct PrepareTxn: CatalogCommand {
     .init(nodes: participants.compactMap(\.leader), shards: participants.map(\.shard))
   }
 
-  var fields: CommandFields {
+  var fields: JSONFields {
     let texts = participants.map { "\($0.shard)" + ($0.leader.map { "@\($0)" } ?? "") }
     return ["txn": .identity(txn), "participants": .list(texts.map { .text($0) })]
   }
