@@ -57,9 +57,23 @@ install_packages() {
   [[ $(id -u) -eq 0 ]] || command -v sudo >/dev/null ||
     fail "needs $*, and can become root only by sudo; install them as root and run this again."
   # Without the update a fresh image knows of no packages at all.
-  quietly run_as_root apt-get update -qq || say "apt-get update failed; going on with what is known."
-  quietly run_as_root env DEBIAN_FRONTEND=noninteractive \
-    apt-get install -y -qq --no-install-recommends "$@" || fail "could not install $*."
+  apt_get update -qq || say "apt-get update failed; going on with what is known."
+  apt_get install -y -qq --no-install-recommends "$@" || fail "could not install $*."
+}
+
+# Runs apt-get as root, as soon as no other process holds its locks, and shows its output only if it
+# fails. apt's own DPkg::Lock::Timeout covers neither the lock of `update` nor that of the downloads.
+apt_get() {
+  local said holder announced=
+  until said=$(run_as_root env LC_ALL=C DEBIAN_FRONTEND=noninteractive apt-get "$@" 2>&1); do
+    holder=$(grep -m 1 -o 'Could not get lock.*' <<<"$said") || {
+      say "$said"
+      return 1
+    }
+    [[ $holder == "$announced" ]] || say "Waiting for apt's lock … ($holder)"
+    announced=$holder
+    sleep 2
+  done
 }
 
 # The server of PostgreSQL 15, for those that start their own. Installing it would also make a cluster,
@@ -91,6 +105,7 @@ require_unpacked() {
       return
     fi
     say "Unpacking $package …"
+    apt_get update -qq || true
     quietly unpack_package "$package" "$folder" || fail "could not unpack $package."
   fi
   PATH=$folder/usr/bin:$PATH
@@ -99,7 +114,6 @@ require_unpacked() {
 unpack_package() {
   local package=$1 folder=$2 download
   download=$(mktemp -d)
-  run_as_root apt-get update -qq || true
   (cd "$download" && apt-get download -qq "$package") &&
     mkdir -p "$folder" && dpkg-deb --extract "$download"/*.deb "$folder"
   local status=$?

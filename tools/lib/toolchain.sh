@@ -13,10 +13,3 @@ find_toolchain() {
   fail "no Swift toolchain found. Install Swift 6.2 or later (https://www.swift.org/install)," \
     "put its usr/bin on PATH, and run this again."
 }
-
-# The path of a program of the toolchain. `swiftc` itself may be a link or a launcher.
-toolchain_program() {
-  local root
-  root=$(swiftc -print-target-info | sed -n 's|.*"runtimeResourcePath": "\(.*\)/lib/swift".*|\1|p')
-  [[ -x $root/bin/$1 ]] && echo "$root/bin/$1"
-}
