@@ -159,9 +159,13 @@ let development: [Target] = [
     name: "crash",
     dependencies: ["AionModel", "AionCluster", "AionOutput", "CrashRig", argumentParser],
     swiftSettings: driver),
+  .target(name: "ProgramRig"),
   .target(
     name: "ClusterRig",
-    dependencies: ["AionModel", "AionCatalog", "AionHistory", "AionRPC", "AionServer"]),
+    dependencies: [
+      "AionModel", "AionCatalog", "AionHistory", "AionRPC", "AionServer", "ProgramRig",
+    ]
+  ),
   .executableTarget(
     name: "cluster",
     dependencies: [
@@ -200,12 +204,14 @@ let examples: [Target] = [
 
 // Tests, and what they share.
 let tests: [Target] = [
-  .target(name: "StockTools", path: "Tests/StockTools", swiftSettings: driver),
+  .target(name: "CTestDefaults", publicHeadersPath: "."),
+  // Every test module depends on this one (below).
   .target(
-    name: "ErrorSamples", dependencies: ["AionModel"], path: "Tests/ErrorSamples",
+    name: "TestSupport", dependencies: ["CTestDefaults", "ProgramRig"],
     swiftSettings: driver),
-  .testTarget(
-    name: "AionModelTests", dependencies: ["AionModel", "ErrorSamples"]),
+  .target(name: "StockTools", dependencies: ["TestSupport"], swiftSettings: driver),
+  .target(name: "ErrorSamples", dependencies: ["AionModel"], swiftSettings: driver),
+  .testTarget(name: "AionModelTests", dependencies: ["AionModel", "ErrorSamples"]),
   .testTarget(name: "AionWireTests", dependencies: ["AionWire"]),
   .testTarget(name: "AionTextTests", dependencies: ["AionModel", "AionText"]),
   .testTarget(
@@ -226,10 +232,9 @@ let tests: [Target] = [
   .target(
     name: "WorldMutants",
     dependencies: ["AionModel", "AionWire", "AionText", "AionHistory", "CLZ4", "CCRC32C"],
-    path: "Tests/WorldMutants", exclude: ["Mutants.txt"],
+    exclude: ["Mutants.txt"],
     swiftSettings: mutated, plugins: ["Mutants"]),
-  .testTarget(
-    name: "WorldMutantTests", dependencies: ["WorldMutants"], swiftSettings: optimized),
+  .testTarget(name: "WorldMutantTests", dependencies: ["WorldMutants"], swiftSettings: optimized),
   .testTarget(
     name: "AionCatalogTests",
     dependencies: [
@@ -237,8 +242,7 @@ let tests: [Target] = [
     ]),
   .testTarget(
     name: "AionPlacementTests", dependencies: ["AionModel", "AionCatalog", "AionPlacement"]),
-  .testTarget(
-    name: "AionHistoryTests", dependencies: ["AionModel", "AionHistory", "aionhistory"]),
+  .testTarget(name: "AionHistoryTests", dependencies: ["AionModel", "AionHistory", "aionhistory"]),
   .testTarget(
     name: "AionLogTests",
     dependencies: [
@@ -249,8 +253,7 @@ let tests: [Target] = [
     name: "AionNodeTests",
     dependencies: [
       "AionModel", "AionWire", "AionRaft", "AionCatalog", "AionLog", "AionNode", "StockTools",
-    ],
-    swiftSettings: optimized),
+    ], swiftSettings: optimized),
   .testTarget(
     name: "AionClusterTests",
     dependencies: [
@@ -261,8 +264,7 @@ let tests: [Target] = [
     dependencies: [
       "AionModel", "AionWire", "AionRaft", "AionPlacement", "AionLog", "AionNode", "AionSimulation",
       "aionsim",
-    ],
-    swiftSettings: optimized),
+    ], swiftSettings: optimized),
   .testTarget(
     name: "AionRPCTests",
     dependencies: [
@@ -292,10 +294,8 @@ let tests: [Target] = [
       "AionRPC", "AionServer", "ClusterRig", "StockTools", "aiond", "aionctl", "cluster", "chaos",
       logging, nioCore, nioPosix, nioSSL,
     ]),
-  .testTarget(
-    name: "CrashTests", dependencies: ["AionCluster", "CrashRig", "crash"]),
-  .testTarget(
-    name: "PostgresCaptureTests", dependencies: ["AionCluster", "PostgresCapture"]),
+  .testTarget(name: "CrashTests", dependencies: ["AionCluster", "CrashRig", "crash"]),
+  .testTarget(name: "PostgresCaptureTests", dependencies: ["AionCluster", "PostgresCapture"]),
   .testTarget(
     name: "AionInspectionTests",
     dependencies: [
@@ -319,8 +319,10 @@ for (folder, targets) in folders {
     if folder != "System" { target.swiftSettings = target.swiftSettings ?? strict }
   }
 }
+for target in tests { target.path = target.path ?? "Tests/\(target.name)" }
 for test in tests where test.type == .test {
   test.swiftSettings = test.swiftSettings ?? unoptimized
+  test.dependencies.append("TestSupport")
 }
 
 let package = Package(
@@ -352,12 +354,12 @@ let package = Package(
 
 // `tools/test core` leaves out what speaks to a network: most of what takes long to build.
 if Context.environment["AION_TESTS"] == "core" {
-  let network = ["swift-nio", "swift-nio-ssl", "swift-service-lifecycle", "swift-crypto"]
+  let network = ["swift-nio", "swift-service-lifecycle", "swift-crypto", "swift-certificates"]
   var leftOut: Set = ["AionSQL"]  // Its tests are those of AionPostgres.
   for target in package.targets {
     let isLeftOut = target.dependencies.contains { dependency in
       switch dependency {
-      case .productItem(_, let package, _, _): package.map(network.contains) ?? false
+      case .productItem(_, let package, _, _): network.contains { package?.hasPrefix($0) == true }
       case .targetItem(let name, _), .byNameItem(let name, _): leftOut.contains(name)
       @unknown default: false
       }
@@ -368,9 +370,11 @@ if Context.environment["AION_TESTS"] == "core" {
   package.products.removeAll { $0.name == "AionRPC" }
 }
 
-// `tools/test only MODULE…` builds no other tests.
+// `tools/test only MODULE…` builds no other tests, and a plain `swift test` no mutants.
 if let names = Context.environment["AION_TESTS"], names != "core" {
   let named = names.split(separator: ",").map(String.init)
   package.targets.removeAll { $0.type == .test && !named.contains($0.name) }
   if !named.contains("WorldMutantTests") { package.targets.removeAll { $0.name == "WorldMutants" } }
+} else if Context.environment["AION_FULL_RUN"] == nil {
+  package.targets.removeAll { $0.name.contains("Mutant") || $0.name == "mutate" }
 }

@@ -1,6 +1,7 @@
 import AionHistory
 import AionModel
 import Foundation
+import TestSupport
 import Testing
 
 @Suite("aionhistory check")
@@ -61,17 +62,11 @@ struct ProgramTests {
     #expect(try run(["check", "x", "--limit", "0"]).exitCode == 64)
   }
 
-  private struct Result {
-    var exitCode: Int32
-    var output: String
-    var errors: String
-  }
-
-  private func check(_ files: [[HistoryEvent]], _ options: [String] = []) throws -> Result {
+  private func check(_ files: [[HistoryEvent]], _ options: [String] = []) throws -> Program {
     try check(text: files.map { $0.map { $0.line + "\n" }.joined() }, options)
   }
 
-  private func check(text files: [String], _ options: [String] = []) throws -> Result {
+  private func check(text files: [String], _ options: [String] = []) throws -> Program {
     let folder = FileManager.default.temporaryDirectory.appending(path: "\(UUID())")
     try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: false)
     defer { try? FileManager.default.removeItem(at: folder) }
@@ -83,33 +78,7 @@ struct ProgramTests {
     return try run(["check"] + paths + options)
   }
 
-  /// All output fits into the buffer of a pipe.
-  private func run(_ arguments: [String]) throws -> Result {
-    let process = Process()
-    process.executableURL = try product("aionhistory")
-    process.arguments = arguments
-    let (output, errors) = (Pipe(), Pipe())
-    process.standardOutput = output
-    process.standardError = errors
-    process.standardInput = FileHandle.nullDevice
-    try process.run()
-    process.waitUntilExit()
-    return Result(
-      exitCode: process.terminationStatus,
-      output: String(decoding: output.fileHandleForReading.availableData, as: UTF8.self),
-      errors: String(decoding: errors.fileHandleForReading.availableData, as: UTF8.self))
-  }
-
-  /// A program of this package, from the build that runs the tests.
-  private func product(_ name: String) throws -> URL {
-    var folder = URL(fileURLWithPath: CommandLine.arguments[0]).resolvingSymlinksInPath()
-    repeat {
-      folder = folder.deletingLastPathComponent()
-      let candidate = folder.appending(path: name)
-      if FileManager.default.isExecutableFile(atPath: candidate.path), !candidate.hasDirectoryPath {
-        return candidate
-      }
-    } while folder.path != "/"
-    throw CocoaError(.fileNoSuchFile)
+  private func run(_ arguments: [String]) throws -> Program {
+    try Program.run("aionhistory", arguments)
   }
 }

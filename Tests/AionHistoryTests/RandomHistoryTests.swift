@@ -1,5 +1,6 @@
 import AionHistory
 import AionModel
+import TestSupport
 import Testing
 
 @Suite("The checker and the definition agree")
@@ -37,7 +38,7 @@ struct RandomHistoryTests {
   }
 
   @Test(
-    "A long history is checked within the default limit, and one wrong read in it is found",
+    "A long history is checked within the default limit, and one wrong read in it is found", .sweep,
     arguments: [RandomHistory.Kind.register, .placement, .counter, .list])
   func long(_ kind: RandomHistory.Kind) throws {
     var made = RandomHistory(

@@ -5,6 +5,7 @@ import AionModel
 import AionNode
 import AionRaft
 import Foundation
+import TestSupport
 import Testing
 
 /// A data directory in fixtures/log that is read as it is, whatever changes: 60 entries in segments
@@ -16,8 +17,7 @@ enum FrozenMember: String, CaseIterable, Sendable {
 
   static let isWriting = ProcessInfo.processInfo.environment["AION_REWRITE"] != nil
 
-  static let fixtures = URL(fileURLWithPath: #filePath).deletingLastPathComponent()
-    .deletingLastPathComponent().deletingLastPathComponent().appendingPathComponent("fixtures")
+  static let fixtures = Checkout.file("fixtures")
 
   var founders: [ReplicaID] { self == .alone ? [1] : [1, 2, 3] }
 

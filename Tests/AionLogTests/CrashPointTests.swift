@@ -1,6 +1,7 @@
 import AionLog
 import AionModel
 import AionRaft
+import TestSupport
 import Testing
 
 /// A crash after every single operation of a run that creates, rotates, overwrites, snapshots and
@@ -19,7 +20,9 @@ struct CrashPointTests {
   private static let limits = LogLimits(
     segmentSize: .kibibytes(1), preallocation: 768, growth: 256, maximumBatch: .kibibytes(8))
 
-  @Test("Checklist 57: a crash at any point of creating, rotating or removing leaves what opens")
+  @Test(
+    "Checklist 57: a crash at any point of creating, rotating or removing leaves what opens", .sweep
+  )
   func everyOperation() throws {
     let total = try operationCount()
     #expect(total > 100)

@@ -3,6 +3,7 @@ import AionLog
 import AionModel
 import AionRaft
 import Foundation
+import TestSupport
 import Testing
 
 /// The files in fixtures/log/version-1 were written by the first version and are never written
@@ -11,9 +12,7 @@ import Testing
 ///     AION_WRITE_FIXTURES=1 swift test --filter FrozenFormatTests
 @Suite("Files of the first format version")
 struct FrozenFormatTests {
-  private static let fixture = URL(fileURLWithPath: #filePath).deletingLastPathComponent()
-    .deletingLastPathComponent().deletingLastPathComponent()
-    .appendingPathComponent("fixtures/log/version-1").path
+  private static let fixture = Checkout.file("fixtures/log/version-1").path
 
   private static let identity = LogIdentity(
     cluster: ClusterID(0x0123_4567_89AB_CDEF_0011_2233_4455_6677), replica: 42, nodeName: "zürich-1"

@@ -3,6 +3,7 @@ import AionLog
 import AionModel
 import AionRaft
 import Foundation
+import TestSupport
 import Testing
 
 /// Random damages to a data directory of fixtures/log, which `FrozenMemberTests` makes where it is
@@ -11,7 +12,7 @@ import Testing
 struct InspectorFuzzTests {
   private static let parts: UInt64 = 4
 
-  @Test("No reader traps, and no entry is missing without a word", arguments: 0..<parts)
+  @Test("No reader traps, and no entry is missing without a word", .sweep, arguments: 0..<parts)
   func damages(part: UInt64) throws {
     let directory = try FuzzedDirectory()
     for seed in FuzzSeeds.range(usually: 400) where seed % Self.parts == part {
@@ -73,9 +74,7 @@ private final class FuzzedDirectory {
 
   init() throws {
     folder = try TemporaryDirectory()
-    let frozen = URL(fileURLWithPath: #filePath).deletingLastPathComponent()
-      .deletingLastPathComponent().deletingLastPathComponent()
-      .appendingPathComponent("fixtures/log/member")
+    let frozen = Checkout.file("fixtures/log/member")
     try FileManager.default.copyItem(atPath: frozen.path, toPath: folder.path + "/data")
     var whole: [String: [UInt8]] = [:]
     for name in try FileManager.default.subpathsOfDirectory(atPath: folder.path + "/data") {

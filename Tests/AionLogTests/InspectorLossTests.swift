@@ -3,6 +3,7 @@ import AionLog
 import AionModel
 import AionRaft
 import Foundation
+import TestSupport
 import Testing
 
 @Suite("The inspector on a closed directory")
@@ -33,8 +34,8 @@ struct InspectorLossTests {
     try FileManager.default.copyItem(atPath: folder.path + "/data", toPath: folder.path + "/copy")
   }
 
-  private func run(_ arguments: [String]) throws -> Subprocess {
-    try Subprocess.product("aionlog", arguments)
+  private func run(_ arguments: [String]) throws -> Program {
+    try Program.run("aionlog", arguments)
   }
 
   private var readers: [[String]] {
@@ -86,7 +87,8 @@ struct InspectorLossTests {
     try FileManager.default.moveItem(at: segment, to: moved)
     try FileManager.default.createSymbolicLink(at: segment, withDestinationURL: moved)
     let result = try run([command, data, "--json"])
-    let object = try JSONSerialization.jsonObject(with: Data(result.output)) as? [String: String]
+    let object =
+      try JSONSerialization.jsonObject(with: Data(result.outputBytes)) as? [String: String]
     #expect(result.exitCode == 2 && object?["verdict"] == "damaged")
     #expect(object?["error"]?.contains("symbolic link") == true)
   }
@@ -94,6 +96,7 @@ struct InspectorLossTests {
   @Test("One entry in common is in the singular")
   func singular() throws {
     try Data(contentsOf: segment).prefix(starts[1]).write(to: segment)
-    #expect(try run(["diff", data, copy]).text.hasPrefix("committed entry 1 is the same in both"))
+    #expect(
+      try run(["diff", data, copy]).output.hasPrefix("committed entry 1 is the same in both"))
   }
 }

@@ -3,6 +3,7 @@ import AionLog
 import AionModel
 import AionRaft
 import Foundation
+import TestSupport
 import Testing
 
 /// A data directory with commands in it, and the inspector run on it.
@@ -40,8 +41,8 @@ struct InspectorTests {
       payload: .command(CommandBatch(command).encoded()))
   }
 
-  private func run(_ arguments: String...) throws -> Subprocess {
-    try Subprocess.product("aionlog", arguments)
+  private func run(_ arguments: String...) throws -> Program {
+    try Program.run("aionlog", arguments)
   }
 
   private var data: String { folder.path + "/data" }
@@ -50,17 +51,17 @@ struct InspectorTests {
   func segments() throws {
     let result = try run("segments", data)
     #expect(result.exitCode == 0, "\(result.errors)")
-    for name in try folder.names(in: "log") { #expect(result.text.contains("log/" + name)) }
-    #expect(result.text.contains("sealed"))
-    #expect(result.text.contains("snapshots/00000000000000000100.snap"))
-    #expect(result.text.contains("99 nodes"))
+    for name in try folder.names(in: "log") { #expect(result.output.contains("log/" + name)) }
+    #expect(result.output.contains("sealed"))
+    #expect(result.output.contains("snapshots/00000000000000000100.snap"))
+    #expect(result.output.contains("99 nodes"))
   }
 
   @Test("dump prints index, term, time and the command in words")
   func dump() throws {
     let result = try run("dump", data)
     #expect(result.exitCode == 0, "\(result.errors)")
-    let lines = result.text.split(separator: "\n")
+    let lines = result.output.split(separator: "\n")
     #expect(lines.count == 122)
     #expect(lines[5].contains("2026-03-01T12:34:56.789Z"), "\(lines[5])")
     #expect(lines[5].contains("upsert node node-5 at \"10.0.0.1:5\""), "\(lines[5])")
@@ -69,17 +70,17 @@ struct InspectorTests {
   @Test("dump never shows a password's hash")
   func redacts() throws {
     for arguments in [["dump", data], ["dump", data, "--json"]] {
-      let result = try Subprocess.product("aionlog", arguments)
-      #expect(result.text.contains("<redacted>"))
-      #expect(!result.text.contains("SCRAM"))
-      #expect(!result.text.contains("secretsalt"))
+      let result = try Program.run("aionlog", arguments)
+      #expect(result.output.contains("<redacted>"))
+      #expect(!result.output.contains("SCRAM"))
+      #expect(!result.output.contains("secretsalt"))
     }
   }
 
   @Test("dump --from --to prints just those, as JSON lines when asked")
   func dumpRange() throws {
     let result = try run("dump", data, "--from", "110", "--to", "112", "--json")
-    let indexes = try result.text.split(separator: "\n").map { line in
+    let indexes = try result.output.split(separator: "\n").map { line in
       let object = try JSONSerialization.jsonObject(with: Data(line.utf8)) as? [String: Any]
       return object?["index"] as? Int
     }
@@ -90,8 +91,8 @@ struct InspectorTests {
   func verifyClean() throws {
     let (log, _) = try folder.openLog()
     let result = try run("verify", data)
-    #expect(result.exitCode == 0, "\(result.text) \(result.errors)")
-    #expect(result.text.contains("121 entries"))
+    #expect(result.exitCode == 0, "\(result.output) \(result.errors)")
+    #expect(result.output.contains("121 entries"))
     #expect(log.last.index == 121)
   }
 
@@ -99,8 +100,8 @@ struct InspectorTests {
   func verifyTorn() throws {
     let size = try cutLastSegment()
     let result = try run("verify", data, "--json")
-    #expect(result.exitCode == 1, "\(result.text) \(result.errors)")
-    #expect(result.text.contains(#""verdict":"torn""#))
+    #expect(result.exitCode == 1, "\(result.output) \(result.errors)")
+    #expect(result.output.contains(#""verdict":"torn""#))
     #expect(try folder.names(in: "log").last.map { folder.file("log/" + $0) }.map(fileSize) == size)
   }
 
@@ -113,8 +114,8 @@ struct InspectorTests {
     try bytes.write(to: file)
     let result = try run("verify", data)
     #expect(result.exitCode == 2)
-    #expect(result.text.contains("log/\(name) at byte "), "\(result.text)")
-    #expect(result.text.contains("after index "), "\(result.text)")
+    #expect(result.output.contains("log/\(name) at byte "), "\(result.output)")
+    #expect(result.output.contains("after index "), "\(result.output)")
   }
 
   @Test("verify and info end with 2 on a copy that lacks entries which were durable")
@@ -125,8 +126,8 @@ struct InspectorTests {
     try FileManager.default.removeItem(atPath: copy + "/log/" + newest)
     for command in ["verify", "info"] {
       let result = try run(command, copy, "--json")
-      #expect(result.exitCode == 2, "\(result.text) \(result.errors)")
-      #expect(result.text.contains(#""verdict":"incomplete""#), "\(result.text)")
+      #expect(result.exitCode == 2, "\(result.output) \(result.errors)")
+      #expect(result.output.contains(#""verdict":"incomplete""#), "\(result.output)")
     }
   }
 
@@ -138,8 +139,8 @@ struct InspectorTests {
     try bytes.write(to: file)
     let result = try run("verify", data)
     #expect(result.exitCode == 2)
-    #expect(result.text.contains("snapshots/00000000000000000100.snap at byte"))
-    #expect(result.text.contains("121 entries"))
+    #expect(result.output.contains("snapshots/00000000000000000100.snap at byte"))
+    #expect(result.output.contains("121 entries"))
   }
 
   @Test("A repair that is refused writes no list, which would stand in the way of the next attempt")
@@ -151,7 +152,7 @@ struct InspectorTests {
     try bytes.write(to: file)
     let (list, new) = (folder.path + "/list", folder.path + "/new")
     let command = ["repair", data, "--left-out", list, "--into"]
-    let refused = try Subprocess.product("aionlog", command + [new])
+    let refused = try Program.run("aionlog", command + [new])
     #expect(refused.exitCode == 2)
     #expect(!FileManager.default.fileExists(atPath: list))
     let words = refused.errors.split(whereSeparator: \.isWhitespace)
@@ -159,10 +160,10 @@ struct InspectorTests {
     let consent = words[place...].prefix(2).map(String.init)
 
     // A directory that has something in it.
-    #expect(try Subprocess.product("aionlog", command + [data] + consent).exitCode == 2)
+    #expect(try Program.run("aionlog", command + [data] + consent).exitCode == 2)
     #expect(!FileManager.default.fileExists(atPath: list))
-    let made = try Subprocess.product("aionlog", command + [new] + consent)
-    #expect(made.exitCode == 0, "\(made.text) \(made.errors)")
+    let made = try Program.run("aionlog", command + [new] + consent)
+    #expect(made.exitCode == 0, "\(made.output) \(made.errors)")
     #expect(FileManager.default.fileExists(atPath: list))
   }
 
@@ -181,15 +182,15 @@ struct InspectorTests {
       limits: LogWorld.limits)
     #expect(log.group?.recovery != nil)
     let result = try run("verify", data)
-    #expect(result.exitCode == 0, "\(result.text) \(result.errors)")
-    #expect(result.text.contains("recovering generation 1"), "\(result.text)")
-    #expect(result.text.contains("log/\(name) at byte "), "\(result.text)")
+    #expect(result.exitCode == 0, "\(result.output) \(result.errors)")
+    #expect(result.output.contains("recovering generation 1"), "\(result.output)")
+    #expect(result.output.contains("log/\(name) at byte "), "\(result.output)")
     let aside = try #require(recovered.report.setAside.last)
-    #expect(result.text.contains(aside), "\(result.text)")
+    #expect(result.output.contains(aside), "\(result.output)")
     try Data([1, 2, 3]).write(to: folder.file("group"))
     let rotten = try run("verify", data, "--json")
     #expect(rotten.exitCode == 2)
-    #expect(rotten.text.contains(#""file":"group""#), "\(rotten.text)")
+    #expect(rotten.output.contains(#""file":"group""#), "\(rotten.output)")
   }
 
   @Test("A wrong command line, and a path that is no data directory, end with 64")
@@ -203,7 +204,7 @@ struct InspectorTests {
     for command in [
       ["--help"], ["segments", "--help"], ["dump", "--help"], ["verify", "--help"],
     ] {
-      #expect(try Subprocess.product("aionlog", command).exitCode == 0)
+      #expect(try Program.run("aionlog", command).exitCode == 0)
     }
   }
 

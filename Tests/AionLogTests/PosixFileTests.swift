@@ -3,6 +3,7 @@ import AionLog
 import AionModel
 import AionRaft
 import Foundation
+import TestSupport
 import Testing
 
 @Suite("The log on files of the operating system")
@@ -132,19 +133,14 @@ struct PosixFileTests {
   @Test("Checklist 71: the lock of another process is respected, and dies with it")
   func lockedElsewhere() throws {
     _ = try folder.openLog()
-    let process = Process()
-    process.executableURL = URL(fileURLWithPath: "/usr/bin/env")
-    process.arguments = [
-      "flock", "-x", folder.file("LOCK").path, "sh", "-c", "echo held; exec cat",
-    ]
     let (output, input) = (Pipe(), Pipe())
-    process.standardOutput = output
-    process.standardInput = input
-    try process.run()
+    let holder = try StartedProgram(
+      "flock", ["-x", folder.file("LOCK").path, "sh", "-c", "echo held; exec cat"]
+    ) { ($0.standardOutput, $0.standardInput) = (output, input) }
     #expect(output.fileHandleForReading.availableData == Data("held\n".utf8))
     #expect(throws: LogFault.self) { _ = try folder.openLog() }
     try input.fileHandleForWriting.close()
-    process.waitUntilExit()
+    try holder.wait()
     _ = try folder.openLog()
   }
 

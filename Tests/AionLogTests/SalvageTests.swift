@@ -1,6 +1,7 @@
 import AionLog
 import AionModel
 import AionRaft
+import TestSupport
 import Testing
 
 @Suite("Opening a damaged directory of a group of several")
@@ -73,7 +74,9 @@ struct SalvageTests {
     #expect(entries == Array(all[first...].prefix(entries.count)), comment)
   }
 
-  @Test("A bit flipped at any byte of any segment: what comes before it is kept, to the last batch")
+  @Test(
+    "A bit flipped at any byte of any segment: what comes before it is kept, to the last batch",
+    .sweep)
   func everyByte() throws {
     let disk = try Self.written()
     let paths = Self.segments(disk)

@@ -4,6 +4,7 @@
   import AionModel
   import AionRaft
   import Foundation
+  import TestSupport
   import Testing
 
   /// A real file system of 256 KiB, where it can be mounted.
@@ -59,17 +60,17 @@
       path = folder.path + "/disk"
       try FileManager.default.createDirectory(
         atPath: path, withIntermediateDirectories: false)
-      let mounted = try Subprocess(
+      let mounted = try Program.run(
         "mount", ["-t", "tmpfs", "-o", "size=256k,mode=0700", "tmpfs", path])
       guard mounted.exitCode == 0 else { throw CannotMount(reason: mounted.errors) }
     }
 
     func grow() throws {
-      _ = try Subprocess("mount", ["-o", "remount,size=1m", path])
+      _ = try Program.run("mount", ["-o", "remount,size=1m", path])
     }
 
     // Lazily: the log may outlive its folder by a moment.
-    deinit { _ = try? Subprocess("umount", ["-l", path]) }
+    deinit { _ = try? Program.run("umount", ["-l", path]) }
 
     struct CannotMount: Error { var reason: String }
   }

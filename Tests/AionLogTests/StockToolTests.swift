@@ -2,10 +2,11 @@ import AionLog
 import AionModel
 import AionRaft
 import Foundation
+import TestSupport
 import Testing
 
 /// The files under the tools that everybody has: `lz4` and `protoc`.
-@Suite("Stock tools read the files")
+@Suite("Stock tools read the files", .needs("lz4", "protoc", "perl"))
 struct StockToolTests {
   private let folder: TemporaryDirectory
   private static let state = HardState(term: 3, vote: 2, commit: 1)
@@ -37,7 +38,7 @@ struct StockToolTests {
     #expect(closed.count > 2)
     let snapshot = folder.file("snapshots/00000000000000000150.snap").path
     for path in closed + [snapshot, folder.file("identity").path] {
-      let result = try Subprocess("lz4", ["-t", path])
+      let result = try Program.run("lz4", ["-t", path])
       #expect(result.exitCode == 0, "\(path): \(result.errors)")
     }
   }
@@ -46,14 +47,14 @@ struct StockToolTests {
   func decoded() throws {
     var text = ""
     for path in try closedSegments {
-      let unpacked = try Subprocess("lz4", ["-dc", path])
+      let unpacked = try Program.run("lz4", ["-dc", path])
       #expect(unpacked.exitCode == 0, "\(unpacked.errors)")
-      let decoded = try Subprocess(
+      let decoded = try Program.run(
         "protoc",
         ["--decode", "aion.v1.LogFile", "-I", Self.schema, "aion/v1/log.proto"],
-        input: unpacked.output)
+        input: unpacked.outputBytes)
       #expect(decoded.exitCode == 0, "\(decoded.errors)")
-      text += decoded.text
+      text += decoded.output
     }
     let indexes = text.split(separator: "\n").compactMap { line in
       line.hasPrefix("  index: ") ? UInt64(line.dropFirst(9)) : nil
@@ -66,9 +67,7 @@ struct StockToolTests {
 
   @Test("The commands in the manual print all of a closed segment, and of the one being written")
   func manual() throws {
-    let page = try String(
-      contentsOf: Self.repository.appendingPathComponent("Docs/Reference/LogFormat.md"),
-      encoding: .utf8)
+    let page = try Checkout.text(of: "Docs/LogFormat.md")
     let commands = page.matches(of: /\n    ((?:lz4|perl) (?:.*\|\n)?.*)/).map { String($0.1) }
     try #require(commands.count == 2)
     let names = try folder.names(in: "log")
@@ -77,10 +76,10 @@ struct StockToolTests {
       (commands[0], names[0], afterFirst - 1), (commands[1], names[names.count - 1], 200),
     ] {
       let line = command.replacing("DIR/log/SEGMENT", with: "'\(folder.file("log/" + name).path)'")
-      let result = try Subprocess(
-        "bash", ["-c", "set -o pipefail; cd '\(Self.repository.path)'; \(line)"])
+      let result = try Program.run(
+        "bash", ["-c", "set -o pipefail; cd '\(Checkout.root.path)'; \(line)"])
       #expect(result.exitCode == 0, "\(line): \(result.errors)")
-      #expect(result.text.contains("\n  index: \(last)\n"), "\(line)")
+      #expect(result.output.contains("\n  index: \(last)\n"), "\(line)")
     }
     let open = try Data(contentsOf: folder.file("log/" + names[names.count - 1]))
     #expect(open.suffix(64).allSatisfy { $0 == 0 }, "nothing is written ahead in this test")
@@ -90,7 +89,7 @@ struct StockToolTests {
   func wholeSchema() throws {
     let files = try FileManager.default.contentsOfDirectory(atPath: Self.schema + "/aion/v1")
     #expect(files.count > 10)
-    let result = try Subprocess(
+    let result = try Program.run(
       "protoc",
       ["-I", Self.schema, "--descriptor_set_out=/dev/null"]
         + files.map { "aion/v1/" + $0 })
@@ -100,12 +99,9 @@ struct StockToolTests {
   @Test("lz4 -dc gives back the chunks of a snapshot")
   func snapshot() throws {
     let path = folder.file("snapshots/00000000000000000150.snap").path
-    let unpacked = try Subprocess("lz4", ["-dc", path])
-    #expect(unpacked.output == LogWorld.payload(60_000) + LogWorld.payload(65_000))
+    let unpacked = try Program.run("lz4", ["-dc", path])
+    #expect(unpacked.outputBytes == LogWorld.payload(60_000) + LogWorld.payload(65_000))
   }
 
-  private static let repository = URL(fileURLWithPath: #filePath).deletingLastPathComponent()
-    .deletingLastPathComponent().deletingLastPathComponent()
-
-  private static let schema = repository.appendingPathComponent("Docs/schema").path
+  private static let schema = Checkout.file("Docs/schema").path
 }

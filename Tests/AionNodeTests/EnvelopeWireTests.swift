@@ -4,6 +4,7 @@ import AionNode
 import AionRaft
 import AionWire
 import StockTools
+import TestSupport
 import Testing
 
 @Suite("Envelopes on the wire")
@@ -52,7 +53,7 @@ struct EnvelopeWireTests {
     #expect(try Envelope(decoding: envelope.encoded()) == envelope)
   }
 
-  @Test("`protoc` decodes them, and encodes the same bytes")
+  @Test("`protoc` decodes them, and encodes the same bytes", .needs("protoc"))
   func protocAgrees() throws {
     for envelope in Self.envelopes {
       let bytes = envelope.encoded()

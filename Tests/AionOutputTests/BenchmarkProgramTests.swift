@@ -1,17 +1,16 @@
 import Foundation
+import TestSupport
 import Testing
 
 @Suite("Benchmarks that run other programs", .timeLimit(.minutes(5)))
 struct BenchmarkProgramTests {
-  private static let programs = URL(filePath: #filePath).deletingLastPathComponent()
-    .deletingLastPathComponent().deletingLastPathComponent()
-    .appending(path: "fixtures/benchmarks").path
+  private static let programs = Checkout.file("fixtures/benchmarks").path
 
   private let folder = FileManager.default.temporaryDirectory.appending(path: "aion-\(UUID())").path
 
-  private func peers(_ arguments: String...) throws -> Outcome {
-    try Outcome(
-      of: "aionbench",
+  private func peers(_ arguments: String...) throws -> Program {
+    try Program.run(
+      "aionbench",
       [
         "peers", "--writers", "2", "--shards", "10", "--rounds", "1", "--milliseconds", "1",
         "--directory", folder,
@@ -19,10 +18,10 @@ struct BenchmarkProgramTests {
   }
 
   /// - Parameter cost: Instructions an operation, as far as valgrind's stand-in is concerned.
-  private func instructions(cost: Int, _ arguments: String...) throws -> Outcome {
+  private func instructions(cost: Int, _ arguments: String...) throws -> Program {
     let path = ProcessInfo.processInfo.environment["PATH"] ?? "/usr/bin:/bin"
-    return try Outcome(
-      of: "aionbench",
+    return try Program.run(
+      "aionbench",
       [
         "instructions", "--only", "resolve", "--directory", folder, "--baseline",
         "\(folder)/baseline.json",
@@ -44,13 +43,11 @@ struct BenchmarkProgramTests {
 
   @Test("catalog has a figure for every step, round by round")
   func measuresCatalog() throws {
-    defer { try? FileManager.default.removeItem(atPath: folder) }
-    let ended = try Outcome(
-      of: "aionbench",
-      ["catalog", "--shards", "80", "--operations", "10", "--rounds", "2", "--json"], into: folder)
+    let ended = try Program.run(
+      "aionbench",
+      ["catalog", "--shards", "80", "--operations", "10", "--rounds", "2", "--json"])
     #expect(ended.exitCode == 0, "\(ended.errors)")
-    let report = try JSONSerialization.jsonObject(
-      with: Data(contentsOf: URL(filePath: folder)))
+    let report = try JSONSerialization.jsonObject(with: Data(ended.outputBytes))
     let steps = try #require((report as? [String: [[String: Any]]])?["catalog"])
     #expect(steps.count == 12)
     for step in steps { #expect((step["rounds"] as? [Double])?.filter { $0 > 0 }.count == 2) }
@@ -81,20 +78,19 @@ struct BenchmarkProgramTests {
     #expect(try instructions(cost: 104, "--tolerance", "5").exitCode == 0)
   }
 
-  @Test("cluster has a figure for each load generator, with --tasks also for the bare one's tasks")
+  @Test(
+    "cluster has a figure for each load generator, with --tasks also for the bare one's tasks",
+    .processGroup)
   func measuresCluster() throws {
-    defer {
-      for path in [folder, folder + ".json"] { try? FileManager.default.removeItem(atPath: path) }
-    }
-    let ended = try Outcome(
-      of: "aionbench",
+    defer { try? FileManager.default.removeItem(atPath: folder) }
+    let ended = try Program.run(
+      "aionbench",
       [
         "cluster", "--alone", "--tasks", "--only", "read", "--clients", "4", "--sharing", "2",
         "--rounds", "1", "--seconds", "1", "--directory", folder, "--json",
-      ], into: folder + ".json")
+      ])
     #expect(ended.exitCode == 0, "\(ended.errors)")
-    let report = try JSONSerialization.jsonObject(
-      with: Data(contentsOf: URL(filePath: folder + ".json")))
+    let report = try JSONSerialization.jsonObject(with: Data(ended.outputBytes))
     let samples = try #require((report as? [String: Any])?["samples"] as? [[String: Any]])
     #expect(
       samples.map { $0["service"] as? String }

@@ -1,6 +1,7 @@
 import AionRPC
 import ClusterRig
 import Foundation
+import TestSupport
 import Testing
 
 /// `/dev/full` and `/proc` are Linux's.
@@ -13,19 +14,14 @@ struct LostLogTests {
     let folder = FileManager.default.temporaryDirectory.appending(path: "aion-\(UUID())").path
     defer { try? FileManager.default.removeItem(atPath: folder) }
     let address = Address(host: "127.0.0.1", port: try FreePorts.take(1)[0])
-    let server = Process()
-    server.executableURL = URL(filePath: "/bin/sh")
-    server.arguments = [
-      "-c", #"exec "$0" "$@""# + (log == .closed ? " 2>&-" : ""),
-      try #require(ProgramPath.find("aiond")), "--data", folder, "--listen", "\(address)",
-      "--http", "",
-    ]
-    server.standardInput = FileHandle.nullDevice
-    try ProgramStart.alone {
-      server.standardError = try log.open() ?? FileHandle.nullDevice
-      try server.run()
-    }
-    defer { server.terminate() }
+    let server = try StartedProgram(
+      "/bin/sh",
+      [
+        "-c", #"exec "$0" "$@""# + (log == .closed ? " 2>&-" : ""),
+        try #require(Program.find("aiond")), "--data", folder, "--listen", "\(address)",
+        "--http", "",
+      ]
+    ) { $0.standardError = try log.open() ?? FileHandle.nullDevice }
     var configuration = RemoteConfiguration(addresses: [address], name: "test", seed: 1)
     configuration.timeout = .seconds(3_600)
     let plane = RemoteControlPlane(configuration)
@@ -33,15 +29,14 @@ struct LostLogTests {
     if log == .closed {
       // No file of data has taken the number, to which lines are written.
       let taken = try FileManager.default.destinationOfSymbolicLink(
-        atPath: "/proc/\(server.processIdentifier)/fd/2")
+        atPath: "/proc/\(server.id)/fd/2")
       #expect(taken == "/dev/null")
     }
     // It reads its certificates again, and logs that.
-    kill(server.processIdentifier, SIGHUP)
+    server.signal(SIGHUP)
     _ = try await plane.createDatabase(CreateDatabaseRequest(name: "second", owner: "anna"))
     await plane.close()
-    server.terminate()
-    server.waitUntilExit()
-    #expect(server.terminationReason == .exit && server.terminationStatus == 0)
+    server.signal(SIGTERM)
+    #expect(try await server.end().exitCode == 0)
   }
 }

@@ -1,4 +1,5 @@
 import Foundation
+import TestSupport
 import Testing
 
 /// `/dev/full` is Linux's.
@@ -6,8 +7,7 @@ import Testing
   "Programs whose output is lost",
   .enabled(if: FileManager.default.fileExists(atPath: "/dev/full")), .timeLimit(.minutes(5)))
 struct LostOutputTests {
-  private static let fixtures = URL(filePath: #filePath).deletingLastPathComponent()
-    .deletingLastPathComponent().deletingLastPathComponent().appending(path: "fixtures").path
+  private static let fixtures = Checkout.file("fixtures").path
 
   /// What prints something without needing anything.
   private static let commands: [(program: String, arguments: [String])] = [
@@ -30,26 +30,26 @@ struct LostOutputTests {
     "No room, or no output at all: a sentence says so, and the exit code is 74",
     arguments: commands)
   func noRoom(program: String, arguments: [String]) throws {
-    let full = try Outcome(of: program, arguments, output: .full)
+    let full = try Program.run(program, arguments, losing: .full)
     #expect(full.exitCode == 74)
     #expect(full.errors.hasSuffix("cannot write standard output: No space left on device\n"))
-    let closed = try Outcome(of: program, arguments, output: .closed)
+    let closed = try Program.run(program, arguments, losing: .closed)
     #expect(closed.exitCode == 74)
     #expect(closed.errors.hasSuffix("cannot write standard output: Bad file descriptor\n"))
   }
 
   @Test("The reader has ended: so does the program, without a word", arguments: commands)
   func readerGone(program: String, arguments: [String]) throws {
-    let outcome = try Outcome(of: program, arguments, output: .abandoned)
+    let outcome = try Program.run(program, arguments, losing: .abandoned)
     #expect(outcome.exitCode == 141)
     #expect(outcome.errors.isEmpty, "\(outcome.errors)")
   }
 
   @Test("So it is with --help, which the argument parser prints", arguments: programs)
   func help(program: String) throws {
-    #expect(try Outcome(of: program, ["--help"], output: .full).exitCode == 74)
-    #expect(try Outcome(of: program, ["--help"], output: .closed).exitCode == 74)
-    let outcome = try Outcome(of: program, ["--help"], output: .abandoned)
+    #expect(try Program.run(program, ["--help"], losing: .full).exitCode == 74)
+    #expect(try Program.run(program, ["--help"], losing: .closed).exitCode == 74)
+    let outcome = try Program.run(program, ["--help"], losing: .abandoned)
     #expect(outcome.exitCode == 141)
     #expect(outcome.errors.isEmpty, "\(outcome.errors)")
   }
@@ -59,8 +59,9 @@ struct LostOutputTests {
     let folder = FileManager.default.temporaryDirectory.appending(path: "aion-\(UUID())")
     try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: false)
     defer { try? FileManager.default.removeItem(at: folder) }
-    let outcome = try Outcome(
-      of: "cluster", ["--nodes", "1"], output: output, folder: folder.path, input: "status\n")
+    let outcome = try Program.run(
+      "cluster", ["--nodes", "1"], losing: output, input: "status\n",
+      environment: ["TMPDIR": folder.path])
     #expect(outcome.exitCode == (output == .abandoned ? 141 : 74), "\(outcome.errors)")
     #expect(try FileManager.default.contentsOfDirectory(atPath: folder.path) == [])
   }

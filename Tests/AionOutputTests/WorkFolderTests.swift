@@ -2,6 +2,7 @@ import AionCluster
 import AionOutput
 import ClusterRig
 import Foundation
+import TestSupport
 import Testing
 
 @Suite("Folders that programs work in", .timeLimit(.minutes(5)))
@@ -55,12 +56,12 @@ struct WorkFolderTests {
   func benchmarks(arguments: [String]) throws {
     defer { try? files.removeItem(atPath: folder) }
     try write("precious")
-    let ended = try Outcome(of: "aionbench", arguments + ["--directory", folder])
+    let ended = try Program.run("aionbench", arguments + ["--directory", folder])
     #expect(ended.exitCode == 0, "\(ended.errors)")
     #expect(try files.contentsOfDirectory(atPath: folder) == ["precious"])
     try files.createDirectory(
       atPath: "\(folder)/\(arguments[0])/plane", withIntermediateDirectories: true)
-    let refused = try Outcome(of: "aionbench", arguments + ["--directory", folder])
+    let refused = try Program.run("aionbench", arguments + ["--directory", folder])
     #expect(refused.exitCode == 1)
     #expect(refused.errors.contains("holds files that aionbench did not make"))
     #expect(files.fileExists(atPath: "\(folder)/\(arguments[0])/plane"))
@@ -72,7 +73,7 @@ struct WorkFolderTests {
     let plane = try await DurableControlPlane.open(at: folder)
     _ = try await plane.createDatabase(CreateDatabaseRequest(name: "shop", owner: "anna"))
     await plane.close()
-    let refused = try Outcome(of: "quickstart", ["--directory", folder])
+    let refused = try await Program.run("quickstart", ["--directory", folder])
     #expect(refused.exitCode == 1)
     #expect(refused.errors.contains("holds files that quickstart did not make"))
     let again = try await DurableControlPlane.open(at: folder)

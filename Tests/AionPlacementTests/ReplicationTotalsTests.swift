@@ -1,11 +1,12 @@
 import AionCatalog
 import AionModel
 import AionPlacement
+import TestSupport
 import Testing
 
 @Suite("Totals of the replication status, updated by changes")
 struct ReplicationTotalsTests {
-  @Test("The totals equal those of a pass over all shards, after any changes")
+  @Test("The totals equal those of a pass over all shards, after any changes", .sweep)
   func random() throws {
     let automatic = try ShardingConfiguration(
       from: [.environment(["AIONDB_SHARDING_ENABLED": "true"])])

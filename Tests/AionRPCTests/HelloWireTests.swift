@@ -2,6 +2,7 @@ import AionModel
 import AionRPC
 import AionWire
 import StockTools
+import TestSupport
 import Testing
 
 @Suite("Introductions on the wire")
@@ -62,19 +63,19 @@ struct HelloWireTests {
     }
   }
 
-  @Test("Hellos", arguments: hellos)
+  @Test("Hellos", .needs("protoc"), arguments: hellos)
   func hello(_ hello: Hello) throws { try check(hello, as: "Hello") }
 
-  @Test("Welcomes", arguments: welcomes)
+  @Test("Welcomes", .needs("protoc"), arguments: welcomes)
   func welcome(_ welcome: Welcome) throws { try check(welcome, as: "Welcome") }
 
-  @Test("Refusals", arguments: refusals)
+  @Test("Refusals", .needs("protoc"), arguments: refusals)
   func refusal(_ refusal: HelloRefusal) throws { try check(refusal, as: "HelloRefusal") }
 
-  @Test("Responses", arguments: responses)
+  @Test("Responses", .needs("protoc"), arguments: responses)
   func response(_ response: Response) throws { try check(response, as: "Response") }
 
-  @Test("Requests")
+  @Test("Requests", .needs("protoc"))
   func request() throws {
     try check(Request([1, 2, 3], timeout: .seconds(3), credit: 16), as: "Request")
     try check(Request([], timeout: .zero), as: "Request")

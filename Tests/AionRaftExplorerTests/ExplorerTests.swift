@@ -1,6 +1,7 @@
 import AionModel
 import AionRaft
 import AionRaftExplorer
+import TestSupport
 import Testing
 
 @Suite("The explorer")
@@ -18,7 +19,9 @@ struct ExplorerTests {
     return report
   }
 
-  @Test("Three voters, three terms, a crash at any point: nothing is violated in 200,000 states")
+  @Test(
+    "Three voters, three terms, a crash at any point: nothing is violated in 200,000 states", .sweep
+  )
   func threeVoters() throws {
     let report = try explore(200_000) { bounds in
       bounds.limits[.proposal] = 2
@@ -44,7 +47,7 @@ struct ExplorerTests {
     #expect(report.waiting == 0)
   }
 
-  @Test("Reads at any member, across a change of leader and a crash: none is stale")
+  @Test("Reads at any member, across a change of leader and a crash: none is stale", .sweep)
   func reads() throws {
     _ = try explore(60_000) { bounds in
       bounds.terms = 2
@@ -86,7 +89,8 @@ struct ExplorerTests {
     #expect(down > 0 && down < report.states)
   }
 
-  @Test("A joint change, PreVote with CheckQuorum, transfers, snapshots: nothing is violated")
+  @Test(
+    "A joint change, PreVote with CheckQuorum, transfers, snapshots: nothing is violated", .sweep)
   func otherFeatures() throws {
     _ = try explore(40_000) { bounds in
       bounds.voters = 2

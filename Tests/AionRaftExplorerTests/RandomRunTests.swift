@@ -1,8 +1,9 @@
 import AionRaftExplorer
 import Foundation
+import TestSupport
 import Testing
 
-@Suite("Random runs")
+@Suite("Random runs", .sweep)
 struct RandomRunTests {
   @Test("1,000 groups of 3, 5 and 7 live through 2,000 events each, and agree once healed")
   func groupsAgree() throws {

@@ -2,6 +2,7 @@ import AionModel
 import AionRaft
 import AionWire
 import StockTools
+import TestSupport
 import Testing
 
 @Suite("Messages on the wire")
@@ -75,7 +76,7 @@ struct MessageWireTests {
     #expect(try Message(decoding: bytes) == message)
   }
 
-  @Test("`protoc` decodes them, and encodes the same bytes")
+  @Test("`protoc` decodes them, and encodes the same bytes", .needs("protoc"))
   func protocAgrees() throws {
     // Each message needs a process, so there are only a few of every kind.
     for message in MessageSamples(seed: Self.seed).prefix(40) {

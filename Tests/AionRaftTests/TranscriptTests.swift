@@ -1,15 +1,12 @@
 import AionRaftTranscript
 import Foundation
+import TestSupport
 import Testing
 
 @Suite("Transcripts")
 struct TranscriptTests {
-  /// This file is Tests/AionRaftTests/TranscriptTests.swift of the checkout.
-  static let checkout = URL(fileURLWithPath: #filePath)
-    .deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent().path
-
   static func files() throws -> [URL] {
-    try TranscriptFiles.files(at: TranscriptFiles.standardPaths(checkout: checkout))
+    try TranscriptFiles.files(at: TranscriptFiles.standardPaths(checkout: Checkout.root.path))
   }
 
   @Test("Each transcript prints what it expects", arguments: try files())

@@ -6,6 +6,7 @@ import AionRPC
 import AionServer
 import ClusterRig
 import Foundation
+import TestSupport
 import Testing
 
 @Suite("From a backup to a group again", .serialized, .timeLimit(.minutes(5)))
@@ -73,7 +74,9 @@ struct BackupTests {
     await new.close()
   }
 
-  @Test("A majority is lost: two of three directories are enough, and what may be missing is said")
+  @Test(
+    "A majority is lost: two of three directories are enough, and what may be missing is said",
+    .processGroup)
   func survivors() async throws {
     let new = newPath()
     defer { try? FileManager.default.removeItem(atPath: new) }

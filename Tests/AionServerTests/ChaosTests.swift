@@ -1,11 +1,14 @@
 import AionServer
 import ClusterRig
 import Foundation
+import TestSupport
 import Testing
 
 @Suite("Groups that suffer under load", .serialized, .timeLimit(.minutes(5)))
 struct ChaosTests {
-  @Test("64 clients, leader and followers killed, stopped and hung: nothing acknowledged is lost")
+  @Test(
+    "64 clients, leader and followers killed, stopped and hung: nothing acknowledged is lost",
+    .processGroup)
   func underLoad() async throws {
     let seed: UInt64 = 20_261_126
     try await ClusterRig.run(founders: 3) { rig in
@@ -24,7 +27,9 @@ struct ChaosTests {
     }
   }
 
-  @Test("1 → 3 → 5 → 3 processes while 16 clients write and read: nothing is lost, no read stale")
+  @Test(
+    "1 → 3 → 5 → 3 processes while 16 clients write and read: nothing is lost, no read stale",
+    .processGroup)
   func growth() async throws {
     let seed: UInt64 = 20_261_126
     try await ClusterRig.run(founders: 1) { rig in
@@ -46,7 +51,9 @@ struct ChaosTests {
     return try await rig.answeredStatus(of: leader).members.count { $0.isVoter }
   }
 
-  @Test("A process that founded its group alone and lost its directory joins none and founds none")
+  @Test(
+    "A process that founded its group alone and lost its directory joins none and founds none",
+    .processGroup)
   func loneFounder() async throws {
     let seed: UInt64 = 20_261_126
     try await ClusterRig.run(founders: 1) { rig in
@@ -60,7 +67,7 @@ struct ChaosTests {
   }
 
   @Test(
-    "tools/chaos prints figures for machines, also of a group that grew before",
+    "tools/chaos prints figures for machines, also of a group that grew before", .processGroup,
     arguments: [(founders: "2", faults: ["clock"]), ("1", ["growth", "clock"])])
   func figures(founders: String, faults: [String]) async throws {
     let ended = try await Ended(

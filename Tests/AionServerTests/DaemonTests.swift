@@ -2,6 +2,7 @@ import AionModel
 import AionServer
 import ClusterRig
 import Foundation
+import TestSupport
 import Testing
 
 @Suite("What aiond is told, and what it says", .serialized, .timeLimit(.minutes(5)))
@@ -81,8 +82,7 @@ struct DaemonTests {
 
   @Test("Without a data directory it says what to type, and no value that would be none")
   func noDirectory() async throws {
-    let environment = ProcessInfo.processInfo.environment.filter { !$0.key.hasPrefix("AION") }
-    let ended = try await Ended("aiond", [], environment: environment)
+    let ended = try await Ended("aiond", [])
     #expect(ended.status == 78)
     #expect(
       ended.errors == """
@@ -117,10 +117,8 @@ struct DaemonTests {
       ("AIONDB_SHARDING_AUTO_REBALANCE", "perhaps", "true or false"),
     ])
   func refusedInEnvironment(name: String, value: String, reason: String) async throws {
-    var environment = ProcessInfo.processInfo.environment
-    environment[name] = value
     let ended = try await Ended(
-      "aiond", ["--data", folder, "--http", ""], environment: environment)
+      "aiond", ["--data", folder, "--http", ""], environment: [name: value])
     #expect(ended.status == 78)
     #expect(ended.errors.contains(reason), "\(ended.errors)")
     #expect(!FileManager.default.fileExists(atPath: folder))
@@ -156,8 +154,7 @@ struct DaemonTests {
 
   @Test("Nobody takes in a process that joins: it says whom it asked, and ends with 75")
   func notTakenIn() async throws {
-    var environment = ProcessInfo.processInfo.environment
-    environment["AIOND_JOIN_PATIENCE"] = "1s"
+    let environment = ["AIOND_JOIN_PATIENCE": "1s"]
     let ended = try await Ended(
       "aiond",
       ["--data", folder, "--http", "", "--listen", "127.0.0.1:0", "--join", "127.0.0.1:1"],
@@ -173,20 +170,13 @@ struct DaemonTests {
     let settings = "\(folder).json"
     defer { for file in [folder, settings] { try? FileManager.default.removeItem(atPath: file) } }
     try #require(mkfifo(settings, 0o600) == 0)
-    let process = Process()
-    process.executableURL = URL(filePath: try #require(ProgramPath.find("aiond")))
-    process.arguments = [
-      "--data", folder, "--listen", "127.0.0.1:0", "--http", "", "--config", settings,
-    ]
-    let log = try ProgramStart.alone {
-      let log = Pipe()
-      process.standardError = log
-      try process.run()
-      return log
-    }
+    let log = Pipe()
+    let aiond = try StartedProgram(
+      "aiond", ["--data", folder, "--listen", "127.0.0.1:0", "--http", "", "--config", settings]
+    ) { $0.standardError = log }
     // Opens once the process does, too, and then waits to be told its settings.
     let first = try #require(FileHandle(forWritingAtPath: settings))
-    kill(process.processIdentifier, SIGHUP)
+    aiond.signal(SIGHUP)
     try "{\"late\": 1}".write(toFile: folder + ".late", atomically: true, encoding: .utf8)
     #expect(rename(folder + ".late", settings) == 0)
     try? first.write(contentsOf: Data("{}".utf8))
@@ -199,9 +189,8 @@ struct DaemonTests {
       text += String(decoding: data, as: UTF8.self)
     }
     #expect(text.contains("late = "), "\(text)")
-    process.terminate()
-    process.waitUntilExit()
-    #expect(process.terminationReason == .exit && process.terminationStatus == 0)
+    aiond.signal(SIGTERM)
+    #expect(try aiond.wait().exitCode == 0)
   }
 
   @Test("A certificate that is not there is named with its path and its option")
@@ -230,7 +219,9 @@ struct DaemonTests {
     }
   }
 
-  @Test("tools/cluster carries out a script: a node is killed, comes back, and all are ready")
+  @Test(
+    "tools/cluster carries out a script: a node is killed, comes back, and all are ready",
+    .processGroup)
   func script() async throws {
     let ended = try await Ended(
       "cluster", ["--nodes", "3", "--heartbeat", "50"],
@@ -243,7 +234,8 @@ struct DaemonTests {
     #expect(failed.errors.contains("no node 9"))
   }
 
-  @Test("tools/cluster --hostile parts a node and heals, and has disks and clocks fail")
+  @Test(
+    "tools/cluster --hostile parts a node and heals, and has disks and clocks fail", .processGroup)
   func hostileScript() async throws {
     let ended = try await Ended(
       "cluster", ["--nodes", "3", "--heartbeat", "50", "--hostile"],
@@ -258,7 +250,9 @@ struct DaemonTests {
     #expect(unknown.errors.contains("sound, full, stalled or failing"))
   }
 
-  @Test("tools/cluster --tls does the same with certificates, and says how aionctl reaches it")
+  @Test(
+    "tools/cluster --tls does the same with certificates, and says how aionctl reaches it",
+    .processGroup)
   func secureScript() async throws {
     let ended = try await Ended(
       "cluster", ["--nodes", "3", "--heartbeat", "50", "--tls"],

@@ -1,4 +1,5 @@
 import Foundation
+import TestSupport
 import Testing
 
 /// What engines make of these files. `tools/test package` runs their commands.
@@ -6,9 +7,7 @@ import Testing
 struct DeploymentExamplesTests {
   /// The file without its comments.
   private func example(_ name: String) throws -> String {
-    let root = URL(filePath: #filePath)
-      .deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent()
-    return try String(contentsOf: root.appending(path: "Docs/Examples/\(name)"), encoding: .utf8)
+    try Checkout.text(of: "Docs/Examples/\(name)")
       .split(separator: "\n").filter { !$0.drop { $0 == " " }.hasPrefix("#") }
       .joined(separator: "\n")
   }

@@ -3,6 +3,7 @@ import ClusterRig
 import Foundation
 import NIOCore
 import NIOPosix
+import TestSupport
 import Testing
 
 #if canImport(Glibc)
@@ -37,7 +38,9 @@ struct DirectoryTests {
     #expect(!FileManager.default.fileExists(atPath: folder))
   }
 
-  @Test("A member whose directory was put back recovers; the second time it ends with 76")
+  @Test(
+    "A member whose directory was put back recovers; the second time it ends with 76", .processGroup
+  )
   func restoredTwice() async throws {
     try await ClusterRig.run(founders: 3) { rig in
       let leader = try await rig.leader()
@@ -141,13 +144,7 @@ struct DirectoryTests {
     try FileManager.default.createDirectory(
       atPath: folder, withIntermediateDirectories: false, attributes: [.posixPermissions: 0o300])
     defer { rmdir(folder) }
-    let shell = Process()
-    shell.executableURL = URL(filePath: "/bin/sh")
-    shell.arguments = [
-      "-c", "\(restriction) true && ! \(restriction) ls '\(folder)' >/dev/null 2>&1",
-    ]
-    try ProgramStart.alone { try shell.run() }
-    shell.waitUntilExit()
-    return shell.terminationStatus == 0
+    let line = "\(restriction) true && ! \(restriction) ls '\(folder)'"
+    return try Program.run("/bin/sh", ["-c", line]).exitCode == 0
   }
 }

@@ -7,6 +7,7 @@ import AionServer
 import ClusterRig
 import Foundation
 import Logging
+import TestSupport
 import Testing
 
 @Suite("A group finds itself again", .serialized, .timeLimit(.minutes(5)))

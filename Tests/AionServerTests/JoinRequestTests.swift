@@ -2,6 +2,7 @@ import AionModel
 import AionRPC
 import AionServer
 import StockTools
+import TestSupport
 import Testing
 
 @Suite("What is asked by who joins, on the wire")
@@ -25,10 +26,10 @@ struct JoinRequestTests {
     for length in bytes.indices { _ = try? Message(decoding: Array(bytes[..<length])) }
   }
 
-  @Test("Requests", arguments: requests)
+  @Test("Requests", .needs("protoc"), arguments: requests)
   func request(_ request: JoinRequest) throws { try check(request, as: "JoinRequest") }
 
-  @Test("Responses", arguments: responses)
+  @Test("Responses", .needs("protoc"), arguments: responses)
   func response(_ response: JoinResponse) throws { try check(response, as: "JoinResponse") }
 
   @Test("Nothing at all is no request")

@@ -5,6 +5,7 @@ import AionRPC
 import AionRaft
 import AionServer
 import Foundation
+import TestSupport
 import Testing
 
 @Suite("A founder that has lost its directory", .serialized, .timeLimit(.minutes(5)))

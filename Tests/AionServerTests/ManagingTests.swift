@@ -1,11 +1,12 @@
 import AionModel
 import AionRPC
 import ClusterRig
+import TestSupport
 import Testing
 
 @Suite("Members are managed by clients", .serialized, .timeLimit(.minutes(5)))
 struct ManagingTests {
-  @Test("A learner that has not caught up is not promoted, nor is who is no member")
+  @Test("A learner that has not caught up is not promoted, nor is who is no member", .processGroup)
   func promotion() async throws {
     try await ClusterRig.run(founders: 1) { rig in
       _ = try await rig.leader()
@@ -33,7 +34,9 @@ struct ManagingTests {
     }
   }
 
-  @Test("aionctl shows who is down, takes names, and keeps a live majority unless it is forced")
+  @Test(
+    "aionctl shows who is down, takes names, and keeps a live majority unless it is forced",
+    .processGroup)
   func removal() async throws {
     try await ClusterRig.run(founders: 3) { rig in
       func run(_ words: String...) async throws -> Ended {
@@ -62,7 +65,7 @@ struct ManagingTests {
     }
   }
 
-  @Test("Clients connect to a group whose names are longer than a welcome")
+  @Test("Clients connect to a group whose names are longer than a welcome", .processGroup)
   func longNames() async throws {
     try await ClusterRig.run(founders: 1) { rig in
       _ = try await rig.leader()

@@ -1,9 +1,10 @@
 import AionServer
 import ClusterRig
 import Foundation
+import TestSupport
 import Testing
 
-@Suite("Processes of a group", .serialized, .timeLimit(.minutes(5)))
+@Suite("Processes of a group", .processGroup, .serialized, .timeLimit(.minutes(5)))
 struct ProcessTests {
   @Test("Three found a group; the leader is killed, another one leads, the killed one comes back")
   func killed() async throws {

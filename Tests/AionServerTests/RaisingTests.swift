@@ -4,11 +4,12 @@ import AionModel
 import AionRPC
 import AionServer
 import ClusterRig
+import TestSupport
 import Testing
 
 @Suite("Raising the feature level", .serialized, .timeLimit(.minutes(5)))
 struct RaisingTests {
-  @Test("A group that is founded empty goes to the newest level", arguments: [1, 3])
+  @Test("A group that is founded empty goes to the newest level", .processGroup, arguments: [1, 3])
   func founding(founders: Int) async throws {
     try await ClusterRig.run(founders: founders) { rig in
       _ = try await rig.leader()
@@ -37,7 +38,9 @@ struct RaisingTests {
     await automatic.close()
   }
 
-  @Test("aionctl says who is not ready, raises the level, and then removes a single shard")
+  @Test(
+    "aionctl says who is not ready, raises the level, and then removes a single shard",
+    .processGroup)
   func raising() async throws {
     try await ClusterRig.run(founders: 3, settings: ["AIOND_UPGRADE": "manual"]) { rig in
       let leader = try await rig.leader()

@@ -6,6 +6,7 @@ import AionRPC
 import AionServer
 import ClusterRig
 import Foundation
+import TestSupport
 import Testing
 
 @Suite("A client that reaches one member alone", .serialized, .timeLimit(.minutes(5)))
@@ -118,9 +119,7 @@ final class RelayTests {
         "AIONCTL_SERVERS": "\(follower.address)", "AIONCTL_TIMEOUT": "3600",
         "AIONCTL_CONTEXTS": "\(members.folder)/contexts.json",
       ]
-      let environment = ProcessInfo.processInfo.environment.merging(own) { $1 }
-        .merging(variables) { $1 }
-      return try await Ended("aionctl", arguments, environment: environment)
+      return try await Ended("aionctl", arguments, environment: own.merging(variables) { $1 })
     }
     let made = try await run(["databases", "create", "one", "--relay"])
     #expect(made.status == 0, "\(made.errors)")

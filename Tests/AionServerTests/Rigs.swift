@@ -1,5 +1,6 @@
 import ClusterRig
 import Foundation
+import TestSupport
 import Testing
 
 extension ClusterRig {
@@ -59,50 +60,15 @@ extension ClusterRig {
   }
 }
 
-/// A program of this package, or one with an absolute path, that was run to its end. Without a
-/// timeout `aionctl` may take as long as the test.
-struct Ended {
-  var status: Int32
-  var output: String
-  var errors: String
+/// The short form of `Program.run`, which most tests here call.
+typealias Ended = Program
 
+extension Program {
   init(
-    _ name: String, _ arguments: [String], input: String = "", environment: [String: String]? = nil
+    _ name: String, _ arguments: [String], input: String = "", environment: [String: String] = [:]
   ) async throws {
-    let process = Process()
-    let program = name.hasPrefix("/") ? name : try #require(ProgramPath.find(name))
-    process.executableURL = URL(fileURLWithPath: program)
-    process.arguments = arguments
-    process.environment = (environment ?? ProcessInfo.processInfo.environment)
-      .merging(["AIONCTL_TIMEOUT": "3600"]) { own, _ in own }
-    self = try await withTaskCancellationHandler {
-      // Not on a thread of the pool: there are as many as processors, and all other tests need
-      // them, as do members that run in this process.
-      try await withCheckedThrowingContinuation { ended in
-        Thread.detachNewThread { ended.resume(with: Result { try Ended(process, input) }) }
-      }
-    } onCancel: {
-      // The time of the test is over. What the program has said so far tells why.
-      if process.isRunning { process.terminate() }
-    }
+    self = try await Self.run(name, arguments, input: input.utf8, environment: environment)
   }
 
-  private init(_ process: Process, _ input: String) throws {
-    let (typed, told, complained) = try ProgramStart.alone {
-      let (typed, told, complained) = (Pipe(), Pipe(), Pipe())
-      process.standardInput = typed
-      process.standardOutput = told
-      process.standardError = complained
-      try process.run()
-      return (typed, told, complained)
-    }
-    try typed.fileHandleForWriting.write(contentsOf: Data(input.utf8))
-    try typed.fileHandleForWriting.close()
-    output = String(
-      decoding: try told.fileHandleForReading.readToEnd() ?? Data(), as: UTF8.self)
-    errors = String(
-      decoding: try complained.fileHandleForReading.readToEnd() ?? Data(), as: UTF8.self)
-    process.waitUntilExit()
-    status = process.terminationStatus
-  }
+  var status: Int32 { exitCode }
 }

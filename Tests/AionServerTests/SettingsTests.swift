@@ -1,12 +1,12 @@
 import Foundation
+import TestSupport
 import Testing
 
 /// `--print-config` shows what is declared: the other two places are held against it.
 @Suite("What people read of each setting of aiond", .timeLimit(.minutes(5)))
 struct SettingsTests {
-  /// Lines are not wrapped, and nothing is set.
-  private let environment = ProcessInfo.processInfo.environment
-    .filter { !$0.key.hasPrefix("AION") }.merging(["COLUMNS": "1000"]) { $1 }
+  /// Lines are not wrapped.
+  private let environment = ["COLUMNS": "1000"]
 
   /// The sentence of each setting with its values and its default, by its key.
   private func declarations() async throws -> [String: String] {
@@ -26,8 +26,7 @@ struct SettingsTests {
 
   @Test("Docs/Settings.md has every setting, as it is declared, and no other")
   func page() async throws {
-    let file = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-      .deletingLastPathComponent().appending(path: "Docs/Reference/Settings.md")
+    let file = Checkout.file("Docs/Settings.md")
     let rows = try String(contentsOf: file, encoding: .utf8)
       .matches(of: /\n\| `([\w.]+)` \| ([^|]+) \| ([^|]+) \| ([^|]+) \|/)
     let documented = Dictionary(

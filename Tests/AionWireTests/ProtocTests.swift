@@ -1,8 +1,9 @@
 import AionWire
 import Foundation
+import TestSupport
 import Testing
 
-@Suite("Protocol Buffers' own compiler agrees")
+@Suite("Protocol Buffers' own compiler agrees", .needs("protoc"))
 struct ProtocTests {
   static let schema = """
     syntax = "proto3";
@@ -103,18 +104,9 @@ struct ProtocTests {
     defer { try? FileManager.default.removeItem(at: folder) }
     try Self.schema.write(
       to: folder.appending(path: "sample.proto"), atomically: true, encoding: .utf8)
-    let source = folder.appending(path: "input")
-    try Data(input).write(to: source)
-    let process = Process()
-    process.executableURL = URL(filePath: "/usr/bin/env")
-    process.arguments = ["protoc", "\(action)=Sample", "-I", folder.path, "sample.proto"]
-    process.standardInput = try FileHandle(forReadingFrom: source)
-    let output = Pipe()
-    process.standardOutput = output
-    try process.run()
-    let bytes = try output.fileHandleForReading.readToEnd() ?? Data()
-    process.waitUntilExit()
-    #expect(process.terminationStatus == 0, "protoc (Debian: protobuf-compiler) must be installed")
-    return [UInt8](bytes)
+    let ended = try Program.run(
+      "protoc", ["\(action)=Sample", "-I", folder.path, "sample.proto"], input: input)
+    #expect(ended.exitCode == 0, "\(ended.errors)")
+    return ended.outputBytes
   }
 }

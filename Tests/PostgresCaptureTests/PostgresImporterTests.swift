@@ -1,12 +1,12 @@
 import AionCluster
 import Foundation
 import PostgresCapture
+import TestSupport
 import Testing
 
 @Suite("Importing a captured PostgreSQL cluster")
 struct PostgresImporterTests {
-  private static let fixtures = URL(fileURLWithPath: #filePath)
-    .appendingPathComponent("../../../fixtures/postgres").standardizedFileURL.path
+  private static let fixtures = Checkout.file("fixtures/postgres").path
 
   /// Runs `body` on a plane in a directory of its own.
   private func withPlane(_ body: (DurableControlPlane) async throws -> Void) async throws {

@@ -1,18 +1,13 @@
 import AionCluster
 import Foundation
+import TestSupport
 import Testing
 
 @Suite("The example in README.md")
 struct ReadmeTests {
-  private func text(of path: String) throws -> String {
-    let root = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-      .deletingLastPathComponent()
-    return try String(contentsOf: root.appending(path: path), encoding: .utf8)
-  }
-
   /// The lines after the one that begins with `start`, up to the one that is `end`.
   private func lines(of path: String, after start: String, upTo end: String) throws -> [String] {
-    let all = try text(of: path).split(separator: "\n", omittingEmptySubsequences: false)
+    let all = try Checkout.text(of: path).split(separator: "\n", omittingEmptySubsequences: false)
     let first = try #require(all.firstIndex { $0.hasPrefix(start) })
     return all[(first + 1)...].prefix { $0 != end }.map(String.init)
   }

@@ -1,5 +1,5 @@
 import Foundation
-import Synchronization
+import TestSupport
 
 /// Prometheus' own checker of metrics, queries and alerts.
 public enum Promtool {
@@ -24,34 +24,20 @@ public enum Promtool {
   private static func run(
     _ arguments: String..., reading input: String
   ) throws -> (status: Int32, text: String) {
-    let file = FileManager.default.temporaryDirectory.appending(
-      path: "aion-promtool-\(UUID().uuidString)")
-    try Data(input.utf8).write(to: file)
-    defer { try? FileManager.default.removeItem(at: file) }
-    let process = Process()
-    process.executableURL = URL(filePath: "/usr/bin/env")
-    process.arguments = ["promtool"] + arguments
-    process.standardInput = try FileHandle(forReadingFrom: file)
-    let output = Pipe()
-    process.standardOutput = output
-    process.standardError = output
-    try process.run()
-    let text = String(
-      decoding: try output.fileHandleForReading.readToEnd() ?? Data(), as: UTF8.self)
-    process.waitUntilExit()
-    return (process.terminationStatus, text)
+    let ended = try Program.run("promtool", arguments, input: input.utf8)
+    return (ended.exitCode, ended.output + ended.errors)
   }
 }
 
 /// A Prometheus server that scrapes, in a folder that goes with it.
 public final class Prometheus: Sendable {
-  /// It is not installed (Debian: prometheus), or does not run; with what it logged last.
+  /// It has ended; with what it logged last.
   public struct Failure: Error {
     public let log: String
   }
 
   private let folder: URL
-  private let process: Mutex<Process>
+  private let server: StartedProgram
 
   /// - Parameters:
   ///   - targets: Where the pages are: `host:port`.
@@ -68,36 +54,24 @@ public final class Prometheus: Sendable {
 
       """
     try Data(configuration.utf8).write(to: folder.appending(path: "prometheus.yml"))
-    let log = folder.appending(path: "log")
-    try Data().write(to: log)
-    let child = Process()
-    child.executableURL = URL(filePath: "/usr/bin/env")
-    child.arguments = [
-      "prometheus", "--config.file=\(folder.appending(path: "prometheus.yml").path)",
-      "--storage.tsdb.path=\(folder.appending(path: "data").path)",
-      "--web.listen-address=127.0.0.1:\(port)",
-    ]
-    child.standardInput = FileHandle.nullDevice
-    let written = try FileHandle(forWritingTo: log)
-    child.standardOutput = written
-    child.standardError = written
-    try child.run()
-    process = Mutex(child)
+    server = try StartedProgram(
+      "prometheus",
+      [
+        "--config.file=\(folder.appending(path: "prometheus.yml").path)",
+        "--storage.tsdb.path=\(folder.appending(path: "data").path)",
+        "--web.listen-address=127.0.0.1:\(port)",
+      ])
   }
 
   /// - Throws: When it has ended, and what it said.
   public func checkRuns() throws {
-    guard !process.withLock({ $0.isRunning }) else { return }
-    let log = try? String(contentsOf: folder.appending(path: "log"), encoding: .utf8)
-    throw Failure(log: String((log ?? "").suffix(2_000)))
+    if !server.isRunning { throw Failure(log: String(try server.wait().errors.suffix(2_000))) }
   }
 
   /// Ends it, and removes what it wrote.
   public func close() {
-    process.withLock { child in
-      kill(child.processIdentifier, SIGKILL)
-      child.waitUntilExit()
-    }
+    server.signal(SIGKILL)
+    _ = try? server.wait()
     try? FileManager.default.removeItem(at: folder)
   }
 }

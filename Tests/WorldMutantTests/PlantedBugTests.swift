@@ -1,4 +1,5 @@
 import Foundation
+import TestSupport
 import Testing
 import WorldMutants
 
@@ -14,9 +15,7 @@ struct PlantedBugTests {
 
   @Test("Docs/Simulation.md has the same family and number of seeds for each")
   func page() throws {
-    let root = URL(filePath: #filePath).appending(path: "../../..").standardized
-    let page = try String(
-      contentsOf: root.appending(path: "Docs/Internals/Simulation.md"), encoding: .utf8)
+    let page = try Checkout.text(of: "Docs/Simulation.md")
     for bug in PlantedBug.all { #expect(page.contains(bug.row + "\n"), "\(bug.row)") }
     #expect(page.matches(of: /\| `\w+` \| \w+ \| \d+ \|/).count == PlantedBug.all.count)
   }

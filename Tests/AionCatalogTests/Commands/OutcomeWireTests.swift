@@ -3,6 +3,7 @@ import AionModel
 import AionWire
 import ErrorSamples
 import StockTools
+import TestSupport
 import Testing
 
 @Suite("Outcomes and refusals as bytes")
@@ -132,7 +133,9 @@ struct OutcomeWireTests {
     }
   }
 
-  @Test("Protocol Buffers' own compiler knows every field of every refusal and outcome")
+  @Test(
+    "Protocol Buffers' own compiler knows every field of every refusal and outcome",
+    .needs("protoc"))
   func protoc() throws {
     var refusals = WireWriter()
     for (place, error) in ClusterError.samples.enumerated() {

@@ -1,6 +1,7 @@
 import AionCatalog
 import AionModel
 import Synchronization
+import TestSupport
 import Testing
 
 @Suite("One database out of a backup")
@@ -139,7 +140,7 @@ struct DatabaseRestorationTests {
     #expect(log.snapshot().shards(in: 2).allSatisfy { $0.placements.map(\.role) == [.leader] })
   }
 
-  @Test("One of very many shards takes no connections before the last of them is there")
+  @Test("One of very many shards takes no connections before the last of them is there", .sweep)
   func large() async throws {
     var state = Machine()
     try state.apply(.upsertNode("a"), .createDatabase("large"))

@@ -3,6 +3,7 @@ import AionModel
 import AionWire
 import ErrorSamples
 import Foundation
+import TestSupport
 import Testing
 
 @Suite("Refusals whose texts are part of the state")
@@ -116,9 +117,7 @@ struct RefusalTextTests {
     return files
   }
 
-  private static let sources = URL(filePath: #filePath).deletingLastPathComponent()
-    .deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent()
-    .appending(path: "Sources/Core")
+  private static let sources = Checkout.file("Sources/Core")
 
   /// Files with such errors for the callers of backups and proposers, and for readers of what a
   /// later release has written. They may be reworded.

@@ -1,9 +1,10 @@
 import AionCatalog
 import AionModel
 import StockTools
+import TestSupport
 import Testing
 
-@Suite("Protocol Buffers' own compiler agrees with the schema")
+@Suite("Protocol Buffers' own compiler agrees with the schema", .needs("protoc"))
 struct ProtocTests {
   @Test("It encodes every command, read back from its text, to the bytes that we write")
   func commands() throws {

@@ -1,14 +1,11 @@
 import AionCatalog
 import AionModel
+import TestSupport
 import Testing
 
 @Suite("The state machine against a slow, obvious one")
 struct ReferenceTests {
-  #if DEBUG
-    static let seeds = 0..<20 as Range<UInt64>
-  #else
-    static let seeds = 0..<200 as Range<UInt64>
-  #endif
+  static let seeds = 0..<TestRun.count(full: 200, quick: 5 as UInt64)
 
   @Test("Both answer and hold the same after every batch of a random run", arguments: seeds)
   func randomRun(seed: UInt64) {
@@ -21,7 +18,7 @@ struct ReferenceTests {
       let expected = reference.apply(batch, at: index)
       // Wording a batch takes longer than applying it, so this is done only for a failure.
       var context: String {
-        "seed \(seed), index \(index), \(batch): swift test --filter ReferenceTests"
+        "seed \(seed), index \(index), \(batch): tools/test core --filter ReferenceTests"
       }
       guard answer == expected, isEqual(state.snapshot, reference) else {
         Issue.record("\(answer) instead of \(expected); \(context)")
@@ -78,7 +75,7 @@ struct ReferenceTests {
       }
       let applied = batch
       var context: String {
-        "seed \(seed), index \(index), \(applied): swift test --filter ReferenceTests"
+        "seed \(seed), index \(index), \(applied): tools/test core --filter ReferenceTests"
       }
       let answer = state.apply(batch, at: LogIndex(index))
       let expected = reference.apply(batch, at: index)

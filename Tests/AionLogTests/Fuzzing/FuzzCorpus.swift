@@ -1,4 +1,5 @@
 import Foundation
+import TestSupport
 
 /// Inputs of a reader in `fixtures/fuzz`: the shortest that was found for each outcome.
 struct FuzzCorpus {
@@ -8,9 +9,7 @@ struct FuzzCorpus {
   static let isWriting = ProcessInfo.processInfo.environment["AION_REWRITE"] != nil
 
   init(of reader: FuzzedReader) throws {
-    file = URL(fileURLWithPath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-      .deletingLastPathComponent().deletingLastPathComponent()
-      .appendingPathComponent("fixtures/fuzz/\(reader.rawValue).txt")
+    file = Checkout.file("fixtures/fuzz/\(reader.rawValue).txt")
     for line in try String(contentsOf: file, encoding: .utf8).split(separator: "\n") {
       let parts = line.split(separator: "\t", omittingEmptySubsequences: false)
       guard parts.count == 2, let bytes = Data(base64Encoded: String(parts[1])) else {

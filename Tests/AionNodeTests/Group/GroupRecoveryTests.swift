@@ -3,6 +3,7 @@ import AionLog
 import AionModel
 import AionNode
 import AionRaft
+import TestSupport
 import Testing
 
 @Suite("Members that recover from damage")
@@ -28,7 +29,8 @@ struct GroupRecoveryTests {
     #expect((0..<count).allSatisfy { state.role(named: "role-\($0 + 1)") != nil }, comment)
   }
 
-  @Test("After a bit flip in any file, a follower reports it, does not vote, and is repaired")
+  @Test(
+    "After a bit flip in any file, a follower reports it, does not vote, and is repaired", .sweep)
   func everyByte() throws {
     let base = try Self.worked()
     let disks = base.disks

@@ -3,6 +3,7 @@ import AionLog
 import AionModel
 import AionNode
 import AionRaft
+import TestSupport
 import Testing
 
 /// Whatever is damaged, the group loses nothing that it has acknowledged. While a majority is
@@ -10,7 +11,8 @@ import Testing
 @Suite("Damage at random")
 struct GroupRotTests {
   @Test(
-    "Random damage to disks and a faulty network lose no acknowledged write", arguments: 1...60)
+    "Random damage to disks and a faulty network lose no acknowledged write", .sweep,
+    arguments: 1...60)
   func anything(seed: UInt64) throws {
     var run = try RotRun(seed: seed, count: seed.isMultiple(of: 3) ? 5 : 3)
     for _ in 0..<1_500 { try run.step() }

@@ -2,13 +2,12 @@ import AionCatalog
 import AionModel
 import AionPlacement
 import Foundation
+import TestSupport
 import Testing
 
 @Suite("Stories of a cluster")
 struct StoryTests {
-  private static let folder = URL(fileURLWithPath: #filePath)
-    .deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent()
-    .deletingLastPathComponent().appending(path: "fixtures/plans")
+  private static let folder = Checkout.file("fixtures/plans")
 
   private func story(_ title: String, _ settings: [String: String]) async throws -> Story {
     var values = [

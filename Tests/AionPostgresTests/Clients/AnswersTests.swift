@@ -2,6 +2,7 @@ import AionPostgres
 import AionRPC
 import AionSQL
 import Foundation
+import TestSupport
 import Testing
 
 /// What PostgreSQL 15 answers to statements of real clients (fixtures/postgres-clients).
@@ -17,8 +18,7 @@ struct AnswersTests {
   }
 
   static let exchanges: [Exchange] = {
-    let file = URL(fileURLWithPath: #filePath)
-      .appending(path: "../../../../fixtures/postgres-clients/answers.txt").standardized
+    let file = Checkout.file("fixtures/postgres-clients/answers.txt")
     guard let text = try? String(contentsOf: file, encoding: .utf8) else { return [] }
     var exchanges: [Exchange] = []
     var client = ""

@@ -2,10 +2,12 @@ import AionCatalog
 import AionPostgres
 import AionRPC
 import Foundation
+import TestSupport
 import Testing
 
 @Suite(
-  "psql binds its login to the certificate", .enabled(if: Psql.isInstalled, "\(Psql.reason)"),
+  "psql binds its login to the certificate", .needs("openssl"),
+  .enabled(if: Psql.isInstalled, "\(Psql.reason)"),
   .timeLimit(.minutes(2)))
 struct ChannelBindingTests {
   @Test(

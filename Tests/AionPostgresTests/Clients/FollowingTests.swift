@@ -2,6 +2,7 @@ import AionCatalog
 import AionModel
 import AionPostgres
 import AionRPC
+import TestSupport
 import Testing
 
 /// Tests with `pg_recvlogical`, which writes a change stream to a file.
@@ -53,7 +54,7 @@ struct FollowingTests {
       next.output
         == "{\"index\":14,\"table\":\"changes\",\"action\":\"insert\",\"row\":{\"log_index\":14,"
         + "\"number\":0,\"proposed_at\":null,\"command\":\"mark node node-c down\"}}\n")
-    #expect(try await follow(server, "--drop-slot").status == 0)
+    #expect(try await follow(server, "--drop-slot").exitCode == 0)
     #expect(server.slots.isEmpty)
     await server.close()
   }

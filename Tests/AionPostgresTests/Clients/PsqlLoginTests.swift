@@ -4,6 +4,7 @@ import AionPostgres
 import AionRPC
 import ClusterRig
 import Foundation
+import TestSupport
 import Testing
 
 @Suite(
@@ -31,7 +32,7 @@ struct PsqlLoginTests {
     let wrong = try await psql.run("SHOW jit")
     psql.user = "nobody"
     let unknown = try await psql.run("SHOW jit")
-    #expect(wrong.status == 2)
+    #expect(wrong.exitCode == 2)
     #expect(wrong.errors.contains("password authentication failed for user \"anna\""))
     #expect(unknown.errors == wrong.errors.replacing("anna", with: "nobody"))
     psql = Psql(server: server, password: "secret")
@@ -61,7 +62,7 @@ struct PsqlLoginTests {
     #expect(made.output == "CREATE ROLE\n", "\(made.errors)")
     let bob = Psql(server: server, user: "bob", password: "first")
     #expect(try await bob.run("ALTER ROLE bob PASSWORD 'second'").output == "ALTER ROLE\n")
-    #expect(try await bob.run("SHOW jit").status == 2)
+    #expect(try await bob.run("SHOW jit").exitCode == 2)
     let again = Psql(server: server, user: "bob", password: "second")
     #expect(try await again.run("DROP ROLE anna").errors.contains("permission denied"))
     #expect(try await again.run("SHOW is_superuser").output == "off\n")

@@ -1,6 +1,7 @@
 import AionModel
 import AionPostgres
 import AionRPC
+import TestSupport
 import Testing
 
 @Suite(

@@ -3,6 +3,7 @@ import AionPostgres
 import AionRPC
 import ClusterRig
 import Foundation
+import TestSupport
 import Testing
 
 @Suite(
@@ -45,7 +46,7 @@ struct PsqlReplicationTests {
     // A subscription may drop a slot that no longer exists.
     let drop = "DROP_REPLICATION_SLOT sync WAIT"
     let dropped = try await run(drop, drop, on: server)
-    #expect(dropped.status == 0)
+    #expect(dropped.exitCode == 0)
     #expect(dropped.errors.hasPrefix("WARNING:  this member has no replication slot \"sync\""))
     #expect(server.slots.isEmpty)
     await server.close()
@@ -109,7 +110,7 @@ struct PsqlReplicationTests {
     _ = try await rig.leader()
     let target = "host=127.0.0.1 port=\(port) user=admin dbname=aion replication=database"
     let made = try await Program.run(
-      Program.find("psql") ?? "psql",
+      "psql",
       ["-X", "-w", "-Atq", "-d", target, "-c", "CREATE_REPLICATION_SLOT audit LOGICAL json"])
     #expect(made.errors == "")
     let status = try #require(await rig.page("/status", of: 1)).text

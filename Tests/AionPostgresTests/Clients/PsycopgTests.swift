@@ -1,4 +1,5 @@
 import AionPostgres
+import TestSupport
 import Testing
 
 @Suite(

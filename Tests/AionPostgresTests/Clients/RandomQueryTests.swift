@@ -1,9 +1,10 @@
 import AionPostgres
 import AionRPC
+import TestSupport
 import Testing
 
 @Suite(
-  "Random queries give the rows that PostgreSQL gives",
+  "Random queries give the rows that PostgreSQL gives", .sweep,
   .enabled(if: PostgresProgram.isInstalled, "\(PostgresProgram.reason)"), .serialized,
   .timeLimit(.minutes(5)))
 struct RandomQueryTests {
@@ -12,7 +13,7 @@ struct RandomQueryTests {
     _ queries: [String], _ target: String, _ environment: [String: String]
   ) async throws -> [[String]?] {
     let program = try await Program.run(
-      Program.find("psql") ?? "psql",
+      "psql",
       ["-X", "-w", "-Atq", "-d", target]
         + queries.flatMap { ["-c", $0, "-c", "\\echo end :ERROR"] }, environment: environment)
     var (answers, rows): ([[String]?], [String]) = ([], [])

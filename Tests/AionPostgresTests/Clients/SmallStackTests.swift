@@ -1,4 +1,5 @@
 import ClusterRig
+import TestSupport
 import Testing
 
 @Suite(
@@ -15,7 +16,7 @@ struct SmallStackTests {
     let part = String(repeating: " + 1", count: 25) + ")"
     let sums = String(repeating: "(", count: 9) + "1" + String(repeating: part, count: 9)
     let program = try await Program.run(
-      Program.find("psql") ?? "psql",
+      "psql",
       [
         "-X", "-w", "-Atq", "-d", group.target([1]), "-c", "SELECT \(queries) FROM nodes",
         "-c", "SELECT \(sums) FROM nodes", "-c", "\\d nodes", "-c", "SELECT count(*) FROM nodes",

@@ -4,10 +4,11 @@ import AionPostgres
 import AionRPC
 import ClusterRig
 import Foundation
+import TestSupport
 import Testing
 
 @Suite(
-  "The control plane keeps a PostgreSQL cluster",
+  "The control plane keeps a PostgreSQL cluster", .processGroup,
   .enabled(if: PostgresProgram.isInstalled, "\(PostgresProgram.reason)"), .serialized,
   .timeLimit(.minutes(5)))
 struct StandbyTests {

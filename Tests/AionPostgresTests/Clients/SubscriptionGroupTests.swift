@@ -3,10 +3,11 @@ import AionModel
 import AionPostgres
 import AionRPC
 import ClusterRig
+import TestSupport
 import Testing
 
 @Suite(
-  "A subscription to a group goes on whatever becomes of its members",
+  "A subscription to a group goes on whatever becomes of its members", .processGroup,
   .enabled(if: PostgresProgram.isInstalled, "\(PostgresProgram.reason)"), .serialized,
   .timeLimit(.minutes(5)))
 struct SubscriptionGroupTests {

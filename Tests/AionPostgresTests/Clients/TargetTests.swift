@@ -1,6 +1,7 @@
 import AionPostgres
 import AionRPC
 import ClusterRig
+import TestSupport
 import Testing
 
 @Suite("Clients find the member that leads", .timeLimit(.minutes(2)))
@@ -66,7 +67,9 @@ struct TargetTests {
     await server.close()
   }
 
-  @Test("In a group, whichever that is", .enabled(if: Psql.isInstalled, "\(Psql.reason)"))
+  @Test(
+    "In a group, whichever that is", .processGroup, .enabled(if: Psql.isInstalled, "\(Psql.reason)")
+  )
   func group() async throws {
     let group = try ServedGroup()
     defer { group.rig.close() }
@@ -81,7 +84,7 @@ struct TargetTests {
       var output = ""
       // On a busy machine another member may take over in between.
       while !output.hasSuffix("1\n") {
-        output = try await Program.run(Program.find("psql") ?? "psql", arguments).output
+        output = try await Program.run("psql", arguments).output
       }
     }
   }

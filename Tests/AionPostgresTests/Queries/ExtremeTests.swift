@@ -1,6 +1,7 @@
 import AionPostgres
 import AionRPC
 import Foundation
+import TestSupport
 import Testing
 
 /// Inputs that could crash the process, and with it a member of the control plane.
@@ -41,19 +42,20 @@ struct ExtremeTests {
       let refusal = try reader.rows("SELECT " + text + part)
       #expect(
         refusal == ["error 54001 more than 250 levels of nesting"]
-          || !Self.isOptimized && refusal == [Self.stackIsFull])
+          || Self.stackMayBeFull && refusal == [Self.stackIsFull])
     }
   }
 
   /// Without optimisation a level takes 40 KiB of the stack, which is then full before the limit.
-  private static let isOptimized = !FileManager.default.fileExists(
-    atPath: URL(filePath: #filePath).appending(
-      path: "../../../../.build/aion-unoptimized/AionPostgres"
-    ).standardized.path)
+  #if DEBUG
+    private static let stackMayBeFull = true
+  #else
+    private static let stackMayBeFull = false
+  #endif
   private static let stackIsFull =
     "error 54001 the statement is nested too deeply for this server's stack"
 
-  @Test("Parts that are needed several times do not multiply without end")
+  @Test("Parts that are needed several times do not multiply without end", .sweep)
   func multiplying() throws {
     let nested = { (start: String, end: String, depth: Int) in
       "SELECT " + String(repeating: start, count: depth) + "1"
@@ -67,7 +69,7 @@ struct ExtremeTests {
     #expect(spans == ["1"] || spans.first?.hasPrefix("error 54001") == true, "\(spans)")
   }
 
-  @Test("Long lists are read in proportion to their length")
+  @Test("Long lists are read in proportion to their length", .sweep)
   func lists() throws {
     let many = { Array(repeating: "1", count: $0).joined(separator: ",") }
     #expect(try reader.rows("SELECT 5 IN (\(many(50_000)), 5)") == ["t"])
@@ -192,7 +194,7 @@ struct ExtremeTests {
         == ["error 22007 invalid input syntax for type interval: \"\(zeros)1 day\""])
   }
 
-  @Test("What aggregates collect is counted together")
+  @Test("What aggregates collect is counted together", .sweep)
   func collecting() throws {
     let query = { (count: Int) in
       // SQLite merges identical aggregates.

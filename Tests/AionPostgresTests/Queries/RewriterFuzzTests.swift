@@ -2,6 +2,7 @@ import AionPostgres
 import AionRPC
 import AionSQL
 import Foundation
+import TestSupport
 import Testing
 
 /// The compiler rewrites statements for SQLite, and any client may send any text.
@@ -119,7 +120,7 @@ struct RewriterFuzzTests {
   }
 
   /// In quadratic time, the longest statement would take minutes.
-  @Test("A long statement is answered", .timeLimit(.minutes(5)), arguments: Growth.allCases)
+  @Test("A long statement is answered", .sweep, .timeLimit(.minutes(5)), arguments: Growth.allCases)
   func growth(growth: Growth) {
     var generator = StatementGenerator(seed: 5)
     let parts = growth.parts(&generator)

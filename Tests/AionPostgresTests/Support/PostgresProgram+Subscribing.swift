@@ -1,11 +1,11 @@
 import Foundation
+import TestSupport
 
 extension PostgresProgram {
   /// Makes the tables and the subscription of a publication with the statements of
   /// Docs/Postgres.md, where only the connection string is replaced.
   func subscribe(to publication: String, at target: String) async throws {
-    let file = URL(fileURLWithPath: #filePath)
-      .appending(path: "../../../../Docs/Operating/Subscriptions.md")
+    let file = Checkout.file("Docs/Operating/Subscriptions.md")
     let text = try String(contentsOf: file.standardized, encoding: .utf8)
     let examples = text.components(separatedBy: "```sql\n").dropFirst()
       .flatMap { $0.components(separatedBy: "```")[0].components(separatedBy: ";") }

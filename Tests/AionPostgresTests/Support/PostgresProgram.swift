@@ -1,4 +1,5 @@
 import Foundation
+import TestSupport
 
 /// A PostgreSQL server of its own, in a temporary folder, reached through a socket there.
 struct PostgresProgram {
@@ -143,9 +144,8 @@ struct PostgresProgram {
   }
 
   private static func run(_ name: String, _ arguments: [String]) async throws -> Program {
-    let path = name.hasPrefix("/") ? name : Program.find(name) ?? name
-    let program = try await Program.run(path, arguments)
-    guard program.status == 0 else { throw Fault(text: "\(name): \(program.errors)") }
+    let program = try await Program.run(name, arguments)
+    guard program.exitCode == 0 else { throw Fault(text: "\(name): \(program.errors)") }
     return program
   }
 }

@@ -1,5 +1,6 @@
 import AionPostgres
 import AionRPC
+import TestSupport
 
 /// PostgreSQL's own client.
 struct Psql {
@@ -25,7 +26,7 @@ struct Psql {
     _ commands: [String], arguments: [String], database: String = "aion"
   ) async throws -> Program {
     try await Program.run(
-      Program.find("psql") ?? "psql",
+      "psql",
       ["-X", "-w"] + arguments + ["-d", target(database)] + commands.flatMap { ["-c", $0] },
       environment: password.map { ["PGPASSWORD": $0] } ?? [:])
   }

@@ -1,4 +1,5 @@
 import AionPostgres
+import TestSupport
 
 /// PostgreSQL's clients for Python, psycopg 2 and 3.
 enum Psycopg {
@@ -10,7 +11,7 @@ enum Psycopg {
   private static let python = Task { () -> String? in
     for path in ["/usr/bin/python3", Program.find("python3")].compactMap(\.self) {
       let program = try? await Program.run(path, ["-c", "import psycopg, psycopg2"])
-      if program?.status == 0 { return path }
+      if program?.exitCode == 0 { return path }
     }
     return nil
   }

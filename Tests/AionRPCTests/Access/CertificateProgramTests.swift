@@ -1,6 +1,7 @@
 import AionModel
 import AionRPC
 import Foundation
+import TestSupport
 import Testing
 
 @Suite("aionctl certs", .timeLimit(.minutes(5)))

@@ -1,7 +1,8 @@
 import AionRPC
+import TestSupport
 import Testing
 
-@Suite("The chain of a certificate", .timeLimit(.minutes(5)))
+@Suite("The chain of a certificate", .needs("openssl"), .timeLimit(.minutes(5)))
 struct ChainTests {
   private let files: TestCertificates
 

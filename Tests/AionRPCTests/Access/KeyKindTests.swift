@@ -1,5 +1,6 @@
 import AionRPC
 import Foundation
+import TestSupport
 import Testing
 
 @Suite("Kinds of keys for TLS", .timeLimit(.minutes(5)))
@@ -16,16 +17,16 @@ struct KeyKindTests {
   private func make(_ options: [String], in folder: URL) async throws -> TLSFiles {
     let (certificate, key) = (folder.appending(path: "own.pem"), folder.appending(path: "own.key"))
     let made = try await Program.run(
-      URL(filePath: "/usr/bin/env"),
-      ["openssl", "req", "-x509", "-nodes", "-subj", "/CN=own", "-days", "2"]
+      "openssl",
+      ["req", "-x509", "-nodes", "-subj", "/CN=own", "-days", "2"]
         + ["-addext", "subjectAltName=IP:127.0.0.1"]
-        + ["-keyout", key.path, "-out", certificate.path] + options, nil)
+        + ["-keyout", key.path, "-out", certificate.path] + options)
     try #require(made.exitCode == 0, "\(made.errors)")
     return TLSFiles(
       certificate: certificate.path, key: key.path, authority: certificate.path)
   }
 
-  @Test("Supported keys make connections; others are refused at the start")
+  @Test("Supported keys make connections; others are refused at the start", .needs("openssl"))
   func talk() async throws {
     for (options, kind) in Self.kinds {
       let folder = FileManager.default.temporaryDirectory.appending(path: "aion-\(UUID())")

@@ -2,6 +2,7 @@ import AionModel
 import AionRPC
 import ClusterRig
 import Synchronization
+import TestSupport
 import Testing
 
 @Suite("Clients refuse servers with a revoked certificate", .timeLimit(.minutes(5)))

@@ -1,5 +1,6 @@
 import AionModel
 import AionRPC
+import TestSupport
 import Testing
 
 @Suite("Open connections are checked again when the keys change", .timeLimit(.minutes(5)))
@@ -74,7 +75,8 @@ struct WithdrawalTests {
     await endpoint.close()
   }
 
-  @Test("So does a client of an intermediate authority", arguments: [false, true])
+  @Test(
+    "So does a client of an intermediate authority", .needs("openssl"), arguments: [false, true])
   func intermediate(isInTrustFile: Bool) async throws {
     try await old.shell(
       """

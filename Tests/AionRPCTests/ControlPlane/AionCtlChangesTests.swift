@@ -2,6 +2,7 @@ import AionCatalog
 import AionModel
 import AionRPC
 import Foundation
+import TestSupport
 import Testing
 
 @Suite("aionctl changes", .timeLimit(.minutes(5)))

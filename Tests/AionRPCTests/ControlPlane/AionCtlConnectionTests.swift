@@ -3,6 +3,7 @@ import AionModel
 import AionRPC
 import ClusterRig
 import Foundation
+import TestSupport
 import Testing
 
 @Suite("How aionctl finds servers, and what it shows them", .timeLimit(.minutes(5)))
@@ -29,8 +30,7 @@ final class AionCtlConnectionTests {
     _ arguments: String..., variables: [String: String] = [:]
   ) async throws -> Program {
     let own = ["AIONCTL_CONTEXTS": contexts.path].merging(variables) { $1 }
-    return try await Program.aionctl(
-      arguments, environment: ProcessInfo.processInfo.environment.merging(own) { $1 })
+    return try await Program.aionctl(arguments, environment: own)
   }
 
   private func serve(_ policy: AccessPolicy, _ security: TransportSecurity) async throws -> Endpoint
@@ -184,8 +184,8 @@ final class AionCtlConnectionTests {
     #expect(mode as? Int == 0o600)
     let aionctl = try #require(ProgramPath.find("aionctl"))
     let piped = try await Program.run(
-      URL(filePath: "/bin/sh"),
-      ["-c", #""$0" snapshot save - -s "$1" >"$2""#, aionctl, address, output.path], nil)
+      "/bin/sh",
+      ["-c", #""$0" snapshot save - -s "$1" >"$2""#, aionctl, address, output.path])
     #expect(piped.errors.contains("\(shared.snapshot.digest)"), "\(piped)")
     // The files have different times, and the same state.
     for saved in [file, output] {

@@ -2,17 +2,18 @@ import AionModel
 import AionRPC
 import ClusterRig
 import Foundation
+import TestSupport
 import Testing
 
-@Suite("aionctl databases drop", .timeLimit(.minutes(5)))
+@Suite("aionctl databases drop", .needs("script"), .timeLimit(.minutes(5)))
 struct AionCtlDropTests {
   /// Types the command and an answer at a terminal.
   private func type(_ arguments: [String], answer: String) async throws -> Int32 {
     let aionctl = try #require(ProgramPath.find("aionctl"))
     let command = "exec '\(aionctl)' \(arguments.joined(separator: " "))"
     return try await Program.run(
-      URL(filePath: "/bin/sh"),
-      ["-c", #"echo "$0" | script --quiet --return --command "$1" /dev/null"#, answer, command], nil
+      "/bin/sh",
+      ["-c", #"echo "$0" | script --quiet --return --command "$1" /dev/null"#, answer, command]
     ).exitCode
   }
 

@@ -1,6 +1,7 @@
 import AionModel
 import AionRPC
 import Foundation
+import TestSupport
 import Testing
 
 @Suite("Options of aionctl before the command", .timeLimit(.minutes(5)))

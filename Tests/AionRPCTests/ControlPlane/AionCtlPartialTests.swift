@@ -3,6 +3,7 @@ import AionModel
 import AionRPC
 import Foundation
 import Synchronization
+import TestSupport
 import Testing
 
 @Suite("aionctl says when a change is done in part", .timeLimit(.minutes(5)))

@@ -2,6 +2,7 @@ import AionModel
 import AionRPC
 import ClusterRig
 import Foundation
+import TestSupport
 import Testing
 
 @Suite("What aionctl refuses by itself", .timeLimit(.minutes(5)))
@@ -80,7 +81,7 @@ struct AionCtlRefusalTests {
     let aionctl = try #require(ProgramPath.find("aionctl"))
     let command = #"exec "$0" nodes add "$(printf 'n\351')" h:1 -s "$1" --timeout 100"#
     let refused = try await Program.run(
-      URL(filePath: "/bin/sh"), ["-c", command, aionctl, "\(endpoint.address)"], nil)
+      "/bin/sh", ["-c", command, aionctl, "\(endpoint.address)"])
     #expect(refused.exitCode == 64 && refused.errors.contains("is not UTF-8"), "\(refused)")
     #expect(shared.snapshot.nodes().isEmpty)
     await endpoint.close()

@@ -2,6 +2,7 @@ import AionCatalog
 import AionModel
 import AionRPC
 import Foundation
+import TestSupport
 import Testing
 
 @Suite("aionctl databases restore", .timeLimit(.minutes(5)))
@@ -61,8 +62,7 @@ struct AionCtlRestoreTests {
 
   @Test("For a snapshot out of a data directory, aionctl names the programs that read it")
   func snapshotFile() async throws {
-    let fixtures = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-      .deletingLastPathComponent().deletingLastPathComponent().appending(path: "fixtures").path
+    let fixtures = Checkout.file("fixtures").path
     let names = try FileManager.default.subpathsOfDirectory(atPath: fixtures)
     let name = try #require(names.filter { $0.hasSuffix(".snap") }.min())
     let told = try await Program.aionctl(["snapshot", "verify", fixtures + "/" + name])

@@ -2,6 +2,7 @@ import AionModel
 import AionRPC
 import Foundation
 import Synchronization
+import TestSupport
 import Testing
 
 @Suite("aionctl status says what is wrong with a group", .timeLimit(.minutes(5)))

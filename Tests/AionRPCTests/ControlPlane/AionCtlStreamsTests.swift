@@ -1,5 +1,6 @@
 import AionModel
 import AionRPC
+import TestSupport
 import Testing
 
 @Suite("aionctl streams shows the counters of each member", .timeLimit(.minutes(5)))

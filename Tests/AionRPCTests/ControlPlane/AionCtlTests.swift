@@ -3,6 +3,7 @@ import AionModel
 import AionRPC
 import ClusterRig
 import Foundation
+import TestSupport
 import Testing
 
 @Suite("aionctl, the program", .timeLimit(.minutes(5)))

@@ -1,6 +1,7 @@
 import AionModel
 import AionRPC
 import Synchronization
+import TestSupport
 import Testing
 
 @Suite("aionctl members transfer", .timeLimit(.minutes(5)))

@@ -1,5 +1,6 @@
 import ClusterRig
 import Foundation
+import TestSupport
 import Testing
 
 @Suite("Completion of aionctl's command line", .timeLimit(.minutes(5)))
@@ -42,10 +43,9 @@ struct CompletionTests {
       "$function" aionctl "${COMP_WORDS[COMP_CWORD]}" "${COMP_WORDS[COMP_CWORD - 1]}"
       printf '%s\\n' "${COMPREPLY[@]}"
       """
-    var environment = ProcessInfo.processInfo.environment
-    environment["PATH"] = "\(folder):\(environment["PATH"] ?? "")"
+    let path = "\(folder):\(ProcessInfo.processInfo.environment["PATH"] ?? "")"
     let ended = try await Program.run(
-      URL(filePath: "/usr/bin/env"), ["bash", "-c", session, "bash"] + typed, environment)
+      "bash", ["-c", session, "bash"] + typed, environment: ["PATH": path])
     let words = ended.output.split(separator: "\n").map {
       $0.trimmingCharacters(in: .whitespaces)
     }

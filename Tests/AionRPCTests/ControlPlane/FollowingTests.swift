@@ -2,6 +2,7 @@ import AionCatalog
 import AionModel
 import AionRPC
 import Synchronization
+import TestSupport
 import Testing
 
 @Suite("A follower of changes notices a member that hears nothing", .timeLimit(.minutes(5)))

@@ -3,6 +3,7 @@ import AionModel
 import AionRPC
 import Foundation
 import Synchronization
+import TestSupport
 import Testing
 
 @Suite("A client keeps to its cluster", .timeLimit(.minutes(5)))
@@ -123,8 +124,7 @@ final class OwnClusterTests: Sendable {
 extension OwnClusterTests {
   private func run(_ arguments: String...) async throws -> Program {
     let own = ["AIONCTL_CONTEXTS": folder.appending(path: "contexts.json").path]
-    return try await Program.aionctl(
-      arguments, environment: ProcessInfo.processInfo.environment.merging(own) { $1 })
+    return try await Program.aionctl(arguments, environment: own)
   }
 
   private func useContext(_ endpoints: Endpoint...) async throws {

@@ -2,6 +2,7 @@ import AionModel
 import AionRPC
 import AionWire
 import StockTools
+import TestSupport
 import Testing
 
 @Suite("Fragments on the wire")
@@ -38,10 +39,10 @@ struct FragmentWireTests {
     for length in bytes.indices { _ = try? Message(decoding: Array(bytes[..<length])) }
   }
 
-  @Test("Requests", arguments: requests)
+  @Test("Requests", .needs("protoc"), arguments: requests)
   func request(_ request: FragmentRequest) throws { try check(request, as: "FragmentRequest") }
 
-  @Test("Answers", arguments: answers)
+  @Test("Answers", .needs("protoc"), arguments: answers)
   func answer(_ answer: FragmentAnswer) throws { try check(answer, as: "FragmentAnswer") }
 
   @Test("A long label is cut, so that errors stay readable")

@@ -1,13 +1,11 @@
-import ClusterRig
-import Foundation
+import TestSupport
 import Testing
 
-@Suite("The example of two nodes", .timeLimit(.minutes(5)))
+@Suite("The example of two nodes", .processGroup, .timeLimit(.minutes(5)))
 struct TwoNodesTests {
   @Test("Real processes execute, refuse, cancel and lose fragments")
   func story() async throws {
-    let program = try #require(ProgramPath.find("two-nodes"), "two-nodes is not built")
-    let run = try await Program.run(URL(filePath: program), ["--orders", "1000"], nil)
+    let run = try await Program.run("two-nodes", ["--orders", "1000"])
     #expect(run.exitCode == 0, "\(run.errors)\(run.output)")
     for words in [
       "node-a registered at", "1000 orders of", "what it names has moved since",

@@ -3,6 +3,7 @@ import AionModel
 import AionRPC
 import AionWire
 import StockTools
+import TestSupport
 import Testing
 
 @Suite("Operations as bytes")
@@ -134,7 +135,7 @@ struct OperationWireTests {
     #expect(try OperationAnswer(decoding: answer.encoded()) == answer)
   }
 
-  @Test("A request for maintenance comes back as it was, and is no operation")
+  @Test("A request for maintenance comes back as it was, and is no operation", .needs("protoc"))
   func maintenance() throws {
     var requests = [
       MaintenanceRequest(database: 0, isDryRun: false),
@@ -159,7 +160,9 @@ struct OperationWireTests {
     }
   }
 
-  @Test("A question for the problems of shards, and its pages, come back as they were")
+  @Test(
+    "A question for the problems of shards, and its pages, come back as they were", .needs("protoc")
+  )
   func shardHealth() throws {
     for request in [ShardHealthRequest(), ShardHealthRequest(listsShards: true, database: 0)] {
       #expect(try ShardHealthRequest(decoding: request.encoded()) == request)
@@ -243,7 +246,9 @@ struct OperationWireTests {
     }
   }
 
-  @Test("Protocol Buffers' own compiler knows every field, and encodes them to the same bytes")
+  @Test(
+    "Protocol Buffers' own compiler knows every field, and encodes them to the same bytes",
+    .needs("protoc"))
   func protoc() throws {
     let read = Self.everyAnswer.map { ($0.encoded(), "OperationAnswer") }
     let asked = [23, 24, 26, 28, 30, 31, 34].map {

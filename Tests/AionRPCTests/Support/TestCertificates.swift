@@ -1,6 +1,7 @@
 import AionRPC
 import ClusterRig
 import Foundation
+import TestSupport
 import Testing
 
 /// An authority for one test, in a folder that is removed with it.
@@ -44,7 +45,7 @@ final class TestCertificates: Sendable {
       }
       \(lines)
       """
-    let ended = try await Program.run(URL(filePath: "/bin/sh"), ["-ec", script], nil)
+    let ended = try await Program.run("/bin/sh", ["-ec", script])
     try #require(ended.exitCode == 0, "\(ended.errors)")
   }
 }

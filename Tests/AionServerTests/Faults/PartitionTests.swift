@@ -1,9 +1,10 @@
 import AionModel
 import AionServer
 import ClusterRig
+import TestSupport
 import Testing
 
-@Suite("Networks that part processes", .serialized, .timeLimit(.minutes(5)))
+@Suite("Networks that part processes", .processGroup, .serialized, .timeLimit(.minutes(5)))
 struct PartitionTests {
   @Test("A leader that is cut off lays down its office; it disturbs nobody when it is back")
   func leaderCutOff() async throws {

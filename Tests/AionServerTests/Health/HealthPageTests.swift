@@ -4,6 +4,7 @@ import AionRPC
 import AionServer
 import ClusterRig
 import Foundation
+import TestSupport
 import Testing
 
 @Suite("Pages of processes that are not well", .serialized, .timeLimit(.minutes(5)))
@@ -20,7 +21,8 @@ struct HealthPageTests {
     }
   }
 
-  @Test("A member that was removed is not ready, says why, and is not to be restarted")
+  @Test(
+    "A member that was removed is not ready, says why, and is not to be restarted", .processGroup)
   func removed() async throws {
     try await ClusterRig.run(founders: 3) { rig in
       let leader = try await rig.leader()
@@ -36,7 +38,7 @@ struct HealthPageTests {
     }
   }
 
-  @Test("A member that was removed while it was down is told so by the leader")
+  @Test("A member that was removed while it was down is told so by the leader", .processGroup)
   func removedWhileDown() async throws {
     try await ClusterRig.run(founders: 3) { rig in
       let leader = try await rig.leader()
@@ -50,7 +52,7 @@ struct HealthPageTests {
     }
   }
 
-  @Test("Whoever has no leader names the members that it does not reach")
+  @Test("Whoever has no leader names the members that it does not reach", .processGroup)
   func leaderless() async throws {
     try await ClusterRig.run(founders: 3) { rig in
       _ = try await rig.leader()
@@ -97,7 +99,9 @@ struct HealthPageTests {
   }
 
   #if os(Linux)
-    @Test("A leader whose disk hangs names no leader and says why; the group goes on without it")
+    @Test(
+      "A leader whose disk hangs names no leader and says why; the group goes on without it",
+      .processGroup)
     func hangingLeader() async throws {
       try await ClusterRig.run(founders: 3, hostility: .system) { rig in
         let old = try await rig.leader()

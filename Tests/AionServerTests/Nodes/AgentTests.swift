@@ -2,6 +2,7 @@ import AionModel
 import AionRPC
 import AionServer
 import ClusterRig
+import TestSupport
 import Testing
 
 @Suite("Nodes with agents, and the processes that watch them", .serialized, .timeLimit(.minutes(5)))
@@ -35,7 +36,9 @@ struct AgentTests {
     }
   }
 
-  @Test("The leader falls: who is heard of stays live; who fell with it goes down all the same")
+  @Test(
+    "The leader falls: who is heard of stays live; who fell with it goes down all the same",
+    .processGroup)
   func leaderChange() async throws {
     try await ClusterRig.run(founders: 3) { rig in
       let leader = try await rig.leader()
@@ -57,7 +60,8 @@ struct AgentTests {
   }
 
   @Test(
-    "A lease ends with its node's time, as the leader knows; asked elsewhere, one is sent there")
+    "A lease ends with its node's time, as the leader knows; asked elsewhere, one is sent there",
+    .processGroup)
   func leases() async throws {
     try await ClusterRig.run(founders: 3) { rig in
       let leader = try await rig.leader()
@@ -130,7 +134,8 @@ struct AgentTests {
     }
   }
 
-  @Test("A leader that its group does not confirm tells no agent that its node is live")
+  @Test(
+    "A leader that its group does not confirm tells no agent that its node is live", .processGroup)
   func cutOff() async throws {
     try await ClusterRig.run(founders: 3) { rig in
       let leader = try await rig.leader()

@@ -2,6 +2,7 @@ import AionModel
 import AionRPC
 import ClusterRig
 import Foundation
+import TestSupport
 import Testing
 
 @Suite("Maintenance that a client asks for", .serialized, .timeLimit(.minutes(5)))

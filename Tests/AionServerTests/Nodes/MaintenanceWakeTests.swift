@@ -2,6 +2,7 @@ import AionModel
 import AionRPC
 import AionServer
 import ClusterRig
+import TestSupport
 import Testing
 
 /// Passes at an interval would come an hour later.
@@ -20,7 +21,9 @@ struct MaintenanceWakeTests {
     try await plane.upsertShard(ShardDescriptor(key: key, placements: placements))
   }
 
-  @Test("A node that falls silent: another one leads its shard; only leaders make passes")
+  @Test(
+    "A node that falls silent: another one leads its shard; only leaders make passes", .processGroup
+  )
   func silence() async throws {
     try await ClusterRig.run(founders: 3, settings: settings) { rig in
       let plane = rig.client()

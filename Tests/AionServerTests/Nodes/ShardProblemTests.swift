@@ -3,6 +3,7 @@ import AionRPC
 import AionServer
 import ClusterRig
 import Foundation
+import TestSupport
 import Testing
 
 @Suite("An operator sees and mends the problems of shards", .serialized, .timeLimit(.minutes(5)))
@@ -84,7 +85,8 @@ struct ShardProblemTests {
     }
   }
 
-  @Test("Members whose settings of placement differ say which, and only while they do")
+  @Test(
+    "Members whose settings of placement differ say which, and only while they do", .processGroup)
   func settings() async throws {
     let aiond = try #require(ProgramPath.find("aiond"))
     let other = try ClusterRig.script("AIONDB_SHARDING_REPLICATION_FACTOR=5 exec \(aiond) \"$@\"")

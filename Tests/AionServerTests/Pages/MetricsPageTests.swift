@@ -1,5 +1,6 @@
 import ClusterRig
 import Foundation
+import TestSupport
 import Testing
 
 @Suite("Docs/Metrics.md", .serialized, .timeLimit(.minutes(5)))
@@ -14,9 +15,7 @@ struct MetricsPageTests {
 
   @Test("It has every metric with its type and help, as /metrics declares them, and no other")
   func page() async throws {
-    let file = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-      .deletingLastPathComponent().deletingLastPathComponent()
-      .appending(path: "Docs/Reference/Metrics.md")
+    let file = Checkout.file("Docs/Metrics.md")
     let documented = Dictionary(
       try String(contentsOf: file, encoding: .utf8)
         .matches(of: /\n(\| `(aion\w+)` \| \w+ \| [^|\n]+ \|)/)

@@ -1,14 +1,12 @@
 import Foundation
+import TestSupport
 
 /// The alerts and the dashboard that operators may take over: Docs/Examples.
 enum MonitoringExamples {
-  private static let root = URL(filePath: #filePath)
-    .deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent()
-    .deletingLastPathComponent()
-  private static let dashboard = root.appending(path: "Docs/Examples/dashboard.json")
-  private static let alerts = root.appending(path: "Docs/Examples/alerts.yaml")
+  private static let dashboard = Checkout.file("Docs/Examples/dashboard.json")
+  private static let alerts = Checkout.file("Docs/Examples/alerts.yaml")
   /// What must fire for which metrics.
-  static let cases = root.appending(path: "fixtures/alerts/cases.yaml")
+  static let cases = Checkout.file("fixtures/alerts/cases.yaml")
 
   /// Every metric of the service that they name.
   static func metrics() throws -> Set<String> {

@@ -2,6 +2,7 @@ import AionRPC
 import AionServer
 import ClusterRig
 import Foundation
+import TestSupport
 import Testing
 
 @Suite("The pages of a process", .serialized, .timeLimit(.minutes(5)))
@@ -28,7 +29,7 @@ struct PageTests {
     }
   }
 
-  @Test("A process without its group lives and is not ready, and says why")
+  @Test("A process without its group lives and is not ready, and says why", .processGroup)
   func notReady() async throws {
     try await ClusterRig.run(founders: 3) { rig in
       _ = try await rig.leader()

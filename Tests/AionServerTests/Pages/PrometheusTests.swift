@@ -5,6 +5,7 @@ import AionServer
 import ClusterRig
 import Foundation
 import StockTools
+import TestSupport
 import Testing
 
 @Suite("Prometheus reads the metrics", .serialized, .timeLimit(.minutes(5)))
@@ -23,7 +24,8 @@ struct PrometheusTests {
       "shard_learners",
     ].map { "replication_\($0)" }
 
-  @Test("promtool finds nothing wrong, and every gauge of the contract has samples")
+  @Test(
+    "promtool finds nothing wrong, and every gauge of the contract has samples", .needs("promtool"))
   func page() async throws {
     try await ClusterRig.runSecurely(founders: 1) { rig, _ in
       try await Self.fill(rig)
@@ -48,7 +50,7 @@ struct PrometheusTests {
     }
   }
 
-  @Test("A real Prometheus scrapes three processes and answers what is true of them")
+  @Test("A real Prometheus scrapes three processes and answers what is true of them", .processGroup)
   func scrape() async throws {
     try await ClusterRig.runSecurely(founders: 3) { rig, _ in
       try await Self.fill(rig)

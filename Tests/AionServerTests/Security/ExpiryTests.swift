@@ -2,6 +2,7 @@ import AionModel
 import AionServer
 import ClusterRig
 import Foundation
+import TestSupport
 import Testing
 
 @Suite("The end of a certificate's chain", .serialized, .timeLimit(.minutes(5)))
@@ -21,7 +22,9 @@ struct ExpiryTests {
     #expect(due == Array(stride(from: -719, through: 25, by: 24)))
   }
 
-  @Test("An expired authority is in log, pages and metrics; the member is ready; SIGHUP mends it")
+  @Test(
+    "An expired authority is in log, pages and metrics; the member is ready; SIGHUP mends it",
+    .needs("openssl"))
   func authority() async throws {
     let folder = FileManager.default.temporaryDirectory.appending(path: "aion-\(UUID())").path
     defer { try? FileManager.default.removeItem(atPath: folder) }

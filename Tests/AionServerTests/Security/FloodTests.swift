@@ -5,6 +5,7 @@ import AionServer
 import ClusterRig
 import Foundation
 import NIOCore
+import TestSupport
 import Testing
 
 @Suite("Nonsense and floods at a group with certificates", .serialized, .timeLimit(.minutes(5)))
@@ -17,7 +18,9 @@ struct FloodTests {
       cluster: nil, caller: .client(name: "flood", token: nil), frameLimit: .mebibytes(1)
     ).encoded())
 
-  @Test("Frames that are oversized, endless, torn or out of place are cut off, and counted")
+  @Test(
+    "Frames that are oversized, endless, torn or out of place are cut off, and counted",
+    .processGroup)
   func nonsense() async throws {
     try await ClusterRig.runSecurely(founders: 3) { rig, certificates in
       let reader = try certificates.client("reader", .reader)
@@ -48,7 +51,9 @@ struct FloodTests {
     }
   }
 
-  @Test("1,000 idle connections are held off, and cut; the group serves meanwhile and afterwards")
+  @Test(
+    "1,000 idle connections are held off, and cut; the group serves meanwhile and afterwards",
+    .processGroup)
   func idle() async throws {
     FileLimit.raise()
     try await ClusterRig.runSecurely(founders: 3) { rig, _ in

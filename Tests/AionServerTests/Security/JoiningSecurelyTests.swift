@@ -2,6 +2,7 @@ import AionRPC
 import AionServer
 import ClusterRig
 import Foundation
+import TestSupport
 import Testing
 
 @Suite("Who may join", .serialized, .timeLimit(.minutes(5)))
@@ -15,8 +16,7 @@ struct JoiningSecurelyTests {
 
   /// Starts a process that nobody admits, again if its second was over before it had an answer.
   private static func expectRefusal(_ arguments: [String], because reason: String) async throws {
-    var environment = ProcessInfo.processInfo.environment
-    environment["AIOND_JOIN_PATIENCE"] = "1s"
+    let environment = ["AIOND_JOIN_PATIENCE": "1s"]
     var errors = ""
     try await keepLooking(for: "'\(reason)', not '\(errors)'") {
       let ended = try await Ended(
@@ -27,7 +27,7 @@ struct JoiningSecurelyTests {
     }
   }
 
-  @Test("Over TLS a replica's certificate is enough to join, and to be promoted")
+  @Test("Over TLS a replica's certificate is enough to join, and to be promoted", .processGroup)
   func byCertificate() async throws {
     try await ClusterRig.runSecurely(founders: 1) { rig, _ in
       for count in 2...3 {
@@ -41,7 +41,7 @@ struct JoiningSecurelyTests {
     }
   }
 
-  @Test("aionctl works over TLS with the options that the rig names")
+  @Test("aionctl works over TLS with the options that the rig names", .processGroup)
   func aionctl() async throws {
     try await ClusterRig.runSecurely(founders: 3) { rig, _ in
       let status = try await Ended("aionctl", ["status"] + rig.clientOptions)
@@ -72,7 +72,9 @@ struct JoiningSecurelyTests {
     }
   }
 
-  @Test("Without TLS a group that wants tokens takes in who shows an admin's, and nobody else")
+  @Test(
+    "Without TLS a group that wants tokens takes in who shows an admin's, and nobody else",
+    .processGroup)
   func byToken() async throws {
     let folder = FileManager.default.temporaryDirectory.appending(path: "aion-\(UUID())")
     try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)

@@ -2,9 +2,12 @@ import AionRPC
 import AionServer
 import ClusterRig
 import Foundation
+import TestSupport
 import Testing
 
-@Suite("Certificates and tokens change without a restart", .serialized, .timeLimit(.minutes(5)))
+@Suite(
+  "Certificates and tokens change without a restart", .processGroup, .serialized,
+  .timeLimit(.minutes(5)))
 struct RenewingTests {
   /// A group of three whose files the test may change.
   private static func run(

@@ -4,9 +4,11 @@ import AionServer
 import ClusterRig
 import Foundation
 import NIOCore
+import TestSupport
 import Testing
 
-@Suite("Strangers at a group with certificates", .serialized, .timeLimit(.minutes(5)))
+@Suite(
+  "Strangers at a group with certificates", .processGroup, .serialized, .timeLimit(.minutes(5)))
 struct StrangerTests {
   private static let handshakes = "aion_transport_handshakes_failed_total"
   private static let hellos = "aion_transport_hellos_refused_total"

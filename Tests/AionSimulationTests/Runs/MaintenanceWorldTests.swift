@@ -1,6 +1,7 @@
 import AionModel
 import AionPlacement
 import AionSimulation
+import TestSupport
 import Testing
 
 @Suite("Simulated nodes, and the maintenance of their shards")
@@ -11,7 +12,7 @@ struct MaintenanceWorldTests {
     return report
   }
 
-  @Test("Every property holds, and the runs have every kind of fault and of plan")
+  @Test("Every property holds, and the runs have every kind of fault and of plan", .sweep)
   func sweep() {
     var counts: [String: Int] = [:]
     for seed in 1...150 as ClosedRange<UInt64> {
@@ -27,12 +28,12 @@ struct MaintenanceWorldTests {
 
   @Test("A seed always gives the same run")
   func determinism() {
-    for seed in 1...5 as ClosedRange<UInt64> {
+    for seed in 1...TestRun.count(full: 5, quick: 1 as UInt64) {
       #expect(run(MaintenanceScenario(seed: seed)) == run(MaintenanceScenario(seed: seed)))
     }
   }
 
-  @Test("The final spread is the same under the tightest and the widest limits")
+  @Test("The final spread is the same under the tightest and the widest limits", .sweep)
   func limits() {
     var compared = 0
     for seed in 1...20 as ClosedRange<UInt64> {

@@ -1,5 +1,6 @@
 import AionModel
 import AionSimulation
+import TestSupport
 import Testing
 
 @Suite("Runs from seeds")
@@ -12,7 +13,7 @@ struct SeedTests {
     BuiltInWorkload(for: seed).run(Scenario(seed: seed, isLite: true))
   }
 
-  @Test("Every seed passes", arguments: 0..<60)
+  @Test("Every seed passes", .sweep, arguments: 0..<60)
   func keepsPromises(part: UInt64) {
     for seed in (part * 5 + 1)...(part * 5 + 5) {
       let report = BuiltInWorkload(for: seed).run(Scenario(seed: seed))
@@ -20,13 +21,13 @@ struct SeedTests {
     }
   }
 
-  @Test("A member whose installed snapshot rots before its log has begun again recovers")
+  @Test("A member whose installed snapshot rots before its log has begun again recovers", .sweep)
   func rottenSnapshot() {
     let seed: UInt64 = 2_702_699
     #expect(BuiltInWorkload(for: seed).run(Scenario(seed: seed)).violation == nil)
   }
 
-  @Test("Every seed of small runs passes", arguments: 0..<10)
+  @Test("Every seed of small runs passes", .sweep, arguments: 0..<10)
   func smallWorlds(part: UInt64) {
     for seed in (part * 10 + 1)...(part * 10 + 10) {
       let report = run(seed)
@@ -49,7 +50,7 @@ struct SeedTests {
     #expect(first.count > 300)
   }
 
-  @Test("Another seed gives another run")
+  @Test("Another seed gives another run", .sweep)
   func otherSeed() {
     let reports = (1...8).map { run($0) }
     #expect(Set(reports.map(\.fingerprint)).count == reports.count)

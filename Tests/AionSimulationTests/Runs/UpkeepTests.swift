@@ -1,8 +1,9 @@
 import AionSimulation
+import TestSupport
 import Testing
 
 /// Members that run several releases and are upgraded, move, join, and are restored.
-@Suite("Runs with upkeep")
+@Suite("Runs with upkeep", .sweep)
 struct UpkeepTests {
   private static func scenario(_ seed: UInt64) -> Scenario {
     var scenario = Scenario(seed: seed)

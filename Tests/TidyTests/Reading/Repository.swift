@@ -1,12 +1,12 @@
 import Foundation
+import TestSupport
 
 /// The files of this checkout.
 struct Repository: Sendable {
   let root: URL
 
   static let here = Repository(
-    root: URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-      .deletingLastPathComponent().deletingLastPathComponent())
+    root: Checkout.root)
 
   /// Read once for all the rules.
   static let swiftFiles = Result {

@@ -24,6 +24,8 @@ struct ImportRule: Rule {
     guard manifest.targets[imported] != nil else {
       return inTest ? [] : adviceOnOutside(imported, importedBy: target)
     }
+    // Package.swift gives it to every test module.
+    if inTest, imported == "TestSupport" { return [] }
     var advice: [String] = []
     if let declared = manifest.targets[target], !declared.dependencies.contains(imported) {
       advice.append(

@@ -37,7 +37,7 @@ enum Layers {
       name: "program support",
       modules: [
         "AionRaftTranscript", "AionRaftExplorer", "CrashRig", "PostgresCapture", "ClusterRig",
-        "AionInspection",
+        "ProgramRig", "AionInspection",
       ],
       outside: pure.union(system)),
   ]
@@ -47,6 +47,7 @@ enum Layers {
     Arrow(from: "AionText", to: "AionModel"),
     Arrow(from: "AionPlacement", to: "AionCatalog"),
     Arrow(from: "AionPostgres", to: "AionRPC"),
+    Arrow(from: "ClusterRig", to: "ProgramRig"),
   ]
 
   struct Arrow: Equatable, Sendable {

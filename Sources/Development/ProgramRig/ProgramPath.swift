@@ -7,7 +7,8 @@ public enum ProgramPath {
     // The first argument is only a name if the shell found the program in PATH.
     var folder = (Bundle.main.executableURL ?? URL(fileURLWithPath: CommandLine.arguments[0]))
       .resolvingSymlinksInPath()
-    while folder.path != "/" {
+    // On macOS the tests run three folders deep in a bundle.
+    for _ in 0..<4 {
       folder.deleteLastPathComponent()
       let candidate = folder.appendingPathComponent(name)
       if FileManager.default.isExecutableFile(atPath: candidate.path),
