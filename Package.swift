@@ -12,7 +12,8 @@ let ownIndex = SwiftSetting.unsafeFlags(["-index-ignore-system-modules"])
 let optimized = strict + [ownIndex]
 // For code that only drives other programs. The second flag saves a second type check.
 let driver = strict + [.unsafeFlags(["-Onone", "-no-emit-module-separately-wmo"])]
-// For test modules that compute little themselves (Docs/Decisions/0001-tests-run-in-release.md).
+// For test modules that compute little themselves
+// (Docs/Internals/Decisions/0001-tests-run-in-release.md).
 let unoptimized = driver + [ownIndex]
 // For copies with planted mistakes. The tests of the originals check exclusive access.
 let mutated = [SwiftSetting.unsafeFlags(["-enforce-exclusivity=unchecked"])]
@@ -221,7 +222,7 @@ let tests: [Target] = [
     name: "AionRaftExplorerTests",
     dependencies: ["AionModel", "AionRaft", "AionRaftExplorer", "AionRaftTranscript"],
     swiftSettings: optimized),
-  // Copies of modules with mistakes in them: Docs/Decisions/0006-mutants.md
+  // Copies of modules with mistakes in them: Docs/Internals/Decisions/0006-mutants.md
   .executableTarget(name: "mutate", path: "Tests/Mutation/Tool", swiftSettings: driver),
   .plugin(
     name: "Mutants", capability: .buildTool(), dependencies: ["mutate"],

@@ -15,7 +15,7 @@ struct WrittenBatch {
 }
 
 extension Workshop {
-  /// The batches of the log in the order in which they were written (Docs/LogFormat.md).
+  /// The batches of the log in the order in which they were written (Docs/Reference/LogFormat.md).
   func batches() throws -> [WrittenBatch] {
     var batches: [WrittenBatch] = []
     for name in try names(in: "log") where name.hasSuffix(".log") {

@@ -29,7 +29,7 @@ struct InspectorLossTests {
     log.close()
     segment = folder.file("log/" + (try #require(try folder.names(in: "log").last)))
     let batches = try Data(contentsOf: segment).ranges(of: Data("BTCH".utf8))
-    // The kind of a record stands at its byte 12 (Docs/LogFormat.md).
+    // The kind of a record stands at its byte 12 (Docs/Reference/LogFormat.md).
     starts = batches.suffix(4).map { $0.lowerBound - 12 }
     try FileManager.default.copyItem(atPath: folder.path + "/data", toPath: folder.path + "/copy")
   }

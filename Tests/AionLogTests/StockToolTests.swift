@@ -67,7 +67,7 @@ struct StockToolTests {
 
   @Test("The commands in the manual print all of a closed segment, and of the one being written")
   func manual() throws {
-    let page = try Checkout.text(of: "Docs/LogFormat.md")
+    let page = try Checkout.text(of: "Docs/Reference/LogFormat.md")
     let commands = page.matches(of: /\n    ((?:lz4|perl) (?:.*\|\n)?.*)/).map { String($0.1) }
     try #require(commands.count == 2)
     let names = try folder.names(in: "log")

@@ -2,7 +2,8 @@ import AionModel
 import AionRaft
 import Testing
 
-/// Claims of the Raft paper that no other suite tests. Docs/RaftClaims.md lists all claims.
+/// Claims of the Raft paper that no other suite tests. Docs/Internals/RaftClaims.md lists all
+/// claims.
 @Suite("What Raft claims")
 struct ClaimTests {
   // MARK: - Terms

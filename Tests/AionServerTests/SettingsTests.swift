@@ -24,9 +24,9 @@ struct SettingsTests {
     Set(help.matches(of: #/\n  (--[\w\-]+)(?:, --[\w\-]+)*(?! <)\s/#).map { String($0.1) })
   }
 
-  @Test("Docs/Settings.md has every setting, as it is declared, and no other")
+  @Test("Docs/Reference/Settings.md has every setting, as it is declared, and no other")
   func page() async throws {
-    let file = Checkout.file("Docs/Settings.md")
+    let file = Checkout.file("Docs/Reference/Settings.md")
     let rows = try String(contentsOf: file, encoding: .utf8)
       .matches(of: /\n\| `([\w.]+)` \| ([^|]+) \| ([^|]+) \| ([^|]+) \|/)
     let documented = Dictionary(
@@ -34,7 +34,7 @@ struct SettingsTests {
       uniquingKeysWith: { first, _ in "\(first), and a second row" })
     let declared = try await declarations()
     for key in Set(documented.keys).union(declared.keys).sorted() {
-      #expect(documented[key] == declared[key], "Docs/Settings.md: correct the row of \(key)")
+      #expect(documented[key] == declared[key], "correct the row of \(key)")
     }
   }
 

@@ -13,9 +13,9 @@ struct PlantedBugTests {
     #expect(PlantedBug.all.count >= 15)
   }
 
-  @Test("Docs/Simulation.md has the same family and number of seeds for each")
+  @Test("Docs/Internals/Simulation.md has the same family and number of seeds for each")
   func page() throws {
-    let page = try Checkout.text(of: "Docs/Simulation.md")
+    let page = try Checkout.text(of: "Docs/Internals/Simulation.md")
     for bug in PlantedBug.all { #expect(page.contains(bug.row + "\n"), "\(bug.row)") }
     #expect(page.matches(of: /\| `\w+` \| \w+ \| \d+ \|/).count == PlantedBug.all.count)
   }

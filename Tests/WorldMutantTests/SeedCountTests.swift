@@ -2,8 +2,8 @@ import Foundation
 import Testing
 import WorldMutants
 
-/// Counts the seeds for `PlantedBug.all`, and prints each number as the table in Docs/Simulation.md
-/// has it:
+/// Counts the seeds for `PlantedBug.all`, and prints each number as the table in
+/// Docs/Internals/Simulation.md has it:
 ///
 ///     AION_MUTANTS=triesOneAddressOnly,joinsOnlyOnce AION_SEEDS=300 \
 ///       tools/test only WorldMutantTests --filter SeedCountTests

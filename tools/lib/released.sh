@@ -1,6 +1,6 @@
 # Programs of the releases that every later one works with, built once from their commits.
 
-# Those of Docs/Releases.md, the oldest first: the commit, and the highest feature level that it knows.
+# Those of Docs/Reference/Releases.md, the oldest first: the commit, and the highest feature level that it knows.
 releases=("018fed0 0" "0d31ef4 1")
 
 # released_program NAME [COMMIT]: builds it, unless it is there, and prints its path. By default the oldest.

@@ -1,5 +1,6 @@
 /// The release of aion-cluster that a program was built from.
 public enum Release {
-  /// The name of the release (Docs/Releases.md). Files and messages have their own versions.
+  /// The name of the release (Docs/Reference/Releases.md). Files and messages have their own
+  /// versions.
   public static let version = "0.3.0"
 }

@@ -49,7 +49,7 @@ struct ChaosTool: AsyncParsableCommand {
   @Option(help: "Milliseconds between heartbeats.")
   var heartbeat = 100
 
-  @Option(help: "Write the history there (Docs/History.md).")
+  @Option(help: "Write the history there (Docs/Reference/History.md).")
   var history: String?
 
   @Flag(help: "Use TLS, with certificates that aionctl makes for this run.")

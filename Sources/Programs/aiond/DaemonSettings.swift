@@ -7,8 +7,9 @@ import AionServer
 import AionText
 import Logging
 
-/// The settings of `aiond`, each declared once. `--help`, `--print-config` and Docs/Settings.md
-/// follow these declarations. The settings of sharding are in `ShardingSettings`.
+/// The settings of `aiond`, each declared once. `--help`, `--print-config` and
+/// Docs/Reference/Settings.md follow these declarations. The settings of sharding are in
+/// `ShardingSettings`.
 enum DaemonSettings {
   /// Prefixes of environment variables that only `aiond` uses.
   static let prefixes = ["AIOND_", ShardingKey.environmentPrefix]

@@ -8,8 +8,8 @@ struct ReferenceSession {
   var outcomes: [SequenceNumber: BatchOutcome] = [:]
 }
 
-/// A second implementation of Docs/Semantics.md, slow and obvious: arrays that are searched from
-/// end to end, and copied before every batch.
+/// A second implementation of Docs/Reference/Semantics.md, slow and obvious: arrays that are
+/// searched from end to end, and copied before every batch.
 struct ReferenceCluster {
   var catalogVersion = CatalogVersion.zero
   var placementEpoch = PlacementEpoch.zero

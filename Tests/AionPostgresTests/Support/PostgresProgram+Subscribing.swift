@@ -3,7 +3,7 @@ import TestSupport
 
 extension PostgresProgram {
   /// Makes the tables and the subscription of a publication with the statements of
-  /// Docs/Postgres.md, where only the connection string is replaced.
+  /// Docs/Operating/Subscriptions.md, where only the connection string is replaced.
   func subscribe(to publication: String, at target: String) async throws {
     let file = Checkout.file("Docs/Operating/Subscriptions.md")
     let text = try String(contentsOf: file.standardized, encoding: .utf8)
@@ -19,7 +19,7 @@ extension PostgresProgram {
         && statement.hasSuffix("PUBLICATION \(publication)")
     }
     guard !tables.isEmpty, subscriptions.count == 1 else {
-      throw Fault(text: "Docs/Postgres.md has no example of \(publication)")
+      throw Fault(text: "Docs/Operating/Subscriptions.md has no example of \(publication)")
     }
     // One at a time, because `CREATE SUBSCRIPTION` cannot run in a transaction.
     for statement in tables + subscriptions {

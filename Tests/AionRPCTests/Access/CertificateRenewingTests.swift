@@ -2,6 +2,7 @@ import AionModel
 import AionRPC
 import ClusterRig
 import Foundation
+import TestSupport
 import Testing
 
 @Suite("aionctl certs renew, and authorities of other programs", .timeLimit(.minutes(5)))

@@ -5,6 +5,7 @@ import AionWire
 import Foundation
 import StockTools
 import Synchronization
+import TestSupport
 import Testing
 
 @Suite("Queries that are types, and listings", .timeLimit(.minutes(5)))

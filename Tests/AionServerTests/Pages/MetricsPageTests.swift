@@ -3,7 +3,7 @@ import Foundation
 import TestSupport
 import Testing
 
-@Suite("Docs/Metrics.md", .serialized, .timeLimit(.minutes(5)))
+@Suite("Docs/Reference/Metrics.md", .serialized, .timeLimit(.minutes(5)))
 struct MetricsPageTests {
   /// `| name | type | help |`, as a row of the page.
   private func rows(of page: String) -> [String: String] {
@@ -15,7 +15,7 @@ struct MetricsPageTests {
 
   @Test("It has every metric with its type and help, as /metrics declares them, and no other")
   func page() async throws {
-    let file = Checkout.file("Docs/Metrics.md")
+    let file = Checkout.file("Docs/Reference/Metrics.md")
     let documented = Dictionary(
       try String(contentsOf: file, encoding: .utf8)
         .matches(of: /\n(\| `(aion\w+)` \| \w+ \| [^|\n]+ \|)/)
@@ -30,7 +30,7 @@ struct MetricsPageTests {
         return shown["aion_nodes_silence_seconds"] != nil
       }
       for name in Set(documented.keys).union(shown.keys).sorted() {
-        #expect(documented[name] == shown[name], "correct the row of \(name) in Docs/Metrics.md")
+        #expect(documented[name] == shown[name], "correct the row of \(name)")
       }
     }
   }

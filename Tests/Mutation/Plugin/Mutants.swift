@@ -2,8 +2,8 @@ import Foundation
 import PackagePlugin
 
 /// Gives a target a copy of the modules that its `Mutants.txt` names, in which the mutants that it
-/// lists can be switched on (Docs/Decisions/0006-mutants.md). What the package ships is not
-/// touched.
+/// lists can be switched on (Docs/Internals/Decisions/0006-mutants.md). What the package ships is
+/// not touched.
 @main
 struct Mutants: BuildToolPlugin {
   func createBuildCommands(context: PluginContext, target: any Target) throws -> [Command] {

@@ -38,10 +38,10 @@ struct ImportRule: Rule {
 
   private func adviceOnDirection(of imported: String, importedBy target: String) -> [String] {
     guard let from = rank(of: target) else {
-      return ["\(target) has no layer; put it in Layers.swift and Docs/Architecture.md."]
+      return ["\(target) has no layer; put it in Layers.swift and Architecture.md."]
     }
     guard let to = rank(of: imported) else {
-      return ["\(imported) has no layer; put it in Layers.swift and Docs/Architecture.md."]
+      return ["\(imported) has no layer; put it in Layers.swift and Architecture.md."]
     }
     let isAllowedSideways = Layers.sideways.contains(.init(from: target, to: imported))
     guard to >= from, !isAllowedSideways else { return [] }

@@ -1,5 +1,5 @@
-/// The walls of the package (Docs/Architecture.md). A module imports only what stands in a layer
-/// below its own.
+/// The walls of the package (Docs/Internals/Architecture.md). A module imports only what stands in
+/// a layer below its own.
 enum Layers {
   struct Layer: Sendable {
     var name: String

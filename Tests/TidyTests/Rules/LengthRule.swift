@@ -1,4 +1,4 @@
-/// A file has one main type and a line fits a window (Docs/Decisions/README.md, house style).
+/// A file has one main type and a line fits a window (Docs/Internals/Contributing.md).
 struct LengthRule: Rule {
   var longestFile = 400
   var longestLine = 100

@@ -1,6 +1,7 @@
 public import AionModel
 
-/// One change to the replicated state. Docs/Semantics.md says what each command checks and does.
+/// One change to the replicated state. Docs/Reference/Semantics.md says what each command checks
+/// and does.
 ///
 /// A command carries everything that applying it needs, including times, so that every member
 /// reaches the same state.

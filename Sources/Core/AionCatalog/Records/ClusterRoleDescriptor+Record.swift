@@ -1,7 +1,7 @@
 // aion.v1.Role (Docs/schema/aion/v1/catalog.proto)
 
 public import AionModel
-import AionText
+package import AionText
 package import AionWire
 
 extension ClusterRoleDescriptor: NamedRecord {

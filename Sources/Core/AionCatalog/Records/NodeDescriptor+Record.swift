@@ -1,7 +1,7 @@
 // aion.v1.Node and NodeRegistration (Docs/schema/aion/v1/catalog.proto)
 
 package import AionModel
-import AionText
+package import AionText
 package import AionWire
 
 extension NodeDescriptor: StateRecord {

@@ -2,7 +2,7 @@
 // aion.v1.SessionStamp (Docs/schema/aion/v1/command.proto)
 
 package import AionModel
-import AionText
+package import AionText
 package import AionWire
 
 extension SessionRecord: StateRecord {

@@ -1,7 +1,7 @@
 // aion.v1.Shard, Placement and ShardKey (Docs/schema/aion/v1/catalog.proto)
 
 package import AionModel
-import AionText
+package import AionText
 package import AionWire
 
 extension ShardDescriptor: StateRecord {

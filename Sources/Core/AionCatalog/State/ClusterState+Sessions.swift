@@ -1,6 +1,7 @@
 import AionModel
 
-// Exactly once (Docs/Semantics.md, "Sessions"; Docs/Decisions/0010-exactly-once.md).
+// Exactly once (Docs/Reference/Semantics.md, "Sessions";
+// Docs/Internals/Decisions/0010-exactly-once.md).
 
 extension ClusterState {
   /// Applies a batch the first time that its sequence number comes. After that, returns the stored

@@ -1,7 +1,7 @@
 import AionModel
 
 extension ShardDescriptor {
-  /// The rules of Docs/Semantics.md, "Placements valid".
+  /// The rules of Docs/Reference/Semantics.md, "Placements valid".
   func checkPlacements() throws(ClusterError) {
     guard placements.count <= Limits.placementsPerShard else {
       throw .limitExceeded(

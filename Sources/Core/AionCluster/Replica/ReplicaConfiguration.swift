@@ -17,7 +17,8 @@ public struct ReplicaConfiguration: Hashable, Sendable {
   public var electionTicks: Int
   /// The commit delay (group commit): while earlier writes are in flight, the leader delays new
   /// ones by up to this time, to batch them. If large batches take long, the delay is up to five
-  /// times as long. 0 turns it off. A single writer never waits (Docs/Decisions/0030-gathering.md).
+  /// times as long. 0 turns it off. A single writer never waits
+  /// (Docs/Internals/Decisions/0030-gathering.md).
   public var commitDelay: Duration
   /// The number of requests and envelopes that may wait for the member's thread. Further envelopes
   /// are dropped, and further reads are refused with `busy`.

@@ -1,9 +1,9 @@
 import AionModel
 
-// Recovery of a damaged member in a group of several (Docs/Decisions/0011-recovery.md). First the
-// group record states that this member has lost data. Then damaged files are set aside, newest
-// first, until the rest can be opened. After a crash in between, the next opening continues from
-// there.
+// Recovery of a damaged member in a group of several (Docs/Internals/Decisions/0011-recovery.md).
+// First the group record states that this member has lost data. Then damaged files are set aside,
+// newest first, until the rest can be opened. After a crash in between, the next opening continues
+// from there.
 
 extension LogOpening {
   /// The temporary name for the intact part of a damaged segment.

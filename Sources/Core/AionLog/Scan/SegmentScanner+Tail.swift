@@ -1,8 +1,8 @@
 import AionModel
 
-// The rule of Docs/LogFormat.md, "Opening a directory": an invalid record of the last segment was
-// torn by a crash if whole sectors of it were never written, and if no later batch states that the
-// record was durable. Everything else is damage.
+// The rule of Docs/Reference/LogFormat.md, "Opening a directory": an invalid record of the last
+// segment was torn by a crash if whole sectors of it were never written, and if no later batch
+// states that the record was durable. Everything else is damage.
 
 extension SegmentScanner {
   private static var sector: Int { 512 }

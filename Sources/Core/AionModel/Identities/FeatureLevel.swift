@@ -1,7 +1,7 @@
 /// The new features that all members of a group have agreed to use. Earlier releases do not know
 /// them: new commands, new fields of known commands, new rules, and new records in snapshots.
 ///
-/// The level is part of the replicated state (Docs/Operations.md, "Upgrading") and is never
+/// The level is part of the replicated state (Docs/Operating/Upgrading.md) and is never
 /// lowered. A group can go back to an earlier release if that release knows the level.
 @frozen
 public struct FeatureLevel: Identity {

@@ -104,8 +104,8 @@ public struct Incarnation: Identity {
 }
 
 /// Counts the recoveries of a data directory. It increases each time the directory has lost
-/// acknowledged data and begins to recover (Docs/Decisions/0011-recovery.md). A new directory has
-/// 0.
+/// acknowledged data and begins to recover (Docs/Internals/Decisions/0011-recovery.md). A new
+/// directory has 0.
 @frozen
 public struct Generation: Identity {
   public var rawValue: UInt64

@@ -1,4 +1,4 @@
-/// The numbers of shards with each kind of problem (Docs/Placement.md).
+/// The numbers of shards with each kind of problem (Docs/Operating/Nodes.md).
 package struct ShardHealth: Hashable, Sendable, Codable {
   package var total = 0
   /// The leader's node is down, or the leader may have lost data.

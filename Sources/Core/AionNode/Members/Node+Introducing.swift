@@ -2,10 +2,10 @@ import AionLog
 import AionModel
 import AionRaft
 
-// How members learn each other's incarnations (Docs/Decisions/0007-incarnations.md). Founders
-// exchange introductions before any of them votes or acknowledges anything. Every other member, and
-// every member that recovers (Node+Recovering.swift), is introduced by an entry of the log, before
-// its votes and acknowledgements count.
+// How members learn each other's incarnations (Docs/Internals/Decisions/0007-incarnations.md).
+// Founders exchange introductions before any of them votes or acknowledges anything. Every other
+// member, and every member that recovers (Node+Recovering.swift), is introduced by an entry of the
+// log, before its votes and acknowledgements count.
 
 extension Node {
   /// Whether this member may vote and acknowledge: all founders have its incarnation on their

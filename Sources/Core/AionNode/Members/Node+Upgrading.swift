@@ -2,7 +2,7 @@ import AionLog
 public import AionModel
 import AionRaft
 
-// A group may use only features that all of its members know (Docs/Operations.md, "Upgrading"). The
+// A group may use only features that all of its members know (Docs/Operating/Upgrading.md). The
 // leader refuses commands above the feature level that it has applied. It raises the level only if
 // every member has just reported that it knows the new one.
 

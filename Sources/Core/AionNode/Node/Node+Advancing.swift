@@ -7,7 +7,7 @@ import AionWire
 extension Node {
   /// Does the work that the Raft core asks for, until it asks for none: sends the messages that
   /// need no sync, saves and syncs, sends the other messages, applies, and answers
-  /// (Docs/Architecture.md, "The way of one write").
+  /// (Docs/Internals/Architecture.md, "The way of one write").
   ///
   /// After a crash at any point, each log batch is complete or absent. No write of an absent one
   /// was acknowledged.

@@ -3,7 +3,7 @@ package import AionModel
 
 /// Everything that the leader of a control plane knows about nodes and shards beyond the catalog,
 /// and its decisions: the answers to heartbeats, which nodes are silent, and when a maintenance
-/// pass is due (Docs/Decisions/0020-liveness.md). Each leadership begins with a new one.
+/// pass is due (Docs/Internals/Decisions/0020-liveness.md). Each leadership begins with a new one.
 ///
 /// It reads no clock. The states that it is given must not go back.
 package struct ClusterWatch: Sendable {

@@ -1,8 +1,9 @@
 public import AionModel
 
-// A member whose disk has lost its term, its vote or entries (Docs/Decisions/0011-recovery.md). It
-// accepts entries and snapshots like any follower, and so the others repair it. The caller must
-// keep its acknowledgements from members that do not know of the loss.
+// A member whose disk has lost its term, its vote or entries
+// (Docs/Internals/Decisions/0011-recovery.md). It accepts entries and snapshots like any follower,
+// and so the others repair it. The caller must keep its acknowledgements from members that do not
+// know of the loss.
 
 extension RaftCore {
   /// Lets a recovering member vote and campaign again.

@@ -129,7 +129,8 @@ extension RaftCore {
       if !willHear { sendAfterSync(.voteReply(term, refusal), to: message.from) }
     case .preVote: sendAfterSync(.preVoteReply(term, refusal), to: message.from)
     case .preVoteReply(_, .refused(let committed)), .voteReply(_, .refused(let committed)):
-      // A committed entry stays committed, whatever the term of the message (Docs/Decisions/0008).
+      // A committed entry stays committed, whatever the term of the message
+      // (Docs/Internals/Decisions/0008).
       adoptCommit(committed)
     default: break
     }

@@ -6,14 +6,14 @@ import ArgumentParser
 struct Certificates: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "certs",
-    abstract: "Make an authority and certificates, for development and for tests.",
+    abstract: "Make, renew and revoke an authority and its certificates.",
     discussion: """
       All files are in one directory: ca.pem and ca.key, replica-NAME.pem and .key for members of \
       the group, node-NAME.pem and .key, client-NAME.pem and .key, and revoked.txt. Only their \
       owner can read keys, and no key is overwritten. Keep ca.key away from the servers: with it, \
       anybody can make a certificate for any role.
 
-      Docs/Operations.md says how to use the files.
+      See Docs/Operating/Certificates.md.
       """,
     subcommands: [
       CA.self, Replica.self, Node.self, Client.self, Renew.self, Revoke.self, List.self,

@@ -217,7 +217,7 @@ extension CatalogBackup {
     }
   }
 
-  /// Whether the bytes begin as a file in `snapshots` does (Docs/LogFormat.md).
+  /// Whether the bytes begin as a file in `snapshots` does (Docs/Reference/LogFormat.md).
   private static func isOfDataDirectory(_ bytes: [UInt8]) -> Bool {
     bytes.dropFirst(12).starts(with: "SNAP".utf8)
   }

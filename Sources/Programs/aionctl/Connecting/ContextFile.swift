@@ -10,7 +10,8 @@ import ArgumentParser
   import Foundation
 #endif
 
-/// A user's contexts, which are connection settings by name, in one file (Docs/Operations.md).
+/// A user's contexts, which are connection settings by name, in one file
+/// (Docs/Operating/Aionctl.md).
 struct ContextFile {
   private struct Contents: Encodable {
     var current: String?

@@ -1,7 +1,7 @@
 import NIOSSL
 
 /// The claims of a certificate about its owner: URIs among its alternative names
-/// (Docs/Protocol.md).
+/// (Docs/Reference/Protocol.md).
 package struct CertificateClaims: Hashable, Sendable {
   /// Whether the owner may be any member.
   package var isAnyReplica = false
@@ -46,7 +46,7 @@ package struct CertificateClaims: Hashable, Sendable {
   /// The owner's role as a client, also where it follows from another claim; nil: none.
   ///
   /// A member may be elected, and a leader can write anything, so a lower role for it as a client
-  /// would protect nothing (Docs/Decisions/0021-who-may-join.md). A node's agent writes.
+  /// would protect nothing (Docs/Internals/Decisions/0021-who-may-join.md). A node's agent writes.
   var clientRole: ClientRole? {
     isReplica ? .admin : [role, nodeNames.isEmpty ? nil : .writer].compactMap { $0 }.max()
   }

@@ -9,9 +9,9 @@ public import AionModel
 ///     try await plane.createDatabase(CreateDatabaseRequest(name: "shop", owner: "anna"))
 ///
 /// It finds the leader by itself, also after a change. A write takes effect exactly once, even if
-/// messages are lost: it belongs to a session (Docs/Semantics.md), and is repeated until there is
-/// an answer or the time is over. Reads see every write that was acknowledged before, unless
-/// `reading` says otherwise.
+/// messages are lost: it belongs to a session (Docs/Reference/Semantics.md), and is repeated until
+/// there is an answer or the time is over. Reads see every write that was acknowledged before,
+/// unless `reading` says otherwise.
 ///
 /// After `outcomeUnknown` and `cancelled` a write may have taken effect; after `unreachable` it has
 /// not.

@@ -7,7 +7,7 @@ import Logging
 import Synchronization
 
 /// Runs a `ClusterWatch` while this process is the leader: gives it the time, the heartbeats and
-/// the catalog, and proposes its decisions (Docs/Decisions/0020-liveness.md).
+/// the catalog, and proposes its decisions (Docs/Internals/Decisions/0020-liveness.md).
 final class NodeWatch: Sendable {
   private struct State {
     var watch: ClusterWatch?

@@ -1,7 +1,7 @@
 import AionModel
 import AionPlacement
 
-/// Metrics of the control plane (Docs/Contracts.md).
+/// Metrics of the control plane (Docs/Building/Contracts.md).
 extension MetricsPage {
   mutating func add(_ summary: ControlPlaneSnapshot) {
     let prefix = "aiondb_distributed_control_plane_"

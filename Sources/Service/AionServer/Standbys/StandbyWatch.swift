@@ -6,7 +6,7 @@ import Logging
 import Synchronization
 
 /// Asks the primary of a PostgreSQL cluster about the progress of its standbys while this process
-/// is the leader (Docs/Postgres.md).
+/// is the leader (Docs/Operating/Standbys.md).
 final class StandbyWatch: Sendable {
   /// The last report of the primary, or the reason why there is none.
   enum Reading: Sendable {

@@ -1,6 +1,7 @@
 public import AionModel
 
-/// One line of a history (Docs/History.md): a client invokes an operation, or learns its outcome.
+/// One line of a history (Docs/Reference/History.md): a client invokes an operation, or learns its
+/// outcome.
 public struct HistoryEvent: Hashable, Sendable {
   /// The kind of the event.
   public enum Step: Hashable, Sendable {

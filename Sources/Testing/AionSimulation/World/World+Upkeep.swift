@@ -123,7 +123,7 @@ extension World {
   func backUp() {
     guard isHostile, isEverywhereKnown else { return }
     if upkeep.generator.below(20) == 0 {
-      // A copy that cannot be recognised must not be restored (Docs/Operations.md).
+      // A copy that cannot be recognised must not be restored (Docs/Reference/Server.md).
       let telling = replicas.filter { $0.process?.node.canRecogniseCopies == true }
       guard !telling.isEmpty else { return }
       let replica = upkeep.generator.one(of: telling)
@@ -149,7 +149,8 @@ extension World {
     guard let copy = upkeep.copies[replica.id] else { return }
     crash(replica, .synced)
     budget.damage(replica.id)
-    // In place, only a copy that is older than the newest mark is noticed (Docs/Operations.md).
+    // In place, only a copy that is older than the newest mark is noticed
+    // (Docs/Reference/Server.md).
     let isOlder = copy.isMarked && copy.disk.marks.isDisjoint(with: replica.disk.marks)
     let tool = isOlder ? upkeep.generator.one(of: [nil, "rsync", "cp"]) : nil
     say(
