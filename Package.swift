@@ -165,8 +165,7 @@ let development: [Target] = [
     name: "ClusterRig",
     dependencies: [
       "AionModel", "AionCatalog", "AionHistory", "AionRPC", "AionServer", "ProgramRig",
-    ]
-  ),
+    ]),
   .executableTarget(
     name: "cluster",
     dependencies: [
@@ -208,8 +207,7 @@ let tests: [Target] = [
   .target(name: "CTestDefaults", publicHeadersPath: "."),
   // Every test module depends on this one (below).
   .target(
-    name: "TestSupport", dependencies: ["CTestDefaults", "ProgramRig"],
-    swiftSettings: driver),
+    name: "TestSupport", dependencies: ["CTestDefaults", "ProgramRig"], swiftSettings: driver),
   .target(name: "StockTools", dependencies: ["TestSupport"], swiftSettings: driver),
   .target(name: "ErrorSamples", dependencies: ["AionModel"], swiftSettings: driver),
   .testTarget(name: "AionModelTests", dependencies: ["AionModel", "ErrorSamples"]),
@@ -233,8 +231,7 @@ let tests: [Target] = [
   .target(
     name: "WorldMutants",
     dependencies: ["AionModel", "AionWire", "AionText", "AionHistory", "CLZ4", "CCRC32C"],
-    exclude: ["Mutants.txt"],
-    swiftSettings: mutated, plugins: ["Mutants"]),
+    exclude: ["Mutants.txt"], swiftSettings: mutated, plugins: ["Mutants"]),
   .testTarget(name: "WorldMutantTests", dependencies: ["WorldMutants"], swiftSettings: optimized),
   .testTarget(
     name: "AionCatalogTests",
