@@ -36,7 +36,7 @@ struct CommandFieldsTests {
   func subjects(command: Command) {
     let json = command.fields.description
     #expect(command.concerns("a" as NodeID) == json.contains(#/["@]a[":]/#))
-    #expect(command.concerns(role: "APP") == json.contains(#""app""#))
+    #expect(command.concerns(ClusterRoleDescriptor.self, named: "APP") == json.contains(#""app""#))
     // Removing the table or the database concerns the shard, too.
     #expect(command.concerns(CommandRow.key) == json.contains(#/shard-7|16384"|"database":1\}/#))
     #expect(command.concerns(DatabaseSubject(ids: [2], name: nil)) == json.contains(#"base":2"#))

@@ -2,7 +2,7 @@ import AionCatalog
 import AionModel
 import AionText
 import AionWire
-import Foundation
+import TestSupport
 import Testing
 
 @Suite("Kinds of records")
@@ -11,8 +11,7 @@ struct RecordKindTests {
 
   @Test("They are the repeated fields of snapshot.proto, in the order of their numbers")
   func schema() throws {
-    let file = URL(filePath: #filePath + "/../../../../Docs/schema/aion/v1/snapshot.proto")
-    let schema = try String(contentsOf: file.standardized, encoding: .utf8)
+    let schema = try Checkout.text(of: "Docs/schema/aion/v1/snapshot.proto")
     let message = try #require(schema.firstMatch(of: /message SnapshotFile \{[^}]*/)).output
     let fields = message.matches(of: /repeated \w+ (\w+ = \d+);/).map { String($0.1) }
     #expect(fields == kinds.map { "\($0.kind.plural) = \($0.kind.field)" })
@@ -63,6 +62,20 @@ struct RecordKindTests {
         "\(Record.self)")
     }
     for records in kinds where records.kind.shown != .hidden { check(records) }
+  }
+
+  /// `CommandFieldsTests` holds those of databases, roles and nodes.
+  @Test("The released names of properties stay")
+  func names() throws {
+    let state = randomState()
+    func names<Record: StateRecord>(_: Record.Type) throws -> [String] {
+      let (key, stored) = try #require(state[keyPath: Record.tree].first)
+      return Record(key, stored).properties.map(\.key)
+    }
+    #expect(try names(ShardDescriptor.self) == ["shard", "placements", "epoch"])
+    #expect(try names(TxnRecord.self) == ["txn", "scope", "status", "participants", "decidedAt"])
+    #expect(
+      try names(SessionRecord.self) == ["session", "lastUsed", "answeredBelow", "keptLength"])
   }
 
   private func randomState() -> ClusterSnapshot {

@@ -8,7 +8,8 @@ package struct CommandSubjects {
   var newDatabase: DatabaseID?
   /// The name that the command gives to a database.
   var databaseName: String?
-  var role: String?
+  /// A record that `aionlog history` finds by name, such as a role.
+  var named: (type: any NamedRecord.Type, name: String)?
   /// The node whose address the command sets. A node's certificate allows that for this node only.
   package var registeredNode: NodeID?
   /// Nodes besides `registeredNode` and those of `replicas`.
@@ -97,7 +98,8 @@ extension Command {
     return subjects.shards.contains { database.ids.contains($0.database) }
   }
 
-  package func concerns(role: String) -> Bool {
-    !role.isEmpty && subjects.role?.asciiLowercased == role.asciiLowercased
+  package func concerns<Record: NamedRecord>(_: Record.Type, named name: String) -> Bool {
+    guard let named = subjects.named, named.type is Record.Type else { return false }
+    return !name.isEmpty && Record.key(named: named.name) == Record.key(named: name)
   }
 }

@@ -46,7 +46,7 @@ package struct EntryFilter: Sendable {
         && (node.map { command.concerns($0) || (leavesNode && command.subjects.mayRemoveReplica) }
           ?? true)
         && (shards.map { $0.contains { command.concerns($0) } } ?? true)
-        && (role.map { command.concerns(role: $0) } ?? true)
+        && (role.map { command.concerns(ClusterRoleDescriptor.self, named: $0) } ?? true)
     }
   }
 }

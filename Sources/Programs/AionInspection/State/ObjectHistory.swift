@@ -27,8 +27,7 @@ package enum CatalogObject: Sendable {
   fileprivate func isMeant(by command: Command) -> Bool {
     switch self {
     case .database(let id): command.subjects.changedDatabase == id
-    case .named(let type, let name):
-      type is ClusterRoleDescriptor.Type && command.concerns(role: name)
+    case .named(let type, let name): command.concerns(type, named: name)
     case .node(let id): command.concerns(id)
     case .shard(let key): command.concerns(key)
     }

@@ -8,7 +8,9 @@ struct BootstrapDefault: CatalogCommand {
   let owner: String
 
   var levels: CommandLevels { .first }
-  var subjects: CommandSubjects { .init(newDatabase: .default, role: owner) }
+  var subjects: CommandSubjects {
+    .init(newDatabase: .default, named: (ClusterRoleDescriptor.self, owner))
+  }
   var fields: JSONFields { ["owner": .text(owner)] }
 
   func write(to words: inout Words) {

@@ -10,7 +10,9 @@ struct CreateDatabase: CatalogCommand {
   let createdAt: WallTime
 
   var levels: CommandLevels { .first }
-  var subjects: CommandSubjects { .init(databaseName: request.name, role: request.owner) }
+  var subjects: CommandSubjects {
+    .init(databaseName: request.name, named: (ClusterRoleDescriptor.self, request.owner))
+  }
 
   var fields: JSONFields {
     [

@@ -10,7 +10,9 @@ struct RestoreDatabase: CatalogCommand {
   var levels: CommandLevels { .since(1) }
 
   var subjects: CommandSubjects {
-    .init(newDatabase: database.id, databaseName: database.name, role: database.owner)
+    .init(
+      newDatabase: database.id, databaseName: database.name,
+      named: (ClusterRoleDescriptor.self, database.owner))
   }
   var fields: JSONFields { database.properties }
 

@@ -9,7 +9,7 @@ struct SetDatabaseOwner: CatalogCommand {
   let owner: String
 
   var levels: CommandLevels { .first }
-  var subjects: CommandSubjects { .init(database: id, role: owner) }
+  var subjects: CommandSubjects { .init(database: id, named: (ClusterRoleDescriptor.self, owner)) }
   var fields: JSONFields { ["database": .identity(id), "to": .text(owner)] }
 
   func write(to words: inout Words) { words.add("set owner of database \(id) to \(owner.quoted)") }

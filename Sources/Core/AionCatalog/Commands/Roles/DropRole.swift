@@ -8,7 +8,7 @@ struct DropRole: CatalogCommand {
   let name: String
 
   var levels: CommandLevels { .first }
-  var subjects: CommandSubjects { .init(role: name) }
+  var subjects: CommandSubjects { .init(named: (ClusterRoleDescriptor.self, name)) }
   var fields: JSONFields { ["name": .text(name)] }
 
   func write(to words: inout Words) { words.add("drop role \(name.quoted)") }

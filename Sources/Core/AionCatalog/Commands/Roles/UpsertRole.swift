@@ -8,7 +8,7 @@ struct UpsertRole: CatalogCommand {
   let role: ClusterRoleDescriptor
 
   var levels: CommandLevels { .first }
-  var subjects: CommandSubjects { .init(role: role.name) }
+  var subjects: CommandSubjects { .init(named: (ClusterRoleDescriptor.self, role.name)) }
   var fields: JSONFields { role.properties }
 
   func write(to words: inout Words) {
