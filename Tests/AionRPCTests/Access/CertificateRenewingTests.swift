@@ -125,6 +125,20 @@ struct CertificateRenewingTests {
     #expect(try RevocationList(file: files.path("revoked.txt")).serials == serials)
   }
 
+  @Test("A key is revoked under each of its numbers, also in a copy", arguments: 0..<3)
+  func revokedKey(way: Int) async throws {
+    try await succeed("node a", "node b")
+    let first = try read("node-a").serial
+    try await files.shell("cp node-a.pem copy.pem")
+    try await succeed("renew --all")
+    let serials = [first, try read("node-a").serial, try read("copy").serial]
+    try await succeed("revoke " + ["node-a", "--serial \(first)", "--serial \(serials[1])"][way])
+    #expect(try RevocationList(file: files.path("revoked.txt")).serials == Set(serials))
+    // As an earlier release leaves the list.
+    try await files.shell("echo \(first) >revoked.txt")
+    #expect(try await renew("--all") == ["node-b"])
+  }
+
   @Test("None outlives the authority, which is renewed so that old and new files work together")
   func authority() async throws {
     try await succeed("replica a", "replica b")

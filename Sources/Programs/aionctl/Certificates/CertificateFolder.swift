@@ -35,10 +35,12 @@ struct CertificateFolder {
   }
 
   /// The names of its certificates, sorted.
-  func certificates() throws(CertificateFault) -> [String] {
+  func certificates() throws(CertificateFault) -> [String] { try files(ending: ".pem") }
+
+  private func files(ending: String) throws(CertificateFault) -> [String] {
     do {
       return try FileManager.default.contentsOfDirectory(atPath: path)
-        .filter { $0.hasSuffix(".pem") }.map { String($0.dropLast(4)) }.sorted()
+        .filter { $0.hasSuffix(ending) }.map { String($0.dropLast(ending.count)) }.sorted()
     } catch {
       throw .system("\(path) cannot be read; is there such a directory?")
     }
@@ -55,6 +57,18 @@ struct CertificateFolder {
   func replaced(_ name: String) throws(CertificateFault) -> [Certificate] {
     FileManager.default.fileExists(atPath: replacedFile(name))
       ? try Self.read(replacedFile(name)) : []
+  }
+
+  /// The certificates of all holders, with copies and replaced ones. A renewal keeps the key, so
+  /// revoking must find each of its serial numbers.
+  func issued() throws(CertificateFault) -> [Certificate] {
+    try files(ending: ".pem").compactMap { try? Self.read(certificate($0))[0] }
+      + files(ending: ".replaced").flatMap { name in
+        do throws(CertificateFault) { return try replaced(name) } catch {
+          StandardError.print("aionctl: \(error); revoke its certificates by --serial")
+          return []
+        }
+      }
   }
 
   /// Waits for other processes that renew or revoke here, and makes later ones wait until this

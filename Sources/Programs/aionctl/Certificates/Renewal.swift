@@ -18,12 +18,13 @@ struct Renewal {
 
   /// - Throws: Why the authority does not renew this certificate, for any number of days.
   init(
-    of name: String, in folder: CertificateFolder, by authority: Authority, revoked: RevocationList
+    of name: String, in folder: CertificateFolder, by authority: Authority,
+    revoked: Set<Lineage.Holder>
   ) throws(CertificateFault) {
     let isAuthority = name == CertificateFolder.authorityName
     let old =
       isAuthority ? authority.certificate : try CertificateFolder.read(folder.certificate(name))[0]
-    guard isAuthority || !revoked.contains(old.serial) else { throw .revoked }
+    guard isAuthority || !revoked.contains(old.lineage.holder) else { throw .revoked }
     guard old.lineage.names(issuer: authority.certificate.lineage) else {
       throw .ofAnotherAuthority
     }

@@ -104,7 +104,9 @@ extension Certificates {
 
     /// The authority comes first, because its end limits the others.
     private func chosen(by authority: Authority) throws(CertificateFault) -> [Renewal] {
-      let (revoked, ca) = (try folder.revoked(), CertificateFolder.authorityName)
+      let (list, ca) = (try folder.revoked(), CertificateFolder.authorityName)
+      let revoked = Set(
+        try folder.issued().filter { list.contains($0.serial) }.map(\.lineage.holder))
       let others = names.isEmpty ? try folder.certificates() : Set(names).sorted()
       var chosen: [Renewal] = []
       for name in (names.contains(ca) ? [ca] : []) + others.filter({ $0 != ca }) {

@@ -11,8 +11,8 @@ extension Certificates {
         It then closes connections that were made with the certificate, and refuses new ones. \
         Clients can use the file, too (--revoked; in a program TLSFiles.revoked).
 
-        With a name, the certificates that aionctl certs renew has replaced are revoked, too: they \
-        have the same key.
+        The other certificates of the directory with the same holder and key are revoked, too, \
+        such as those that aionctl certs renew has made or replaced.
         """)
 
     @Argument(help: "The name of the certificate's file without .pem, such as client-anna.")
@@ -50,19 +50,23 @@ extension Certificates {
     private func revoke(
       in folder: CertificateFolder
     ) throws(CertificateFault) -> [(serial: CertificateSerial, holder: String)] {
-      if let serial = serial.flatMap({ CertificateSerial($0) }) {
-        try folder.revoke(serial, "")
-        return [(serial, "")]
-      }
-      let name = name ?? ""
       guard name != CertificateFolder.authorityName else { throw .authorityRevoked }
-      let current = try CertificateFolder.read(folder.certificate(name))[0]
-      let earlier = try folder.replaced(name).filter {
-        $0 != current && $0.lineage.holder == current.lineage.holder
+      let issued = try folder.issued()
+      var (serials, holder, remark): ([CertificateSerial], String, String) = ([], "", "")
+      let meant: Certificate?
+      if let name {
+        let current = try CertificateFolder.read(folder.certificate(name))[0]
+        (meant, serials, holder) = (current, [current.serial], "\(current.claims)")
+        remark = "\(name), \(holder)"
+      } else {
+        serials = [serial.flatMap { CertificateSerial($0) }].compactMap { $0 }
+        meant = issued.first { serials.contains($0.serial) }
       }
-      let holder = "\(current.claims)"
-      let serials = ([current] + earlier).map(\.serial)
-      for serial in serials { try folder.revoke(serial, "\(name), \(holder)") }
+      for other in issued
+      where other.lineage.holder == meant?.lineage.holder && !serials.contains(other.serial) {
+        serials.append(other.serial)
+      }
+      for serial in serials { try folder.revoke(serial, remark) }
       return serials.map { ($0, holder) }
     }
   }
