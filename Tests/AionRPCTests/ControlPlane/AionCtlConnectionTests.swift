@@ -145,7 +145,9 @@ final class AionCtlConnectionTests {
     let strange = try await run("databases", "--context", "a")
     #expect(strange.exitCode == 64 && strange.errors.contains("'server'; there are servers"))
     try write("// none yet\n{contexts: {}, current: null,}")
-    #expect(try await run("context", "list").exitCode == 0)
+    #expect(try await run("context", "set", "a", "-s", "h:1").errors.contains("loses its comments"))
+    #expect(
+      try String(contentsOfFile: contexts.path + ".old", encoding: .utf8).hasPrefix("// none"))
     try write(#"{"contexts": {}}"# + String(repeating: " ", count: 4 << 20))
     #expect(try await run("databases").errors.contains("the most that is read"))
     try write("{")

@@ -12,6 +12,7 @@ struct JSONParser {
   private let deepest: Int
   private var place: Int
   private var line = 1
+  private var hasComments = false
 
   init(_ bytes: ArraySlice<UInt8>, source: Source, deepest: Int) {
     self.bytes = bytes
@@ -21,8 +22,9 @@ struct JSONParser {
   }
 
   mutating func document() throws(JSONFault) -> ParsedJSON {
-    let root = try value(depth: 0)
+    var root = try value(depth: 0)
     guard try next() == nil else { throw missing("the end of the \(source.rawValue)") }
+    root.hasComments = hasComments
     return root
   }
 
@@ -212,8 +214,10 @@ extension JSONParser {
       if isBlank(byte) {
         step()
       } else if source == .file, skip("//") {
+        hasComments = true
         while peek != nil, peek != UInt8(ascii: "\n") { step() }
       } else if source == .file, skip("/*") {
+        hasComments = true
         let start = place - 2
         while !skip("*/") {
           guard peek != nil else {

@@ -21,6 +21,8 @@ package struct ParsedJSON: Sendable {
   package let content: Content
   /// The line in which the value begins, from 1.
   package let line: Int
+  /// Whether the file has comments; only set in its outermost value.
+  package internal(set) var hasComments = false
 
   /// The first member of an object whose name an earlier member has, and the line of that one.
   package var repeatedName: (member: Member, firstLine: Int)? {

@@ -24,6 +24,8 @@ struct ContextFile {
   /// Empty if there is no place for the file.
   let path: String
   private var contents = Contents()
+  /// The file as it was read, if it has comments, which saving drops.
+  private var commented: [UInt8]?
 
   /// Reads the file. A missing file has no contexts.
   ///
@@ -34,7 +36,10 @@ struct ContextFile {
     path = value("AIONCTL_CONTEXTS") ?? settings.map { "\($0)/aionctl/contexts.json" } ?? ""
     guard FileManager.default.fileExists(atPath: path) else { return }
     do {
-      contents = try decode(ParsedJSON(file: TextFile.bytes(of: path, atMost: Self.sizeLimit)))
+      let bytes = try TextFile.bytes(of: path, atMost: Self.sizeLimit)
+      let root = try ParsedJSON(file: bytes)
+      contents = try decode(root)
+      if root.hasComments { commented = bytes }
     } catch TextFileFault.unreadable(_, let number) {
       throw ValidationError("cannot read \(path): \(OutputFailure(number))")
     } catch let fault as TextFileFault {
@@ -146,6 +151,10 @@ extension ContextFile {
     }
     try FileManager.default.createDirectory(
       at: URL(filePath: path).deletingLastPathComponent(), withIntermediateDirectories: true)
+    if let commented {
+      try NamedFile.write(commented, to: path + ".old", isSecret: true)
+      StandardError.print("aionctl: \(path) loses its comments; \(path).old has them")
+    }
     let text = try contents.jsonText(isIndented: true) + "\n"
     try NamedFile.write(Array(text.utf8), to: path, isSecret: true)
   }
