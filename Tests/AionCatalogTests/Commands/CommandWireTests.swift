@@ -2,6 +2,7 @@ import AionCatalog
 import AionModel
 import AionWire
 import Foundation
+import TestSupport
 import Testing
 
 @Suite("Commands as bytes")
@@ -16,9 +17,7 @@ struct CommandWireTests {
 
   @Test("The decoding table has the names and numbers of command.proto, and no others")
   func schema() throws {
-    let file = URL(filePath: #filePath)
-      .appending(path: "../../../../Docs/schema/aion/v1/command.proto")
-    let text = try String(contentsOf: file.standardized, encoding: .utf8)
+    let text = try Checkout.text(of: "Docs/schema/aion/v1/command.proto")
     let oneof = try #require(text.firstMatch(of: #/oneof command \{([^}]*)\}/#)).1
     let declared = oneof.matches(of: #/(\w+) = (\d+);/#).map { field in
       "\(field.1) = \(field.2)".replacing(#/_(.)/#) { $0.1.uppercased() }

@@ -30,7 +30,7 @@ struct StateQueryTests {
 
   @Test("Every query in the sources is in KnownQueries, under a name of its own")
   func table() throws {
-    let sources = URL(filePath: #filePath).appending(path: "../../../../Sources").standardized.path
+    let sources = Checkout.file("Sources").path
     var declared: [String] = []
     for file in try FileManager.default.subpathsOfDirectory(atPath: sources)
     where file.contains("/AionCatalog/") && file.hasSuffix(".swift") {
@@ -100,6 +100,11 @@ struct StateQueryTests {
     let plane = RemoteControlPlane(to: endpoint)
     let rows = try await plane.answer(to: NodeListing())
     #expect(NodeListing.values("leaders", in: rows) == [.number(1)])
+    // A released query gives the records of these.
+    let undecided = try await plane.answer(to: TransactionListing(isUndecidedOnly: true))
+    #expect(TransactionListing.values("txn", in: undecided) == [.number(2)])
+    #expect(try await plane.answer(to: RoleListing()).map(\.first) == [.text("anna")])
+    #expect(try await !plane.answer(to: DatabaseListing()).isEmpty)
     #expect(snapshots.count.load(ordering: .relaxed) == 1)
     await plane.close()
     await endpoint.close()
@@ -151,5 +156,12 @@ struct StateQueryTests {
       return await server.serve(request, for: client, through: items)
     }
     return (try await Endpoint.start(for: host), snapshots)
+  }
+}
+
+extension CatalogListing {
+  /// One column of an answer.
+  fileprivate static func values(_ name: String, in rows: [[ListingValue]]) -> [ListingValue] {
+    rows.flatMap { zip(columns, $0).filter { $0.0.name == name }.map(\.1) }
   }
 }

@@ -23,14 +23,6 @@ package protocol CatalogListing: StateQuery where Answer == [[ListingValue]] {
 extension CatalogListing {
   package static func row(of record: Record) -> [ListingValue] { columns.map { $0.value(record) } }
 
-  /// One column of an answer.
-  package static func values(_ name: String, in rows: [[ListingValue]]) -> [ListingValue] {
-    guard let place = columns.firstIndex(where: { $0.name == name }) else {
-      preconditionFailure("\(Self.name) has no column \(name)")
-    }
-    return rows.map { $0[place] }
-  }
-
   package func answer(from state: ClusterSnapshot) throws(ClusterError) -> [[ListingValue]] {
     records(in: state).map(Self.row)
   }

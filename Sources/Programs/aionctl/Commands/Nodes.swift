@@ -27,16 +27,14 @@ struct Nodes: AsyncParsableCommand {
 
     func run() async throws {
       try await connection.show { plane in
-        let rows = try await plane.answer(to: NodeListing())
-        let isDraining = NodeListing.values("is_draining", in: rows).contains(.flag(true))
+        let nodes = try await plane.nodes()
+        let isDraining = nodes.contains(where: \.isDraining)
         let status = isDraining ? try await plane.leadersStatus() : try? await plane.leadersStatus()
-        if !rows.isEmpty { status?.warnIfNothingMoves() }
+        if !nodes.isEmpty { status?.warnIfNothingMoves() }
+        // Only SQL shows the counts.
+        var sheet = Sheet(NodeListing.self, rows: nodes.map { NodeListing.row(of: ($0, .init())) })
         // The leader knows these two columns; the state does not have them.
-        let drains = NodeListing.values("node", in: rows).map { node -> ServiceStatus.Drain? in
-          guard case .text(let name) = node, let id = try? NodeID(name) else { return nil }
-          return status?.drains.first { $0.node == id }
-        }
-        var sheet = Sheet(NodeListing.self, rows: rows)
+        let drains = nodes.map { node in status?.drains.first { $0.node == node.id } }
         sheet.add(
           column: "left", drains.map { $0.map { .number(UInt64($0.replicasLeft)) } ?? .none })
         sheet.add(column: "obstacle", drains.map { Sheet.Cell($0?.obstacle) })

@@ -15,7 +15,7 @@ package struct TransactionListing: CatalogListing {
       in: .aionctl),
   ]
 
-  private var isUndecidedOnly = false
+  package private(set) var isUndecidedOnly = false
 
   package init() {}
   package init(isUndecidedOnly: Bool) { self.isUndecidedOnly = isUndecidedOnly }
