@@ -1,5 +1,4 @@
 import AionCluster
-import Foundation
 import Testing
 
 @Suite("Tasks on the thread of the log", .timeLimit(.minutes(1)))

@@ -1,6 +1,5 @@
 import AionConfiguration
 import AionModel
-import AionPlacement
 import AionText
 import Testing
 

@@ -1,5 +1,4 @@
 import AionHistory
-import AionModel
 import TestSupport
 import Testing
 

@@ -5,7 +5,6 @@ import AionLog
 import AionModel
 import AionRaft
 import Foundation
-import TestSupport
 import Testing
 
 /// A data directory to be damaged: a frozen one that a server has run in since, up to entry 80, and

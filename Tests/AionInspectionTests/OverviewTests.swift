@@ -1,7 +1,5 @@
 import AionInspection
-import AionLog
 import AionModel
-import AionRaft
 import Foundation
 import Testing
 

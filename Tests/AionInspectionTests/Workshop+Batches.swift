@@ -1,5 +1,4 @@
 import AionCatalog
-import AionCluster
 import AionModel
 import AionRaft
 import Foundation

@@ -1,6 +1,5 @@
 import AionLog
 import AionModel
-import AionRaft
 import Testing
 
 @Suite("Rotten bits")

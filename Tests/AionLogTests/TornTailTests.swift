@@ -1,6 +1,5 @@
 import AionLog
 import AionModel
-import AionRaft
 import Testing
 
 @Suite("The tail of the log after a crash")

@@ -2,7 +2,6 @@ import AionLog
 import AionModel
 import AionNode
 import AionRaft
-import AionWire
 import StockTools
 import TestSupport
 import Testing

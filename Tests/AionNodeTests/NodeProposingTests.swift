@@ -1,8 +1,6 @@
 import AionCatalog
-import AionLog
 import AionModel
 import AionNode
-import AionRaft
 import Testing
 
 @Suite("Proposing to a member")

@@ -2,7 +2,6 @@ import AionCatalog
 import AionLog
 import AionModel
 import AionNode
-import AionRaft
 import Testing
 
 @Suite("Snapshots of a member")

@@ -2,7 +2,6 @@ import AionCatalog
 import AionLog
 import AionModel
 import AionNode
-import AionRaft
 
 /// A node on a disk in memory, with its replies.
 final class NodeWorld {

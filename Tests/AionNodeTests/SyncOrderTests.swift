@@ -3,7 +3,6 @@ import AionLog
 import AionModel
 import AionNode
 import AionRaft
-import AionWire
 import Synchronization
 import Testing
 

@@ -1,6 +1,5 @@
 import AionCluster
 import AionOutput
-import ClusterRig
 import Foundation
 import TestSupport
 import Testing

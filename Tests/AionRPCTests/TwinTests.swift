@@ -2,7 +2,6 @@ import AionModel
 import AionRPC
 import NIOCore
 import NIOPosix
-import Synchronization
 import Testing
 
 @Suite("Two processes that claim to be the same member", .timeLimit(.minutes(5)))

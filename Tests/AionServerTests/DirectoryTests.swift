@@ -6,14 +6,6 @@ import NIOPosix
 import TestSupport
 import Testing
 
-#if canImport(Glibc)
-  import Glibc
-#elseif canImport(Musl)
-  import Musl
-#else
-  import Darwin
-#endif
-
 @Suite("Data directories and their surroundings", .serialized, .timeLimit(.minutes(5)))
 struct DirectoryTests {
   @Test(

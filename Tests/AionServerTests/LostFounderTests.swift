@@ -1,11 +1,9 @@
 import AionCluster
-import AionLog
 import AionModel
 import AionRPC
 import AionRaft
 import AionServer
 import Foundation
-import TestSupport
 import Testing
 
 @Suite("A founder that has lost its directory", .serialized, .timeLimit(.minutes(5)))

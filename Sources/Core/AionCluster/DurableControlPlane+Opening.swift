@@ -1,6 +1,4 @@
-import AionCatalog
 import AionLog
-import AionModel
 public import AionNode
 
 extension DurableControlPlane {

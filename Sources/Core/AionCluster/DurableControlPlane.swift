@@ -2,7 +2,6 @@ public import AionCatalog
 public import AionLog
 public import AionModel
 import AionNode
-import Synchronization
 
 #if canImport(Glibc)
   import Glibc

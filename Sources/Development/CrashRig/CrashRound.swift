@@ -1,10 +1,6 @@
 import AionCluster
 import Foundation
 
-#if canImport(Glibc)
-  import Glibc
-#endif
-
 /// One round: a child process writes and is killed with SIGKILL. Then the parent opens the data
 /// directory and looks for every write that the child acknowledged.
 ///

@@ -2,7 +2,6 @@ import AionModel
 import AionOutput
 import AionRaft
 import ArgumentParser
-import Foundation
 
 /// Measures the Raft core alone: three members in memory, on one processor core.
 struct RaftBenchmark: ParsableCommand {

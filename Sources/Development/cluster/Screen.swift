@@ -1,6 +1,5 @@
 import AionOutput
 import ClusterRig
-import Foundation
 
 /// The status table at the top of a terminal, updated each second. Typed lines are below it.
 struct Screen: Sendable {

@@ -1,4 +1,3 @@
-import AionCluster
 import ArgumentParser
 import CrashRig
 

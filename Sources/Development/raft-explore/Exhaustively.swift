@@ -1,5 +1,4 @@
 import AionOutput
-import AionRaft
 import AionRaftExplorer
 import AionRaftTranscript
 import ArgumentParser

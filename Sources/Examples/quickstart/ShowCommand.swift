@@ -1,7 +1,6 @@
 import AionCluster
 import AionOutput
 import ArgumentParser
-import Foundation
 
 /// Runs all steps, one after the other.
 struct ShowCommand: AsyncParsableCommand {

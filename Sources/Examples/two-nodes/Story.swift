@@ -1,7 +1,6 @@
 import AionOutput
 import AionRPC
 import ClusterRig
-import Foundation
 
 /// The steps of the demonstration. Each prints its results at once.
 struct Story {

@@ -1,5 +1,4 @@
 import AionInspection
-import AionModel
 import AionOutput
 import AionText
 import ArgumentParser

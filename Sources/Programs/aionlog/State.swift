@@ -1,7 +1,6 @@
 import AionCatalog
 import AionCluster
 import AionInspection
-import AionModel
 import AionOutput
 import AionText
 import ArgumentParser

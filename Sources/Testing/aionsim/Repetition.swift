@@ -1,5 +1,4 @@
 import Glibc
-import Synchronization
 
 /// If a broken invariant stops the process, prints the command that repeats the run to standard
 /// error.

@@ -1,7 +1,6 @@
 import AionOutput
 import AionSimulation
 import ArgumentParser
-import Foundation
 
 struct Shrink: ParsableCommand {
   static let configuration = CommandConfiguration(

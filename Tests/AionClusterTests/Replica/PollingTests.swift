@@ -1,6 +1,5 @@
 import AionCluster
 import AionModel
-import Dispatch
 import Synchronization
 import Testing
 

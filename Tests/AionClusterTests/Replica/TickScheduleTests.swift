@@ -1,6 +1,5 @@
 import AionCluster
 import AionModel
-import Synchronization
 import Testing
 
 @Suite("A member's clock")

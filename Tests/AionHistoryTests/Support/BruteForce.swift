@@ -1,5 +1,4 @@
 import AionHistory
-import AionModel
 
 /// Tries every order of a few operations, directly by the definition.
 enum BruteForce {

@@ -1,5 +1,3 @@
-import AionCatalog
-import AionLog
 import AionModel
 import AionNode
 import AionRaft

@@ -1,4 +1,3 @@
-import AionLog
 import AionModel
 import AionNode
 import AionRaft

@@ -1,7 +1,6 @@
 import AionLog
 import AionModel
 import AionNode
-import AionRaft
 import Testing
 
 @Suite("The files that snapshots leave on the disks of a group")

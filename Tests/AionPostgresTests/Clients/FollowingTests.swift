@@ -1,7 +1,6 @@
 import AionCatalog
 import AionModel
 import AionPostgres
-import AionRPC
 import TestSupport
 import Testing
 

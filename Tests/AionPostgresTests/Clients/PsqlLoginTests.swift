@@ -1,5 +1,4 @@
 import AionCatalog
-import AionModel
 import AionPostgres
 import AionRPC
 import ClusterRig

@@ -1,7 +1,6 @@
 import AionPostgres
 import AionRPC
 import AionSQL
-import Foundation
 import TestSupport
 import Testing
 

@@ -1,5 +1,4 @@
 import AionPostgres
-import AionRPC
 import AionSQL
 import NIOCore
 import NIOPosix

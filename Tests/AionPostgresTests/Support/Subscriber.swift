@@ -1,6 +1,3 @@
-import AionPostgres
-import Synchronization
-
 /// Acts as a subscription: applies a `pgoutput` stream to tables in memory.
 struct Subscriber {
   struct Fault: Error { var text: String }

@@ -1,4 +1,3 @@
-import AionCatalog
 import AionModel
 import AionRPC
 import Testing

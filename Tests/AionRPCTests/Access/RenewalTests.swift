@@ -1,6 +1,5 @@
 import AionModel
 import AionRPC
-import ClusterRig
 import Testing
 
 @Suite("Certificates change while a process runs", .timeLimit(.minutes(5)))

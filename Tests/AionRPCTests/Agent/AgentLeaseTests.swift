@@ -1,5 +1,4 @@
 import AionModel
-import AionRPC
 import Testing
 
 @Suite("The lease of an agent")

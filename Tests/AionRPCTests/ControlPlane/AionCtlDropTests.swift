@@ -1,7 +1,6 @@
 import AionModel
 import AionRPC
 import ClusterRig
-import Foundation
 import TestSupport
 import Testing
 

@@ -1,6 +1,5 @@
 import AionModel
 import AionRPC
-import AionWire
 import StockTools
 import TestSupport
 import Testing

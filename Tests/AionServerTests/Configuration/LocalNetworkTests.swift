@@ -1,6 +1,5 @@
 import AionRPC
 import AionServer
-import TestSupport
 import Testing
 
 @Suite("Where other machines reach a process", .timeLimit(.minutes(5)))

@@ -1,6 +1,5 @@
 import AionModel
 import AionRPC
-import AionServer
 import ClusterRig
 import TestSupport
 import Testing

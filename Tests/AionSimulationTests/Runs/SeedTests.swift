@@ -1,4 +1,3 @@
-import AionModel
 import AionSimulation
 import TestSupport
 import Testing

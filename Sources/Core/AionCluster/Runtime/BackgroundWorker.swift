@@ -1,6 +1,5 @@
 import AionCatalog
 import AionLog
-import AionModel
 import AionNode
 import Dispatch
 

@@ -1,4 +1,3 @@
-import AionCatalog
 import AionLog
 import AionModel
 import AionNode

@@ -1,4 +1,3 @@
-import AionModel
 import Synchronization
 
 /// Lets callers wait until a control plane's files are closed.

@@ -1,4 +1,3 @@
-import AionModel
 import CLZ4
 
 /// Compresses one payload into one LZ4 frame with its content size and checksum. Reuses its liblz4

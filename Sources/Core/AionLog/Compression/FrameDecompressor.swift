@@ -1,4 +1,3 @@
-import AionModel
 import CLZ4
 
 /// Decompresses one LZ4 frame of known content size. Reuses its liblz4 context.

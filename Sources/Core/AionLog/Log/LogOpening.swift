@@ -1,5 +1,4 @@
 import AionModel
-import AionRaft
 
 let lockName = "LOCK"
 

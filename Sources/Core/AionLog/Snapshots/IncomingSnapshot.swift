@@ -1,5 +1,4 @@
 public import AionModel
-import AionRaft
 
 /// A snapshot that another member sends in chunks. It is stored under a temporary name.
 ///

@@ -1,6 +1,5 @@
 import AionLog
 import AionModel
-import AionRaft
 
 /// A snapshot that this leader is sending to a follower.
 struct OutgoingSnapshot<File: LogFile> {

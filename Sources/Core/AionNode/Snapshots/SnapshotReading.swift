@@ -1,5 +1,4 @@
 public import AionLog
-import AionModel
 import AionRaft
 
 /// The job that reads a received snapshot. Another thread may run it while the member continues.

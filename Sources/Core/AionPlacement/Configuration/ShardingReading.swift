@@ -1,4 +1,3 @@
-import AionModel
 import AionText
 
 /// Reads the settings one by one, and collects the problems.

@@ -1,5 +1,3 @@
-import AionModel
-
 /// The value of each spread attribute on each node, as a number ("slot") that is unique over all
 /// attributes.
 ///

@@ -1,6 +1,3 @@
-import AionModel
-import AionRaft
-
 /// One step of a world in 32 bits: its kind, crash point and operand.
 struct Action: Hashable, Sendable {
   let packed: UInt32

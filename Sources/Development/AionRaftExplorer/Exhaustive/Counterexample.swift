@@ -1,6 +1,3 @@
-import AionModel
-import AionRaft
-
 /// The shortest sequence of steps to a violation.
 package struct Counterexample: Sendable {
   let bounds: Bounds

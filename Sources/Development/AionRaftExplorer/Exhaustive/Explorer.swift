@@ -1,4 +1,3 @@
-import AionModel
 package import AionRaft
 
 /// Visits every state that a group can reach within bounds, breadth first, and checks each step

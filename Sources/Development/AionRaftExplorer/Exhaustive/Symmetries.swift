@@ -1,5 +1,4 @@
 import AionModel
-import AionRaft
 
 /// The renamings that leave the bounds unchanged; number 0 renames nothing.
 struct Symmetries {

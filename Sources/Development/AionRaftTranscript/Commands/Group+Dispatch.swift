@@ -1,4 +1,3 @@
-import AionModel
 import AionRaft
 
 extension Group {

@@ -1,6 +1,3 @@
-import AionModel
-import AionRPC
-
 /// Changes of the group's members.
 extension FaultInjector {
   /// Has processes join, one after the other, until there are `count`. All members are ready

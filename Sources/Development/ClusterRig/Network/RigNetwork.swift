@@ -1,14 +1,6 @@
 import Foundation
 import Synchronization
 
-#if canImport(Glibc)
-  import Glibc
-#elseif canImport(Musl)
-  import Musl
-#else
-  import Darwin
-#endif
-
 /// A proxy before each member of a rig. It passes on bytes as the rules of the links say.
 ///
 /// One thread moves all bytes, under a lock: once `set` has returned, nothing passes against the

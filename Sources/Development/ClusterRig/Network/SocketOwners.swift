@@ -1,13 +1,5 @@
 import Foundation
 
-#if canImport(Glibc)
-  import Glibc
-#elseif canImport(Musl)
-  import Musl
-#else
-  import Darwin
-#endif
-
 /// Finds the process that owns a connection on loopback.
 ///
 /// A proxy sees only the caller's port. `/proc/net/tcp` has the socket of that port, and

@@ -1,13 +1,5 @@
 import Foundation
 
-#if canImport(Glibc)
-  import Glibc
-#elseif canImport(Musl)
-  import Musl
-#else
-  import Darwin
-#endif
-
 /// Gets a page from a process on loopback. The timeout keeps a hanging process from blocking tests.
 package enum PageFetch {
   private static let timeout = timeval(tv_sec: 2, tv_usec: 0)

@@ -1,5 +1,4 @@
 package import AionHistory
-import AionModel
 
 /// Runs clients while something happens to the group, and then checks all their answers.
 package struct Trial: Sendable {

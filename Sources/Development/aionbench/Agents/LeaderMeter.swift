@@ -1,5 +1,4 @@
 import ClusterRig
-import Foundation
 
 /// Measures the leader's heartbeats and processor time during an activity.
 struct LeaderMeter {

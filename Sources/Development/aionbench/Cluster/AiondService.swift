@@ -1,7 +1,5 @@
-import AionModel
 import AionRPC
 import ClusterRig
-import Foundation
 import Synchronization
 
 /// Three `aiond` on loopback, with the shipped client. Each connection has a session.

@@ -1,7 +1,4 @@
-import AionModel
 import AionRPC
-import ClusterRig
-import Foundation
 
 /// Simulates clients on one thread. Each client waits for its answer before it sends the next
 /// request.

@@ -1,7 +1,6 @@
 import AionRPC
 import AionServer
 import ClusterRig
-import Foundation
 import Synchronization
 
 /// Measures how long a group has no leader after SIGKILL, and how long its clients cannot write.

@@ -1,9 +1,5 @@
 import Foundation
 
-#if canImport(Glibc)
-  import Glibc
-#endif
-
 /// Measures the disk alone: one thread appends a record and syncs it, again and again. The blocks
 /// of the file were filled with zeros before.
 struct PlainLoop {

@@ -1,6 +1,5 @@
 import AionCluster
 import ArgumentParser
-import Foundation
 
 /// The code paths that callers wait for most, each as a workload of a number of operations.
 enum HotPath: String, CaseIterable, ExpressibleByArgument {

@@ -1,7 +1,6 @@
 import AionCluster
 import AionOutput
 import ArgumentParser
-import Foundation
 
 /// This project's side of `aionbench peers`. Like the others it runs in its own process, with the
 /// same operations and output as `tools/lib/peers/main.c`.

@@ -1,6 +1,4 @@
-import AionCluster
 import AionOutput
-import AionPlacement
 import ArgumentParser
 import Foundation
 

@@ -1,10 +1,6 @@
 import AionCluster
 import Foundation
 
-#if canImport(Glibc)
-  import Glibc
-#endif
-
 /// The memory of this process.
 enum MemoryUse {
   /// The peak of the resident memory.

@@ -1,6 +1,4 @@
-import AionCatalog
 import AionModel
-import AionRaft
 
 /// Finds the names of databases that no snapshot has.
 ///

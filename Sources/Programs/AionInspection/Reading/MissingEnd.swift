@@ -1,4 +1,3 @@
-import AionCluster
 import AionLog
 import AionModel
 

@@ -1,6 +1,4 @@
 import AionCluster
-import AionLog
-import AionModel
 
 #if canImport(FoundationEssentials)
   import FoundationEssentials

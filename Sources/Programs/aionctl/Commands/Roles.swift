@@ -1,6 +1,4 @@
 import AionCatalog
-import AionModel
-import AionRPC
 import ArgumentParser
 
 struct Roles: AsyncParsableCommand {

@@ -1,4 +1,3 @@
-import AionModel
 import AionRPC
 import AionSQL
 import NIOCore

@@ -1,4 +1,3 @@
-import AionModel
 import AionSQL
 import NIOCore
 

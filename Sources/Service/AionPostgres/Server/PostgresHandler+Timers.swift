@@ -1,5 +1,4 @@
 import AionModel
-import AionRPC
 import AionSQL
 import NIOCore
 

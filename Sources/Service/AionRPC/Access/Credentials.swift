@@ -1,5 +1,3 @@
-import AionModel
-
 /// The token and the certificate that a caller has shown. They are kept with its connection, to be
 /// checked again when the keys change.
 struct Credentials: Sendable {

@@ -1,5 +1,3 @@
-import AionModel
-
 /// One side's handling of the frames of a connection. Called on the connection's event loop only.
 protocol Conversation: AnyObject {
   /// The connection is established; frames may be sent.

@@ -1,6 +1,5 @@
 public import AionCatalog
 public import AionModel
-import Synchronization
 
 /// A control plane with a local copy of the state, which follows the group: it answers reads and
 /// resolves keys from memory, at a known version, and sends writes to the group.

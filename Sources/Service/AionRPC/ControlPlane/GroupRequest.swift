@@ -1,5 +1,3 @@
-import AionWire
-
 /// A request to a group, with the properties that decide which member to ask, and whether to ask
 /// again.
 package protocol GroupRequest: WireMessage, Sendable {

@@ -1,5 +1,4 @@
 import AionCatalog
-import AionModel
 import NIOCore
 
 /// The server's side of a new connection: receives the hello, and answers it.

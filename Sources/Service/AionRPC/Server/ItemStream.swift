@@ -1,4 +1,3 @@
-import AionModel
 import Synchronization
 
 /// Sends the answers before the last one. The client gives credit for a number of items. Without

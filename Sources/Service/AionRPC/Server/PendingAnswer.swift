@@ -1,5 +1,4 @@
 import AionCatalog
-import AionModel
 
 /// Where the answer to one request goes. The client may have stopped waiting: then it goes nowhere.
 public struct PendingAnswer: Sendable {

@@ -1,4 +1,3 @@
-import AionModel
 import NIOCore
 import Synchronization
 

@@ -1,5 +1,4 @@
 import AionCatalog
-import AionModel
 import AionWire
 import NIOCore
 import Synchronization

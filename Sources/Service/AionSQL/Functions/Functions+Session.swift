@@ -1,5 +1,3 @@
-import AionModel
-
 extension ScalarFunction {
   /// Functions that read the session.
   static let session: [String: ScalarFunction] = {

@@ -2,7 +2,6 @@ import AionCluster
 import AionModel
 import AionNode
 import AionRPC
-import AionRaft
 
 extension ServerConfiguration {
   /// Refuses a directory that founded a group alone, if no other member has ever joined and the

@@ -1,5 +1,4 @@
 import AionCluster
-import AionModel
 package import AionNode
 import AionRPC
 

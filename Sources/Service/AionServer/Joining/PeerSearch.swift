@@ -1,4 +1,3 @@
-import AionCluster
 import AionModel
 package import AionNode
 package import AionRPC

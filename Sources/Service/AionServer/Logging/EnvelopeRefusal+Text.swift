@@ -1,4 +1,3 @@
-import AionModel
 import AionNode
 
 extension EnvelopeRefusal {

@@ -1,5 +1,4 @@
 import AionCluster
-import AionModel
 import AionPostgres
 import AionRPC
 import NIOHTTP1

@@ -1,6 +1,5 @@
 import AionCluster
 import AionModel
-import AionRPC
 import Logging
 import NIOHTTP1
 import Synchronization

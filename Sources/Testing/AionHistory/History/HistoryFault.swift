@@ -1,5 +1,3 @@
-import AionModel
-
 /// Why events are not a valid history, or cannot be checked.
 public enum HistoryFault: Error, Hashable, Sendable, CustomStringConvertible {
   /// A line does not have the form that Docs/Reference/History.md describes.
