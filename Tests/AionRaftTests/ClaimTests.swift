@@ -32,8 +32,7 @@ struct ClaimTests {
 
   @Test("Raft §5.1: a request of an old term changes nothing")
   func oldTermsAreRefused() throws {
-    var group = try TestGroup(voters: 3, options: .careful)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 3, options: .careful)
     group.isolated = [1]
     try group.tick(2, 10)
     group[3].core.setElectionTimeout(ticks: 20)
@@ -84,8 +83,7 @@ struct ClaimTests {
 
   @Test("Raft §5.2: refusing a vote does not keep a member from campaigning")
   func refusedVotesResetNothing() throws {
-    var group = try TestGroup(voters: 3)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 3)
     try group.tick(2, 9)
     let same = Message.Body.vote(1, last: .zero, committed: .zero, isTransfer: false)
     try group.step(2, .message(Message(from: 3, to: 2, same)))
@@ -120,8 +118,7 @@ struct ClaimTests {
 
   @Test("Raft §5.2: a candidate ignores a leader of an old term")
   func candidatesIgnoreOldLeaders() throws {
-    var group = try TestGroup(voters: 3)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 3)
     group.isolated = [1, 3]
     try group.step(2, .campaign)
     group.flush(2)
@@ -157,8 +154,7 @@ struct ClaimTests {
 
   @Test("Raft figure 2: only term, vote and log must survive a restart")
   func persistentState() throws {
-    var group = try TestGroup(voters: 3)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 3)
     try group.propose(1, "a")
     group.settle()
     let asking = Message.Body.vote(
@@ -181,8 +177,7 @@ struct ClaimTests {
 
   @Test("Raft §5.3: a majority is enough to commit; a slow follower delays no commit")
   func slowFollowers() throws {
-    var group = try TestGroup(voters: 3)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 3)
     group.isolated = [3]
     for number in 1...20 {
       try group.propose(1, "\(number)")
@@ -198,8 +193,7 @@ struct ClaimTests {
 
   @Test("Raft §5.3: a leader never overwrites or deletes entries of its own log")
   func leadersOnlyAppend() throws {
-    var group = try TestGroup(voters: 3)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 3)
     try group.propose(1, "a", "b")
     group.settle()
     let before = group[1].core.entries(1..<4)
@@ -221,8 +215,7 @@ struct ClaimTests {
 
   @Test("Raft §5.3: entries are applied once, in the order of the log, after they are committed")
   func appliesInOrder() throws {
-    var group = try TestGroup(voters: 3)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 3)
     for number in 1...5 { try group.propose(1, "\(number)") }
     let writing = group[1].core.takeOutput()
     #expect(!writing.committed.contains { $0.index > 1 })
@@ -235,8 +228,7 @@ struct ClaimTests {
 
   @Test("Raft §5.5: a message that is repeated after a crash changes nothing")
   func requestsMayBeRepeated() throws {
-    var group = try TestGroup(voters: 3)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 3)
     try group.propose(1, "a", "b")
     group.flush(1)
     let append = try #require(group.inFlight.last { $0.to == 2 && $0.isAppend })
@@ -274,8 +266,7 @@ struct ClaimTests {
 
   /// A joint configuration from 1, 2, 3 to 1, 4, 5, in which every member is up to date.
   private func joint() throws -> TestGroup {
-    var group = try TestGroup(voters: 3, nonMembers: 2)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 3, nonMembers: 2)
     try group.change(
       1, .remove(2), .remove(3), .addVoter(4), .addVoter(5), transition: .explicit)
     group.settle()
@@ -287,8 +278,7 @@ struct ClaimTests {
 
   @Test("Raft §6: a new member that catches up as a learner delays no commit")
   func learnersHoldUpNothing() throws {
-    var group = try TestGroup(voters: 3)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 3)
     // The new member is not running yet.
     try group.change(1, .addLearner(4), .addLearner(5), transition: .automatic)
     group.settle()
@@ -300,8 +290,7 @@ struct ClaimTests {
 
   @Test("Thesis §4.2.2: until its removal is committed, a removed leader manages the group")
   func removedLeaderManages() throws {
-    var group = try TestGroup(voters: 3)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 3)
     group.isolated = [2, 3]
     try group.change(1, .remove(1))
     try group.propose(1, "after")
@@ -319,8 +308,7 @@ struct ClaimTests {
 
   @Test("Thesis §9.6: a member with a longer log or a live leader grants no pre-vote")
   func preVotesAreRefused() throws {
-    var group = try TestGroup(voters: 3, options: .careful)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 3, options: .careful)
     group.isolated = [3]
     try group.propose(1, "a")
     group.settle()

@@ -6,8 +6,7 @@ import Testing
 struct CommitAnnouncementTests {
   /// Returns leader 1 and the acknowledgement of entry 2 that it has not received yet.
   private func leaderBeforeCommit() throws -> (TestGroup, Message) {
-    var group = try TestGroup(voters: 3)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 3)
     try group.propose(1, "a")
     group.flush(1)
     group.deliver(to: 2)

@@ -10,8 +10,7 @@ struct CommittedWithVotesTests {
   private func stranded(_ options: RaftOptions) throws -> TestGroup {
     var options = options
     options.removedLeader = .stepsDown
-    var group = try TestGroup(voters: 2, options: options)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 2, options: options)
     try group.change(1, .remove(1))
     group.flush(1)
     try group.propose(1, "late")
@@ -62,8 +61,7 @@ struct CommittedWithVotesTests {
 
   @Test("A voter learns of a committed membership change from a request that it refuses")
   func requestTells() throws {
-    var group = try TestGroup(voters: 3)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 3)
     group.isolated = [2, 3]
     try group.change(1, .addLearner(4))
     group.settle()
@@ -128,8 +126,7 @@ struct CommittedWithVotesTests {
 
   @Test("A leader commits only by counting copies")
   func leadersCount() throws {
-    var group = try TestGroup(voters: 3)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 3)
     group.isolated = [2, 3]
     try group.change(1, .addLearner(4))
     group.settle()

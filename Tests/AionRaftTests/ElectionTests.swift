@@ -21,8 +21,7 @@ struct ElectionTests {
 
   @Test("Checklist 12: logs compare by last term, then by last index")
   func comparesLogs() throws {
-    var group = try TestGroup(voters: 3)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 3)
     try group.propose(1, "a")
     group.settle()
     #expect(group[2].core.lastPosition == LogPosition(term: 1, index: 2))
@@ -34,8 +33,7 @@ struct ElectionTests {
 
   @Test("Checklist 13: an entry of an old term is not committed by being counted")
   func oldTermsCommitIndirectly() throws {
-    var group = try TestGroup(voters: 3)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 3)
     try group.propose(1, "old")
     group.flush(1)
     group.drop { $0.to == 3 }
@@ -95,8 +93,7 @@ struct ElectionTests {
   func higherTermRejoins() throws {
     var options = RaftOptions.plain
     options.checkQuorum = true
-    var group = try TestGroup(voters: 3, options: options)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 3, options: options)
     group.isolated = [3]
     for _ in 0..<5 { try group.step(3, .campaign) }
     group.settle()
@@ -115,8 +112,7 @@ struct ElectionTests {
 
   @Test("Checklist 16: so does a learner, which cannot campaign")
   func learnerOfHigherTermRejoins() throws {
-    var group = try TestGroup(voters: 3, learners: 1)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 3, learners: 1)
     // Only the learner receives this candidate's request.
     let asking = Message.Body.vote(6, last: .zero, committed: .zero, isTransfer: false)
     try group.step(4, .message(Message(from: 3, to: 4, asking)))
@@ -178,8 +174,7 @@ struct ElectionTests {
 
   @Test("Checklist 17: a vote is not given inside a lease, except for a transfer")
   func leaseHoldsVotesBack() throws {
-    var group = try TestGroup(voters: 3, options: .careful)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 3, options: .careful)
     let last = group[2].core.lastPosition
     #expect(try ask(&group, 2, for: 3, term: 2, last: last) == nil)
     #expect(group[2].core.term == 1)
@@ -193,8 +188,7 @@ struct ElectionTests {
   @Test("Only a granted vote, not a refused one, restarts the voter's election timeout")
   func refusalsPutNothingOff() throws {
     for isLonger in [true, false] {
-      var group = try TestGroup(voters: 3)
-      try group.elect(1)
+      var group = try TestGroup.led(voters: 3)
       if isLonger {
         group.isolated = [3]
         try group.propose(1, "more")
@@ -224,8 +218,7 @@ struct ElectionTests {
 
   @Test("Checklist 18: a removed member does not campaign")
   func removedDoesNotStand() throws {
-    var group = try TestGroup(voters: 2)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 2)
     try group.change(1, .remove(2))
     group.settle()
     try group.tick(1)
@@ -241,8 +234,7 @@ struct ElectionTests {
 
   @Test("Checklist 19: no member campaigns while a committed membership change is unapplied")
   func unappliedChangeHoldsBack() throws {
-    var group = try TestGroup(voters: 3)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 3)
     try group.change(1, .addLearner(4))
     group.settle()
     try group[2].restart()
@@ -293,8 +285,7 @@ struct ElectionTests {
 
   @Test("Checklist 22: a lone voter with learners elects itself and answers a learner's read")
   func loneVoterWithLearners() throws {
-    var group = try TestGroup(voters: 1, learners: 2)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 1, learners: 2)
     try group.propose(1, "a")
     group.settle()
     try group.step(3, .readIndex(8))
@@ -329,8 +320,7 @@ struct ElectionTests {
 
   @Test("Checklist 24: a removed member that campaigns for ever changes no other member's term")
   func removedReplicaDoesNotDisturb() throws {
-    var group = try TestGroup(voters: 3, options: .careful)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 3, options: .careful)
     group.isolated = [3]
     try group.change(1, .remove(3))
     group.settle()

@@ -8,9 +8,7 @@ struct LostLeaderTests {
   private func led(_ change: (inout RaftOptions) -> Void = { _ in }) throws -> TestGroup {
     var options = RaftOptions.careful
     change(&options)
-    var group = try TestGroup(voters: 3, options: options)
-    try group.elect(1)
-    return group
+    return try TestGroup.led(voters: 3, options: options)
   }
 
   @Test("Followers that lose the connection to their leader elect another one before the timeout")
@@ -90,8 +88,7 @@ struct LostLeaderTests {
   }
   @Test("A learner forgets its leader after an election timeout without messages")
   func learner() throws {
-    var group = try TestGroup(voters: 3, learners: 1, options: .careful)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 3, learners: 1, options: .careful)
     try group.tick(4, 9)
     #expect(group[4].core.leader == 1)
     try group.tick(4)

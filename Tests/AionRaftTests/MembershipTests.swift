@@ -6,8 +6,7 @@ import Testing
 struct MembershipTests {
   @Test("Checklist 37: one change at a time; a refused one becomes an empty entry and is reported")
   func oneChangeInFlight() throws {
-    var group = try TestGroup(voters: 3)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 3)
     group.isolated = [2, 3]
     try group.change(1, .addLearner(4))
     let second = try group[1].core.propose([
@@ -25,8 +24,7 @@ struct MembershipTests {
 
   @Test("Checklist 37: leaving when not joint, entering twice and impossible changes are refused")
   func refusedChanges() throws {
-    var group = try TestGroup(voters: 1)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 1)
     func refusal(_ change: ConfigurationChange) throws -> ConfigurationRefusal? {
       let accepted = try group[1].core.propose([Proposal(.configuration(change))])
       group.settle()
@@ -47,8 +45,7 @@ struct MembershipTests {
 
   @Test("Checklist 38: a change that is truncated before its commit has no effect")
   func rolledBackChange() throws {
-    var group = try TestGroup(voters: 3)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 3)
     group.isolated = [1]
     try group.change(1, .remove(2), .addVoter(4), transition: .implicit)
     group.settle()
@@ -64,8 +61,7 @@ struct MembershipTests {
   func removedLeaderStepsDown() throws {
     var options = RaftOptions.plain
     options.removedLeader = .stepsDown
-    var group = try TestGroup(voters: 3, options: options)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 3, options: options)
     try group.change(1, .remove(1))
     group.settle()
     #expect(group[1].core.roleName == .follower)
@@ -77,8 +73,7 @@ struct MembershipTests {
   func removedLeaderDoesNotCountItself() throws {
     var options = RaftOptions.plain
     options.removedLeader = .stays
-    var group = try TestGroup(voters: 3, options: options)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 3, options: options)
     try group.change(1, .remove(1))
     group.settle()
     #expect(group[1].core.roleName == .leader)
@@ -89,8 +84,7 @@ struct MembershipTests {
 
   @Test("Checklist 39: a removed leader hands over to the voter with the longest log")
   func removedLeaderHandsOver() throws {
-    var group = try TestGroup(voters: 4, options: .careful)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 4, options: .careful)
     group.isolated = [2]
     try group.change(1, .remove(1))
     group.settle()
@@ -101,8 +95,7 @@ struct MembershipTests {
 
   @Test("A demoted leader steps down like a removed one")
   func demotedLeaderStepsDown() throws {
-    var group = try TestGroup(voters: 3)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 3)
     try group.change(1, .addLearner(1))
     group.settle()
     #expect(group[1].core.roleName == .follower)
@@ -113,8 +106,7 @@ struct MembershipTests {
 
   @Test("After a failed transfer a leader leaves the joint configuration without another entry")
   func leavesJointAfterTransfer() throws {
-    var group = try TestGroup(voters: 3, nonMembers: 2)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 3, nonMembers: 2)
     group.isolated = [3]
     try group.propose(1, "a")
     group.settle()
@@ -134,8 +126,7 @@ struct MembershipTests {
 
   @Test("Checklist 40: a new leader leaves a joint configuration that an old one began")
   func newLeaderLeavesJoint() throws {
-    var group = try TestGroup(voters: 3, nonMembers: 1)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 3, nonMembers: 1)
     try group.change(1, .remove(1), .addVoter(4), transition: .implicit)
     group.flush(1)
     for id: ReplicaID in [2, 3] {
@@ -177,8 +168,7 @@ struct MembershipTests {
   @Test(
     "Checklist 21: in a joint configuration neither majority commits alone, nor confirms a read")
   func jointNeedsBoth() throws {
-    var group = try TestGroup(voters: 3, nonMembers: 2)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 3, nonMembers: 2)
     try group.change(
       1, .remove(2), .remove(3), .addVoter(4), .addVoter(5), transition: .explicit)
     group.settle()
@@ -203,8 +193,7 @@ struct MembershipTests {
   func checkQuorumNeedsBoth() throws {
     var options = RaftOptions.plain
     options.checkQuorum = true
-    var group = try TestGroup(voters: 3, nonMembers: 2, options: options)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 3, nonMembers: 2, options: options)
     try group.change(
       1, .remove(2), .remove(3), .addVoter(4), .addVoter(5), transition: .explicit)
     group.settle()
@@ -218,8 +207,7 @@ struct MembershipTests {
 
   @Test("Checklist 41: a snapshot carries the membership of its index, joint state included")
   func snapshotCarriesMembership() throws {
-    var group = try TestGroup(voters: 2, nonMembers: 1)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 2, nonMembers: 1)
     try group.change(1, .addVoter(3), .addLearner(2), transition: .explicit)
     group.isolated = [3]
     group.settle()
@@ -238,8 +226,7 @@ struct MembershipTests {
 
   @Test("Checklist 42: updating a member's address does not change the membership")
   func updateChangesNoPart() throws {
-    var group = try TestGroup(voters: 2, learners: 1)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 2, learners: 1)
     let before = group[1].core.membership
     for member: ReplicaID in [2, 3, 9] {
       try group.change(1, .update(member))
@@ -250,8 +237,7 @@ struct MembershipTests {
 
   @Test("A learner catches up without a vote, and votes after its promotion")
   func learnerIsPromoted() throws {
-    var group = try TestGroup(voters: 2, nonMembers: 1)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 2, nonMembers: 1)
     try group.propose(1, "a")
     group.settle()
     try group.change(1, .addLearner(3))

@@ -38,8 +38,7 @@ struct PersistenceTests {
   func steppingDownKeepsTheVote() throws {
     var options = RaftOptions.plain
     options.checkQuorum = true
-    var group = try TestGroup(voters: 3, options: options)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 3, options: options)
     try group.tick(1, 20)
     #expect(group[1].core.roleName == .follower)
     #expect(group[1].core.term == 1)
@@ -48,8 +47,7 @@ struct PersistenceTests {
 
   @Test("Checklist 4: an append is acknowledged after the output that saves it, not before")
   func acknowledgesAfterSaving() throws {
-    var group = try TestGroup(voters: 3)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 3)
     try group.propose(1, "a")
     group.flush(1)
     group.deliver(to: 2)
@@ -62,8 +60,7 @@ struct PersistenceTests {
 
   @Test("Checklist 5: a leader's own copy counts after its own sync")
   func leaderCountsItselfAfterItsSync() throws {
-    var group = try TestGroup(voters: 3)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 3)
     try group.propose(1, "a")
     let output = group[1].core.takeOutput()
     group.inFlight = output.messages
@@ -79,8 +76,7 @@ struct PersistenceTests {
 
   @Test("Checklist 6: a sync that ends after the leader was deposed acknowledges nothing")
   func lateSyncAcknowledgesNothing() throws {
-    var group = try TestGroup(voters: 3)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 3)
     try group.propose(1, "lost")
     let writing = group[1].core.takeOutput()
     let other = Entry(index: 2, term: 2)
@@ -113,8 +109,7 @@ struct PersistenceTests {
 
   @Test("Checklist 7: entries that were never reported as durable are never counted")
   func failedSyncIsNeverCounted() throws {
-    var group = try TestGroup(voters: 1)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 1)
     try group.propose(1, "a")
     _ = group[1].core.takeOutput()
     try group.propose(1, "b")
@@ -125,8 +120,7 @@ struct PersistenceTests {
 
   @Test("Checklist 8: a new commit index alone needs no sync")
   func commitNeedsNoSync() throws {
-    var group = try TestGroup(voters: 3)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 3)
     try group.propose(1, "a")
     group.flush(1)
     group.deliver(to: 2)

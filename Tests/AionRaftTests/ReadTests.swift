@@ -6,8 +6,7 @@ import Testing
 struct ReadTests {
   @Test("Checklist 51: a read waits for the first commit of the term")
   func readWaitsForCommit() throws {
-    var group = try TestGroup(voters: 3)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 3)
     try group.propose(1, "a")
     group.settle()
     try group.step(2, .campaign)
@@ -27,8 +26,7 @@ struct ReadTests {
 
   @Test("Checklist 51: so does a single voter's, which may have committed more before a restart")
   func loneVoterReadWaits() throws {
-    var group = try TestGroup(voters: 1)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 1)
     try group.propose(1, "acknowledged")
     group.settle()
     group[1].disk.hardState.commit = 1
@@ -43,8 +41,7 @@ struct ReadTests {
 
   @Test("Checklist 52: a retried read is answered under its new ID, and the old ID at most once")
   func retriedReads() throws {
-    var group = try TestGroup(voters: 3)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 3)
     group.isolated = [2, 3]
     try group.step(1, .readIndex(1))
     group.settle()
@@ -63,8 +60,7 @@ struct ReadTests {
 
   @Test("Checklist 52: an answer to a round that never began confirms nothing")
   func strangeRounds() throws {
-    var group = try TestGroup(voters: 3)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 3)
     for round in [ReadRound(1), ReadRound(UInt64.max)] {
       let answer = Message(from: 2, to: 1, .heartbeatReply(1, round: round))
       try group.step(1, .message(answer))
@@ -75,8 +71,7 @@ struct ReadTests {
 
   @Test("Thesis §6.4: one round confirms several reads, each at the commit index of its arrival")
   func readsAreBatched() throws {
-    var group = try TestGroup(voters: 3, learners: 1)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 3, learners: 1)
     try group.step(1, .readIndex(1))
     try group.propose(1, "a")
     group.settle()
@@ -92,8 +87,7 @@ struct ReadTests {
   func readsAreLimited() throws {
     var options = RaftOptions.plain
     options.maximumWaitingReads = 2
-    var group = try TestGroup(voters: 3, options: options)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 3, options: options)
     group.isolated = [3]
     try group.step(1, .readIndex(1))
     let forwarded = Message(from: 2, to: 1, .readIndex(2))
@@ -111,8 +105,7 @@ struct ReadTests {
 
   @Test("A former leader confirms no read")
   func deposedLeaderConfirmsNothing() throws {
-    var group = try TestGroup(voters: 3)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 3)
     group.isolated = [1]
     try group.elect(2)
     try group.propose(2, "newer")
@@ -129,8 +122,7 @@ struct ReadTests {
   func leaseReads() throws {
     var options = RaftOptions.careful
     options.readMode = .lease
-    var group = try TestGroup(voters: 3, options: options)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 3, options: options)
     try group.step(1, .readIndex(1))
     #expect(group[1].core.takeOutput().reads == [Output.SafeRead(read: 1, index: 1)])
     group.isolated = [3]
@@ -164,8 +156,7 @@ struct ReadTests {
   func stalledLeader() throws {
     var options = RaftOptions.careful
     options.readMode = .lease
-    var group = try TestGroup(voters: 3, options: options)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 3, options: options)
     // The leader is cut off for two election timeouts. Then it gets the ticks that it has missed.
     group.isolated = [1]
     group[3].core.setElectionTimeout(ticks: 20)

@@ -65,8 +65,7 @@ struct ReplicationTests {
 
   @Test("Checklist 26: a wiped member under its old ID reports that the leader counts lost entries")
   func wipedReplicaIsRecognised() throws {
-    var group = try TestGroup(voters: 3)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 3)
     try group.propose(1, "a")
     group.settle()
     group[2] = try Replica(2, members: .voters(1, 2, 3), options: .plain)
@@ -93,8 +92,7 @@ struct ReplicationTests {
 
   @Test("Checklist 28: a heartbeat's commit index never exceeds the follower's log")
   func heartbeatCommitIsBounded() throws {
-    var group = try TestGroup(voters: 3)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 3)
     group.isolated = [3]
     try group.propose(1, "a", "b")
     group.settle()
@@ -109,8 +107,7 @@ struct ReplicationTests {
 
   @Test("Checklist 29: a late rejection does not change the progress")
   func staleRefusals() throws {
-    var group = try TestGroup(voters: 3)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 3)
     try group.propose(1, "a", "b")
     group.settle()
     let before = try group.member(2, by: 1)
@@ -165,8 +162,7 @@ struct ReplicationTests {
 
   @Test("Checklist 31: an unreachable follower is probed until it answers a heartbeat")
   func unreachableIsProbed() throws {
-    var group = try TestGroup(voters: 3)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 3)
     try group.step(1, .unreachable(2))
     #expect(try group.member(2, by: 1).phase == .probing)
     try group.tick(1)
@@ -178,8 +174,7 @@ struct ReplicationTests {
   func lostWindowRecovers() throws {
     var options = RaftOptions.plain
     options.maximumInflightMessages = 2
-    var group = try TestGroup(voters: 3, options: options)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 3, options: options)
     for text in ["a", "b", "c", "d"] { try group.propose(1, text) }
     group.flush(1)
     #expect(group.inFlight.filter { $0.to == 3 }.flatMap(\.appendedEntries).count == 2)
@@ -197,8 +192,7 @@ struct ReplicationTests {
     var options = RaftOptions.plain
     options.maximumMessageSize = 1
     options.maximumInflightSize = 10
-    var group = try TestGroup(voters: 2, options: options)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 2, options: options)
     for text in ["1234", "5678", "9012", "3456"] { try group.propose(1, text) }
     group.flush(1)
     #expect(group.inFlight.flatMap(\.appendedEntries).count == 3, "10 bytes are reached by three")
@@ -211,8 +205,7 @@ struct ReplicationTests {
     var options = RaftOptions.plain
     options.maximumMessageSize = 10
     options.maximumApplyingSize = 10
-    var group = try TestGroup(voters: 3, options: options)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 3, options: options)
     let large = String(repeating: "x", count: 1_000)
     try group.propose(1, "a", large, "b")
     group.settle()
@@ -223,8 +216,7 @@ struct ReplicationTests {
   func quotaIsReleased() throws {
     var options = RaftOptions.plain
     options.maximumUncommittedSize = 4
-    var group = try TestGroup(voters: 3, options: options)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 3, options: options)
     group.isolated = [1]
     try group.propose(1, "1234")
     #expect(throws: RaftRefusal.busy(uncommitted: 4, limit: 4)) { try group.propose(1, "5") }
@@ -284,8 +276,7 @@ struct ReplicationTests {
 
   @Test("Malformed messages are refused and change nothing")
   func malformedMessages() throws {
-    var group = try TestGroup(voters: 3)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 3)
     let before = group[2].core
     let bad: [Message] = [
       append([Entry(index: 5, term: 1)], after: LogPosition(term: 1, index: 1), term: 1),
@@ -312,8 +303,7 @@ struct ReplicationTests {
 
   @Test("A proposer gets its indices, and recognises a replaced entry by the term that is applied")
   func proposersLearnTheirIndices() throws {
-    var group = try TestGroup(voters: 3)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 3)
     #expect(
       try group.propose(1, "a", "b") == .appended(term: 1, indices: 2..<4, refused: nil))
     group.settle()

@@ -6,8 +6,7 @@ import Testing
 struct SnapshotTests {
   /// A leader whose log begins after the entries that member 3 needs.
   private func groupThatNeedsSnapshot() throws -> TestGroup {
-    var group = try TestGroup(voters: 3)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 3)
     group.isolated = [3]
     try group.propose(1, "a", "b", "c")
     group.settle()
@@ -54,8 +53,7 @@ struct SnapshotTests {
 
   @Test("Checklist 44: a snapshot at or below the commit index is acknowledged and ignored")
   func oldSnapshotIsIgnored() throws {
-    var group = try TestGroup(voters: 3)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 3)
     try group.propose(1, "a", "b")
     group.settle()
     for index in LogIndex(1)..<4 {
@@ -127,8 +125,7 @@ struct SnapshotTests {
 
   @Test("Checklist 46: a follower that repeats that it has no entries gets one snapshot")
   func oneSnapshotAtATime() throws {
-    var group = try TestGroup(voters: 2, nonMembers: 1)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 2, nonMembers: 1)
     group.isolated = [3]
     try group.change(1, .addLearner(3))
     group.settle()
@@ -192,8 +189,7 @@ struct SnapshotTests {
 
   @Test("A member without an initial membership begins with a snapshot")
   func blankReplicaBeginsWithSnapshot() throws {
-    var group = try TestGroup(voters: 1, nonMembers: 1)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 1, nonMembers: 1)
     try group.propose(1, "a")
     try group.change(1, .addLearner(2))
     group.settle()
@@ -206,8 +202,7 @@ struct SnapshotTests {
 
   @Test("A new member gets no snapshot from before it joined; the leader asks for a newer one")
   func snapshotNamesItsReceiver() throws {
-    var group = try TestGroup(voters: 2, nonMembers: 1)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 2, nonMembers: 1)
     try group.propose(1, "a")
     group.settle()
     takeSnapshot(of: 1, in: &group)

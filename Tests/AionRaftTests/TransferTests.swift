@@ -6,8 +6,7 @@ import Testing
 struct TransferTests {
   @Test("Thesis §3.10: the target gets all entries, then campaigns at once, without a pre-vote")
   func transfers() throws {
-    var group = try TestGroup(voters: 3, options: .careful)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 3, options: .careful)
     group.isolated = [3]
     try group.propose(1, "a")
     group.settle()
@@ -22,8 +21,7 @@ struct TransferTests {
 
   @Test("Checklist 54: during a transfer proposals are refused; it ends after an election timeout")
   func transferTimesOut() throws {
-    var group = try TestGroup(voters: 3)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 3)
     group.isolated = [3]
     try group.propose(1, "a")
     group.settle()
@@ -38,8 +36,7 @@ struct TransferTests {
   @Test("Checklist 54: a transfer ends when its target is removed or demoted")
   func targetIsRemoved() throws {
     for step in [ConfigurationChange.Step.remove(3), .addLearner(3)] {
-      var group = try TestGroup(voters: 3)
-      try group.elect(1)
+      var group = try TestGroup.led(voters: 3)
       group.isolated = [3]
       try group.change(1, step)
       try group.step(1, .transferLeadership(to: 3))
@@ -65,8 +62,7 @@ struct TransferTests {
 
   @Test("A second transfer to the same target is refused; to another one it replaces the first")
   func secondTransfer() throws {
-    var group = try TestGroup(voters: 3)
-    try group.elect(1)
+    var group = try TestGroup.led(voters: 3)
     group.isolated = [2, 3]
     try group.propose(1, "a")
     group.settle()
@@ -94,8 +90,7 @@ struct TransferTests {
     "A target campaigns after it has applied a membership change, unless a heartbeat comes first")
   func transferWaitsForChange() throws {
     for isLeaderHeard in [false, true] {
-      var group = try TestGroup(voters: 3)
-      try group.elect(1)
+      var group = try TestGroup.led(voters: 3)
       try group.change(1, .addLearner(4))
       group.settle()
       try group[2].restart()

@@ -25,6 +25,16 @@ struct TestGroup {
     }
   }
 
+  /// A group that has elected member 1.
+  static func led(
+    voters: Int, learners: Int = 0, nonMembers: Int = 0, options: RaftOptions = .plain
+  ) throws -> TestGroup {
+    var group = try TestGroup(
+      voters: voters, learners: learners, nonMembers: nonMembers, options: options)
+    try group.elect(1)
+    return group
+  }
+
   subscript(id: ReplicaID) -> Replica {
     get { replicas[Int(id.rawValue) - 1] }
     set { replicas[Int(id.rawValue) - 1] = newValue }
