@@ -1,7 +1,6 @@
 import AionLog
 import AionModel
 import AionRaft
-import Testing
 
 /// What most tests of the log begin with.
 enum LogWorld {

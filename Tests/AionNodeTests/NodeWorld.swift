@@ -8,7 +8,6 @@ final class NodeWorld {
   static let identity = LogIdentity(cluster: 7, replica: 1, nodeName: "node-test")
 
   let disk: InMemoryDisk
-  let options: NodeOptions
   var node: CatalogNode<InMemoryLogDirectory>
   var effects = CatalogEffects()
   var nextID: SubmissionID = 0
@@ -16,7 +15,6 @@ final class NodeWorld {
   /// Opens the directory and applies its content.
   init(on disk: InMemoryDisk = InMemoryDisk(), options: NodeOptions = .small) throws(NodeFault) {
     self.disk = disk
-    self.options = options
     node = try Node(opening: disk.root, as: Self.identity, options: options, seed: 42)
     node.start(effects: &effects)
     effects.removeAll()

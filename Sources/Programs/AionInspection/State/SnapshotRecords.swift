@@ -21,9 +21,6 @@ package struct SnapshotRecords {
     reader = try store.read(at: index)
   }
 
-  /// The description in the header of the snapshot.
-  package var description: SnapshotDescription { reader.description }
-
   /// - Throws: `LogFault` if the snapshot is damaged; `UnknownState` for unreadable records.
   package mutating func forEach(_ body: (any StateRecord) -> Void) throws {
     let listed = ClusterSnapshot.recordKinds.filter { $0.kind.shown >= .listed }

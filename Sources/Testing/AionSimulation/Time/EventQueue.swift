@@ -20,8 +20,6 @@ package struct EventQueue<Event> {
 
   package init() {}
 
-  package var count: Int { heap.count }
-
   package mutating func add(_ event: Event, at time: Moment) {
     heap.append(Waiting(time: time, number: added, place: keep(event)))
     added += 1

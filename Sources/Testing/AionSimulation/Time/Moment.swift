@@ -44,10 +44,6 @@ public struct Span: Hashable, Comparable, Sendable {
   public static func < (left: Span, right: Span) -> Bool { left.microseconds < right.microseconds }
 
   static func * (span: Span, factor: Int) -> Span { Span(microseconds: span.microseconds * factor) }
-
-  static func + (left: Span, right: Span) -> Span {
-    Span(microseconds: left.microseconds + right.microseconds)
-  }
 }
 
 extension Span: CustomStringConvertible {
