@@ -132,20 +132,3 @@ extension SplitMix64 {
   /// A random number from 0 to `bound`. The bias is below 2^-40 for the bounds that tests use.
   fileprivate mutating func draw(through bound: Int) -> Int { Int(next() % UInt64(bound + 1)) }
 }
-
-extension [UInt8] {
-  /// Overwrites the bytes at `offset`. A gap before `offset` reads as zeros.
-  mutating func overwrite(at offset: Int, with written: ArraySlice<UInt8>) {
-    guard !written.isEmpty else { return }
-    if count < offset + written.count { resize(to: offset + written.count) }
-    replaceSubrange(offset..<(offset + written.count), with: written)
-  }
-
-  mutating func resize(to size: Int) {
-    if count > size {
-      removeLast(count - size)
-    } else {
-      append(contentsOf: repeatElement(0, count: size - count))
-    }
-  }
-}

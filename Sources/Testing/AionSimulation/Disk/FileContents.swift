@@ -1,3 +1,4 @@
+import AionLog
 import AionModel
 
 /// The content of a file: what programs see, and what a loss of power would leave.
@@ -102,23 +103,6 @@ extension FileContents.FileChange {
         bytes.overwrite(at: position, with: written[(position - offset)..<(end - offset)])
       }
       position = end
-    }
-  }
-}
-
-extension [UInt8] {
-  /// Overwrites the bytes at `offset`. A gap before them reads as zeros.
-  mutating func overwrite(at offset: Int, with written: ArraySlice<UInt8>) {
-    guard !written.isEmpty else { return }
-    if count < offset + written.count { resize(to: offset + written.count) }
-    replaceSubrange(offset..<(offset + written.count), with: written)
-  }
-
-  mutating func resize(to size: Int) {
-    if count > size {
-      removeLast(count - size)
-    } else {
-      append(contentsOf: repeatElement(0, count: size - count))
     }
   }
 }

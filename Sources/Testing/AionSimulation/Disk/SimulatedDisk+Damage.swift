@@ -1,3 +1,4 @@
+import AionLog
 package import AionModel
 
 extension SimulatedDisk {
