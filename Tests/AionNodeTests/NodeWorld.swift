@@ -37,18 +37,7 @@ final class NodeWorld {
   }
 
   /// Writes the requested snapshots, and reports them to the node.
-  func runBackgroundWork() {
-    let work = effects.work
-    effects.work = []
-    for case .snapshot(let snapshot, let metadata) in work {
-      let store = node.snapshots
-      let outcome = Result { () throws(LogFault) in
-        try ClusterState.write(snapshot, metadata, to: store)
-        return metadata
-      }
-      node.snapshotEnded(outcome, effects: &effects)
-    }
-  }
+  func runBackgroundWork() { node.writeSnapshots(effects: &effects) }
 
   var snapshot: ClusterSnapshot { node.catalog.snapshot }
 
@@ -70,4 +59,19 @@ extension NodeOptions {
 /// The n-th write of a run. Each one changes something.
 func write(_ number: Int) -> Command {
   .upsertRole(ClusterRoleDescriptor(name: "role-\(number)", connectionLimit: UInt32(number)))
+}
+
+extension Node where Directory == InMemoryLogDirectory, Machine == ClusterState {
+  mutating func writeSnapshots(effects: inout CatalogEffects) {
+    let work = effects.work
+    effects.work = []
+    for case .snapshot(let snapshot, let metadata) in work {
+      let store = snapshots
+      let outcome = Result { () throws(LogFault) in
+        try ClusterState.write(snapshot, metadata, to: store)
+        return metadata
+      }
+      snapshotEnded(outcome, effects: &effects)
+    }
+  }
 }

@@ -49,40 +49,26 @@ struct HelloWireTests {
     .failure(.answerTooLong), .failure(.foreignNode("node-a")),
   ]
 
-  /// Decodes the written bytes, both with our reader and with `protoc`.
-  private func check<Message: WireMessage & Equatable>(
-    _ message: Message, as name: String
-  ) throws {
-    let bytes = message.encoded()
-    #expect(try Message(decoding: bytes) == message)
-    let text = try Protoc.decode(bytes, as: name, in: "rpc")
-    #expect(!text.contains(/(?m)^\s*\d+:/), "a field that the schema does not know: \(text)")
-    #expect(try Protoc.encode(text, as: name, in: "rpc") == bytes)
-    for length in bytes.indices {
-      _ = try? Message(decoding: Array(bytes[..<length]))
-    }
-  }
-
   @Test("Hellos", .needs("protoc"), arguments: hellos)
-  func hello(_ hello: Hello) throws { try check(hello, as: "Hello") }
+  func hello(_ hello: Hello) throws { try checkWire(hello, as: "Hello") }
 
   @Test("Welcomes", .needs("protoc"), arguments: welcomes)
-  func welcome(_ welcome: Welcome) throws { try check(welcome, as: "Welcome") }
+  func welcome(_ welcome: Welcome) throws { try checkWire(welcome, as: "Welcome") }
 
   @Test("Refusals", .needs("protoc"), arguments: refusals)
-  func refusal(_ refusal: HelloRefusal) throws { try check(refusal, as: "HelloRefusal") }
+  func refusal(_ refusal: HelloRefusal) throws { try checkWire(refusal, as: "HelloRefusal") }
 
   @Test("Responses", .needs("protoc"), arguments: responses)
-  func response(_ response: Response) throws { try check(response, as: "Response") }
+  func response(_ response: Response) throws { try checkWire(response, as: "Response") }
 
   @Test("Requests", .needs("protoc"))
   func request() throws {
-    try check(Request([1, 2, 3], timeout: .seconds(3), credit: 16), as: "Request")
-    try check(Request([], timeout: .zero), as: "Request")
+    try checkWire(Request([1, 2, 3], timeout: .seconds(3), credit: 16), as: "Request")
+    try checkWire(Request([], timeout: .zero), as: "Request")
     var passedOn = Request([1], timeout: .seconds(1))
     passedOn.mayBePassedOn = true
     passedOn.author = .init(role: "writer", credential: "token", address: "10.0.0.9")
-    try check(passedOn, as: "Request")
+    try checkWire(passedOn, as: "Request")
   }
 
   @Test("A hello that is neither of a member nor of a client, or of both, is refused")
@@ -98,4 +84,16 @@ struct HelloWireTests {
     writer.alwaysString(9, "both")
     #expect(throws: WireError.self) { try Hello(decoding: writer.bytes) }
   }
+}
+
+/// Decodes the written bytes, both with our reader and with `protoc`.
+func checkWire<Message: WireMessage & Equatable>(
+  _ message: Message, as name: String, in file: String = "rpc"
+) throws {
+  let bytes = message.encoded()
+  #expect(try Message(decoding: bytes) == message)
+  let text = try Protoc.decode(bytes, as: name, in: file)
+  #expect(!text.contains(/(?m)^\s*\d+:/), "a field that the schema does not know: \(text)")
+  #expect(try Protoc.encode(text, as: name, in: file) == bytes)
+  for length in bytes.indices { _ = try? Message(decoding: Array(bytes[..<length])) }
 }

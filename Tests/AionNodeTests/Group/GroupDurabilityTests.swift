@@ -106,7 +106,7 @@ struct GroupDurabilityTests {
     let earlier = group[leader].early.sent.count
     group.submit(write(1), at: leader)
     let sent = group[leader].early.sent.dropFirst(earlier)
-    #expect(sent.count { $0.envelope.carriesEntries } == 2)
+    #expect(sent.count { $0.envelope.hasEntries } == 2)
     #expect(sent.allSatisfy { $0.operations == before }, "the disk had not begun")
     #expect(try #require(group.disks[leader]).operationCount > before)
     group.run(ticks: 5)
@@ -239,7 +239,7 @@ struct GroupDurabilityTests {
 }
 
 extension Envelope {
-  fileprivate var carriesEntries: Bool {
+  var hasEntries: Bool {
     guard case .raft(let message) = body, case .append(_, _, let entries, _) = message.body else {
       return false
     }

@@ -153,12 +153,3 @@ struct GroupFullDiskTests {
     #expect(group[3].installed.count == 1)
   }
 }
-
-extension Envelope {
-  fileprivate var hasEntries: Bool {
-    guard case .raft(let message) = body, case .append(_, _, let entries, _) = message.body else {
-      return false
-    }
-    return !entries.isEmpty
-  }
-}

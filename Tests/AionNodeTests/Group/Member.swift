@@ -48,7 +48,7 @@ final class Member {
   ///
   /// - Returns: The envelopes to send.
   func takeEffects(writingSnapshots: Bool) -> [Envelope] {
-    if writingSnapshots { writeSnapshots() }
+    if writingSnapshots { node.writeSnapshots(effects: &effects) }
     if let next = node.nextSnapshotReading() { reading = next }
     if readsSnapshots { read() }
     for reply in effects.replies { outcomes[reply.id] = reply.outcome }
@@ -72,20 +72,6 @@ final class Member {
     guard let reading else { return }
     self.reading = nil
     node.snapshotRead(reading.run(), effects: &effects)
-  }
-
-  /// Writes the requested snapshots.
-  private func writeSnapshots() {
-    let work = effects.work
-    effects.work = []
-    for case .snapshot(let snapshot, let metadata) in work {
-      let store = node.snapshots
-      let outcome = Result { () throws(LogFault) in
-        try ClusterState.write(snapshot, metadata, to: store)
-        return metadata
-      }
-      node.snapshotEnded(outcome, effects: &effects)
-    }
   }
 }
 

@@ -19,14 +19,14 @@ struct ContestTests {
       let setup = cluster
       let quiet = ContestedPlane(base, record)
       let contested = ContestedPlane(base, record, seed: seed) {
-        _ = try await Self.pass(setup, on: quiet)
+        _ = try await setup.maintain(on: quiet)
       }
       var passes = 0
       repeat {
         let before = base.snapshot()
         passes += 1
-        if try await Self.pass(cluster, on: contested).isEmpty,
-          try await Self.pass(cluster, on: quiet).isEmpty
+        if try await cluster.maintain(on: contested).isEmpty,
+          try await cluster.maintain(on: quiet).isEmpty
         {
           break
         }
@@ -49,7 +49,7 @@ struct ContestTests {
       for node in cluster.nodes { try await base.upsertNode(node) }
       for shard in cluster.shards { try await base.upsertShard(shard) }
       let late = cluster.repairs()
-      _ = try await Self.pass(cluster, on: base)
+      _ = try await cluster.maintain(on: base)
       let before = base.snapshot()
       let outcomes = try await apply(late, on: base)
       for outcome in outcomes {
@@ -64,20 +64,6 @@ struct ContestTests {
         }
       }
     }
-  }
-
-  private static func pass(
-    _ cluster: RandomCluster, on plane: some ControlPlane
-  ) async throws -> ReplicationMaintenanceOutcome {
-    let (shards, nodes) = (try await plane.shards(in: .default), try await plane.nodes())
-    return try await maintainReplication(
-      of: .default, on: plane,
-      caughtUpLearners: caughtUpLearnerKeys(
-        of: shards, on: nodes, forLiveNodes: Set(nodes.map(\.id))),
-      policy: cluster.policy,
-      options: ReplicationMaintenanceOptions(
-        repair: cluster.repair, leadership: cluster.leadership,
-        replicaBalance: cluster.seed.isMultiple(of: 2) ? cluster.balance : nil))
   }
 
   private func checkQuorums(

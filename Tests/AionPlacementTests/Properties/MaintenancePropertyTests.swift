@@ -15,7 +15,7 @@ struct MaintenancePropertyTests {
       var passes = 0
       while true {
         let before = try await plane.shards(in: .default)
-        let outcome = try await maintain(cluster, on: plane)
+        let outcome = try await cluster.maintain(on: plane)
         if outcome.isEmpty { break }
         passes += 1
         try await checkQuorums(before, on: plane, of: cluster)
@@ -24,7 +24,7 @@ struct MaintenancePropertyTests {
           break
         }
       }
-      #expect(try await maintain(cluster, on: plane).isEmpty, cluster.repeatCommand)
+      #expect(try await cluster.maintain(on: plane).isEmpty, cluster.repeatCommand)
     }
   }
 
@@ -136,7 +136,7 @@ struct MaintenancePropertyTests {
     _ cluster: RandomCluster, on plane: InMemoryControlPlane, look: () async throws -> Void
   ) async throws {
     for _ in 0..<400 {
-      if try await maintain(cluster, on: plane).isEmpty { return }
+      if try await cluster.maintain(on: plane).isEmpty { return }
       try await look()
     }
     Issue.record("no rest; \(cluster.repeatCommand)")
@@ -155,21 +155,6 @@ struct MaintenancePropertyTests {
       of: .default, on: plane, caughtUpLearners: Set(caughtUp), policy: cluster.policy,
       options: ReplicationMaintenanceOptions(
         repair: cluster.repair, leadership: cluster.leadership))
-  }
-
-  /// One pass with every learner caught up.
-  private func maintain(
-    _ cluster: RandomCluster, on plane: InMemoryControlPlane
-  ) async throws -> ReplicationMaintenanceOutcome {
-    let (shards, nodes) = (try await plane.shards(in: .default), try await plane.nodes())
-    return try await maintainReplication(
-      of: .default, on: plane,
-      caughtUpLearners: caughtUpLearnerKeys(
-        of: shards, on: nodes, forLiveNodes: Set(nodes.map(\.id))),
-      policy: cluster.policy,
-      options: ReplicationMaintenanceOptions(
-        repair: cluster.repair, leadership: cluster.leadership,
-        replicaBalance: cluster.seed.isMultiple(of: 2) ? cluster.balance : nil))
   }
 
   private func plane(of cluster: RandomCluster) async throws -> InMemoryControlPlane {

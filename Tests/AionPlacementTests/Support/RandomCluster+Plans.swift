@@ -81,3 +81,18 @@ struct PlannedChange: Equatable {
     placements.filter(\.role.isVoting).map(\.node)
   }
 }
+
+extension RandomCluster {
+  /// One pass with every learner caught up.
+  func maintain(on plane: some ControlPlane) async throws -> ReplicationMaintenanceOutcome {
+    let (shards, nodes) = (try await plane.shards(in: .default), try await plane.nodes())
+    return try await maintainReplication(
+      of: .default, on: plane,
+      caughtUpLearners: caughtUpLearnerKeys(
+        of: shards, on: nodes, forLiveNodes: Set(nodes.map(\.id))),
+      policy: policy,
+      options: ReplicationMaintenanceOptions(
+        repair: repair, leadership: leadership,
+        replicaBalance: seed.isMultiple(of: 2) ? balance : nil))
+  }
+}

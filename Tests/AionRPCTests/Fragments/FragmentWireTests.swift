@@ -1,6 +1,5 @@
 import AionModel
 import AionRPC
-import StockTools
 import TestSupport
 import Testing
 
@@ -26,23 +25,15 @@ struct FragmentWireTests {
       .fragmentOutOfStep(label: "scan", .catalogVersion(expected: 4, current: 5))),
   ]
 
-  /// Decodes the written bytes, both with our reader and with `protoc`.
-  private func check<Message: WireMessage & Equatable>(
-    _ message: Message, as name: String
-  ) throws {
-    let bytes = message.encoded()
-    #expect(try Message(decoding: bytes) == message)
-    let text = try Protoc.decode(bytes, as: name, in: "fragment")
-    #expect(!text.contains(/(?m)^\s*\d+:/), "a field that the schema does not know: \(text)")
-    #expect(try Protoc.encode(text, as: name, in: "fragment") == bytes)
-    for length in bytes.indices { _ = try? Message(decoding: Array(bytes[..<length])) }
+  @Test("Requests", .needs("protoc"), arguments: requests)
+  func request(_ request: FragmentRequest) throws {
+    try checkWire(request, as: "FragmentRequest", in: "fragment")
   }
 
-  @Test("Requests", .needs("protoc"), arguments: requests)
-  func request(_ request: FragmentRequest) throws { try check(request, as: "FragmentRequest") }
-
   @Test("Answers", .needs("protoc"), arguments: answers)
-  func answer(_ answer: FragmentAnswer) throws { try check(answer, as: "FragmentAnswer") }
+  func answer(_ answer: FragmentAnswer) throws {
+    try checkWire(answer, as: "FragmentAnswer", in: "fragment")
+  }
 
   @Test("A long label is cut, so that errors stay readable")
   func label() {
