@@ -148,7 +148,7 @@ let development: [Target] = [
   .executableTarget(
     name: "raft-explore",
     dependencies: [
-      "AionModel", "AionRaft", "AionOutput", "AionRaftExplorer", "AionRaftTranscript",
+      "AionRaft", "AionOutput", "AionRaftExplorer", "AionRaftTranscript",
       argumentParser,
     ], swiftSettings: driver),
   .target(
@@ -250,7 +250,7 @@ let tests: [Target] = [
   .testTarget(
     name: "AionNodeTests",
     dependencies: [
-      "AionModel", "AionWire", "AionRaft", "AionCatalog", "AionLog", "AionNode", "StockTools",
+      "AionModel", "AionRaft", "AionCatalog", "AionLog", "AionNode", "StockTools",
     ], swiftSettings: optimized),
   .testTarget(
     name: "AionClusterTests",
@@ -272,7 +272,7 @@ let tests: [Target] = [
   .testTarget(
     name: "AionPostgresTests",
     dependencies: [
-      "AionModel", "AionCatalog", "AionRPC", "AionPostgres", "ClusterRig", "StockTools", "AionSQL",
+      "AionModel", "AionCatalog", "AionRPC", "AionPostgres", "ClusterRig", "AionSQL",
       "aiond", "aionctl", nioCore, nioPosix, nioEmbedded, crypto,
     ]),
   .testTarget(
@@ -288,7 +288,7 @@ let tests: [Target] = [
   .testTarget(
     name: "AionServerTests",
     dependencies: [
-      "AionModel", "AionWire", "AionRaft", "AionCatalog", "AionLog", "AionNode", "AionCluster",
+      "AionModel", "AionRaft", "AionCatalog", "AionLog", "AionNode", "AionCluster",
       "AionRPC", "AionServer", "ClusterRig", "StockTools", "aiond", "aionctl", "cluster", "chaos",
       logging, nioCore, nioPosix, nioSSL,
     ]),
