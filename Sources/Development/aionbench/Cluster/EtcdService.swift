@@ -25,13 +25,16 @@ final class EtcdService: MeasuredService {
     self.folder = folder
     self.record = record
     try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
-    let ports = try FreePorts.take(6)
+    let ports = try FreePorts.take(9)
     let scheme = tls == nil ? "http" : "https"
     endpoints = ports.prefix(3).map { "\(scheme)://127.0.0.1:\($0)" }
     let peers = ports.suffix(3).map { "\(scheme)://127.0.0.1:\($0)" }
     let group = peers.enumerated().map { "n\($0.offset)=\($0.element)" }.joined(separator: ",")
     var started: [Process] = []
     for (number, (endpoint, peer)) in zip(endpoints, peers).enumerated() {
+      // With TLS, etcd serves gRPC more slowly on a port that also has HTTP. A release
+      // without this setting ignores the variable.
+      let httpPort = ["ETCD_LISTEN_CLIENT_HTTP_URLS": "https://127.0.0.1:\(ports[3 + number])"]
       started.append(
         try Self.start(
           "etcd",
@@ -40,7 +43,7 @@ final class EtcdService: MeasuredService {
             "--listen-client-urls", endpoint, "--advertise-client-urls", endpoint,
             "--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer,
             "--initial-cluster", group, "--log-level", "error",
-          ] + Self.options(for: tls)))
+          ] + Self.options(for: tls), variables: tls == nil ? [:] : httpPort))
     }
     members = started
     try write(EtcdMessages.put(record), to: "put")
@@ -179,13 +182,14 @@ extension EtcdService {
   }
 
   private static func start(
-    _ program: String, _ arguments: [String], output: Any = FileHandle.nullDevice
+    _ program: String, _ arguments: [String], variables: [String: String] = [:],
+    output: Any = FileHandle.nullDevice
   ) throws -> Process {
     let process = Process()
     process.executableURL = URL(fileURLWithPath: "/usr/bin/env")
     process.arguments = [program] + arguments
     process.environment = ProcessInfo.processInfo.environment
-      .merging(["ETCDCTL_API": "3"]) { $1 }
+      .merging(["ETCDCTL_API": "3"]) { $1 }.merging(variables) { $1 }
     process.standardError = FileHandle.nullDevice
     process.standardOutput = output
     try process.run()
