@@ -1,6 +1,6 @@
 package import AionCatalog
 import AionCluster
-package import AionLog
+import AionLog
 package import AionModel
 import AionWire
 
