@@ -11,6 +11,20 @@ public struct Limits: Sendable {
   public static let passwordHashLength = ByteCount(1_024)
   /// Placements of one shard, learners included.
   public static let placementsPerShard = 64
+  /// Shards of a table of ranges.
+  public static let shardsPerTable = 16_384
+  /// The length of the value at which a range starts.
+  public static let splitPointLength = ByteCount(256)
+  /// The length of a table's definition.
+  public static let definitionLength = ByteCount(256 << 10)
+  /// Attributes of a node, and elements of each list of a policy.
+  public static let attributes = 32
+  /// The length of a key of the engine's metadata.
+  public static let metadataKeyLength = ByteCount(1_024)
+  /// The length of a value of the engine's metadata.
+  public static let metadataValueLength = ByteCount.mebibytes(1)
+  /// All metadata of a cluster: keys, values, and 128 bytes for each entry.
+  public static let metadataLength = ByteCount.mebibytes(256)
   /// Shards in the scope of one transaction.
   public static let shardsPerTransaction = 65_536
   /// Commands of one command batch.

@@ -6,8 +6,8 @@ extension ClusterSnapshot {
   /// The old group may have gone on after this state was saved, and the numbers that it has
   /// assigned since must not be assigned again. So the log of the new group begins at an index that
   /// is computed from the clock and that the old group cannot have reached. The versions, lease
-  /// epochs, and ids of transactions and sessions go on from that index. Ids of databases are
-  /// shorter: they gain one for each second. All sessions are closed.
+  /// epochs, and ids of tables, transactions and sessions go on from that index. Ids of databases
+  /// are shorter: they gain one for each second. All sessions are closed.
   ///
   /// Two calls within one second give the same numbers, so the new group must not begin before
   /// `endOfFirstSecond`.
@@ -25,6 +25,11 @@ extension ClusterSnapshot {
     var state = ClusterState(self)
     for (id, _) in sessionRecords.elements(fromRank: 0) { state.closeSession(id) }
     for shard in shards() { state.put(shard.stamped(with: PlacementEpoch(start))) }
+    if featureLevel >= ClusterRecord.kind.level {
+      var cluster = cluster
+      cluster.lastTableID = max(cluster.lastTableID, RelationID(start.rawValue))
+      state.put(cluster)
+    }
     var founded = state.snapshot
     founded.applied = start
     founded.catalogVersion = CatalogVersion(start)

@@ -4,7 +4,7 @@ public import AionModel
 /// out.
 ///
 /// Only the catalog's records come back, of the database and of all that belongs to it, such as its
-/// shards. The rows are on the nodes, or in a backup of the engine.
+/// tables, shards and metadata, and the policies that they name and the group lacks. The rows are on the nodes, or in a backup of the engine.
 public struct DatabaseRestoration: Sendable {
   /// The differences between the restored database and the one in the backup.
   public struct Options: Sendable {
@@ -85,7 +85,8 @@ public struct DatabaseRestoration: Sendable {
       shards.append(placed)
       contents[place] = .upsertShard(placed)
     }
-    (self.contents, self.shards) = (contents, shards)
+    self.shards = shards
+    self.contents = contents.withTables(of: backup.snapshot, in: oldID, for: current)
     if var lost = filter.lost.first {
       lost.table.database = oldID
       throw .withoutVoters(lost, count: filter.lost.count, nodes: filter.leftOut.keys.sorted())
@@ -115,6 +116,37 @@ extension StateRecord {
   ) -> [Command] {
     guard case .database(_, let restore) = parent else { return [] }
     return run(in: old, of: backup).map { restore(Self($0, $1), new) }
+  }
+}
+
+extension [Command] {
+  /// Moves the shards of each table of ranges into the command that creates it, so that they never
+  /// exist without their ranges, and begins with the policies that the running group lacks.
+  fileprivate func withTables(
+    of backup: ClusterSnapshot, in database: DatabaseID, for current: ClusterSnapshot
+  ) -> [Command] {
+    let tables = backup.tables(in: database)
+    let names = tables.map(\.policy) + [backup.attachedPolicy(of: .database(database))]
+    var commands = Set(names.compactMap { $0.map(FoldedName.init) }).sorted()
+      .filter { !current.policyRecords.contains($0) }
+      .compactMap { backup.policyRecords[$0].map { Command.setPolicy($0.record) } }
+    var ranged: [ShardKey: [ShardPlacement]] = [:]
+    for command in self {
+      if case .upsertShard(let shard) = command,
+        case let old = TableKey(database: database, relation: shard.key.table.relation),
+        backup.hasRanges(old)
+      {
+        ranged[ShardKey(table: old, shard: shard.key.shard)] = shard.placements
+      } else if case .createTable(let request, _) = command,
+        let table = request.id.flatMap({ backup.table(TableKey(database: database, relation: $0)) })
+      {
+        let shards = table.ranges.map { ranged[ShardKey(table: table.key, shard: $0.shard)] ?? [] }
+        commands.append(.createTable(request, placements: shards))
+      } else {
+        commands.append(command)
+      }
+    }
+    return commands
   }
 }
 

@@ -40,6 +40,10 @@ public enum CommandOutcome: Hashable, Sendable {
   case decided(SnapshotTimestamp)
   /// The id of the new session.
   case opened(SessionID)
+  /// The table that was created or, with `ifNotExists`, exists already.
+  indirect case createdTable(TableKey)
+  /// The new shard of a split.
+  indirect case split(ShardKey)
 }
 
 /// The result of a batch: all its commands were applied, or the whole batch was refused.

@@ -12,7 +12,7 @@ public enum Command: Hashable, Sendable {
   case bootstrapDefault(owner: String)
   /// Creates a database under the next id.
   indirect case createDatabase(CreateDatabaseRequest, createdAt: WallTime)
-  /// Removes a database and all its shards.
+  /// Removes a database with its tables, shards and metadata.
   case dropDatabase(DatabaseID)
   /// Changes the name of a database.
   case renameDatabase(DatabaseID, to: String)
@@ -86,6 +86,44 @@ public enum Command: Hashable, Sendable {
   /// Raises the feature level, and never lowers it. Proposed only when every member knows the
   /// level.
   case raiseFeatureLevel(to: FeatureLevel)
+
+  // The commands below need feature level 2.
+
+  /// Creates a table with its shards. `placements` has the replicas for each range, with shards
+  /// numbered from 0. If it is empty, a server chooses them, and so does `createTable(_:)`.
+  indirect case createTable(CreateTableRequest, placements: [[ShardPlacement]] = [])
+  /// Changes the name of a table, and its schema unless that is nil.
+  indirect case renameTable(TableKey, to: String, schema: String? = nil)
+  /// Replaces the definition of a table that has the expected version.
+  case alterTable(TableKey, definition: [UInt8], expecting: LogIndex)
+  /// Removes a table with its shards. It is refused while the table has an undecided transaction.
+  case dropTable(TableKey)
+  /// Gives a new shard the values from `at` on; nil: the upper half of a range of hashes.
+  case splitShard(ShardKey, at: [UInt8]? = nil)
+
+  /// Stores a policy or replaces it, whether or not the nodes can satisfy it.
+  indirect case setPolicy(PlacementPolicy)
+  /// Removes a policy that is attached to nothing.
+  case dropPolicy(name: String)
+  /// Attaches a policy; nil detaches the one that the target has.
+  indirect case attachPolicy(String?, to: PolicyTarget)
+  /// Sets attributes of a node, and removes others by their keys.
+  case setNodeAttributes(NodeID, to: [NodeAttributeConstraint], removing: [String] = [])
+  /// Pauses or resumes maintenance.
+  case setMaintenancePaused(Bool)
+
+  /// Stores a value of the engine. `expecting` is the index that the entry must have; zero if it
+  /// must not exist.
+  case putMetadata([UInt8], value: [UInt8], in: DatabaseID = .cluster, expecting: LogIndex? = nil)
+  /// Removes a value of the engine; does nothing if there is none.
+  case deleteMetadata([UInt8], in: DatabaseID = .cluster, expecting: LogIndex? = nil)
+
+  /// `dropDatabase`, but refused while the database has an undecided transaction.
+  case dropIdleDatabase(DatabaseID)
+  /// `dropRole`, but refused while the role owns a database.
+  case dropUnusedRole(name: String)
+  /// `beginTxn` on shards that exist, with a record of its coordinator and start.
+  indirect case startTxn(TxnScope, coordinator: NodeID, at: WallTime)
 }
 
 extension Command {
@@ -145,6 +183,35 @@ extension Command {
     case .openSession: try Visitor.visit(OpenSession(), &target)
     case .closeSession(let session): try Visitor.visit(CloseSession(session: session), &target)
     case .raiseFeatureLevel(let level): try Visitor.visit(RaiseFeatureLevel(level: level), &target)
+    case .createTable(let request, let placements):
+      try Visitor.visit(CreateTable(request: request, placements: placements), &target)
+    case .renameTable(let key, let name, let schema):
+      try Visitor.visit(RenameTable(key: key, name: name, schema: schema), &target)
+    case .alterTable(let key, let bytes, let version):
+      try Visitor.visit(AlterTable(key: key, definition: bytes, expected: version), &target)
+    case .dropTable(let key): try Visitor.visit(DropTable(key: key), &target)
+    case .splitShard(let key, let at): try Visitor.visit(SplitShard(key: key, point: at), &target)
+    case .setPolicy(let policy): try Visitor.visit(SetPolicy(policy: policy), &target)
+    case .dropPolicy(let name): try Visitor.visit(DropPolicy(name: name), &target)
+    case .attachPolicy(let name, let object):
+      try Visitor.visit(AttachPolicy(name: name, target: object), &target)
+    case .setNodeAttributes(let id, let attributes, let removed):
+      try Visitor.visit(
+        SetNodeAttributes(id: id, attributes: attributes, removed: removed), &target)
+    case .setMaintenancePaused(let isPaused):
+      try Visitor.visit(SetMaintenancePaused(isPaused: isPaused), &target)
+    case .putMetadata(let key, let value, let database, let index):
+      try Visitor.visit(
+        PutMetadata(target: .init(key, in: database, expecting: index), value: value), &target)
+    case .deleteMetadata(let key, let database, let index):
+      try Visitor.visit(DeleteMetadata(target: .init(key, in: database, expecting: index)), &target)
+    case .dropIdleDatabase(let id):
+      try Visitor.visit(DropIdleDatabase(drop: .init(id: id)), &target)
+    case .dropUnusedRole(let name):
+      try Visitor.visit(DropUnusedRole(drop: .init(name: name)), &target)
+    case .startTxn(let scope, let node, let time):
+      try Visitor.visit(
+        StartTxn(begin: .init(scope: scope), coordinator: node, time: time), &target)
     }
   }
 
@@ -158,5 +225,9 @@ extension Command {
     RemoveShards.decoder, RemoveShard.decoder, UpdatePlacement.decoder, TransferLeadership.decoder,
     BeginTxn.decoder, AllocateReadSnapshot.decoder, PrepareTxn.decoder, DecideTxn.decoder,
     ForgetTxn.decoder, OpenSession.decoder, CloseSession.decoder, RaiseFeatureLevel.decoder,
+    CreateTable.decoder, RenameTable.decoder, AlterTable.decoder, DropTable.decoder,
+    SplitShard.decoder, SetPolicy.decoder, DropPolicy.decoder, AttachPolicy.decoder,
+    SetNodeAttributes.decoder, SetMaintenancePaused.decoder, PutMetadata.decoder,
+    DeleteMetadata.decoder, DropIdleDatabase.decoder, DropUnusedRole.decoder, StartTxn.decoder,
   ]
 }

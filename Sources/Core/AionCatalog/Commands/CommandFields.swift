@@ -39,6 +39,8 @@ extension CommandOutcome {
     case .allocated(let time): JSONValue(kind: "allocated", fields: ["value": .identity(time)])
     case .decided(let time): JSONValue(kind: "decided", fields: ["value": .identity(time)])
     case .opened(let session): JSONValue(kind: "opened", fields: ["session": .identity(session)])
+    case .createdTable(let key): JSONValue(kind: "createdTable", fields: ["table": .described(key)])
+    case .split(let key): JSONValue(kind: "split", fields: ["shard": .described(key)])
     }
   }
 }
@@ -50,6 +52,10 @@ extension JSONValue {
 
   static func described(_ value: (some CustomStringConvertible)?) -> JSONValue? {
     value.map { .text($0.description) }
+  }
+
+  static func texts(_ values: [some CustomStringConvertible]) -> JSONValue {
+    .list(values.map { .text($0.description) })
   }
 
   static func limit(_ limit: UInt32?) -> JSONValue? { limit.map { .number(Int64($0)) } }

@@ -10,13 +10,16 @@ package struct CommandSubjects {
   var databaseName: String?
   /// A record that `aionlog history` finds by name, such as a role.
   var named: (type: any NamedRecord.Type, name: String)?
-  /// The node whose address the command sets. A node's certificate allows that for this node only.
+  /// The node whose address or attributes the command sets. A node's certificate allows that for
+  /// this node only.
   package var registeredNode: NodeID?
   /// Nodes besides `registeredNode` and those of `replicas`.
   var nodes: [NodeID] = []
   /// Shards that the command names and does not change.
   var shards: [ShardKey] = []
   var replicas: ReplicaChange?
+  /// Whether it changes only records of which releases before feature level 2 are not told.
+  var movesNoVersion = false
 
   /// What a command does to the replicas of shards.
   enum ReplicaChange {
@@ -34,6 +37,14 @@ package struct CommandSubjects {
     case .removedTable(let table): table.database
     case .removedDatabase(let id): id
     case nil: database
+    }
+  }
+
+  /// The one shard that the command changes.
+  var changedShard: ShardKey? {
+    switch replicas {
+    case .placed(let key, _, _), .led(let key, _), .removed(let key): key
+    case .removedTable, .removedDatabase, nil: nil
     }
   }
 

@@ -54,6 +54,8 @@ extension CommandOutcome {
     case .allocated(let snapshot): writer.alwaysVarint(4, snapshot.rawValue)
     case .decided(let decidedAt): writer.alwaysVarint(5, decidedAt.rawValue)
     case .opened(let session): writer.alwaysVarint(6, session.rawValue)
+    case .createdTable(let key): writer.message(7) { key.encode(into: &$0) }
+    case .split(let key): writer.message(8) { key.encode(into: &$0) }
     }
   }
 
@@ -72,6 +74,8 @@ extension CommandOutcome {
       case 4: outcome = .allocated(SnapshotTimestamp(try reader.uint64(field)))
       case 5: outcome = .decided(SnapshotTimestamp(try reader.uint64(field)))
       case 6: outcome = .opened(SessionID(try reader.uint64(field)))
+      case 7: outcome = .createdTable(try ShardKey.read(field, from: &reader).table)
+      case 8: outcome = .split(try ShardKey.read(field, from: &reader))
       default: try reader.skip(field)
       }
     }

@@ -8,6 +8,12 @@ package struct MessageFields {
 
   package init(_ message: WireReader) { reader = message }
 
+  /// Leaves the reader at the end of the message.
+  package init(consuming message: inout WireReader) throws(WireError) {
+    reader = message
+    while let field = try message.next() { try message.skip(field) }
+  }
+
   /// Reads every occurrence of the field, so that an invalid one is an error wherever it stands.
   @inline(__always)
   func last<Value>(
@@ -82,18 +88,37 @@ package struct MessageFields {
     try last(number) { field, reader throws(WireError) in try reader.bytes(field) } ?? []
   }
 
-  /// Every message of a repeated field.
-  package func messages(_ number: UInt32) throws(WireError) -> [WireReader] {
-    var found: [WireReader] = []
-    var reader = reader
-    while let field = try reader.next() {
-      if field.number == number {
-        found.append(try reader.message(field))
-      } else {
-        try reader.skip(field)
-      }
+  package func signed(_ number: UInt32) throws(WireError) -> Int64? {
+    try last(number) { field, reader throws(WireError) in try reader.sint(field) }
+  }
+
+  func enumerated<Case: RawRepresentable<UInt8>>(_ number: UInt32) throws(WireError) -> Case {
+    try required(number) { field, reader throws(WireError) in try reader.enumerated(field) }
+  }
+
+  /// Every value of a repeated field.
+  func all<Value>(
+    _ number: UInt32, _ read: (WireReader.Field, inout WireReader) throws(WireError) -> Value
+  ) throws(WireError) -> [Value] {
+    var found: [Value] = []
+    _ = try last(number) { field, reader throws(WireError) in found.append(try read(field, &reader))
     }
     return found
+  }
+
+  package func messages(_ number: UInt32) throws(WireError) -> [WireReader] {
+    try all(number) { field, reader throws(WireError) in try reader.message(field) }
+  }
+
+  package func texts(_ number: UInt32) throws(WireError) -> [String] {
+    try all(number) { field, reader throws(WireError) in try reader.string(field) }
+  }
+
+  package func records<Record: StateRecord>(_ number: UInt32) throws(WireError) -> [Record] {
+    try all(number) { field, reader throws(WireError) in
+      var nested = try reader.message(field)
+      return try Record(from: &nested)
+    }
   }
 
   package func placements(_ number: UInt32, of shard: ShardID) throws(WireError) -> [ShardPlacement]
@@ -104,5 +129,15 @@ package struct MessageFields {
       placements.append(try ShardPlacement(from: &message, of: shard, names: &names))
     }
     return placements
+  }
+}
+
+extension WireReader {
+  mutating func enumerated<Case: RawRepresentable<UInt8>>(_ field: Field) throws(WireError) -> Case
+  {
+    guard let found = UInt8(exactly: try uint64(field)).flatMap(Case.init(rawValue:)) else {
+      throw outOfRange(field)
+    }
+    return found
   }
 }

@@ -59,3 +59,6 @@ extension CommandProposer {
     }
   }
 }
+
+/// A control plane whose writes go to a server, which places the shards of new tables.
+package protocol ServerClient: CommandProposer {}

@@ -6,6 +6,9 @@ package enum KnownQueries {
     RoleListing.self,
     NodeListing.self,
     TransactionListing.self,
+    TableQuery.self,
+    PolicyQuery.self,
+    MetadataQuery.self,
   ]
 
   /// The queries that `aionctl` and SQL show.

@@ -23,3 +23,15 @@ package protocol StateQuery: Sendable {
   static func encode(_ answer: Answer, into writer: inout WireWriter)
   static func decodeAnswer(_ answer: MessageFields) throws(WireError) -> Answer
 }
+
+/// A control plane that has a member answer its queries, because it has no state of its own.
+package protocol QuerySender: CommandProposer {
+  func answer<Asked: StateQuery>(to query: Asked) async throws(ClusterError) -> Asked.Answer
+}
+
+extension CommandProposer {
+  package func ask<Asked: StateQuery>(_ query: Asked) async throws(ClusterError) -> Asked.Answer {
+    if let sender = self as? any QuerySender { return try await sender.answer(to: query) }
+    return try query.answer(from: try await snapshot())
+  }
+}

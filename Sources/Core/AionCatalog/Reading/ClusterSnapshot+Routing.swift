@@ -12,13 +12,19 @@ extension ClusterSnapshot {
     return leaders
   }
 
-  /// The leader of the shard that holds `key`: FNV-1a-64(key) mod the number of shards, counted in
-  /// shard order.
+  /// The leader of the shard that holds `key`, by the table's `TableRouting`. Without a table record
+  /// that is FNV-1a-64(key) mod the number of shards, counted in shard order.
   ///
   /// - Throws: `tableWithoutShards`, `leaderDown`, `quorumLost`.
   public func resolveWriteShard(
     of table: TableKey, key: [UInt8]
   ) throws(ClusterError) -> ShardPlacement {
+    if let id = tableRecords.read(table, { $0.record.shard(holding: key) }) ?? nil {
+      guard let shard = shard(ShardKey(table: table, shard: id)) else {
+        preconditionFailure("\(id) of table \(table) has a range and no record")
+      }
+      return try routableLeader(of: shard)
+    }
     let run = run(of: table)
     guard !run.isEmpty else { throw .tableWithoutShards(table) }
     let number = Int(fnv1a(key) % UInt64(run.count))

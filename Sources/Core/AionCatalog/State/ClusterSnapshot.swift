@@ -9,7 +9,8 @@ public struct ClusterSnapshot: Sendable {
   /// The last log entry that this state includes. It is not compared and not part of the digest,
   /// because an entry that changes nothing moves it, too.
   public package(set) var applied = LogIndex.zero
-  /// The index of the last entry that changed databases or roles, or added or removed a shard.
+  /// The index of the last entry that changed databases, roles or tables, or added or removed a
+  /// shard.
   public package(set) var catalogVersion = CatalogVersion.zero
   /// The index of the last entry that changed nodes or shards.
   public package(set) var placementEpoch = PlacementEpoch.zero
@@ -30,11 +31,20 @@ public struct ClusterSnapshot: Sendable {
   package var txnRecords = RecordTree<TxnID, TxnRecord>()
   package var sessionRecords = RecordTree<SessionID, SessionRecord>()
   package var sessionReplies = RecordTree<SessionReplyKey, SessionReply>()
+  package var tableRecords = RecordTree<TableKey, TableDescriptor>()
+  package var policyRecords = RecordTree<FoldedName, PlacementPolicy>()
+  package var policyAttachments = RecordTree<DatabaseID, PolicyAttachment>()
+  package var nodeAttributeRecords = RecordTree<NodeID, NodeAttributes>()
+  package var metadataRecords = RecordTree<MetadataKey, MetadataRecord>()
+  package var txnStarts = RecordTree<TxnID, TxnStart>()
+  package var clusterRecords = RecordTree<DatabaseID, ClusterRecord>()
 
   /// The kind of each tree above, in the order of the field numbers.
   package static let recordKinds: [any StateRecord.Type] = [
     DatabaseDescriptor.self, ClusterRoleDescriptor.self, NodeDescriptor.self, ShardDescriptor.self,
-    TxnRecord.self, SessionRecord.self, SessionReply.self,
+    TxnRecord.self, SessionRecord.self, SessionReply.self, TableDescriptor.self,
+    PlacementPolicy.self, PolicyAttachment.self, NodeAttributes.self, MetadataRecord.self,
+    TxnStart.self, ClusterRecord.self,
   ]
 
   // Derived from the records above, and never encoded.
@@ -43,6 +53,9 @@ public struct ClusterSnapshot: Sendable {
   package var nodeCounts = OrderedTree<NodeID, ReplicaCounts>()
   package var undecidedTxns = OrderedTree<TxnID, Void>()
   package var sessionUses = OrderedTree<SessionUse, Void>()
+  package var tableNames = OrderedTree<TableNameKey, Void>()
+  /// The part of `Limits.metadataLength` that is in use.
+  package var metadataLength = ByteCount.zero
   /// The digest of all records, without that of the counters.
   package var recordDigest = StateDigest.empty
 
@@ -51,18 +64,6 @@ public struct ClusterSnapshot: Sendable {
 
   /// The state of a new, empty cluster.
   public init() {}
-
-  /// The state for a reader that knows feature levels up to `level`. An earlier release skips the
-  /// records and the level that it does not know, and would then compute another digest.
-  package func readable(
-    at level: FeatureLevel, kinds: [any StateRecord.Type] = recordKinds
-  ) -> ClusterSnapshot {
-    guard featureLevel > level else { return self }
-    var state = ClusterState(self)
-    for records in kinds where records.kind.level > level { state.removeAll(records) }
-    state.snapshot.featureLevel = level
-    return state.snapshot
-  }
 
   /// The numbers of records, for people. A kind appears once the state has its feature level.
   package func recordCounts(

@@ -23,7 +23,7 @@ public struct NameRule: Sendable {
     }
   }
 
-  private func problem(with name: String) -> NameProblem? {
+  package func problem(with name: String) -> NameProblem? {
     guard !name.isEmpty else { return .empty }
     guard name.utf8.count <= limit.bytes else { return .tooLong(limit: limit) }
     // Visible ASCII needs no table of Unicode.

@@ -118,7 +118,7 @@ extension CachedControlPlane {
 
 // MARK: - Writing
 
-extension CachedControlPlane {
+extension CachedControlPlane: ServerClient {
   /// The wall clock of this machine.
   public var now: WallTime { remote.now }
 

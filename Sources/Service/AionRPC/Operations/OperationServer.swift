@@ -158,7 +158,10 @@ extension OperationServer {
     while true {
       var page =
         try await page(from: next) ?? ChangePage(changes: [], through: next.previous)
-      try page.requireReadable(at: level, asked: next)
+      if level < .newest, !page.changes.isEmpty {
+        let state = try await service.snapshot(.local(atLeast: page.through))
+        try page.limit(to: level, in: state, asked: next)
+      }
       page.contact = member?.contact
       try await send(page, asked: next, through: items)
       next = max(next, page.through.next)
@@ -207,15 +210,15 @@ extension OperationServer {
 }
 
 extension ChangePage {
-  /// A client of an earlier release begins again from a snapshot, which it can read, instead of
-  /// being sent a command that it does not know.
-  fileprivate func requireReadable(
-    at level: FeatureLevel, asked index: LogIndex
+  /// Leaves out the changes that do not concern a client of an earlier release. After one that it
+  /// cannot apply, it begins again from a snapshot.
+  fileprivate mutating func limit(
+    to level: FeatureLevel, in state: ClusterSnapshot, asked index: LogIndex
   ) throws(ClusterError) {
-    guard level < .newest, let last = changes.last(where: { $0.batch.levels.known > level }) else {
-      return
+    if let last = changes.last(where: { $0.delivery(knowing: level, in: state) == .state }) {
+      throw .compacted(asked: index, oldest: last.index.next)
     }
-    throw .compacted(asked: index, oldest: last.index.next)
+    changes.removeAll { $0.delivery(knowing: level, in: state) == .nothing }
   }
 }
 

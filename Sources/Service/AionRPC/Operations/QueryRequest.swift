@@ -48,7 +48,7 @@ extension StateQuery {
   }
 }
 
-extension RemoteControlPlane {
+extension RemoteControlPlane: QuerySender, ServerClient {
   /// Has a member answer the query. If the member's release does not know the query or a column,
   /// or if the answer is longer than a frame, it is computed here from the complete state.
   package func answer<Asked: StateQuery>(

@@ -6,7 +6,7 @@ import Synchronization
 /// Counts how well shards are replicated. Keeps the totals, so that the next page only has to count
 /// the changes.
 final class ReplicationRecord: Sendable {
-  private let sharding: ShardingConfiguration
+  let sharding: ShardingConfiguration
   private let watch: NodeWatch
   private let counted: Mutex<ReplicationTotals>
 

@@ -21,7 +21,7 @@ struct ReplicaService: ControlPlaneService {
   func propose(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
     guard let plane = switchboard.planeForWrites else { throw .nobodyLeads }
     do throws(ClusterError) {
-      return try await plane.propose(batch)
+      return try await plane.propose(batch.hasUnplacedTables ? try await placed(batch) : batch)
     } catch {
       throw error == .closed ? .nobodyLeads : error
     }
@@ -30,11 +30,21 @@ struct ReplicaService: ControlPlaneService {
   func propose(
     _ batch: CommandBatch, done: @escaping @Sendable (Result<Applied, ClusterError>) -> Void
   ) -> Bool {
-    guard let plane = switchboard.planeForWrites else { return false }
+    guard let plane = switchboard.planeForWrites, !batch.hasUnplacedTables else { return false }
     plane.propose(batch) { outcome in
       done(outcome.mapError { $0 == .closed ? .nobodyLeads : $0 })
     }
     return true
+  }
+
+  /// The leader places the shards of new tables, because its settings are the ones in force.
+  private func placed(_ batch: CommandBatch) async throws(ClusterError) -> CommandBatch {
+    let leading = try switchboard.leading()
+    try await leading.confirm()
+    let (state, settings) = (leading.plane.snapshot(), switchboard.replication.sharding)
+    return await withTaskExecutorPreference(globalConcurrentExecutor) {
+      batch.placingNewTables(in: state, by: settings)
+    }
   }
 
   func snapshot(

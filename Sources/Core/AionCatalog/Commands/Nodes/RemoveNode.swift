@@ -28,6 +28,7 @@ struct RemoveNode: CatalogCommand {
       throw .nodeHostsReplicas(id, count: count, example: shard.key)
     }
     state.remove(node)
+    state.remove(NodeAttributes(key: id, attributes: []))
     return .done
   }
 }

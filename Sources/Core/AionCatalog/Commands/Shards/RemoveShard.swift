@@ -21,7 +21,9 @@ struct RemoveShard: CatalogCommand {
   }
 
   func apply(to state: inout ClusterState) throws(ClusterError) -> CommandOutcome {
-    state.remove(try state.requireShard(key))
+    let shard = try state.requireShard(key)
+    try state.requireNoRecord(of: key.table)
+    state.remove(shard)
     let version = CatalogVersion(state.index)
     state.snapshot.shardRemovals?.note(key.table, at: version)
     return .done

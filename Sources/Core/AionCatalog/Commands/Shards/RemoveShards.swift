@@ -13,10 +13,7 @@ struct RemoveShards: CatalogCommand {
 
   func write(to words: inout Words) { words.add("remove the shards of table \(table)") }
 
-  func encode(into writer: inout WireWriter) {
-    writer.varint(1, table.database.rawValue)
-    writer.varint(2, table.relation.rawValue)
-  }
+  func encode(into writer: inout WireWriter) { table.encode(into: &writer) }
 
   static func read(_ message: MessageFields, names: inout NodeNames) throws(WireError) -> Command {
     var reader = message.reader
@@ -24,6 +21,7 @@ struct RemoveShards: CatalogCommand {
   }
 
   func apply(to state: inout ClusterState) throws(ClusterError) -> CommandOutcome {
+    try state.requireNoRecord(of: table)
     state.remove(state.snapshot.run(of: table))
     return .done
   }

@@ -29,6 +29,10 @@ struct UpsertShard: CatalogCommand {
   func apply(to state: inout ClusterState) throws(ClusterError) -> CommandOutcome {
     try shard.checkPlacements()
     let current = state.snapshot.shard(shard.key)
+    // Earlier releases do not see shards of ranges, and would take this command for a new shard.
+    if current == nil || state.snapshot.hasRanges(shard.key.table) {
+      try state.requireNoRecord(of: shard.key.table)
+    }
     if let current, current.hasSameTopology(as: shard) { return .done }
     state.put(shard.stamped(with: PlacementEpoch(state.index), keepingUnchangedOf: current))
     return .done

@@ -23,6 +23,7 @@ struct ForgetTxn: CatalogCommand {
     let record = try state.requireTransaction(txn)
     guard record.status.isDecided else { throw .notDecided(txn) }
     state.remove(record)
+    if let start = state.snapshot.start(of: txn) { state.remove(start) }
     return .done
   }
 }

@@ -7,8 +7,8 @@ extension ClusterSnapshot {
   /// Checks a fragment against a node's catalog, which must not be older than the plan.
   ///
   /// A plan is outdated when the shards that it names have changed since, or the set of shards of
-  /// their tables. Other changes of the catalog do not matter to it. A plan that names no shard is
-  /// outdated by any change.
+  /// a table without ranges. Other changes of the catalog do not matter to it. A plan that names no
+  /// shard is outdated by any change.
   ///
   /// - Throws: `fragmentOutsideScope`, `fragmentOutOfStep`, `unknownShard`, `notAReplica`.
   package func check(
@@ -51,7 +51,7 @@ extension ClusterSnapshot {
     // A shard's creation stamps its placements with the catalog's version. So may a later move: a
     // table that only moved while the catalog changed elsewhere is refused too.
     let planned = max(options.catalogVersion.index, options.placementEpoch.index)
-    if isCatalogNewer,
+    if isCatalogNewer, !hasRanges(key.table),
       mayHaveLostShard(of: key.table, after: options.catalogVersion)
         || shards(of: key.table).contains(where: { $0.stamp.index > planned })
     {

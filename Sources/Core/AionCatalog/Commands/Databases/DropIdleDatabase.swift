@@ -1,0 +1,38 @@
+public import AionModel
+import AionText
+import AionWire
+
+struct DropIdleDatabase: CatalogCommand {
+  static let kind = "dropIdleDatabase"
+  static let field: UInt32 = 44
+  let drop: DropDatabase
+
+  var levels: CommandLevels { .since(2) }
+  var subjects: CommandSubjects { drop.subjects }
+  var fields: JSONFields { drop.fields }
+
+  func write(to words: inout Words) { drop.write(to: &words) }
+
+  func encode(into writer: inout WireWriter) { drop.encode(into: &writer) }
+
+  static func read(_ message: MessageFields, names: inout NodeNames) throws(WireError) -> Command {
+    .dropIdleDatabase(DatabaseID(try message.number32(1)))
+  }
+
+  func apply(to state: inout ClusterState) throws(ClusterError) -> CommandOutcome {
+    if drop.id > .default, state.snapshot.database(drop.id) != nil {
+      try state.requireDecidedTransactions { $0.database == drop.id }
+    }
+    return try drop.apply(to: &state)
+  }
+}
+
+extension CommandProposer {
+  /// Removes a database with its tables, shards and metadata, unless it has an undecided
+  /// transaction.
+  ///
+  /// - Throws: `Refusals.undecidedTransaction`, `unknownDatabase`, `protectedDatabase`.
+  public func dropIdleDatabase(_ id: DatabaseID) async throws(ClusterError) {
+    _ = try await propose(.dropIdleDatabase(id))
+  }
+}

@@ -1,0 +1,49 @@
+public import AionModel
+import AionText
+import AionWire
+
+struct DeleteMetadata: CatalogCommand {
+  static let kind = "deleteMetadata"
+  static let field: UInt32 = 43
+  let target: MetadataTarget
+
+  var levels: CommandLevels { .since(2) }
+  var subjects: CommandSubjects { target.subjects }
+
+  var fields: JSONFields {
+    [
+      "database": .identity(target.key.database), "key": .text(target.key.bytes.escaped),
+      "expecting": .identity(target.expected),
+    ]
+  }
+
+  func write(to words: inout Words) { words.add("delete \(target.words)") }
+
+  func encode(into writer: inout WireWriter) { target.encode(with: [], into: &writer) }
+
+  static func read(_ message: MessageFields, names: inout NodeNames) throws(WireError) -> Command {
+    let target = try MetadataTarget(message)
+    return .deleteMetadata(target.key.bytes, in: target.key.database, expecting: target.expected)
+  }
+
+  func apply(to state: inout ClusterState) throws(ClusterError) -> CommandOutcome {
+    try target.checkKey()
+    if let record = try target.record(in: state) { state.remove(record) }
+    return .done
+  }
+}
+
+extension CommandProposer {
+  /// Removes an entry of the engine's metadata.
+  ///
+  /// - Parameter index: The index that the entry must have.
+  /// - Returns: Whether there was one.
+  /// - Throws: `Refusals.changedSince`, `unknownDatabase`.
+  @discardableResult
+  public func deleteMetadata(
+    _ key: [UInt8], in database: DatabaseID = .cluster, expecting index: LogIndex? = nil
+  ) async throws(ClusterError) -> Bool {
+    try MetadataTarget(key, in: database, expecting: index).checkKey()
+    return try await propose(.deleteMetadata(key, in: database, expecting: index)).hasChanges
+  }
+}

@@ -1,0 +1,113 @@
+public import AionModel
+import AionText
+import AionWire
+
+struct PutMetadata: CatalogCommand {
+  static let kind = "putMetadata"
+  static let field: UInt32 = 42
+  let target: MetadataTarget
+  let value: [UInt8]
+
+  var levels: CommandLevels { .since(2) }
+  var subjects: CommandSubjects { target.subjects }
+
+  var fields: JSONFields {
+    [
+      "database": .identity(target.key.database), "key": .text(target.key.bytes.escaped),
+      "value": .text(value.escaped), "expecting": .identity(target.expected),
+    ]
+  }
+
+  func write(to words: inout Words) {
+    words.add("put \(ByteCount(value.count)) into \(target.words)")
+  }
+
+  func encode(into writer: inout WireWriter) { target.encode(with: value, into: &writer) }
+
+  static func read(_ message: MessageFields, names: inout NodeNames) throws(WireError) -> Command {
+    let target = try MetadataTarget(message)
+    return .putMetadata(
+      target.key.bytes, value: try message.bytes(3), in: target.key.database,
+      expecting: target.expected)
+  }
+
+  func checkLengths() throws(ClusterError) {
+    try target.checkKey()
+    try require(value.count, atMost: Limits.metadataValueLength.bytes, "bytes of a value")
+  }
+
+  func apply(to state: inout ClusterState) throws(ClusterError) -> CommandOutcome {
+    try checkLengths()
+    let current = try target.record(in: state)
+    let record = MetadataRecord(
+      entry: MetadataEntry(
+        database: target.key.database, key: target.key.bytes, value: value, index: state.index))
+    let total = state.snapshot.metadataLength.bytes + record.length - (current?.length ?? 0)
+    try require(total, atMost: Limits.metadataLength.bytes, "bytes of all metadata")
+    state.put(record)
+    return .done
+  }
+}
+
+/// The entry that a command changes, and the index that it must have.
+struct MetadataTarget {
+  let key: MetadataKey
+  let expected: LogIndex?
+
+  var subjects: CommandSubjects {
+    .init(database: key.database.isCluster ? nil : key.database, movesNoVersion: true)
+  }
+
+  var words: String { key.words + (expected.map { ", expecting index \($0)" } ?? "") }
+
+  func encode(with value: [UInt8], into writer: inout WireWriter) {
+    writer.varint(1, key.database.rawValue)
+    writer.bytes(2, key.bytes)
+    writer.bytes(3, value)
+    if let expected { writer.alwaysVarint(4, expected.rawValue) }
+  }
+
+  func checkKey() throws(ClusterError) {
+    guard !key.bytes.isEmpty else { throw Refusals.invalidArgument("the key is empty") }
+    try require(key.bytes.count, atMost: Limits.metadataKeyLength.bytes, "bytes of a key")
+  }
+
+  /// The current record, if it is the expected one.
+  func record(in state: ClusterState) throws(ClusterError) -> MetadataRecord? {
+    if !key.database.isCluster { _ = try state.requireDatabase(key.database) }
+    let record = state.snapshot.metadataRecords[key]?.record
+    let current = record?.entry.index ?? .zero
+    if let expected, expected != current {
+      throw Refusals.changedSince((key.words, expected, current))
+    }
+    return record
+  }
+}
+
+extension MetadataTarget {
+  init(_ key: [UInt8], in database: DatabaseID, expecting expected: LogIndex?) {
+    self.init(key: MetadataKey(database: database, bytes: key), expected: expected)
+  }
+
+  init(_ message: MessageFields) throws(WireError) {
+    self.init(
+      try message.bytes(2), in: DatabaseID(try message.number32(1)),
+      expecting: try message.has(4) ? LogIndex(try message.number(4)) : nil)
+  }
+}
+
+extension CommandProposer {
+  /// Stores a value of the engine under a key.
+  ///
+  /// - Parameter index: The index that the entry must have; `LogIndex.zero` if it must not exist.
+  /// - Returns: The new index of the entry.
+  /// - Throws: `Refusals.changedSince`, `Refusals.overLimit`, `unknownDatabase`.
+  @discardableResult
+  public func putMetadata(
+    _ key: [UInt8], value: [UInt8], in database: DatabaseID = .cluster,
+    expecting index: LogIndex? = nil
+  ) async throws(ClusterError) -> LogIndex {
+    try PutMetadata(target: .init(key, in: database, expecting: index), value: value).checkLengths()
+    return try await propose(.putMetadata(key, value: value, in: database, expecting: index)).index
+  }
+}

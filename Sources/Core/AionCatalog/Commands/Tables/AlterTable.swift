@@ -1,0 +1,67 @@
+public import AionModel
+import AionText
+import AionWire
+
+struct AlterTable: CatalogCommand {
+  static let kind = "alterTable"
+  static let field: UInt32 = 34
+  let key: TableKey
+  let definition: [UInt8]
+  let expected: LogIndex
+
+  var levels: CommandLevels { .since(2) }
+  var subjects: CommandSubjects { .init(database: key.database) }
+
+  var fields: JSONFields {
+    [
+      "table": .described(key), "definition": .text(definition.escaped),
+      "expecting": .identity(expected),
+    ]
+  }
+
+  func write(to words: inout Words) {
+    words.add("alter table \(key): a definition of \(ByteCount(definition.count))")
+    words.add(", expecting version ", expected)
+  }
+
+  func encode(into writer: inout WireWriter) {
+    key.encode(into: &writer)
+    writer.bytes(3, definition)
+    writer.varint(4, expected.rawValue)
+  }
+
+  static func read(_ message: MessageFields, names: inout NodeNames) throws(WireError) -> Command {
+    .alterTable(
+      try TableKey(message), definition: try message.bytes(3),
+      expecting: LogIndex(try message.number(4)))
+  }
+
+  func check() throws(ClusterError) {
+    try require(definition.count, atMost: Limits.definitionLength.bytes, "bytes of a definition")
+  }
+
+  func apply(to state: inout ClusterState) throws(ClusterError) -> CommandOutcome {
+    try check()
+    var table = try state.requireTable(key)
+    guard table.version == expected else {
+      throw Refusals.changedSince((table.title, expected, table.version))
+    }
+    (table.definition, table.version) = (definition, state.index)
+    state.put(table)
+    return .done
+  }
+}
+
+extension CommandProposer {
+  /// Replaces the definition of a table, if the table still has the version that the caller read.
+  ///
+  /// - Returns: The new version.
+  /// - Throws: `Refusals.unknownTable`, `Refusals.changedSince`, `Refusals.overLimit`.
+  @discardableResult
+  public func alterTable(
+    _ table: TableKey, definition: [UInt8], expecting version: LogIndex
+  ) async throws(ClusterError) -> LogIndex {
+    try AlterTable(key: table, definition: definition, expected: version).check()
+    return try await propose(.alterTable(table, definition: definition, expecting: version)).index
+  }
+}

@@ -1,0 +1,108 @@
+public import AionModel
+import AionText
+import AionWire
+
+struct SplitShard: CatalogCommand {
+  static let kind = "splitShard"
+  static let field: UInt32 = 36
+  let key: ShardKey
+  let point: [UInt8]?
+
+  var levels: CommandLevels { .since(2) }
+  var subjects: CommandSubjects { .init(database: key.database, shards: [key]) }
+  var fields: JSONFields { ["shard": .described(key), "at": .described(point?.hexadecimal)] }
+
+  func write(to words: inout Words) {
+    words.add("split ", key)
+    words.add(point.map { " at 0x\($0.hexadecimal.cut(to: ByteCount(64)))" } ?? " in the middle")
+  }
+
+  func encode(into writer: inout WireWriter) {
+    key.encode(into: &writer)
+    if let point { writer.alwaysBytes(4, point) }
+  }
+
+  static func read(_ message: MessageFields, names: inout NodeNames) throws(WireError) -> Command {
+    var reader = message.reader
+    return .splitShard(
+      try ShardKey(from: &reader), at: try message.has(4) ? try message.bytes(4) : nil)
+  }
+
+  func apply(to state: inout ClusterState) throws(ClusterError) -> CommandOutcome {
+    let shard = try state.requireShard(key)
+    guard var table = state.snapshot.table(key.table), case let old = table.ranges,
+      let place = old.indices.first(where: { old.shard(at: $0) == key.shard })
+    else { throw Refusals.cannotSplit((key, "its table finds shards by their number")) }
+    try require(old.count + 1, atMost: Limits.shardsPerTable, "shards of a table")
+    let point = try point(in: old[place], of: table)
+
+    let sibling = ShardKey(table: key.table, shard: ShardID(UInt32(old.count)))
+    table.ranges = TableRanges(capacity: old.count + 1)
+    for each in old.indices {
+      table.ranges.append(old.shard(at: each), from: old.start(at: each))
+      if each == place { table.ranges.append(sibling.shard, from: point) }
+    }
+    table.version = state.index
+    state.put(table)
+    // The new epoch outdates the routes and plans for the old range.
+    let epoch = PlacementEpoch(state.index)
+    state.put(shard.stamped(with: epoch))
+    let voters = shard.voters.map {
+      ShardPlacement(shard: sibling.shard, node: $0.node, role: $0.role, leaseEpoch: epoch)
+    }
+    state.put(ShardDescriptor(key: sibling, sorted: voters))
+    return .split(sibling)
+  }
+
+  private func point(
+    in range: ShardRange, of table: TableDescriptor
+  ) throws(ClusterError) -> [UInt8] {
+    guard let point = point ?? (table.routing == .hash ? range.middle : nil) else {
+      throw Refusals.cannotSplit((key, "its table is ordered by key; name the key to split at"))
+    }
+    try table.routing.check(splitPoint: point)
+    // No hash is below eight zeros.
+    let lowest = table.routing == .hash && range.start.isEmpty ? .init(bigEndian: 0) : range.start
+    guard lowest.lexicographicallyPrecedes(point),
+      range.end.map({ point.lexicographicallyPrecedes($0) }) ?? true
+    else {
+      let reason = "0x\(point.hexadecimal) is not inside its range; aionctl tables show has that"
+      throw Refusals.cannotSplit((key, reason))
+    }
+    return point
+  }
+}
+
+extension TableRouting {
+  func check(splitPoint: [UInt8]) throws(ClusterError) {
+    try require(splitPoint.count, atMost: Limits.splitPointLength.bytes, "bytes of a split point")
+    guard self != .hash || splitPoint.count == 8 else {
+      throw Refusals.invalidArgument("a split point of a hashed table has eight bytes")
+    }
+  }
+}
+
+extension Refusals {
+  /// The shard owns no range, or the point is outside its range.
+  public static let cannotSplit = NamedRefusal("ZA010") {
+    (split: (shard: ShardKey, reason: String)) in
+    "shard \(split.shard) cannot be split: \(split.reason)"
+  }
+}
+
+extension CommandProposer {
+  /// Divides the range of a shard. The shard keeps the values below `point`; a new shard with the
+  /// same voters gets the rest. The engine has to move the rows.
+  ///
+  /// - Parameter point: A routing value; nil for the middle of a range of hashes.
+  /// - Returns: The new shard.
+  /// - Throws: `unknownShard`, `Refusals.cannotSplit`.
+  @discardableResult
+  public func splitShard(
+    _ shard: ShardKey, at point: [UInt8]? = nil
+  ) async throws(ClusterError) -> ShardKey {
+    let outcome = try await outcome(of: .splitShard(shard, at: point))
+    guard case .split(let sibling) = outcome else { preconditionFailure("split gave \(outcome)") }
+    return sibling
+  }
+}

@@ -1,0 +1,97 @@
+// aion.v1.RecordsAnswer and TableQuery (Docs/schema/aion/v1/operation.proto)
+
+public import AionModel
+package import AionWire
+
+/// A query whose answer is records of one kind.
+package protocol RecordQuery: StateQuery where Answer == [Record] {
+  associatedtype Record: StateRecord
+}
+
+extension RecordQuery {
+  package static func encode(_ answer: [Record], into writer: inout WireWriter) {
+    for record in answer { writer.message(1) { record.encode(into: &$0) } }
+  }
+
+  package static func decodeAnswer(_ answer: MessageFields) throws(WireError) -> [Record] {
+    try answer.records(1)
+  }
+}
+
+package enum TableQuery: RecordQuery {
+  package typealias Record = TableDescriptor
+  package static let name = "table records"
+
+  case all(in: DatabaseID?)
+  case key(TableKey)
+  case named(String, schema: String, in: DatabaseID)
+
+  package func answer(from state: ClusterSnapshot) throws(ClusterError) -> [TableDescriptor] {
+    switch self {
+    case .all(let database): state.tables(in: database)
+    case .key(let key): [state.table(key)].compactMap(\.self)
+    case .named(let name, let schema, let database):
+      [state.table(named: name, in: database, schema: schema)].compactMap(\.self)
+    }
+  }
+
+  package func encode(into writer: inout WireWriter) {
+    switch self {
+    case .all(let database): if let database { writer.alwaysVarint(1, UInt64(database.rawValue)) }
+    case .key(let key):
+      writer.varint(1, key.database.rawValue)
+      writer.alwaysVarint(2, key.relation.rawValue)
+    case .named(let name, let schema, let database):
+      writer.varint(1, database.rawValue)
+      writer.string(3, schema)
+      writer.alwaysString(4, name)
+    }
+  }
+
+  package init(_ question: MessageFields) throws(WireError) {
+    let key = try TableKey(question)
+    if try question.has(4) {
+      self = .named(try question.text(4), schema: try question.text(3), in: key.database)
+    } else {
+      self = try question.has(2) ? .key(key) : .all(in: try question.has(1) ? key.database : nil)
+    }
+  }
+}
+
+package struct PolicyQuery: RecordQuery {
+  package typealias Record = PlacementPolicy
+  package static let name = "policy records"
+
+  package init() {}
+  package init(_ question: MessageFields) throws(WireError) {}
+  package func encode(into writer: inout WireWriter) {}
+
+  package func answer(from state: ClusterSnapshot) throws(ClusterError) -> [PlacementPolicy] {
+    state.policies()
+  }
+}
+
+extension CommandProposer {
+  /// The table with this key; nil if there is none, or if its shards have no table record.
+  public func table(_ key: TableKey) async throws(ClusterError) -> TableDescriptor? {
+    try await ask(TableQuery.key(key)).first
+  }
+
+  /// The table with this name, ignoring ASCII case; nil if there is none.
+  public func table(
+    named name: String, in database: DatabaseID, schema: String = TableDescriptor.defaultSchema
+  ) async throws(ClusterError) -> TableDescriptor? {
+    try await ask(TableQuery.named(name, schema: schema, in: database)).first
+  }
+
+  /// The tables of a database, or all tables, in the order of their keys.
+  public func tables(in database: DatabaseID? = nil) async throws(ClusterError) -> [TableDescriptor]
+  {
+    try await ask(TableQuery.all(in: database))
+  }
+
+  /// All stored policies, in the order of their names.
+  public func policies() async throws(ClusterError) -> [PlacementPolicy] {
+    try await ask(PolicyQuery())
+  }
+}

@@ -1,0 +1,107 @@
+// aion.v1.MetadataEntry (Docs/schema/aion/v1/catalog.proto)
+
+public import AionModel
+package import AionText
+package import AionWire
+
+/// A `MetadataEntry` in the state.
+package struct MetadataRecord: StateRecord {
+  package var entry: MetadataEntry
+
+  /// Its share of `Limits.metadataLength`.
+  var length: Int { entry.key.count + entry.value.count + 128 }
+}
+
+extension MetadataRecord {
+  package static let kind = RecordKind(
+    name: "metadata", plural: "metadata", field: 14, level: 2, moves: nil, shown: .counted)
+  package static var tree: TreePath<MetadataKey, Digested<Self>> { \.metadataRecords }
+  package var key: MetadataKey { MetadataKey(database: entry.database, bytes: entry.key) }
+
+  package static var parent: RecordParent<Self> {
+    .database(
+      firstKey: { MetadataKey(database: $0, bytes: []) },
+      restore: { .putMetadata($0.entry.key, value: $0.entry.value, in: $1) })
+  }
+
+  package func encode(into writer: inout WireWriter) {
+    writer.varint(1, entry.database.rawValue)
+    writer.bytes(2, entry.key)
+    writer.bytes(3, entry.value)
+    writer.varint(4, entry.index.rawValue)
+  }
+
+  package init(from reader: inout WireReader, names: inout NodeNames) throws(WireError) {
+    let message = try MessageFields(consuming: &reader)
+    entry = MetadataEntry(
+      database: DatabaseID(try message.number32(1)), key: try message.bytes(2),
+      value: try message.bytes(3), index: LogIndex(try message.number(4)))
+  }
+
+  package var title: String { key.words }
+  package var words: String { "\(title): \(ByteCount(entry.value.count)), index \(entry.index)" }
+
+  package var properties: JSONFields {
+    [
+      "database": .identity(entry.database), "key": .text(entry.key.escaped),
+      "value": .text(entry.value.escaped), "index": .identity(entry.index),
+    ]
+  }
+
+  package func addToIndexes(of snapshot: inout ClusterSnapshot) -> Bool {
+    snapshot.metadataLength += ByteCount(length)
+    return true
+  }
+
+  package func removeFromIndexes(of snapshot: inout ClusterSnapshot) {
+    snapshot.metadataLength -= ByteCount(length)
+  }
+}
+
+package struct MetadataKey: Comparable, Sendable {
+  let database: DatabaseID
+  let bytes: [UInt8]
+
+  var words: String {
+    "metadata \"\(bytes.prefix(Limits.metadataKeyLength.bytes).map(\.self).escaped)\""
+      + (database.isCluster ? "" : " of database \(database)")
+  }
+
+  package static func < (left: Self, right: Self) -> Bool {
+    guard left.database == right.database else { return left.database < right.database }
+    return left.bytes.withUnsafeBytes { own in
+      right.bytes.withUnsafeBytes { compareBytes(own, $0) < 0 }
+    }
+  }
+}
+
+extension ClusterSnapshot {
+  /// The entry with this key; nil if there is none.
+  public func metadata(_ key: [UInt8], in database: DatabaseID = .cluster) -> MetadataEntry? {
+    metadataRecords[MetadataKey(database: database, bytes: key)]?.record.entry
+  }
+
+  /// The entries whose keys begin with `prefix` and are above `after`.
+  ///
+  /// - Parameter limit: The most entries of the page; at least one is returned. A page also ends
+  ///   once it has 1 MiB.
+  public func metadata(
+    prefix: [UInt8], in database: DatabaseID = .cluster, after: [UInt8]? = nil, limit: Int = 1_000
+  ) -> MetadataPage {
+    var rank = metadataRecords.rank(of: MetadataKey(database: database, bytes: prefix))
+    if let after {
+      rank = max(rank, metadataRecords.rank(after: MetadataKey(database: database, bytes: after)))
+    }
+    var (page, length) = (MetadataPage(entries: [], next: nil, index: applied), 0)
+    for (key, stored) in metadataRecords.elements(fromRank: rank) {
+      guard key.database == database, key.bytes.starts(with: prefix) else { break }
+      guard page.entries.count < max(limit, 1), length < 1 << 20 else {
+        page.next = page.entries.last?.key
+        break
+      }
+      page.entries.append(stored.record.entry)
+      length += stored.record.length
+    }
+    return page
+  }
+}

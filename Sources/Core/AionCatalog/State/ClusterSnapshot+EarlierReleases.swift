@@ -1,0 +1,70 @@
+package import AionModel
+
+// What a client of an earlier release gets. It finds a key's shard by the hash modulo the number of
+// shards, so it must never see a shard that owns a range.
+
+extension ClusterSnapshot {
+  /// The state for a reader that knows feature levels up to `level`. An earlier release skips the
+  /// records and the level that it does not know, and would then compute another digest.
+  package func readable(
+    at level: FeatureLevel, kinds: [any StateRecord.Type] = recordKinds
+  ) -> ClusterSnapshot {
+    guard featureLevel > level else { return self }
+    var state = ClusterState(self)
+    if level < TableDescriptor.kind.level { state.hideTablesOfRanges() }
+    for records in kinds where records.kind.level > level { state.removeAll(records) }
+    state.snapshot.featureLevel = level
+    return state.snapshot
+  }
+}
+
+extension ClusterState {
+  fileprivate mutating func hideTablesOfRanges() {
+    for (key, table) in snapshot.tableRecords.elements where table.record.routing != .modulo {
+      remove(snapshot.run(of: key))
+    }
+    // An earlier release refuses a state with an outcome that it does not know.
+    for (key, reply) in snapshot.sessionReplies.elements {
+      guard case .success(var applied) = reply.record.outcome,
+        applied.outcomes.contains(where: \.isOfTables)
+      else { continue }
+      applied.outcomes = applied.outcomes.map { $0.isOfTables ? .done : $0 }
+      put(SessionReply(.success(applied), key: key))
+    }
+  }
+}
+
+extension CommandOutcome {
+  fileprivate var isOfTables: Bool {
+    switch self {
+    case .createdTable, .split: true
+    case .done, .created, .began, .allocated, .decided, .opened: false
+    }
+  }
+}
+
+extension Change {
+  /// What a client that follows changes gets in place of one.
+  package enum Delivery: Sendable {
+    case change
+    /// It concerns nothing that the client knows.
+    case nothing
+    /// The client has to fetch the complete state again.
+    case state
+  }
+
+  /// - Parameter state: One that includes the change.
+  package func delivery(knowing level: FeatureLevel, in state: ClusterSnapshot) -> Delivery {
+    guard level < TableDescriptor.kind.level, state.featureLevel >= TableDescriptor.kind.level
+    else { return batch.levels.known > level ? .state : .change }
+    // The client would carry out a command that only the record of a table forbids.
+    if case .failure = outcome { return .nothing }
+    let subjects = batch.commands.map(\.subjects)
+    if batch.levels.known > level {
+      return subjects.allSatisfy(\.movesNoVersion) ? .nothing : .state
+    }
+    // If the table is gone by now, the client misses the shard, and fetches the state by itself.
+    return subjects.contains { $0.changedShard.map { state.hasRanges($0.table) } ?? false }
+      ? .state : .change
+  }
+}

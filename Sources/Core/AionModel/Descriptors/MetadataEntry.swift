@@ -1,0 +1,31 @@
+/// A key and a value that the engine keeps in the catalog.
+public struct MetadataEntry: Hashable, Sendable {
+  /// The database with which the entry is dropped; `DatabaseID.cluster` for none.
+  public var database: DatabaseID
+  public var key: [UInt8]
+  public var value: [UInt8]
+  /// The log index of its last change.
+  public var index: LogIndex
+
+  package init(database: DatabaseID, key: [UInt8], value: [UInt8], index: LogIndex) {
+    self.database = database
+    self.key = key
+    self.value = value
+    self.index = index
+  }
+}
+
+/// Consecutive entries with one prefix, in the order of their keys.
+public struct MetadataPage: Hashable, Sendable {
+  public var entries: [MetadataEntry]
+  /// The value of `after:` for the next page; nil on the last one.
+  public var next: [UInt8]?
+  /// The log index of the state that was read. Pages may be of different states.
+  public var index: LogIndex
+
+  package init(entries: [MetadataEntry], next: [UInt8]?, index: LogIndex) {
+    self.entries = entries
+    self.next = next
+    self.index = index
+  }
+}

@@ -1,0 +1,47 @@
+public import AionCatalog
+public import AionModel
+
+extension CommandProposer {
+  /// Creates a table whose shards own ranges of a hash, with one log entry.
+  ///
+  /// - Parameters:
+  ///   - shards: Their number; nil: the default of the settings.
+  ///   - ifNotExists: Whether to return the key of a table that has this name already.
+  /// - Throws: `unknownDatabase`, `Refusals.tableExists`, `Refusals.tableNotPlaced`.
+  @discardableResult
+  public func createTable(
+    _ name: String, in database: DatabaseID, shards: Int? = nil, ifNotExists: Bool = false
+  ) async throws(ClusterError) -> TableKey {
+    try await createTable(
+      CreateTableRequest(
+        name: name, database: database, shardCount: shards, ifNotExists: ifNotExists))
+  }
+
+  /// Creates a table with one log entry. Its shards are placed by the nearest stored policy, or
+  /// else by the settings.
+  ///
+  /// - Parameter settings: For a control plane in this process. A server uses its own.
+  /// - Throws: `unknownDatabase`; `tableExists`, `tableNotPlaced`, `unknownPolicy`,
+  ///   `invalidArgument` and `overLimit` of `Refusals`.
+  @discardableResult
+  public func createTable(
+    _ request: CreateTableRequest, settings: ShardingConfiguration = ShardingConfiguration()
+  ) async throws(ClusterError) -> TableKey {
+    try request.check()
+    let batch = try await placingNewTables(of: CommandBatch(.createTable(request)), by: settings)
+    let outcomes = try await propose(batch).outcomes
+    guard case .createdTable(let key)? = outcomes.first else {
+      preconditionFailure("creating a table answered \(outcomes)")
+    }
+    return key
+  }
+
+  /// The batch with placements for each `createTable` that has none, to create tables together with
+  /// other changes. A client of a server returns it as it is, because the leader places the shards.
+  public func placingNewTables(
+    of batch: CommandBatch, by settings: ShardingConfiguration = ShardingConfiguration()
+  ) async throws(ClusterError) -> CommandBatch {
+    self is any ServerClient
+      ? batch : batch.placingNewTables(in: try await snapshot(), by: settings)
+  }
+}
