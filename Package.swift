@@ -73,12 +73,13 @@ let service: [Target] = [
       "AionModel", "AionWire", "AionText", "CCRC32C", "AionCatalog", nioCore, nioPosix, nioSSL,
       asn1,
     ]),
+  .target(name: "AionPasswords", dependencies: ["AionModel", crypto, cryptoExtras]),
   .target(name: "AionSQL", dependencies: ["AionModel", "AionText", "AionCatalog", "CSQLite"]),
   .target(
     name: "AionPostgres",
     dependencies: [
-      "AionModel", "AionText", "AionCatalog", "AionRPC", "AionSQL", nioCore, nioPosix, nioSSL,
-      crypto, cryptoExtras, asn1,
+      "AionModel", "AionText", "AionCatalog", "AionRPC", "AionSQL", "AionPasswords", nioCore,
+      nioPosix, nioSSL, crypto, asn1,
     ]),
   .target(name: "AionConfiguration", dependencies: ["AionModel", "AionText", "AionPlacement"]),
   .target(name: "AionOutput", dependencies: ["AionText"]),
@@ -104,8 +105,8 @@ let programs: [Target] = [
   .executableTarget(
     name: "aionctl",
     dependencies: [
-      "AionModel", "AionText", "AionCatalog", "AionRPC", "AionOutput", argumentParser,
-      asn1, crypto, x509,
+      "AionModel", "AionText", "AionCatalog", "AionRPC", "AionPasswords", "AionOutput",
+      argumentParser, asn1, crypto, x509,
     ]),
   .target(
     name: "AionInspection",
@@ -273,6 +274,7 @@ let tests: [Target] = [
     name: "AionPostgresTests",
     dependencies: [
       "AionModel", "AionCatalog", "AionRPC", "AionPostgres", "ClusterRig", "AionSQL",
+      "AionPasswords",
       "aiond", "aionctl", nioCore, nioPosix, nioEmbedded, crypto,
     ]),
   .testTarget(

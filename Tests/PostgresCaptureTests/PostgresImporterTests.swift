@@ -77,6 +77,9 @@ struct PostgresImporterTests {
       #expect(summary.shards >= 8_000)
       let snapshot = plane.snapshot()
       #expect(snapshot.shardCount == summary.shards)
+      #expect(snapshot.tables().count == summary.tables)
+      let shop = try #require(snapshot.database(named: "shop")).id
+      #expect(snapshot.table(named: "brands", in: shop, schema: "catalog")?.key.relation == 16_420)
       let policy = ClusterTopology.threeRegions.policy
       for shard in snapshot.shards() {
         #expect(shard.voters.count == 3, "\(shard.key)")

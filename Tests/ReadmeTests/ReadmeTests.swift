@@ -22,18 +22,20 @@ struct ReadmeTests {
     #expect(Array(readme) == source)
   }
 
-  @Test("It works, and its changes are there when the directory is opened again")
+  @Test("It works twice in a row, and its changes are there when the directory is opened again")
   func works() async throws {
     let directory = FileManager.default.temporaryDirectory
       .appending(path: "aion-readme-\(UUID().uuidString)").path(percentEncoded: false)
     defer { try? FileManager.default.removeItem(atPath: directory) }
     let leader = try await example(directory: directory)
-    #expect(leader.node == "node-eu" && leader.role == .leader)
+    #expect(try await example(directory: directory) == leader)
 
     let plane = try await DurableControlPlane.open(at: directory)
-    #expect(try await plane.database(named: "SHOP")?.owner == "anna")
+    let table = try #require(try await plane.table(named: "ORDERS", in: .default))
+    #expect(
+      try await plane.shards(of: table.key).map(\.voters.count) == Array(repeating: 3, count: 16))
     #expect(try await plane.liveNodes().map(\.id) == ["node-ap", "node-eu", "node-us"])
-    #expect(try await plane.leader(of: ShardID(0)) == leader)
+    #expect(try await plane.leader(of: leader.shard) == leader)
     await plane.close()
   }
 }

@@ -37,6 +37,6 @@ struct AionBench: AsyncParsableCommand {
       AgentsBenchmark.self, CatalogBenchmark.self, ClusterBenchmark.self, CommitBenchmark.self,
       FollowerBenchmark.self, HotPathRun.self, InstructionsBenchmark.self, PeerRun.self,
       PeersBenchmark.self, PlacementBenchmark.self, QueriesBenchmark.self, RaftBenchmark.self,
-      RecoverBenchmark.self, SnapshotBenchmark.self,
+      RecoverBenchmark.self, SnapshotBenchmark.self, TablesBenchmark.self,
     ])
 }

@@ -1,7 +1,7 @@
 public import AionCluster
 import Foundation
 
-/// Loads a capture into a control plane: databases, roles, and tables split into shards.
+/// Loads a capture into a control plane: databases, roles, and tables under their names.
 ///
 /// It can run again on the same control plane. Objects that equal the captured ones do not change,
 /// and get no new version.
@@ -43,7 +43,7 @@ public struct PostgresImporter: Sendable {
     on plane: DurableControlPlane, progress: (Progress) -> Void = { _ in }
   ) async throws -> Summary {
     var summary = Summary()
-    try await plane.propose(CommandBatch(topology.nodes.map { .upsertNode($0) }))
+    try await importTopology(into: plane)
     summary.nodes = topology.nodes.count
     try await importRoles(into: plane)
     summary.roles = capture.roles.count
@@ -51,19 +51,43 @@ public struct PostgresImporter: Sendable {
     let ids = try await importDatabases(into: plane)
     summary.databases = ids.count
     progress(.databases(summary.databases))
-    let plans = try plannedShards(in: ids)
-    summary.tables = Set(plans.map(\.shard.key.table)).count
-    for start in stride(from: 0, to: plans.count, by: Self.shardsPerBatch) {
-      let batch = plans[start..<min(start + Self.shardsPerBatch, plans.count)]
-      try await plane.propose(CommandBatch(batch.map { .upsertShard($0.shard) }))
-      summary.shards += batch.count
-      summary.replicas += batch.reduce(0) { $0 + $1.shard.placements.count }
-      progress(.shards(done: summary.shards, of: plans.count))
+    let tables = requests(in: ids)
+    let total = tables.reduce(0) { $0 + ($1.shardCount ?? 0) }
+    for start in stride(from: 0, to: tables.count, by: Self.tablesPerBatch) {
+      let batch = tables[start..<min(start + Self.tablesPerBatch, tables.count)]
+      try await plane.propose(
+        plane.placingNewTables(of: CommandBatch(batch.map { .createTable($0) })))
+      let state = plane.snapshot()
+      for request in batch {
+        let table = state.table(named: request.name, in: request.database, schema: request.schema)
+        // Names that differ only in the case of their letters are one name here.
+        guard let key = table?.key, key.relation == request.id else {
+          throw Refusals.tableExists("\(request.schema).\(request.name)")
+        }
+        let shards = state.shards(of: key)
+        summary.tables += 1
+        summary.shards += shards.count
+        summary.replicas += shards.reduce(0) { $0 + $1.placements.count }
+      }
+      progress(.shards(done: summary.shards, of: total))
     }
     return summary
   }
 
-  private static var shardsPerBatch: Int { 256 }
+  private static var tablesPerBatch: Int { 32 }
+
+  private func importTopology(into plane: DurableControlPlane) async throws {
+    let rules = topology.policy
+    let policy = PlacementPolicy(
+      name: "default", voters: rules.replicationFactor,
+      requiredAttributes: rules.requiredAttributes, spreadAttributes: rules.spreadAttributes,
+      leasePreferences: rules.leasePreferences)
+    let nodes = topology.nodes.flatMap { node -> [Command] in
+      [.upsertNode(node), .setNodeAttributes(node.id, to: rules.nodeAttributes[node.id] ?? [])]
+    }
+    try await plane.propose(
+      CommandBatch(nodes + [.setPolicy(policy), .attachPolicy(policy.name, to: .cluster)]))
+  }
 
   private func importRoles(into plane: DurableControlPlane) async throws {
     try await plane.propose(CommandBatch(capture.roles.map { .upsertRole($0.descriptor) }))
@@ -85,19 +109,15 @@ public struct PostgresImporter: Sendable {
     return ids
   }
 
-  private func plannedShards(
-    in ids: [UInt32: DatabaseID]
-  ) throws -> [InitialPlacementPlan] {
-    let keys = capture.databases.flatMap { database -> [ShardKey] in
+  private func requests(in ids: [UInt32: DatabaseID]) -> [CreateTableRequest] {
+    capture.databases.flatMap { database -> [CreateTableRequest] in
       guard let id = ids[database.oid] else { return [] }
-      return (capture.tables[database.oid] ?? []).filter(\.hasStorage).flatMap { table in
-        let key = TableKey(database: id, relation: RelationID(table.oid))
-        return (0..<splitting.shardCount(ofBytes: table.bytes)).map {
-          ShardKey(table: key, shard: ShardID(UInt32($0)))
-        }
+      return (capture.tables[database.oid] ?? []).filter(\.hasStorage).map { table in
+        CreateTableRequest(
+          name: table.relname, database: id, schema: table.nspname, id: RelationID(table.oid),
+          shardCount: splitting.shardCount(ofBytes: table.bytes), ifNotExists: true)
       }
     }
-    return try planInitialPlacements(of: keys, on: topology.nodes, policy: topology.policy)
   }
 }
 

@@ -33,6 +33,8 @@ struct PostgresRole: Decodable {
 /// A row of `pg_class`.
 struct PostgresTable: Decodable {
   var oid: UInt64
+  var nspname: String
+  var relname: String
   /// `r` a table, `p` a partitioned table without storage, `m` a materialised view.
   var relkind: String
   /// The size of the table with its indexes.

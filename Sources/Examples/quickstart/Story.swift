@@ -35,6 +35,12 @@ struct Story {
     narrator.done(
       "\(counted(summary.tables, "table")) in \(counted(summary.shards, "shard")) with "
         + "\(counted(summary.replicas, "replica")), every write synced, in \(elapsed.rounded)")
+    if let table = snapshot.tables().first {
+      let leader = try snapshot.resolveWriteShard(of: table.key, key: Array("4711".utf8))
+      narrator.note(
+        "key 4711 of table \(snapshot.name(of: table).shown) is in \(leader.shard), "
+          + "which \(leader.node) leads")
+    }
     narrator.note(
       "catalog version \(snapshot.catalogVersion), placement epoch \(snapshot.placementEpoch), "
         + "digest \(snapshot.digest)")

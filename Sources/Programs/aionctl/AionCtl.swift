@@ -30,7 +30,8 @@ struct AionCtl: AsyncParsableCommand {
       """,
     version: "aionctl \(Release.version), protocol \(ProtocolVersion.supported.upperBound)",
     subcommands: addingListings(to: [
-      Status.self, Members.self, Databases.self, Roles.self, Nodes.self, Shards.self, Resolve.self,
+      Status.self, Members.self, Databases.self, Tables.self, Metadata.self,
+      Roles.self, Nodes.self, Shards.self, Resolve.self,
       Changes.self, Transactions.self, Maintenance.self, Standbys.self, Streams.self,
       Snapshot.self, Compact.self, Upgrade.self, Certificates.self, Contexts.self,
     ]))

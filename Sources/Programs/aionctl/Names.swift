@@ -21,22 +21,10 @@ extension DatabaseReference {
   }
 }
 
-/// A table as `database/relation`; the database by its id or its name.
-struct TableName: ExpressibleByArgument {
-  let database: DatabaseReference
-  let relation: RelationID
-
-  init?(argument: String) {
-    guard let slash = argument.lastIndex(of: "/"), slash > argument.startIndex,
-      let relation = UInt64(argument[argument.index(after: slash)...])
-    else { return nil }
-    database = DatabaseReference(argument: argument[..<slash])
-    self.relation = RelationID(relation)
-  }
-}
-
-/// A shard as `database/relation/number` or `database/relation/shard-number`.
+/// A shard as `table/number` or `table/shard-number`.
 struct ShardName: ExpressibleByArgument {
+  static let help: ArgumentHelp = "The shard, table/number: shop.orders/7 or shop/16384/7."
+
   let table: TableName
   let shard: ShardID
 
@@ -115,12 +103,7 @@ extension RemoteControlPlane {
     }
   }
 
-  /// - Throws: `unknownDatabase`.
-  func key(of table: TableName) async throws(ClusterError) -> TableKey {
-    TableKey(database: try await id(of: table.database), relation: table.relation)
-  }
-
-  /// - Throws: `unknownDatabase`.
+  /// - Throws: `unknownDatabase`, `Refusals.unknownTable`.
   func key(of shard: ShardName) async throws(ClusterError) -> ShardKey {
     ShardKey(table: try await key(of: shard.table), shard: shard.shard)
   }

@@ -1,4 +1,5 @@
 import AionOutput
+import ArgumentParser
 
 #if canImport(Glibc)
   import Glibc
@@ -21,4 +22,25 @@ enum Question {
     StandardError.print("\(question) [y/N] ", terminator: "")
     return ["y", "yes"].contains(readLine()?.lowercased())
   }
+
+  /// Returns if the drop is confirmed already, or if a person confirms it.
+  static func confirmDrop(of subject: String, isConfirmed: Bool = false) throws {
+    guard !isConfirmed, !(isPossible && ask("Drop \(subject)?")) else { return }
+    StandardError.print(
+      "aionctl: nothing was dropped" + (isPossible ? "" : "; to drop \(subject), add --yes"))
+    throw ExitCode(1)
+  }
+
+  /// Asks twice, without showing the answers.
+  static func newPassword() throws -> String {
+    guard isatty(STDIN_FILENO) == 1 else {
+      throw ValidationError("--password asks at a terminal; in a script, use --password-file")
+    }
+    let answers = ["Password: ", "Again: "].map { getpass($0).map { String(cString: $0) } ?? "" }
+    guard answers[0] == answers[1] else { throw ValidationError("the two passwords differ") }
+    return answers[0]
+  }
 }
+
+/// `1 shard`, `2 shards`
+func counted(_ count: Int, _ noun: String) -> String { "\(count) \(noun)\(count == 1 ? "" : "s")" }

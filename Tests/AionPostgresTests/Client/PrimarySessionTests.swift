@@ -1,3 +1,4 @@
+import AionPasswords
 import AionPostgres
 import AionSQL
 import Testing

@@ -1,4 +1,5 @@
 import AionModel
+import AionPasswords
 import AionPostgres
 import AionSQL
 import Testing

@@ -1,5 +1,6 @@
 import AionCatalog
 import AionModel
+import AionPasswords
 import AionPostgres
 import AionRPC
 import Synchronization

@@ -254,6 +254,7 @@ struct SharedReplica: ControlPlaneService {
     )
     status.leader = plane.leader
     status.applied = plane.snapshot.applied
+    status.featureLevel = plane.snapshot.featureLevel
     status.members = plane.members
     (status.release, status.usedSpace) = ("9.9.9", .kibibytes(1_536))
     plane.claim(of: replica)?(&status)

@@ -26,9 +26,12 @@ enum Layers {
     Layer(name: "façade", modules: ["AionCluster", "AionSimulation"], outside: pure.union(system)),
     Layer(name: "SQL", modules: ["AionSQL"], outside: pure.union(system)),
     Layer(
+      name: "passwords", modules: ["AionPasswords"],
+      outside: pure.union(system).union(["Crypto", "CryptoExtras"])),
+    Layer(
       name: "service", modules: ["AionRPC", "AionPostgres", "AionConfiguration", "AionOutput"],
       outside: pure.union(system).union([
-        "NIOCore", "NIOPosix", "NIOSSL", "SwiftASN1", "Crypto", "CryptoExtras",
+        "NIOCore", "NIOPosix", "NIOSSL", "SwiftASN1", "Crypto",
       ])),
     Layer(
       name: "server", modules: ["AionServer"],

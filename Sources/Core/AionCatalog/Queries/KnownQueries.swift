@@ -6,6 +6,7 @@ package enum KnownQueries {
     RoleListing.self,
     NodeListing.self,
     TransactionListing.self,
+    TableListing.self,
     TableQuery.self,
     PolicyQuery.self,
     MetadataQuery.self,

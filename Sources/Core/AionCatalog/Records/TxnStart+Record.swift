@@ -35,4 +35,9 @@ extension TxnStart: StateRecord {
 extension ClusterSnapshot {
   /// The coordinator and start of a transaction; nil if it began without them, or is forgotten.
   public func start(of txn: TxnID) -> TxnStart? { txnStarts[txn]?.record }
+
+  /// Whether the recorded coordinator of a transaction is down, or is no node any more.
+  package func hasLostCoordinator(_ txn: TxnID) -> Bool {
+    start(of: txn).map { node($0.coordinator)?.isLive != true } ?? false
+  }
 }

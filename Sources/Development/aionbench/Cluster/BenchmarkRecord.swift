@@ -2,7 +2,7 @@ import AionModel
 import AionRPC
 import Synchronization
 
-/// The record that is written and read: a role, always with the same name.
+/// The record that is written and read: a role, or a key of the metadata; always with the same name.
 ///
 /// Each write sets another connection limit. A write that changes nothing would cost less than a
 /// `Put` of the other service, which makes a new revision in any case.
@@ -10,12 +10,22 @@ final class BenchmarkRecord: Sendable {
   let name = "benchmark-role-0001"
   private let changes = Atomic<UInt32>(0)
 
-  /// The bytes of a change in the log. The other service stores a value of the same size.
-  var bytes: [UInt8] { nextChange().encoded() }
+  /// The value of the key; nil for a role. Random letters, which do not compress by themselves.
+  private let value: [UInt8]?
+
+  init(isMetadata: Bool = false) {
+    var generator = SplitMix64(seed: 1)
+    value = isMetadata ? (0..<256).map { _ in .random(in: 97...122, using: &generator) } : nil
+  }
+
+  /// The value that the other service stores: the same one, or as many bytes as a change of the
+  /// role takes in the log.
+  var bytes: [UInt8] { value ?? nextChange().encoded() }
 
   /// All changes have the same size: the limit is from 2^21 to 2^28, which are four bytes as a
   /// varint.
   func nextChange() -> CommandBatch {
+    if let value { return CommandBatch(.putMetadata(Array(name.utf8), value: value)) }
     let number = changes.wrappingAdd(1, ordering: .relaxed).oldValue
     return CommandBatch(
       .upsertRole(

@@ -1,4 +1,7 @@
+import AionCatalog
+import AionModel
 import AionOutput
+import AionRPC
 import ArgumentParser
 import ClusterRig
 import Foundation
@@ -44,6 +47,13 @@ struct ClusterBenchmark: AsyncParsableCommand {
   @Flag(help: "Use TLS for clients and between members, for both services.")
   var tls = false
 
+  @Flag(
+    help: "Put against put: both services store 256 bytes under one key. No reads, no failover.")
+  var put = false
+
+  @Flag(help: "With --put: aionctl changes and etcdctl watch follow the writes meanwhile.")
+  var watcher = false
+
   @Option(help: "Measure this only, and no failover.")
   var only: ServiceRequest?
 
@@ -53,7 +63,11 @@ struct ClusterBenchmark: AsyncParsableCommand {
   @Flag(help: "Print one JSON object.")
   var json = false
 
-  func validate() throws {
+  mutating func validate() throws {
+    guard put ? only != .read : !watcher else {
+      throw ValidationError("--put measures writes, and --watcher needs --put")
+    }
+    if put { only = .write }
     guard rounds > 0, seconds > 0, failovers >= 0 else {
       throw ValidationError("rounds and seconds: above 0; failovers: 0 and up")
     }
@@ -82,13 +96,21 @@ struct ClusterBenchmark: AsyncParsableCommand {
       rig.close()
       try? FileManager.default.removeItem(atPath: folder)
     }
-    let record = BenchmarkRecord()
+    let record = BenchmarkRecord(isMetadata: put)
     try rig.startAll()
     _ = try await rig.leader()
     var aiond: [any MeasuredService] = [
       AiondService(rig: rig, record: record), BareAiondService(rig: rig, record: record),
     ]
     if tasks { aiond.append(BareAiondService(rig: rig, record: record, hasTasks: true)) }
+    func watched(_ service: any MeasuredService, by command: [String]) -> any MeasuredService {
+      guard watcher else { return service }
+      return WatchedService(
+        base: service, watcher: command, mark: record.name, file: folder + "/watched")
+    }
+    let follower = [ProgramPath.find("aionctl") ?? "aionctl", "changes", "--follow", "--json"]
+    aiond = aiond.map { watched($0, by: follower + rig.clientOptions) }
+    if put { _ = try await rig.benchmarkClient(0).propose(.raiseFeatureLevel(to: .newest)) }
     var report = ClusterReport()
     if alone {
       report.samples = try await measure(aiond)
@@ -96,7 +118,8 @@ struct ClusterBenchmark: AsyncParsableCommand {
       let etcd = try EtcdService(
         in: folder + "/etcd", record: record, tls: certificates?.replica("etcd"))
       defer { etcd.close() }
-      report.samples = try await measure(aiond + [etcd])
+      report.samples = try await measure(
+        aiond + [watched(etcd, by: ["etcdctl", "watch", record.name] + etcd.clientOptions)])
     }
     for number in 0..<(only == nil ? failovers : 0) {
       say("failover \(number + 1) of \(failovers)")

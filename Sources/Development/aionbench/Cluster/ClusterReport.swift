@@ -20,7 +20,8 @@ struct ClusterReport: Encodable {
     for sample in samples {
       table.add([
         "\(sample.request.rawValue)s, \(sample.service)"
-          + (sample.perSecond.isNoisy ? " (noisy)" : ""),
+          + (sample.perSecond.isNoisy ? " (noisy)" : "")
+          + (sample.watched.map { ", \(Int($0 * 100)) % watched" } ?? ""),
         "\(sample.clients.tasks)", "\(sample.clients.connections)",
         grouped(sample.perSecond.median), grouped(sample.perSecond.lowest),
         grouped(sample.perSecond.highest), String(format: "%.2f", sample.median.median),

@@ -1,5 +1,6 @@
 import AionModel
 import AionRPC
+import AionWire
 import ClusterRig
 import Foundation
 
@@ -36,7 +37,7 @@ final class EtcdService: MeasuredService {
       // without this setting ignores the variable.
       let httpPort = ["ETCD_LISTEN_CLIENT_HTTP_URLS": "https://127.0.0.1:\(ports[3 + number])"]
       started.append(
-        try Self.start(
+        try ChildProcess.start(
           "etcd",
           [
             "--name", "n\(number)", "--data-dir", "\(folder)/n\(number)",
@@ -81,7 +82,7 @@ final class EtcdService: MeasuredService {
     let method = request == .write ? "Put" : "Range"
     // Connecting is no part of the measurement, as for the other service.
     let warmUp = 1 + (tls == nil ? 0 : clients.connections / 500)
-    let said = try Self.output(
+    let said = try ChildProcess.output(
       of: "h2load",
       [
         "-p", "h2c", "-D", "\(warmUp + seconds)", "-c", "\(clients.connections)",
@@ -166,45 +167,20 @@ extension EtcdService {
     return leader.endpoint
   }
 
+  var clientOptions: [String] {
+    ["--endpoints", endpoints.joined(separator: ",")]
+      + (tls.map { ["--cacert", $0.authority] } ?? [])
+  }
+
   @discardableResult
   private func etcdctl(_ arguments: [String]) throws -> String {
-    let trust = tls.map { ["--cacert", $0.authority] } ?? []
-    return try Self.output(
-      of: "etcdctl", ["--endpoints", endpoints.joined(separator: ",")] + trust + arguments)
+    try ChildProcess.output(of: "etcdctl", clientOptions + arguments)
   }
 }
-
-// MARK: - Processes and files
 
 extension EtcdService {
   private func write(_ bytes: [UInt8], to name: String) throws {
     try Data(bytes).write(to: URL(fileURLWithPath: "\(folder)/\(name)"))
-  }
-
-  private static func start(
-    _ program: String, _ arguments: [String], variables: [String: String] = [:],
-    output: Any = FileHandle.nullDevice
-  ) throws -> Process {
-    let process = Process()
-    process.executableURL = URL(fileURLWithPath: "/usr/bin/env")
-    process.arguments = [program] + arguments
-    process.environment = ProcessInfo.processInfo.environment
-      .merging(["ETCDCTL_API": "3"]) { $1 }.merging(variables) { $1 }
-    process.standardError = FileHandle.nullDevice
-    process.standardOutput = output
-    try process.run()
-    return process
-  }
-
-  private static func output(of program: String, _ arguments: [String]) throws -> String {
-    let pipe = Pipe()
-    let process = try start(program, arguments, output: pipe)
-    let data = pipe.fileHandleForReading.readDataToEndOfFile()
-    process.waitUntilExit()
-    guard process.terminationStatus == 0 else {
-      throw BenchmarkFailure("\(program) ended with \(process.terminationStatus)")
-    }
-    return String(decoding: data, as: UTF8.self)
   }
 }
 
@@ -220,15 +196,15 @@ enum EtcdMessages {
     framed(field(1, Array(record.name.utf8)))
   }
 
-  /// A field of fewer than 128 bytes.
-  private static func field(_ number: UInt8, _ bytes: [UInt8]) -> [UInt8] {
-    precondition(bytes.count < 128)
-    return [number << 3 | 2, UInt8(bytes.count)] + bytes
+  private static func field(_ number: UInt32, _ bytes: [UInt8]) -> [UInt8] {
+    var writer = WireWriter()
+    writer.bytes(number, bytes)
+    return writer.take()
   }
 
   /// Not compressed; the length in four bytes, the highest first.
   private static func framed(_ message: [UInt8]) -> [UInt8] {
-    [0, 0, 0, 0, UInt8(message.count)] + message
+    [UInt8](bigEndian: UInt64(message.count)).suffix(5) + message
   }
 }
 

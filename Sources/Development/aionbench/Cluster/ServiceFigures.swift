@@ -8,6 +8,8 @@ struct ServiceFigures {
   /// The median latency of a request, in milliseconds.
   let median: Double
   let percentile99: Double
+  /// The part of the writes that a watcher has seen.
+  var watched: Double?
 
   /// - Parameter latencies: The latency of each answered request, in microseconds, in any order.
   init(latencies: [UInt32], in seconds: Double) {
@@ -34,6 +36,8 @@ struct ServiceSamples: Encodable {
   /// The processor time of the three processes per request. It includes making the connections, but
   /// not the clients.
   private(set) var processorTime: Sample
+  /// The least part of the writes of a round that a watcher has seen.
+  private(set) var watched: Double?
 
   init(_ request: ServiceRequest, by clients: ClientNumbers, service: String) {
     self.request = request
@@ -49,6 +53,7 @@ struct ServiceSamples: Encodable {
   mutating func add(_ figures: ServiceFigures, processorTime: Double) {
     perSecond.add(figures.perSecond)
     median.add(figures.median)
+    watched = figures.watched.map { min($0, watched ?? 1) }
     percentile99.add(figures.percentile99)
     self.processorTime.add(processorTime * 1_000_000 / Double(max(1, figures.answered)))
   }

@@ -8,7 +8,7 @@ import AionText
 /// Commands name databases by id, and do not name the nodes that a shard leaves. So the filter
 /// learns both from the changes, which it must get in their order.
 struct ChangeFilter {
-  private let shard: ShardName?
+  private var shard: (relation: RelationID, number: ShardID)?
   /// The databases that have had the name in `shard`.
   private var shardDatabases: DatabaseSubject?
   private var node: NodeShards?
@@ -18,9 +18,15 @@ struct ChangeFilter {
     shard: ShardName?, node: NodeID? = nil, database: DatabaseReference? = nil,
     on plane: RemoteControlPlane
   ) async throws(ClusterError) {
-    self.shard = shard
     self.node = node.map { NodeShards(on: $0) }
-    if let shard { shardDatabases = try await plane.subject(shard.table.database) }
+    if let shard {
+      shardDatabases = try await plane.subject(shard.table.database)
+      let relation =
+        if case .id(let id) = shard.table.relation { id } else {
+          try await plane.key(of: shard.table).relation
+        }
+      self.shard = (relation, shard.shard)
+    }
     if let database { self.database = try await plane.subject(database) }
   }
 
@@ -57,7 +63,7 @@ struct ChangeFilter {
   private var shardKeys: [ShardKey] {
     guard let shard, let shardDatabases else { return [] }
     return shardDatabases.ids.sorted().map { id in
-      ShardKey(table: TableKey(database: id, relation: shard.table.relation), shard: shard.shard)
+      ShardKey(table: TableKey(database: id, relation: shard.relation), shard: shard.number)
     }
   }
 

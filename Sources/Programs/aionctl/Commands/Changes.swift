@@ -22,7 +22,7 @@ struct Changes: AsyncParsableCommand {
       """)
 
   @Option(help: "The first index; 0 for the oldest change that is kept.") var from: UInt64?
-  @Option(help: "Only changes of this shard, database/relation/number.") var shard: ShardName?
+  @Option(help: "Only changes of this shard, table/number.") var shard: ShardName?
   @Option(
     help: "Only changes of this node and of shards on it.", transform: { try NodeID($0) })
   var node: NodeID?

@@ -10,9 +10,10 @@ extension Databases {
       commandName: "restore",
       abstract: "Restore one database from a backup.",
       discussion: """
-        Restores the catalog's records of the database and its shards, with replicas on existing \
-        nodes only. The rows are on the nodes, or in a backup of the database engine. Roles and \
-        everything else stay as they are.
+        Restores the catalog's records of the database, its tables, metadata and shards, with \
+        replicas on existing nodes only, and the policies that they name and the group lacks. The \
+        rows are on the nodes, or in a backup of the database engine. Roles and everything else \
+        stay as they are.
 
         Nodes find their rows by the database's id. So the database keeps its old id unless \
         another database may have had it. In the cluster that the backup is of, it always keeps \
@@ -94,7 +95,11 @@ extension Databases {
           guard change.index > saved, case .success = change.outcome, !change.isOfSession else {
             return
           }
-          if change.batch.commands.contains(.dropDatabase(id)) { drop = (change, !hasChanged) }
+          if change.batch.commands.contains(
+            where: [.dropDatabase(id), .dropIdleDatabase(id)].contains)
+          {
+            drop = (change, !hasChanged)
+          }
           hasChanged = true
         }
       }

@@ -54,8 +54,11 @@ struct Databases: AsyncParsableCommand {
   struct Drop: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
       commandName: "drop",
-      abstract: "Drop a database with all its shards.",
-      discussion: "Asks first if the database has shards and the command was typed at a terminal.")
+      abstract: "Drop a database with its tables, shards and metadata.",
+      discussion: """
+        Asks first if the database is not empty and the command was typed at a terminal. From \
+        feature level 2 on, an undecided transaction forbids it.
+        """)
 
     @Argument(help: "Its name.") var name: String
     @Flag(name: .shortAndLong, help: "Do not ask.") var yes = false
@@ -64,16 +67,25 @@ struct Databases: AsyncParsableCommand {
     func run() async throws {
       try await connection.run { plane in
         let id = try await plane.id(ofDatabase: name)
-        if !yes, Question.isPossible {
-          let shards = try await plane.shards(in: id).count
-          let its = shards == 1 ? "its shard" : "its \(shards) shards"
-          guard shards == 0 || Question.ask("Drop database \(name.shown) and \(its)?") else {
-            StandardError.print("aionctl: nothing was dropped")
-            throw ExitCode(1)
-          }
+        if !yes, Question.isPossible, case let contents = try await contents(of: id, on: plane),
+          !contents.isEmpty
+        {
+          try Question.confirmDrop(
+            of: "database \(name.shown) with \(contents.joined(separator: ", "))")
         }
-        try await plane.dropDatabase(id)
+        try await plane.propose(.dropIdleDatabase(id), orBelowItsLevel: .dropDatabase(id))
       }
+    }
+
+    private func contents(of id: DatabaseID, on plane: RemoteControlPlane) async throws -> [String]
+    {
+      let shards = try await plane.shards(in: id).count
+      var contents = shards == 0 ? [] : [counted(shards, "shard")]
+      guard try await plane.supports(TableDescriptor.kind.level) else { return contents }
+      let tables = try await plane.answer(to: TableListing(database: id)).count
+      if tables > 0 { contents.insert(counted(tables, "table"), at: 0) }
+      let metadata = try await plane.metadata(prefix: [], in: id, limit: 1).entries
+      return contents + (metadata.isEmpty ? [] : ["its metadata"])
     }
   }
 }

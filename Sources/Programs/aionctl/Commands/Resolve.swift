@@ -10,7 +10,7 @@ struct Resolve: AsyncParsableCommand {
       Without --certificate, --key means the same as --row-key.
       """)
 
-  @Argument(help: "The table, database/relation.") var table: TableName
+  @Argument(help: TableName.help) var table: TableName
   @Option(help: "The key to be written. Without it, the leaders of all shards are shown.")
   var rowKey: String?
   @OptionGroup var connection: Connection

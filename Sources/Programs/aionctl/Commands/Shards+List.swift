@@ -18,7 +18,7 @@ extension Shards {
         a node that is not registered. MISSING names the database and the nodes.
         """)
 
-    @Argument(help: "A database by its id or name, or a table as database/relation. (default: all)")
+    @Argument(help: "A database, or a table such as shop.orders or shop/16384. (default: all)")
     var of: String?
     @Option(help: "Only shards with a replica on this node.", transform: { try NodeID($0) })
     var node: NodeID?
@@ -79,7 +79,10 @@ extension Shards {
 
     private func scope(on plane: RemoteControlPlane) async throws(ClusterError) -> Scope {
       guard let of else { return Scope(node: node) }
-      guard let name = TableName(argument: of) else {
+      var name = TableName(argument: of)
+      // The name of a database may have a dot, too.
+      if case .named? = name?.relation, try await plane.database(named: of) != nil { name = nil }
+      guard let name else {
         return Scope(database: try await plane.id(of: DatabaseReference(argument: of)), node: node)
       }
       let table = try await plane.key(of: name)

@@ -1,3 +1,4 @@
+import AionCatalog
 import AionModel
 import AionOutput
 import AionRPC
@@ -7,7 +8,7 @@ struct Shards: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "shards",
     abstract: "Show and change shards and their replicas.",
-    subcommands: [List.self, Show.self, Why.self, Place.self, Lead.self, Remove.self],
+    subcommands: [List.self, Show.self, Why.self, Place.self, Lead.self, Split.self, Remove.self],
     defaultSubcommand: List.self)
 
   static func sheet(of shards: [ShardDescriptor]) -> Sheet {
@@ -30,7 +31,7 @@ struct Shards: AsyncParsableCommand {
         before the node can be marked down because its heartbeats are missing.
         """)
 
-    @Argument(help: "The shard, database/relation/number.") var shard: ShardName
+    @Argument(help: ShardName.help) var shard: ShardName
     @OptionGroup var connection: Connection
 
     func run() async throws {
@@ -60,10 +61,11 @@ struct Shards: AsyncParsableCommand {
       abstract: "Create a shard, or move its replicas.",
       discussion: """
         Warns of a node that is not registered, and of a new shard beside others: keys are spread \
-        over the shards by their number, so most keys of the table then belong to another shard.
+        over the shards by their number, so most keys of the table then belong to another shard. A table \
+        with a name gets new shards by aionctl shards split.
         """)
 
-    @Argument(help: "The shard, database/relation/number.") var shard: ShardName
+    @Argument(help: ShardName.help) var shard: ShardName
     @Argument(
       help: "Its replicas, node:leader, node:follower or node:learner.",
       transform: { try PlacementName($0) })
@@ -80,7 +82,14 @@ struct Shards: AsyncParsableCommand {
           throw ClusterError.unknownDatabase(.id(key.database))
         }
         let (nodes, before) = (try await plane.nodes(), try await plane.shards(of: key.table))
-        try await plane.upsertShard(ShardDescriptor(key: key, placements: placements))
+        if try await plane.supports(TableDescriptor.kind.level),
+          try await plane.table(key.table) != nil,
+          before.contains(where: { $0.key == key })
+        {
+          try await plane.updatePlacement(of: key, to: placements)
+        } else {
+          try await plane.upsertShard(ShardDescriptor(key: key, placements: placements))
+        }
         for replica in replicas where !nodes.contains(where: { $0.id == replica.node }) {
           Shards.warn(ofUnregistered: replica.node)
         }
@@ -96,7 +105,7 @@ struct Shards: AsyncParsableCommand {
       commandName: "lead",
       abstract: "Make another replica the leader of a shard.")
 
-    @Argument(help: "The shard, database/relation/number.") var shard: ShardName
+    @Argument(help: ShardName.help) var shard: ShardName
     @Argument(help: "The node of the replica.", transform: { try NodeID($0) }) var node: NodeID
     @OptionGroup var connection: Connection
 
@@ -132,7 +141,7 @@ extension Shards {
         The nodes keep the data of their replicas. Needs feature level 1 (see aionctl upgrade).
         """)
 
-    @Argument(help: "The shard, database/relation/number.") var shard: ShardName
+    @Argument(help: ShardName.help) var shard: ShardName
     @OptionGroup var connection: Connection
 
     func run() async throws {

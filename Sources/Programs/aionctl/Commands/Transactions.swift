@@ -12,7 +12,11 @@ struct Transactions: AsyncParsableCommand {
   struct List: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
       commandName: "list",
-      abstract: "List the recorded transactions.")
+      abstract: "List the recorded transactions.",
+      discussion: """
+        COORDINATOR and STARTED are known if the engine has recorded them. ABANDONED: the \
+        transaction is undecided, and its coordinator is down or removed.
+        """)
 
     @Flag(help: "Only undecided transactions.") var undecided = false
     @OptionGroup var connection: Connection

@@ -41,6 +41,15 @@ struct Upgrade: AsyncParsableCommand {
 }
 
 extension RemoteControlPlane {
+  /// Whether the group has reached a feature level.
+  func supports(_ level: FeatureLevel) async throws(ClusterError) -> Bool {
+    try await status().featureLevel >= level
+  }
+
+  func propose(_ command: Command, orBelowItsLevel former: Command) async throws(ClusterError) {
+    _ = try await propose(try await supports(command.levels.needed) ? command : former)
+  }
+
   /// The leader's status, because only the leader has heard from every member. Without a leader,
   /// the status of the member that answers.
   func leadersStatus() async throws(ClusterError) -> ServiceStatus {

@@ -1,3 +1,4 @@
+import AionPasswords
 package import AionRPC
 import NIOCore
 import NIOPosix

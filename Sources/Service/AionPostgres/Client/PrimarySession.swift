@@ -1,3 +1,4 @@
+import AionPasswords
 import AionSQL
 
 /// The client's side of a connection to a PostgreSQL server: the login, then one statement at a

@@ -1,3 +1,5 @@
+import AionPasswords
+
 /// The client's side of SCRAM-SHA-256 and SCRAM-SHA-256-PLUS; `SCRAMExchange` is the server's.
 package struct SCRAMClient: Sendable {
   private let password: String

@@ -1,5 +1,6 @@
 package import AionCatalog
 package import AionModel
+import AionPasswords
 package import AionRPC
 package import AionSQL
 

@@ -1,5 +1,6 @@
 import AionCatalog
 import AionModel
+import AionPasswords
 import AionRPC
 import AionSQL
 import NIOCore

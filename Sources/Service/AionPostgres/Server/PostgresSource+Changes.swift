@@ -1,5 +1,6 @@
 package import AionCatalog
 package import AionModel
+import AionPasswords
 import AionRPC
 package import AionSQL
 

@@ -23,5 +23,7 @@ extension RoleListing: ReleasedListing {
 
 extension TransactionListing: ReleasedListing {
   var released: Query { isUndecidedOnly ? .undecided : .transactions }
-  static func records(in answer: ReadAnswer) -> [Record] { answer.transactions }
+  static func records(in answer: ReadAnswer) -> [Record] {
+    answer.transactions.map { ($0, nil, false) }
+  }
 }

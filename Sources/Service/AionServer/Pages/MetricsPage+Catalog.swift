@@ -1,5 +1,7 @@
+import AionCatalog
 import AionModel
 import AionPlacement
+import AionRPC
 
 /// Metrics of the control plane (Docs/Building/Contracts.md).
 extension MetricsPage {
@@ -31,6 +33,27 @@ extension MetricsPage {
         [("node", node.id.name), ("node_id", node.id.name), ("endpoint", node.rpcEndpoint)],
         node.isLive ? 1 : 0)
     }
+  }
+
+  mutating func addRecords(of state: ClusterSnapshot) {
+    page.single("aion_tables", .gauge, "Tables that have a record.", state.tableRecords.count)
+    page.single(
+      "aion_metadata_bytes", .gauge, "Size of the engine's metadata; the limit is 256 MiB.",
+      state.metadataLength.bytes)
+    let undecided = state.undecided().map(\.id)
+    page.single(
+      "aion_undecided_transactions", .gauge, "Transactions that are neither committed nor aborted.",
+      undecided.count)
+    page.single(
+      "aion_abandoned_transactions", .gauge,
+      "Undecided transactions with a recorded coordinator that is down or removed.",
+      undecided.count(where: state.hasLostCoordinator))
+    let now = WallTime.now
+    let oldest = min(now, undecided.compactMap { state.start(of: $0)?.time }.min() ?? now)
+    page.single(
+      "aion_oldest_undecided_transaction_seconds", .gauge,
+      "Age of the oldest undecided transaction with a recorded start; 0 if there is none.",
+      now.nanosecondsSince1970 / 1_000_000_000 - oldest.nanosecondsSince1970 / 1_000_000_000)
   }
 
   private static let replication = "aiondb_distributed_replication_"

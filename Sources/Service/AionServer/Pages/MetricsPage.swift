@@ -29,6 +29,7 @@ struct MetricsPage {
       "aion_client_sessions", .gauge,
       "Open client sessions; a session makes each write apply exactly once.",
       snapshot.sessionCount)
+    addRecords(of: snapshot)
     addReplication(replication.totals(of: snapshot))
     add(replication.health(of: snapshot))
     addReplication(of: NodeReplicationStatus.all(in: snapshot).prefix(Self.sampleLimit))

@@ -42,6 +42,7 @@ struct StartTxn: CatalogCommand {
 
   func apply(to state: inout ClusterState) throws(ClusterError) -> CommandOutcome {
     for shard in begin.scope.shards { _ = try state.requireShard(shard) }
+    _ = try state.requireNode(coordinator)
     let outcome = try begin.apply(to: &state)
     state.put(TxnStart(txn: state.snapshot.lastTxnID, coordinator: coordinator, time: time))
     return outcome
@@ -52,7 +53,7 @@ extension TxnCoordinator where Self: CommandProposer {
   /// Begins a transaction on shards that exist, and records its coordinator and the time, so that
   /// `aionctl txns` shows it if it is left behind. Needs feature level 2.
   ///
-  /// - Throws: `unknownShard`, `invalidScope`.
+  /// - Throws: `unknownShard`, `unknownNode`, `invalidScope`.
   public func begin(_ scope: TxnScope, coordinator: NodeID) async throws(ClusterError) -> TxnID {
     let outcome = try await outcome(of: .startTxn(scope, coordinator: coordinator, at: now))
     guard case .began(let txn) = outcome else { preconditionFailure("begin answered \(outcome)") }

@@ -25,11 +25,11 @@ package struct SCRAMVerifier: Hashable, Sendable {
   }
 
   /// What client and server derive of a password (RFC 5802, section 3).
-  struct Keys {
-    var client: [UInt8]
-    var server: [UInt8]
+  package struct Keys: Sendable {
+    package var client: [UInt8]
+    package var server: [UInt8]
 
-    init(password: String, salt: [UInt8], iterations: Int) {
+    package init(password: String, salt: [UInt8], iterations: Int) {
       let salted = SCRAMHash.salted(password, salt: salt, iterations: iterations)
       client = SCRAMHash.code("Client Key", key: salted)
       server = SCRAMHash.code("Server Key", key: salted)

@@ -8,14 +8,14 @@ import CryptoExtras
 #endif
 
 /// The functions H, HMAC and Hi of SCRAM-SHA-256 (RFC 5802, section 2.2).
-enum SCRAMHash {
-  static func digest(_ bytes: [UInt8]) -> [UInt8] { Array(SHA256.hash(data: bytes)) }
+package enum SCRAMHash {
+  package static func digest(_ bytes: [UInt8]) -> [UInt8] { Array(SHA256.hash(data: bytes)) }
 
-  static func code(_ message: String, key: [UInt8]) -> [UInt8] {
+  package static func code(_ message: String, key: [UInt8]) -> [UInt8] {
     Array(HMAC<SHA256>.authenticationCode(for: Array(message.utf8), using: SymmetricKey(data: key)))
   }
 
-  static func salted(_ password: String, salt: [UInt8], iterations: Int) -> [UInt8] {
+  package static func salted(_ password: String, salt: [UInt8], iterations: Int) -> [UInt8] {
     do {
       // The library asks for 210,000 rounds or more; PostgreSQL's default is 4,096.
       return try KDF.Insecure.PBKDF2.deriveKey(

@@ -1,0 +1,48 @@
+package import AionModel
+package import AionWire
+
+/// SQL has a table of its own, because not every SQL user may see every database.
+package struct TableListing: CatalogListing {
+  package typealias Record = (table: TableDescriptor, name: String, shards: Int, policy: String?)
+
+  package static let name = "tables"
+  package static let summary = "Tables that have a record."
+  package static let columns: [ListingColumn<Record>] = [
+    .init("table", { $0.name }, in: .aionctl),
+    .init("id", { $0.table.key.description }, in: .aionctl),
+    .init("routing", { $0.table.routing.description }, in: .aionctl),
+    .init("shards", { UInt64($0.shards) }, in: .aionctl),
+    .init("policy", { $0.policy }, in: .aionctl),
+    .init("leadership", { $0.table.leadership.description }, in: .aionctl),
+    .init("version", { $0.table.version.rawValue }, in: .aionctl),
+  ]
+
+  private let query: TableQuery
+
+  package init() { query = .all(in: nil) }
+  package init(database: DatabaseID?) { query = .all(in: database) }
+  package init(_ key: TableKey) { query = .key(key) }
+  package init(_ question: MessageFields) throws(WireError) { query = try TableQuery(question) }
+  package func encode(into writer: inout WireWriter) { query.encode(into: &writer) }
+
+  package func records(in state: ClusterSnapshot) -> [Record] {
+    ((try? query.answer(from: state)) ?? []).map { table in
+      (
+        table, state.name(of: table), state.run(of: table.key).count,
+        state.policy(of: .table(table.key))?.name
+      )
+    }.sorted { $0.name.compareByBytes($1.name) < 0 }
+  }
+}
+
+extension ClusterSnapshot {
+  /// `shop.orders` or `shop.sales.orders`, as `aionctl` reads it.
+  package func name(of table: TableDescriptor) -> String {
+    let database = database(table.key.database)?.name ?? "\(table.key.database)"
+    let schema = table.schema == TableDescriptor.defaultSchema ? [] : [table.schema]
+    return ([database] + schema + [table.name]).map { part in
+      guard part.utf8.contains(where: "./\"".utf8.contains) else { return part }
+      return "\"" + part.unicodeScalars.map { $0 == "\"" ? "\"\"" : String($0) }.joined() + "\""
+    }.joined(separator: ".")
+  }
+}

@@ -1,0 +1,141 @@
+import AionCatalog
+import AionModel
+import AionOutput
+import AionRPC
+import ArgumentParser
+
+struct Metadata: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "metadata",
+    abstract: "Show and change the keys and values that the engine keeps in the catalog.",
+    discussion: """
+      In a key, write a backslash as \\\\ and any byte as \\xNN. INDEX is the log index of an \
+      entry's last change. Metadata needs feature level 2 (see aionctl upgrade).
+      """,
+    subcommands: [List.self, Get.self, Put.self, Delete.self], defaultSubcommand: List.self)
+
+  struct Place: ParsableArguments {
+    @Option(
+      help: "The database that the entries belong to. (default: the cluster)",
+      transform: { DatabaseReference(argument: $0) })
+    var database: DatabaseReference?
+
+    func id(on plane: RemoteControlPlane) async throws(ClusterError) -> DatabaseID {
+      guard let database else { return .cluster }
+      return try await plane.id(of: database)
+    }
+  }
+
+  private static func sheet(of entries: [MetadataEntry], isCut: Bool = false) -> Sheet {
+    var sheet = Sheet("key", "index", "size", "value")
+    for entry in entries {
+      let value = entry.value.escaped
+      sheet.add(
+        .text(entry.key.escaped), .number(entry.index.rawValue),
+        .size(ByteCount(entry.value.count)), .text(isCut ? value.cut(to: ByteCount(60)) : value))
+    }
+    return sheet
+  }
+
+  struct List: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "list",
+      abstract: "List entries, in the order of their keys.",
+      discussion: "A table shows the beginning of each value, JSON all of it.")
+
+    @Argument(help: "Only keys that begin with this.") var prefix = ""
+    @Option(help: "Only keys above this one.") var after: String?
+    @Option(help: "The most entries to list. (default: all)") var limit: UInt32?
+    @OptionGroup var place: Place
+    @OptionGroup var connection: Connection
+
+    func run() async throws {
+      let prefix = try [UInt8](argument: prefix)
+      var after = try after.map { try [UInt8](argument: $0) }
+      let limit = limit.map { Int($0) } ?? .max
+      try await connection.show { plane in
+        let database = try await place.id(on: plane)
+        var entries: [MetadataEntry] = []
+        while entries.count < limit {
+          let page = try await plane.metadata(
+            prefix: prefix, in: database, after: after, limit: limit - entries.count)
+          entries += page.entries
+          after = page.next
+          if after == nil { break }
+        }
+        return Metadata.sheet(of: entries, isCut: connection.printing.format == .table)
+      }
+    }
+  }
+
+  struct Get: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "get",
+      abstract: "Print the value of a key; exit code 1 if there is none.",
+      discussion: [UInt8].printingHelp)
+
+    @Argument(help: "The key.") var key: String
+    @OptionGroup var place: Place
+    @OptionGroup var connection: Connection
+
+    func run() async throws {
+      let key = try [UInt8](argument: key)
+      let entry = try await connection.run { try await $0.metadata(key, in: place.id(on: $0)) }
+      guard let entry else {
+        StandardError.print("aionctl: there is no key \(key.escaped)")
+        throw ExitCode(1)
+      }
+      connection.printing.print(entry.value, orInJSON: Metadata.sheet(of: [entry]))
+    }
+  }
+
+  struct Put: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "put",
+      abstract: "Store a value under a key, and print its new index.")
+
+    @Argument(help: "The key.") var key: String
+    @Argument(help: "The value, as it is.") var value: String?
+    @Option(help: "A file with the value; - for standard input.", completion: .file())
+    var file: String?
+    @Option(help: "The index that the entry must have; 0 if it must not exist.")
+    var expect: UInt64?
+    @OptionGroup var place: Place
+    @OptionGroup var connection: Connection
+
+    func validate() throws {
+      guard (value == nil) != (file == nil) else { throw ValidationError("give a value or --file") }
+    }
+
+    func run() async throws {
+      let key = try [UInt8](argument: key)
+      let read = try file.map { try [UInt8](file: $0, Limits.metadataValueLength) }
+      try await connection.show { plane in
+        let index = try await plane.putMetadata(
+          key, value: read ?? Array((value ?? "").utf8), in: place.id(on: plane),
+          expecting: expect.map { LogIndex($0) })
+        return Sheet(columns: ["index"], rows: [[.number(index.rawValue)]])
+      }
+    }
+  }
+
+  struct Delete: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "delete",
+      abstract: "Remove a key with its value.")
+
+    @Argument(help: "The key.") var key: String
+    @Option(help: "The index that the entry must have.") var expect: UInt64?
+    @OptionGroup var place: Place
+    @OptionGroup var connection: Connection
+
+    func run() async throws {
+      let key = try [UInt8](argument: key)
+      let existed = try await connection.run { plane in
+        try await plane.deleteMetadata(
+          key, in: place.id(on: plane), expecting: expect.map { LogIndex($0) })
+      }
+      if !existed { StandardError.print("aionctl: there was no key \(key.escaped)") }
+    }
+  }
+}

@@ -1,0 +1,277 @@
+import AionCatalog
+import AionModel
+import AionOutput
+import AionRPC
+import ArgumentParser
+
+struct Tables: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "tables",
+    abstract: "Show and change tables.",
+    discussion: """
+      A table is written as database.name (in the schema public), database.schema.name, or \
+      database/id. Put a part with a dot into double quotes. Tables need feature level 2 (see \
+      aionctl upgrade).
+      """,
+    subcommands: [
+      List.self, Show.self, Create.self, Adopt.self, Rename.self, Definition.self, Alter.self,
+      Drop.self,
+    ], defaultSubcommand: List.self)
+
+  struct List: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "list",
+      abstract: "List the tables of all databases, or of one.",
+      discussion: "POLICY is the nearest policy that is attached; without one the settings hold.")
+
+    @Argument(
+      help: "A database by its name or id. (default: all)",
+      transform: { DatabaseReference(argument: $0) })
+    var database: DatabaseReference?
+    @OptionGroup var connection: Connection
+
+    func run() async throws {
+      try await connection.show { plane in
+        var id: DatabaseID?
+        if let database { id = try await plane.id(of: database) }
+        return try await plane.sheet(of: TableListing(database: id))
+      }
+    }
+  }
+
+  struct Show: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "show",
+      abstract: "Show the ranges of a table, and the shard of each.",
+      discussion: "A range has the values from START up to, but without, END.")
+
+    @Argument(help: TableName.help) var table: TableName
+    @OptionGroup var connection: Connection
+
+    func run() async throws {
+      try await connection.show { plane in
+        let table = try await plane.record(of: table)
+        let shards = try await plane.shards(of: table.key)
+        // The ranges number the shards from 0. A split between the two reads adds one.
+        let ranges = table.ranges.filter { $0.shard.rawValue < shards.count }
+        var sheet = Shards.sheet(
+          of: ranges.isEmpty ? shards : ranges.map { shards[Int($0.shard.rawValue)] })
+        func cells(_ value: (ShardRange) -> [UInt8]?) -> [Sheet.Cell] {
+          guard !ranges.isEmpty else { return shards.map { _ in .none } }
+          return ranges.map { Sheet.Cell(value($0).map(table.routing.text(of:))) }
+        }
+        sheet.add(column: "start", cells { $0.start.isEmpty ? nil : $0.start })
+        sheet.add(column: "end", cells(\.end))
+        return sheet
+      }
+    }
+  }
+
+  struct Create: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "create",
+      abstract: "Create a table; the leader places its shards.",
+      discussion: """
+          aionctl tables create shop.orders --shards 16
+          aionctl tables create shop.customers --ordered --split-at h --split-at p
+        """)
+
+    @Argument(help: "Its name: database.name or database.schema.name.") var table: TableName
+    @Option(help: "The number of shards. (default: that of the settings; 1 with --ordered)")
+    var shards: Int?
+    @Flag(help: "Shards own ranges of the keys themselves, instead of their hashes.")
+    var ordered = false
+    @Option(help: ArgumentHelp("Where a range starts; may be repeated. \(TableRouting.help)"))
+    var splitAt: [String] = []
+    @Option(help: "The engine's own id for it. (default: the catalog gives out one)")
+    var id: UInt64?
+    @Option(help: "A stored policy. (default: that of the database, or of the cluster)")
+    var policy: String?
+    @Option(help: "A file with the engine's definition of it.", completion: .file())
+    var definitionFile: String?
+    @Flag(help: "A table of this name is no error, and stays as it is.") var ifNotExists = false
+    @OptionGroup var connection: Connection
+
+    func run() async throws {
+      let ((name, schema), routing) = (try table.newName(), ordered ? TableRouting.key : .hash)
+      let points = try splitAt.map(routing.value(of:)).sorted { $0.lexicographicallyPrecedes($1) }
+      let definition = try definitionFile.map { try [UInt8](file: $0, Limits.definitionLength) }
+      try await connection.show { plane in
+        try await plane.sheet(
+          creating: CreateTableRequest(
+            name: name, database: try await plane.id(of: table.database), schema: schema,
+            id: id.map { RelationID($0) }, routing: routing, shardCount: shards,
+            splitPoints: points, policy: policy, definition: definition ?? [],
+            ifNotExists: ifNotExists))
+      }
+    }
+  }
+
+  struct Adopt: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "adopt",
+      abstract: "Give a name to shards that exist; no key moves.",
+      discussion: """
+        The table keeps its rule, the hash modulo the number of shards. That number cannot change \
+        any more, and no shard can be split. Clients of earlier releases still see it.
+        """)
+
+    @Argument(help: "Its name: database.name or database.schema.name.") var table: TableName
+    @Option(help: "The id that its shards have.") var id: UInt64
+    @OptionGroup var connection: Connection
+
+    func run() async throws {
+      let (name, schema) = try table.newName()
+      try await connection.show { plane in
+        try await plane.sheet(
+          creating: CreateTableRequest(
+            name: name, database: try await plane.id(of: table.database), schema: schema,
+            id: RelationID(id), routing: .modulo))
+      }
+    }
+  }
+
+  struct Rename: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "rename",
+      abstract: "Rename a table, or move it to another schema.")
+
+    @Argument(help: TableName.help) var table: TableName
+    @Argument(help: "Its new name, without database and schema.") var newName: String
+    @Option(help: "Its new schema. (default: the one that it has)") var schema: String?
+    @OptionGroup var connection: Connection
+
+    func run() async throws {
+      guard let parts = TableName.parts(of: newName), parts.count == 1 else {
+        throw ValidationError(
+          "write the new name alone, and a schema as --schema; a name with a dot needs double quotes"
+        )
+      }
+      try await connection.run { plane in
+        try await plane.renameTable(plane.key(of: table), to: parts[0], schema: schema)
+      }
+    }
+  }
+
+  struct Definition: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "definition",
+      abstract: "Print the engine's definition of a table.",
+      discussion: [UInt8].printingHelp)
+
+    @Argument(help: TableName.help) var table: TableName
+    @OptionGroup var connection: Connection
+
+    func run() async throws {
+      let table = try await connection.run { try await $0.record(of: self.table) }
+      var sheet = Sheet("version", "definition")
+      sheet.add(.number(table.version.rawValue), .text(table.definition.escaped))
+      connection.printing.print(table.definition, orInJSON: sheet)
+    }
+  }
+
+  struct Alter: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "alter",
+      abstract: "Replace the engine's definition of a table.")
+
+    @Argument(help: TableName.help) var table: TableName
+    @Option(help: "A file with the new definition.", completion: .file())
+    var definitionFile: String
+    @Option(help: "The version that the table must have. (default: the one that it has now)")
+    var expect: UInt64?
+    @OptionGroup var connection: Connection
+
+    func run() async throws {
+      let definition = try [UInt8](file: definitionFile, Limits.definitionLength)
+      try await connection.show { plane in
+        let table = try await plane.record(of: table)
+        try await plane.alterTable(
+          table.key, definition: definition, expecting: expect.map { LogIndex($0) } ?? table.version
+        )
+        return try await plane.sheet(of: TableListing(table.key))
+      }
+    }
+  }
+
+  struct Drop: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "drop",
+      abstract: "Drop a table with its shards.",
+      discussion: "Asks first; a script needs --yes. An undecided transaction forbids it.")
+
+    @Argument(help: TableName.help) var table: TableName
+    @Flag(name: .shortAndLong, help: "Do not ask.") var yes = false
+    @OptionGroup var connection: Connection
+
+    func run() async throws {
+      try await connection.run { plane in
+        let table = try await plane.record(of: table)
+        let count = try await plane.shards(of: table.key).count
+        let subject = "\(table.title) with \(counted(count, "shard"))"
+        try Question.confirmDrop(of: subject, isConfirmed: yes)
+        try await plane.dropTable(table.key)
+        StandardError.print("aionctl: dropped \(subject)")
+      }
+    }
+  }
+}
+
+extension Shards {
+  struct Split: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "split",
+      abstract: "Give the upper part of a shard's range to a new shard.",
+      discussion: "The new shard has the same voters. The engine has to move its rows.")
+
+    @Argument(help: ShardName.help) var shard: ShardName
+    @Option(
+      help: ArgumentHelp(
+        "Where the new shard starts. \(TableRouting.help) (default: the middle of the hashes)"))
+    var at: String?
+    @OptionGroup var connection: Connection
+
+    func run() async throws {
+      try await connection.show { plane in
+        let key = try await plane.key(of: shard)
+        let routing = try await plane.table(key.table)?.routing ?? .modulo
+        let sibling = try await plane.splitShard(key, at: try at.map(routing.value(of:)))
+        let shards = try await plane.shards(of: key.table)
+        return Shards.sheet(of: shards.filter { $0.key == key || $0.key == sibling })
+      }
+    }
+  }
+}
+
+extension RemoteControlPlane {
+  fileprivate func sheet(creating request: CreateTableRequest) async throws -> Sheet {
+    try request.check()
+    guard case .createdTable(let key)? = try await propose(.createTable(request)).outcomes.first
+    else { throw ClusterError.outcomeUnknown }
+    return try await sheet(of: TableListing(key))
+  }
+
+  fileprivate func sheet(of listing: TableListing) async throws(ClusterError) -> Sheet {
+    Sheet(TableListing.self, rows: try await answer(to: listing))
+  }
+}
+
+extension TableRouting {
+  fileprivate static let help =
+    "A key, with \\xNN for any byte; or a hash in 16 hexadecimal digits."
+
+  fileprivate func text(of value: [UInt8]) -> String {
+    self == .hash ? value.hexadecimal : value.escaped
+  }
+
+  fileprivate func value(of text: String) throws -> [UInt8] {
+    guard self == .hash else { return try [UInt8](argument: text) }
+    let digits = text.hasPrefix("0x") ? text.dropFirst(2) : text[...]
+    guard digits.count(where: \.isHexDigit) == 16, let hash = UInt64(digits, radix: 16) else {
+      throw ValidationError(
+        "the shards of this table own ranges of hashes: write 16 hexadecimal digits, such as "
+          + "8000000000000000. Ranges of keys need a table that is created with --ordered")
+    }
+    return [UInt8](bigEndian: hash)
+  }
+}
