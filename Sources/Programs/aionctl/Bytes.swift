@@ -15,8 +15,8 @@ import ArgumentParser
 
 extension [UInt8] {
   static let printingHelp = """
-    A pipe or a file gets the bytes as they are. A terminal and JSON get text, in which a backslash \
-    is doubled and \\xNN stands for a byte that cannot be shown.
+    A pipe or a file gets the bytes as they are. A terminal and JSON get text, in which a \
+    backslash is doubled and \\xNN stands for a byte that cannot be shown.
     """
 
   init(argument: String) throws {

@@ -36,7 +36,9 @@ enum Question {
     guard isatty(STDIN_FILENO) == 1 else {
       throw ValidationError("--password asks at a terminal; in a script, use --password-file")
     }
-    let answers = ["Password: ", "Again: "].map { getpass($0).map { String(cString: $0) } ?? "" }
+    let answers = ["Password: ", "Again: "].map { (prompt: String) in
+      getpass(prompt).map { String(cString: $0) } ?? ""
+    }
     guard answers[0] == answers[1] else { throw ValidationError("the two passwords differ") }
     return answers[0]
   }

@@ -4,7 +4,8 @@ public import AionModel
 /// out.
 ///
 /// Only the catalog's records come back, of the database and of all that belongs to it, such as its
-/// tables, shards and metadata, and the policies that they name and the group lacks. The rows are on the nodes, or in a backup of the engine.
+/// tables, shards and metadata, and the policies that they name and the group lacks. The rows are
+/// on the nodes, or in a backup of the engine.
 public struct DatabaseRestoration: Sendable {
   /// The differences between the restored database and the one in the backup.
   public struct Options: Sendable {

@@ -12,8 +12,8 @@ extension ClusterSnapshot {
     return leaders
   }
 
-  /// The leader of the shard that holds `key`, by the table's `TableRouting`. Without a table record
-  /// that is FNV-1a-64(key) mod the number of shards, counted in shard order.
+  /// The leader of the shard that holds `key`, by the table's `TableRouting`. Without a table
+  /// record that is FNV-1a-64(key) mod the number of shards, counted in shard order.
   ///
   /// - Throws: `tableWithoutShards`, `leaderDown`, `quorumLost`.
   public func resolveWriteShard(

@@ -2,7 +2,8 @@ import AionModel
 import AionRPC
 import Synchronization
 
-/// The record that is written and read: a role, or a key of the metadata; always with the same name.
+/// The record that is written and read: a role, or a key of the metadata; always with the same
+/// name.
 ///
 /// Each write sets another connection limit. A write that changes nothing would cost less than a
 /// `Put` of the other service, which makes a new revision in any case.

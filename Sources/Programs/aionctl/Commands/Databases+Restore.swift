@@ -95,9 +95,8 @@ extension Databases {
           guard change.index > saved, case .success = change.outcome, !change.isOfSession else {
             return
           }
-          if change.batch.commands.contains(
-            where: [.dropDatabase(id), .dropIdleDatabase(id)].contains)
-          {
+          let drops: [Command] = [.dropDatabase(id), .dropIdleDatabase(id)]
+          if change.batch.commands.contains(where: { drops.contains($0) }) {
             drop = (change, !hasChanged)
           }
           hasChanged = true

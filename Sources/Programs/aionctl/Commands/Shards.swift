@@ -61,8 +61,8 @@ struct Shards: AsyncParsableCommand {
       abstract: "Create a shard, or move its replicas.",
       discussion: """
         Warns of a node that is not registered, and of a new shard beside others: keys are spread \
-        over the shards by their number, so most keys of the table then belong to another shard. A table \
-        with a name gets new shards by aionctl shards split.
+        over the shards by their number, so most keys of the table then belong to another shard. A \
+        table with a name gets new shards by aionctl shards split.
         """)
 
     @Argument(help: ShardName.help) var shard: ShardName

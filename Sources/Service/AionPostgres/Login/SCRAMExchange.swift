@@ -1,4 +1,4 @@
-import AionPasswords
+package import AionPasswords
 package import AionSQL
 
 /// The server's side of SCRAM-SHA-256 and SCRAM-SHA-256-PLUS (RFC 5802, RFC 7677).
