@@ -65,6 +65,27 @@ struct UpgradeTests {
     }
   }
 
+  @Test("aionctl works on a group of an earlier release", arguments: EarlierRelease.all)
+  func earlierGroup(of release: EarlierRelease) async throws {
+    try await ClusterRig.run(founders: 1, program: release.program) { rig in
+      _ = try await rig.leader()
+      func run(_ line: String) async throws -> Ended {
+        try await Ended("aionctl", line.split(separator: " ").map(String.init) + rig.clientOptions)
+      }
+      let lines = [
+        "databases create shop", "roles create anna", "nodes add a a:1", "nodes list", "txns",
+        "shards place shop/7/0 a:leader", "tables list", "metadata list", "roles drop anna",
+      ]
+      for line in lines + (release.level > .first ? ["upgrade --apply"] : []) {
+        let ended = try await run(line)
+        #expect(ended.status == 0, "\(line): \(ended.errors)")
+      }
+      let refused = try await run("tables create shop.orders")
+      #expect(refused.status == 1 && refused.errors.contains("0A000"), "\(refused.errors)")
+      #expect(try await run("databases drop shop").status == 0)
+    }
+  }
+
   @Test(
     "A group that is founded with an earlier release goes to the level that all know",
     arguments: EarlierRelease.all, [1, 2])

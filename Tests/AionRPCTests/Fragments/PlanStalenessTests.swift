@@ -180,6 +180,25 @@ struct PlanStalenessTests {
     }
   }
 
+  @Test("A split outdates the plans for its range, and no others")
+  func split() throws {
+    try plane.apply(.bootstrapDefault(owner: "o"))
+    let keys = (0..<2).map { ShardKey(database: 1, relation: 9, shard: ShardID($0)) }
+    try plane.apply(
+      .createTable(
+        CreateTableRequest(name: "t", database: 1, id: 9),
+        placements: keys.map { [ShardPlacement(shard: $0.shard, node: "node-a", role: .leader)] }))
+    func refusal(on key: ShardKey) throws -> ClusterError? {
+      try self.refusal(of: FragmentPlan("scan", on: key, body: [])) {
+        try plane.apply(.splitShard(keys[0]))
+      }
+    }
+    #expect(try refusal(on: keys[1]) == nil)
+    guard case .fragmentOutOfStep? = try refusal(on: keys[0]) else {
+      throw ClusterError.other(sqlState: "XX000", message: "the plan for the split shard is valid")
+    }
+  }
+
   @Test("A node without a replica of the shard refuses")
   func notHere() throws {
     #expect(try refusal(on: "node-c") == .notAReplica(Self.shard, "node-c"))

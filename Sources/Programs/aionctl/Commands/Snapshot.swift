@@ -82,8 +82,13 @@ struct Snapshot: AsyncParsableCommand {
       let failure: ClusterError
       do throws(ClusterError) {
         let snapshot = try await plane.snapshot()
-        let cluster = try await plane.status().cluster
-        return .leader(CatalogBackup(snapshot, savedAt: .now, cluster: cluster))
+        let status = try await plane.status()
+        guard status.featureLevel <= .newest else {
+          throw Self.refusal(
+            "the group is at feature level \(status.featureLevel), and this aionctl would leave out "
+              + "its records; install the group's release")
+        }
+        return .leader(CatalogBackup(snapshot, savedAt: .now, cluster: status.cluster))
       } catch {
         failure = error
       }

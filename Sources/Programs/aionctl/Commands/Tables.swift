@@ -144,7 +144,7 @@ struct Tables: AsyncParsableCommand {
     func run() async throws {
       guard let parts = TableName.parts(of: newName), parts.count == 1 else {
         throw ValidationError(
-          "write the new name alone, and a schema as --schema; a name with a dot needs double quotes"
+          "write the new name alone, and a schema as --schema; put a name with a dot into quotes"
         )
       }
       try await connection.run { plane in

@@ -15,12 +15,18 @@ struct Upgrade: AsyncParsableCommand {
       Raising the level is final: afterwards members with an earlier release cannot take part.
       """)
 
-  @Flag(help: "Raise the feature level to the newest that this release knows.") var apply = false
+  @Flag(help: "Raise the feature level to the newest that the group's release knows.") var apply =
+    false
   @OptionGroup var connection: Connection
 
   func run() async throws {
     try await connection.show { plane in
-      if apply { _ = try await plane.propose(.raiseFeatureLevel(to: .newest)) }
+      if apply {
+        // A group in which no member runs this release yet goes as far as its own release can.
+        let known = try await plane.leadersStatus().members.compactMap(\.knownLevel).max()
+        let level = known.flatMap { $0 > .first ? min($0, .newest) : nil } ?? .newest
+        _ = try await plane.propose(.raiseFeatureLevel(to: level))
+      }
       return Self.sheet(of: try await plane.leadersStatus())
     }
   }
