@@ -13,9 +13,12 @@ struct TableTests {
   private func withGroup(_ body: (RemoteControlPlane, [String]) async throws -> Void) async throws {
     let members = try LoopbackMembers()
     defer { members.remove() }
+    let values = [
+      ShardingKey.replicationFactor.fileName: "2", NewTableKey.defaultShardCount.fileName: "5",
+    ]
+    let source = ConfigurationSource(name: "test", nameOf: \.fileName) { values[$0] }
     let servers = try await members.found {
-      $0.sharding.replicationFactor = 2
-      $0.sharding.defaultShardCount = 5
+      $0.sharding = try ShardingConfiguration(from: [source])
     }
     var configuration = RemoteConfiguration(addresses: servers.map(\.address), name: "t", seed: 1)
     configuration.timeout = .seconds(120)
@@ -23,7 +26,7 @@ struct TableTests {
     try await keepLooking(for: "the newest feature level") {
       servers.allSatisfy { $0.plane.snapshot().featureLevel == .newest }
     }
-    try await plane.createDatabase(CreateDatabaseRequest(name: "shop", owner: "anna"))
+    _ = try await plane.createDatabase(CreateDatabaseRequest(name: "shop", owner: "anna"))
     for node in members.names {
       try await plane.upsertNode(NodeDescriptor(id: node, rpcEndpoint: "\(node):1"))
     }

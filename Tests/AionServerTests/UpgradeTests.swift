@@ -4,6 +4,7 @@ import AionRPC
 import AionServer
 import ClusterRig
 import Foundation
+import TestSupport
 import Testing
 
 /// Runs where `aiond` of the earlier releases is at hand: `tools/test upgrade` builds them.

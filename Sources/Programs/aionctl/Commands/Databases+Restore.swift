@@ -64,7 +64,10 @@ extension Databases {
           return try await restore(backup, options, on: plane) { hasBegun = true }
         } catch {
           if hasBegun { throw ExitCode.doneInPart("\(error)") }
-          guard error.sqlState == "0A000", !takesNewID else { throw error }
+          // A new id does not help if tables need the level.
+          guard error.sqlState == "0A000", !takesNewID, backup.snapshot.tableRecords.isEmpty else {
+            throw error
+          }
           throw ClusterError.other(
             sqlState: error.sqlState,
             message: "\(error.message); or restore the database under a new id with --new-id")

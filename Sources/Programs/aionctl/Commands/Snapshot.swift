@@ -85,8 +85,8 @@ struct Snapshot: AsyncParsableCommand {
         let status = try await plane.status()
         guard status.featureLevel <= .newest else {
           throw Self.refusal(
-            "the group is at feature level \(status.featureLevel), and this aionctl would leave out "
-              + "its records; install the group's release")
+            "the group is at feature level \(status.featureLevel), and this aionctl would leave "
+              + "out its records; install the group's release")
         }
         return .leader(CatalogBackup(snapshot, savedAt: .now, cluster: status.cluster))
       } catch {
