@@ -25,11 +25,7 @@ extension ClusterSnapshot {
     var state = ClusterState(self)
     for (id, _) in sessionRecords.elements(fromRank: 0) { state.closeSession(id) }
     for shard in shards() { state.put(shard.stamped(with: PlacementEpoch(start))) }
-    if featureLevel >= ClusterRecord.kind.level {
-      var cluster = cluster
-      cluster.lastTableID = max(cluster.lastTableID, RelationID(start.rawValue))
-      state.put(cluster)
-    }
+    state.continueTableIDs(from: start)
     var founded = state.snapshot
     founded.applied = start
     founded.catalogVersion = CatalogVersion(start)
@@ -91,7 +87,21 @@ extension ClusterSnapshot {
   }
 }
 
+extension ClusterState {
+  /// Skips the ids that a replaced group may have given to tables. Below feature level 2 the state
+  /// cannot store that, so raising the level does it again.
+  mutating func continueTableIDs(from index: LogIndex) {
+    guard snapshot.featureLevel >= ClusterRecord.kind.level, index.isOfRestoredLog else { return }
+    var cluster = snapshot.cluster
+    cluster.lastTableID = max(cluster.lastTableID, RelationID(index.rawValue))
+    put(cluster)
+  }
+}
+
 extension LogIndex {
+  /// A clock gives such indexes from 2004 on. No log reaches them by counting.
+  fileprivate var isOfRestoredLog: Bool { (1 << 50..<1 << 62).contains(rawValue) }
+
   /// The second since 1970 at which a restored log begins with this index.
   fileprivate var second: Int64 { Int64(rawValue >> 20) }
 }

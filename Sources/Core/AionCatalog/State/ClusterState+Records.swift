@@ -129,6 +129,7 @@ extension ClusterState {
   mutating func raiseFeatureLevel(to level: FeatureLevel) {
     guard level > snapshot.featureLevel else { return }
     snapshot.featureLevel = level
+    continueTableIDs(from: index)
     effects.changedRecords = true
   }
 
