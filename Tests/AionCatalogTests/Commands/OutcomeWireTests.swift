@@ -40,7 +40,8 @@ struct OutcomeWireTests {
       index: 900, catalogVersion: 900, placementEpoch: 12,
       outcomes: [
         .done, .created(database), .done, .began(0), .allocated(0), .decided(5), .opened(300),
-        .done,
+        .createdTable(CommandRow.key.table), .createdTable(TableKey(database: 0, relation: 0)),
+        .split(CommandRow.key), .done,
       ], hasChanges: true)
     #expect(try roundTrip(.success(applied), inWords: true) == .success(applied))
     let idle = Applied(
@@ -147,7 +148,7 @@ struct OutcomeWireTests {
       index: 900, catalogVersion: 900, placementEpoch: 12,
       outcomes: [
         .done, .created(.defaultBootstrap(owner: "o")), .began(1), .allocated(2), .decided(3),
-        .opened(4),
+        .opened(4), .createdTable(CommandRow.key.table), .split(CommandRow.key),
       ], hasChanges: true)
     var writer = WireWriter()
     Change(at: 9, batch: CommandBatch(.openSession), outcome: .failure(.outcomeUnknown))

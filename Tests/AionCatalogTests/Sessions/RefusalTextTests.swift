@@ -32,7 +32,71 @@ struct RefusalTextTests {
       message: "database 1 is another one in each cluster; restore it under a new id",
       before: [.raiseFeatureLevel(to: 1)],
       refused: .restoreDatabase(DatabaseDescriptor(id: 1, name: "sales", owner: "app"))),
+    sample(
+      "unknownTable", "ZA001", .dropTable(TableKey(database: 2, relation: 9)),
+      "table 2/9 does not exist; aionctl tables list shows those that do"),
+    sample(
+      "tableExists", "ZA002", .createTable("ORDERS"),
+      #"table "public.orders" exists already; choose another name or id"#),
+    sample("invalidArgument", "ZA003", .createTable(""), "the name of a table is empty"),
+    sample(
+      "overLimit", "ZA004", .setPolicy(PlacementPolicy(name: "p", voters: 33)),
+      "voters of a policy: 33 is more than the limit of 32"),
+    sample(
+      "changedSince", "ZA005", .alterTable(.orders, definition: [], expecting: 7),
+      #"table 2/16384 "public.orders" was changed at 1, and was expected at 7; read it again"#),
+    sample(
+      "changedSince", "ZA005", .deleteMetadata([0x6B, 0xFF], in: 2, expecting: 7),
+      #"metadata "k\xff" of database 2 does not exist, and was expected at 7; read it again"#),
+    sample(
+      "changedSince", "ZA005", .putMetadata([0x6B], value: [], expecting: 0),
+      #"metadata "k" was changed at 1, and should not exist; read it again"#,
+      after: .putMetadata([0x6B], value: [])),
+    sample(
+      "shardsOfTable", "ZA006", .removeShards(of: .orders),
+      "the shards of table 2/16384 belong to its record: split a shard or drop the table, and "
+        + "move replicas with updatePlacement"),
+    sample(
+      "undecidedTransaction", "ZA007", .dropTable(.orders),
+      "transaction 1 on shard 2/16384/shard-0 is undecided; commit or abort it first "
+        + "(aionctl txns)", after: .beginTxn(.singleShard(.orders(0)))),
+    sample(
+      "unknownPolicy", "ZA008", .dropPolicy(name: "p"),
+      #"policy "p" does not exist; aionctl policies list shows those that do"#),
+    sample(
+      "tableNotPlaced", "ZA009", .createTable("t", shards: 0),
+      #"no node can take the shards of table "public.t": it needs a node that is live, is not "#
+        + "draining, and has the attributes that the policy requires (aionctl nodes list)"),
+    sample(
+      "cannotSplit", "ZA010", .splitShard(.orders(1), at: [UInt8](bigEndian: 1)),
+      "shard 2/16384/shard-1 cannot be split: 0x0000000000000001 is not inside its range; "
+        + "aionctl tables show has that"),
+    sample(
+      "policyInUse", "ZA011", .dropPolicy(name: "p"),
+      #"policy "p" is attached to the cluster and 1 more; detach it first"#,
+      after: .setPolicy(PlacementPolicy(name: "p")), .attachPolicy("p", to: .table(.orders)),
+      .attachPolicy("p", to: .cluster)),
+    sample(
+      "roleOwnsDatabase", "ZA012", .dropUnusedRole(name: "APP"),
+      #"role "app" owns database "shop"; give the database another owner, or drop it"#,
+      after: .upsertRole(.superuser(named: "app"))),
   ]
+
+  /// A refusal in `Machine.shop` with the table `orders`.
+  private static func sample(
+    _ name: String, _ sqlState: String, _ refused: Command, _ message: String,
+    after more: Command...
+  ) -> Sample {
+    Sample(
+      name: name, sqlState: sqlState, message: message,
+      before: Machine.shop + [.createTable("orders")] + more, refused: refused)
+  }
+
+  @Test("The characters that a refusal escapes stay the same")
+  func escapedCharacters() {
+    let hidden = (0..<0x1_0000 as Range<UInt32>).filter { Unicode.Scalar($0)?.isHidden == true }
+    #expect(hidden.count == 93 && hidden.reduce(0, +) == 287_047)
+  }
 
   @Test("A session stores the same text in every release", arguments: samples)
   func texts(sample: Sample) throws {
@@ -64,7 +128,7 @@ struct RefusalTextTests {
       text.matches(of: #/static let (\w+) =\s+NamedRefusal/#).map { String($0.1) }
     }
     #expect(
-      made.sorted() == Self.samples.map(\.name).sorted(),
+      made.sorted() == Set(Self.samples.map(\.name)).sorted(),
       """
       Each constant of `Refusals` needs a sample here, which holds its text for ever: members of \
       two releases that word a refusal differently do not have the same state.
@@ -74,8 +138,9 @@ struct RefusalTextTests {
   @Test("Each has an SQLSTATE of its own, by which clients know a refusal of the state machine")
   func codes() {
     // Servers answer 0A000 before the log, too.
-    let codes = Self.samples.filter { $0.name != "needsFeatureLevel" }.map(\.sqlState)
-    #expect(Set(codes).count == codes.count, "take the next free code of the class ZA")
+    let own = Self.samples.filter { $0.name != "needsFeatureLevel" }
+    let codes = Set(own.map(\.sqlState))
+    #expect(codes.count == Set(own.map(\.name)).count, "take the next free code of the class ZA")
     for code in codes {
       #expect(code.count == 5 && Refusals.isOfStateMachine(code), "take a code of the class ZA")
     }

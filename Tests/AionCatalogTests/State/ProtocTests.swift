@@ -18,12 +18,7 @@ struct ProtocTests {
 
   @Test("It encodes a state, read back from its text, to the canonical bytes")
   func snapshots() throws {
-    var generator = CommandGenerator(seed: 5)
-    var state = ClusterState()
-    for index in 1...600 as ClosedRange<UInt64> {
-      state.apply(generator.batch(), at: LogIndex(index))
-    }
-    let bytes = state.snapshot.encoded()
+    let bytes = CommandGenerator.fullState(seed: 5).encoded()
     let text = try Protoc.decode(bytes, as: "SnapshotFile", in: "snapshot")
     for field in ["counters"] + ClusterSnapshot.recordKinds.map({ $0.kind.plural }) {
       #expect(text.contains("\(field) {"))

@@ -1,13 +1,14 @@
 import AionCatalog
 import AionModel
 import AionText
-import AionWire
 import TestSupport
 import Testing
 
 @Suite("Kinds of records")
 struct RecordKindTests {
   private let kinds = ClusterSnapshot.recordKinds
+  private var state: ClusterSnapshot { Self.state }
+  private static let state = CommandGenerator.fullState(seed: 5)
 
   @Test("They are the repeated fields of snapshot.proto, in the order of their numbers")
   func schema() throws {
@@ -30,31 +31,26 @@ struct RecordKindTests {
     #expect(trees.map { "\(type(of: $0.value))" }.sorted() == kinds.map { tree($0) }.sorted())
   }
 
-  @Test("A client that lacks the level of a kind gets the state without it, and finds its digest")
-  func laterKind() throws {
-    let state = randomState()
-    func check<Record: StateRecord>(_: Record.Type) throws {
-      let later: [any StateRecord.Type] = [Later<Record>.self]
-      try #require(Record.count(in: state) > 0)
-      #expect(state.readable(at: 1, kinds: later).digest == state.readable(at: 1).digest)
-      let old = state.readable(at: 0, kinds: later)
-      var decoder = SnapshotDecoder()
-      try decoder.read(old.encoded())
-      let received = try decoder.finish(appliedThrough: old.applied)
-      #expect(received.digest == old.digest && received.undecided() == old.undecided())
-      for other in kinds where other.kind.level == 0 {
-        #expect(other.count(in: received) == (other is Record.Type ? 0 : other.count(in: state)))
-      }
-      #expect(old.recordCounts(kinds: later).isEmpty)
-      #expect(state.recordCounts(kinds: later).isEmpty == (Record.kind.shown != .counted))
+  @Test(
+    "A client that lacks the level of a kind gets the state without it, and finds its digest",
+    arguments: [0, 1] as [FeatureLevel])
+  func laterKind(level: FeatureLevel) throws {
+    let old = state.readable(at: level)
+    var decoder = SnapshotDecoder()
+    try decoder.read(old.encoded())
+    let received = try decoder.finish(appliedThrough: old.applied)
+    #expect(received.digest == old.digest && received.undecided() == old.undecided())
+    #expect(received.featureLevel == level)
+    for records in kinds where !(records is ShardDescriptor.Type) {
+      let count = records.count(in: state)
+      #expect(count > 0 && records.count(in: received) == (records.kind.level > level ? 0 : count))
     }
-    // Replies cannot be without their sessions.
-    for records in kinds where !(records is SessionRecord.Type) { try check(records) }
+    #expect(Array(received.shards()) == state.shards().filter { !state.hasRanges($0.key.table) })
+    #expect(old.recordCounts().allSatisfy { $0.kind.level <= level })
   }
 
   @Test("JSON has every stored property of a record")
   func properties() {
-    let state = randomState()
     func check<Record: StateRecord>(_: Record.Type) {
       let record = state[keyPath: Record.tree].first.map { Record($0.key, $0.value) }
       #expect(
@@ -67,7 +63,6 @@ struct RecordKindTests {
   /// `CommandFieldsTests` holds those of databases, roles and nodes.
   @Test("The released names of properties stay")
   func names() throws {
-    let state = randomState()
     func names<Record: StateRecord>(_: Record.Type) throws -> [String] {
       let (key, stored) = try #require(state[keyPath: Record.tree].first)
       return Record(key, stored).properties.map(\.key)
@@ -77,47 +72,8 @@ struct RecordKindTests {
     #expect(
       try names(SessionRecord.self) == ["session", "lastUsed", "answeredBelow", "keptLength"])
   }
-
-  private func randomState() -> ClusterSnapshot {
-    var generator = CommandGenerator(seed: 5)
-    var state = ClusterState()
-    for index in 1...600 as ClosedRange<UInt64> {
-      state.apply(generator.batch(), at: LogIndex(index))
-    }
-    state.apply(CommandBatch(.raiseFeatureLevel(to: .newest)), at: 601)
-    return state.snapshot
-  }
 }
 
 private protocol TreeOfRecords {}
 
 extension OrderedTree: TreeOfRecords where Value: StoredRecord {}
-
-/// The records of `Base`, as if feature level 1 had introduced them.
-private struct Later<Base: StateRecord>: StateRecord {
-  let base: Base
-
-  static var kind: RecordKind {
-    var kind = Base.kind
-    kind.level = 1
-    return kind
-  }
-  static var tree: TreePath<Base.Key, Base.Stored> { Base.tree }
-  static var parent: RecordParent<Self> { .cluster }
-  var key: Base.Key { base.key }
-  var title: String { base.title }
-  var words: String { base.words }
-  var properties: JSONFields { base.properties }
-
-  init(_ key: Base.Key, _ stored: Base.Stored) { base = Base(key, stored) }
-  init(from reader: inout WireReader, names: inout NodeNames) throws(WireError) {
-    base = try Base(from: &reader, names: &names)
-  }
-  func encode(into writer: inout WireWriter) { base.encode(into: &writer) }
-  func stored(with hash: RecordHash) -> Base.Stored { base.stored(with: hash) }
-  static func remove(
-    _ run: OrderedTree<Base.Key, Base.Stored>.Elements, from state: inout ClusterState
-  ) {
-    Base.remove(run, from: &state)
-  }
-}

@@ -25,6 +25,51 @@ struct ReferenceTests {
         return
       }
       if index % 20 == 0 { expectSameRouting(state.snapshot, reference) { context } }
+      if state.wasChanged, let table = differingTable(state.snapshot, reference, index) {
+        Issue.record("table \(table) is read differently; \(context)")
+        return
+      }
+    }
+  }
+
+  @Test("Random runs carry out every command, and meet every refusal of the class ZA")
+  func coverage() {
+    var missing = Set(Command.kinds.map(\.name) + RefusalTextTests.samples.map(\.sqlState))
+    missing.formUnion(TableRouting.allCases.map(\.description))
+    for seed in 0..<5 as Range<UInt64> {
+      var (generator, state) = (CommandGenerator(seed: seed), ClusterState())
+      for index in 1...600 as ClosedRange<UInt64> {
+        let batch = generator.batch()
+        switch state.apply(batch, at: LogIndex(index)) {
+        case .success: missing.subtract(batch.commands.map(\.kind))
+        case .failure(let error): missing.remove(error.sqlState)
+        }
+        missing.subtract(state.snapshot.tables().map(\.routing.description))
+      }
+    }
+    #expect(missing.isEmpty)
+  }
+
+  /// A table whose name, policy, or route of a row is another one in the reference.
+  private func differingTable(
+    _ snapshot: ClusterSnapshot, _ reference: ReferenceCluster, _ index: UInt64
+  ) -> TableKey? {
+    let misnamed = reference.tables.first {
+      snapshot.table(named: $0.name.asciiLowercased, in: $0.key.database, schema: $0.schema)?.key
+        != $0.key
+    }
+    if let misnamed { return misnamed.key }
+    return Set(reference.shards.map(\.key.table)).sorted().first { table in
+      let starts = reference.table(table)?.ranges.map(\.start) ?? []
+      let rows = starts + [[UInt8(index % 256)], Array("row \(index)".utf8)]
+      return snapshot.policy(of: .table(table)) != reference.policy(of: table)
+        || rows.contains { row in
+          guard let shard = reference.shard(of: table, holding: row) else { return true }
+          return Answer { () throws(ClusterError) in try reference.leader(of: shard) }
+            != Answer { () throws(ClusterError) in
+              try snapshot.resolveWriteShard(of: table, key: row)
+            }
+        }
     }
   }
 
@@ -40,6 +85,9 @@ struct ReferenceTests {
       && snapshot.transactions() == reference.txns
       && snapshot.undecided() == reference.txns.filter { $0.decision == nil }
       && hasSameSessions(snapshot, reference)
+      && snapshot.tables().map(ReferenceTable.init) == reference.tables
+      && ReferenceExtras(snapshot) == reference.extras
+      && snapshot.cluster.lastTableID.rawValue == reference.lastTable
   }
 
   private func hasSameSessions(_ snapshot: ClusterSnapshot, _ reference: ReferenceCluster) -> Bool {

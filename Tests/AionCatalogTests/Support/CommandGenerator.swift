@@ -5,10 +5,41 @@ import AionModel
 struct CommandGenerator {
   private var generator: SplitMix64
 
+  /// The batches so far, applied from index 1 on, to choose objects that exist.
+  private(set) var state = ClusterState()
+
   init(seed: UInt64) { generator = SplitMix64(seed: seed) }
+
+  /// A state of the newest feature level, with records of every kind.
+  static func fullState(seed: UInt64) -> ClusterSnapshot {
+    var generator = CommandGenerator(seed: seed)
+    let kinds = ClusterSnapshot.recordKinds
+    while generator.batches < 5_000,
+      kinds.contains(where: { $0.count(in: generator.state.snapshot) == 0 })
+        || generator.batches < 600
+    {
+      _ = generator.batch()
+    }
+    return generator.state.snapshot
+  }
 
   mutating func batch() -> CommandBatch {
     batches += 1
+    let batch = state.snapshot.featureLevel < .newest && oneIn(30) ? upgrade() : anyBatch()
+    state.apply(batch, at: LogIndex(batches))
+    return batch
+  }
+
+  /// The next feature level, and room for tables.
+  private func upgrade() -> CommandBatch {
+    let level = FeatureLevel(state.snapshot.featureLevel.rawValue + 1)
+    return CommandBatch([
+      .raiseFeatureLevel(to: level), .createDatabase("level\(level)", owner: "ada"),
+      .upsertNode("a"), .upsertNode("b"), .openSession,
+    ])
+  }
+
+  private mutating func anyBatch() -> CommandBatch {
     let count = oneIn(4) ? Int.random(in: 0...5, using: &generator) : 1
     var batch = CommandBatch((0..<count).map { _ in next() })
     if oneIn(10) { batch.expectedCatalogVersion = CatalogVersion(UInt64(small(5))) }
@@ -43,7 +74,9 @@ struct CommandGenerator {
     PlacementEpoch(batches - min(batches, UInt64(small(12))))
   }
 
-  mutating func txnID() -> TxnID { TxnID(UInt64(small(30))) }
+  mutating func txnID() -> TxnID {
+    (oneIn(2) ? nil : one(of: state.snapshot.undecided())?.id) ?? TxnID(UInt64(small(30)))
+  }
 
   mutating func participants() -> [TxnParticipant] {
     shardKeys().map { TxnParticipant(shard: $0, leader: oneIn(3) ? nodeID() : nil) }
@@ -77,7 +110,8 @@ struct CommandGenerator {
   }
 
   mutating func shardKey() -> ShardKey {
-    ShardKey(
+    if oneIn(2), let shard = one(of: state.snapshot.shards()) { return shard.key }
+    return ShardKey(
       database: DatabaseID(UInt32(small(4))), relation: RelationID(UInt64(small(3))),
       shard: ShardID(UInt32(small(4))))
   }
@@ -92,8 +126,92 @@ struct CommandGenerator {
 
   mutating func small(_ bound: Int) -> Int { Int.random(in: 0..<bound, using: &generator) }
 
+  mutating func one<Elements: RandomAccessCollection>(of elements: Elements) -> Elements.Element? {
+    elements.randomElement(using: &generator)
+  }
+
   mutating func oneIn(_ bound: Int) -> Bool { small(bound) == 0 }
 
   private static let nodes: [NodeID] = ["a", "b", "c", "d", "a-node-with-a-long-name", "übung"]
   private static let names = ["ada", "Ada", "bob", "default", "größe", "carol", "", "a\tb", "dave"]
+}
+
+// The commands of feature level 2 refer to objects that exist, with few exceptions.
+extension CommandGenerator {
+  mutating func existingDatabase() -> DatabaseID {
+    (oneIn(12) ? nil : one(of: state.snapshot.databases().prefix(3))?.id) ?? databaseID()
+  }
+
+  mutating func existingNode() -> NodeID {
+    (oneIn(20) ? nil : one(of: state.snapshot.nodes())?.id) ?? nodeID()
+  }
+
+  mutating func table() -> TableKey {
+    (oneIn(8) ? nil : one(of: state.snapshot.tables())?.key) ?? shardKey().table
+  }
+
+  mutating func policyName() -> String { oneIn(12) ? name() : ["near", "NEAR", "far"][small(3)] }
+
+  mutating func schema() -> String { oneIn(12) ? name() : ["public", "Public", "x"][small(3)] }
+
+  /// Few bytes, so that one value often begins with another.
+  mutating func bytes() -> [UInt8] { (0..<small(4)).map { _ in [0, 97, 255][small(3)] } }
+
+  mutating func point(for routing: TableRouting?) -> [UInt8] {
+    guard routing == .hash, !oneIn(12) else { return bytes() }
+    return [UInt8(small(8) * 32), 0, 0, 0, 0, 0, 0, UInt8(small(2))]
+  }
+
+  mutating func attributeKeys() -> [String] {
+    (0..<small(3)).map { _ in oneIn(25) ? "a=b" : ["zone", "disk", "Zone"][small(3)] }
+  }
+
+  mutating func attributes() -> [NodeAttributeConstraint] {
+    attributeKeys().map { NodeAttributeConstraint(key: $0, value: oneIn(25) ? "" : "v\(small(2))") }
+  }
+
+  /// A key of metadata, and often its current index.
+  mutating func metadataTarget() -> (key: [UInt8], database: DatabaseID, expected: LogIndex?) {
+    let (key, database) = (Array(bytes().prefix(2)), oneIn(2) ? .cluster : existingDatabase())
+    let current = state.snapshot.metadata(key, in: database)?.index ?? .zero
+    return (key, database, oneIn(2) ? nil : oneIn(3) ? LogIndex(UInt64(small(2))) : current)
+  }
+
+  mutating func creationOfTable() -> Command {
+    var request = CreateTableRequest(
+      name: name(), database: existingDatabase(), schema: schema(),
+      routing: TableRouting.allCases[small(3)], policy: oneIn(5) ? policyName() : nil,
+      leadership: oneIn(30) ? .granted : .recorded, definition: bytes(), ifNotExists: oneIn(4))
+    let routing = request.routing
+    if routing == .modulo ? !oneIn(12) : oneIn(4) {
+      let database = request.database
+      let taken =
+        oneIn(routing == .modulo ? 8 : 2) ? nil : one(of: state.snapshot.shards(in: database))
+      request.id = taken?.key.table.relation ?? [1, 2, 16_385, 16_388][small(4)]
+    }
+    var count = 1 + small(3)
+    if routing == .modulo {
+      count = oneIn(12) ? 1 : 0
+    } else if oneIn(2) {
+      request.splitPoints = (1..<count).map { _ in point(for: routing) }
+      if !oneIn(8) { request.splitPoints.sort { $0.lexicographicallyPrecedes($1) } }
+    } else if routing == .key || oneIn(2) {
+      request.shardCount = count
+    }
+    if oneIn(15) { request.shardCount = [0, 2, 16_385][small(3)] }
+    if oneIn(15) { count = 0 }
+    var numbers = (0..<UInt32(count)).shuffled(using: &generator)
+    if count > 0, oneIn(20) { numbers[0] += 1 }
+    return .createTable(request, placements: numbers.map { newPlacements(of: ShardID($0)) })
+  }
+
+  private mutating func newPlacements(of shard: ShardID) -> [ShardPlacement] {
+    if oneIn(12) { return placements(of: ShardKey(database: 0, relation: 0, shard: shard)) }
+    let (leader, other) = (existingNode(), existingNode())
+    if leader == other { return [.leader(leader, of: shard)] }
+    return [
+      .leader(leader, of: shard),
+      oneIn(3) ? .learner(other, of: shard) : .follower(other, of: shard),
+    ]
+  }
 }

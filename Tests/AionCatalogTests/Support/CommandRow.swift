@@ -3,7 +3,7 @@ import AionModel
 
 /// What the tests know of one command. The rows of a subject stand below the tests of its rules.
 struct CommandRow: Sendable {
-  /// How often random runs choose the command, in about 1,000.
+  /// How often random runs choose the command, in about 1,600.
   let weight: Int
   let random: @Sendable (inout CommandGenerator) -> Command
   /// Together they have every field that the command can have.
@@ -14,7 +14,9 @@ struct CommandRow: Sendable {
     CommandRow(weight: weight, random: random, samples: samples + [(command, words, json)])
   }
 
-  static let all = [databases, roles, nodes, shards, transactions, group].flatMap(\.self)
+  static let all = [
+    databases, roles, nodes, shards, transactions, group, tables, checked, policies, metadata,
+  ].flatMap(\.self)
   static let commands = all.flatMap(\.samples).map(\.command)
 
   static let key = ShardKey(database: 1, relation: 16_384, shard: 7)

@@ -111,3 +111,55 @@ extension TimeToLive {
     return time
   }
 }
+
+extension Machine {
+  /// Feature level 2, the nodes a, b and c, and database 2.
+  static let shop: [Command] = [
+    .raiseFeatureLevel(to: 2), .upsertNode("a"), .upsertNode("b"), .upsertNode("c"),
+    .createDatabase("shop"),
+  ]
+
+  /// `shop` at index 1, and then the commands at index 2.
+  static func shop(with commands: Command...) throws(ClusterError) -> Machine {
+    var machine = Machine()
+    try machine.apply(CommandBatch(shop))
+    try machine.apply(CommandBatch(commands))
+    return machine
+  }
+
+  /// The message of a refusal, after its SQLSTATE.
+  mutating func words(
+    refusing commands: Command..., sourceLocation: SourceLocation = #_sourceLocation
+  ) -> String {
+    let error = refusal(of: CommandBatch(commands), sourceLocation: sourceLocation)
+    return error.map { "\($0.sqlState) \($0.message)" } ?? ""
+  }
+}
+
+extension TableKey {
+  /// The first table of `Machine.shop`.
+  static let orders = TableKey(database: 2, relation: 16_384)
+}
+
+extension ShardKey {
+  static func orders(_ shard: ShardID) -> ShardKey { ShardKey(table: .orders, shard: shard) }
+}
+
+extension Command {
+  /// A table of database 2. Its shards have the leader a, the follower b and the learner c.
+  static func createTable(
+    _ name: String, shards: UInt32 = 2, _ change: (inout CreateTableRequest) -> Void = { _ in }
+  ) -> Command {
+    var request = CreateTableRequest(name: name, database: 2)
+    change(&request)
+    let placements: [[ShardPlacement]] = (0..<shards).map { ShardID($0) }.map {
+      [.leader("a", of: $0), .follower("b", of: $0), .learner("c", of: $0)]
+    }
+    return .createTable(request, placements: placements)
+  }
+
+  /// Gives the shards of a table of database 2 a record.
+  static func adoptTable(_ name: String, id: RelationID) -> Command {
+    .createTable(CreateTableRequest(name: name, database: 2, id: id, routing: .modulo))
+  }
+}

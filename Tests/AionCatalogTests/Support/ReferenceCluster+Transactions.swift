@@ -1,6 +1,5 @@
 import AionCatalog
 import AionModel
-import Testing
 
 extension ReferenceCluster {
   mutating func applyToTransactions(
@@ -36,6 +35,7 @@ extension ReferenceCluster {
       let place = try place(of: id)
       if txns[place].decision == nil { throw .notDecided(id) }
       txns.remove(at: place)
+      extras.starts[id] = nil
     case .openSession:
       if sessions.count == Limits.sessions {
         let oldest = sessions.min { ($0.lastUsed, $0.id) < ($1.lastUsed, $1.id) }
@@ -46,7 +46,9 @@ extension ReferenceCluster {
       return .opened(SessionID(lastSession))
     case .closeSession(let id): sessions.removeAll { $0.id == id }
     case .raiseFeatureLevel(let level): if level > featureLevel { featureLevel = level }
-    default: Issue.record("ReferenceCluster lacks the rules of \(command.kind)")
+    default:
+      if featureLevel < 2 { throw .needsFeatureLevel(2, current: featureLevel) }
+      return try applyToTables(command, at: index)
     }
     return .done
   }

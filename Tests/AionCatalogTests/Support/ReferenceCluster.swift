@@ -23,6 +23,9 @@ struct ReferenceCluster {
   var txns: [TxnRecord] = []
   var lastSession: UInt64 = 0
   var sessions: [ReferenceSession] = []
+  var lastTable: UInt64 = 16_383
+  var tables: [ReferenceTable] = []
+  var extras = ReferenceExtras()
 
   mutating func apply(_ batch: CommandBatch, at index: UInt64) -> BatchOutcome {
     guard let stamp = batch.stamp else { return applyAnew(batch, at: index) }
@@ -77,12 +80,12 @@ struct ReferenceCluster {
         return .failure(error)
       }
       if databases != step.databases || roles != step.roles
-        || shards.map(\.key) != step.shards.map(\.key)
+        || shards.map(\.key) != step.shards.map(\.key) || tables != step.tables
       {
         catalogVersion = CatalogVersion(index)
         hasChanges = true
       }
-      if featureLevel != step.featureLevel { hasChanges = true }
+      if featureLevel != step.featureLevel || extras != step.extras { hasChanges = true }
       if txns != step.txns || sessions.count != sessionCount
         || lastSession != step.lastSession
       {
@@ -99,7 +102,7 @@ struct ReferenceCluster {
         outcomes: outcomes, hasChanges: hasChanges))
   }
 
-  private mutating func apply(
+  mutating func apply(
     _ command: Command, at index: UInt64
   ) throws(ClusterError) -> CommandOutcome {
     switch command {
@@ -119,6 +122,9 @@ struct ReferenceCluster {
       if id == 1 { throw .protectedDatabase(id, .drop) }
       databases.remove(at: place)
       shards.removeAll { $0.key.database == id }
+      for table in tables where table.key.database == id { remove(table.key) }
+      extras.attached[.database(id)] = nil
+      extras.metadata.removeAll { $0.database == id }
     case .renameDatabase(let id, let name):
       if id == 0 { throw .protectedDatabase(id, .rename) }
       let place = try place(of: id)
@@ -201,7 +207,7 @@ struct ReferenceCluster {
     databases.first { $0.name.lowercased() == name.lowercased() }
   }
 
-  private func place(of id: DatabaseID) throws(ClusterError) -> Int {
+  func place(of id: DatabaseID) throws(ClusterError) -> Int {
     guard let place = databases.firstIndex(where: { $0.id == id }) else {
       throw .unknownDatabase(.id(id))
     }
@@ -248,17 +254,24 @@ extension ReferenceCluster {
         throw .nodeHostsReplicas(id, count: hosted.count, example: first.key)
       }
       nodes.removeAll { $0.id == id }
+      extras.attributes[id] = nil
     case .upsertShard(let shard):
       try check(shard)
       let old = shards.first { $0.key == shard.key }
+      if let table = table(shard.key.table), table.routing != .modulo || old == nil {
+        throw Refusals.shardsOfTable(table.key)
+      }
       replace(shard) { placement in
         let kept = old?.placements.first { $0.node == placement.node && $0.role == placement.role }
         return kept?.leaseEpoch ?? epoch
       }
-    case .removeShards(let table): shards.removeAll { $0.key.table == table }
+    case .removeShards(let table):
+      if self.table(table) != nil { throw Refusals.shardsOfTable(table) }
+      shards.removeAll { $0.key.table == table }
     case .removeShard(let key):
       if featureLevel < 1 { throw .needsFeatureLevel(1, current: featureLevel) }
       _ = try shard(key)
+      if table(key.table) != nil { throw Refusals.shardsOfTable(key.table) }
       shards.removeAll { $0.key == key }
     case .updatePlacement(let key, let placements, let expected):
       let old = try shard(key)
@@ -318,14 +331,14 @@ extension ReferenceCluster {
 
   func isLive(_ node: NodeID) -> Bool { nodes.first { $0.id == node }?.isLive != false }
 
-  private func shard(_ key: ShardKey) throws(ClusterError) -> ShardDescriptor {
+  func shard(_ key: ShardKey) throws(ClusterError) -> ShardDescriptor {
     guard let shard = shards.first(where: { $0.key == key }) else {
       throw .unknownShard(.key(key))
     }
     return shard
   }
 
-  private mutating func replace(
+  mutating func replace(
     _ shard: ShardDescriptor, _ epoch: (ShardPlacement) -> PlacementEpoch
   ) {
     shards.removeAll { $0.key == shard.key }
@@ -340,7 +353,7 @@ extension ReferenceCluster {
     placements.map { "\($0.shard) \($0.node) \($0.role)" }.sorted()
   }
 
-  private func check(_ shard: ShardDescriptor) throws(ClusterError) {
+  func check(_ shard: ShardDescriptor) throws(ClusterError) {
     let nodes = shard.placements.map(\.node).sorted()
     let leaders = shard.placements.filter { $0.role == .leader }.count
     if nodes.isEmpty { throw .invalidPlacement(shard.key, .empty) }

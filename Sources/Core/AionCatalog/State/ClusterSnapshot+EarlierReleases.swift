@@ -6,13 +6,11 @@ package import AionModel
 extension ClusterSnapshot {
   /// The state for a reader that knows feature levels up to `level`. An earlier release skips the
   /// records and the level that it does not know, and would then compute another digest.
-  package func readable(
-    at level: FeatureLevel, kinds: [any StateRecord.Type] = recordKinds
-  ) -> ClusterSnapshot {
+  package func readable(at level: FeatureLevel) -> ClusterSnapshot {
     guard featureLevel > level else { return self }
     var state = ClusterState(self)
     if level < TableDescriptor.kind.level { state.hideTablesOfRanges() }
-    for records in kinds where records.kind.level > level { state.removeAll(records) }
+    for records in Self.recordKinds where records.kind.level > level { state.removeAll(records) }
     state.snapshot.featureLevel = level
     return state.snapshot
   }

@@ -66,10 +66,8 @@ public struct ClusterSnapshot: Sendable {
   public init() {}
 
   /// The numbers of records, for people. A kind appears once the state has its feature level.
-  package func recordCounts(
-    kinds: [any StateRecord.Type] = recordKinds
-  ) -> [(kind: RecordKind, count: Int)] {
-    kinds.filter { $0.kind.shown == .counted && $0.kind.level <= featureLevel }
+  package func recordCounts() -> [(kind: RecordKind, count: Int)] {
+    Self.recordKinds.filter { $0.kind.shown == .counted && $0.kind.level <= featureLevel }
       .map { ($0.kind, $0.count(in: self)) }
   }
 }
