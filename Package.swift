@@ -261,8 +261,8 @@ let tests: [Target] = [
   .testTarget(
     name: "AionSimulationTests",
     dependencies: [
-      "AionModel", "AionWire", "AionRaft", "AionPlacement", "AionLog", "AionNode", "AionSimulation",
-      "aionsim",
+      "AionModel", "AionWire", "AionRaft", "AionCatalog", "AionPlacement", "AionLog", "AionNode",
+      "AionSimulation", "aionsim",
     ], swiftSettings: optimized),
   .testTarget(
     name: "AionRPCTests",

@@ -30,7 +30,7 @@ extension World {
     // Now and then one too many, which is removed again.
     let extra = isHostile && upkeep.generator.below(3) == 0 ? 1 : 0
     for _ in upkeep.applicants.count..<missing + extra {
-      let levels: [FeatureLevel] = upkeep.upgradingSince == nil ? [.first, .newest] : [.newest]
+      let levels = upkeep.upgradingSince == nil ? Upkeep.levels : [.newest]
       var applicant = Applicant(
         number: upkeep.nextApplicant(), place: freePlace(),
         knownLevel: upkeep.generator.one(of: levels), flags: .joining([member.place]))

@@ -17,6 +17,9 @@ struct Upkeep {
   private var lastMark: DirectoryMark = 0
   var generator: SplitMix64
 
+  /// The feature levels that the releases know.
+  static let levels = (0...FeatureLevel.newest.rawValue).map { FeatureLevel($0) }
+
   init(seed: UInt64) { generator = SplitMix64(seed: seed, concern: 25) }
 
   mutating func nextApplicant() -> Int {
@@ -68,7 +71,7 @@ extension World {
     var options = scenario.options
     guard scenario.upkeep else { return options }
     if upkeep.upgradingSince == nil {
-      replica.knownLevel = upkeep.generator.one(of: [.first, .newest])
+      replica.knownLevel = upkeep.generator.one(of: Upkeep.levels)
     } else if upkeep.generator.below(2) == 0 {
       replica.knownLevel = .newest
     }
@@ -100,10 +103,12 @@ extension World {
 
   private func raiseFeatureLevel() throws(Violation) {
     guard let leader, let process = leader.process, process.freeAt <= now,
-      Machine.featureLevel(of: process.node.machine.view.base) < .newest,
-      let submission = load.raising(to: .newest)
+      case let current = Machine.featureLevel(of: process.node.machine.view.base),
+      current < .newest,
+      case let level = upkeep.generator.one(of: Upkeep.levels.filter { $0 > current }),
+      let submission = load.raising(to: level)
     else { return }
-    say("operators ask member \(leader.id) to raise the feature level")
+    say("operators ask member \(leader.id) to raise the feature level from \(current) to \(level)")
     try give(.upgrade(submission), to: leader, process)
   }
 

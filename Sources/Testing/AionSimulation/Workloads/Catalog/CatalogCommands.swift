@@ -5,8 +5,9 @@ import AionModel
 struct CatalogCommands {
   private let nodes: [NodeID] = ["a", "b", "c", "d", "e", "f"]
   private let names = ["ada", "bob", "carol", "dave"]
-  /// Whether the group has feature level 1.
-  var isUpgraded = false
+  /// The feature level of the group.
+  private var level = FeatureLevel.first
+  private var tables = TableCommands()
   /// The newest registration of each node that a client has seen.
   private var registrations: [NodeID: NodeRegistration] = [:]
   /// Padding that makes snapshots and logs grow.
@@ -15,6 +16,16 @@ struct CatalogCommands {
   init(seed: UInt64) {
     var generator = SplitMix64(seed: seed)
     owner = String(repeating: "o", count: generator.number(in: 1...60))
+  }
+
+  private var isUpgraded: Bool { level >= 1 }
+
+  /// Learns from an entry of the log what later commands can refer to.
+  mutating func note(_ batch: CommandBatch, _ applied: Applied) {
+    for (command, outcome) in zip(batch.commands, applied.outcomes) {
+      if case .raiseFeatureLevel(let raised) = command { level = max(level, raised) }
+      tables.note(command, outcome, at: applied.index)
+    }
   }
 
   func batch(at now: WallTime, _ generator: inout SplitMix64) -> CommandBatch {
@@ -38,12 +49,23 @@ struct CatalogCommands {
   }
 
   private func command(at now: WallTime, _ generator: inout SplitMix64) -> Command {
-    switch generator.below(10) {
+    switch generator.below(level >= 2 ? 20 : 10) {
     case 0: aboutDatabases(at: now, &generator)
     case 1, 2: aboutRoles(&generator)
     case 3, 4: aboutNodes(&generator)
     case 5, 6, 7: aboutShards(&generator)
-    default: aboutTransactions(&generator)
+    case 8, 9: aboutTransactions(&generator)
+    case 10, 11: checkingReferences(at: now, &generator)
+    default: tables.command(on: nodes, &generator)
+    }
+  }
+
+  /// The commands of feature level 2 that stand beside earlier ones.
+  private func checkingReferences(at now: WallTime, _ generator: inout SplitMix64) -> Command {
+    switch generator.below(3) {
+    case 0: .dropIdleDatabase(database(&generator))
+    case 1: .dropUnusedRole(name: generator.one(of: names))
+    default: .startTxn(.singleShard(shard(&generator)), coordinator: nodes[0], at: now)
     }
   }
 
@@ -151,7 +173,8 @@ struct CatalogCommands {
   }
 
   private func shard(_ generator: inout SplitMix64) -> ShardKey {
-    ShardKey(
+    if level >= 2, generator.below(2) == 0 { return tables.shard(&generator) }
+    return ShardKey(
       database: .default, relation: RelationID(UInt64(generator.below(2))),
       shard: ShardID(UInt32(generator.below(4))))
   }

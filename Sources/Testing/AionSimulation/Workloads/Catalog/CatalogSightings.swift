@@ -27,6 +27,7 @@ struct CatalogSightings {
   private var sights: [Look: Sight] = [:]
   private var leaders: [Lease: NodeID] = [:]
   private var created: [DatabaseID: LogIndex] = [:]
+  private var createdTables: [TableKey: LogIndex] = [:]
   /// The lowest and the highest log index at which each registration was seen.
   private var registrations: [NodeID: [PlacementEpoch: (first: LogIndex, last: LogIndex)]] = [:]
 
@@ -40,6 +41,14 @@ struct CatalogSightings {
       {
         return Complaint(
           .stateInvariant, "database \(database.id) was created at \(before) and \(applied.index)")
+      }
+    }
+    // Lower ids are those that clients bring.
+    for case .createdTable(let key) in applied.outcomes where key.relation >= 16_384 {
+      if let before = createdTables.updateValue(applied.index, forKey: key), before != applied.index
+      {
+        return Complaint(
+          .stateInvariant, "table \(key) was created at \(before) and \(applied.index)")
       }
     }
     return nil

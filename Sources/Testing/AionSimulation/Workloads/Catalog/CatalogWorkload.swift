@@ -70,7 +70,8 @@ public struct CatalogWorkload: Workload {
       recorder.invoke(
         "write", .number(Int64(role.connectionLimit ?? 0)), on: Self.object(role.name),
         by: client, at: now)
-    case .dropRole(let name)? where batch.commands.count == 1:
+    case .dropRole(let name)? where batch.commands.count == 1,
+      .dropUnusedRole(let name)? where batch.commands.count == 1:
       recorder.invoke("write", .nothing, on: Self.object(name), by: client, at: now)
     default: break
     }
@@ -130,7 +131,7 @@ public struct CatalogWorkload: Workload {
   public mutating func note(
     _ batch: CommandBatch, at index: LogIndex, _ result: Result<Applied, ClusterError>
   ) -> Complaint? {
-    if case .raiseFeatureLevel? = batch.commands.first { commands.isUpgraded = true }
+    if case .success(let applied) = result { commands.note(batch, applied) }
     return batch.stamp.flatMap { sessions.note(result, of: $0, at: index) }
   }
 
@@ -151,8 +152,7 @@ public struct CatalogWorkload: Workload {
   }
 
   private mutating func count(_ batch: CommandBatch, _ ending: Ending<Applied, CatalogAnswer>) {
-    let number = UInt64(
-      batch.commands.count { if case .beginTxn = $0 { true } else { false } })
+    let number = UInt64(batch.commands.count { $0.kind == "beginTxn" || $0.kind == "startTxn" })
     switch ending {
     case .applied(_, .success, _): begun.certainly += number
     case .unknown: begun.perhaps += number
@@ -189,6 +189,21 @@ public struct CatalogWorkload: Workload {
       return "\(versions) are newer than index \(view.applied)"
     }
     return view.shards().lazy.compactMap { complaint(about: $0, in: view) }.first
+      ?? view.tables().lazy.compactMap { complaint(about: $0, in: view) }.first
+  }
+
+  private func complaint(about table: TableDescriptor, in view: ClusterSnapshot) -> String? {
+    let shards = view.shards(of: table.key).map(\.key.shard)
+    if table.routing == .modulo ? shards.isEmpty : table.ranges.map(\.shard).sorted() != shards {
+      return "table \(table.key) has the ranges \(Array(table.ranges)) and the shards \(shards)"
+    }
+    if view.table(named: table.name, in: table.key.database, schema: table.schema) != table {
+      return "table \(table.key) is not found by its name \(table.name)"
+    }
+    if let policy = table.policy, view.policy(named: policy) == nil {
+      return "table \(table.key) has the policy \(policy), which does not exist"
+    }
+    return nil
   }
 
   private func complaint(about shard: ShardDescriptor, in view: ClusterSnapshot) -> String? {
