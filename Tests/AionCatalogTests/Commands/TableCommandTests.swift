@@ -199,6 +199,7 @@ struct TableCommandTests {
     #expect(
       machine.refusal(of: .startTxn(.singleShard(.orders(2)), coordinator: "a", at: time))
         == .unknownShard(.key(.orders(2))))
+    #expect(machine.refusal(of: .startTxn(.local, coordinator: "d", at: time)) == .unknownNode("d"))
     let start = Command.startTxn(.singleShard(.orders(1)), coordinator: "a", at: time)
     #expect(try machine.bumps(of: start) == .state)
     try machine.apply(.decideTxn(1, .commit))
@@ -268,7 +269,7 @@ extension CommandRow {
 
   /// The commands beside earlier ones, which check references.
   static let checked: [CommandRow] = [
-    CommandRow(weight: 8) { .dropIdleDatabase($0.databaseID()) }
+    CommandRow(weight: 20) { .dropIdleDatabase($0.databaseID()) }
       .sample(
         .dropIdleDatabase(2), "drop database 2", #"{"kind":"dropIdleDatabase","database":2}"#),
     CommandRow(weight: 20) { .dropUnusedRole(name: $0.name()) }
@@ -277,7 +278,7 @@ extension CommandRow {
         #"{"kind":"dropUnusedRole","name":"app"}"#),
     CommandRow(weight: 30) {
       .startTxn(
-        $0.scope(), coordinator: $0.nodeID(),
+        $0.scope(), coordinator: $0.existingNode(),
         at: WallTime(nanosecondsSince1970: Int64($0.small(3) - 1)))
     }
     .sample(

@@ -80,6 +80,7 @@ extension ReferenceCluster {
       return try apply(.dropRole(name: name), at: index)
     case .startTxn(let scope, let coordinator, let time):
       for key in scope.shards { _ = try shard(key) }
+      try checkExists(coordinator)
       let outcome = try apply(.beginTxn(scope), at: index)
       let txn = TxnID(lastTxn)
       extras.starts[txn] = TxnStart(txn: txn, coordinator: coordinator, time: time)
