@@ -62,11 +62,17 @@ struct Dump: ParsableCommand {
   @Option(help: "Only commands about this node.")
   var node: String?
 
-  @Option(help: "Only commands about this shard, such as shop/16384/7 or 1/16384/7.")
+  @Option(help: "Only commands about this table or its shards, such as shop.orders or shop/16384.")
+  var table: String?
+
+  @Option(help: "Only commands about this shard, such as shop.orders/7 or shop/16384/7.")
   var shard: String?
 
   @Option(help: "Only commands about this role.")
   var role: String?
+
+  @Option(help: "Only commands that name this policy.")
+  var policy: String?
 
   @Option(help: "Only lines that contain this text or match this regular expression.")
   var grep: String?
@@ -88,7 +94,7 @@ struct Dump: ParsableCommand {
   func validate() throws {
     if let to, from > to { throw ValidationError("--from \(from) is after --to \(to)") }
     if let limit, limit < 1 { throw ValidationError("--limit \(limit) is less than 1") }
-    _ = try (pattern(), nodeID(), shardSubject())
+    _ = try (pattern(), nodeID(), tableSubject(), shardSubject())
   }
 
   func run() throws {
@@ -138,10 +144,14 @@ struct Dump: ParsableCommand {
     options.filter.node = try nodeID()
     if let subject = try shardSubject() {
       let shards = subject.keys(in: data)
-      if shards.isEmpty { data.warnOfUnknown(database: subject.database ?? "") }
+      if shards.isEmpty { data.warnOfUnknown(subject.table) }
       options.filter.shards = shards
     }
-    options.filter.role = role
+    if let subject = try tableSubject() {
+      options.filter.tables = subject.keys(in: data)
+      if options.filter.tables == [] { data.warnOfUnknown(subject) }
+    }
+    (options.filter.role, options.filter.policy) = (role, policy)
     options.filter.author = author
     options.filter.database = database.map { name in
       if let id = UInt32(name) { return .init(ids: [DatabaseID(id)], name: nil) }
@@ -170,7 +180,15 @@ struct Dump: ParsableCommand {
   private func shardSubject() throws -> ShardSubject? {
     guard let shard else { return nil }
     guard let subject = ShardSubject(shard) else {
-      throw ValidationError("--shard \(shard): write it as database/relation/number, shop/16384/7")
+      throw ValidationError("--shard \(shard): \(ShardSubject.advice)")
+    }
+    return subject
+  }
+
+  private func tableSubject() throws -> TableSubject? {
+    guard let table else { return nil }
+    guard let subject = TableSubject(table) else {
+      throw ValidationError("--table \(table): \(TableSubject.advice)")
     }
     return subject
   }
@@ -212,4 +230,19 @@ extension DataDirectory {
   func warnOfUnknown(database name: String) {
     StandardError.print("aionlog: \(escaped(path)) tells of no database \(quoted(name))")
   }
+
+  func warnOfUnknown(_ table: TableSubject) {
+    guard let name = table.name else { return warnOfUnknown(database: table.database) }
+    StandardError.print(
+      "aionlog: \(escaped(path)) tells of no table \(quoted(name)) in a database "
+        + quoted(table.database))
+  }
+}
+
+extension TableSubject {
+  static let advice = "write it as shop.orders, shop.schema.orders or shop/16384"
+}
+
+extension ShardSubject {
+  static let advice = "write it as database/relation/number, shop/16384/7, or as shop.orders/7"
 }

@@ -8,13 +8,14 @@ import ArgumentParser
 struct History: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "history",
-    abstract: "Show every change to one shard, node, database or role.",
+    abstract: "Show every change to one shard, table, node, database, role or policy.",
     discussion: """
       The output begins with the oldest state in the directory. It includes refused commands, and \
       who made each change and why, if the log says so.
 
       Examples:
         aionlog history /var/lib/aion shard sales/16384/7
+        aionlog history /var/lib/aion table sales.orders
         aionlog history /var/lib/aion database sales --json
 
       Exit codes: 0 success; 2 nothing was found, or the directory is damaged; 64 the command line \
@@ -22,11 +23,11 @@ struct History: ParsableCommand {
       """)
 
   enum Kind: ExpressibleByArgument, CaseIterable, CustomStringConvertible {
-    case shard, node, database
+    case shard, table, node, database
     case named(any NamedRecord.Type)
 
     static var allCases: [Kind] {
-      [.shard, .node, .database]
+      [.shard, .table, .node, .database]
         + ClusterSnapshot.recordKinds.compactMap { $0 as? any NamedRecord.Type }.map { .named($0) }
     }
 
@@ -38,6 +39,7 @@ struct History: ParsableCommand {
     var description: String {
       switch self {
       case .shard: "shard"
+      case .table: "table"
       case .node: "node"
       case .database: "database"
       case .named(let type): type.kind.name
@@ -48,11 +50,14 @@ struct History: ParsableCommand {
   @Argument(help: "The data directory.")
   var directory: String
 
-  @Argument(help: "The kind of object: shard, node, database or role.")
+  @Argument(help: "The kind of object: shard, table, node, database, role or policy.")
   var kind: Kind
 
   @Argument(
-    help: "The name. For a shard: database/relation/number. For a database, the id also works.")
+    help: """
+      The name. For a table: database.table or database/relation. For a shard: its table, a slash \
+      and its number. For a database, the id also works.
+      """)
   var name: String
 
   @OptionGroup var format: Format
@@ -61,8 +66,11 @@ struct History: ParsableCommand {
     switch kind {
     case .shard:
       guard ShardSubject(name) != nil else {
-        throw ValidationError(
-          "'\(name)' is no shard: write it as database/relation/number, sales/16384/7")
+        throw ValidationError("'\(name)' is no shard: \(ShardSubject.advice)")
+      }
+    case .table:
+      guard TableSubject(name) != nil else {
+        throw ValidationError("'\(name)' is no table: \(TableSubject.advice)")
       }
     case .node:
       do throws(ClusterError) { _ = try NodeID(name) } catch {
@@ -94,11 +102,12 @@ struct History: ParsableCommand {
   private func objects(in data: DataDirectory) throws -> [CatalogObject] {
     switch kind {
     case .shard: return ShardSubject(name)?.keys(in: data).map { .shard($0) } ?? []
-    case .node: return [.node(try NodeID(name))]
+    case .table: return TableSubject(name)?.keys(in: data).map { .table($0) } ?? []
+    case .node: return [.attributes(try NodeID(name)), .node(try NodeID(name))]
     case .named(let type): return [.named(type, name)]
     case .database:
-      if let id = UInt32(name) { return [.database(DatabaseID(id))] }
-      return DatabaseNames.ids(named: name, in: data).sorted().map { .database($0) }
+      let ids = UInt32(name).map { [DatabaseID($0)] } ?? DatabaseNames.ids(named: name, in: data)
+      return ids.sorted().flatMap { [.attachment($0), .database($0)] }
     }
   }
 }

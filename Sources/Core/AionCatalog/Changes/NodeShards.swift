@@ -4,36 +4,52 @@ package import AionModel
 /// need not name the node.
 package struct NodeShards: Sendable {
   package let node: NodeID
-  private var shards: Set<ShardKey> = []
+  /// The role of each replica on the node.
+  private var shards: [ShardKey: ReplicaRole] = [:]
 
   package init(on node: NodeID) { self.node = node }
 
   package mutating func begin(at state: ClusterSnapshot) {
-    shards = []
-    for shard in state.shards() where shard.placement(on: node) != nil { shards.insert(shard.key) }
+    shards = [:]
+    for shard in state.shards() { place(shard.key, shard.placements) }
   }
 
   /// Whether the command names the node, or changes a shard that is on it before the command.
   package func isConcerned(by command: Command) -> Bool {
     if command.concerns(node) { return true }
     return switch command.subjects.replicas {
-    case .placed(let key, _, _), .led(let key, _), .removed(let key): shards.contains(key)
-    case .removedTable(let table): shards.contains { $0.table == table }
-    case .removedDatabase(let id): shards.contains { $0.database == id }
-    case nil: false
+    case .placed(let key, _, _), .led(let key, _), .removed(let key), .split(let key):
+      shards[key] != nil
+    case .removedTable(let table): shards.keys.contains { $0.table == table }
+    case .removedDatabase(let id): shards.keys.contains { $0.database == id }
+    case .created, nil: false
     }
   }
 
   /// Follows a command that was not refused.
-  package mutating func apply(_ command: Command) {
-    switch command.subjects.replicas {
-    case .placed(let key, let placements, _) where placements.contains(where: { $0.node == node }):
-      shards.insert(key)
-    case .placed(let key, _, _), .removed(let key): shards.remove(key)
-    case .led(let key, let leader): if leader == node { shards.insert(key) }
-    case .removedTable(let table): shards = shards.filter { $0.table != table }
-    case .removedDatabase(let id): shards = shards.filter { $0.database != id }
+  ///
+  /// - Parameter outcome: Has the keys of new shards. Without it they stay unknown.
+  package mutating func apply(_ command: Command, outcome: CommandOutcome?) {
+    let subjects = command.subjects
+    switch subjects.replicas {
+    case .placed(let key, let placements, _): place(key, placements)
+    case .removed(let key): shards[key] = nil
+    case .led(let key, let leader): if leader == node { shards[key] = .leader }
+    case .removedTable(let table): shards = shards.filter { $0.key.table != table }
+    case .removedDatabase(let id): shards = shards.filter { $0.key.database != id }
+    case .created(let new):
+      guard let table = subjects.table(after: outcome) else { return }
+      for own in new.joined() where own.node == node {
+        shards[ShardKey(table: table, shard: own.shard)] = own.role
+      }
+    case .split(let key):
+      guard case .split(let sibling)? = outcome, shards[key]?.isVoting == true else { return }
+      shards[sibling] = shards[key]
     case nil: break
     }
+  }
+
+  private mutating func place(_ key: ShardKey, _ placements: [ShardPlacement]) {
+    shards[key] = placements.first { $0.node == node }?.role
   }
 }

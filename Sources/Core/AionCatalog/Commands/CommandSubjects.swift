@@ -4,6 +4,8 @@ package import AionModel
 package struct CommandSubjects {
   /// An existing database that the command changes.
   var database: DatabaseID?
+  /// A table whose record the command changes, or creates with an id that the command chooses.
+  var table: TableKey?
   /// The id of a database that the command creates, if the command chooses the id.
   var newDatabase: DatabaseID?
   /// The name that the command gives to a database.
@@ -28,33 +30,51 @@ package struct CommandSubjects {
     case removed(ShardKey)
     case removedTable(TableKey)
     case removedDatabase(DatabaseID)
+    /// The placements of each shard of a new table, whose key is in the outcome.
+    case created([[ShardPlacement]])
+    /// The voters of this shard get a new one, whose key is in the outcome.
+    case split(ShardKey)
   }
 
   /// The existing database that the command changes, or whose shards it changes.
   package var changedDatabase: DatabaseID? {
     switch replicas {
-    case .placed(let key, _, _), .led(let key, _), .removed(let key): key.database
+    case .placed(let key, _, _), .led(let key, _), .removed(let key), .split(let key): key.database
     case .removedTable(let table): table.database
     case .removedDatabase(let id): id
-    case nil: database
+    case .created, nil: database
     }
   }
 
   /// The one shard that the command changes.
   var changedShard: ShardKey? {
     switch replicas {
-    case .placed(let key, _, _), .led(let key, _), .removed(let key): key
-    case .removedTable, .removedDatabase, nil: nil
+    case .placed(let key, _, _), .led(let key, _), .removed(let key), .split(let key): key
+    case .removedTable, .removedDatabase, .created, nil: nil
     }
   }
 
   package var givesDatabaseName: Bool { databaseName != nil || newDatabase != nil }
 
-  package var mayRemoveReplica: Bool {
+  /// Whether the command may add or remove a replica on a node that it does not name.
+  package var mayChangeUnnamedNode: Bool {
     switch replicas {
-    case .placed, .removed, .removedTable, .removedDatabase: true
-    case .led, nil: false
+    case .placed, .removed, .removedTable, .removedDatabase, .split: true
+    case .led, .created, nil: false
     }
+  }
+
+  /// Whether the outcome has the id of a new table or shard.
+  package var takesNewID: Bool {
+    switch replicas {
+    case .created, .split: true
+    case .placed, .led, .removed, .removedTable, .removedDatabase, nil: false
+    }
+  }
+
+  /// The table that the command names, or that its outcome names.
+  func table(after outcome: CommandOutcome?) -> TableKey? {
+    if case .createdTable(let key)? = outcome { key } else { table }
   }
 }
 
@@ -79,13 +99,30 @@ extension Command {
   }
 
   /// Dropping a database or the shards of a table concerns each of the shards.
-  package func concerns(_ shard: ShardKey) -> Bool {
+  ///
+  /// - Parameter outcome: Needed to find the command that made the shard.
+  package func concerns(_ shard: ShardKey, outcome: CommandOutcome? = nil) -> Bool {
     let subjects = subjects
     return switch subjects.replicas {
     case .placed(let key, _, _), .led(let key, _), .removed(let key): key == shard
     case .removedTable(let table): table == shard.table
     case .removedDatabase(let id): id == shard.database
+    case .created(let shards):
+      subjects.table(after: outcome) == shard.table && shard.shard.rawValue < shards.count
+    case .split(let key): key == shard || outcome == .split(shard)
     case nil: subjects.shards.contains(shard)
+    }
+  }
+
+  /// Whether the command concerns the record of the table, or one of its shards.
+  package func concerns(_ table: TableKey, outcome: CommandOutcome?) -> Bool {
+    let subjects = subjects
+    return switch subjects.replicas {
+    case .placed, .led, .removed, .split: subjects.changedShard?.table == table
+    case .removedTable(let key): key == table
+    case .removedDatabase(let id): id == table.database
+    case .created, nil:
+      subjects.table(after: outcome) == table || subjects.shards.contains { $0.table == table }
     }
   }
 
@@ -96,7 +133,8 @@ extension Command {
     case .placed(_, let placements, let expected):
       (placements + (expected ?? [])).contains { $0.node == node }
     case .led(_, let leader): leader == node
-    case .removed, .removedTable, .removedDatabase, nil: false
+    case .created(let shards): shards.joined().contains { $0.node == node }
+    case .removed, .removedTable, .removedDatabase, .split, nil: false
     }
   }
 
@@ -112,5 +150,20 @@ extension Command {
   package func concerns<Record: NamedRecord>(_: Record.Type, named name: String) -> Bool {
     guard let named = subjects.named, named.type is Record.Type else { return false }
     return !name.isEmpty && Record.key(named: named.name) == Record.key(named: name)
+  }
+}
+
+extension BatchOutcome {
+  /// The outcome of the command at a place in the batch; nil if the batch changed nothing.
+  package func ofCommand(at place: Int) -> CommandOutcome? {
+    guard case .success(let applied) = self, applied.hasChanges else { return nil }
+    return applied.outcomes.dropFirst(place).first
+  }
+}
+
+extension Change {
+  package func commands(concerning shard: ShardKey) -> [Command] {
+    batch.commands.enumerated()
+      .filter { $1.concerns(shard, outcome: outcome.ofCommand(at: $0)) }.map(\.element)
   }
 }

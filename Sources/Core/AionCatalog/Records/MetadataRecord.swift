@@ -62,6 +62,11 @@ package struct MetadataKey: Comparable, Sendable {
   let database: DatabaseID
   let bytes: [UInt8]
 
+  package init(database: DatabaseID, bytes: [UInt8]) {
+    self.database = database
+    self.bytes = bytes
+  }
+
   var words: String {
     "metadata \"\(bytes.prefix(Limits.metadataKeyLength.bytes).map(\.self).escaped)\""
       + (database.isCluster ? "" : " of database \(database)")

@@ -1,4 +1,4 @@
-import AionModel
+package import AionModel
 package import AionText
 package import AionWire
 
@@ -106,7 +106,7 @@ extension StateRecord {
   package static func count(in snapshot: ClusterSnapshot) -> Int { snapshot[keyPath: tree].count }
 
   /// The records of a database; none for a kind that belongs to the cluster.
-  static func run(
+  package static func run(
     in database: DatabaseID, of snapshot: ClusterSnapshot
   ) -> OrderedTree<Key, Stored>.Elements {
     let records = snapshot[keyPath: tree]

@@ -12,8 +12,7 @@ package struct DumpedEntry: Sendable {
   package var batch: CommandBatch?
   /// The outcome of the commands; nil if the state before the entry is unknown.
   package var outcome: BatchOutcome?
-  /// Whether the entry proposes to take a replica off the node of the filter.
-  var leavesNode = false
+  var implied = ImpliedSubjects()
 
   package init(_ entry: Entry, _ fate: Fate, notBefore: WallTime? = nil) {
     self.entry = entry
@@ -22,4 +21,12 @@ package struct DumpedEntry: Sendable {
   }
 
   package var time: WallTime { notBefore ?? entry.proposedAt }
+}
+
+/// The objects that an entry concerns without naming them, as far as the filter needs them.
+struct ImpliedSubjects: Sendable {
+  /// Whether the entry proposes to add or remove a replica on the node of the filter.
+  var hasNode = false
+  /// The outcome of an entry that creates a table or splits a shard.
+  var outcome: BatchOutcome?
 }

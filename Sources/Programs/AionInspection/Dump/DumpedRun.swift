@@ -12,8 +12,7 @@ struct DumpedRun: Sendable {
   private let segmentTime: WallTime
   /// The outcome of each entry, by its position in `entries`; empty if entries are not applied.
   private let applied: [(CommandBatch, BatchOutcome)?]
-  /// The entries that propose to take a replica off the node of the filter.
-  var leavingNode: Set<LogIndex> = []
+  var implied: [LogIndex: ImpliedSubjects] = [:]
 
   init(
     _ run: EntryStream.Run, after time: WallTime, segmentTime: WallTime,
@@ -57,7 +56,7 @@ struct DumpedRun: Sendable {
       if !applied.isEmpty, let (batch, outcome) = applied[place] {
         (dumped.batch, dumped.outcome) = (batch, outcome)
       }
-      if !leavingNode.isEmpty { dumped.leavesNode = leavingNode.contains(dumped.entry.index) }
+      if !implied.isEmpty, let own = implied[dumped.entry.index] { dumped.implied = own }
       if dumped.entry.proposedAt != .epoch { time = dumped.entry.proposedAt }
       body(dumped)
     }

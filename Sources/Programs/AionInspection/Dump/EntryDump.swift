@@ -33,6 +33,7 @@ package struct EntryDump {
   private var replay: StateReplay?
   private var databases: DatabaseNames
   private var nameSearch: NameSearch
+  private var outcomeSearch: OutcomeSearch
   /// Nil unless the filter names a node.
   private var nodeShards: NodeShards?
   /// Whether no entry was applied since `replay` began.
@@ -78,6 +79,7 @@ package struct EntryDump {
       }
     }
     nameSearch = NameSearch(in: data)
+    outcomeSearch = OutcomeSearch(in: data)
     nodeShards = options.filter.node.map { NodeShards(on: $0) }
     stream = try EntryStream(
       of: data, after: start, through: options.to, passesDamage: true)
@@ -137,15 +139,15 @@ package struct EntryDump {
   private mutating func take(_ run: EntryStream.Run) {
     let isApplied = run.fate == .committed && replay != nil
     var applied: [(CommandBatch, BatchOutcome)?] = []
-    var leavingNode: Set<LogIndex> = []
-    for entry in isApplied || nodeShards != nil ? run.entries : [] {
+    var implied: [LogIndex: ImpliedSubjects] = [:]
+    let followsShards = options.filter.followsShards
+    for entry in isApplied || followsShards ? run.entries : [] {
       let result = isApplied ? apply(entry) : nil
       if isApplied { applied.append(result) }
-      guard nodeShards?.take(entry, run.fate, applied: result) == true else { continue }
-      leavingNode.insert(entry.index)
+      if followsShards { implied[entry.index] = subjects(of: entry, run.fate, applied: result) }
     }
     var dumped = DumpedRun(run, after: time, segmentTime: stream.segmentTime, applied: applied)
-    dumped.leavingNode = leavingNode
+    dumped.implied = implied
     time = DumpedRun.newestTime(in: run.entries) ?? time
     dumped.keep(options.from...options.to)
     guard !dumped.entries.isEmpty else { return }
@@ -154,6 +156,21 @@ package struct EntryDump {
     guard waitingCount >= portion else { return }
     flush()
     portion = min(portion * 2, Self.largestPortion)
+  }
+
+  /// Nil if the entry implies none.
+  private mutating func subjects(
+    of entry: Entry, _ fate: Fate, applied: (CommandBatch, BatchOutcome)?
+  ) -> ImpliedSubjects? {
+    guard case .command(let bytes) = entry.payload,
+      let batch = applied?.0 ?? (try? CommandBatch(decoding: bytes))
+    else { return nil }
+    var implied = ImpliedSubjects()
+    if fate != .overwritten, batch.commands.contains(where: \.subjects.takesNewID) {
+      implied.outcome = applied?.1 ?? outcomeSearch.outcome(at: entry.index)
+    }
+    implied.hasNode = nodeShards?.take(batch, fate, applied?.1 ?? implied.outcome) ?? false
+    return implied.hasNode || implied.outcome != nil ? implied : nil
   }
 
   private mutating func apply(_ entry: Entry) -> (CommandBatch, BatchOutcome)? {

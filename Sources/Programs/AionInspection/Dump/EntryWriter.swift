@@ -74,13 +74,13 @@ package struct EntryWriter: Sendable {
 
   private mutating func content(of dumped: DumpedEntry) -> Content? {
     if let batch = dumped.batch {
-      return filter.accepts(batch, leavesNode: dumped.leavesNode) ? .batch(batch) : nil
+      return filter.accepts(batch, dumped.implied) ? .batch(batch) : nil
     }
     switch dumped.entry.payload {
     case .command(let bytes):
       do throws(WireError) {
         let batch = try CommandBatch(decoding: bytes, names: &names)
-        return filter.accepts(batch, leavesNode: dumped.leavesNode) ? .batch(batch) : nil
+        return filter.accepts(batch, dumped.implied) ? .batch(batch) : nil
       } catch {
         let words = "\(bytes.count) bytes that are no command of this version (\(error))"
         return filter.accepts(kind: "undecodable")
@@ -269,7 +269,21 @@ extension BatchOutcome {
   }
 
   fileprivate var suffix: String {
-    if case .failure(let error) = self { " (\(error.message))" } else { "" }
+    switch self {
+    case .success(let applied): applied.outcomes.reduce("") { $0 + $1.newID }
+    case .failure(let error): " (\(error.message))"
+    }
+  }
+}
+
+extension CommandOutcome {
+  /// Later commands name the table or the shard by this id.
+  fileprivate var newID: String {
+    switch self {
+    case .createdTable(let key): " (table \(key))"
+    case .split(let key): " (new shard \(key))"
+    case .done, .created, .began, .allocated, .decided, .opened: ""
+    }
   }
 }
 

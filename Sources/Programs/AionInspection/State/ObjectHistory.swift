@@ -9,7 +9,11 @@ package enum CatalogObject: Sendable {
   case database(DatabaseID)
   case node(NodeID)
   case shard(ShardKey)
+  case table(TableKey)
   case named(any NamedRecord.Type, String)
+  /// The attributes of a node, and the policy of a database, have records of their own.
+  case attributes(NodeID)
+  case attachment(DatabaseID)
 
   fileprivate func record(in state: ClusterSnapshot) -> (any StateRecord)? {
     func record<Record: NamedRecord>(_: Record.Type, _ name: String) -> (any StateRecord)? {
@@ -20,21 +24,36 @@ package enum CatalogObject: Sendable {
     case .database(let id): state.database(id)
     case .node(let id): state.node(id)
     case .shard(let key): state.shard(key)
+    case .table(let key): state.table(key)
     case .named(let type, let name): record(type, name)
+    case .attributes(let id): state.nodeAttributeRecords[id]?.record
+    case .attachment(let id): state.policyAttachments[id]?.record
     }
   }
 
-  fileprivate func isMeant(by command: Command) -> Bool {
+  fileprivate func isMeant(by command: Command, _ outcome: CommandOutcome?) -> Bool {
     switch self {
     case .database(let id): command.subjects.changedDatabase == id
     case .named(let type, let name): command.concerns(type, named: name)
     case .node(let id): command.concerns(id)
-    case .shard(let key): command.concerns(key)
+    case .shard(let key): command.concerns(key, outcome: outcome)
+    case .table(let key): command.concerns(key, outcome: outcome)
+    // The history of the node or the database has the refusals.
+    case .attributes(let id): outcome != nil && command.concerns(id)
+    case .attachment(let id): outcome != nil && command.subjects.changedDatabase == id
     }
   }
 }
 
 extension CatalogObject {
+  fileprivate var owningDatabase: DatabaseID? {
+    switch self {
+    case .shard(let key): key.database
+    case .table(let key): key.database
+    case .database, .node, .named, .attributes, .attachment: nil
+    }
+  }
+
   /// The cause of a batch. A batch that concerns many shards may have one for each.
   fileprivate func cause(in batch: CommandBatch) -> String? {
     guard case .shard(let key) = self else { return batch.origin?.cause }
@@ -57,7 +76,7 @@ package struct ObjectEvent: Sendable {
   package var refusal: ClusterError?
   /// For a change that only a snapshot shows: the entries among which it was made.
   package var skipped: ClosedRange<LogIndex>?
-  /// The database of a shard; nil for the default database, and if its name is unknown.
+  /// The database of a shard or table; nil for the default database, and if its name is unknown.
   package var database: (id: DatabaseID, name: String)?
   /// False at the end of the log, where the files do not say whether the entry was committed.
   package var isCommitted = true
@@ -138,7 +157,8 @@ package struct ObjectHistory {
     databases.learn(from: batch, outcome)
     for (place, object) in objects.enumerated() {
       let now = outcome.hasChanges ? object.record(in: state) : records[place]
-      let commands = batch.commands.filter { object.isMeant(by: $0) }
+      let commands = batch.commands.enumerated()
+        .filter { object.isMeant(by: $1, outcome.ofCommand(at: $0)) }.map(\.element)
       var refusal: ClusterError?
       if case .failure(let error) = outcome, !commands.isEmpty { refusal = error }
       let change = RecordChange(before: records[place], after: now)
@@ -157,10 +177,10 @@ package struct ObjectHistory {
   private func database(
     of object: CatalogObject, in state: ClusterSnapshot
   ) -> (id: DatabaseID, name: String)? {
-    guard case .shard(let key) = object, key.database != .default,
-      let name = state.database(key.database)?.name ?? databases[key.database]
+    guard let id = object.owningDatabase, id != .default,
+      let name = state.database(id)?.name ?? databases[id]
     else { return nil }
-    return (key.database, name)
+    return (id, name)
   }
 }
 

@@ -16,12 +16,20 @@ package struct RecordChange: Sendable {
       let (old, new) = (before.fields, after.fields)
       let names = old.members.map(\.name) + new.members.map(\.name).filter { old[$0] == nil }
       let changes = names.filter { old[$0] != new[$0] }
-        .map { "\($0) \(old[$0] ?? .null) → \(new[$0] ?? .null)" }
+        .map { Self.words(of: $0, from: old[$0] ?? .null, to: new[$0] ?? .null) }
       return "changed \(after.title): " + changes.joined(separator: ", ")
     case (nil, let after?): return "created \(after.words)"
     case (let before?, nil): return "removed \(before.words)"
     case (nil, nil): return ""
     }
+  }
+
+  /// A table may have thousands of ranges, of which a split adds one.
+  private static func words(of name: String, from old: JSONValue, to new: JSONValue) -> String {
+    guard name == "ranges", case .list(let before) = old, case .list(let after) = new,
+      case let kept = Set(before), kept.isSubset(of: after)
+    else { return "\(name) \(old) → \(new)" }
+    return "new ranges \(JSONValue.list(after.filter { !kept.contains($0) }))"
   }
 
   package var fields: JSONValue {

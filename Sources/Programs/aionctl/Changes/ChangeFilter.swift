@@ -44,20 +44,21 @@ struct ChangeFilter {
     let keys = shardKeys
     let isApplied = if case .success = change.outcome { true } else { false }
     var isSelected = false
-    for command in change.batch.commands {
-      if shard == nil || keys.contains(where: { command.concerns($0) }),
+    for (place, command) in change.batch.commands.enumerated() {
+      let outcome = change.outcome.ofCommand(at: place)
+      if shard == nil || keys.contains(where: { command.concerns($0, outcome: outcome) }),
         node?.isConcerned(by: command) ?? true, database.map({ command.concerns($0) }) ?? true
       {
         isSelected = true
       }
-      if isApplied { node?.apply(command) }
+      if isApplied { node?.apply(command, outcome: outcome) }
     }
     return isSelected
   }
 
   /// The key that the selected shard has in a change; nil if the change does not concern it.
   func shard(in change: Change) -> ShardKey? {
-    shardKeys.last { key in change.batch.commands.contains { $0.concerns(key) } }
+    shardKeys.last { !change.commands(concerning: $0).isEmpty }
   }
 
   private var shardKeys: [ShardKey] {

@@ -34,7 +34,7 @@ extension Shards {
         var sheet = Sheet("index", "time", "author", "cause", "change")
         for (change, key) in found {
           let origin = change.batch.origin
-          let commands = change.batch.commands.filter { $0.concerns(key) }
+          let commands = change.commands(concerning: key)
           sheet.add(
             .number(change.index.rawValue),
             change.proposedAt == .epoch ? .none : .text("\(change.proposedAt)"),

@@ -11,7 +11,9 @@ struct AttachPolicy: CatalogCommand {
   var levels: CommandLevels { .since(2) }
 
   var subjects: CommandSubjects {
-    .init(database: database, named: name.map { (PlacementPolicy.self, $0) }, movesNoVersion: true)
+    .init(
+      database: database, table: table, named: name.map { (PlacementPolicy.self, $0) },
+      movesNoVersion: true)
   }
 
   var fields: JSONFields {

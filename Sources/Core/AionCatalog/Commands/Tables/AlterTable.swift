@@ -10,7 +10,7 @@ struct AlterTable: CatalogCommand {
   let expected: LogIndex
 
   var levels: CommandLevels { .since(2) }
-  var subjects: CommandSubjects { .init(database: key.database) }
+  var subjects: CommandSubjects { .init(database: key.database, table: key) }
 
   var fields: JSONFields {
     [

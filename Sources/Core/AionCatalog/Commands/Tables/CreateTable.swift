@@ -13,8 +13,9 @@ struct CreateTable: CatalogCommand {
 
   var subjects: CommandSubjects {
     .init(
-      database: request.database, named: request.policy.map { (PlacementPolicy.self, $0) },
-      nodes: nodes)
+      database: request.database,
+      table: request.id.map { TableKey(database: request.database, relation: $0) },
+      named: request.policy.map { (PlacementPolicy.self, $0) }, replicas: .created(placements))
   }
 
   var fields: JSONFields {

@@ -10,7 +10,7 @@ struct RenameTable: CatalogCommand {
   let schema: String?
 
   var levels: CommandLevels { .since(2) }
-  var subjects: CommandSubjects { .init(database: key.database) }
+  var subjects: CommandSubjects { .init(database: key.database, table: key) }
 
   var fields: JSONFields {
     ["table": .described(key), "to": .text(name), "schema": .described(schema)]

@@ -9,7 +9,7 @@ struct SplitShard: CatalogCommand {
   let point: [UInt8]?
 
   var levels: CommandLevels { .since(2) }
-  var subjects: CommandSubjects { .init(database: key.database, shards: [key]) }
+  var subjects: CommandSubjects { .init(replicas: .split(key)) }
   var fields: JSONFields { ["shard": .described(key), "at": .described(point?.hexadecimal)] }
 
   func write(to words: inout Words) {
