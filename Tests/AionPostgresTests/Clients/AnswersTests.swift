@@ -63,10 +63,14 @@ struct AnswersTests {
     return "\(parts[0]) \(type?.name ?? parts[1])"
   }
 
-  /// The transcript knows the tables of the first three listings only.
+  /// The tables that the transcript does not know.
+  private static let laterTables = [
+    "named_tables", "ranges", "policies", "policy_attachments", "node_attributes", "metadata",
+  ]
+
   private static func isOfLaterTable(_ row: String) -> Bool {
     let cells = row.dropFirst("row ".count).split(separator: "|")
-    return KnownQueries.listings.dropFirst(3).contains { cells.contains($0.name[...]) }
+    return laterTables.contains { cells.contains($0[...]) }
   }
 
   @Test("There is something to compare with")

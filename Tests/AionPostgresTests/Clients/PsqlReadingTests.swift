@@ -28,10 +28,10 @@ struct PsqlReadingTests {
       ("\\l", ["\n shop | anna  | UTF8     | C", "\n aion | aion "]),
       ("\\l+", ["pg_default"]),
       ("\\du", ["\n root      | Superuser", "| {}"]),
-      ("\\dt", ["\n public | shards    | table | aion"]),
+      ("\\dt", ["\n public | shards             | table | aion"]),
       ("\\dt+ shards", ["Shards of all tables."]),
       ("\\dn+", ["\n public"]),
-      ("\\di", ["\n public | shards_pkey    | index | aion  | shards"]),
+      ("\\di", ["\n public | shards_pkey             | index | aion  | shards"]),
       (
         "\\d shards",
         [

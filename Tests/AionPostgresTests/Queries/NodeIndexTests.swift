@@ -93,6 +93,21 @@ struct NodeIndexTests {
     #expect(index.isMade)
   }
 
+  @Test("It follows the shards that tables and splits add, and that drops remove")
+  func tables() throws {
+    let source = try MemorySource.sample()
+    try source.apply(CommandBatch(.raiseFeatureLevel(to: 2)))
+    let index = NodeIndex(fewest: 0, forReplica: 0)
+    let (indexed, plain) = (reader(source, index), reader(source))
+    for command in Command.lifeOfTables {
+      try source.apply(CommandBatch(command))
+      for question in Self.questions {
+        #expect(try indexed.rows(question) == plain.rows(question), "\(command): \(question)")
+      }
+    }
+    #expect(index.isMade)
+  }
+
   /// Where single shards can be removed.
   private static func empty() throws -> MemorySource {
     try MemorySource([.raiseFeatureLevel(to: 1)])

@@ -139,6 +139,22 @@ struct StreamTests {
     #expect(subscriber.truncations == 1, "seed \(seed)")
   }
 
+  @Test("Tables, splits and drops come as rows of shards and replicas", .timeLimit(.minutes(1)))
+  func tables() async throws {
+    let source = try MemorySource.sample()
+    try source.apply(CommandBatch(.raiseFeatureLevel(to: 2)))
+    try create("CREATE_REPLICATION_SLOT \"s\" LOGICAL pgoutput (SNAPSHOT 'nothing')", source)
+    var subscriber = try await follow(source, Subscriber(), "proto_version '3', copy")
+    for command in Command.lifeOfTables {
+      try source.apply(CommandBatch(command))
+      try source.apply(CommandBatch(.putMetadata([1], value: [2], in: 2)))
+      subscriber = try await follow(source, subscriber)
+      try expect(subscriber, toHave: source)
+    }
+    #expect(subscriber.truncations == 1)
+    #expect(Set(subscriber.tables.keys) == ["databases", "roles", "nodes", "shards", "replicas"])
+  }
+
   @Test("Another member sends a whole copy, unless nothing has changed", .timeLimit(.minutes(1)))
   func members() async throws {
     let source = try MemorySource.sample()

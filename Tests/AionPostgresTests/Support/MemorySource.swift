@@ -98,6 +98,29 @@ extension Command {
         passwordHash: password.map { hash(of: $0, for: name) }))
   }
 
+  /// A table whose shards node-a and node-b lead in turn, and node-c follows.
+  static func table(
+    _ name: String, in database: DatabaseID, id: RelationID? = nil, shards: UInt32
+  ) -> Command {
+    .createTable(
+      CreateTableRequest(name: name, database: database, id: id),
+      placements: (0..<shards).map { number in
+        let leader: NodeID = number.isMultiple(of: 2) ? "node-a" : "node-b"
+        return [
+          ShardPlacement(shard: ShardID(number), node: leader, role: .leader),
+          ShardPlacement(shard: ShardID(number), node: "node-c", role: .follower),
+        ]
+      })
+  }
+
+  /// Each adds or removes shards of `MemorySource.sample`.
+  static let lifeOfTables: [Command] = [
+    .table("orders", in: 2, shards: 3), .table("loans", in: 3, shards: 2),
+    .splitShard(ShardKey(database: 2, relation: 16_384, shard: 1)),
+    .splitShard(ShardKey(database: 3, relation: 16_385, shard: 0)),
+    .dropTable(TableKey(database: 2, relation: 16_384)), .dropIdleDatabase(3),
+  ]
+
   /// Hundreds of tests make the same roles, and a hash is slow on purpose.
   private static let hashes = Mutex<[[String]: PasswordHash]>([:])
 

@@ -22,6 +22,9 @@ final class RoleDrops: Sendable {
         for case .dropRole(let name) in change.batch.commands {
           last[FoldedName(name)] = change.index
         }
+        for case .dropUnusedRole(let name) in change.batch.commands {
+          last[FoldedName(name)] = change.index
+        }
       }
       known = known.lowerBound..<page.through.next
     }

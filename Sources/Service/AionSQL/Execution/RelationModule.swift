@@ -123,10 +123,10 @@ enum RelationModule {
       UnsafeMutablePointer<sqlite3_vtab>?, UnsafeMutablePointer<sqlite3_index_info>?
     ) -> Int32 = { table, info in
       guard let source = source(table), let info else { return SQLITE_ERROR }
-      if case .listed = source.relation.rows {
-        planList(info)
-      } else {
-        planShards(info, source)
+      switch source.relation.rows {
+      case .listed: planList(info)
+      case .shards, .replicas: planShards(info, source)
+      case .keyed(let rows): planKeys(info, rows, in: source.context.state)
       }
       return SQLITE_OK
     }
@@ -155,18 +155,40 @@ enum RelationModule {
     let known = conditions(info) {
       ShardConditions.bit($0, ShardConditions.Test($1), ofReplicas: isOfReplicas)
     }
-    var plan = 0
-    for (place, condition) in known.enumerated() {
-      info.pointee.aConstraintUsage[condition.place].argvIndex = Int32(place + 1)
-      plan |= 1 << condition.number
-    }
-    info.pointee.idxNum = Int32(plan)
+    let plan = use(known, in: info)
     let count = context.state.shardCount
     let hasIndex = context.server.nodes.map { count >= $0.fewest } ?? false
     let (rows, cost) = ShardConditions.estimate(
       plan, of: count, on: hasIndex ? context.state.nodeCounts.count : nil)
     info.pointee.estimatedRows = Int64(rows)
     info.pointee.estimatedCost = cost
+  }
+
+  /// Uses the equality constraints on the columns of keys.
+  private static func planKeys(
+    _ info: UnsafeMutablePointer<sqlite3_index_info>, _ source: KeyedRows, in state: ClusterSnapshot
+  ) {
+    let known = conditions(info) { column, operation in
+      operation == SQLITE_INDEX_CONSTRAINT_EQ && source.isSearched(by: column) ? column : nil
+    }
+    let (rows, cost) = source.estimate(use(known, in: info), in: state)
+    info.pointee.estimatedRows = Int64(rows)
+    info.pointee.estimatedCost = Double(cost)
+  }
+
+  /// Makes SQLite pass the operands of the constraints to the reader.
+  ///
+  /// - Returns: The plan, which has a bit for the number of each constraint.
+  private static func use(
+    _ conditions: [(number: Int, place: Int)], in info: UnsafeMutablePointer<sqlite3_index_info>
+  ) -> Int {
+    var plan = 0
+    for (place, condition) in conditions.enumerated() {
+      info.pointee.aConstraintUsage[condition.place].argvIndex = Int32(place + 1)
+      plan |= 1 << condition.number
+    }
+    info.pointee.idxNum = Int32(plan)
+    return plan
   }
 
   /// The first usable constraint of each kind, sorted by number.

@@ -22,6 +22,7 @@ extension Relation {
     case .listed: ListReader(context.list(of: self))
     case .shards: ShardReader(context)
     case .replicas: ReplicaReader(context)
+    case .keyed(let source): KeyedReader(source, context)
     }
   }
 }

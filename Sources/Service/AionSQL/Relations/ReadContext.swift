@@ -72,12 +72,16 @@ final class ReadContext {
     return numbers[shard]
   }
 
-  /// The databases whose shards the user may see, or nil for all.
+  /// The databases whose tables, shards and metadata the user may see, or nil for all.
   lazy var visibleDatabases: Set<DatabaseID>? =
     session.user.reading == .everything
     ? nil : Set(state.databases().lazy.filter(session.user.owns).map(\.id))
 
   func isVisible(_ database: DatabaseID) -> Bool { visibleDatabases?.contains(database) ?? true }
+
+  /// The visible databases in the order of their ids, after `DatabaseID.cluster` if all are.
+  lazy var databases: [DatabaseID] =
+    visibleDatabases?.sorted() ?? [.cluster] + state.databases().map(\.id).sorted()
 
   lazy var roleNumbers = RoleNumbers(of: state)
   lazy var style = session.settings.style

@@ -27,6 +27,7 @@ package struct Relation: Sendable {
     /// One row for each shard or replica, read incrementally.
     case shards
     case replicas
+    case keyed(KeyedRows)
   }
 
   package var schema: Schema
@@ -80,8 +81,9 @@ extension Relation {
   /// The name of the only database that clients connect to.
   package static let database = "aion"
 
-  /// In OID order. The OIDs begin where PostgreSQL's OIDs for user objects begin.
-  static let all: [Relation] = (tables + catalog + information).enumerated().map {
+  /// In OID order. The OIDs begin where PostgreSQL's OIDs for user objects begin. New relations
+  /// go to the end, so that the others keep their OIDs.
+  static let all: [Relation] = (tables + catalog + information + records).enumerated().map {
     place, relation in
     var numbered = relation
     numbered.id = 16_384 + 2 * TypeID(place)

@@ -19,8 +19,8 @@ package struct SessionUser: Hashable, Sendable {
 
   package enum Reading: Hashable, Sendable {
     case everything
-    /// Only the shards and replicas of the user's own databases. Of other tables, the rows that
-    /// PostgreSQL shows to every role.
+    /// Only the tables, shards, replicas and metadata of the user's own databases. Of other
+    /// tables, the rows that PostgreSQL shows to every role.
     case owned
   }
 

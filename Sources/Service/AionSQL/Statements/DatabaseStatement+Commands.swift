@@ -34,7 +34,8 @@ extension DatabaseStatement {
       return [.renameDatabase(id, to: newName)]
     case .drop(let name, let ifExists):
       if ifExists, state.database(named: name) == nil { return [] }
-      return [.dropDatabase(try Self.database(name, in: state, of: user).id)]
+      let id = try Self.database(name, in: state, of: user).id
+      return [state.featureLevel >= 2 ? .dropIdleDatabase(id) : .dropDatabase(id)]
     }
   }
 

@@ -234,6 +234,10 @@ extension PostgresError {
     switch table {
     case "nodes": "`aionctl nodes add`, `mark` and `remove` change them."
     case "shards", "replicas": "`aionctl shards place`, `lead` and `remove` change them."
+    case "named_tables", "ranges": "`aionctl tables` and `aionctl shards split` change them."
+    case "policies", "policy_attachments": "`aionctl policies` changes them."
+    case "node_attributes": "`aionctl nodes set` changes them."
+    case "metadata": "`aionctl metadata` changes it."
     case "databases": "CREATE, ALTER and DROP DATABASE change them."
     case "roles": "CREATE, ALTER and DROP ROLE change them."
     default: "`aionctl --help` lists the commands that change the control plane."

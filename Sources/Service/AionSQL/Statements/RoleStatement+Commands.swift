@@ -49,7 +49,8 @@ extension RoleStatement {
         }
         try Self.check(role.isSuperuser, user)
         try Self.checkOwnsNothing(role, in: state)
-        commands.append(.dropRole(name: role.name))
+        commands.append(
+          state.featureLevel >= 2 ? .dropUnusedRole(name: role.name) : .dropRole(name: role.name))
       }
       return commands
     }
