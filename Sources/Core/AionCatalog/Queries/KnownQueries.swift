@@ -9,6 +9,7 @@ package enum KnownQueries {
     TableListing.self,
     TableQuery.self,
     PolicyQuery.self,
+    AttributeQuery.self,
     MetadataQuery.self,
   ]
 

@@ -22,21 +22,12 @@ public func planReplicaBalance(
   observed: ClusterObservations = ClusterObservations()
 ) -> [ReplicaRepairPlan] {
   guard options.maxMoves > 0 else { return [] }
-  let pass = ReplicaPass(
+  var pass = ReplicaPass(
     shards, on: nodes, policy: policy, load: load, options: repair, observed: observed)
-  return pass.moves(for: .load, caughtUp: caughtUp, within: options)
-}
-
-extension ReplicaPass {
-  func moves(
-    for goals: BalanceGoals, caughtUp: Set<ReplicaCatchupKey>, within limits: ReplicaBalanceOptions
-  ) -> [ReplicaRepairPlan] {
-    var pass = self
-    pass.goals = goals
-    pass.options.maxRepairs = limits.maxMoves
-    var balancer = ReplicaBalancer(pass, caughtUp: caughtUp, minLoadDelta: limits.minLoadDelta)
-    return balancer.plans()
-  }
+  pass.goals = .load
+  pass.options.maxRepairs = options.maxMoves
+  var balancer = ReplicaBalancer(pass, caughtUp: caughtUp, minLoadDelta: options.minLoadDelta)
+  return balancer.plans()
 }
 
 /// Limits of one pass that moves followers and learners from hot nodes to cold ones.

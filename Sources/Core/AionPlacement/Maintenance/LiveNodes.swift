@@ -26,6 +26,12 @@ struct LiveNodes {
     }
   }
 
+  /// The number of voters that the shard can lose and keep its quorum.
+  func margin(of shard: ShardDescriptor) -> Int {
+    shard.placements.count { $0.role.isVoting && isLive($0.node) }
+      - quorum(of: shard.placements.count(where: \.role.isVoting))
+  }
+
   private func hasLiveQuorum(_ placements: [ShardPlacement]) -> Bool {
     let voters = placements.filter { $0.role.isVoting }
     return voters.count { isLive($0.node) } >= quorum(of: voters.count)

@@ -17,17 +17,15 @@ extension MaintenancePass {
     while let step = pass.nextStep() {
       switch pass.plans(for: step, in: try await Topology(of: database, on: plane)).kind {
       case .repairs(let plans):
-        let statuses = try await pass.apply(plans, of: step, on: plane, progress)
-        let outcomes = zip(plans, statuses).map { ReplicaRepairOutcome(plan: $0, status: $1) }
+        let outcomes = try await pass.apply(plans, of: step, on: plane, progress)
+          .map(ReplicaRepairOutcome.init)
         if step == .promote { outcome.promotions = outcomes }
         if step == .repair { outcome.repairs = outcomes }
         if step == .move { outcome.replicaMoves = outcomes }
       case .removals(let plans): _ = try await pass.apply(plans, of: step, on: plane, progress)
       case .transfers(let plans):
-        let statuses = try await pass.apply(plans, of: step, on: plane, progress)
-        outcome.transfers = zip(plans, statuses).map {
-          LeadershipTransferOutcome(plan: $0, status: $1)
-        }
+        outcome.transfers = try await pass.apply(plans, of: step, on: plane, progress)
+          .map(LeadershipTransferOutcome.init)
       }
     }
     return outcome
@@ -36,9 +34,10 @@ extension MaintenancePass {
   private mutating func apply<Plan: PlacementPlan>(
     _ plans: [Plan], of step: Step, on plane: some ControlPlane,
     _ progress: ([ShardChangeOutcome]) async throws(ClusterError) -> Void
-  ) async throws(ClusterError) -> [Plan.Status] {
-    try await PlanApplier(plane: plane).apply(plans) { batch, statuses throws(ClusterError) in
-      let outcomes = zip(batch, statuses).map { plan, status in
+  ) async throws(ClusterError) -> [(plan: Plan, status: Plan.Status)] {
+    let applier = PlanApplier(plane: plane, under: stored)
+    return try await applier.apply(plans) { batch throws(ClusterError) in
+      let outcomes = batch.map { plan, status in
         ShardChangeOutcome(
           step: step, change: ShardChange(plan), isApplied: status.isApplied,
           status: status.description)

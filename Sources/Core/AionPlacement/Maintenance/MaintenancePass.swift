@@ -19,6 +19,9 @@ package struct MaintenancePass: Sendable {
   var observedIn: (epoch: PlacementEpoch, nodes: [NodeDescriptor])?
   /// The shards of other databases that have learners.
   var othersWithLearners: [ShardDescriptor] = []
+  /// The stored rules in the state that the pass has seen last.
+  var stored = StoredRules()
+  /// The settings, which hold where no stored policy does.
   private let policy: ReplicaPlacementPolicy
   private let options: ReplicationMaintenanceOptions
   private var changed: Set<ShardKey> = []
@@ -42,7 +45,7 @@ package struct MaintenancePass: Sendable {
         switch step {
         case .promote: !caughtUp.isEmpty
         case .remove: dropsLearners || !observed.learners.staged.isEmpty
-        case .move: options.replicaBalance != nil || options.mends(policy)
+        case .move: options.replicaBalance != nil || options.mends(policy) || stored.hasPolicies
         case .repair, .lead: true
         }
       if mayHaveWork { return step }
@@ -56,46 +59,59 @@ package struct MaintenancePass: Sendable {
     changed.formUnion(applied.lazy.map(\.shard))
   }
 
+  /// While maintenance is paused, there are no plans but failovers.
   package mutating func plans(for step: Step, in topology: Topology) -> StepPlans {
+    stored = topology.rules
+    guard step == .lead || !stored.isPaused else { return StepPlans(.repairs([])) }
     let shards =
       changed.isEmpty ? topology.shards : topology.shards.filter { !changed.contains($0.key) }
-    let load = topology.load ?? replicaCounts(of: topology.shards)
-    var observed = observations(for: topology.nodes)
-    func pass(over shards: [ShardDescriptor]) -> ReplicaPass {
-      var pass = ReplicaPass(
-        shards, on: topology.nodes, policy: policy, load: load, options: options.repair,
-        observed: observed)
-      pass.goals = options.goals
-      return pass
-    }
+    var turns = PolicyTurns(
+      topology: topology, settings: policy, options: options,
+      observed: observations(for: topology.nodes),
+      load: topology.load ?? replicaCounts(of: topology.shards))
     if step == .repair || step == .move {
-      var learners = pass(over: othersWithLearners + topology.shards.filter(\.hasLearners))
-      observed.learners.idle = learners.idleLearners()
+      turns.observed.learners.idle = turns.idleLearners(
+        among: othersWithLearners + topology.shards.filter(\.hasLearners))
     }
+    let limit = options.repair.maxRepairs
     switch step {
     case .promote:
-      var planner = PromotionPlanner(
-        pass(over: shards.filter(\.hasLearners)), caughtUp: stillCaughtUp(in: shards))
-      return repairs(planner.plans())
+      let caughtUp = stillCaughtUp(in: shards)
+      let plans = turns.plans(for: shards.filter(\.hasLearners), atMost: limit) { pass in
+        var planner = PromotionPlanner(pass, caughtUp: caughtUp)
+        defer { pass = planner.pass }
+        return planner.plans()
+      }
+      return repairs(plans)
     case .repair:
-      var planner = RepairPlanner(pass(over: shards))
-      return repairs(planner.plans())
+      let live = LiveNodes(topology.nodes)
+      let plans = turns.plans(for: shards, atMost: limit, rank: live.margin) { pass in
+        var planner = RepairPlanner(pass)
+        defer { pass = planner.pass }
+        return planner.plans()
+      }
+      return repairs(plans)
     case .remove:
-      var learners = pass(over: shards.filter(\.hasLearners))
-      return StepPlans(.removals(learners.removals(all: dropsLearners)))
-    case .move:
+      let plans = turns.plans(for: shards.filter(\.hasLearners), atMost: limit) {
+        $0.removals(all: dropsLearners)
+      }
+      return StepPlans(.removals(plans))
+    case .move: return StepPlans(.repairs(moves(of: shards, by: turns)))
+    case .lead: return StepPlans(.transfers(turns.transfers(for: shards)))
+    }
+  }
+
+  private func moves(of shards: [ShardDescriptor], by turns: PolicyTurns) -> [ReplicaRepairPlan] {
+    let limits = options.replicaBalance ?? ReplicaBalanceOptions(maxMoves: options.maxSpreadMoves)
+    let caughtUp = stillCaughtUp(in: shards)
+    // The moves that are under way count before any policy begins another.
+    func rank(of shard: ShardDescriptor) -> Int { shard.hasLearners ? 0 : 1 }
+    return turns.plans(for: shards, atMost: limits.maxMoves, rank: rank) { pass in
       // Repairs change the load, which would have to be evened again.
-      let goals = options.goals.subtracting(hasRepairs ? .load : [])
-      let limits = options.replicaBalance ?? ReplicaBalanceOptions(maxMoves: options.maxSpreadMoves)
-      return StepPlans(
-        .repairs(
-          pass(over: shards).moves(for: goals, caughtUp: stillCaughtUp(in: shards), within: limits))
-      )
-    case .lead:
-      let transfers = planLeadershipBalance(
-        of: shards, on: topology.nodes, load: load, policy: policy, options: options.leadership,
-        observed: observed)
-      return StepPlans(.transfers(transfers))
+      if hasRepairs { pass.goals.remove(.load) }
+      var balancer = ReplicaBalancer(pass, caughtUp: caughtUp, minLoadDelta: limits.minLoadDelta)
+      defer { pass = balancer.pass }
+      return balancer.plans()
     }
   }
 

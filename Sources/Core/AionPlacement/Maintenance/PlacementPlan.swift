@@ -17,6 +17,8 @@ protocol PlacementPlan: Sendable, CustomStringConvertible {
   var placements: [ShardPlacement] { get }
   /// The load that the plan moves to even it; nil if the plan has another reason.
   var loadMove: LoadMove? { get }
+  /// Whether it does nothing but replace a leader that is down or suspect.
+  var isFailover: Bool { get }
 
   static func applied(_ epoch: PlacementEpoch) -> Status
   static var lostQuorum: Status { get }
@@ -34,6 +36,8 @@ extension ReplicaRepairPlan: PlacementPlan {
 }
 
 extension PlacementPlan where Status == ReplicaRepairStatus {
+  var isFailover: Bool { false }
+
   static func applied(_ epoch: PlacementEpoch) -> Status { .applied(epoch) }
   static var lostQuorum: Status { .skippedLostQuorum }
   static var unfitNode: Status { .skippedUnfitNode }
@@ -48,6 +52,8 @@ extension PlacementPlan where Status == ReplicaRepairStatus {
 
 extension LeadershipTransferPlan: PlacementPlan {
   typealias Status = LeadershipTransferStatus
+
+  var isFailover: Bool { if case .leaderDown = reason { true } else { false } }
 
   static func applied(_ epoch: PlacementEpoch) -> Status { .applied(epoch) }
   static var lostQuorum: Status { .skippedLostQuorum }

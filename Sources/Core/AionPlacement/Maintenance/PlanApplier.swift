@@ -13,55 +13,64 @@ public import AionModel
 public func apply(
   _ plans: [ReplicaRepairPlan], on plane: some ControlPlane
 ) async throws(ClusterError) -> [ReplicaRepairOutcome] {
-  let statuses = try await PlanApplier(plane: plane).apply(plans)
-  return zip(plans, statuses).map { ReplicaRepairOutcome(plan: $0, status: $1) }
+  try await PlanApplier(plane: plane).apply(plans).map(ReplicaRepairOutcome.init)
 }
 
 /// Carries out leadership transfers, in the same way as repairs.
 public func apply(
   _ plans: [LeadershipTransferPlan], on plane: some ControlPlane
 ) async throws(ClusterError) -> [LeadershipTransferOutcome] {
-  let statuses = try await PlanApplier(plane: plane).apply(plans)
-  return zip(plans, statuses).map { LeadershipTransferOutcome(plan: $0, status: $1) }
+  try await PlanApplier(plane: plane).apply(plans).map(LeadershipTransferOutcome.init)
 }
 
 /// Carries out plans by proposing commands.
 struct PlanApplier<Plane: ControlPlane> {
+  typealias Outcomes<Plan: PlacementPlan> = [(plan: Plan, status: Plan.Status)]
+
   let plane: Plane
+  /// The rules under which the plans were made; nil for a caller's own plans. Plans that newer
+  /// rules have outdated are dropped without an outcome, except failovers.
+  private let rules: StoredRules?
   /// The maximum number of plans in one log entry.
   private let batchLimit = 256
   /// How often a batch is tried if the state changes meanwhile. After that its plans are carried
   /// out one by one.
   private let attempts = 3
 
-  init(plane: Plane) { self.plane = plane }
+  init(plane: Plane, under rules: StoredRules? = nil) { (self.plane, self.rules) = (plane, rules) }
 
-  /// - Parameter progress: Called with each batch of plans and their statuses.
+  /// - Parameter progress: Called with the outcomes of each batch of plans.
   func apply<Plan: PlacementPlan>(
-    _ plans: [Plan],
-    progress: ([Plan], [Plan.Status]) async throws(ClusterError) -> Void = { _, _ in }
-  ) async throws(ClusterError) -> [Plan.Status] {
-    var statuses: [Plan.Status] = []
+    _ plans: [Plan], progress: (Outcomes<Plan>) async throws(ClusterError) -> Void = { _ in }
+  ) async throws(ClusterError) -> Outcomes<Plan> {
+    var outcomes: Outcomes<Plan> = []
     for start in stride(from: 0, to: plans.count, by: batchLimit) {
-      let batch = Array(plans[start..<min(start + batchLimit, plans.count)])
+      var batch = Array(plans[start..<min(start + batchLimit, plans.count)])
+      let statuses: [Plan.Status]
       if let proposer = plane as? any CommandProposer {
-        statuses += try await apply(batch, by: proposer)
+        statuses = try await apply(&batch, by: proposer)
       } else {
-        statuses += try await applySingly(batch)
+        statuses = try await applySingly(batch)
       }
-      try await progress(batch, Array(statuses[start...]))
+      let done = zip(batch, statuses).map { (plan: $0, status: $1) }
+      outcomes += done
+      try await progress(done)
     }
-    return statuses
+    return outcomes
   }
 
   /// Carries out all plans that are still valid, in one log entry. The entry is refused if any
   /// placement or node has changed since the check. Plans that are no longer valid need no entry.
   private func apply<Plan: PlacementPlan>(
-    _ plans: [Plan], by proposer: some CommandProposer
+    _ plans: inout [Plan], by proposer: some CommandProposer
   ) async throws(ClusterError) -> [Plan.Status] {
     var statuses: [Plan.Status?] = Array(repeating: nil, count: plans.count)
     for _ in 0..<attempts {
       let snapshot = try await proposer.snapshot()
+      if let isOutdated = rules.map(StoredRules(snapshot).outdates) {
+        let kept = plans.indices.filter { plans[$0].isFailover || !isOutdated(plans[$0].shard.table) }
+        (plans, statuses) = (kept.map { plans[$0] }, kept.map { statuses[$0] })
+      }
       let live = LiveNodes(snapshot.nodes())
       var load = LoadCheck(snapshot)
       for (index, plan) in plans.enumerated() where statuses[index] == nil {

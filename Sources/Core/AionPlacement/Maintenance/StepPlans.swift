@@ -30,6 +30,7 @@ package struct ShardChange: Sendable, CustomStringConvertible {
   package var shard: ShardKey { plan.shard }
   package var expected: [ShardPlacement] { plan.expected }
   package var placements: [ShardPlacement] { plan.placements }
+  package var isFailover: Bool { plan.isFailover }
   package var description: String { plan.description }
 }
 

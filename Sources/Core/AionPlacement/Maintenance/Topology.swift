@@ -8,11 +8,15 @@ package struct Topology {
   let nodes: [NodeDescriptor]
   /// The load of each node by shards of all databases; nil if the control plane does not count it.
   let load: [NodeID: ReplicaCounts]?
+  /// Empty if the control plane has no snapshots.
+  private(set) var rules = StoredRules()
+  private(set) var epoch = PlacementEpoch.zero
 
   package init(of database: DatabaseID, in snapshot: ClusterSnapshot) {
     shards = snapshot.shards(in: database)
     nodes = snapshot.nodes()
     load = Dictionary(uniqueKeysWithValues: snapshot.replicaCounts())
+    (rules, epoch) = (StoredRules(snapshot), snapshot.placementEpoch)
   }
 
   init(shards: [ShardDescriptor], nodes: [NodeDescriptor]) {

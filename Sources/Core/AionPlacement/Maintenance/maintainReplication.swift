@@ -6,6 +6,9 @@ public import AionModel
 /// step has changed. A plan is carried out only if the shard has not changed since. The load is
 /// that of the whole cluster, if the control plane counts it.
 ///
+/// The stored policies and attributes of a control plane with snapshots overrule `policy`. While
+/// its maintenance is paused, a pass only fails over.
+///
 /// Concurrent passes do not undo each other: the plans of the slower one are skipped as stale.
 /// After a crash, the next pass plans for the state that it finds.
 ///

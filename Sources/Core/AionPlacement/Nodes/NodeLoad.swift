@@ -29,6 +29,15 @@ struct NodeLoad {
     }
   }
 
+  /// Replaces the counts of these nodes.
+  func write(to counts: inout [NodeID: ReplicaCounts], on nodes: NodeTable) {
+    for (node, id) in nodes.ids.enumerated() {
+      counts[id] = ReplicaCounts(
+        leaders: leaders[node], followers: replicas[node] - leaders[node] - learners[node],
+        learners: learners[node])
+    }
+  }
+
   mutating func count(_ role: ReplicaRole, on node: Int, by change: Int) {
     replicas[node] += change
     switch role {

@@ -2,7 +2,7 @@ import AionModel
 
 /// Promotes caught-up learners in shards that need a voter.
 struct PromotionPlanner {
-  private var pass: ReplicaPass
+  private(set) var pass: ReplicaPass
   private let caughtUp: Set<ReplicaCatchupKey>
 
   init(_ pass: ReplicaPass, caughtUp: Set<ReplicaCatchupKey>) {

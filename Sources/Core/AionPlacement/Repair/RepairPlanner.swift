@@ -3,7 +3,7 @@ import AionModel
 /// Plans one change for each shard that needs a repair. The shards closest to losing their quorum
 /// come first.
 struct RepairPlanner {
-  private var pass: ReplicaPass
+  private(set) var pass: ReplicaPass
   /// Whether all replicas must leave some node.
   private let isAnyNodeVacating: Bool
 

@@ -21,6 +21,8 @@ package indirect enum DrainObstacle: Equatable, Sendable, CustomStringConvertibl
   /// Sharding or auto-rebalance is off, or no learners may be staged. `other` is the obstacle that
   /// a maintenance pass would meet.
   case maintenanceOff(other: DrainObstacle?)
+  /// Maintenance is paused. `other` is the obstacle that is left once it is resumed.
+  case paused(other: DrainObstacle?)
   case withoutQuorum(shards: Int)
   /// All other nodes that could take these shards have a replica of them already, are down, or are
   /// being drained.
@@ -32,8 +34,13 @@ package indirect enum DrainObstacle: Equatable, Sendable, CustomStringConvertibl
   /// moves no such leader.
   case leadsUnreported(shards: Int)
 
-  /// Whether the engine or an operator may be moving the replicas.
-  package var isManual: Bool { if case .maintenanceOff = self { true } else { false } }
+  /// Whether an operator has chosen it, so that it is no fault.
+  package var isManual: Bool {
+    switch self {
+    case .maintenanceOff, .paused: true
+    case .withoutQuorum, .noNodeLeft, .noAgent, .leadsUnreported: false
+    }
+  }
 
   package var description: String {
     switch self {
@@ -42,6 +49,8 @@ package indirect enum DrainObstacle: Equatable, Sendable, CustomStringConvertibl
         + "distributed.sharding.auto_rebalance or maintenance.interval is off; turn it on, or run "
         + "aionctl maintenance DATABASE --apply"
         + (other.map { "; that alone will not do: \($0)" } ?? "")
+    case .paused(let other):
+      ShardSurvey.pauseNotice + (other.map { "; that alone will not do: \($0)" } ?? "")
     case .withoutQuorum(let shards):
       "\(shards) of its shards have no live quorum; bring back the nodes that are down"
     case .noNodeLeft(let shards):
@@ -72,32 +81,43 @@ extension ReplicationTotals {
     let nodes = snapshot.nodes()
     let draining = nodes.filter { $0.isDraining && snapshot.placementCount(on: $0.id) > 0 }
     guard !draining.isEmpty else { return [] }
-    let takers = ReplicaTakers(
-      nodes, policy: configuration.policy, needsAgents: needsAgents,
-      withoutPositions: withoutPositions)
+    let groups = byPolicy.values.map { totals in
+      let takers = ReplicaTakers(
+        nodes, policy: totals.rules, needsAgents: needsAgents, withoutPositions: withoutPositions)
+      return (totals, takers)
+    }
     let canMaintain =
       maintains && configuration.isEnabled && configuration.autoRebalance
       && configuration.maxLearnersPerShard > 0 && configuration.maxLearnersPerNode > 0
     return draining.map { node in
-      let obstacle = obstacle(to: node.id, takers)
+      var obstacle = self.obstacle(to: node.id, groups)
+      if !canMaintain { obstacle = .maintenanceOff(other: obstacle) }
+      if snapshot.isMaintenancePaused { obstacle = .paused(other: obstacle) }
       return DrainStatus(
-        node: node.id, replicasLeft: snapshot.placementCount(on: node.id),
-        obstacle: canMaintain ? obstacle : .maintenanceOff(other: obstacle))
+        node: node.id, replicasLeft: snapshot.placementCount(on: node.id), obstacle: obstacle)
     }
   }
 
-  private func obstacle(to node: NodeID, _ takers: ReplicaTakers) -> DrainObstacle? {
+  private func obstacle(
+    to node: NodeID, _ groups: [(PolicyTotals, ReplicaTakers)]
+  ) -> DrainObstacle? {
     var (withoutQuorum, withoutNode, withoutAgent, led) = (0, 0, 0, 0)
     var nodeWithoutAgent: NodeID?
-    forEachGroup(onDraining: node) { replicas, tally, count in
-      guard tally.hasLiveQuorum else { return withoutQuorum += count }
-      if replicas.voters.first == node, takers.keepsLeader(on: node) { led += count }
-      switch takers.prospect(of: replicas, leaving: node) {
-      case .good: break
-      case .noNode: withoutNode += count
-      case .noAgent(let lacking):
-        withoutAgent += count
-        nodeWithoutAgent = min(nodeWithoutAgent ?? lacking, lacking)
+    for (totals, takers) in groups {
+      var judge = totals.judge
+      for (replicas, count) in totals.shardsByDrainingNode[node] ?? [:] {
+        guard judge.findings(of: replicas).tally.hasLiveQuorum else {
+          withoutQuorum += count
+          continue
+        }
+        if replicas.voters.first == node, takers.keepsLeader(on: node) { led += count }
+        switch takers.prospect(of: replicas, leaving: node) {
+        case .good: break
+        case .noNode: withoutNode += count
+        case .noAgent(let lacking):
+          withoutAgent += count
+          nodeWithoutAgent = min(nodeWithoutAgent ?? lacking, lacking)
+        }
       }
     }
     if withoutQuorum > 0 { return .withoutQuorum(shards: withoutQuorum) }

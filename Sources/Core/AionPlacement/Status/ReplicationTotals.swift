@@ -12,14 +12,12 @@ package struct ReplicationTotals: Sendable {
   package private(set) var shardsWithLearners = 0
   package private(set) var learnerReplicas = 0
 
-  private let policy: ReplicaPlacementPolicy
+  private let settings: ReplicaPlacementPolicy
+  private var stored = StoredRules()
+  private var facts = ShardJudge.Facts([], lost: [])
   private var counted = ShardVersion()
-  private var judge: ShardJudge
-  /// The number of shards for each set of nodes with their replicas. When a node goes down, each
-  /// set is counted again, not each shard.
-  private var shardsByNodes: [ReplicaNodes: Int] = [:]
-  /// The same for each draining node, with the shards that it has a replica of.
-  private var shardsByDrainingNode: [NodeID: [ReplicaNodes: Int]] = [:]
+  /// Those of policies that have or had shards.
+  private(set) var byPolicy: [FoldedName: PolicyTotals] = [:]
 
   /// Shards by how many of their voters are live.
   package struct ShardTotals: Equatable, Sendable {
@@ -54,67 +52,50 @@ package struct ReplicationTotals: Sendable {
     }
   }
 
-  package init(policy: ReplicaPlacementPolicy) {
-    self.policy = policy
-    judge = ShardJudge(ShardJudge.Facts([], lost: []), policy: policy)
-  }
+  /// - Parameter policy: The settings, which hold where no stored policy does.
+  package init(policy: ReplicaPlacementPolicy) { settings = policy }
 
-  /// Counts the changes since the last update.
+  /// Counts the changes since the last update. After a change of policies it counts all shards.
   ///
   /// - Parameter lost: The silent nodes whose replicas are to be replaced.
   package mutating func update(to snapshot: ClusterSnapshot, lost: Set<NodeID> = []) {
-    let nodes = snapshot.nodes()
-    let facts = ShardJudge.Facts(nodes, lost: lost)
-    if facts != judge.facts {
-      judge = ShardJudge(facts, policy: policy)
-      shards = ShardTotals()
-      for (replicas, count) in shardsByNodes {
-        shards.count(judge.findings(of: replicas), by: count, policy.replicationFactor)
+    let (nodes, before, now) = (snapshot.nodes(), stored, StoredRules(snapshot))
+    if now.differsInPolicies(from: before) { self = Self(policy: settings) }
+    stored = now
+    let newest = ShardJudge.Facts(nodes, lost: lost)
+    if newest != facts || now.differsInAttributes(from: before) {
+      facts = newest
+      let former = byPolicy.values
+      (shards, byPolicy) = (ShardTotals(), [:])
+      (shardsWithLearners, learnerReplicas) = (0, 0)
+      for totals in former {
+        for (replicas, number) in totals.shardsByNodes {
+          count(replicas, by: number, under: totals.policy)
+        }
       }
     }
     snapshot.forEachShardChanged(since: counted) { old, new in
       guard old != new else { return }
-      if let old { count(old, by: -1) }
-      if let new { count(new, by: 1) }
+      if let old {
+        count(ReplicaNodes(old.placements), by: -1, under: before.policy(of: old.key.table))
+      }
+      if let new { count(ReplicaNodes(new.placements), by: 1, under: now.policy(of: new.key.table)) }
     }
     counted = snapshot.shardVersion
-    follow(nodes.filter(\.isDraining).map(\.id))
   }
 
-  private mutating func follow(_ draining: [NodeID]) {
-    for node in Array(shardsByDrainingNode.keys) where !draining.contains(node) {
-      shardsByDrainingNode[node] = nil
-    }
-    for node in draining where shardsByDrainingNode[node] == nil {
-      shardsByDrainingNode[node] = shardsByNodes.filter { $0.key.contains(node) }
-    }
-  }
-
-  private mutating func count(_ shard: ShardDescriptor, by change: Int) {
-    let replicas = ReplicaNodes(shard.placements)
-    shards.count(judge.findings(of: replicas), by: change, policy.replicationFactor)
-    let count = shardsByNodes[replicas, default: 0] + change
-    shardsByNodes[replicas] = count == 0 ? nil : count
-    if !shardsByDrainingNode.isEmpty {
-      for node in replicas.voters + replicas.learners where shardsByDrainingNode[node] != nil {
-        shardsByDrainingNode[node]?[replicas] = count == 0 ? nil : count
-      }
-    }
+  private mutating func count(
+    _ replicas: ReplicaNodes, by change: Int, under policy: PlacementPolicy?
+  ) {
+    let (stored, settings, facts) = (stored, settings, facts)
+    let findings = byPolicy[
+      policy?.key ?? .settings,
+      default: PolicyTotals(policy, rules: stored.rules(under: policy, settings), facts)
+    ].count(replicas, by: change)
+    shards.count(findings, by: change, policy?.voters ?? settings.replicationFactor)
     let learners = replicas.learners.count
     if learners > 0 { shardsWithLearners += change }
     learnerReplicas += learners * change
-  }
-
-  /// Calls `body` for each set of nodes that has the replicas of shards, among them one on this
-  /// draining node, with the number of these shards.
-  func forEachGroup(
-    onDraining node: NodeID,
-    _ body: (_ replicas: ReplicaNodes, _ tally: ShardTally, _ count: Int) -> Void
-  ) {
-    var judge = judge
-    for (replicas, count) in shardsByDrainingNode[node] ?? [:] {
-      body(replicas, judge.findings(of: replicas).tally, count)
-    }
   }
 }
 

@@ -8,6 +8,10 @@ struct ShardJudge {
     var isBadlySpread = false
     /// Whether a voter is needed, and all nodes that could take one have a replica.
     var lacksNode = false
+    /// Whether two voters have the same value of a spread attribute.
+    var isNarrow = false
+    /// Whether a live voter satisfies a more important lease preference than the leader.
+    var prefersOtherLeader = false
   }
 
   /// The facts about the nodes. A judge with equal facts gives equal findings.
@@ -25,8 +29,7 @@ struct ShardJudge {
     }
   }
 
-  let facts: Facts
-  private var nodes: NodeTable
+  private(set) var nodes: NodeTable
   private let isLost: [Bool]
   private let candidateCount: Int
   /// The registered nodes, and those that only the policy names.
@@ -34,7 +37,6 @@ struct ShardJudge {
   private var chooser: NodeChooser
 
   init(_ facts: Facts, policy: ReplicaPlacementPolicy) {
-    self.facts = facts
     let nodes = NodeTable(facts.nodes, policy: policy)
     self.nodes = nodes
     isLost = nodes.ids.map(facts.lost.contains)
@@ -56,6 +58,11 @@ struct ShardJudge {
       findings.tally.count(
         Replica(node: node, role: role), isLive: nodes.isLive[node],
         isMisplaced: nodes.isMisplaced(node))
+      if role == .follower, nodes.isCandidate(node),
+        nodes.leaseRank[node] < nodes.leaseRank[findings.tally.leader]
+      {
+        findings.prefersOtherLeader = true
+      }
       if nodes.isCandidate(node) { onCandidates += 1 }
       if nodes.isRegistered(node) ? nodes.isFit(node) && !isLost[node] : role.isVoting {
         staying += 1
@@ -68,12 +75,12 @@ struct ShardJudge {
     findings.lacksNode =
       staying < nodes.policy.replicationFactor && onCandidates == candidateCount
       && findings.tally.hasLiveQuorum
-    findings.isBadlySpread = places.count > 0 && allowsWiderSpread(replicas.voters)
+    if places.count > 0 { judgeSpread(of: replicas.voters, &findings) }
     return findings
   }
 
-  /// Whether another node would be further from the other voters than one of the followers is.
-  private mutating func allowsWiderSpread(_ ids: [NodeID]) -> Bool {
+  /// The spread is bad if another node would be further from the other voters than a follower is.
+  private mutating func judgeSpread(of ids: [NodeID], _ findings: inout Findings) {
     let voters = ids.compactMap { places.number(of: $0) }
     for node in voters { chooser.occupy(node) }
     defer { for node in voters { chooser.vacate(node) } }
@@ -82,10 +89,10 @@ struct ShardJudge {
       defer { chooser.occupy(follower) }
       let own = chooser.conflicts(of: follower)
       guard own > 0 else { continue }
+      findings.isNarrow = true
       for node in voters { chooser.withdraw(node) }
       defer { for node in voters { chooser.offer(node, load: 0) } }
-      if let other = chooser.choose(), other.conflicts < own { return true }
+      if let other = chooser.choose(), other.conflicts < own { return findings.isBadlySpread = true }
     }
-    return false
   }
 }

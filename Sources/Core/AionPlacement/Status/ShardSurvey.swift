@@ -8,10 +8,12 @@ package struct ShardSurvey {
   private let watch: ClusterWatch
   private let observed: ClusterObservations
   private let stalls: [ReplicaCatchupKey: ClusterWatch.Stall]
-  private var judge: ShardJudge
+  private let facts: ShardJudge.Facts
 
   /// The most stalled learners that `warnings` names.
   private static let namedLimit = 5
+  static let pauseNotice =
+    "maintenance is paused, and only failover goes on; run aionctl maintenance resume"
 
   /// - Parameter watch: The leader's; on another member, a new one.
   package init(of state: ClusterSnapshot, by watch: ClusterWatch) {
@@ -19,8 +21,7 @@ package struct ShardSurvey {
     self.watch = watch
     observed = watch.observations(in: state)
     stalls = watch.stalls(in: state)
-    judge = ShardJudge(
-      ShardJudge.Facts(state.nodes(), lost: watch.lostNodes), policy: watch.rules.policy)
+    facts = ShardJudge.Facts(state.nodes(), lost: watch.lostNodes)
   }
 
   /// The problems of one shard that only the leader of the control plane can know.
@@ -43,13 +44,11 @@ package struct ShardSurvey {
     health.stuck = shards.withoutNode
     health.overReplicated = shards.overReplicated
     var stalled: [String] = []
-    var pass = pass(over: watchedShards())
-    for (index, shard) in pass.table.shards.enumerated() {
-      let found = observe(index, in: &pass)
+    survey(watchedShards()) { shard, found, judge in
       if found.isLeaderSuspect { health.withoutLeader += 1 }
       health.suspectReplicas += found.suspects.count
       health.unneededLearners += found.unneeded.count
-      guard !found.stalled.isEmpty else { continue }
+      guard !found.stalled.isEmpty else { return }
       if !judge.findings(of: ReplicaNodes(shard.placements)).lacksNode { health.stuck += 1 }
       stalled += found.stalled.map { "\(shard.key): \($0)" }
     }
@@ -60,26 +59,31 @@ package struct ShardSurvey {
         "\(health.withheldNodes) of \(nodes.count) nodes are silent, so none of their replicas is "
           + "replaced; bring them back, or mark those that are lost: aionctl nodes mark NODE down")
     }
+    if state.isMaintenancePaused {
+      health.warnings.append(Self.pauseNotice)
+    }
     health.warnings += stalled.prefix(Self.namedLimit)
     return health
   }
 
   /// Those of these shards that have problems.
   package mutating func problems(among shards: [ShardDescriptor]) -> [ShardProblems] {
-    var pass = pass(over: shards)
-    return pass.table.shards.enumerated().compactMap { index, shard in
-      let found = observe(index, in: &pass)
+    var all: [ShardProblems] = []
+    survey(shards) { shard, found, judge in
       let problems =
-        words(for: shard, isLeaderSuspect: found.isLeaderSuspect) + found.suspects
+        words(for: shard, isLeaderSuspect: found.isLeaderSuspect, by: &judge) + found.suspects
         + found.stalled.map { "stuck: \($0)" }
         + found.unneeded.map { "learner \($0) is not needed" }
-      return problems.isEmpty ? nil : ShardProblems(shard, problems)
+      if !problems.isEmpty { all.append(ShardProblems(shard, problems)) }
     }
+    return all.sorted { $0.shard.key < $1.shard.key }
   }
 
-  private mutating func words(for shard: ShardDescriptor, isLeaderSuspect: Bool) -> [String] {
+  private func words(
+    for shard: ShardDescriptor, isLeaderSuspect: Bool, by judge: inout ShardJudge
+  ) -> [String] {
     let findings = judge.findings(of: ReplicaNodes(shard.placements))
-    let (tally, factor) = (findings.tally, watch.rules.policy.replicationFactor)
+    let (tally, factor) = (findings.tally, judge.nodes.policy.replicationFactor)
     var words: [String] = []
     if !tally.isLeaderLive || isLeaderSuspect { words.append("no leader") }
     if !tally.hasLiveQuorum { words.append("no quorum") }
@@ -109,13 +113,19 @@ package struct ShardSurvey {
     }
   }
 
-  private func pass(over shards: [ShardDescriptor]) -> ReplicaPass {
-    var pass = ReplicaPass(
-      shards, on: state.nodes(), policy: watch.rules.policy,
-      load: Dictionary(uniqueKeysWithValues: state.replicaCounts()),
-      options: watch.rules.options.repair, observed: observed)
-    pass.goals = watch.rules.options.goals
-    return pass
+  /// Calls `body` for each shard, with a judge by the shard's policy.
+  private func survey(
+    _ shards: [ShardDescriptor], _ body: (ShardDescriptor, Observed, inout ShardJudge) -> Void
+  ) {
+    let load = Dictionary(uniqueKeysWithValues: state.replicaCounts())
+    for group in StoredRules(state).groups(of: shards, watch.rules.policy) {
+      var judge = ShardJudge(facts, policy: group.rules)
+      var pass = ReplicaPass(
+        group, on: state.nodes(), load: load, options: watch.rules.options, observed: observed)
+      for (index, shard) in pass.table.shards.enumerated() {
+        body(shard, observe(index, in: &pass), &judge)
+      }
+    }
   }
 
   private func observe(_ shard: Int, in pass: inout ReplicaPass) -> Observed {

@@ -10,6 +10,7 @@ extension ClusterWatch {
       over: database, policy: rules.policy, options: rules.options,
       observed: observations(in: state))
     pass.observedIn = (state.placementEpoch, state.nodes())
+    pass.stored = StoredRules(state)
     let shards = learners.shards(in: state)
     pass.othersWithLearners = shards.filter { $0.key.database != database }
     pass.caughtUp = table.caughtUpLearners(among: shards.filter { $0.key.database == database })

@@ -30,6 +30,7 @@ package struct ClusterWatch: Sendable {
   private var givenBack: [NodeID: PlacementEpoch] = [:]
   /// The shards that `learners` and the reports know of; nil until there are any.
   private var followed: (shards: ShardVersion, epoch: PlacementEpoch)?
+  private var stored = StoredRules()
   private var isPassDue = false
   /// Whether a node that is down or suspect leads a shard. A report may allow its failover.
   private var isFailoverOpen = false
@@ -82,6 +83,9 @@ extension ClusterWatch {
       (!node.isLive || table.reports[node.id]?.fallenFrom.isEmpty == false)
         && state.replicaCounts(on: node.id).leaders > 0
     }
+    let newest = StoredRules(state)
+    if newest.differs(from: stored) { isPassDue = true }
+    stored = newest
     followShards(in: state)
   }
 
@@ -216,11 +220,13 @@ extension ClusterWatch {
     _ shard: ShardDescriptor, for learner: NodeID, in state: ClusterSnapshot
   ) -> Bool {
     if learners.byNode[learner]?[shard.key]?.isStaged == true { return true }
+    let own = stored.policy(of: shard.key.table)
+    let policy = stored.rules(under: own, rules.policy)
     let staying = shard.voters.count { voter in
       guard let node = state.node(voter.node) else { return true }
-      return node.isLive && !node.isDraining && rules.policy.hasRequiredAttributes(node.id)
+      return node.isLive && !node.isDraining && policy.hasRequiredAttributes(node.id)
     }
-    return staying < rules.options.repair.factor(under: rules.policy)
+    return staying < (own?.voters ?? rules.options.repair.factor(under: policy))
   }
 }
 

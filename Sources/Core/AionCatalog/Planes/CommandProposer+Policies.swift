@@ -1,0 +1,42 @@
+public import AionModel
+
+/// A control plane whose leader checks policies, because its settings may have attributes of nodes.
+package protocol PolicyChecker: CommandProposer {
+  func shortfalls(of policy: PlacementPolicy) async throws(ClusterError) -> [String]
+}
+
+extension Refusals {
+  /// The live nodes cannot satisfy a policy.
+  public static let policyUnsatisfiable = NamedRefusal("ZA013") {
+    (refused: (policy: String, missing: [String])) in
+    "policy \(refused.policy.quoted) cannot be satisfied: "
+      + refused.missing.joined(separator: ". ")
+      + ". Add nodes or set their attributes, or store it anyway with --accept"
+  }
+}
+
+extension CommandProposer {
+  /// Stores a policy, in place of the one with its name. Maintenance then moves the replicas of the
+  /// shards to which it is attached.
+  ///
+  /// - Parameter accepting: Whether to store it even if the live nodes cannot satisfy it. Their
+  ///   stored attributes count and, over the network, those in the leader's settings.
+  /// - Throws: `policyUnsatisfiable`, `invalidArgument` and `overLimit` of `Refusals`.
+  public func setPolicy(
+    _ policy: PlacementPolicy, accepting: Bool = false
+  ) async throws(ClusterError) {
+    try policy.check()
+    if !accepting {
+      let missing: [String]
+      if let checker = self as? any PolicyChecker {
+        missing = try await checker.shortfalls(of: policy)
+      } else {
+        let state = try await snapshot()
+        let rules = ReplicaPlacementPolicy().overridden(by: policy, in: state)
+        missing = rules.shortfalls(on: state.nodes())
+      }
+      guard missing.isEmpty else { throw Refusals.policyUnsatisfiable((policy.name, missing)) }
+    }
+    _ = try await propose(.setPolicy(policy))
+  }
+}

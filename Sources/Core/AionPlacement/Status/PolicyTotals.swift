@@ -1,0 +1,105 @@
+import AionCatalog
+package import AionModel
+
+/// The part of `ReplicationTotals` for the shards under one policy.
+struct PolicyTotals: Sendable {
+  /// nil for the settings.
+  let policy: PlacementPolicy?
+  private(set) var judge: ShardJudge
+  /// The number of shards for each set of nodes with their replicas. When a node goes down, each
+  /// set is counted again, not each shard.
+  private(set) var shardsByNodes: [ReplicaNodes: Int] = [:]
+  /// The same for each draining node, with the shards that it has a replica of.
+  private(set) var shardsByDrainingNode: [NodeID: [ReplicaNodes: Int]] = [:]
+  /// The number of voters on nodes that lack a required attribute; may have zeros.
+  private(set) var misplacedVoters: [NodeID: Int] = [:]
+  private(set) var compliance = PolicyCompliance()
+
+  init(_ policy: PlacementPolicy?, rules: ReplicaPlacementPolicy, _ facts: ShardJudge.Facts) {
+    self.policy = policy
+    judge = ShardJudge(facts, policy: rules)
+    for node in facts.nodes where node.isDraining { shardsByDrainingNode[node.id] = [:] }
+  }
+
+  var rules: ReplicaPlacementPolicy { judge.nodes.policy }
+
+  mutating func count(_ replicas: ReplicaNodes, by change: Int) -> ShardJudge.Findings {
+    let findings = judge.findings(of: replicas)
+    let count = shardsByNodes[replicas, default: 0] + change
+    shardsByNodes[replicas] = count == 0 ? nil : count
+    if !shardsByDrainingNode.isEmpty {
+      for node in replicas.voters + replicas.learners {
+        shardsByDrainingNode[node]?[replicas] = count == 0 ? nil : count
+      }
+    }
+    if findings.tally.misplacedVoters > 0 {
+      for node in replicas.voters where !rules.hasRequiredAttributes(node) {
+        misplacedVoters[node, default: 0] += change
+      }
+    }
+    compliance.shards += change
+    if let wait = PolicyCompliance.Wait(findings, voters: rules.replicationFactor) {
+      compliance.counts[wait.rawValue] += change
+    }
+    return findings
+  }
+}
+
+/// How many shards comply with a policy, and what the others wait for.
+package struct PolicyCompliance: Equatable, Sendable {
+  /// The first thing that a shard needs in order to comply.
+  enum Wait: Int, CaseIterable {
+    case quorum, node, downVoter, newVoter, removal, spread, place, leader
+  }
+
+  package fileprivate(set) var shards = 0
+  /// By the raw value of `Wait`.
+  fileprivate var counts = Wait.allCases.map { _ in 0 }
+
+  package var complying: Int { shards - counts.reduce(0, +) }
+
+  /// Such as `3 for a new voter`.
+  package var waiting: [String] {
+    zip(counts, Wait.allCases).filter { $0.0 > 0 }.map { "\($0) for \($1.words)" }
+  }
+}
+
+extension PolicyCompliance.Wait {
+  /// nil if the shard complies.
+  fileprivate init?(_ findings: ShardJudge.Findings, voters: Int) {
+    let tally = findings.tally
+    if !tally.hasLiveQuorum {
+      self = .quorum
+    } else if tally.liveVoters < voters || tally.downVoters + tally.misplacedVoters > 0 {
+      self = findings.lacksNode ? .node : tally.downVoters > 0 ? .downVoter : .newVoter
+    } else if tally.voters > voters {
+      self = .removal
+    } else if findings.isNarrow {
+      self = findings.isBadlySpread ? .spread : .place
+    } else if findings.prefersOtherLeader {
+      self = .leader
+    } else {
+      return nil
+    }
+  }
+
+  fileprivate var words: String {
+    switch self {
+    case .quorum: "a quorum"
+    case .node: "a node that can take a voter"
+    case .downVoter: "a voter that is down"
+    case .newVoter: "a new voter"
+    case .removal: "the removal of a voter"
+    case .spread: "a wider spread"
+    case .place: "a node in another place"
+    case .leader: "the preferred leader"
+    }
+  }
+}
+
+extension ReplicationTotals {
+  /// - Parameter policy: nil for the shards under the settings.
+  package func compliance(with policy: PlacementPolicy?) -> PolicyCompliance {
+    byPolicy[policy?.key ?? .settings]?.compliance ?? PolicyCompliance()
+  }
+}
