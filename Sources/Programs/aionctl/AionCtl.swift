@@ -33,7 +33,7 @@ struct AionCtl: AsyncParsableCommand {
       Status.self, Members.self, Databases.self, Tables.self, Metadata.self,
       Roles.self, Nodes.self, Shards.self, Resolve.self,
       Changes.self, Transactions.self, Maintenance.self, Standbys.self, Streams.self,
-      Snapshot.self, Compact.self, Upgrade.self, Certificates.self, Contexts.self,
+      Policies.self, Snapshot.self, Compact.self, Upgrade.self, Certificates.self, Contexts.self,
     ]))
 
   static func main() async {

@@ -50,7 +50,7 @@ extension RemoteControlPlane {
     try await untilState { isMet($0.shard(shard)) }.shard(shard)
   }
 
-  private func untilState(
+  func untilState(
     _ isMet: (ClusterSnapshot) -> Bool
   ) async throws -> ClusterSnapshot {
     while true {

@@ -26,6 +26,17 @@ struct MaintenanceWorldTests {
     for kind in kinds { #expect(counts[kind, default: 0] > 0, "\(kind)") }
   }
 
+  @Test("Under changing policies and pauses, every shard ends up as its policy says")
+  func policies() {
+    var counts: [String: Int] = [:]
+    for seed in 1...TestRun.count(full: 60, quick: 2 as UInt64) {
+      let scenario = MaintenanceScenario(seed: 100 + 2 * seed)
+      if scenario.hasPolicies { counts.merge(run(scenario).counts, uniquingKeysWith: +) }
+    }
+    #expect(counts["rules changed", default: 0] > 0)
+    #expect(counts["plan in a pause", default: 0] >= TestRun.count(full: 1, quick: 0))
+  }
+
   @Test("A seed always gives the same run")
   func determinism() {
     for seed in 1...TestRun.count(full: 5, quick: 1 as UInt64) {

@@ -68,7 +68,9 @@ struct PlanApplier<Plane: ControlPlane> {
     for _ in 0..<attempts {
       let snapshot = try await proposer.snapshot()
       if let isOutdated = rules.map(StoredRules(snapshot).outdates) {
-        let kept = plans.indices.filter { plans[$0].isFailover || !isOutdated(plans[$0].shard.table) }
+        let kept = plans.indices.filter {
+          plans[$0].isFailover || !isOutdated(plans[$0].shard.table)
+        }
         (plans, statuses) = (kept.map { plans[$0] }, kept.map { statuses[$0] })
       }
       let live = LiveNodes(snapshot.nodes())

@@ -79,7 +79,9 @@ package struct ReplicationTotals: Sendable {
       if let old {
         count(ReplicaNodes(old.placements), by: -1, under: before.policy(of: old.key.table))
       }
-      if let new { count(ReplicaNodes(new.placements), by: 1, under: now.policy(of: new.key.table)) }
+      if let new {
+        count(ReplicaNodes(new.placements), by: 1, under: now.policy(of: new.key.table))
+      }
     }
     counted = snapshot.shardVersion
   }

@@ -92,7 +92,9 @@ struct ShardJudge {
       findings.isNarrow = true
       for node in voters { chooser.withdraw(node) }
       defer { for node in voters { chooser.offer(node, load: 0) } }
-      if let other = chooser.choose(), other.conflicts < own { return findings.isBadlySpread = true }
+      if let other = chooser.choose(), other.conflicts < own {
+        return findings.isBadlySpread = true
+      }
     }
   }
 }

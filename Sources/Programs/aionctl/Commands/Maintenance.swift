@@ -1,3 +1,4 @@
+import AionCatalog
 import AionModel
 import AionOutput
 import AionRPC
@@ -6,18 +7,23 @@ import ArgumentParser
 struct Maintenance: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "maintenance",
-    abstract: "Repair shards and balance their leaders.",
+    abstract: "Repair shards and balance their leaders; pause or resume that.",
     discussion: """
       Shows what one maintenance pass would do, and why. With --apply the leader makes the pass, \
       and skips shards that have changed since they were planned; each step is printed when it is \
-      done. The pass follows the policy that the leader is configured with, even if the leader \
+      done. The pass follows the stored policies and the leader's settings, even if the leader \
       makes no passes by itself. A new replica begins as a learner, and becomes a voter once its \
       node reports that it has caught up, or --caught-up says so.
+
+      aionctl maintenance pause stops all promotions, repairs, removals and balancing in the \
+      group, until aionctl maintenance resume. Meanwhile a pass only fails over, also with \
+      --apply. For a database named pause, write PAUSE or its id.
 
       Exit code 5: the pass ended after some of its steps. Run it again.
       """)
 
-  @Argument(help: "The database's name, or its id if no database has that name.")
+  @Argument(
+    help: "The database's name, or its id if no database has that name; or pause, or resume.")
   var database: String
   @Flag(help: "Make the pass.") var apply = false
   @Option(
@@ -39,13 +45,20 @@ struct Maintenance: AsyncParsableCommand {
 
   private var isDryRun: Bool { !apply && !dropLearners }
 
+  /// nil if the argument is a database.
+  private var pauses: Bool? { ["pause": true, "resume": false][database] }
+
   func validate() throws {
+    guard pauses == nil || (isDryRun && caughtUp.isEmpty) else {
+      throw ValidationError("\(database) takes none of --apply, --caught-up and --drop-learners")
+    }
     guard apply || !dropLearners || caughtUp.isEmpty else {
       throw ValidationError("--caught-up together with --drop-learners needs --apply")
     }
   }
 
   func run() async throws {
+    if let pauses { return try await connection.run { try await $0.setMaintenancePaused(pauses) } }
     // A JSON array is of no use before its end.
     let isStreamed = !isDryRun && connection.printing.format == .table
     var done: [MaintenanceStep] = []
@@ -56,6 +69,7 @@ struct Maintenance: AsyncParsableCommand {
           if isStreamed { Self.print(steps, isFirst: done.isEmpty) }
           done += steps
         }
+        try? await plane.status().warnIfPaused()
         return .success(steps)
       } catch {
         guard done.contains(where: \.isApplied) else { throw error }
@@ -108,4 +122,12 @@ struct Maintenance: AsyncParsableCommand {
 
 extension MaintenanceStep {
   fileprivate var isApplied: Bool { status.hasPrefix("applied") }
+}
+
+extension ServiceStatus {
+  func warnIfPaused() {
+    guard isMaintenancePaused else { return }
+    StandardError.print(
+      "aionctl: maintenance is paused, and only failover goes on; run aionctl maintenance resume")
+  }
 }

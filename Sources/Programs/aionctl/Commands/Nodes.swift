@@ -8,7 +8,8 @@ struct Nodes: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "nodes",
     abstract: "Show and change the nodes that host shards.",
-    subcommands: [List.self, Add.self, Mark.self, Remove.self], defaultSubcommand: List.self)
+    subcommands: [List.self, Add.self, SetAttributes.self, Mark.self, Remove.self],
+    defaultSubcommand: List.self)
 
   struct List: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
@@ -21,6 +22,8 @@ struct Nodes: AsyncParsableCommand {
 
         LEFT and OBSTACLE are shown for nodes that are being drained: the number of replicas that \
         are left, and what keeps them from moving away. When none is left, the node can be removed.
+
+        ATTRIBUTES are those in the catalog; the setting node_attributes may add others.
         """)
 
     @OptionGroup var connection: Connection
@@ -38,6 +41,12 @@ struct Nodes: AsyncParsableCommand {
         sheet.add(
           column: "left", drains.map { $0.map { .number(UInt64($0.replicasLeft)) } ?? .none })
         sheet.add(column: "obstacle", drains.map { Sheet.Cell($0?.obstacle) })
+        // Below that level there are none, and an earlier release would send its complete state.
+        let hasAttributes = status.map { $0.featureLevel >= NodeAttributes.kind.level } ?? true
+        let records = hasAttributes ? try await plane.ask(AttributeQuery(of: nil)) : []
+        let attributes = Dictionary(records.map { ($0.key, $0.attributes) }) { $1 }
+        sheet.add(
+          column: "attributes", nodes.map { .list((attributes[$0.id] ?? []).map(\.description)) })
         return sheet
       }
     }
@@ -75,6 +84,33 @@ struct Nodes: AsyncParsableCommand {
               + "mark that node down if it is gone")
         }
         try await plane.upsertNode(NodeDescriptor(id: node, rpcEndpoint: endpoint.text))
+      }
+    }
+  }
+
+  struct SetAttributes: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "set",
+      abstract: "Set or remove attributes of a node, such as its zone.",
+      discussion: """
+        Other attributes stay. A stored attribute overrules the one with its key in the setting \
+        node_attributes. An agent that brings an attribute sets it again when it starts.
+        """)
+
+    @Argument(help: "Its name.", transform: { try NodeID($0) }) var node: NodeID
+    @Argument(help: "Each as key=value.", transform: { try NodeAttributeConstraint(argument: $0) })
+    var attributes: [NodeAttributeConstraint] = []
+    @Option(help: ArgumentHelp("Remove this attribute. May be repeated.", valueName: "key"))
+    var remove: [String] = []
+    @OptionGroup var connection: Connection
+
+    func validate() throws {
+      if attributes.isEmpty, remove.isEmpty { throw ValidationError("write key=value or --remove") }
+    }
+
+    func run() async throws {
+      try await connection.run {
+        try await $0.setAttributes(of: node, to: attributes, removing: remove)
       }
     }
   }
@@ -122,7 +158,8 @@ struct Nodes: AsyncParsableCommand {
 }
 
 extension ServiceStatus {
-  fileprivate func warnIfNothingMoves() {
+  func warnIfNothingMoves() {
+    warnIfPaused()
     guard let maintenanceOff else { return }
     StandardError.print(
       "aionctl: \(maintenanceOff) is off, so nothing will move by itself, neither leaders nor "

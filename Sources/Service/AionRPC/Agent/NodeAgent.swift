@@ -1,3 +1,4 @@
+import AionCatalog
 public import AionModel
 
 /// Keeps a node live in the control plane, from inside the process that is the node.
@@ -31,6 +32,11 @@ public final class NodeAgent: Sendable {
     /// The node's replication progress. Each heartbeat waits for it, so an engine that no longer
     /// answers is marked down.
     public var progress: @Sendable () async -> NodeProgress
+    /// Attributes of the node, such as its zone. They replace stored ones with the same keys.
+    public var attributes: [NodeAttributeConstraint] = []
+    /// Called once, with a line for the log, if `start` cannot store the attributes, as below
+    /// feature level 2. The agent then tries again every six times to live.
+    public var warn: @Sendable (String) -> Void = { _ in }
 
     /// A configuration with the default time to live. Without `progress`, no progress is reported.
     public init(
@@ -75,18 +81,40 @@ public final class NodeAgent: Sendable {
 
   private let pulse: AgentPulse
   private let beating: Task<NodeStanding?, Never>
+  /// Stores the attributes, if the first attempt has failed.
+  private let retrying: Task<Void, Never>?
 
-  private init(_ pulse: AgentPulse) {
+  private init(
+    _ pulse: AgentPulse, _ configuration: Configuration, _ plane: RemoteControlPlane
+  )
+    async
+  {
     self.pulse = pulse
     beating = Task { await pulse.beatOn() }
+    guard let failure = await configuration.storeAttributes(on: plane) else {
+      retrying = nil
+      return
+    }
+    configuration.warn(
+      "the attributes of node \(configuration.node) are not stored yet: \(failure)")
+    retrying = Task {
+      repeat {
+        try? await Task.sleep(for: configuration.timeToLive * 6)
+        if Task.isCancelled || pulse.status.standing.isFinal { return }
+      } while await configuration.storeAttributes(on: plane) != nil
+    }
   }
 
-  deinit { beating.cancel() }
+  deinit {
+    beating.cancel()
+    retrying?.cancel()
+  }
 
-  /// Registers the node, and sends heartbeats from then on.
+  /// Registers the node, stores its attributes, and sends heartbeats from then on.
   ///
   /// - Throws: `unreachable` when no leader answers in the time of a call of `plane`;
-  ///   `invalidName`; `other` with code 22023 for a time to live that the server does not allow.
+  ///   `invalidName`; `other` with code 22023 for a time to live that the server does not allow;
+  ///   `invalidArgument` and `overLimit` of `Refusals` for the attributes.
   public static func start(
     _ configuration: Configuration, on plane: RemoteControlPlane
   ) async throws(ClusterError) -> NodeAgent {
@@ -94,9 +122,10 @@ public final class NodeAgent: Sendable {
       throw .timeToLive(
         "\(configuration.timeToLive)", allowed: "1 ms to \(TimeToLive.longest) are possible")
     }
+    try configuration.attributes.check()
     let pulse = AgentPulse(configuration, timeToLive, plane)
     try await pulse.report()
-    return NodeAgent(pulse)
+    return await NodeAgent(pulse, configuration, plane)
   }
 
   /// The state of the node, from the last answer.
@@ -131,6 +160,7 @@ public final class NodeAgent: Sendable {
   @discardableResult
   public func stop(_ farewell: Farewell) async -> Bool {
     pulse.stop()
+    retrying?.cancel()
     _ = await beating.value
     guard farewell == .goodbye else { return false }
     do throws(ClusterError) {
@@ -138,6 +168,27 @@ public final class NodeAgent: Sendable {
       return true
     } catch {
       return false
+    }
+  }
+}
+
+extension NodeAgent.Configuration {
+  /// Writes only if an attribute differs.
+  ///
+  /// - Returns: Why they are not stored; nil if they are.
+  fileprivate func storeAttributes(on plane: RemoteControlPlane) async -> ClusterError? {
+    guard !attributes.isEmpty else { return nil }
+    do throws(ClusterError) {
+      // An earlier release would answer the query with the complete state.
+      let (level, needed) = (try await plane.status().featureLevel, NodeAttributes.kind.level)
+      guard level >= needed else { return .needsFeatureLevel(needed, current: level) }
+      let stored = try await plane.ask(AttributeQuery(of: node)).first?.attributes ?? []
+      if !attributes.allSatisfy(stored.contains) {
+        try await plane.setAttributes(of: node, to: attributes)
+      }
+      return nil
+    } catch {
+      return error
     }
   }
 }

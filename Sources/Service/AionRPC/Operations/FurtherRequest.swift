@@ -4,12 +4,15 @@ import AionModel
 /// The requests of clients that came after `Operation`, a released enum that gets no new cases.
 package enum FurtherRequest: Sendable {
   case maintain(MaintenanceRequest)
+  case policies(PolicyRequest)
   case health(ShardHealthRequest)
   case query(QueryRequest)
 
   package init?(_ payload: [UInt8]) {
     if let request = try? MaintenanceRequest(decoding: payload) {
       self = .maintain(request)
+    } else if let request = try? PolicyRequest(decoding: payload) {
+      self = .policies(request)
     } else if let request = try? ShardHealthRequest(decoding: payload) {
       self = .health(request)
     } else if let request = try? QueryRequest(decoding: payload) {
@@ -22,13 +25,14 @@ package enum FurtherRequest: Sendable {
   var neededRole: ClientRole {
     switch self {
     case .maintain(let request): request.neededRole
-    case .health, .query: .reader
+    case .policies, .health, .query: .reader
     }
   }
 
   package var mayBeRepeated: Bool {
     switch self {
     case .maintain(let request): request.mayBeRepeated
+    case .policies(let request): request.mayBeRepeated
     case .health(let request): request.mayBeRepeated
     case .query(let request): request.mayBeRepeated
     }
@@ -58,6 +62,7 @@ extension OperationServer {
   ) async throws(ClusterError) -> OperationAnswer {
     switch request {
     case .maintain(let request): try await maintain(request.signed(by: client), through: items)
+    case .policies(let request): try await sendReports(request, through: items)
     case .health(let request): try await sendHealth(request, through: items)
     case .query(let request):
       return .read(try request.query.readAnswer(from: await service.snapshot(request.freshness)))

@@ -13,6 +13,9 @@ package protocol ShardService: Sendable {
   ///
   /// - Throws: `notLeader` when this member does not lead.
   func shardHealth(_ request: ShardHealthRequest) async throws(ClusterError) -> ShardHealthPage
+
+  /// - Throws: `notLeader` when this member does not lead.
+  func policyReports(_ request: PolicyRequest) async throws(ClusterError) -> [PolicyReport]
 }
 
 extension OperationServer {
@@ -27,6 +30,19 @@ extension OperationServer {
       guard await pages.send(try await service.maintain(request)) else { throw .cancelled }
     }
     guard await pages.finish() else { throw .cancelled }
+  }
+
+  func sendReports(_ request: PolicyRequest, through items: ItemStream) async throws(ClusterError) {
+    let reports: [PolicyReport]
+    if let service = service as? any ShardService {
+      reports = try await service.policyReports(request)
+    } else {
+      guard let candidate = request.candidate else { throw .watchesNoShards }
+      reports = [PolicyReport(candidate, in: try await service.snapshot(.linearizable))]
+    }
+    for report in reports {
+      guard await items.send(report.encoded()) else { throw .cancelled }
+    }
   }
 
   func sendHealth(

@@ -31,6 +31,7 @@ extension ServiceStatus: WireMessage {
     writer.string(24, maintenanceOff ?? "")
     writer.string(25, differingSettings ?? "")
     for warning in accessWarnings { writer.string(26, warning) }
+    writer.bool(27, isMaintenancePaused)
   }
 
   package init(from reader: inout WireReader) throws(WireError) {
@@ -70,6 +71,7 @@ extension ServiceStatus: WireMessage {
       case 24: maintenanceOff = try reader.string(field)
       case 25: differingSettings = try reader.string(field)
       case 26: accessWarnings.append(try reader.string(field))
+      case 27: isMaintenancePaused = try reader.bool(field)
       default: try reader.skip(field)
       }
     }

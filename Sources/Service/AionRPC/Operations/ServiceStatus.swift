@@ -109,6 +109,7 @@ public struct ServiceStatus: Hashable, Sendable {
   public var postgres: Primary?
   /// The setting that keeps this member from maintaining shards by itself; nil if there is none.
   package var maintenanceOff: String?
+  package var isMaintenancePaused = false
   /// The settings of placement in which other members differ, in words; nil if there are none.
   package var differingSettings: String?
   /// Warnings about its certificates and tokens.

@@ -33,8 +33,10 @@ extension MetricsPage {
     }
   }
 
-  mutating func addMaintenance(_ meters: NodeMeters) {
+  mutating func addMaintenance(_ meters: NodeMeters, isPaused: Bool) {
     let prefix = "aion_maintenance_"
+    page.single(
+      prefix + "paused", .gauge, "1 while maintenance is paused, else 0.", isPaused ? 1 : 0)
     page.single(
       prefix + "passes_total", .counter, "Maintenance passes completed, one database each.",
       meters.passes.value)

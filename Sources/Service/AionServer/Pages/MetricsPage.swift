@@ -44,7 +44,7 @@ struct MetricsPage {
     if let expiry = reloads.value.expiry { add(expiry.time) }
     add(reloads.value)
     addNodes(watch.meters, watch.table)
-    addMaintenance(watch.meters)
+    addMaintenance(watch.meters, isPaused: snapshot.isMaintenancePaused)
   }
 }
 

@@ -36,15 +36,13 @@ final class ReplicationRecord: Sendable {
 
   /// The status of the first `limit` shards.
   func shards(of snapshot: ClusterSnapshot, atMost limit: Int) -> [ShardReplicationStatus] {
-    ReplicationStatusSnapshot(
-      of: Array(snapshot.shards().prefix(limit)), on: snapshot.nodes(),
-      replicationFactor: sharding.replicationFactor
-    ).shards
+    ShardReplicationStatus.all(
+      of: Array(snapshot.shards().prefix(limit)), in: snapshot, settings: sharding.policy)
   }
 
   /// The nodes that have voters although they lack a required attribute.
   func misplacedVoters(in snapshot: ClusterSnapshot) -> [MisplacedVoters] {
-    MisplacedVoters.all(in: snapshot, policy: sharding.policy)
+    MisplacedVoters.all(in: snapshot, policy: sharding.policy) { totals(of: snapshot) }
   }
 
   /// The nodes that are being drained and are not empty.

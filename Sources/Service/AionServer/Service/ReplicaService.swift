@@ -123,17 +123,26 @@ struct ReplicaService: ControlPlaneService {
       plane.status(), replica: switchboard.identity, book: switchboard.book,
       problem: switchboard.health?.problems.first { !harmless.contains($0.kind) }?.text)
     status.drains = await drains(in: plane.snapshot())
-    status.unfitNodes = switchboard.replication.misplacedVoters(in: plane.snapshot()).map {
-      ServiceStatus.UnfitNode(
-        node: $0.node, voters: $0.count,
-        missing: $0.missing.map(\.description).joined(separator: ","))
-    }
+    status.unfitNodes = await unfitNodes(in: plane.snapshot())
+    status.isMaintenancePaused = plane.snapshot().isMaintenancePaused
     status.maintenanceOff = switchboard.watch.maintenanceOff
     status.differingSettings = switchboard.differingSettings
     status.accessWarnings = switchboard.reloads.warnings(at: .now)
     status.followers = switchboard.followers.map { ServiceStatus.Streams($0) }
     status.postgres = switchboard.watch.standbys.map { ServiceStatus.Primary($0) }
     return status
+  }
+
+  private func unfitNodes(in state: ClusterSnapshot) async -> [ServiceStatus.UnfitNode] {
+    // With stored policies, the first count goes through all shards.
+    let executor = state.policyRecords.isEmpty ? nil : globalConcurrentExecutor
+    return await withTaskExecutorPreference(executor) {
+      switchboard.replication.misplacedVoters(in: state).map {
+        ServiceStatus.UnfitNode(
+          node: $0.node, voters: $0.count,
+          missing: $0.missing.map(\.description).joined(separator: ","))
+      }
+    }
   }
 
   private func drains(in state: ClusterSnapshot) async -> [ServiceStatus.Drain] {

@@ -92,12 +92,13 @@ extension MaintenanceWorld {
       let zone = change.added.first.flatMap({ nodesByID[$0.node]?.zone })
     else { return }
     let candidates = state.snapshot.nodes().filter { $0.isLive && !$0.isDraining }.map(\.id)
+      .filter { suits($0, change.shard) }
     let isShared = change.expected.contains {
       $0.role.isVoting && candidates.contains($0.node) && nodesByID[$0.node]?.zone == zone
     }
     let taken = change.expected.filter { placement in
       guard let node = state.snapshot.node(placement.node) else { return true }
-      return !node.isHeldDown && !node.isDraining
+      return !node.isHeldDown && !node.isDraining && suits(node.id, change.shard)
     }.map { nodesByID[$0.node]?.zone }
     let free = candidates.first { node in
       !taken.contains(nodesByID[node]?.zone) && !change.expected.contains { $0.node == node }
@@ -117,9 +118,13 @@ extension MaintenanceWorld {
   var disorder: String? {
     guard let leader else { return "the control plane has no leader" }
     if let learner = leader.staged.min() { return "the staged learner \(learner) is left" }
+    if state.snapshot.isMaintenancePaused { return "maintenance is paused" }
+    if scenario.hasPolicies, now < lastPlanned + .seconds(20) { return "the plans do not end" }
     let fit = fitNodes
     return state.snapshot.shards().lazy.compactMap { [self] shard in
-      disorder(of: shard, on: fit).map { "\(shard.key) \($0): \(shard.placements.words)" }
+      disorder(of: shard, on: fit.filter { suits($0.id, shard.key) }).map {
+        "\(shard.key) \($0): \(shard.placements.words)"
+      }
     }.first
   }
 
@@ -137,12 +142,14 @@ extension MaintenanceWorld {
   }
 
   private func disorder(of shard: ShardDescriptor, on fit: [SimulatedNode]) -> String? {
-    let (voters, factor) = (shard.voters, scenario.rules.policy.replicationFactor)
+    let stored = state.snapshot.policy(of: .table(shard.key.table))
+    let (voters, factor) = (shard.voters, stored?.voters ?? scenario.rules.policy.replicationFactor)
     guard voters.allSatisfy({ voter in fit.contains { $0.id == voter.node } }) else {
-      return "has a voter on a dead or draining node"
+      return "has a voter on a dead, draining or unsuitable node"
     }
     guard voters.count >= factor else { return "lacks voters" }
-    guard voters.count == factor || scenario.rules.options.replicaBalance == nil else {
+    guard voters.count == factor || (stored == nil && scenario.rules.options.replicaBalance == nil)
+    else {
       return "has surplus voters"
     }
     // No voter could move to a zone that has two voters fewer and a free node.

@@ -121,13 +121,16 @@ extension MaintenanceWorld {
     for node in nodes {
       node.isCutOff = false
       node.speed *= 5
-      if scenario.nodesPerZone < 4 || scenario.rules.policy.replicationFactor > 3 {
+      if scenario.nodesPerZone < 4 || scenario.rules.policy.replicationFactor > 3
+        || scenario.hasPolicies
+      {
         node.isStalled = false
       }
       start(node)
     }
     every(.seconds(10)) { [self] in
       markNodes()
+      if scenario.hasPolicies { healPolicies() }
       return true
     }
     every(.seconds(120)) { [self] in

@@ -147,6 +147,8 @@ extension MaintenanceWorld {
       let changes = pass.value.plans(for: step, in: topology).changes
       guard !changes.isEmpty else { continue }
       for change in changes { check(change, of: step, in: pass, as: leader) }
+      checkRules(of: changes, in: step)
+      lastPlanned = now
       let commands = changes.map {
         Command.updatePlacement($0.shard, to: $0.placements, expecting: $0.expected)
       }

@@ -35,6 +35,7 @@ package final class MaintenanceWorld {
   var leader: Leader?
   var proposals: [(batch: CommandBatch, done: (Bool) -> Void)] = []
   var isHealing = false
+  var lastPlanned = Moment.start
   private(set) var now = Moment.start
   private var queue = EventQueue<() -> Void>()
   private var violation: String?
@@ -80,8 +81,9 @@ package final class MaintenanceWorld {
     let descriptors = nodes.map { NodeDescriptor(id: $0.id, rpcEndpoint: "\($0.id):1") }
     let commands = descriptors.map(Command.upsertNode) + scenario.shards.map(Command.upsertShard)
     _ = state.apply(CommandBatch(commands), at: 1)
+    if scenario.hasPolicies { beginPolicies() }
     for node in nodes {
-      for shard in scenario.shards where shard.placement(on: node.id) != nil {
+      for shard in state.snapshot.shards() where shard.placement(on: node.id) != nil {
         node.replicas[shard.key] = SimulatedNode.Replica(position: 100, leader: shard.leader?.node)
       }
       start(node)

@@ -1,0 +1,110 @@
+// aion.v1.PolicyRequest and PolicyReport (Docs/schema/aion/v1/operation.proto)
+
+package import AionCatalog
+package import AionModel
+package import AionWire
+
+/// Asks the leader how its nodes and shards stand to policies. It is sent in place of an
+/// `Operation`.
+package struct PolicyRequest: Hashable, Sendable, GroupRequest {
+  /// A policy to check without storing it; nil: the settings, and then each stored policy.
+  package var candidate: PlacementPolicy?
+
+  package init(candidate: PlacementPolicy?) { self.candidate = candidate }
+
+  package var mayBeRepeated: Bool { true }
+  package var isShort: Bool { false }
+
+  /// The number of the request among the operations.
+  private static var number: UInt32 { 12 }
+
+  package func encode(into writer: inout WireWriter) {
+    writer.message(Self.number) { fields in
+      if let candidate { fields.message(1) { candidate.encode(into: &$0) } }
+    }
+  }
+
+  /// - Throws: `missingField` for any other request.
+  package init(from reader: inout WireReader) throws(WireError) {
+    guard let fields = try MessageFields(reader).message(Self.number) else {
+      throw reader.missing(Self.number)
+    }
+    let policies: [PlacementPolicy] = try fields.records(1)
+    candidate = policies.last
+  }
+}
+
+/// One policy: an item before the answer.
+package struct PolicyReport: Hashable, Sendable, WireMessage {
+  /// Without a name, it stands for the leader's settings.
+  package var policy: PlacementPolicy
+  /// What the live nodes lack for it, in words.
+  package var missing: [String]
+  /// The names of the first objects to which it is attached.
+  package var targets: [String] = []
+  package var shards = 0
+  package var complying = 0
+  /// What the other shards wait for, in words.
+  package var waiting: [String] = []
+
+  /// - Parameter settings: Only their attributes of nodes count.
+  package init(
+    _ policy: PlacementPolicy, in state: ClusterSnapshot,
+    settings: ReplicaPlacementPolicy = ReplicaPlacementPolicy()
+  ) {
+    self.policy = policy
+    missing = settings.overridden(by: policy, in: state).shortfalls(on: state.nodes())
+  }
+
+  package func encode(into writer: inout WireWriter) {
+    writer.message(1) { policy.encode(into: &$0) }
+    for text in missing { writer.string(2, text) }
+    for text in targets { writer.string(3, text) }
+    writer.varint(4, UInt64(clamping: shards))
+    writer.varint(5, UInt64(clamping: complying))
+    for text in waiting { writer.string(6, text) }
+  }
+
+  package init(from reader: inout WireReader) throws(WireError) {
+    let fields = MessageFields(reader)
+    let policies: [PlacementPolicy] = try fields.records(1)
+    guard let last = policies.last else { throw reader.missing(1) }
+    policy = last
+    missing = try fields.texts(2)
+    targets = try fields.texts(3)
+    shards = try fields.count(4)
+    complying = try fields.count(5)
+    waiting = try fields.texts(6)
+  }
+}
+
+extension RemoteControlPlane: PolicyChecker {
+  package func shortfalls(of policy: PlacementPolicy) async throws(ClusterError) -> [String] {
+    guard let report = try await policyReports(of: policy).last else { throw .unreadable }
+    return report.missing
+  }
+
+  /// - Throws: Code 0A000 when the leader runs an earlier release.
+  package func policyReports(
+    of candidate: PlacementPolicy? = nil
+  ) async throws(ClusterError) -> [PolicyReport] {
+    try await timed { () async throws(ClusterError) in
+      var reports: [PolicyReport] = []
+      let answer = try await self.link.answer(to: PolicyRequest(candidate: candidate)) { payload in
+        guard let report = try? PolicyReport(decoding: payload) else { return false }
+        // The settings come first, also if the request was repeated.
+        if report.policy.name.isEmpty { reports = [] }
+        reports.append(report)
+        return true
+      }
+      guard case .status = answer else { throw .unreadable }
+      return reports
+    }
+  }
+}
+
+extension CachedControlPlane: PolicyChecker {
+  package func shortfalls(of policy: PlacementPolicy) async throws(ClusterError) -> [String] {
+    try await remote.shortfalls(of: policy)
+  }
+}
