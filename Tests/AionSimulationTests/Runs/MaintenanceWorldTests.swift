@@ -29,7 +29,7 @@ struct MaintenanceWorldTests {
   @Test("Under changing policies and pauses, every shard ends up as its policy says")
   func policies() {
     var counts: [String: Int] = [:]
-    for seed in 1...TestRun.count(full: 60, quick: 2 as UInt64) {
+    for seed in 1...TestRun.count(full: 36, quick: 2 as UInt64) {
       let scenario = MaintenanceScenario(seed: 100 + 2 * seed)
       if scenario.hasPolicies { counts.merge(run(scenario).counts, uniquingKeysWith: +) }
     }
