@@ -26,6 +26,8 @@ struct AionCtlWhyTests {
     #expect(rows.last?.contains("admin, from 127.0.0.1") == true, "\(rows)")
     #expect(rows.last?.contains("ticket \"812\"") == true, "\(rows)")
     #expect(rows.last?.contains("upsert shard") == true, "\(rows)")
+    // Like one of an earlier release, this server has no reasons to give.
+    #expect(try await run("shards", "why", "2/16384/0").errors.isEmpty)
     let changes = try await run("changes", "--from", "0", "--shard", "2/16384/1").output
     #expect(changes.split(separator: "\n").count == 1, "\(changes)")
     let inShop = try await run("changes", "--from", "0", "--database", "shop").output

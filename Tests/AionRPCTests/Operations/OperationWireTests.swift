@@ -182,6 +182,23 @@ struct OperationWireTests {
     }
   }
 
+  @Test("A request for a forecast, and its pages, come back as they were", .needs("protoc"))
+  func forecast() throws {
+    for request in [ForecastRequest.drain(["a", "b"]), .shard(Self.key)] {
+      #expect(try ForecastRequest(decoding: request.encoded()) == request)
+      try expectKnown(request.encoded(), as: "Operation")
+    }
+    var page = ForecastPage(
+      notes: ["x", "y"], nodes: [.init("a", before: 2, after: 1)],
+      shards: [
+        .init(Self.key, from: ["a", "b"], to: ["c"], obstacle: nil),
+        .init(Self.key, from: [], to: [], obstacle: "z"),
+      ])
+    page.isContinuation = true
+    #expect(try ForecastPage(decoding: page.encoded()) == page)
+    try expectKnown(page.encoded(), as: "ForecastPage")
+  }
+
   @Test("A heartbeat whose turn is outside its report is refused")
   func turns() throws {
     var heartbeat = Heartbeat(

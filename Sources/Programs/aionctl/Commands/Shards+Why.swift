@@ -8,18 +8,30 @@ extension Shards {
   struct Why: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
       commandName: "why",
-      abstract: "Show who changed a shard, when and why.",
+      abstract: "Show who changed a shard, when and why, and why it does not move now.",
       discussion: """
         A server keeps a limited number of changes; the index of the first one is printed to \
         standard error. Older ones are in the log: aionlog history DIR shard \
         DATABASE/RELATION/NUMBER.
+
+        After the changes, standard error has the leader's plan for the shard, or its reasons for \
+        having none.
         """)
 
     @Argument(help: "The shard, database/relation/number.") var shard: ShardName
+    @Flag(help: "Print only the leader's plan or reasons, to standard output.") var now = false
     @OptionGroup var connection: Connection
 
     func run() async throws {
-      var (start, isUnknown) = (LogIndex(1), false)
+      guard now else { return try await showChanges() }
+      try await connection.show { plane in
+        let reasons = try await plane.forecast(.shard(try await plane.key(of: shard))).notes
+        return Sheet(columns: ["reason"], rows: reasons.map { [.text($0)] })
+      }
+    }
+
+    private func showChanges() async throws {
+      var (start, isUnknown, reasons) = (LogIndex(1), false, [String]())
       try await connection.show { plane in
         var filter = try await ChangeFilter(shard: shard, on: plane)
         var found: [(change: Change, key: ShardKey)] = []
@@ -31,6 +43,7 @@ extension Shards {
         }
         try filter.requireKnownShard()
         isUnknown = found.isEmpty
+        reasons = await self.reasons(of: found.last?.key, on: plane)
         var sheet = Sheet("index", "time", "author", "cause", "change")
         for (change, key) in found {
           let origin = change.batch.origin
@@ -45,6 +58,22 @@ extension Shards {
       }
       if isUnknown { StandardError.print("aionctl: no change of this shard is known here") }
       Changes.sayOldest(start)
+      for reason in reasons { StandardError.print("aionctl: now: \(reason.shown)") }
+    }
+
+    /// None if the shard is gone, or if the leader runs an earlier release.
+    ///
+    /// - Parameter known: The shard's key in its last change.
+    private func reasons(of known: ShardKey?, on plane: RemoteControlPlane) async -> [String] {
+      do throws(ClusterError) {
+        let key = if let known { known } else { try await plane.key(of: shard) }
+        return try await plane.forecast(.shard(key)).notes
+      } catch {
+        switch error {
+        case .unknownShard, .unknownDatabase, .other(sqlState: "0A000", _): return []
+        default: return ["the leader's reasons are not known: \(error)"]
+        }
+      }
     }
   }
 }

@@ -34,6 +34,11 @@ extension ShardHealthRequest: GroupRequest {
   package var isShort: Bool { false }
 }
 
+extension ForecastRequest: GroupRequest {
+  package var mayBeRepeated: Bool { true }
+  package var isShort: Bool { false }
+}
+
 extension QueryRequest: GroupRequest {
   package var mayBeRepeated: Bool { true }
   package var isShort: Bool { true }

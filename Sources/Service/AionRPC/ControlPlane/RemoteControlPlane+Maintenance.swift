@@ -65,4 +65,20 @@ extension RemoteControlPlane {
       return (health, all.shards)
     }
   }
+
+  /// What the leader's maintenance would do.
+  ///
+  /// - Throws: `unknownNode`, `unknownShard`; code 0A000 when the leader runs an earlier release.
+  package func forecast(_ request: ForecastRequest) async throws(ClusterError) -> ForecastPage {
+    try await timed { () async throws(ClusterError) in
+      var all: ForecastPage?
+      let answer = try await self.link.answer(to: request) { payload in
+        guard let page = try? ForecastPage(decoding: payload) else { return false }
+        if page.isContinuation { all?.shards += page.shards } else { all = page }
+        return true
+      }
+      guard case .status = answer, let all else { throw .unreadable }
+      return all
+    }
+  }
 }

@@ -7,6 +7,7 @@ package enum FurtherRequest: Sendable {
   case policies(PolicyRequest)
   case health(ShardHealthRequest)
   case query(QueryRequest)
+  case forecast(ForecastRequest)
 
   package init?(_ payload: [UInt8]) {
     if let request = try? MaintenanceRequest(decoding: payload) {
@@ -17,6 +18,8 @@ package enum FurtherRequest: Sendable {
       self = .health(request)
     } else if let request = try? QueryRequest(decoding: payload) {
       self = .query(request)
+    } else if let request = try? ForecastRequest(decoding: payload) {
+      self = .forecast(request)
     } else {
       return nil
     }
@@ -25,7 +28,7 @@ package enum FurtherRequest: Sendable {
   var neededRole: ClientRole {
     switch self {
     case .maintain(let request): request.neededRole
-    case .policies, .health, .query: .reader
+    case .policies, .health, .query, .forecast: .reader
     }
   }
 
@@ -35,6 +38,7 @@ package enum FurtherRequest: Sendable {
     case .policies(let request): request.mayBeRepeated
     case .health(let request): request.mayBeRepeated
     case .query(let request): request.mayBeRepeated
+    case .forecast(let request): request.mayBeRepeated
     }
   }
 }
@@ -64,6 +68,7 @@ extension OperationServer {
     case .maintain(let request): try await maintain(request.signed(by: client), through: items)
     case .policies(let request): try await sendReports(request, through: items)
     case .health(let request): try await sendHealth(request, through: items)
+    case .forecast(let request): try await sendForecast(request, through: items)
     case .query(let request):
       return .read(try request.query.readAnswer(from: await service.snapshot(request.freshness)))
     }

@@ -16,6 +16,9 @@ package protocol ShardService: Sendable {
 
   /// - Throws: `notLeader` when this member does not lead.
   func policyReports(_ request: PolicyRequest) async throws(ClusterError) -> [PolicyReport]
+
+  /// - Throws: `notLeader` when this member does not lead; `unknownNode`, `unknownShard`.
+  func forecast(_ request: ForecastRequest) async throws(ClusterError) -> ForecastPage
 }
 
 extension OperationServer {
@@ -53,6 +56,20 @@ extension OperationServer {
     guard await items.send(ShardHealthPage(health: all.health).encoded()) else { throw .cancelled }
     for start in stride(from: 0, to: all.shards.count, by: entriesPerPage) {
       let page = ShardHealthPage(shards: Array(all.shards[start...].prefix(entriesPerPage)))
+      guard await items.send(page.encoded()) else { throw .cancelled }
+    }
+  }
+
+  func sendForecast(
+    _ request: ForecastRequest, through items: ItemStream
+  ) async throws(ClusterError) {
+    guard let service = service as? any ShardService else { throw .watchesNoShards }
+    let all = try await service.forecast(request)
+    let first = ForecastPage(notes: all.notes, nodes: all.nodes)
+    guard await items.send(first.encoded()) else { throw .cancelled }
+    for start in stride(from: 0, to: all.shards.count, by: entriesPerPage) {
+      var page = ForecastPage(shards: Array(all.shards[start...].prefix(entriesPerPage)))
+      page.isContinuation = true
       guard await items.send(page.encoded()) else { throw .cancelled }
     }
   }

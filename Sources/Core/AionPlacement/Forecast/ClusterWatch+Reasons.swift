@@ -1,0 +1,67 @@
+package import AionCatalog
+package import AionModel
+
+extension ClusterWatch {
+  /// The change that maintenance would make to a shard now, or why it would make none, in words. A
+  /// pause of maintenance is ignored.
+  ///
+  /// - Parameters:
+  ///   - state: The catalog of the last call of `look`.
+  ///   - caughtUp: Corrects the learners that are caught up by the reports of their agents.
+  /// - Throws: `unknownShard`.
+  package func reasons(
+    for key: ShardKey, in state: ClusterSnapshot,
+    caughtUp: (Set<ReplicaCatchupKey>) -> Set<ReplicaCatchupKey> = { $0 }
+  ) throws(ClusterError) -> [String] {
+    guard let shard = state.shard(key) else { throw .unknownShard(.key(key)) }
+    let state = try state.withMaintenanceResumed().snapshot
+    var survey = ShardSurvey(of: state, by: self)
+    var reasons = survey.problems(among: [shard]).flatMap(\.problems).map { "problem: \($0)" }
+    var pass = pass(over: key.database, in: state)
+    pass.caughtUp = caughtUp(pass.caughtUp)
+    let next = pass.change(of: key, in: state)
+    if let next {
+      reasons.append("the next pass has a plan for \(next)")
+      guard next.isTransfer else { return reasons }
+    }
+    // Load can be evened with any shard, so such a plan need not come.
+    if let later = pass.change(of: key, in: state.limited(to: [key])), later.plan.loadMove == nil,
+      next == nil || !later.isTransfer
+    {
+      reasons.append("it waits for other shards, because of \(limits); then comes \(later)")
+      guard later.isTransfer else { return reasons }
+    }
+    for group in StoredRules(state).groups(of: [shard], rules.policy) {
+      var judge = MoveJudge(group, in: state, options: rules.options, observed: pass.observed)
+      reasons += judge.reasons(of: 0, caughtUp: pass.caughtUp)
+    }
+    return reasons
+  }
+
+  private var limits: String {
+    let options = rules.options
+    let moves = options.replicaBalance?.maxMoves ?? options.maxSpreadMoves
+    return "the limits (learners on a node: \(options.repair.maxLearnersPerNode); in a pass, "
+      + "repairs: \(options.repair.maxRepairs), moves: \(moves), transfers of leadership: "
+      + "\(options.leadership.maxTransfers))"
+  }
+}
+
+extension MaintenancePass {
+  /// The plan of this pass for a shard. All steps plan for the same state.
+  fileprivate func change(of shard: ShardKey, in state: ClusterSnapshot) -> ShardChange? {
+    var pass = self
+    let topology = Topology(of: database, in: state)
+    while let step = pass.nextStep() {
+      let changes = pass.plans(for: step, in: topology).changes
+      if let own = changes.first(where: { $0.shard == shard }) { return own }
+      pass.note(changes)
+    }
+    return nil
+  }
+}
+
+extension ShardChange {
+  /// Whether the change moves only the leadership, and no replica.
+  var isTransfer: Bool { plan is LeadershipTransferPlan }
+}
