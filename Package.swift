@@ -292,7 +292,7 @@ let tests: [Target] = [
     dependencies: [
       "AionModel", "AionRaft", "AionCatalog", "AionLog", "AionNode", "AionCluster",
       "AionRPC", "AionServer", "ClusterRig", "StockTools", "aiond", "aionctl", "cluster", "chaos",
-      "AionPasswords", logging, nioCore, nioPosix, nioSSL,
+      "AionPasswords", "AionPlacement", logging, nioCore, nioPosix, nioSSL,
     ]),
   .testTarget(name: "CrashTests", dependencies: ["AionCluster", "CrashRig", "crash"]),
   .testTarget(name: "PostgresCaptureTests", dependencies: ["AionCluster", "PostgresCapture"]),

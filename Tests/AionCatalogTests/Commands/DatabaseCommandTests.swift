@@ -288,7 +288,7 @@ extension CommandRow {
     CommandRow(weight: 12) { .dropDatabase($0.databaseID()) }
       .sample(
         .dropDatabase(.default), "drop database 1", #"{"kind":"dropDatabase","database":1}"#),
-    CommandRow(weight: 12) { .renameDatabase($0.databaseID(), to: $0.name()) }
+    CommandRow(weight: 24) { .renameDatabase($0.databaseID(), to: $0.name()) }
       .sample(
         .renameDatabase(2, to: "archive"), #"rename database 2 to "archive""#,
         #"{"kind":"renameDatabase","database":2,"to":"archive"}"#),

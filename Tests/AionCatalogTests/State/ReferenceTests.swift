@@ -36,7 +36,7 @@ struct ReferenceTests {
   func coverage() {
     var missing = Set(Command.kinds.map(\.name) + RefusalTextTests.samples.map(\.sqlState))
     missing.formUnion(TableRouting.allCases.map(\.description))
-    for seed in 0..<5 as Range<UInt64> {
+    for seed in 0..<8 as Range<UInt64> {
       var (generator, state) = (CommandGenerator(seed: seed), ClusterState())
       for index in 1...600 as ClosedRange<UInt64> {
         let batch = generator.batch()

@@ -50,7 +50,7 @@ struct AionCtlOptionsTests {
       (["-s"], "Missing value for '-s <address>'"), (["-s", "status"], "'status' is invalid"),
       (["-s", "h:1", "nodez"], "Unexpected argument 'nodez'"),
       (["-s", "h:1", "--frob", "status"], "Unknown option '--frob'"),
-      (["roles", "frob", "anna"], "'frob' is no subcommand of roles; there are list, drop"),
+      (["roles", "frob", "anna"], "'frob' is no subcommand of roles; there are list, create"),
       (["--timeout", "5 apples", "status"], "write a number of seconds, or a time"),
     ])
   func mistakes(arguments: [String], reason: String) async throws {

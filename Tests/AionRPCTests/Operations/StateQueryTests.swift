@@ -35,7 +35,7 @@ struct StateQueryTests {
     for file in try FileManager.default.subpathsOfDirectory(atPath: sources)
     where file.contains("/AionCatalog/") && file.hasSuffix(".swift") {
       declared += try String(contentsOfFile: "\(sources)/\(file)", encoding: .utf8)
-        .matches(of: #/(?:struct|enum|extension) (\w+):[\w, ]* (?:StateQuery|CatalogListing)\b/#)
+        .matches(of: #/(?:struct|enum|extension) (\w+):[\w, ]* (?:\w+Query|CatalogListing)\b/#)
         .map { String($0.1) }
     }
     #expect(declared.sorted() == KnownQueries.all.map { "\($0)" }.sorted())
@@ -80,7 +80,8 @@ struct StateQueryTests {
         """)
     #expect(
       try await output("txns", "--undecided", "--json") == """
-        [{"decided":null,"participants":[],"shards":["2/7/shard-0"],"status":"active","txn":2}]
+        [{"abandoned":null,"coordinator":null,"decided":null,"participants":[],\
+        "shards":["2/7/shard-0"],"started":null,"status":"active","txn":2}]
 
         """)
     await endpoint.close()

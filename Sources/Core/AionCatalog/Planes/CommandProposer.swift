@@ -62,3 +62,5 @@ extension CommandProposer {
 
 /// A control plane whose writes go to a server, which places the shards of new tables.
 package protocol ServerClient: CommandProposer {}
+
+extension SessionProposer: ServerClient where Base: ServerClient {}

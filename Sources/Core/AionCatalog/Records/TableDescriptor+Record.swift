@@ -75,7 +75,7 @@ extension TableDescriptor: StateRecord {
   package var title: String { "table \(key) \(qualifiedName.quoted)" }
 
   package var words: String {
-    "\(title), by \(routing)" + (ranges.isEmpty ? "" : " in \(ranges.count) ranges")
+    "\(title), by \(routing)" + (ranges.count < 2 ? "" : " in \(ranges.count) ranges")
       + (policy.map { ", policy \($0.quoted)" } ?? "") + ", version \(version)"
       + (definition.isEmpty ? "" : ", definition of \(ByteCount(definition.count))")
   }

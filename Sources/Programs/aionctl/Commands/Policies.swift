@@ -74,7 +74,7 @@ struct Policies: AsyncParsableCommand {
     var spread: [String] = []
     @Option(
       help: ArgumentHelp(
-        "An attribute of nodes that should lead; the most important first.", valueName: "key=value"),
+        "An attribute of nodes that should lead; most important first.", valueName: "key=value"),
       transform: { try NodeAttributeConstraint(argument: $0) })
     var prefer: [NodeAttributeConstraint] = []
     @Flag(help: "Store it even if the live nodes cannot satisfy it.") var accept = false
