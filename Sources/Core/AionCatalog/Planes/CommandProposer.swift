@@ -62,5 +62,3 @@ extension CommandProposer {
 
 /// A control plane whose writes go to a server, which places the shards of new tables.
 package protocol ServerClient: CommandProposer {}
-
-extension SessionProposer: ServerClient where Base: ServerClient {}

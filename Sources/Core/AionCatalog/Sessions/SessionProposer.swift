@@ -288,3 +288,5 @@ extension ClusterError {
     }
   }
 }
+
+extension SessionProposer: ServerClient where Base: ServerClient {}
