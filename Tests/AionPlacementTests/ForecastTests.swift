@@ -134,7 +134,8 @@ struct ForecastTests {
       #expect(
         random.isContested(start, draining: drained),
         """
-        AION_SEED=\(seed): \(drained.sorted()), \(start.placements.map { "\($0.node):\($0.role)" }) \
+        AION_SEED=\(seed): \(drained.sorted()), \
+        \(start.placements.map { "\($0.node):\($0.role)" }) \
         became \(cluster.replicas(key.shard.rawValue)); \(stuck.filter { $0.key == key })
         """)
     }

@@ -124,7 +124,8 @@ struct RefusalTextTests {
 
   @Test("Every named refusal is among the samples")
   func complete() throws {
-    let made = try Self.files().values.flatMap { text in
+    // A control plane refuses before the log, so its texts are in no state.
+    let made = try Self.files().filter { !$0.key.contains("/Planes/") }.values.flatMap { text in
       text.matches(of: #/static let (\w+) =\s+NamedRefusal/#).map { String($0.1) }
     }
     #expect(

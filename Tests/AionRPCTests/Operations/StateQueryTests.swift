@@ -80,7 +80,7 @@ struct StateQueryTests {
         """)
     #expect(
       try await output("txns", "--undecided", "--json") == """
-        [{"abandoned":null,"coordinator":null,"decided":null,"participants":[],\
+        [{"abandoned":false,"coordinator":null,"decided":null,"participants":[],\
         "shards":["2/7/shard-0"],"started":null,"status":"active","txn":2}]
 
         """)
