@@ -53,7 +53,9 @@ let core: [Target] = [
   .target(name: "AionText", dependencies: ["AionModel"]),
   .target(name: "AionRaft", dependencies: ["AionModel", "AionWire"]),
   .target(name: "AionCatalog", dependencies: ["AionModel", "AionWire", "AionText", "CWallClock"]),
-  .target(name: "AionPlacement", dependencies: ["AionModel", "AionText", "AionCatalog"]),
+  .target(name: "AionLeadership", dependencies: ["AionModel", "AionCatalog"]),
+  .target(
+    name: "AionPlacement", dependencies: ["AionModel", "AionText", "AionCatalog", "AionLeadership"]),
   .target(name: "AionLog", dependencies: ["AionModel", "AionWire", "AionRaft", "CLZ4", "CCRC32C"]),
   .target(
     name: "AionNode", dependencies: ["AionModel", "AionWire", "AionRaft", "AionCatalog", "AionLog"]),
@@ -70,7 +72,8 @@ let service: [Target] = [
   .target(
     name: "AionRPC",
     dependencies: [
-      "AionModel", "AionWire", "AionText", "CCRC32C", "AionCatalog", nioCore, nioPosix, nioSSL,
+      "AionModel", "AionWire", "AionText", "CCRC32C", "AionCatalog", "AionLeadership", nioCore,
+      nioPosix, nioSSL,
       asn1,
     ]),
   .target(name: "AionPasswords", dependencies: ["AionModel", crypto, cryptoExtras]),
@@ -87,7 +90,8 @@ let service: [Target] = [
     name: "AionServer",
     dependencies: [
       "AionModel", "AionWire", "AionText", "AionRaft", "AionCatalog", "AionPlacement", "AionLog",
-      "AionNode", "AionCluster", "AionRPC", "AionSQL", "AionPostgres", "AionOutput", logging,
+      "AionNode", "AionCluster", "AionRPC", "AionSQL", "AionPostgres", "AionOutput",
+      "AionLeadership", logging,
       nioCore,
       nioPosix, nioSSL, .product(name: "NIOHTTP1", package: "swift-nio"),
     ]),
@@ -131,7 +135,7 @@ let testing: [Target] = [
     name: "AionSimulation",
     dependencies: [
       "AionModel", "AionWire", "AionRaft", "AionCatalog", "AionPlacement", "AionHistory", "AionLog",
-      "AionNode",
+      "AionNode", "AionLeadership", "StoreEngine",
     ]),
   .executableTarget(
     name: "aionsim", dependencies: ["AionModel", "AionSimulation", "AionOutput", argumentParser]),
@@ -183,12 +187,23 @@ let development: [Target] = [
       "AionModel", "AionWire", "AionRaft", "AionCatalog", "AionPlacement", "AionCluster", "AionRPC",
       "AionPostgres", "AionOutput", "AionServer", "ClusterRig", "aiond", argumentParser, nioCore,
       nioEmbedded, nioSSL, .target(name: "CEpoll", condition: .when(platforms: [.linux])),
-      "AionText",
+      "AionText", "AionLeadership",
     ]),
 ]
 
 // Small programs to read and run.
 let examples: [Target] = [
+  // Outside the package, like an application's engine. The simulator runs it, too.
+  .target(
+    name: "StoreEngine", dependencies: ["AionModel", "AionLeadership"], packageAccess: false),
+  .target(
+    name: "StoreService", dependencies: ["AionRPC", "StoreEngine", nioCore, nioPosix],
+    packageAccess: false),
+  .executableTarget(
+    name: "sharded-store",
+    dependencies: [
+      "AionRPC", "AionOutput", "ClusterRig", "StoreEngine", "StoreService", "aiond", argumentParser,
+    ], swiftSettings: driver),
   .target(
     name: "PostgresCapture", dependencies: ["AionText", "AionCluster"], swiftSettings: driver),
   .executableTarget(
@@ -240,7 +255,8 @@ let tests: [Target] = [
       "AionModel", "AionWire", "AionText", "AionCatalog", "ErrorSamples", "StockTools",
     ]),
   .testTarget(
-    name: "AionPlacementTests", dependencies: ["AionModel", "AionCatalog", "AionPlacement"]),
+    name: "AionPlacementTests",
+    dependencies: ["AionModel", "AionCatalog", "AionLeadership", "AionPlacement"]),
   .testTarget(name: "AionHistoryTests", dependencies: ["AionModel", "AionHistory", "aionhistory"]),
   .testTarget(
     name: "AionLogTests",
@@ -282,7 +298,7 @@ let tests: [Target] = [
     dependencies: [
       "AionCluster", "AionRPC", "AionOutput", "ClusterRig", "aiond", "aionctl", "aionlog",
       "aionhistory", "aionsim", "aionbench", "chaos", "cluster", "crash", "quickstart",
-      "raft-explore", "raft-transcript", "two-nodes",
+      "raft-explore", "raft-transcript", "two-nodes", "sharded-store",
     ]),
   .testTarget(
     name: "AionConfigurationTests",
@@ -292,7 +308,7 @@ let tests: [Target] = [
     dependencies: [
       "AionModel", "AionRaft", "AionCatalog", "AionLog", "AionNode", "AionCluster",
       "AionRPC", "AionServer", "ClusterRig", "StockTools", "aiond", "aionctl", "cluster", "chaos",
-      "AionPasswords", "AionPlacement", logging, nioCore, nioPosix, nioSSL,
+      "AionPasswords", "AionPlacement", "sharded-store", logging, nioCore, nioPosix, nioSSL,
     ]),
   .testTarget(name: "CrashTests", dependencies: ["AionCluster", "CrashRig", "crash"]),
   .testTarget(name: "PostgresCaptureTests", dependencies: ["AionCluster", "PostgresCapture"]),

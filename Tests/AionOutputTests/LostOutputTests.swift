@@ -20,6 +20,7 @@ struct LostOutputTests {
     ("crash", ["--rounds", "1", "--tasks", "1"]),
     ("raft-explore", ["randomly", "--steps", "10", "--trace"]),
     ("raft-transcript", ["\(fixtures)/raft/lost_leader.txt"]),
+    ("sharded-store", []),
     ("two-nodes", []),
   ]
 

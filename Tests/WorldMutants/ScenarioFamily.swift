@@ -23,11 +23,16 @@ package enum ScenarioFamily: String, Sendable, CaseIterable {
   case moving
   /// Nodes with agents come and go, and their shards are maintained (`MaintenanceWorld`).
   case maintaining
+  /// A sharded store runs under granted leadership (`LeadershipWorld`).
+  case granting
 
   /// Runs one seed, with a mutant or without, and returns the violated safety property.
   package func violation(seed: UInt64, mutant: Mutant?) -> String? {
     Mutant.$current.withValue(mutant) {
-      self == .maintaining
+      if self == .granting {
+        return LeadershipWorld(LeadershipScenario(seed: seed)).run().violation
+      }
+      return self == .maintaining
         ? MaintenanceWorld(MaintenanceScenario(seed: seed)).run().violation
         : World<CatalogWorkload>(scenario(seed)).run().violation.map { "\($0)" }
     }
@@ -93,7 +98,7 @@ package enum ScenarioFamily: String, Sendable, CaseIterable {
       scenario.upkeep = true
       set(.frequent, .membership, .crash)
       set(.rare, .wipe, .partition, .crashOfAll)
-    case .maintaining: break
+    case .maintaining, .granting: break
     }
     return scenario
   }

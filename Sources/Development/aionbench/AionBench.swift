@@ -34,7 +34,8 @@ struct AionBench: AsyncParsableCommand {
       rounds. Shown are the median of the rounds, the lowest and the highest.
       """,
     subcommands: [
-      AgentsBenchmark.self, CatalogBenchmark.self, ClusterBenchmark.self, CommitBenchmark.self,
+      AgentsBenchmark.self, HostsBenchmark.self, CatalogBenchmark.self, ClusterBenchmark.self,
+      CommitBenchmark.self,
       FollowerBenchmark.self, HotPathRun.self, InstructionsBenchmark.self, PeerRun.self,
       PeersBenchmark.self, PlacementBenchmark.self, QueriesBenchmark.self, RaftBenchmark.self,
       RecoverBenchmark.self, SnapshotBenchmark.self, TablesBenchmark.self,

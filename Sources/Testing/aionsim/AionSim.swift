@@ -13,7 +13,7 @@ struct AionSim: ParsableCommand {
       Exit code 0: every property held; 1: one was violated, and the command that repeats it is \
       printed; 64: usage. The same seed gives the same bytes on standard output.
       """,
-    subcommands: [Run.self, Sweep.self, Shrink.self, Nodes.self],
+    subcommands: [Run.self, Sweep.self, Shrink.self, Nodes.self, Shards.self],
     defaultSubcommand: Run.self)
 
   static func main() {

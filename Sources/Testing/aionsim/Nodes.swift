@@ -1,4 +1,3 @@
-import AionOutput
 import AionSimulation
 import ArgumentParser
 
@@ -11,54 +10,12 @@ struct Nodes: ParsableCommand {
       shard must have its voters and its spread.
       """)
 
-  @Option(help: "The seed of the first run.") var seed: UInt64 = 1
-  @Option(help: "The number of runs.") var seeds: UInt64 = 1
-  @Flag(help: "Print a line for every event.") var verbose = false
-  @Flag(help: "Print the summary as JSON.") var json = false
-
-  private struct Summary: Encodable {
-    let first: UInt64
-    let seeds: UInt64
-    var simulatedSeconds = 0
-    var coverage: [String: Int] = [:]
-    var failures: [SweepTotal.Failure] = []
-  }
-
-  func validate() throws {
-    guard seeds > 0 else { throw ValidationError("--seeds is above 0.") }
-  }
+  @OptionGroup var runs: SeedRuns
 
   func run() throws {
-    var summary = Summary(first: seed, seeds: seeds)
-    for number in 0..<seeds {
-      let seed = seed &+ number
-      let command = "tools/aionsim nodes --seed \(seed)"
-      Repetition.announce(command)
-      let listener: ((String) -> Void)? = verbose ? { StandardOutput.print($0) } : nil
+    try runs.run("nodes") { seed, listener in
       let report = MaintenanceWorld(MaintenanceScenario(seed: seed), listener: listener).run()
-      summary.simulatedSeconds += report.duration.microseconds / 1_000_000
-      summary.coverage.merge(report.counts, uniquingKeysWith: +)
-      if let violation = report.violation {
-        summary.failures.append(.init(seed: seed, violation: violation, command: command))
-      }
-      if (number + 1).isMultiple(of: 500) {
-        StandardError.print("\(number + 1) seeds, \(summary.failures.count) failures")
-      }
+      return (report.violation, report.duration, report.counts)
     }
-    StandardOutput.print(json ? try summary.jsonText(isIndented: true) : Self.text(summary))
-    if !summary.failures.isEmpty { throw ExitCode(1) }
-  }
-
-  private static func text(_ summary: Summary) -> String {
-    let runs = summary.seeds == 1 ? "seed" : "\(summary.seeds) seeds from"
-    let rows = summary.coverage.sorted(by: <).map { (name: $0.key, count: $0.value) }
-    let ending = summary.failures.flatMap {
-      ["FAILED seed \($0.seed): \($0.violation)", "repeat: \($0.command)"]
-    }
-    let lines = [
-      "\(runs) \(summary.first), \(summary.simulatedSeconds) simulated seconds",
-      Coverage(rows: rows).text,
-    ]
-    return (lines + (ending.isEmpty ? ["PASSED"] : ending)).joined(separator: "\n")
   }
 }

@@ -218,7 +218,7 @@ extension CommandRow {
         .createTable(CreateTableRequest(name: "orders", database: 2)),
         #"create table "public.orders" in database 2, by hash"#,
         #"{"kind":"createTable","database":2,"schema":"public","name":"orders","routing":"hash","#
-          + #""splitPoints":[],"leadership":"recorded","definition":"","ifNotExists":false,"#
+          + #""splitPoints":[],"definition":"","ifNotExists":false,"#
           + #""shards":[]}"#
       )
       .sample(

@@ -88,7 +88,8 @@ struct TableBackupTests {
     let nodes = Set(state.shards().flatMap(\.placements).map(\.node)).sorted()
     for database in state.databases() {
       let log = InMemoryLog()
-      _ = try log.propose(CommandBatch(nodes.map { .upsertNode($0) }))
+      let hosts = [.raiseFeatureLevel(to: 2)] + Command.host("h")
+      _ = try log.propose(CommandBatch(nodes.map { .upsertNode($0) } + hosts))
       let plan = try await log.restoreDatabase(
         database.name, from: CatalogBackup(state, savedAt: nil, cluster: 7))
       #expect(Contents(plan.database.id, of: log.snapshot()) == Contents(database.id, of: state))

@@ -16,12 +16,15 @@ struct RefusalTextTests {
     /// What was applied before the refused command.
     var before: [Command] = []
     let refused: Command
+    var isRestored = false
 
     var testDescription: String { name }
   }
 
   /// The texts stand here once more, because no release may change them.
-  static let samples = [
+  static let samples = plainSamples + hostedSamples
+
+  private static let plainSamples = [
     Sample(
       name: "needsFeatureLevel", sqlState: "0A000",
       message: "this needs feature level 1, the group is at 0; once every member runs this "
@@ -82,6 +85,40 @@ struct RefusalTextTests {
       after: .upsertRole(.superuser(named: "app"))),
   ]
 
+  static let hostedSamples = [
+    sample(
+      "otherLeadership", "ZA014", .changeShard(.orders(0), to: .survivor),
+      "the leadership of shard 2/16384/shard-0 is recorded; use transferLeadership, "
+        + "updatePlacement or splitShard"),
+    hosted(
+      "shardBusy", "ZA015", .changeShard(.orders(0), to: .leader("b")),
+      "leadership of shard 2/16384/shard-0: sealed by force at 1; try again, or see aionctl shards "
+        + "why 2/16384/shard-0", after: .changeShard(.orders(0), to: .survivor)),
+    sample(
+      "noHost", "ZA016", .reserveStop(["a"], for: .seconds(9)),
+      "node a has no host with granted leadership; start one, or keep the table off this node by a "
+        + "policy"),
+    hosted(
+      "cannotStop", "ZA017", .reserveStop(["a"], for: .seconds(9)),
+      "the stop is not safe now: a stop of b was reserved meanwhile; try again, or wait with "
+        + "aionctl nodes stop-ok --wait", after: .reserveStop(["b"], for: .seconds(9))),
+    Sample(
+      name: "unconfirmed", sqlState: "ZA018",
+      message: "the control plane was restored, and its voters may be out of date; see aionctl "
+        + "shards confirm", before: hosts + [.hostedTable()], refused: .confirmRestore,
+      isRestored: true),
+  ]
+
+  private static let hosts = Machine.shop + ["a", "b", "c"].flatMap { Command.host($0) }
+
+  private static func hosted(
+    _ name: String, _ sqlState: String, _ refused: Command, _ message: String, after more: Command
+  ) -> Sample {
+    Sample(
+      name: name, sqlState: sqlState, message: message, before: hosts + [.hostedTable(), more],
+      refused: refused)
+  }
+
   /// A refusal in `Machine.shop` with the table `orders`.
   private static func sample(
     _ name: String, _ sqlState: String, _ refused: Command, _ message: String,
@@ -101,10 +138,16 @@ struct RefusalTextTests {
   @Test("A session stores the same text in every release", arguments: samples)
   func texts(sample: Sample) throws {
     var machine = Machine()
-    try machine.apply(CommandBatch(sample.before + [.openSession]))
+    try machine.apply(CommandBatch(sample.before))
+    if sample.isRestored {
+      let now = WallTime(nanosecondsSince1970: 1_800_000_000_000_000_000)
+      machine.state = ClusterState(try machine.snapshot.refounded(at: now, savedAt: nil))
+    }
+    try machine.apply(.openSession)
+    let session = machine.snapshot.lastSessionID
     let outcome = machine.state.apply(
       CommandBatch(
-        [sample.refused], stamp: SessionStamp(session: 1, sequence: 1, answeredBelow: 1)),
+        [sample.refused], stamp: SessionStamp(session: session, sequence: 1, answeredBelow: 1)),
       at: machine.snapshot.applied.next)
     let why: Comment = """
       The text of \(sample.name) has changed. Sessions store it in the replicated state, and it \
@@ -118,7 +161,7 @@ struct RefusalTextTests {
       $0.string(1, sample.sqlState)
       $0.string(2, sample.message)
     }
-    let kept = machine.snapshot.replies(of: 1, through: 1).map(\.value.record.encoded)
+    let kept = machine.snapshot.replies(of: session, through: 1).map(\.value.record.encoded)
     #expect(kept == [stored.bytes], why)
   }
 

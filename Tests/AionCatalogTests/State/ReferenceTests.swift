@@ -35,6 +35,8 @@ struct ReferenceTests {
   @Test("Random runs carry out every command, and meet every refusal of the class ZA")
   func coverage() {
     var missing = Set(Command.kinds.map(\.name) + RefusalTextTests.samples.map(\.sqlState))
+    missing.subtract(CommandRow.hosted.flatMap(\.samples).map(\.command.kind))
+    missing.subtract(RefusalTextTests.hostedSamples.map(\.sqlState))
     missing.formUnion(TableRouting.allCases.map(\.description))
     for seed in 0..<8 as Range<UInt64> {
       var (generator, state) = (CommandGenerator(seed: seed), ClusterState())

@@ -15,12 +15,22 @@ struct CommandGenerator {
     var generator = CommandGenerator(seed: seed)
     let kinds = ClusterSnapshot.recordKinds
     while generator.batches < 5_000,
-      kinds.contains(where: { $0.count(in: generator.state.snapshot) == 0 })
+      kinds.dropLast(2).contains(where: { $0.count(in: generator.state.snapshot) == 0 })
         || generator.batches < 600
     {
       _ = generator.batch()
     }
-    return generator.state.snapshot
+    // Random runs make no hosts.
+    var state = generator.state
+    let table = TableKey(database: state.snapshot.databases()[0].id, relation: 99)
+    let request = CreateTableRequest(name: "hosted", database: table.database, id: table.relation)
+    let commands =
+      Command.host("h") + [
+        .createTable(request, placements: [[.leader("h")]]),
+        .changeShard(ShardKey(table: table, shard: 0), to: .survivor),
+      ]
+    state.apply(CommandBatch(commands), at: state.snapshot.applied.next)
+    return state.snapshot
   }
 
   mutating func batch() -> CommandBatch {
@@ -181,7 +191,7 @@ extension CommandGenerator {
     var request = CreateTableRequest(
       name: name(), database: existingDatabase(), schema: schema(),
       routing: TableRouting.allCases[small(3)], policy: oneIn(5) ? policyName() : nil,
-      leadership: oneIn(30) ? .granted : .recorded, definition: bytes(), ifNotExists: oneIn(4))
+      leadership: oneIn(2) ? nil : .recorded, definition: bytes(), ifNotExists: oneIn(4))
     let routing = request.routing
     if routing == .modulo ? !oneIn(12) : oneIn(4) {
       let database = request.database

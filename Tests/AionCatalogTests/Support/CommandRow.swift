@@ -16,6 +16,7 @@ struct CommandRow: Sendable {
 
   static let all = [
     databases, roles, nodes, shards, transactions, group, tables, checked, policies, metadata,
+    hosted,
   ].flatMap(\.self)
   static let commands = all.flatMap(\.samples).map(\.command)
 

@@ -165,9 +165,6 @@ extension ReferenceCluster {
       throw Refusals.overLimit(("shards of a table", count, 16_384))
     }
     for point in points { try check(point, of: request.routing) }
-    if request.leadership != .recorded {
-      throw request.invalid("cannot have \(request.leadership) leadership in this release")
-    }
     if request.routing == .modulo, request.id == nil || request.shardCount != nil || points != [] {
       throw request.invalid("takes shards that exist: name their id, and no number or ranges")
     }

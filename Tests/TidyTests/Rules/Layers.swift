@@ -20,8 +20,9 @@ enum Layers {
       outside: pure),
     Layer(
       name: "decisions",
-      modules: ["AionRaft", "AionCatalog", "AionPlacement", "AionHistory"], outside: pure),
-    Layer(name: "durability", modules: ["AionLog"], outside: pure),
+      modules: ["AionRaft", "AionCatalog", "AionLeadership", "AionPlacement", "AionHistory"],
+      outside: pure),
+    Layer(name: "durability", modules: ["AionLog", "StoreEngine"], outside: pure),
     Layer(name: "runtime", modules: ["AionNode"], outside: pure),
     Layer(name: "façade", modules: ["AionCluster", "AionSimulation"], outside: pure.union(system)),
     Layer(name: "SQL", modules: ["AionSQL"], outside: pure.union(system)),
@@ -34,7 +35,7 @@ enum Layers {
         "NIOCore", "NIOPosix", "NIOSSL", "SwiftASN1", "Crypto",
       ])),
     Layer(
-      name: "server", modules: ["AionServer"],
+      name: "server", modules: ["AionServer", "StoreService"],
       outside: pure.union(system).union(["Logging", "NIOCore", "NIOHTTP1", "NIOPosix", "NIOSSL"])),
     Layer(
       name: "program support",
@@ -48,7 +49,9 @@ enum Layers {
   /// The only arrows inside a layer.
   static let sideways = [
     Arrow(from: "AionText", to: "AionModel"),
+    Arrow(from: "AionLeadership", to: "AionCatalog"),
     Arrow(from: "AionPlacement", to: "AionCatalog"),
+    Arrow(from: "AionPlacement", to: "AionLeadership"),
     Arrow(from: "AionPostgres", to: "AionRPC"),
     Arrow(from: "ClusterRig", to: "ProgramRig"),
   ]

@@ -24,7 +24,15 @@ extension ClusterSnapshot {
     let start = try Self.start(after: applied, at: now, savedAt: savedAt, trustsClock: trustsClock)
     var state = ClusterState(self)
     for (id, _) in sessionRecords.elements(fromRank: 0) { state.closeSession(id) }
-    for shard in shards() { state.put(shard.stamped(with: PlacementEpoch(start))) }
+    // The epochs of granted shards are compared with those that the hosts report.
+    for shard in shards() where leadership(of: shard.key.table) != .granted {
+      state.put(shard.stamped(with: PlacementEpoch(start)))
+    }
+    if !hostRecords.isEmpty {
+      var cluster = cluster
+      cluster.awaitsConfirmation = true
+      state.put(cluster)
+    }
     state.continueTableIDs(from: start)
     var founded = state.snapshot
     founded.applied = start

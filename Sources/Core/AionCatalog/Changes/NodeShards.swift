@@ -18,7 +18,8 @@ package struct NodeShards: Sendable {
   package func isConcerned(by command: Command) -> Bool {
     if command.concerns(node) { return true }
     return switch command.subjects.replicas {
-    case .placed(let key, _, _), .led(let key, _), .removed(let key), .split(let key):
+    case .placed(let key, _, _), .led(let key, _), .removed(let key), .split(let key),
+      .stepped(let key):
       shards[key] != nil
     case .removedTable(let table): shards.keys.contains { $0.table == table }
     case .removedDatabase(let id): shards.keys.contains { $0.database == id }
@@ -45,6 +46,7 @@ package struct NodeShards: Sendable {
     case .split(let key):
       guard case .split(let sibling)? = outcome, shards[key]?.isVoting == true else { return }
       shards[sibling] = shards[key]
+    case .stepped(let key): if command.concerns(node) { shards[key] = shards[key] ?? .follower }
     case nil: break
     }
   }

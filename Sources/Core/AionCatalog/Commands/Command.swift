@@ -124,6 +124,18 @@ public enum Command: Hashable, Sendable {
   case dropUnusedRole(name: String)
   /// `beginTxn` on shards that exist, with a record of its coordinator and start.
   indirect case startTxn(TxnScope, coordinator: NodeID, at: WallTime)
+
+  /// Begins a change of a shard whose leadership is granted or reported.
+  indirect case changeShard(ShardKey, to: ShardGoal, expecting: [ShardPlacement]? = nil)
+  /// Stores the process and the disk of a node's host.
+  indirect case registerHost(HostIdentity)
+  /// Takes a step of a change; does nothing if the step is outdated.
+  indirect case advanceShard(ShardStep)
+  /// Reserves a stop of nodes, unless another node than those `beside` has one; a nil time ends it.
+  /// It looks at no shard: `RemoteControlPlane.reserveStop` does.
+  case reserveStop([NodeID], for: TimeToLive?, beside: [NodeID] = [])
+  /// Lets a restored group grant shards again, once all of them are sealed.
+  case confirmRestore
 }
 
 extension Command {
@@ -212,6 +224,13 @@ extension Command {
     case .startTxn(let scope, let node, let time):
       try Visitor.visit(
         StartTxn(begin: .init(scope: scope), coordinator: node, time: time), &target)
+    case .changeShard(let key, let goal, let expected):
+      try Visitor.visit(ChangeShard(key: key, goal: goal, expected: expected), &target)
+    case .registerHost(let host): try Visitor.visit(RegisterHost(host: host), &target)
+    case .advanceShard(let step): try Visitor.visit(AdvanceShard(step: step), &target)
+    case .reserveStop(let nodes, let limit, let others):
+      try Visitor.visit(ReserveStop(nodes: nodes, limit: limit, others: others), &target)
+    case .confirmRestore: try Visitor.visit(ConfirmRestore(), &target)
     }
   }
 
@@ -229,5 +248,7 @@ extension Command {
     SplitShard.decoder, SetPolicy.decoder, DropPolicy.decoder, AttachPolicy.decoder,
     SetNodeAttributes.decoder, SetMaintenancePaused.decoder, PutMetadata.decoder,
     DeleteMetadata.decoder, DropIdleDatabase.decoder, DropUnusedRole.decoder, StartTxn.decoder,
+    ChangeShard.decoder, RegisterHost.decoder, AdvanceShard.decoder, ReserveStop.decoder,
+    ConfirmRestore.decoder,
   ]
 }

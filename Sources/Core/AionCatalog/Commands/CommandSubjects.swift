@@ -34,12 +34,16 @@ package struct CommandSubjects {
     case created([[ShardPlacement]])
     /// The voters of this shard get a new one, whose key is in the outcome.
     case split(ShardKey)
+    /// A step that may change any replica of the shard.
+    case stepped(ShardKey)
   }
 
   /// The existing database that the command changes, or whose shards it changes.
   package var changedDatabase: DatabaseID? {
     switch replicas {
-    case .placed(let key, _, _), .led(let key, _), .removed(let key), .split(let key): key.database
+    case .placed(let key, _, _), .led(let key, _), .removed(let key), .split(let key),
+      .stepped(let key):
+      key.database
     case .removedTable(let table): table.database
     case .removedDatabase(let id): id
     case .created, nil: database
@@ -49,7 +53,9 @@ package struct CommandSubjects {
   /// The one shard that the command changes.
   var changedShard: ShardKey? {
     switch replicas {
-    case .placed(let key, _, _), .led(let key, _), .removed(let key), .split(let key): key
+    case .placed(let key, _, _), .led(let key, _), .removed(let key), .split(let key),
+      .stepped(let key):
+      key
     case .removedTable, .removedDatabase, .created, nil: nil
     }
   }
@@ -59,7 +65,7 @@ package struct CommandSubjects {
   /// Whether the command may add or remove a replica on a node that it does not name.
   package var mayChangeUnnamedNode: Bool {
     switch replicas {
-    case .placed, .removed, .removedTable, .removedDatabase, .split: true
+    case .placed, .removed, .removedTable, .removedDatabase, .split, .stepped: true
     case .led, .created, nil: false
     }
   }
@@ -68,7 +74,7 @@ package struct CommandSubjects {
   package var takesNewID: Bool {
     switch replicas {
     case .created, .split: true
-    case .placed, .led, .removed, .removedTable, .removedDatabase, nil: false
+    case .placed, .led, .removed, .removedTable, .removedDatabase, .stepped, nil: false
     }
   }
 
@@ -104,7 +110,8 @@ extension Command {
   package func concerns(_ shard: ShardKey, outcome: CommandOutcome? = nil) -> Bool {
     let subjects = subjects
     return switch subjects.replicas {
-    case .placed(let key, _, _), .led(let key, _), .removed(let key): key == shard
+    case .placed(let key, _, _), .led(let key, _), .removed(let key), .stepped(let key):
+      key == shard
     case .removedTable(let table): table == shard.table
     case .removedDatabase(let id): id == shard.database
     case .created(let shards):
@@ -118,7 +125,7 @@ extension Command {
   package func concerns(_ table: TableKey, outcome: CommandOutcome?) -> Bool {
     let subjects = subjects
     return switch subjects.replicas {
-    case .placed, .led, .removed, .split: subjects.changedShard?.table == table
+    case .placed, .led, .removed, .split, .stepped: subjects.changedShard?.table == table
     case .removedTable(let key): key == table
     case .removedDatabase(let id): id == table.database
     case .created, nil:
@@ -134,7 +141,7 @@ extension Command {
       (placements + (expected ?? [])).contains { $0.node == node }
     case .led(_, let leader): leader == node
     case .created(let shards): shards.joined().contains { $0.node == node }
-    case .removed, .removedTable, .removedDatabase, .split, nil: false
+    case .removed, .removedTable, .removedDatabase, .split, .stepped, nil: false
     }
   }
 

@@ -92,7 +92,8 @@ package struct MessageFields {
     try last(number) { field, reader throws(WireError) in try reader.sint(field) }
   }
 
-  func enumerated<Case: RawRepresentable<UInt8>>(_ number: UInt32) throws(WireError) -> Case {
+  package func enumerated<Case: RawRepresentable<UInt8>>(_ number: UInt32) throws(WireError) -> Case
+  {
     try required(number) { field, reader throws(WireError) in try reader.enumerated(field) }
   }
 

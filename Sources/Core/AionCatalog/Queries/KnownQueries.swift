@@ -11,6 +11,7 @@ package enum KnownQueries {
     PolicyQuery.self,
     AttributeQuery.self,
     MetadataQuery.self,
+    LeadershipQuery.self,
   ]
 
   /// The queries that `aionctl` and SQL show.

@@ -71,6 +71,21 @@ package struct PolicyQuery: RecordQuery {
   }
 }
 
+/// The record beside a shard; none for a shard at rest.
+package struct LeadershipQuery: RecordQuery {
+  package typealias Record = ShardLeadership
+  package static let name = "leadership records"
+  let shard: ShardKey
+
+  package init(of shard: ShardKey) { self.shard = shard }
+  package init(_ question: MessageFields) throws(WireError) { shard = try ShardKey(question) }
+  package func encode(into writer: inout WireWriter) { shard.encode(into: &writer) }
+
+  package func answer(from state: ClusterSnapshot) throws(ClusterError) -> [ShardLeadership] {
+    [state.leadershipRecords[shard]?.record].compactMap(\.self)
+  }
+}
+
 extension CommandProposer {
   /// The table with this key; nil if there is none, or if its shards have no table record.
   public func table(_ key: TableKey) async throws(ClusterError) -> TableDescriptor? {

@@ -19,17 +19,24 @@ extension ClusterSnapshot {
   public func resolveWriteShard(
     of table: TableKey, key: [UInt8]
   ) throws(ClusterError) -> ShardPlacement {
+    try routableLeader(of: shard(of: table, holding: key))
+  }
+
+  @inline(__always)
+  package func shard(
+    of table: TableKey, holding key: [UInt8]
+  ) throws(ClusterError) -> ShardDescriptor {
     if let id = tableRecords.read(table, { $0.record.shard(holding: key) }) ?? nil {
       guard let shard = shard(ShardKey(table: table, shard: id)) else {
         preconditionFailure("\(id) of table \(table) has a range and no record")
       }
-      return try routableLeader(of: shard)
+      return shard
     }
     let run = run(of: table)
     guard !run.isEmpty else { throw .tableWithoutShards(table) }
     let number = Int(fnv1a(key) % UInt64(run.count))
     let (shard, row) = run[run.startIndex + number]
-    return try routableLeader(of: row.shard(shard))
+    return row.shard(shard)
   }
 
   /// The leader of a shard; nil for an unknown shard.
@@ -40,10 +47,11 @@ extension ClusterSnapshot {
     return try routableLeader(of: shard)
   }
 
-  /// The lease of a shard's leader; nil for an unknown shard. Throws the same errors as
-  /// `leader(of:)`.
+  /// The lease of a shard's leader; nil for an unknown shard, and between two grants. Throws the
+  /// same errors as `leader(of:)`.
   public func currentLease(of reference: ShardReference) throws(ClusterError) -> EpochLease? {
     guard let key = try key(of: reference), let shard = shard(key) else { return nil }
+    guard leadershipRecords.read(key, { $0.record.isWithoutGrant }) != true else { return nil }
     let leader = try routableLeader(of: shard)
     return EpochLease(shard: key, leader: leader.node, epoch: leader.leaseEpoch)
   }

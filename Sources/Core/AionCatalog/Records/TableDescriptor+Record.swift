@@ -40,6 +40,7 @@ extension TableDescriptor: StateRecord {
     writer.varint(8, UInt32(leadership.rawValue))
     writer.varint(9, version.rawValue)
     writer.bytes(10, definition)
+    writer.varint(11, created.rawValue)
   }
 
   package init(from reader: inout WireReader, names: inout NodeNames) throws(WireError) {
@@ -66,6 +67,7 @@ extension TableDescriptor: StateRecord {
       case 8: leadership = try reader.enumerated(field)
       case 9: version = LogIndex(try reader.uint64(field))
       case 10: definition = try reader.bytes(field)
+      case 11: created = LogIndex(try reader.uint64(field))
       default: try reader.skip(field)
       }
     }
@@ -76,7 +78,8 @@ extension TableDescriptor: StateRecord {
 
   package var words: String {
     "\(title), by \(routing)" + (ranges.count < 2 ? "" : " in \(ranges.count) ranges")
-      + (policy.map { ", policy \($0.quoted)" } ?? "") + ", version \(version)"
+      + (policy.map { ", policy \($0.quoted)" } ?? "")
+      + (leadership == .recorded ? "" : ", \(leadership) leadership") + ", version \(version)"
       + (definition.isEmpty ? "" : ", definition of \(ByteCount(definition.count))")
   }
 
@@ -89,6 +92,7 @@ extension TableDescriptor: StateRecord {
       "routing": .described(routing), "ranges": .list(ranges), "policy": .described(policy),
       "leadership": .described(leadership), "version": .identity(version),
       "definition": .text(definition.escaped),
+      "created": created > .zero ? .identity(created) : nil,
     ]
   }
 

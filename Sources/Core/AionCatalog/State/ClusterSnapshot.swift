@@ -38,13 +38,15 @@ public struct ClusterSnapshot: Sendable {
   package var metadataRecords = RecordTree<MetadataKey, MetadataRecord>()
   package var txnStarts = RecordTree<TxnID, TxnStart>()
   package var clusterRecords = RecordTree<DatabaseID, ClusterRecord>()
+  package var hostRecords = RecordTree<NodeID, HostRecord>()
+  package var leadershipRecords = RecordTree<ShardKey, ShardLeadership>()
 
   /// The kind of each tree above, in the order of the field numbers.
   package static let recordKinds: [any StateRecord.Type] = [
     DatabaseDescriptor.self, ClusterRoleDescriptor.self, NodeDescriptor.self, ShardDescriptor.self,
     TxnRecord.self, SessionRecord.self, SessionReply.self, TableDescriptor.self,
     PlacementPolicy.self, PolicyAttachment.self, NodeAttributes.self, MetadataRecord.self,
-    TxnStart.self, ClusterRecord.self,
+    TxnStart.self, ClusterRecord.self, HostRecord.self, ShardLeadership.self,
   ]
 
   // Derived from the records above, and never encoded.

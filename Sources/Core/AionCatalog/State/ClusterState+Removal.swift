@@ -15,6 +15,11 @@ extension ClusterState {
       snapshot.setCounts(snapshot.replicaCounts(on: node) - counts, on: node)
     }
     removeRecords(of: run, in: first...last)
+    let beside = snapshot.leadershipRecords
+    for (key, stored) in beside.elements(fromRank: beside.rank(of: first)) {
+      guard key <= last else { break }
+      remove(stored.record)
+    }
     effects.changedCatalog = true
     effects.changedPlacement = true
   }

@@ -15,7 +15,8 @@ public struct CreateTableRequest: Hashable, Sendable {
   public var splitPoints: [[UInt8]]
   /// The name of a stored policy; nil: that of the database, or of the cluster.
   public var policy: String?
-  public var leadership: LeadershipKind
+  /// nil: that of the hosts on which the shards are placed; recorded on nodes without a host.
+  public var leadership: LeadershipKind?
   /// Bytes that belong to the engine.
   public var definition: [UInt8]
   /// Whether a table of this name is no error. It stays as it is then, and its key is returned.
@@ -24,7 +25,7 @@ public struct CreateTableRequest: Hashable, Sendable {
   public init(
     name: String, database: DatabaseID, schema: String = TableDescriptor.defaultSchema,
     id: RelationID? = nil, routing: TableRouting = .hash, shardCount: Int? = nil,
-    splitPoints: [[UInt8]] = [], policy: String? = nil, leadership: LeadershipKind = .recorded,
+    splitPoints: [[UInt8]] = [], policy: String? = nil, leadership: LeadershipKind? = nil,
     definition: [UInt8] = [], ifNotExists: Bool = false
   ) {
     self.name = name

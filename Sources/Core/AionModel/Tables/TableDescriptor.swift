@@ -18,6 +18,8 @@ public struct TableDescriptor: Hashable, Sendable {
   public var version: LogIndex
   /// Bytes that belong to the engine.
   public var definition: [UInt8]
+  /// With granted leadership, the log index of its creation. Older copies are of another table.
+  package var created = LogIndex.zero
 
   package init(
     key: TableKey, schema: String, name: String, routing: TableRouting, ranges: TableRanges,
@@ -80,9 +82,9 @@ public enum TableRouting: UInt8, Hashable, Sendable, CaseIterable, CustomStringC
 public enum LeadershipKind: UInt8, Hashable, Sendable, CaseIterable, CustomStringConvertible {
   /// The catalog stores the leader that it is told.
   case recorded = 1
-  /// The control plane runs the shard's election. This release refuses it.
+  /// The control plane runs the shard's election.
   case granted = 2
-  /// The engine elects, and reports the result. This release refuses it.
+  /// The engine elects, and reports the result.
   case reported = 3
 
   public var description: String {

@@ -6,6 +6,19 @@ public struct ShardRange: Hashable, Sendable {
   public var start: [UInt8]
   /// The lowest value above the range; nil for the last range.
   public var end: [UInt8]?
+
+  public init(shard: ShardID, start: [UInt8], end: [UInt8]?) {
+    self.shard = shard
+    self.start = start
+    self.end = end
+  }
+
+  /// Whether the range has the key of a row. With `TableRouting.modulo` that cannot be told: true.
+  public func contains(_ key: [UInt8], by routing: TableRouting) -> Bool {
+    let value = routing == .hash ? [UInt8](bigEndian: TableRouting.hash(of: key)) : key
+    return !value.lexicographicallyPrecedes(start)
+      && end.map { value.lexicographicallyPrecedes($0) } ?? true
+  }
 }
 
 /// The ranges of a table, in the order of their values. They have no gaps and no overlaps, because
@@ -33,6 +46,14 @@ public struct TableRanges: Hashable, Sendable, RandomAccessCollection {
     ShardRange(
       shard: entries[place].shard, start: Array(start(at: place)),
       end: place + 1 < count ? Array(start(at: place + 1)) : nil)
+  }
+
+  /// The range of a shard; nil if it has none.
+  public func range(of shard: ShardID) -> ShardRange? {
+    // Until a split, each shard is at the place of its number.
+    let guess = Int(shard.rawValue)
+    if guess < count, entries[guess].shard == shard { return self[guess] }
+    return entries.firstIndex { $0.shard == shard }.map { self[$0] }
   }
 
   package func shard(at place: Int) -> ShardID { entries[place].shard }

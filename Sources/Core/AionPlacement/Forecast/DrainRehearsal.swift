@@ -132,7 +132,7 @@ extension ClusterState {
 extension ClusterSnapshot {
   /// A copy in which maintenance is not paused.
   func withMaintenanceResumed() throws(ClusterError) -> ClusterState {
-    var copy = ClusterState(self)
+    var copy = ClusterState(withRecordedLeadership())
     if isMaintenancePaused { try copy.play(.setMaintenancePaused(false)) }
     return copy
   }

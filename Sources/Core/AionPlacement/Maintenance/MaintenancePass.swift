@@ -97,7 +97,10 @@ package struct MaintenancePass: Sendable {
       }
       return StepPlans(.removals(plans))
     case .move: return StepPlans(.repairs(moves(of: shards, by: turns)))
-    case .lead: return StepPlans(.transfers(turns.transfers(for: shards)))
+    case .lead:
+      let plans = turns.transfers(for: shards)
+      return StepPlans(
+        .transfers(topology.isLoadMoving ? plans.filter { $0.loadMove == nil } : plans))
     }
   }
 
@@ -108,7 +111,7 @@ package struct MaintenancePass: Sendable {
     func rank(of shard: ShardDescriptor) -> Int { shard.hasLearners ? 0 : 1 }
     return turns.plans(for: shards, atMost: limits.maxMoves, rank: rank) { pass in
       // Repairs change the load, which would have to be evened again.
-      if hasRepairs { pass.goals.remove(.load) }
+      if hasRepairs || turns.topology.isLoadMoving { pass.goals.remove(.load) }
       var balancer = ReplicaBalancer(pass, caughtUp: caughtUp, minLoadDelta: limits.minLoadDelta)
       defer { pass = balancer.pass }
       return balancer.plans()

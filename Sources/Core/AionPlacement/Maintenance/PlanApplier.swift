@@ -83,8 +83,8 @@ struct PlanApplier<Plane: ControlPlane> {
       let feasible = plans.indices.filter { statuses[$0] == nil }
       guard !feasible.isEmpty else { break }
       let commands = feasible.map {
-        Command.updatePlacement(
-          plans[$0].shard, to: plans[$0].placements, expecting: plans[$0].expected)
+        snapshot.command(
+          placing: plans[$0].shard, on: plans[$0].placements, expecting: plans[$0].expected)
       }
       do throws(ClusterError) {
         var batch = CommandBatch(commands, placementEpoch: snapshot.placementEpoch)
@@ -120,8 +120,9 @@ struct PlanApplier<Plane: ControlPlane> {
     to plan: Plan, in snapshot: ClusterSnapshot, _ live: LiveNodes
   ) -> Plan.Status? {
     if let obstacle = obstacle(to: plan, live) { return obstacle }
-    guard let current = snapshot.shard(plan.shard)?.placements else { return Plan.unknownShard }
-    return current.hasSameTopology(as: plan.expected) ? nil : plan.stale(current)
+    guard let shard = snapshot.shard(plan.shard) else { return Plan.unknownShard }
+    let isCurrent = shard.placements.hasSameTopology(as: plan.expected)
+    return isCurrent && !snapshot.isClosedToPlanners(shard) ? nil : plan.stale(shard.placements)
   }
 
   private func obstacle<Plan: PlacementPlan>(to plan: Plan, _ live: LiveNodes) -> Plan.Status? {
@@ -151,6 +152,8 @@ struct PlanApplier<Plane: ControlPlane> {
       case .unknownShard: return Plan.unknownShard
       case .placementChanged(_, _, let current): return plan.stale(current)
       case .quorumLost, .nodeDown, .leaderDown: return Plan.lostQuorum
+      case Refusals.shardBusy: return plan.stale(plan.expected)
+      case Refusals.noHost: return Plan.unfitNode
       default: throw error
       }
     }
@@ -169,6 +172,12 @@ extension PlanApplier {
     var batch = CommandBatch(
       .updatePlacement(plan.shard, to: plan.placements, expecting: plan.expected))
     batch.origin = ChangeOrigin(cause: cause(of: [plan]))
+    do throws(ClusterError) { return try await proposer.propose(batch).placementEpoch } catch {
+      guard case Refusals.otherLeadership = error else { throw error }
+    }
+    batch.commands = [
+      .changeShard(plan.shard, to: .placements(plan.placements), expecting: plan.expected)
+    ]
     return try await proposer.propose(batch).placementEpoch
   }
 }
@@ -179,6 +188,7 @@ extension ClusterError {
     switch self {
     case .unknownShard, .placementChanged, .quorumLost, .nodeDown, .leaderDown, .limitExceeded:
       true
+    case Refusals.shardBusy, Refusals.noHost: true
     default: false
     }
   }

@@ -10,10 +10,15 @@ package struct Topology {
   let load: [NodeID: ReplicaCounts]?
   /// Empty if the control plane has no snapshots.
   private(set) var rules = StoredRules()
+  /// Whether changes are under way that `load` does not show yet.
+  private(set) var isLoadMoving = false
   private(set) var epoch = PlacementEpoch.zero
 
   package init(of database: DatabaseID, in snapshot: ClusterSnapshot) {
-    shards = snapshot.shards(in: database)
+    let all = snapshot.shards(in: database)
+    let hasHosts = !snapshot.hostRecords.isEmpty || !snapshot.leadershipRecords.isEmpty
+    shards = hasHosts ? all.filter { !snapshot.isClosedToPlanners($0) } : all
+    isLoadMoving = snapshot.shardChanges().contains { $0.goal != nil && $0.term == 0 }
     nodes = snapshot.nodes()
     load = Dictionary(uniqueKeysWithValues: snapshot.replicaCounts())
     (rules, epoch) = (StoredRules(snapshot), snapshot.placementEpoch)

@@ -1,4 +1,5 @@
 package import AionCatalog
+import AionLeadership
 package import AionModel
 
 extension ClusterWatch {
@@ -14,6 +15,7 @@ extension ClusterWatch {
     let shards = learners.shards(in: state)
     pass.othersWithLearners = shards.filter { $0.key.database != database }
     pass.caughtUp = table.caughtUpLearners(among: shards.filter { $0.key.database == database })
+    pass.caughtUp.formUnion(learners.hosted)
     return pass
   }
 
@@ -36,6 +38,7 @@ extension ClusterWatch {
   /// The nodes whose agents report no position.
   package var nodesWithoutPositions: Set<NodeID> {
     Set(table.reports.filter { $0.value.newest?.progress.isEmpty == true }.keys)
+      .filter { !elector.hasHost($0) }
   }
 
   func observations(in state: ClusterSnapshot) -> ClusterObservations {
@@ -74,7 +77,8 @@ extension ClusterWatch {
         let hasAgent = presence.node.registration != nil
         let duration = hasAgent ? learner.stalled : lookedAt - max(learner.reported, presence.since)
         guard duration >= rules.stuckAfter, let shard = state.shard(key) else { continue }
-        let hasMeasure = table.measure(of: shard) != nil
+        let hasMeasure =
+          table.measure(of: shard) != nil || state.leadership(of: key.table) != .recorded
         // Another source, such as a PostgreSQL primary, knows how far this learner is.
         if rules.keepsUnreportedLeaders, !hasMeasure { continue }
         let timeout = rules.learnerTimeout * (1 << min(learners.failed[key]?.count ?? 0, 8))

@@ -1,4 +1,5 @@
 package import AionCatalog
+package import AionLeadership
 package import AionModel
 
 /// Everything that the leader of a control plane knows about nodes and shards beyond the catalog,
@@ -19,6 +20,7 @@ package struct ClusterWatch: Sendable {
   }
 
   package private(set) var table: LivenessTable
+  package var elector: Elector
   let rules: MaintenanceRules
   private(set) var presences: [NodeID: Presence] = [:]
   private(set) var learners = LearnerBook()
@@ -37,8 +39,13 @@ package struct ClusterWatch: Sendable {
   private var clock: (lastLook: Instant, time: Duration)
   private let longestLook: Duration
 
-  /// - Parameter longestLook: As for `LivenessTable`.
-  package init(_ rules: MaintenanceRules, from start: Instant, longestLook: Duration) {
+  /// - Parameters:
+  ///   - longestLook: As for `LivenessTable`.
+  ///   - term: As for `Elector`.
+  package init(
+    _ rules: MaintenanceRules, from start: Instant, longestLook: Duration, term: UInt64 = 0
+  ) {
+    elector = Elector(term: term, settings: rules.policy, from: start)
     self.rules = rules
     self.longestLook = longestLook
     table = LivenessTable(from: start, longestLook: longestLook)
@@ -87,6 +94,9 @@ extension ClusterWatch {
     if newest.differs(from: stored) { isPassDue = true }
     stored = newest
     followShards(in: state)
+    elector.follow(state, at: now)
+    let caughtUp = learners.note(elector.learners(at: now), in: state, at: clock.time)
+    if caughtUp || exchange(&elector.hasPlacingNews, with: false) { isPassDue = true }
   }
 
   /// The nodes to mark down, as `LivenessTable.takeSilent` finds them.

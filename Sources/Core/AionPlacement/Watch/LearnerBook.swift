@@ -1,4 +1,5 @@
 import AionCatalog
+import AionLeadership
 import AionModel
 
 /// The learners of all shards, as one leader of the control plane has seen them. Times are those of
@@ -21,6 +22,8 @@ struct LearnerBook: Sendable {
   private(set) var byNode: [NodeID: [ShardKey: Learner]] = [:]
   /// The nodes on which a learner of the shard was given up, since its voters last changed.
   private(set) var failed: [ShardKey: [NodeID]] = [:]
+  /// The learners of hosted shards that are caught up.
+  private(set) var hosted: Set<ReplicaCatchupKey> = []
 
   /// The shards that have learners, in the order of their keys.
   func shards(in state: ClusterSnapshot) -> [ShardDescriptor] {
@@ -61,9 +64,9 @@ struct LearnerBook: Sendable {
     var caughtUp: [ShardDescriptor] = []
     guard let report = table.currentReports(of: node)?.newest else { return [] }
     for (key, before) in byNode[node] ?? [:] {
-      guard let shard = state.shard(key), let placement = shard.placement(on: node) else {
-        continue
-      }
+      guard let shard = state.shard(key), let placement = shard.placement(on: node),
+        state.leadership(of: key.table) == .recorded
+      else { continue }
       var learner = before
       // The time for which the node was down does not count.
       let elapsed = max(.zero, min(time - before.reported, report.registration.timeToLive.duration))
@@ -81,6 +84,30 @@ struct LearnerBook: Sendable {
       byNode[node]?[key] = learner
     }
     return caughtUp
+  }
+
+  /// Follows the learners of hosted shards.
+  ///
+  /// - Returns: Whether one has just caught up.
+  mutating func note(
+    _ hosted: [HostedLearner], in state: ClusterSnapshot, at time: Duration
+  ) -> Bool {
+    var hasCaughtUp = false
+    self.hosted = []
+    for each in hosted {
+      guard var learner = byNode[each.node]?[each.shard] else { continue }
+      let position = ShardPosition.inOwnLog(ApplyPosition(each.offset))
+      let isWell = each.isCaughtUp || position.isBeyond(learner.position)
+      learner.stalled = isWell ? .zero : learner.stalled + min(time - learner.reported, .seconds(1))
+      (learner.failing, learner.reported, learner.position) = (learner.stalled, time, position)
+      if each.isCaughtUp {
+        self.hosted.insert(ReplicaCatchupKey(shard: each.shard, node: each.node))
+        hasCaughtUp = hasCaughtUp || learner.caughtUpAt == nil
+        learner.caughtUpAt = state.placementEpoch
+      }
+      byNode[each.node]?[each.shard] = learner
+    }
+    return hasCaughtUp
   }
 }
 

@@ -8,7 +8,9 @@ struct Nodes: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "nodes",
     abstract: "Show and change the nodes that host shards.",
-    subcommands: [List.self, Add.self, SetAttributes.self, Mark.self, Drain.self, Remove.self],
+    subcommands: [
+      List.self, Add.self, SetAttributes.self, Mark.self, Drain.self, StopOK.self, Remove.self,
+    ],
     defaultSubcommand: List.self)
 
   struct List: AsyncParsableCommand {

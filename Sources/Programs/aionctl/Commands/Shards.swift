@@ -8,7 +8,10 @@ struct Shards: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "shards",
     abstract: "Show and change shards and their replicas.",
-    subcommands: [List.self, Show.self, Why.self, Place.self, Lead.self, Split.self, Remove.self],
+    subcommands: [
+      List.self, Show.self, Why.self, Place.self, Lead.self, Split.self, Remove.self, Recover.self,
+      Confirm.self,
+    ],
     defaultSubcommand: List.self)
 
   static func sheet(of shards: [ShardDescriptor]) -> Sheet {
@@ -81,6 +84,9 @@ struct Shards: AsyncParsableCommand {
         guard try await plane.database(key.database) != nil else {
           throw ClusterError.unknownDatabase(.id(key.database))
         }
+        guard try await plane.leadership(of: key.table) == .recorded else {
+          return try await plane.complete(.placements(placements), of: key)
+        }
         let (nodes, before) = (try await plane.nodes(), try await plane.shards(of: key.table))
         if try await plane.supports(TableDescriptor.kind.level),
           try await plane.table(key.table) != nil,
@@ -111,8 +117,12 @@ struct Shards: AsyncParsableCommand {
 
     func run() async throws {
       try await connection.run { plane in
+        let key = try await plane.key(of: shard)
+        guard try await plane.leadership(of: key.table) == .recorded else {
+          return try await plane.complete(.leader(node), of: key)
+        }
         let isRegistered = try await plane.node(node) != nil
-        try await plane.transferLeadership(of: .key(plane.key(of: shard)), to: node)
+        try await plane.transferLeadership(of: .key(key), to: node)
         if !isRegistered { Shards.warn(ofUnregistered: node) }
       }
     }

@@ -1,8 +1,8 @@
 import AionCatalog
-import AionModel
+public import AionModel
 import AionOutput
 import AionRPC
-import ArgumentParser
+public import ArgumentParser
 
 struct Tables: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
@@ -89,6 +89,8 @@ struct Tables: AsyncParsableCommand {
     var policy: String?
     @Option(help: "A file with the engine's definition of it.", completion: .file())
     var definitionFile: String?
+    @Option(help: "recorded, granted or reported. (default: that of the nodes' hosts)")
+    var leadership: LeadershipKind?
     @Flag(help: "A table of this name is no error, and stays as it is.") var ifNotExists = false
     @OptionGroup var connection: Connection
 
@@ -101,7 +103,8 @@ struct Tables: AsyncParsableCommand {
           creating: CreateTableRequest(
             name: name, database: try await plane.id(of: table.database), schema: schema,
             id: id.map { RelationID($0) }, routing: routing, shardCount: shards,
-            splitPoints: points, policy: policy, definition: definition ?? [],
+            splitPoints: points, policy: policy, leadership: leadership,
+            definition: definition ?? [],
             ifNotExists: ifNotExists))
       }
     }
@@ -118,6 +121,7 @@ struct Tables: AsyncParsableCommand {
 
     @Argument(help: "Its name: database.name or database.schema.name.") var table: TableName
     @Option(help: "The id that its shards have.") var id: UInt64
+    @Option(help: "recorded, or reported if the engine elects.") var leadership: LeadershipKind?
     @OptionGroup var connection: Connection
 
     func run() async throws {
@@ -126,7 +130,7 @@ struct Tables: AsyncParsableCommand {
         try await plane.sheet(
           creating: CreateTableRequest(
             name: name, database: try await plane.id(of: table.database), schema: schema,
-            id: RelationID(id), routing: .modulo))
+            id: RelationID(id), routing: .modulo, leadership: leadership))
       }
     }
   }
@@ -234,8 +238,17 @@ extension Shards {
     func run() async throws {
       try await connection.show { plane in
         let key = try await plane.key(of: shard)
-        let routing = try await plane.table(key.table)?.routing ?? .modulo
-        let sibling = try await plane.splitShard(key, at: try at.map(routing.value(of:)))
+        let table = try await plane.table(key.table)
+        let point = try at.map((table?.routing ?? .modulo).value(of:))
+        var sibling: ShardKey?
+        if table?.leadership == .granted {
+          try await plane.complete(.split(at: point), of: key)
+          let ranges = try await plane.table(key.table)?.ranges.map(\.shard) ?? []
+          sibling = ranges.drop { $0 != key.shard }.dropFirst().first
+            .map { ShardKey(table: key.table, shard: $0) }
+        } else {
+          sibling = try await plane.splitShard(key, at: point)
+        }
         let shards = try await plane.shards(of: key.table)
         return Shards.sheet(of: shards.filter { $0.key == key || $0.key == sibling })
       }
@@ -274,4 +287,15 @@ extension TableRouting {
     }
     return [UInt8](bigEndian: hash)
   }
+}
+
+extension LeadershipKind: ExpressibleByArgument {
+  public init?(argument: String) {
+    guard let kind = Self.allCases.first(where: { "\($0)" == argument.lowercased() }) else {
+      return nil
+    }
+    self = kind
+  }
+
+  public static var allValueStrings: [String] { allCases.map(\.description) }
 }

@@ -1,5 +1,6 @@
 public import AionCatalog
 public import AionModel
+import AionWire
 
 /// A control plane with a local copy of the state, which follows the group: it answers reads and
 /// resolves keys from memory, at a known version, and sends writes to the group.
@@ -49,6 +50,23 @@ public final class CachedControlPlane: ControlPlane, ClusterCatalog, TxnCoordina
   ) async throws(ClusterError) -> CachedControlPlane {
     CachedControlPlane(remote, Mirror(try await remote.snapshot(), now: remote.link.time))
   }
+
+  /// Starts from the result of `saved()`, without waiting for the group, and catches up when that
+  /// answers. `remote` must be of the same cluster.
+  ///
+  /// - Throws: `Refusals.invalidArgument` if the bytes are damaged.
+  public static func start(
+    _ remote: RemoteControlPlane, from saved: [UInt8]
+  ) throws(ClusterError) -> CachedControlPlane {
+    guard let state = try? SavedCache(decoding: saved).state else {
+      throw Refusals.invalidArgument("the saved cache is damaged; start without it")
+    }
+    return CachedControlPlane(remote, Mirror(state, now: remote.link.time))
+  }
+
+  /// The local copy as bytes, from which a later process can start. It has the hashes of
+  /// passwords, if this client may read them.
+  public func saved() -> [UInt8] { SavedCache(state: mirror.snapshot).encoded() }
 
   /// Stops following; reads go on from the local copy.
   public func close() {
@@ -128,5 +146,29 @@ extension CachedControlPlane: ServerClient {
     let applied = try await remote.propose(batch)
     try? await waitFor(applied.index)
     return applied
+  }
+}
+
+/// aion.v1.SavedCache (Docs/schema/aion/v1/leadership.proto)
+private struct SavedCache: WireMessage {
+  let state: ClusterSnapshot
+
+  init(state: ClusterSnapshot) { self.state = state }
+
+  func encode(into writer: inout WireWriter) {
+    var (encoder, chunk) = (SnapshotEncoder(state), WireWriter())
+    while encoder.fill(&chunk, upTo: 1 << 18) { writer.alwaysBytes(1, chunk.take()) }
+    writer.varint(2, state.applied.rawValue)
+    writer.string(3, "\(state.digest)")
+  }
+
+  init(from reader: inout WireReader) throws(WireError) {
+    let fields = MessageFields(reader)
+    var decoder = SnapshotDecoder()
+    while let field = try reader.next() {
+      if field.number == 1 { try decoder.read(reader.bytes(field)) } else { try reader.skip(field) }
+    }
+    state = try decoder.finish(appliedThrough: LogIndex(try fields.number(2)))
+    guard try fields.text(3) == "\(state.digest)" else { throw reader.missing(3) }
   }
 }

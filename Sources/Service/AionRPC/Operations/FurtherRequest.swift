@@ -1,4 +1,5 @@
 import AionCatalog
+package import AionLeadership
 import AionModel
 
 /// The requests of clients that came after `Operation`, a released enum that gets no new cases.
@@ -8,9 +9,15 @@ package enum FurtherRequest: Sendable {
   case health(ShardHealthRequest)
   case query(QueryRequest)
   case forecast(ForecastRequest)
+  case host(HostRequest)
+  case elector(ElectorRequest)
 
   package init?(_ payload: [UInt8]) {
-    if let request = try? MaintenanceRequest(decoding: payload) {
+    if let request = try? HostRequest(decoding: payload) {
+      self = .host(request)
+    } else if let request = try? ElectorRequest(decoding: payload) {
+      self = .elector(request)
+    } else if let request = try? MaintenanceRequest(decoding: payload) {
       self = .maintain(request)
     } else if let request = try? PolicyRequest(decoding: payload) {
       self = .policies(request)
@@ -28,7 +35,18 @@ package enum FurtherRequest: Sendable {
   var neededRole: ClientRole {
     switch self {
     case .maintain(let request): request.neededRole
-    case .policies, .health, .query, .forecast: .reader
+    case .policies, .health, .query, .forecast, .elector(.survey): .reader
+    case .host, .elector(.stop): .writer
+    case .elector(.confirm): .admin
+    }
+  }
+
+  /// The nodes for which the client needs the right.
+  var nodes: [NodeID] {
+    switch self {
+    case .host(let request): [request.node]
+    case .elector(.stop(let nodes, _)): nodes
+    case .maintain, .policies, .health, .query, .forecast, .elector: []
     }
   }
 
@@ -39,6 +57,8 @@ package enum FurtherRequest: Sendable {
     case .health(let request): request.mayBeRepeated
     case .query(let request): request.mayBeRepeated
     case .forecast(let request): request.mayBeRepeated
+    case .host(let request): request.mayBeRepeated
+    case .elector(let request): request.mayBeRepeated
     }
   }
 }
@@ -49,6 +69,9 @@ extension OperationServer {
   ) async -> Response {
     guard client.role >= request.neededRole else {
       return .failure(.forbidden(needs: request.neededRole, has: client.role))
+    }
+    if let foreign = request.nodes.first(where: { !client.nodes.covers($0) }) {
+      return .failure(.foreignNode(foreign))
     }
     do throws(ClusterError) {
       // Going through many records takes long.
@@ -69,6 +92,8 @@ extension OperationServer {
     case .policies(let request): try await sendReports(request, through: items)
     case .health(let request): try await sendHealth(request, through: items)
     case .forecast(let request): try await sendForecast(request, through: items)
+    case .host(let request): return try await answer(host: request, through: items)
+    case .elector(let request): try await send(request, of: client, through: items)
     case .query(let request):
       return .read(try request.query.readAnswer(from: await service.snapshot(request.freshness)))
     }

@@ -101,6 +101,6 @@ private actor StepPages {
 }
 
 extension ClusterError {
-  fileprivate static let watchesNoShards = ClusterError.other(
+  static let watchesNoShards = ClusterError.other(
     sqlState: "0A000", message: "this server does not watch shards")
 }

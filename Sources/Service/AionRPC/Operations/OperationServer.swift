@@ -225,12 +225,27 @@ extension ChangePage {
 extension CommandBatch {
   /// The batch with the client's verified identity as its author, whatever the batch itself says.
   fileprivate func signed(by client: ClientIdentity) throws(ClusterError) -> CommandBatch {
+    if let command = commands.first(where: \.isOfLeader) {
+      throw Refusals.invalidArgument(
+        "only the leader of the control plane proposes \(command.kind)")
+    }
     var signed = self
     signed.origin = client.origin
     guard let cause = origin?.cause else { return signed }
     try checkLength(ofCause: cause)
     signed.origin = ChangeOrigin(author: client.origin.author, cause: cause)
     return signed
+  }
+}
+
+extension Command {
+  /// Whether it is safe only after reports of hosts, which a client does not have.
+  fileprivate var isOfLeader: Bool {
+    if case .advanceShard = self { return true }
+    if case .registerHost = self { return true }
+    if case .reserveStop(_, _?, _) = self { return true }
+    if case .confirmRestore = self { return true }
+    return false
   }
 }
 

@@ -1,5 +1,8 @@
+import AionCatalog
 import AionCluster
+import AionLeadership
 import AionModel
+import AionPostgres
 import AionRPC
 import Logging
 
@@ -16,6 +19,11 @@ struct NodeTasks {
   func run() async {
     await withTaskGroup(of: Void.self) { group in
       group.addTask { await each(lookInterval) { await look() } }
+      group.addTask { await each(Elector.reviewInterval) { await followHostedShards() } }
+      group.addTask { await each(Elector.reviewInterval) { watch.steps.continuation.yield() } }
+      group.addTask {
+        for await _ in watch.steps.stream { try? await watch.step(under: switchboard.leading()) }
+      }
       if let maintenanceInterval {
         group.addTask { await each(maintenanceInterval) { watch.notifyChange() } }
         group.addTask { for await _ in watch.changes { await maintain() } }
@@ -27,6 +35,17 @@ struct NodeTasks {
     while !Task.isCancelled {
       try? await Task.sleep(for: interval)
       if !Task.isCancelled { await body() }
+    }
+  }
+
+  /// Shows the elector each change at once, for as long as this process leads a cluster with hosts.
+  private func followHostedShards() async {
+    guard let leading = try? switchboard.leading() else { return }
+    var state = leading.plane.snapshot()
+    while !state.hostRecords.isEmpty, (try? watch.withElector(of: leading) { _ in }) != nil,
+      let next = try? await leading.plane.snapshot(atLeast: state.applied.next)
+    {
+      state = next
     }
   }
 
@@ -43,11 +62,28 @@ struct NodeTasks {
 // MARK: - Maintenance
 
 extension NodeTasks {
+  /// Makes the PostgreSQL primary the leader of its reported shards. Its timeline is the term.
+  private func followPrimary(under leading: Leading) async {
+    guard case .report(let report, _)? = watch.standbys?.reading, report.conflict == nil,
+      let node = try? NodeID(report.name)
+    else { return }
+    let steps = leading.plane.snapshot().steps(
+      followingPrimary: node, term: UInt64(report.timeline))
+    // The next pass takes the rest, and repeats an entry that has failed.
+    guard !steps.isEmpty else { return }
+    _ = try? await leading.plane.propose(CommandBatch(Array(steps.prefix(Limits.commandsPerBatch))))
+  }
+
   /// Runs one maintenance pass over each database that has shards.
   private func maintain() async {
     let leading: Leading
     do throws(ClusterError) { leading = try switchboard.leading() } catch { return }
     await watch.standbys?.read(in: leading.plane.snapshot())
+    await followPrimary(under: leading)
+    if leading.plane.snapshot().awaitsConfirmation {
+      logger.warning(
+        "no shard is granted", metadata: ["reason": "\(Refusals.unconfirmed(()).message)"])
+    }
     guard watch.maintenanceOff == nil else { return }
     let databases = Set(leading.plane.snapshot().shards().map(\.key.database)).sorted()
     for database in databases where !leading.isOver && !Task.isCancelled {

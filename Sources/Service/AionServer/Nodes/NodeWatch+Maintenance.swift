@@ -24,7 +24,8 @@ extension NodeWatch {
       }
     }
     guard !request.isDryRun else {
-      try await pass.run(on: InMemoryControlPlane(log: InMemoryLog(state)), progress: record)
+      let copy = InMemoryLog(state.withRecordedLeadership())
+      try await pass.run(on: InMemoryControlPlane(log: copy), progress: record)
       return
     }
     if let origin {

@@ -1,5 +1,6 @@
 import AionCatalog
 import AionCluster
+import AionLeadership
 import AionModel
 import AionPlacement
 import AionRPC
@@ -13,12 +14,16 @@ final class NodeWatch: Sendable {
     var watch: ClusterWatch?
     /// The term to which the watch belongs.
     var term = Term.zero
+    /// Ends the wait of each host's request for news.
+    var held: [NodeID: AsyncStream<Void>.Continuation] = [:]
   }
 
   let meters = NodeMeters()
   /// Yields whenever a maintenance pass is due.
   let changes: AsyncStream<Void>
   private let changeSignal: AsyncStream<Void>.Continuation
+  /// Yields whenever a hosted shard may have a step to take.
+  let steps = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
   private let settings: NodeSettings
   private let rules: MaintenanceRules
   /// The setting that keeps this process from maintaining shards by itself; nil if there is none.
@@ -52,7 +57,14 @@ final class NodeWatch: Sendable {
   func notifyChange() { changeSignal.yield() }
 
   private var newWatch: ClusterWatch {
-    ClusterWatch(rules, from: .now, longestLook: settings.lookInterval * 4)
+    // A restored group counts its terms anew, so the term cannot tell the leaderships apart.
+    ClusterWatch(
+      rules, from: .now, longestLook: settings.lookInterval * 4, term: .random(in: 0...UInt64.max))
+  }
+
+  /// Finishes `signal` when the elector has news for the node, or a later request waits.
+  func hold(_ signal: AsyncStream<Void>.Continuation, for node: NodeID) {
+    state.withLock { $0.held.updateValue(signal, forKey: node) }?.finish()
   }
 
   /// Runs `body` with the watch of a leadership term. Each term begins with a new one. `body` must
@@ -68,6 +80,8 @@ final class NodeWatch: Sendable {
       var watch = state.watch.take() ?? newWatch
       defer {
         if watch.takePassDue() { notifyChange() }
+        if watch.elector.hasNews { steps.continuation.yield() }
+        for node in watch.elector.takeWoken() { state.held.removeValue(forKey: node)?.finish() }
         state.watch = watch
       }
       return body(&watch)
@@ -88,7 +102,12 @@ final class NodeWatch: Sendable {
 
   /// Discards the watch because this process is not the leader. Its content would be outdated for
   /// the next term.
-  func forget() { state.withLock { $0.watch = nil } }
+  func forget() {
+    state.withLock { state in
+      for signal in state.held.values { signal.finish() }
+      (state.watch, state.held) = (nil, [:])
+    }
+  }
 
   /// The watch as of its last look; an empty one while this process is not the leader.
   var latest: ClusterWatch { state.withLock { $0.watch } ?? newWatch }
@@ -122,29 +141,30 @@ extension NodeWatch {
         case .heldDown, .superseded, .removed: meters.hopelessHeartbeats.add()
         }
         return answer
-      case .propose(let command): try await propose(command, for: heartbeat, under: leading)
+      case .propose(let command):
+        try await propose(CommandBatch(command), for: heartbeat, under: leading)
       case .retry: continue
       }
     }
-    throw .other(
-      sqlState: "40001",
-      message: "the registration of \(heartbeat.node) keeps changing; send another heartbeat")
+    throw .keepsChanging(heartbeat.node)
   }
 
   /// One attempt for a change and one to check its result. More are needed only if others change
   /// the node at the same time.
-  private static var attempts: Int { 4 }
+  static var attempts: Int { 4 }
 
   /// Registers the node or, after a goodbye, marks it down.
-  private func propose(
-    _ command: Command, for heartbeat: Heartbeat, under leading: Leading
+  func propose(
+    _ batch: CommandBatch, for heartbeat: Heartbeat, under leading: Leading
   ) async throws(ClusterError) {
     // A registered node keeps its time to live, even if the new leader's limits exclude it.
-    if case .registerNode(_, _, _, let timeToLive, nil) = command, !settings.allows(timeToLive) {
+    if case .registerNode(_, _, _, let timeToLive, nil)? = batch.commands.first,
+      !settings.allows(timeToLive)
+    {
       throw .timeToLive("\(timeToLive)", allowed: settings.allowed)
     }
     do throws(ClusterError) {
-      guard try await leading.plane.propose(command).hasChanges else { return }
+      guard try await leading.plane.propose(batch).hasChanges else { return }
     } catch {
       // The node was removed meanwhile. The next attempt reports that.
       if case .unknownNode = error { return }
@@ -159,6 +179,14 @@ extension NodeWatch {
     meters.departures.add()
     logger.info("node announced its shutdown", metadata: ["node": "\(heartbeat.node)"])
     notifyChange()
+  }
+}
+
+extension ClusterError {
+  static func keepsChanging(_ node: NodeID) -> ClusterError {
+    .other(
+      sqlState: "40001",
+      message: "the registration of \(node) keeps changing; send another heartbeat")
   }
 }
 

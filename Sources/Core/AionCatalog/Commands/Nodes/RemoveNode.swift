@@ -29,6 +29,7 @@ struct RemoveNode: CatalogCommand {
     }
     state.remove(node)
     state.remove(NodeAttributes(key: id, attributes: []))
+    if let host = state.snapshot.host(of: id) { state.remove(host) }
     return .done
   }
 }

@@ -30,6 +30,7 @@ struct TransferLeadership: CatalogCommand {
 
   func apply(to state: inout ClusterState) throws(ClusterError) -> CommandOutcome {
     let current = try state.requireShard(key)
+    try state.requireRecordedLeadership(of: key)
     try state.snapshot.requireLiveQuorum(of: current)
     guard let target = current.placement(on: node) else { throw .notAReplica(key, node) }
     guard target.role.isVoting else { throw .notAVoter(key, node) }

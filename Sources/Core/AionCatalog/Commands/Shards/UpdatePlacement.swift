@@ -37,6 +37,7 @@ struct UpdatePlacement: CatalogCommand {
   }
 
   func apply(to state: inout ClusterState) throws(ClusterError) -> CommandOutcome {
+    try state.requireRecordedLeadership(of: key)
     let shard = ShardDescriptor(key: key, placements: placements)
     let epoch = PlacementEpoch(state.index)
     let isKnown = try state.replaceShard(key) { current throws(ClusterError) in

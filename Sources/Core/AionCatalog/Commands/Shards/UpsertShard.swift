@@ -33,6 +33,7 @@ struct UpsertShard: CatalogCommand {
     if current == nil || state.snapshot.hasRanges(shard.key.table) {
       try state.requireNoRecord(of: shard.key.table)
     }
+    try state.requireRecordedLeadership(of: shard.key)
     if let current, current.hasSameTopology(as: shard) { return .done }
     state.put(shard.stamped(with: PlacementEpoch(state.index), keepingUnchangedOf: current))
     return .done

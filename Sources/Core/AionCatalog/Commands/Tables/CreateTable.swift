@@ -55,7 +55,7 @@ struct CreateTable: CatalogCommand {
     writer.varint(5, UInt32(request.routing.rawValue))
     for point in request.splitPoints { writer.alwaysBytes(6, point) }
     if let policy = request.policy { writer.alwaysString(7, policy) }
-    writer.varint(8, UInt32(request.leadership.rawValue))
+    writer.varint(8, UInt32(request.leadership?.rawValue ?? 0))
     if let count = request.shardCount { writer.alwaysSint(9, Int64(count)) }
     writer.bytes(10, request.definition)
     writer.bool(11, request.ifNotExists)
@@ -72,7 +72,8 @@ struct CreateTable: CatalogCommand {
       routing: try message.enumerated(5), shardCount: try message.signed(9).map { Int($0) },
       splitPoints: try message.all(6) { field, reader throws(WireError) in try reader.bytes(field)
       },
-      policy: try message.texts(7).last, leadership: try message.enumerated(8),
+      policy: try message.texts(7).last,
+      leadership: try message.has(8) ? try message.enumerated(8) as LeadershipKind : nil,
       definition: try message.bytes(10), ifNotExists: try message.number(11) != 0)
     var placements: [[ShardPlacement]] = []
     for shard in try message.messages(12) {
@@ -95,19 +96,34 @@ struct CreateTable: CatalogCommand {
     let key = try key(in: state.snapshot)
     let (ranges, shards) =
       request.routing == .modulo ? (TableRanges(), []) : try rangesAndShards(of: key, in: state)
+    let leadership = try leadership(in: state)
 
     for shard in shards { state.put(shard.stamped(with: PlacementEpoch(state.index))) }
-    state.put(
-      TableDescriptor(
-        key: key, schema: request.schema, name: request.name, routing: request.routing,
-        ranges: ranges, policy: policy, leadership: request.leadership, version: state.index,
-        definition: request.definition))
+    var table = TableDescriptor(
+      key: key, schema: request.schema, name: request.name, routing: request.routing,
+      ranges: ranges, policy: policy, leadership: leadership, version: state.index,
+      definition: request.definition)
+    if leadership == .granted { table.created = state.index }
+    state.put(table)
     if request.id == nil {
       var cluster = state.snapshot.cluster
       cluster.lastTableID = key.relation
       state.put(cluster)
     }
     return .createdTable(key)
+  }
+
+  private func leadership(in state: ClusterState) throws(ClusterError) -> LeadershipKind {
+    let nodes = nodes
+    let kinds = Set(nodes.map { state.snapshot.host(of: $0)?.leadership ?? .recorded })
+    guard request.leadership != nil || kinds.count < 2 else {
+      throw invalid("is placed on nodes with different kinds of leadership: name its kind")
+    }
+    let kind = request.leadership ?? kinds.first ?? .recorded
+    guard kind == .granted else { return kind }
+    if state.snapshot.awaitsConfirmation { throw Refusals.unconfirmed(()) }
+    for node in nodes { try state.requireHost(on: node) }
+    return kind
   }
 
   private func key(in state: ClusterSnapshot) throws(ClusterError) -> TableKey {
@@ -175,8 +191,8 @@ extension CreateTableRequest {
   }
 
   private var problem: String? {
-    if leadership != .recorded { return "cannot have \(leadership) leadership in this release" }
     if routing == .modulo {
+      if leadership == .granted { return "has shards that exist, which cannot be granted" }
       return id != nil && statedShardCount == nil
         ? nil : "takes shards that exist: name their id, and no number or ranges"
     }

@@ -30,33 +30,48 @@ struct SplitShard: CatalogCommand {
 
   func apply(to state: inout ClusterState) throws(ClusterError) -> CommandOutcome {
     let shard = try state.requireShard(key)
-    guard var table = state.snapshot.table(key.table), case let old = table.ranges,
-      let place = old.indices.first(where: { old.shard(at: $0) == key.shard })
-    else { throw Refusals.cannotSplit((key, "its table finds shards by their number")) }
-    try require(old.count + 1, atMost: Limits.shardsPerTable, "shards of a table")
-    let point = try point(in: old[place], of: table)
-
-    let sibling = ShardKey(table: key.table, shard: ShardID(UInt32(old.count)))
-    table.ranges = TableRanges(capacity: old.count + 1)
-    for each in old.indices {
-      table.ranges.append(old.shard(at: each), from: old.start(at: each))
-      if each == place { table.ranges.append(sibling.shard, from: point) }
+    let isGranted = state.snapshot.leadership(of: key.table) == .granted
+    // After a restore, the catalog has to repeat the splits that the engine has made since.
+    guard !isGranted || state.snapshot.awaitsConfirmation else {
+      throw Refusals.otherLeadership((key, .granted))
     }
-    table.version = state.index
-    state.put(table)
+    let sibling = state.addRange(
+      to: key, from: try state.snapshot.splitPoint(of: key, asked: point))
     // The new epoch outdates the routes and plans for the old range.
     let epoch = PlacementEpoch(state.index)
-    state.put(shard.stamped(with: epoch))
+    if !isGranted { state.put(shard.stamped(with: epoch)) }
     let voters = shard.voters.map {
       ShardPlacement(shard: sibling.shard, node: $0.node, role: $0.role, leaseEpoch: epoch)
     }
     state.put(ShardDescriptor(key: sibling, sorted: voters))
     return .split(sibling)
   }
+}
 
-  private func point(
-    in range: ShardRange, of table: TableDescriptor
-  ) throws(ClusterError) -> [UInt8] {
+extension ClusterState {
+  /// Gives the upper part of a shard's range to a new shard, whose record the caller adds.
+  mutating func addRange(to key: ShardKey, from point: [UInt8]) -> ShardKey {
+    guard var table = snapshot.table(key.table) else { preconditionFailure("\(key) has no table") }
+    let old = table.ranges
+    let sibling = ShardKey(table: key.table, shard: ShardID(UInt32(old.count)))
+    table.ranges = TableRanges(capacity: old.count + 1)
+    for each in old.indices {
+      table.ranges.append(old.shard(at: each), from: old.start(at: each))
+      if old.shard(at: each) == key.shard { table.ranges.append(sibling.shard, from: point) }
+    }
+    table.version = index
+    put(table)
+    return sibling
+  }
+}
+
+extension ClusterSnapshot {
+  /// The value at which a shard can be split.
+  package func splitPoint(of key: ShardKey, asked point: [UInt8]?) throws(ClusterError) -> [UInt8] {
+    guard let table = table(key.table), let range = table.ranges.range(of: key.shard) else {
+      throw Refusals.cannotSplit((key, "its table finds shards by their number"))
+    }
+    try require(table.ranges.count + 1, atMost: Limits.shardsPerTable, "shards of a table")
     guard let point = point ?? (table.routing == .hash ? range.middle : nil) else {
       throw Refusals.cannotSplit((key, "its table is ordered by key; name the key to split at"))
     }
@@ -92,7 +107,8 @@ extension Refusals {
 
 extension CommandProposer {
   /// Divides the range of a shard. The shard keeps the values below `point`; a new shard with the
-  /// same voters gets the rest. The engine has to move the rows.
+  /// same voters gets the rest. The engine has to move the rows. With granted leadership use
+  /// `changeShard`.
   ///
   /// - Parameter point: A routing value; nil for the middle of a range of hashes.
   /// - Returns: The new shard.

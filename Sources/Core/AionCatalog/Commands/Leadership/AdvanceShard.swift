@@ -1,0 +1,206 @@
+import AionModel
+import AionText
+import AionWire
+
+/// A step that is outdated or impossible does nothing. A refusal would undo the steps of all other
+/// shards in its entry.
+struct AdvanceShard: CatalogCommand {
+  static let kind = "advanceShard"
+  static let field: UInt32 = 49
+  let step: ShardStep
+
+  var levels: CommandLevels { .since(2) }
+  var subjects: CommandSubjects { .init(nodes: step.nodes, replicas: .stepped(step.shard)) }
+
+  var fields: JSONFields {
+    [
+      "shard": .described(step.shard), "step": .described(step), "nodes": .texts(step.nodes),
+      "expecting": .identity(step.revision),
+    ]
+  }
+
+  func write(to words: inout Words) { words.add(step.description.shown) }
+
+  func encode(into writer: inout WireWriter) { step.encode(into: &writer) }
+
+  static func read(_ message: MessageFields, names: inout NodeNames) throws(WireError) -> Command {
+    .advanceShard(try ShardStep(message))
+  }
+
+  func apply(to state: inout ClusterState) throws(ClusterError) -> CommandOutcome {
+    state.take(step)
+    return .done
+  }
+}
+
+extension ClusterState {
+  fileprivate mutating func take(_ step: ShardStep) {
+    guard let shard = snapshot.hostedShard(step.shard), shard.record.revision == step.revision
+    else { return }
+    var change = ShardSteps(shard, in: snapshot)
+    guard change.take(step.action),
+      (try? ShardDescriptor(key: shard.key, placements: change.placements).checkPlacements()) != nil
+    else { return }
+    if case .divide(let position) = step.action {
+      guard case .split(let point)? = shard.record.goal,
+        let point = try? snapshot.splitPoint(of: shard.key, asked: point)
+      else { return }
+      change.record.sibling = divide(shard, at: point, after: position)
+    }
+    store(change.record, change.placements, after: shard)
+    guard step.action == .finishSplit, let origin = shard.record.origin,
+      let narrowed = snapshot.hostedShard(ShardKey(table: shard.key.table, shard: origin.shard))
+    else { return }
+    var release = ShardSteps(narrowed, in: snapshot)
+    release.release()
+    store(release.record, release.placements, after: narrowed)
+  }
+
+  /// The sibling is granted to the leader. Its followers keep their placings, and so a lost disk
+  /// stays lost.
+  private mutating func divide(
+    _ shard: HostedShard, at point: [UInt8], after position: ReplicaPosition
+  ) -> ShardID {
+    let sibling = addRange(to: shard.key, from: point)
+    let voters = shard.shard.voters.map {
+      ShardPlacement(
+        shard: sibling.shard, node: $0.node, role: $0.role,
+        leaseEpoch: $0.role == .leader ? PlacementEpoch(index) : $0.leaseEpoch)
+    }
+    put(ShardDescriptor(key: sibling, sorted: voters))
+    let origin = ShardOrigin(shard: shard.key.shard, position: position)
+    put(ShardLeadership(key: sibling, revision: index, origin: origin))
+    return sibling.shard
+  }
+}
+
+/// The record and the placements of a shard after a step.
+private struct ShardSteps {
+  var record: ShardLeadership
+  var placements: [ShardPlacement]
+  private let shard: HostedShard
+  private let state: ClusterSnapshot
+
+  private var epoch: PlacementEpoch { PlacementEpoch(state.applied) }
+
+  init(_ shard: HostedShard, in state: ClusterSnapshot) {
+    (self.shard, self.state) = (shard, state)
+    (record, placements) = (shard.record, shard.shard.placements)
+  }
+
+  /// - Returns: Whether the step is possible.
+  mutating func take(_ action: ShardStep.Action) -> Bool {
+    let isGranted = shard.kind == .granted && !state.awaitsConfirmation
+    let isServing = isGranted && record.stage == .serving && record.origin == nil
+    let leader = shard.leader.node
+    switch action {
+    case .seal:
+      (record.stage, record.goal) = (.sealed(epoch, .majority), nil)
+      return isGranted
+    case .grant(let node, let process, let alone):
+      return isGranted && state.hostProcess(of: node) == process && grant(to: node, alone: alone)
+    case .revoke(let node, let returns):
+      record.stage = .revoked(to: node)
+      if returns { record.home = record.home ?? leader }
+      return isServing && shard.voters.contains { $0.node == node }
+    case .beginVoters(let next):
+      record.stage = .changingVoters(next)
+      return isServing
+        && next.contains(ShardReplica(node: leader, placing: shard.leader.leaseEpoch))
+        && next.allSatisfy { shard.present.contains($0) || shard.voters.contains($0) }
+    case .commitVoters:
+      guard case .changingVoters(let next) = record.stage else { return false }
+      record.stage = .serving
+      setVoters(next)
+      return isGranted
+    case .divide:
+      record.goal = nil
+      return isGranted && record.stage == .revoked(to: leader) && state.isGranteeRunning(shard)
+    case .finishSplit: return isGranted && record.origin.take() != nil
+    case .aim(let node, let returns):
+      (record.goal, record.home) = (.leader(node), returns ? record.home ?? leader : nil)
+      return record.stage == .serving && record.origin == nil
+    case .cancel:
+      if !record.isBusy { record.home = nil }
+      (record.stage, record.goal) = (.serving, nil)
+      return !shard.record.isWithoutGrant
+    case .elected(let node, let voters, let term):
+      return shard.kind == .reported && elect(node, among: voters, in: term)
+    case .recover(let holders):
+      recover(on: holders)
+      return shard.kind == .granted && state.awaitsConfirmation
+    }
+  }
+
+  /// Ends the wait of a narrowed shard for its sibling.
+  mutating func release() {
+    record.sibling = nil
+    if record.stage == .revoked(to: shard.leader.node), state.isGranteeRunning(shard) {
+      _ = grant(to: shard.leader.node, alone: false)
+    }
+  }
+
+  private mutating func grant(to node: NodeID, alone: Bool) -> Bool {
+    guard record.isWithoutGrant, record.sibling == nil, let replica = shard.replica(on: node),
+      alone || shard.voters.contains(replica)
+    else { return false }
+    // The target of a hand-over, or a split, has lost its turn.
+    if case .revoked = record.stage, node == shard.leader.node { record.goal = nil }
+    record.stage = .serving
+    for place in placements.indices {
+      if placements[place].node == node {
+        (placements[place].role, placements[place].leaseEpoch) = (.leader, epoch)
+      } else if placements[place].role.isVoting {
+        placements[place].role = alone ? .learner : .follower
+      }
+    }
+    return true
+  }
+
+  /// A voter that leaves stays as a learner if the goal has a place for it.
+  private mutating func setVoters(_ voters: [ShardReplica]) {
+    let wanted: [ShardPlacement] = if case .placements(let all)? = record.goal { all } else { [] }
+    placements = placements.compactMap { old in
+      var new = old
+      if let voter = voters.first(where: { $0.node == old.node }) {
+        (new.role, new.leaseEpoch) = (old.role == .leader ? .leader : .follower, voter.placing)
+      } else if old.role.isVoting {
+        guard wanted.contains(where: { $0.node == old.node }) else { return nil }
+        new.role = .learner
+      }
+      return new
+    }
+  }
+
+  private mutating func elect(_ node: NodeID, among voters: [NodeID], in term: UInt64) -> Bool {
+    let isSameLeader = node == shard.leader.node
+    guard term > record.term || term == record.term && isSameLeader, voters.contains(node) else {
+      return false
+    }
+    add(voters)
+    setVoters(
+      placements.filter { voters.contains($0.node) }
+        .map { ShardReplica(node: $0.node, placing: $0.leaseEpoch) })
+    for place in placements.indices where placements[place].role.isVoting {
+      placements[place].role = placements[place].node == node ? .leader : .follower
+      if placements[place].node == node, term > record.term { placements[place].leaseEpoch = epoch }
+    }
+    record.term = term
+    return true
+  }
+
+  /// The voters of the backup may be out of date. The furthest holder will lead alone, and then
+  /// change to them.
+  private mutating func recover(on holders: [NodeID]) {
+    add(holders)
+    record.stage = .sealed(epoch, holders.isEmpty ? .majority : .holders(holders))
+    record.goal = .placements(shard.shard.stamped(with: .zero).placements)
+  }
+
+  private mutating func add(_ nodes: [NodeID]) {
+    for node in nodes where !placements.contains(where: { $0.node == node }) {
+      placements.append(
+        ShardPlacement(shard: shard.key.shard, node: node, role: .learner, leaseEpoch: epoch))
+    }
+  }
+}

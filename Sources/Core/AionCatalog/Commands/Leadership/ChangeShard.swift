@@ -1,0 +1,183 @@
+public import AionModel
+import AionText
+import AionWire
+
+struct ChangeShard: CatalogCommand {
+  static let kind = "changeShard"
+  static let field: UInt32 = 48
+  let key: ShardKey
+  let goal: ShardGoal
+  let expected: [ShardPlacement]?
+
+  var levels: CommandLevels { .since(2) }
+
+  var subjects: CommandSubjects {
+    switch goal {
+    case .leader(let node): .init(nodes: [node], replicas: .stepped(key))
+    case .placements(let wanted): .init(replicas: .placed(key, wanted, expected: expected))
+    case .split, .survivor: .init(replicas: .stepped(key))
+    }
+  }
+
+  var fields: JSONFields {
+    let target: JSONValue? =
+      switch goal {
+      case .leader(let node): .text(node.name)
+      case .placements(let wanted): .placements(wanted)
+      case .split, .survivor: nil
+      }
+    return [
+      "shard": .described(key), "goal": .described(goal), "to": target,
+      "expecting": .placements(expected),
+    ]
+  }
+
+  func write(to words: inout Words) {
+    words.add("change ", key)
+    words.add(" to \(goal.description.shown)")
+    if let expected { words.add(", expecting ", expected) }
+  }
+
+  func encode(into writer: inout WireWriter) {
+    key.encode(into: &writer)
+    writer.goal(4, goal, of: key)
+    if let expected { writer.placements(5, expected, of: key) }
+  }
+
+  static func read(_ message: MessageFields, names: inout NodeNames) throws(WireError) -> Command {
+    let key = try ShardKey(message)
+    guard let goal = try message.goal(4, of: key) else { throw message.reader.missing(4) }
+    return .changeShard(
+      key, to: goal, expecting: try message.message(5)?.placements(4, of: key.shard))
+  }
+
+  func apply(to state: inout ClusterState) throws(ClusterError) -> CommandOutcome {
+    let current = try state.requireShard(key)
+    guard let shard = state.snapshot.hostedShard(key) else {
+      throw Refusals.otherLeadership((key, .recorded))
+    }
+    if let expected, !current.hasSameTopology(as: ShardDescriptor(key: key, placements: expected)) {
+      throw .placementChanged(key, expected: expected, current: current.placements)
+    }
+    if shard.kind == .granted, state.snapshot.awaitsConfirmation { throw Refusals.unconfirmed(()) }
+    var (record, placements) = (shard.record, current.placements)
+    let mayBegin = goal == .survivor || record.stage == .serving && record.origin == nil
+    guard mayBegin, record.sibling == nil else { throw Refusals.shardBusy((key, record.words)) }
+    record.goal = goal
+    switch goal {
+    case .leader(let node):
+      guard let target = current.placement(on: node) else { throw .notAReplica(key, node) }
+      guard target.role.isVoting else { throw .notAVoter(key, node) }
+      guard state.snapshot.isLive(node) else { throw .nodeDown(node) }
+      record.home = nil
+    case .placements(let wanted):
+      let wanted = ShardDescriptor(key: key, placements: wanted)
+      placements = try state.learners(of: shard, toward: wanted)
+      record.goal = .placements(wanted.stamped(with: .zero).placements)
+    case .split(let point):
+      guard shard.kind == .granted else { throw Refusals.otherLeadership((key, shard.kind)) }
+      record.goal = .split(at: try state.snapshot.splitPoint(of: key, asked: point))
+    case .survivor:
+      guard shard.kind == .granted else { throw Refusals.otherLeadership((key, shard.kind)) }
+      (record.stage, record.goal) = (.sealed(PlacementEpoch(state.index), .survivor), nil)
+    }
+    state.store(record, placements, after: shard)
+    return .done
+  }
+}
+
+extension ClusterState {
+  /// The voters of the shard, and as learners all other replicas that it is to have.
+  fileprivate func learners(
+    of shard: HostedShard, toward wanted: ShardDescriptor
+  ) throws(ClusterError) -> [ShardPlacement] {
+    try wanted.checkPlacements()
+    var placements = shard.shard.placements.filter {
+      $0.role.isVoting || wanted.placement(on: $0.node) != nil
+    }
+    for new in wanted.placements where shard.replica(on: new.node) == nil {
+      if shard.kind == .granted { try requireHost(on: new.node) }
+      placements.append(
+        ShardPlacement(
+          shard: new.shard, node: new.node, role: .learner, leaseEpoch: PlacementEpoch(index)))
+    }
+    try ShardDescriptor(key: shard.key, placements: placements).checkPlacements()
+    return placements
+  }
+
+  /// Writes what has changed. A goal that is reached ends.
+  mutating func store(
+    _ record: ShardLeadership, _ placements: [ShardPlacement], after old: HostedShard
+  ) {
+    var record = record
+    let shard = ShardDescriptor(key: old.key, placements: placements)
+    if shard != old.shard { put(shard) }
+    if record.stage == .serving {
+      if record.goal?.isReached(by: shard) == true { record.goal = nil }
+      if record.home == shard.leader?.node { record.home = nil }
+    }
+    guard record != old.record else { return }
+    record.revision = index
+    if record.isEmpty { remove(record) } else { put(record) }
+  }
+
+  func requireHost(on node: NodeID) throws(ClusterError) {
+    guard snapshot.host(of: node)?.leadership == .granted else { throw Refusals.noHost(node) }
+  }
+
+  /// For the commands that change placements directly.
+  func requireRecordedLeadership(of shard: ShardKey) throws(ClusterError) {
+    guard !snapshot.tableRecords.isEmpty, case let kind = snapshot.leadership(of: shard.table),
+      kind != .recorded, snapshot.shard(shard) != nil
+    else { return }
+    throw Refusals.otherLeadership((shard, kind))
+  }
+}
+
+extension ShardGoal {
+  /// False for a split, which the table's ranges show.
+  package func isReached(by shard: ShardDescriptor) -> Bool {
+    switch self {
+    case .leader(let node): shard.leader?.node == node
+    case .placements(let wanted):
+      shard.hasSameTopology(as: ShardDescriptor(key: shard.key, placements: wanted))
+    case .split, .survivor: false
+    }
+  }
+}
+
+extension Refusals {
+  /// The command is not for shards with this kind of leadership.
+  public static let otherLeadership = NamedRefusal("ZA014") {
+    (shard: (key: ShardKey, kind: LeadershipKind)) in
+    let advice =
+      switch shard.kind {
+      case .recorded: "use transferLeadership, updatePlacement or splitShard"
+      case .granted: "use changeShard, or aionctl shards lead, place or split"
+      case .reported: "its engine elects; use changeShard for a leader or replicas, or splitShard"
+      }
+    return "the leadership of shard \(shard.key) is \(shard.kind); \(advice)"
+  }
+
+  /// The shard is in the middle of a hand-over, failover, split or change of voters.
+  public static let shardBusy = NamedRefusal("ZA015") { (shard: (key: ShardKey, state: String)) in
+    "\(shard.state); try again, or see aionctl shards why \(shard.key)"
+  }
+
+  /// The node has never run a `ShardHost` with granted leadership.
+  public static let noHost = NamedRefusal("ZA016") { (node: NodeID) in
+    "node \(node) has no host with granted leadership; start one, or keep the table off this node "
+      + "by a policy"
+  }
+}
+
+extension CommandProposer {
+  /// Begins a change of a shard whose leadership is granted or reported. It replaces a change that
+  /// still waits to begin, and is given up if the replicas are not ready in time.
+  ///
+  /// - Throws: `unknownShard`, `notAVoter`, `nodeDown`; of `Refusals`: `otherLeadership`,
+  ///   `shardBusy`, `noHost`, `cannotSplit`, `unconfirmed`.
+  public func changeShard(_ shard: ShardKey, to goal: ShardGoal) async throws(ClusterError) {
+    _ = try await propose(.changeShard(shard, to: goal))
+  }
+}

@@ -1,0 +1,125 @@
+// aion.v1.AdvanceShard (Docs/schema/aion/v1/leadership.proto)
+
+package import AionModel
+import AionWire
+
+/// One step of a hand-over, failover, split or change of voters. Only the leader of the control
+/// plane makes one, from the reports of the hosts.
+public struct ShardStep: Hashable, Sendable, CustomStringConvertible {
+  package var shard: ShardKey
+  package var action: Action
+  /// The revision that the reports have answered. With another one the step does nothing.
+  package var revision: LogIndex
+
+  package enum Action: Hashable, Sendable {
+    case seal(reason: String)
+    /// Grants the shard to a registration of a node. `alone`: the other voters become learners.
+    case grant(NodeID, process: PlacementEpoch, alone: Bool)
+    /// `returns`: the leader is to get the shard back after its reserved stop.
+    case revoke(for: NodeID, returns: Bool)
+    case beginVoters([ShardReplica])
+    case commitVoters
+    /// Narrows the shard, and creates its sibling.
+    case divide(at: ReplicaPosition)
+    /// For the sibling: a majority has its first entry.
+    case finishSplit
+    /// Makes this leader the goal.
+    case aim(at: NodeID, returns: Bool)
+    /// Gives up the goal and the change of voters; without those, the return to a node.
+    case cancel(reason: String)
+    /// The result of an election by the engine.
+    case elected(NodeID, voters: [NodeID], term: UInt64)
+    /// Seals the shard on the nodes that hold it after a restore.
+    case recover(holders: [NodeID])
+  }
+
+  package init(_ action: Action, of shard: ShardKey, at revision: LogIndex) {
+    (self.shard, self.action, self.revision) = (shard, action, revision)
+  }
+
+  public var description: String {
+    switch action {
+    case .seal(let reason): "seal \(shard): \(reason)"
+    case .grant(let node, let process, let alone):
+      "grant \(shard) to \(node)\(alone ? " as the only voter" : ""), registered at \(process)"
+    case .revoke(let node, _): "revoke the grant of \(shard), for \(node)"
+    case .beginVoters(let next): "begin to change the voters of \(shard) to \(next.listed)"
+    case .commitVoters: "complete the change of voters of \(shard)"
+    case .divide(let position): "divide \(shard) at position \(position)"
+    case .finishSplit: "complete the split that made \(shard)"
+    case .aim(let node, _): "prepare the hand-over of \(shard) to \(node)"
+    case .cancel(let reason): "give up the change of \(shard): \(reason)"
+    case .elected(let node, let voters, let term):
+      "\(shard) has elected \(node) in term \(term), with the voters \(voters.listed)"
+    case .recover(let holders): "seal \(shard) after a restore, held by \(holders.listed)"
+    }
+  }
+
+  /// The nodes that the step names.
+  var nodes: [NodeID] {
+    switch action {
+    case .grant(let node, _, _), .revoke(let node, _), .aim(let node, _): [node]
+    case .beginVoters(let next): next.map(\.node)
+    case .elected(_, let nodes, _), .recover(let nodes): nodes
+    case .seal, .commitVoters, .divide, .finishSplit, .cancel: []
+    }
+  }
+}
+
+extension ShardStep {
+  func encode(into writer: inout WireWriter) {
+    shard.encode(into: &writer)
+    writer.varint(4, revision.rawValue)
+    func head(_ kind: UInt32, _ node: NodeID? = nil, _ flag: Bool = false, _ number: UInt64 = 0) {
+      writer.varint(5, kind)
+      if let node { writer.string(6, node.name) }
+      writer.bool(7, flag)
+      writer.varint(8, number)
+    }
+    switch action {
+    case .seal(let reason):
+      head(1)
+      writer.string(9, reason)
+    case .grant(let node, let process, let alone): head(2, node, alone, process.rawValue)
+    case .revoke(let node, let returns): head(3, node, returns)
+    case .beginVoters(let next):
+      head(4)
+      writer.replicas(10, next)
+    case .commitVoters: head(5)
+    case .divide(let position):
+      head(6)
+      writer.position(11, position)
+    case .finishSplit: head(7)
+    case .aim(let node, let returns): head(8, node, returns)
+    case .cancel(let reason):
+      head(9)
+      writer.string(9, reason)
+    case .elected(let node, let voters, let term):
+      head(10, node, false, term)
+      writer.nodes(12, voters)
+    case .recover(let holders):
+      head(11)
+      writer.nodes(12, holders)
+    }
+  }
+
+  init(_ message: MessageFields) throws(WireError) {
+    let (flag, number) = (try message.number(7) != 0, try message.number(8))
+    let action: Action =
+      switch try message.number(5) {
+      case 1: .seal(reason: try message.text(9))
+      case 2: .grant(try message.node(6), process: PlacementEpoch(number), alone: flag)
+      case 3: .revoke(for: try message.node(6), returns: flag)
+      case 4: .beginVoters(try message.replicas(10))
+      case 5: .commitVoters
+      case 6: .divide(at: try message.position(11) ?? .zero)
+      case 7: .finishSplit
+      case 8: .aim(at: try message.node(6), returns: flag)
+      case 9: .cancel(reason: try message.text(9))
+      case 10: .elected(try message.node(6), voters: try message.nodes(12), term: number)
+      case 11: .recover(holders: try message.nodes(12))
+      default: throw message.reader.missing(5)
+      }
+    self.init(action, of: try ShardKey(message), at: LogIndex(try message.number(4)))
+  }
+}

@@ -1,0 +1,93 @@
+package import AionCatalog
+package import AionModel
+
+/// What the hosts hold, compared with a catalog that was restored.
+package struct RestoreSurvey: Sendable {
+  /// The nodes with hosts that have not told their copies.
+  package var missing: [NodeID] = []
+  /// The copies of shards that the catalog does not have. Confirming drops them.
+  package var unknown: [ShardKey] = []
+  /// The shards that differ from the backup, each with a line for people.
+  package var differences: [(shard: ShardKey, text: String)] = []
+  /// The log entries that confirm the restore, in order.
+  package var batches: [CommandBatch] = []
+
+  package init() {}
+}
+
+extension Elector {
+  func hasOutlastedAllLeases(at now: Instant) -> Bool {
+    state.hostRecords.elements.allSatisfy { now >= start + $0.value.record.longestLease.duration }
+  }
+
+  package func restoreSurvey() -> RestoreSurvey {
+    var survey = RestoreSurvey()
+    var copies: [ShardKey: [(node: NodeID, copy: StoredReplica)]] = [:]
+    for (node, _) in state.hostRecords.elements {
+      guard let process = nodes[node]?.process, let stored = process.stored,
+        state.hostProcess(of: node) == process.registration
+      else {
+        survey.missing.append(node)
+        continue
+      }
+      for copy in stored where copy.position > .zero {
+        copies[copy.shard, default: []].append((node, copy))
+      }
+    }
+    var (future, splits) = (ClusterState(state), [Command]())
+    for (key, held) in copies.sorted(by: { $0.key < $1.key }) where state.shard(key) == nil {
+      let start = held.max { $0.copy.position < $1.copy.position }?.copy.start ?? []
+      guard let split = future.snapshot.split(making: key, at: start),
+        case .success = future.apply(CommandBatch(split), at: future.snapshot.applied.next)
+      else {
+        survey.unknown.append(key)
+        continue
+      }
+      splits.append(split)
+      survey.differences.append((key, "was split off at 0x\(start.hexadecimal)"))
+    }
+    guard splits.isEmpty else {
+      // The steps must name the revisions that the new shards will have.
+      survey.batches = [CommandBatch(splits)]
+      return survey
+    }
+    var steps: [Command] = []
+    for table in state.tables() where table.leadership == .granted {
+      for (key, _) in state.run(of: table.key) {
+        guard let shard = state.hostedShard(key), case let held = copies[key] ?? [] else {
+          continue
+        }
+        let step = ShardStep(
+          .recover(holders: held.map(\.node)), of: key, at: shard.record.revision)
+        steps.append(.advanceShard(step))
+        if let text = shard.difference(from: held) { survey.differences.append((key, text)) }
+      }
+    }
+    survey.batches =
+      stride(from: 0, to: steps.count, by: 4_096).map {
+        CommandBatch(Array(steps[$0...].prefix(4_096)))
+      }
+      + [CommandBatch(.confirmRestore)]
+    return survey
+  }
+}
+
+extension ClusterSnapshot {
+  /// The split whose new shard has this key and start.
+  fileprivate func split(making key: ShardKey, at start: [UInt8]) -> Command? {
+    guard let table = table(key.table), table.ranges.count == key.shard.rawValue,
+      let range = table.ranges.first(where: { $0.contains(start, by: .key) })
+    else { return nil }
+    return .splitShard(ShardKey(table: key.table, shard: range.shard), at: start)
+  }
+}
+
+extension HostedShard {
+  fileprivate func difference(from held: [(node: NodeID, copy: StoredReplica)]) -> String? {
+    guard let newest = held.map(\.copy.position.epoch).max() else { return "is held by no node" }
+    guard newest > leader.leaseEpoch || held.map(\.node) != present.map(\.node) else { return nil }
+    return
+      "is held by \(held.map(\.node.name).joined(separator: ", ")) at epoch \(newest); the backup "
+      + "has \(present.map(\.node.name).joined(separator: ", ")) at \(leader.leaseEpoch)"
+  }
+}

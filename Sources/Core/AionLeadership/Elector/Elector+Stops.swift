@@ -1,0 +1,87 @@
+import AionCatalog
+package import AionModel
+
+/// A shard that would have no caught-up majority without some nodes.
+package struct StopObstacle: Hashable, Sendable {
+  package let shard: ShardKey
+  /// Its other voters that do not count, each with the reason.
+  package let reason: String
+}
+
+extension Elector {
+  /// Whether the node's leaders are to move away.
+  func isLeaving(_ node: NodeID) -> Bool {
+    if state.host(of: node)?.stop != nil { return true }
+    guard let process = nodes[node]?.process else { return false }
+    return process.isLeaving && state.hostProcess(of: node) == process.registration
+  }
+
+  /// Has the hosts report the positions of all shards on these nodes, for the next seconds.
+  package mutating func probe(_ nodes: [NodeID], at now: Instant) {
+    for node in nodes { asked[node] = now + .seconds(3) }
+    renewProbes(at: now)
+  }
+
+  /// The shards that forbid a stop of the nodes, by the reports since `probe`. A shard with fewer
+  /// than three voters never allows one.
+  package func obstacles(toStopOf stopping: [NodeID], at now: Instant) -> [StopObstacle] {
+    let keys = Set(stopping.flatMap { nodes[$0]?.shards ?? [] }).sorted()
+    return keys.compactMap { key in
+      guard let judge = judge(of: key, at: now), case let shard = judge.shard,
+        shard.shard.placements.contains(where: { stopping.contains($0.node) })
+      else { return nil }
+      // The voters of tomorrow must keep their majority, too.
+      if case .placements? = shard.record.goal {
+        return StopObstacle(shard: key, reason: "its replicas are changing")
+      }
+      guard shard.voters.contains(where: { stopping.contains($0.node) }) else { return nil }
+      func lack(_ voter: ShardReplica) -> String? {
+        if stopping.contains(voter.node) { return "is to stop" }
+        if isLeaving(voter.node) { return "has a stop reserved" }
+        if !state.isLive(voter.node) { return "is down" }
+        return judge.isCaughtUp(voter) ? nil : "is not known to be caught up"
+      }
+      guard !shard.isMajority({ lack($0) == nil }) else { return nil }
+      let reasons = shard.voters.compactMap { voter in lack(voter).map { "\(voter.node) \($0)" } }
+      return StopObstacle(shard: key, reason: reasons.joined(separator: ", "))
+    }
+  }
+
+  /// The hosted shards that these nodes still lead.
+  package func leaderCount(on stopping: [NodeID]) -> Int {
+    stopping.reduce(0) { count, node in
+      count + (nodes[node]?.shards.count { state.shard($0)?.leader?.node == node } ?? 0)
+    }
+  }
+
+  /// - Returns: The command that ends the reservations whose time is over, if there are any.
+  mutating func reviewStops(at now: Instant) -> [Command] {
+    var over: [NodeID] = []
+    for node in state.stoppingNodes() {
+      guard let stop = state.host(of: node)?.stop else { continue }
+      let known = nodes[node]?.stop
+      let seen = known.flatMap { $0.since == stop.since ? $0.seen : nil } ?? now
+      let fresh = NodeBook(floor: state.applied)
+      nodes[node, default: fresh].stop = (stop.since, seen)
+      if now - seen >= stop.limit.duration { over.append(node) }
+    }
+    renewProbes(at: now)
+    return over.isEmpty ? [] : [.reserveStop(over, for: nil)]
+  }
+
+  private mutating func renewProbes(at now: Instant) {
+    asked = asked.filter { $0.value > now }
+    let leaving = nodes.keys.filter {
+      isLeaving($0) && state.isLive($0) && state.replicaCounts(on: $0).leaders > 0
+    }
+    let before = probed
+    probed = Set(leaving + asked.keys).sorted()
+    let added = probed.filter { !before.contains($0) }
+    guard !added.isEmpty else { return }
+    round += 1
+    for key in Set(added.flatMap { nodes[$0]?.shards ?? [] }) {
+      consider(key, at: now)
+      woken.formUnion(state.shard(key)?.placements.map(\.node) ?? [])
+    }
+  }
+}

@@ -1,0 +1,112 @@
+import AionCatalog
+import AionModel
+
+extension ShardJudgement {
+  /// For a shard whose leader serves, with no step under way.
+  func serving(_ choice: inout LeaderRanking) -> Verdict {
+    if let (node, returns) = successor(&choice) {
+      return .step(.revoke(for: node, returns: returns))
+    }
+    let renewed = renewing(shard.voters.map(\.node))
+    if renewed != shard.voters, shard.isMajority(isCaughtUp) { return .step(.beginVoters(renewed)) }
+    switch shard.record.goal {
+    case .leader(let node): return lead(by: node)
+    case .placements(let wanted): return place(on: wanted)
+    case .split(let point):
+      guard (try? state.splitPoint(of: shard.key, asked: point)) != nil else {
+        return .step(.cancel(reason: "its table has too many shards"))
+      }
+      return shard.isMajority(isCaughtUp)
+        ? .step(.revoke(for: leader.node, returns: false))
+        : wait(for: shard.voters.filter { !isCaughtUp($0) }.map(\.node), atMost: Limit.voter)
+    case .survivor, nil: return homecoming
+    }
+  }
+
+  /// For a shard whose engine elects.
+  func reported(_ choice: inout LeaderRanking) -> Verdict {
+    let claims = book.reports.compactMap { heard in heard.report.election.map { (heard.node, $0) } }
+    let valid = claims.filter { $0.1.voters.contains($0.0) }
+    if let (node, election) = valid.max(by: { ($0.1.term, $0.0) < ($1.1.term, $1.0) }),
+      election.term > shard.record.term
+        || election.term == shard.record.term && node == leader.node
+          && election.voters.sorted() != shard.voters.map(\.node)
+    {
+      return .step(.elected(node, voters: election.voters.sorted(), term: election.term))
+    }
+    switch shard.record.goal {
+    case nil:
+      guard let (node, returns) = successor(&choice) else { return homecoming }
+      return .step(.aim(at: node, returns: returns))
+    case .leader? where age < Limit.voter, .placements? where age < Limit.learner:
+      return .wait(.engine)
+    case .some: return .step(.cancel(reason: "its engine has not followed the wish"))
+    }
+  }
+
+  /// The voter that takes over from a leader whose node is about to stop.
+  private func successor(_ choice: inout LeaderRanking) -> (NodeID, returns: Bool)? {
+    guard elector.isLeaving(leader.node) else { return nil }
+    let ready = shard.voters.filter { isCaughtUp($0) && isWilling($0.node) }.map(\.node)
+      .filter { !elector.isLeaving($0) }
+    let nodes = shard.record.home.flatMap { ready.contains($0) ? [$0] : nil } ?? ready
+    return choice.best(of: nodes, for: shard.key.table) { _ in false }
+      .map { ($0, state.host(of: leader.node)?.stop != nil) }
+  }
+
+  private var homecoming: Verdict {
+    guard let home = shard.record.home, !elector.isLeaving(home) else { return .rest }
+    return state.hostProcess(of: home) != nil && shard.voters.contains { $0.node == home }
+      ? .step(.aim(at: home, returns: false))
+      : .step(.cancel(reason: "\(home) has not returned from its stop"))
+  }
+
+  /// The replicas on these nodes. The new disk of a voter counts once it has caught up.
+  private func renewing(_ nodes: [NodeID]) -> [ShardReplica] {
+    nodes.compactMap { node in
+      guard let present = shard.replica(on: node) else { return nil }
+      return isCaughtUp(present) ? present : shard.voters.first { $0.node == node } ?? present
+    }
+  }
+
+  private func lead(by node: NodeID) -> Verdict {
+    guard !elector.isLeaving(node) else {
+      return .step(.cancel(reason: "\(node) is about to stop"))
+    }
+    guard let voter = shard.voters.first(where: { $0.node == node }), isCaughtUp(voter),
+      isWilling(node), shard.isMajority(isCaughtUp)
+    else { return wait(for: [node], atMost: Limit.voter) }
+    return .step(.revoke(for: node, returns: false))
+  }
+
+  private func place(on wanted: [ShardPlacement]) -> Verdict {
+    var next = wanted.filter(\.role.isVoting).map(\.node)
+    let (voters, chief) = (shard.voters.map(\.node), wanted.first { $0.role == .leader }?.node)
+    if let chief, chief != leader.node, voters.contains(chief),
+      next == voters || !next.contains(leader.node)
+    {
+      return lead(by: chief)
+    }
+    // Only learners differ, as after a restore.
+    guard next != voters else {
+      return .step(.cancel(reason: "its voters and leader are in place"))
+    }
+    if !next.contains(leader.node) { next = (next + [leader.node]).sorted() }
+    let replicas = renewing(next)
+    let late = replicas.filter { !isCaughtUp($0) }.map(\.node)
+    let newcomers = late.filter { !voters.contains($0) }
+    guard newcomers.isEmpty else { return wait(for: newcomers, atMost: Limit.learner) }
+    // Otherwise the shard could take no writes once the change has begun.
+    guard late.count * 2 < replicas.count, shard.isMajority(isCaughtUp) else {
+      return wait(for: late, atMost: Limit.voter)
+    }
+    return .step(.beginVoters(replicas))
+  }
+
+  private func wait(for nodes: [NodeID], atMost limit: Duration) -> Verdict {
+    let cause = Cause.catchingUp(nodes.isEmpty ? shard.voters.map(\.node) : nodes)
+    let isHopeless = !nodes.isEmpty && nodes.allSatisfy { state.hostProcess(of: $0) == nil }
+    return age < limit && !isHopeless
+      ? .wait(cause) : .step(.cancel(reason: "it has waited \(cause)"))
+  }
+}

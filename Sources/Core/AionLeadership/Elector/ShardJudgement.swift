@@ -1,0 +1,229 @@
+import AionCatalog
+import AionModel
+
+/// Decides the next step of one shard, from its reports.
+struct ShardJudgement {
+  enum Verdict {
+    case step(ShardStep.Action)
+    case wait(Cause)
+    case rest
+  }
+
+  /// What a shard waits for.
+  enum Cause: CustomStringConvertible {
+    case reports([NodeID])
+    case majority(silent: [NodeID], lost: [NodeID])
+    case catchingUp([NodeID])
+    case lease(NodeID)
+    case willingLeader
+    case confirmation(NodeID)
+    case sibling(ShardID)
+    case engine
+
+    var description: String {
+      func list(_ nodes: [NodeID]) -> String { nodes.map(\.name).joined(separator: ", ") }
+      return switch self {
+      case .reports(let nodes): "for the reports of \(list(nodes))"
+      case .majority(let silent, let lost):
+        "for a majority of its voters" + (silent.isEmpty ? "" : "; no report from \(list(silent))")
+          + (lost.isEmpty ? "" : "; another disk in \(list(lost))")
+          + ". aionctl shards recover --force goes on without them, and may lose writes"
+      case .catchingUp(let nodes): "for \(list(nodes)) to catch up"
+      case .lease(let node): "for the lease of \(node) to end"
+      case .willingLeader: "for a replica that is far enough, is live and does not decline"
+      case .confirmation(let node): "for \(node) to have an entry acknowledged"
+      case .sibling(let shard): "until a majority has the first entry of \(shard)"
+      case .engine: "for its engine to elect"
+      }
+    }
+  }
+
+  /// How long each stage may take.
+  enum Limit {
+    /// The target of a hand-over, or the majority of a split, while the shard takes no writes.
+    static let lastEntries = Duration.seconds(1)
+    /// The report of the old leader in a hand-over.
+    static let oldLeader = Duration.seconds(2)
+    static let bothMajorities = Duration.seconds(5)
+    /// The replicas that can answer, before force passes over them.
+    static let survivors = Duration.seconds(5)
+    /// A voter, before a hand-over or split.
+    static let voter = Duration.seconds(10)
+    /// A learner, before it votes; also an engine that elects.
+    static let learner = Duration.seconds(900)
+    /// The time for which a leader whose engine has failed is chosen only if no other can be.
+    static let failure = Duration.seconds(10)
+  }
+
+  let shard: HostedShard
+  let book: ShardBook
+  let elector: Elector
+  let now: Elector.Instant
+
+  var state: ClusterSnapshot { elector.state }
+  var leader: ShardReplica {
+    ShardReplica(node: shard.leader.node, placing: shard.leader.leaseEpoch)
+  }
+  /// For how long the shard has been as it is.
+  var age: Duration { book.stage.revision == shard.record.revision ? now - book.stage.seen : .zero }
+
+  func verdict(choosing choice: inout LeaderRanking) -> Verdict {
+    guard shard.kind == .granted else { return reported(&choice) }
+    if let sibling = shard.record.sibling { return .wait(.sibling(sibling)) }
+    if case .sealed(let epoch, let rule) = shard.record.stage {
+      return failover(sealedAt: epoch, by: rule, &choice)
+    }
+    if let reason = leaderLoss ?? leaderProblem { return .step(.seal(reason: reason)) }
+    switch shard.record.stage {
+    case .revoked(let target): return handOver(to: target)
+    case .changingVoters:
+      if report(of: leader)?.isConfirmed == true { return .step(.commitVoters) }
+      return age < Limit.bothMajorities
+        ? .wait(.confirmation(leader.node))
+        : .step(.cancel(reason: "no entry was acknowledged by both majorities in time"))
+    case .serving where shard.record.origin != nil:
+      return report(of: leader)?.isConfirmed == true
+        ? .step(.finishSplit) : .wait(.confirmation(leader.node))
+    case .serving, .sealed: return serving(&choice)
+    }
+  }
+
+  /// The answer of this replica to the shard as it is now.
+  func report(of replica: ShardReplica) -> ReplicaReport? {
+    guard let report = book[replica.node]?.report, report.revision == shard.record.revision,
+      report.placing == replica.placing
+    else { return nil }
+    return report
+  }
+
+  /// The registration of the process that has sent the node's report, if that still runs.
+  func reporter(on node: NodeID) -> PlacementEpoch? {
+    state.hostProcess(of: node).flatMap { $0 == book[node]?.process ? $0 : nil }
+  }
+
+  func isCaughtUp(_ replica: ShardReplica) -> Bool {
+    guard reporter(on: replica.node) != nil, let position = report(of: replica)?.position,
+      report(of: leader)?.position != nil, let mark = book.mark(at: now)
+    else { return false }
+    return position >= mark
+  }
+
+  func isWilling(_ node: NodeID) -> Bool {
+    reporter(on: node) != nil && book[node]?.report.problem == nil
+  }
+
+  /// Whether there is something to remember about an engine.
+  var hasProblems: Bool {
+    book.failure.map { now - $0.time < Limit.failure } ?? false
+      || book.reports.contains { $0.report.problem != nil && reporter(on: $0.node) != nil }
+  }
+
+  /// Why the engine of the granted leader does not lead.
+  var leaderProblem: String? {
+    guard !shard.record.isWithoutGrant, let heard = book[leader.node],
+      heard.report.placing == leader.placing, reporter(on: leader.node) != nil
+    else { return nil }
+    return heard.report.problem.map { "the engine on \(leader.node) does not lead: \($0)" }
+  }
+
+  private var leaderLoss: String? {
+    guard !state.isGranteeRunning(shard) else { return nil }
+    guard state.isLive(leader.node) else { return "its leader \(leader.node) is down" }
+    return shard.present.contains(leader)
+      ? "its leader \(leader.node) has another process"
+      : "its leader \(leader.node) has another disk"
+  }
+}
+
+// MARK: - Failover
+
+extension ShardJudgement {
+  private func failover(
+    sealedAt epoch: PlacementEpoch, by rule: ShardLeadership.SealRule, _ choice: inout LeaderRanking
+  ) -> Verdict {
+    func position(_ replica: ShardReplica) -> ReplicaPosition? { report(of: replica)?.position }
+    let positions = shard.voters.compactMap(position).sorted()
+    let majority = shard.voters.count / 2 + 1
+    let silent = shard.present.filter { position($0) == nil }.map(\.node)
+    let furthest = shard.present.compactMap(position).max()
+    var (candidates, alone) = (shard.present.filter { position($0) == furthest }, true)
+    switch rule {
+    case .holders(let holders):
+      let missing = holders.filter(silent.contains)
+      guard missing.isEmpty else { return .wait(.reports(missing)) }
+    case .survivor where positions.count < majority:
+      let missing = silent.filter { state.hostProcess(of: $0) != nil }
+      guard furthest != nil, missing.isEmpty || age >= Limit.survivors else {
+        return .wait(.reports(missing.isEmpty ? silent : missing))
+      }
+    case .majority, .survivor:
+      guard positions.count >= majority else {
+        let (kept, lost) = (shard.voters.filter(shard.present.contains), shard.learners)
+        return .wait(
+          .majority(
+            silent: kept.map(\.node).filter(silent.contains),
+            lost: lost.map(\.node).filter { node in shard.voters.contains { $0.node == node } }))
+      }
+      // Every acknowledged write is on one of any majority of the voters.
+      candidates = shard.voters.filter {
+        position($0).map { $0 >= positions[majority - 1] } == true
+      }
+      alone = false
+    }
+    guard isOldLeaseOver(sealedAt: epoch, rule) else { return .wait(.lease(leader.node)) }
+    candidates.removeAll { !isWilling($0.node) || !shard.present.contains($0) }
+    if let failure = book.failure, now - failure.time < Limit.failure,
+      now - failure.time < Limit.lastEntries
+        || candidates.contains(where: { $0.node != failure.node })
+    {
+      candidates.removeAll { $0.node == failure.node }
+    }
+    let best = candidates.compactMap(position).max()
+    let nodes = candidates.filter { position($0) == best }.map(\.node)
+    guard let node = choice.best(of: nodes, for: shard.key.table, isLeaving: elector.isLeaving),
+      let process = reporter(on: node)
+    else { return .wait(.willingLeader) }
+    return .step(.grant(node, process: process, alone: alone))
+  }
+
+  private func isOldLeaseOver(
+    sealedAt epoch: PlacementEpoch, _ rule: ShardLeadership.SealRule
+  ) -> Bool {
+    // After a restore, any node may hold a lease from the old group.
+    if case .holders = rule { return elector.hasOutlastedAllLeases(at: now) }
+    guard let longest = state.host(of: leader.node)?.longestLease.duration else { return true }
+    if age >= longest { return true }
+    let (node, book) = (state.node(leader.node), elector.nodes[leader.node])
+    guard let registration = node?.registration?.epoch, registration < leader.placing else {
+      // Earlier leaders of the control plane have given their leases before this one began.
+      return now >= elector.start + longest
+        && now >= book?.leaseEnd(before: node?.registration?.epoch) ?? now
+    }
+    // The grantee has been expired, or has taken the seal.
+    return node?.isLive == false
+      || book?.process.map { $0.registration == registration && $0.known >= epoch.index } == true
+  }
+}
+
+// MARK: - Hand-over and split
+
+extension ShardJudgement {
+  private func handOver(to target: NodeID) -> Verdict {
+    guard let last = report(of: leader)?.position, let own = reporter(on: leader.node) else {
+      return age < Limit.oldLeader
+        ? .wait(.reports([leader.node]))
+        : .step(.seal(reason: "its leader \(leader.node) has not answered the hand-over"))
+    }
+    func hasAll(_ voter: ShardReplica) -> Bool { report(of: voter)?.position == last }
+    if target == leader.node {
+      if age < Limit.oldLeader, shard.isMajority(hasAll) { return .step(.divide(at: last)) }
+    } else if let voter = shard.voters.first(where: { $0.node == target }), hasAll(voter),
+      shard.present.contains(voter), isWilling(target), let process = reporter(on: target)
+    {
+      return .step(.grant(target, process: process, alone: false))
+    }
+    let late = target == leader.node ? shard.voters.filter { !hasAll($0) }.map(\.node) : [target]
+    return age < Limit.lastEntries
+      ? .wait(.catchingUp(late)) : .step(.grant(leader.node, process: own, alone: false))
+  }
+}

@@ -1,0 +1,60 @@
+public import AionModel
+
+/// The complete wanted state of one replica. An engine may miss assignments in between, and never
+/// gets an older one after a newer one (Docs/Building/Leadership.md).
+public struct ShardAssignment: Hashable, Sendable {
+  /// What a replica is to do.
+  @frozen
+  public enum Duty: UInt8, Hashable, Sendable {
+    /// Write an entry of `epoch`, and serve once that is acknowledged.
+    case lead = 1
+    /// As `lead`, but take no more reads or writes: only bring the followers up to date.
+    case feed = 2
+    /// Lead no more, and take entries only from a leader whose epoch is `epoch` or higher.
+    case follow = 3
+  }
+
+  public var shard: ShardKey
+  /// With `range` it says which rows belong to the shard.
+  public var routing: TableRouting
+  public var range: ShardRange
+  /// The replica on this node. Its answers to the leader name it.
+  public var replica: ShardReplica
+  /// With reported leadership it only repeats what the catalog has recorded.
+  public var duty: Duty
+  /// The epoch of the grant, or of the seal after it.
+  public var epoch: PlacementEpoch
+  /// nil while the shard is sealed.
+  public var leader: NodeID?
+  public var voters: [ShardReplica]
+  /// Not empty while the voters change. The leader then needs a majority of these, too, and writes
+  /// an entry when it learns of them.
+  public var nextVoters: [ShardReplica] = []
+  /// They get the leader's entries, and count only as `nextVoters`.
+  public var learners: [ShardReplica] = []
+  /// The address of each node above.
+  public var addresses: [NodeID: String] = [:]
+  /// Set while the shard is being split off. An engine without a copy of the shard derives one, if
+  /// its copy of the origin is at exactly this position. Otherwise it begins empty.
+  public var origin: ShardOrigin?
+  /// With reported leadership: the leader or the replicas that the control plane would like.
+  public var wish: ShardGoal?
+
+  /// Reports name it.
+  package var revision = LogIndex.zero
+  /// Whether the control plane needs the position whenever it changes.
+  package var isWatched = false
+  /// Whether a step waits for the report.
+  package var isUrgent = false
+  /// As `TableDescriptor.created`.
+  package var tableCreated = LogIndex.zero
+
+  /// An assignment without learners or a change in progress, as tests of an engine need one.
+  public init(
+    shard: ShardKey, routing: TableRouting, range: ShardRange, replica: ShardReplica, duty: Duty,
+    epoch: PlacementEpoch, leader: NodeID?, voters: [ShardReplica]
+  ) {
+    (self.shard, self.routing, self.range, self.replica) = (shard, routing, range, replica)
+    (self.duty, self.epoch, self.leader, self.voters) = (duty, epoch, leader, voters)
+  }
+}

@@ -1,0 +1,70 @@
+public import AionModel
+
+/// The part of a database that stores and replicates shards on one node. A `ShardHost` calls it.
+/// Docs/Building/Leadership.md has the promises that it must keep.
+///
+/// Calls for different shards overlap; those for one shard do not. If a call throws, its error is
+/// shown by `aionctl shards why`, the shard gets another leader, and the call is repeated.
+public protocol ShardEngine: Sendable {
+  /// The copies on this node's disk.
+  func replicas() async throws -> [StoredReplica]
+
+  /// Creates the replica if there is none, and puts the assignment in force. Returns without
+  /// waiting for other nodes, once all entries that the replica has written or taken are on disk.
+  func assign(_ assignment: ShardAssignment) async throws -> ShardStatus
+
+  /// Called often, but only while the control plane waits for the replica.
+  func status(of shard: ShardKey) async throws -> ShardStatus
+
+  /// Stops the replica and deletes its copy. There may be none.
+  func drop(_ shard: ShardKey) async throws
+}
+
+/// The state of a replica, as its engine knows it.
+public struct ShardStatus: Hashable, Sendable {
+  /// The last entry on disk.
+  public var position: ReplicaPosition
+  /// Of a leader: the last entry that it has acknowledged, or could.
+  public var acknowledged: ReplicaPosition
+  /// Why the replica does not want to lead; nil if it is willing.
+  public var objection: String?
+  /// With reported leadership: set while this replica leads.
+  public var election: ShardElection?
+
+  public init(
+    position: ReplicaPosition, acknowledged: ReplicaPosition = .zero, objection: String? = nil,
+    election: ShardElection? = nil
+  ) {
+    self.position = position
+    self.acknowledged = acknowledged
+    self.objection = objection
+    self.election = election
+  }
+}
+
+/// An election that a replica has won in its engine.
+public struct ShardElection: Hashable, Sendable {
+  /// Above zero, and higher for each later leader.
+  public var term: UInt64
+  /// The committed voters, with the leader. A voter that is no longer named drops its copy.
+  public var voters: [NodeID]
+
+  public init(term: UInt64, voters: [NodeID]) {
+    self.term = term
+    self.voters = voters
+  }
+}
+
+/// A copy of a shard on a node's disk.
+public struct StoredReplica: Hashable, Sendable {
+  public var shard: ShardKey
+  public var position: ReplicaPosition
+  /// The start of its range. By it a restored control plane repeats the splits since its backup.
+  public var start: [UInt8]
+
+  public init(shard: ShardKey, position: ReplicaPosition, start: [UInt8]) {
+    self.shard = shard
+    self.position = position
+    self.start = start
+  }
+}

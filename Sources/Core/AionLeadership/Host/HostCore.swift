@@ -1,0 +1,218 @@
+package import AionModel
+
+/// The decisions of a host: which requests to send, which calls of the engine to make, and which
+/// leases it holds. It reads no clock.
+///
+/// One request waits for changes. Another one beside it carries reports as soon as there are any.
+package struct HostCore: Sendable {
+  package typealias Instant = ContinuousClock.Instant
+
+  package private(set) var lease = AgentLease()
+  /// The version of the assignments; zero before the first ones.
+  package private(set) var version = LogIndex.zero
+  package private(set) var awaitsConfirmation = false
+  private var template: HostRequest
+  private var replicas: [ShardKey: HostedReplica] = [:]
+  /// The replicas with a call that is running or due.
+  private var active: Set<ShardKey> = []
+  private var unsent: Set<ShardKey> = []
+  private var stored: (replicas: [StoredReplica], isSent: Bool)?
+  private var probed: [NodeID] = []
+  private var inFlight: [(request: HostRequest, sent: Instant)] = []
+  /// After a request has failed: when to send the next one.
+  private var retry: Instant?
+  private var hasNews = false
+  private var hasEnded = false
+
+  private var timeToLive: Duration { template.heartbeat.timeToLive.duration }
+
+  /// - Parameter request: Says who the host is.
+  package init(_ request: HostRequest, holding copies: [StoredReplica]) {
+    template = request
+    template.bringsReplicas = !copies.isEmpty
+    for copy in copies {
+      replicas[copy.shard, default: HostedReplica()].epoch =
+        request.leadership == .granted ? copy.position.epoch : .zero
+    }
+  }
+
+  /// The epoch whose leader may read from its own copy of the shard; nil without a lease.
+  package func leaseEpoch(of shard: ShardKey, at now: Instant) -> PlacementEpoch? {
+    guard let wanted = replicas[shard]?.wanted, wanted.duty == .lead,
+      template.leadership == .granted, !hasEnded, lease.validFor(at: now) > .zero
+    else { return nil }
+    return wanted.epoch
+  }
+
+  /// The shards that would pause if the process ended now.
+  package var leaderCount: Int {
+    replicas.values.count { $0.wanted.map { $0.duty != .follow && $0.voters.count > 1 } ?? false }
+  }
+
+  /// Asks the control plane to move the leaders away.
+  package mutating func leave() { (template.isLeaving, hasNews) = (true, true) }
+
+  /// Gives up all leases, for ever.
+  ///
+  /// - Returns: The request that tells the control plane.
+  package mutating func end() -> HostRequest {
+    hasEnded = true
+    var goodbye = template
+    goodbye.heartbeat.isGoodbye = true
+    return goodbye
+  }
+
+  /// When `takeRequests` or `takeCalls` will have something without another input.
+  package var nextWake: Instant? {
+    guard !hasEnded, lease.standing?.isFinal != true else { return nil }
+    let calls = active.lazy.compactMap { key -> Instant? in
+      guard let replica = replicas[key] else { return nil }
+      guard let running = replica.running else { return replica.due }
+      return replica.report?.problem == Self.silence ? nil : running.since + timeToLive
+    }
+    return [calls.min(), inFlight.allSatisfy(\.request.waits) ? retry : nil].compactMap(\.self)
+      .min()
+  }
+}
+
+// MARK: - Requests
+
+extension HostCore {
+  package mutating func takeRequests(at now: Instant) -> [HostRequest] {
+    guard !hasEnded, lease.standing?.isFinal != true, retry ?? now <= now else { return [] }
+    let isInTouch = retry == nil && lease.standing != nil
+    var requests: [HostRequest] = []
+    let hasReports = hasNews || !unsent.isEmpty || stored?.isSent == false
+    if !inFlight.contains(where: { !$0.request.waits }), !isInTouch || hasReports {
+      var request = nextRequest()
+      let keys = unsent.sorted().prefix(HostRequest.reportLimit)
+      request.reports = keys.compactMap { replicas[$0]?.report }
+      request.stored = stored?.isSent == false ? stored?.replicas : nil
+      unsent.subtract(keys)
+      (stored, hasNews) = (stored.map { ($0.replicas, true) }, false)
+      requests.append(request)
+    }
+    if isInTouch, !inFlight.contains(where: \.request.waits) {
+      var request = nextRequest()
+      request.waits = true
+      requests.append(request)
+    }
+    inFlight += requests.map { ($0, now) }
+    return requests
+  }
+
+  private mutating func nextRequest() -> HostRequest {
+    template.sequence += 1
+    template.known = version
+    template.heartbeat.registration = lease.registration
+    return template
+  }
+
+  /// The request was not answered. It may have arrived all the same.
+  package mutating func fail(request sequence: UInt64, at now: Instant) {
+    guard let request = takeInFlight(sequence)?.request else { return }
+    unsent.formUnion(request.reports.lazy.map(\.shard))
+    if request.stored != nil { stored?.isSent = false }
+    retry = now + min(timeToLive / 30, .milliseconds(100))
+  }
+
+  /// Takes the assignments first, and only then extends the lease: they may revoke a grant.
+  package mutating func handle(_ answer: HostAnswer, request sequence: UInt64, at now: Instant) {
+    guard let (request, sent) = takeInFlight(sequence) else { return }
+    guard case .live = answer.heartbeat.standing else {
+      lease.handle(answer.heartbeat, sent: sent)
+      unsent.formUnion(request.reports.lazy.map(\.shard))
+      retry = now + timeToLive / 4
+      return
+    }
+    retry = nil
+    if answer.heartbeat.registration != lease.registration { stored?.isSent = false }
+    if answer.version > version, answer.since ?? .zero <= version { take(answer, at: now) }
+    lease.handle(answer.heartbeat, sent: sent)
+    // Without assignments the answer vouches for no grant.
+    if answer.version == .zero { lease.relinquish() }
+    guard answer.awaitsConfirmation || answer.version >= version else { return }
+    awaitsConfirmation = answer.awaitsConfirmation
+    probed = answer.probed
+    guard answer.round != template.round || answer.since == nil && !awaitsConfirmation else {
+      return
+    }
+    (template.round, stored) = (answer.round, nil)
+    for (key, replica) in replicas where replica.wanted != nil {
+      let isWatched = replica.wanted?.isWatched == true || isProbed(replica)
+      if isWatched { refresh(key, at: now) }
+      if isWatched || replica.report?.problem != nil || replica.report?.election != nil {
+        unsent.insert(key)
+      }
+    }
+  }
+
+  private mutating func takeInFlight(_ sequence: UInt64) -> (request: HostRequest, sent: Instant)? {
+    inFlight.firstIndex { $0.request.sequence == sequence }.map { inFlight.remove(at: $0) }
+  }
+
+  private mutating func take(_ answer: HostAnswer, at now: Instant) {
+    (version, template.bringsReplicas) = (answer.version, false)
+    let removed =
+      answer.since == nil
+      ? Array(Set(replicas.keys).subtracting(answer.assignments.lazy.map(\.shard))) : answer.removed
+    for key in removed where replicas[key] != nil {
+      replicas[key]?.want(nil, at: now)
+      active.insert(key)
+    }
+    for assignment in answer.assignments {
+      replicas[assignment.shard, default: HostedReplica()].want(assignment, at: now)
+      active.insert(assignment.shard)
+    }
+  }
+
+  private func isProbed(_ replica: HostedReplica) -> Bool {
+    !probed.isEmpty && replica.wanted?.voters.contains { probed.contains($0.node) } == true
+  }
+}
+
+// MARK: - The engine
+
+extension HostCore {
+  private static let silence = "the engine does not answer"
+
+  package mutating func takeCalls(at now: Instant) -> [EngineCall] {
+    var calls: [EngineCall] = []
+    for key in active where !hasEnded {
+      guard var replica = replicas[key] else { continue }
+      if let call = replica.beginCall(for: key, at: now) {
+        calls.append(call)
+      } else if let running = replica.running {
+        guard now >= running.since + timeToLive, replica.report?.problem != Self.silence else {
+          continue
+        }
+        replica.fail(Self.silence)
+        unsent.insert(key)
+      } else {
+        if replica.due == nil { active.remove(key) }
+        continue
+      }
+      replicas[key] = replica
+    }
+    return calls.sorted { $0.shard < $1.shard }
+  }
+
+  package mutating func finish(_ shard: ShardKey, _ outcome: EngineCall.Outcome, at now: Instant) {
+    guard var replica = replicas[shard] else { return }
+    if replica.finish(outcome, at: now, isProbed: isProbed(replica)) { unsent.insert(shard) }
+    replicas[shard] = replica.isGone ? nil : replica
+    if replica.due == nil { active.remove(shard) }
+  }
+
+  /// The engine says that the status of a replica has changed.
+  package mutating func refresh(_ shard: ShardKey, at now: Instant) {
+    guard replicas[shard]?.wanted != nil else { return }
+    replicas[shard]?.refresh(at: now)
+    active.insert(shard)
+  }
+
+  /// Whether the control plane needs the engine's list of copies.
+  package var needsStoredReplicas: Bool { awaitsConfirmation && stored == nil }
+
+  package mutating func note(stored replicas: [StoredReplica]) { stored = (replicas, false) }
+}

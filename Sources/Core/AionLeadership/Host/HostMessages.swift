@@ -1,0 +1,75 @@
+package import AionCatalog
+package import AionModel
+
+/// A host's heartbeat, with its reports. The answer has the assignments that have changed.
+package struct HostRequest: Hashable, Sendable {
+  package var heartbeat: Heartbeat
+  package var disk: DiskID
+  package var leadership: LeadershipKind
+  /// Counts the requests of one process.
+  package var sequence: UInt64 = 0
+  /// The version of the assignments that the host has. The leases that it revokes have ended.
+  package var known = LogIndex.zero
+  /// From the newest answer.
+  package var round: UInt64 = 0
+  /// Whether the answer is to wait for a change, for a quarter of the time to live at most.
+  package var waits = false
+  /// Whether the host is about to stop, and wants its leaders to move.
+  package var isLeaving = false
+  /// Whether the engine had copies when the process started, and no catalog has accepted them yet.
+  package var bringsReplicas = false
+  package var reports: [ReplicaReport] = []
+  /// All copies on the disk, while a restore is not confirmed.
+  package var stored: [StoredReplica]?
+
+  /// The most reports in one request.
+  package static let reportLimit = 8_192
+
+  package init(_ heartbeat: Heartbeat, disk: DiskID, leadership: LeadershipKind) {
+    (self.heartbeat, self.disk, self.leadership) = (heartbeat, disk, leadership)
+  }
+
+  package var node: NodeID { heartbeat.node }
+  package var longestWait: Duration { waits ? heartbeat.timeToLive.duration / 4 : .zero }
+
+  package var identity: HostIdentity {
+    HostIdentity(node: node, agent: heartbeat.agent, disk: disk, leadership: leadership)
+  }
+}
+
+/// What a replica is, after its engine has carried out an assignment.
+package struct ReplicaReport: Hashable, Sendable {
+  package var shard: ShardKey
+  /// Of that assignment.
+  package var revision: LogIndex
+  package var placing: PlacementEpoch
+  /// nil if the engine has failed.
+  package var position: ReplicaPosition?
+  /// Whether a leader has acknowledged the entry that it wrote for the assignment.
+  package var isConfirmed = false
+  /// Why the engine has failed, or declines to lead.
+  package var problem: String?
+  package var election: ShardElection?
+
+  package init(shard: ShardKey, revision: LogIndex, placing: PlacementEpoch) {
+    (self.shard, self.revision, self.placing) = (shard, revision, placing)
+  }
+}
+
+package struct HostAnswer: Hashable, Sendable {
+  package var heartbeat: HeartbeatAnswer
+  /// The log index of the assignments; zero if there are none, because the node is not live or a
+  /// restore is not confirmed.
+  package var version = LogIndex.zero
+  /// The version since which they have changed; nil if they are complete.
+  package var since: LogIndex?
+  package var assignments: [ShardAssignment] = []
+  package var removed: [ShardKey] = []
+  /// When it changes, the host sends its reports again. Each leader has its own numbers.
+  package var round: UInt64 = 0
+  /// The host reports the positions of the shards that it shares with these nodes.
+  package var probed: [NodeID] = []
+  package var awaitsConfirmation = false
+
+  package init(_ heartbeat: HeartbeatAnswer) { self.heartbeat = heartbeat }
+}

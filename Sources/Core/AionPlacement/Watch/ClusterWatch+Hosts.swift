@@ -1,0 +1,68 @@
+package import AionCatalog
+package import AionLeadership
+package import AionModel
+
+extension ClusterWatch {
+  package enum HostResponse: Sendable {
+    /// Have the elector answer with this: at once, or when it has news for the host.
+    case admitted(HeartbeatAnswer)
+    /// Propose this batch, and then ask again with the state after it.
+    case propose(CommandBatch)
+    /// Ask again with a newer state.
+    case retry
+  }
+
+  /// As `respond(to:arrival:in:)` for a heartbeat.
+  ///
+  /// - Throws: `Refusals.foreignDisk`, `Refusals.needsFeatureLevel`.
+  package mutating func respond(
+    to request: HostRequest, arrival: (time: Instant, state: ClusterSnapshot),
+    in state: ClusterSnapshot, now: Instant
+  ) throws(ClusterError) -> HostResponse {
+    guard state.featureLevel >= HostRecord.kind.level else {
+      throw .needsFeatureLevel(HostRecord.kind.level, current: state.featureLevel)
+    }
+    try request.checkDisk(in: state)
+    var heartbeat = request.heartbeat
+    // The node may have joined after the backup was made.
+    if state.awaitsConfirmation, state.node(request.node) == nil { heartbeat.registration = nil }
+    let introduction = Command.registerHost(request.identity)
+    switch respond(to: heartbeat, arrival: arrival, in: state) {
+    case .retry: return .retry
+    case .propose(let command):
+      return .propose(CommandBatch(heartbeat.isGoodbye ? [command] : [command, introduction]))
+    case .answer(let answer):
+      guard case .live = answer.standing, let registration = answer.registration else {
+        return .admitted(answer)
+      }
+      guard state.hostProcess(of: request.node) == registration else {
+        return .propose(CommandBatch(introduction))
+      }
+      elector.follow(state, at: now)
+      elector.hear(request, as: registration, arrival: arrival.time, now: now)
+      return .admitted(answer)
+    }
+  }
+}
+
+extension ClusterSnapshot {
+  /// The command that carries out a plan: at once, or in steps if the shard is hosted.
+  package func command(
+    placing key: ShardKey, on placements: [ShardPlacement], expecting expected: [ShardPlacement]
+  ) -> Command {
+    leadership(of: key.table) == .recorded
+      ? .updatePlacement(key, to: placements, expecting: expected)
+      : .changeShard(key, to: .placements(placements), expecting: expected)
+  }
+
+  /// Whether planners must leave a hosted shard alone: it is changing, waits for its failover, or
+  /// has a replica on a node with a reserved stop.
+  func isClosedToPlanners(_ shard: ShardDescriptor) -> Bool {
+    guard leadership(of: shard.key.table) != .recorded else { return false }
+    if let record = leadershipRecords[shard.key]?.record, record.isBusy || record.home != nil {
+      return true
+    }
+    return awaitsConfirmation || shard.leader.map { !isLive($0.node) } ?? true
+      || shard.placements.contains { host(of: $0.node)?.stop != nil }
+  }
+}

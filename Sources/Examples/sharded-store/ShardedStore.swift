@@ -1,0 +1,125 @@
+import AionOutput
+import AionRPC
+import ArgumentParser
+import ClusterRig
+import Foundation
+import StoreService
+
+/// A small database whose shards are led by grants (Docs/Building/ShardedStore.md).
+@main
+struct ShardedStore: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "sharded-store",
+    abstract: "Run a sharded key-value store on three aiond, and try to make it lose a write.",
+    discussion: """
+      Every member and node is a process on loopback; their files are removed at the end. Without \
+      an option it reads commands from standard input:
+
+      \(StoreConsole.help)
+
+      Exits with 1 if a write is lost, a read is stale, or a step fails.
+      """,
+    subcommands: [RunCommand.self, NodeCommand.self], defaultSubcommand: RunCommand.self)
+
+  static func main() async {
+    StandardStreams.prepare()
+    await main(nil)
+  }
+}
+
+struct RunCommand: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "run", abstract: "Start the store (the default).")
+
+  @Option(help: "The number of nodes.") var nodes = 4
+  @Option(help: "The number of shards, each with three voters.") var shards = 8
+  @Option(help: "The time to live of a node, in seconds.") var ttl = 2
+  @Flag(help: "Move, split, kill, wipe, restart and drain under load, and count the writes.")
+  var demo = false
+  @Option(help: "Inject this many kills, pauses and partitions under load.") var faults: Int?
+  @Option(help: "The seed that chooses the faults.") var seed: UInt64 = 1
+  @Flag(help: "Time hand-overs, a rolling restart, an absent control plane and a failover.")
+  var measure = false
+
+  func validate() throws {
+    guard (4...64).contains(nodes), (1...16_000).contains(shards), (1...60).contains(ttl) else {
+      throw ValidationError("--nodes is 4 to 64, --shards 1 to 16,000, and --ttl 1 to 60")
+    }
+    guard [demo, measure, faults != nil].count(where: \.self) <= 1, faults ?? 1 > 0 else {
+      throw ValidationError("give one of --demo, --measure and --faults, the last above 0")
+    }
+  }
+
+  func run() async throws {
+    guard let aiond = ProgramPath.find("aiond"), let program = ProgramPath.find("sharded-store")
+    else {
+      throw ValidationError("aiond is not built beside this program; use tools/sharded-store")
+    }
+    let process = ProcessInfo.processInfo.processIdentifier
+    let folder = "\(FileManager.default.temporaryDirectory.path)/aion-sharded-store-\(process)"
+    let rig = try ClusterRig(
+      program: aiond, folder: folder, founders: 3, settings: ["AIONDB_SHARDING_ENABLED": "true"])
+    RigInterruption.close(rig)
+    defer { rig.close() }
+    let store = try await StoreCluster(
+      rig, program: program, folder: folder, nodes: nodes, shards: shards, timeToLive: ttl)
+    defer { store.close() }
+    guard demo || measure || faults != nil else { return await StoreConsole(store: store).run() }
+    let trial = StoreTrial(store: store)
+    try await trial.underLoad {
+      if demo { try await trial.demonstrate() }
+      if measure { try await trial.measure() }
+      if let faults { try await trial.inject(faults, seed: seed) }
+    }
+  }
+}
+
+struct NodeCommand: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "node", abstract: "Run one node until standard input ends.",
+    discussion: "The lines cut and join begin and end a partition from the other nodes.")
+
+  @Option(help: "The node's name.") var name: String
+  @Option(help: "An existing directory for its data.") var directory: String
+  @Option(help: "host:port to listen at.") var listen = "127.0.0.1:0"
+  @Option(help: "host:port of a member of the control plane; may be repeated.") var server: [String]
+  @Option(help: "Its time to live, in seconds.") var ttl = 10
+
+  func run() async throws {
+    let addresses = server.compactMap { Address($0) }
+    guard addresses.count == server.count, Address(listen) != nil else {
+      throw ValidationError("--server and --listen take host:port")
+    }
+    let plane = RemoteControlPlane(
+      RemoteConfiguration(addresses: addresses, name: name, seed: .random(in: 0...UInt64.max)))
+    var settings = ShardHost.Configuration(
+      node: try NodeID(name), address: listen, directory: directory)
+    settings.timeToLive = .seconds(ttl)
+    let node = try await StoreServer.start(settings, on: plane.within(.seconds(60)))
+    Task {
+      guard let end = await node.host.untilEnded() else { return }
+      Self.exit(withError: StoreFailure("node \(name) has ended: \(end)"))
+    }
+    for await line in inputLines() { node.setCutOff(line == "cut") }
+    await node.host.stop()
+    // Requests that are on their way get a refusal, and not a broken connection.
+    try? await Task.sleep(for: .milliseconds(100))
+  }
+}
+
+/// An unexpected result of a step.
+struct StoreFailure: Error, CustomStringConvertible {
+  var description: String
+
+  init(_ description: String) { self.description = description }
+}
+
+/// The lines of standard input, read on a thread of their own.
+func inputLines() -> AsyncStream<String> {
+  AsyncStream { lines in
+    Thread.detachNewThread {
+      while let line = readLine() { lines.yield(line) }
+      lines.finish()
+    }
+  }
+}

@@ -1,0 +1,126 @@
+import AionOutput
+import AionRPC
+import ClusterRig
+import Foundation
+import StoreService
+
+/// The processes of the store, and what an operator does to them.
+final class StoreCluster {
+  let rig: ClusterRig
+  let plane: RemoteControlPlane
+  let catalog: CachedControlPlane
+  let names: [NodeID]
+  let timeToLive: Int
+  private(set) var table = TableKey(database: .default, relation: 0)
+  private let program: String
+  private let folder: String
+  private var processes: [NodeID: (process: Process, input: FileHandle)] = [:]
+
+  init(
+    _ rig: ClusterRig, program: String, folder: String, nodes: Int, shards: Int, timeToLive: Int
+  ) async throws {
+    try rig.startAll()
+    _ = try await rig.leader()
+    (self.rig, self.program, self.folder, self.timeToLive) = (rig, program, folder, timeToLive)
+    plane = RemoteControlPlane(rig.client).within(.seconds(60))
+    catalog = try await CachedControlPlane.start(plane)
+    names = try (1...nodes).map { try NodeID("n\($0)") }
+    try await wait("the group to reach its feature level") { $0.featureLevel == .newest }
+    for name in names { try start(name) }
+    try await wait("the nodes to register") { $0.liveNodes().count == nodes }
+    let database = try await plane.createDatabase(
+      CreateDatabaseRequest(name: "store", owner: "aion"))
+    let request = CreateTableRequest(name: "rows", database: database.id, shardCount: shards)
+    guard
+      case .createdTable(let key)? = try await catalog.propose(.createTable(request)).outcomes.first
+    else { throw StoreFailure("the table was not created") }
+    table = key
+    StandardOutput.print(
+      "3 aiond, \(nodes) nodes, and the table store.rows with \(shards) shards. Look at it with\n"
+        + "  aionctl \(rig.clientOptions.joined(separator: " ")) shards list store.rows")
+  }
+
+  var shards: [ShardDescriptor] { Array(catalog.snapshot().shards()) }
+
+  func client() async throws -> StoreClient {
+    try await StoreClient(of: table, routedBy: ShardRouter(catalog))
+  }
+
+  func isRunning(_ node: NodeID) -> Bool { processes[node]?.process.isRunning == true }
+
+  /// Starts a node that does not run.
+  func start(_ node: NodeID) throws {
+    guard !isRunning(node) else { return }
+    let directory = "\(folder)/store-\(node)"
+    try FileManager.default.createDirectory(atPath: directory, withIntermediateDirectories: true)
+    let (process, input) = (Process(), Pipe())
+    _ = fcntl(input.fileHandleForWriting.fileDescriptor, F_SETFD, FD_CLOEXEC)
+    process.executableURL = URL(fileURLWithPath: program)
+    // A node keeps its address, so that it is found while the control plane is away.
+    let address = catalog.snapshot().node(node).map { ["--listen", $0.rpcEndpoint] } ?? []
+    process.arguments =
+      ["node", "--name", node.name, "--directory", directory, "--ttl", "\(timeToLive)"] + address
+      + rig.addresses.flatMap { ["--server", "\($0)"] }
+    process.standardInput = input
+    try process.run()
+    processes[node] = (process, input.fileHandleForWriting)
+  }
+
+  func signal(_ node: NodeID, _ number: Int32) {
+    guard let process = processes[node]?.process, process.isRunning else { return }
+    Foundation.kill(process.processIdentifier, number)
+  }
+
+  /// SIGKILL.
+  func kill(_ node: NodeID, wiping: Bool = false) async throws {
+    signal(node, SIGKILL)
+    try await untilEnded(node)
+    if wiping { try FileManager.default.removeItem(atPath: "\(folder)/store-\(node)") }
+  }
+
+  func setCutOff(_ node: NodeID, _ isCutOff: Bool) {
+    try? processes[node]?.input.write(contentsOf: Data((isCutOff ? "cut\n" : "join\n").utf8))
+  }
+
+  /// Restarts a node so that no client notices; starts one that does not run.
+  func restart(_ node: NodeID) async throws {
+    let before = catalog.snapshot().node(node)?.registration
+    if isRunning(node) {
+      try await retry { try await plane.reserveStop(of: [node]) }
+      try processes[node]?.input.close()
+      try await untilEnded(node)
+    }
+    try start(node)
+    try await wait("\(node) to register") { $0.node(node)?.registration != before }
+  }
+
+  func drain(_ node: NodeID) async throws {
+    _ = try await plane.propose(.setNodeDraining(node, to: true))
+    try await wait("\(node) to be empty") { $0.placementCount(on: node) == 0 }
+  }
+
+  /// Repeats a step for a minute at most, while the shards are not ready for it.
+  func retry(_ step: () async throws -> Void) async throws {
+    let end = ContinuousClock.now + .seconds(60)
+    while true {
+      do { return try await step() } catch Refusals.cannotStop where .now < end {
+      } catch Refusals.shardBusy where .now < end {
+      } catch Refusals.changeIncomplete where .now < end {}
+      try await Task.sleep(for: .milliseconds(100))
+    }
+  }
+
+  func wait(_ subject: String, until holds: (ClusterSnapshot) -> Bool) async throws {
+    let end = ContinuousClock.now + .seconds(120)
+    while case let state = catalog.snapshot(), !holds(state) {
+      guard .now < end else { throw StoreFailure("waited two minutes for \(subject)") }
+      try? await catalog.waitFor(state.applied.next, within: .seconds(1))
+    }
+  }
+
+  private func untilEnded(_ node: NodeID) async throws {
+    while isRunning(node) { try await Task.sleep(for: .milliseconds(5)) }
+  }
+
+  func close() { for node in names { signal(node, SIGKILL) } }
+}

@@ -1,0 +1,173 @@
+import AionOutput
+import AionRPC
+import ClusterRig
+import Foundation
+import StoreEngine
+import StoreService
+import Synchronization
+
+/// Clients that read and add all the time, and check every answer.
+final class StoreLoad: Sendable {
+  struct Tally {
+    var history = CounterHistory()
+    var problems: [String] = []
+    var failed = 0
+    /// The longest request since `takeLongest`.
+    var longest = Duration.zero
+  }
+
+  let keys = (1...64).map { "row \($0)" }
+  let tally = Mutex(Tally())
+
+  func takeLongest() -> Duration { tally.withLock { exchange(&$0.longest, with: .zero) } }
+
+  /// - Returns: Whether there was an answer.
+  @discardableResult
+  func ask(_ key: String, isWrite: Bool, by client: StoreClient) async -> Bool {
+    let (ticket, start) = (
+      tally.withLock { $0.history.begin(key, isWrite: isWrite) }, ContinuousClock.now
+    )
+    let reply = (try? await client.perform(isWrite ? .add(key, 1) : .get(key)).map { $0 } ?? "0")
+    return tally.withLock { tally in
+      tally.longest = max(tally.longest, .now - start)
+      if reply == nil, !Task.isCancelled { tally.failed += 1 }
+      if let problem = tally.history.end(ticket, with: reply.map(RowReply.value) ?? .unknown) {
+        tally.problems.append(problem)
+      }
+      return reply != nil
+    }
+  }
+}
+
+/// Steps and faults under load.
+struct StoreTrial {
+  let store: StoreCluster
+  let load = StoreLoad()
+
+  /// Reads every row at the end, and says whether all acknowledged writes are there.
+  func underLoad(_ steps: () async throws -> Void) async throws {
+    let (client, load) = (try await store.client(), load)
+    let clients = (0..<8).map { _ in
+      Task {
+        while !Task.isCancelled, let key = load.keys.randomElement() {
+          await load.ask(key, isWrite: .random(), by: client)
+          try? await Task.sleep(for: .milliseconds(5))
+        }
+      }
+    }
+    defer { for task in clients { task.cancel() } }
+    try await steps()
+    for task in clients { task.cancel() }
+    for task in clients { await task.value }
+    for key in load.keys {
+      guard await load.ask(key, isWrite: false, by: client) else {
+        throw StoreFailure("\(key) is gone")
+      }
+    }
+    let (written, failed, problems) = load.tally.withLock {
+      ($0.history.acknowledged, $0.failed, $0.problems)
+    }
+    guard problems.isEmpty else { throw StoreFailure(problems.prefix(10).joined(separator: "\n")) }
+    StandardOutput.print(
+      "\(written) writes acknowledged, 0 lost, no stale read; \(failed) requests without an answer")
+  }
+
+  /// Prints a line with the longest wait of a client meanwhile.
+  func step(_ title: String, _ body: () async throws -> Void) async throws {
+    _ = load.takeLongest()
+    let (start, failed) = (ContinuousClock.now, load.tally.withLock(\.failed))
+    try await body()
+    let time = ContinuousClock.now - start
+    try await Task.sleep(for: .milliseconds(300))
+    StandardOutput.print(
+      "\(title): \(time.inMilliseconds); longest request \(load.takeLongest().inMilliseconds), "
+        + "\(load.tally.withLock(\.failed) - failed) without an answer")
+  }
+
+  func demonstrate() async throws {
+    let (plane, key, names) = (store.plane, store.shards[0].key, store.names)
+    try await step("hand \(key.shard) over") { try await handOver(key) }
+    try await step("split it") {
+      try await store.retry { try await plane.complete(.split(at: nil), of: key) }
+    }
+    for wiping in [false, true] {
+      guard let leader = store.shards[0].leader?.node else { return }
+      try await step(
+        "kill its leader \(leader), and start it \(wiping ? "with an empty disk" : "again")"
+      ) {
+        let killed = try await plane.placementEpoch
+        try await store.kill(leader, wiping: wiping)
+        try await store.wait("a failover") {
+          $0.shard(key)?.leader.map { $0.leaseEpoch > killed } == true
+        }
+        try await store.restart(leader)
+      }
+    }
+    try await step("restart all nodes in turn") {
+      for node in names { try await store.restart(node) }
+    }
+    try await step("drain \(names[0])") { try await store.drain(names[0]) }
+    try await withoutControlPlane(for: .seconds(store.timeToLive + 1))
+  }
+
+  func handOver(_ key: ShardKey) async throws {
+    try await store.retry {
+      try await store.catalog.synchronize()
+      let followers = store.catalog.snapshot().shard(key)?.voters.filter { $0.role == .follower }
+      guard let next = followers?.randomElement() else {
+        throw StoreFailure("\(key) has no follower")
+      }
+      try await store.plane.complete(.leader(next.node), of: key)
+    }
+  }
+
+  func withoutControlPlane(for time: Duration) async throws {
+    try await step("kill the control plane, and start it after \(time.components.seconds) s") {
+      for member in store.rig.numbers { try store.rig.kill(member) }
+      try await Task.sleep(for: time)
+      try store.rig.startAll()
+      _ = try await store.rig.leader()
+    }
+  }
+
+  /// One fault at a time, for a random time, but each begins before the store is over the last.
+  func inject(_ count: Int, seed: UInt64) async throws {
+    var random = SplitMix64(seed: seed)
+    let rig = store.rig
+    for number in 1...count {
+      let node = store.names[Int(random.next() % UInt64(store.names.count))]
+      let member = rig.numbers[Int(random.next() % 3)]
+      let share = [5, 5, 20, 150][Int(random.next() % 4)]
+      func last() async throws {
+        try await Task.sleep(for: .milliseconds(store.timeToLive * 10 * share))
+      }
+      switch random.next() % 8 {
+      case 0, 1:
+        try await store.kill(node)
+        try await last()
+        try store.start(node)
+      case 2, 3:
+        store.signal(node, SIGSTOP)
+        try await last()
+        store.signal(node, SIGCONT)
+      case 4, 5:
+        store.setCutOff(node, true)
+        try await last()
+        store.setCutOff(node, false)
+      case 6: try rig.restart(member)
+      default:
+        try rig.pause(member)
+        try await last()
+        try rig.resume(member)
+      }
+      try await Task.sleep(for: .milliseconds(random.next() % 500))
+      guard number.isMultiple(of: 50) else { continue }
+      StandardOutput.print(
+        "\(number) faults, \(load.tally.withLock(\.history.acknowledged)) writes")
+    }
+  }
+}
+
+extension Duration {
+  var inMilliseconds: String { "\(Int(self / .milliseconds(1))) ms" }
+}

@@ -1,0 +1,75 @@
+// aion.v1.ElectorRequest (Docs/schema/aion/v1/leadership.proto)
+
+package import AionCatalog
+package import AionLeadership
+package import AionModel
+package import AionWire
+
+/// A service whose leader runs the elections of hosted shards.
+package protocol HostService: Sendable {
+  func answer(host request: HostRequest) async throws(ClusterError) -> HostAnswer
+
+  /// - Returns: Lines for people.
+  func answer(
+    elector request: ElectorRequest, author: ChangeOrigin.Author?
+  ) async throws(ClusterError) -> [String]
+}
+
+/// A request that needs the reports of hosts, which only the leader has.
+package enum ElectorRequest: Hashable, Sendable, GroupRequest {
+  /// Reserves a stop, and waits for the leaders to leave.
+  case stop([NodeID], for: TimeToLive)
+  /// Compares a restored catalog with the copies of the hosts.
+  case survey
+  /// `force`: although nodes are missing, or copies would be dropped.
+  case confirm(force: Bool)
+
+  package var mayBeRepeated: Bool { true }
+  package var isShort: Bool { false }
+
+  /// The number of the request among the operations.
+  private static var number: UInt32 { 15 }
+
+  package func encode(into writer: inout WireWriter) {
+    writer.message(Self.number) { fields in
+      switch self {
+      case .stop(let nodes, let limit):
+        fields.nodes(1, nodes)
+        fields.varint(2, limit.milliseconds)
+      case .survey: break
+      case .confirm(let force): fields.alwaysVarint(3, force ? 1 : 0)
+      }
+    }
+  }
+
+  /// - Throws: `missingField` for any other request.
+  package init(from reader: inout WireReader) throws(WireError) {
+    let fields = try MessageFields(reader).required(Self.number)
+    if let limit = try fields.timeToLive(2) {
+      self = .stop(try fields.nodes(1), for: limit)
+    } else {
+      self = try fields.has(3) ? .confirm(force: try fields.number(3) != 0) : .survey
+    }
+  }
+}
+
+extension OperationServer {
+  func answer(
+    host request: HostRequest, through items: ItemStream
+  ) async throws(ClusterError) -> OperationAnswer {
+    guard let service = service as? any HostService else { throw .watchesNoShards }
+    let answer = try await service.answer(host: request)
+    for page in answer.pages {
+      guard await items.send(page) else { throw .cancelled }
+    }
+    return .heartbeat(answer.heartbeat)
+  }
+
+  func send(
+    _ request: ElectorRequest, of client: ClientIdentity, through items: ItemStream
+  ) async throws(ClusterError) {
+    guard let service = service as? any HostService else { throw .watchesNoShards }
+    let lines = try await service.answer(elector: request, author: client.origin.author)
+    guard await items.send(ForecastPage(notes: lines).encoded()) else { throw .cancelled }
+  }
+}

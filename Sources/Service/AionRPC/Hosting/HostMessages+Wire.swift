@@ -1,0 +1,168 @@
+// aion.v1.HostRequest and HostPage (Docs/schema/aion/v1/leadership.proto)
+
+import AionCatalog
+package import AionLeadership
+import AionModel
+package import AionWire
+
+extension HostRequest: GroupRequest {
+  package var mayBeRepeated: Bool { true }
+  package var isShort: Bool { !waits }
+
+  /// The number of the request among the operations.
+  private static var number: UInt32 { 14 }
+
+  package func encode(into writer: inout WireWriter) {
+    writer.message(Self.number) { fields in
+      fields.message(1) { heartbeat.encode(into: &$0) }
+      fields.varint(2, disk.rawValue)
+      fields.varint(3, UInt32(leadership.rawValue))
+      fields.varint(4, sequence)
+      fields.varint(5, known.rawValue)
+      fields.varint(6, round)
+      fields.bool(7, waits)
+      fields.bool(8, isLeaving)
+      fields.bool(9, bringsReplicas)
+      for report in reports { fields.message(10) { report.encode(into: &$0) } }
+      guard let stored else { return }
+      fields.message(11) { list in
+        for copy in stored {
+          list.message(1) {
+            copy.shard.encode(into: &$0)
+            $0.position(4, copy.position)
+            $0.bytes(5, copy.start)
+          }
+        }
+      }
+    }
+  }
+
+  /// - Throws: `missingField` for any other request.
+  package init(from reader: inout WireReader) throws(WireError) {
+    let fields = try MessageFields(reader).required(Self.number)
+    guard var heartbeat = try fields.messages(1).last else { throw reader.missing(1) }
+    self.init(
+      try Heartbeat(from: &heartbeat), disk: DiskID(try fields.number(2)),
+      leadership: try fields.enumerated(3))
+    guard leadership != .recorded, disk != 0 else { throw reader.missing(3) }
+    (sequence, known) = (try fields.number(4), LogIndex(try fields.number(5)))
+    (round, waits) = (try fields.number(6), try fields.number(7) != 0)
+    (isLeaving, bringsReplicas) = (try fields.number(8) != 0, try fields.number(9) != 0)
+    for each in try fields.messages(10) { reports.append(try ReplicaReport(MessageFields(each))) }
+    stored = try fields.message(11)?.messages(1).map { each throws(WireError) in
+      let copy = MessageFields(each)
+      return StoredReplica(
+        shard: try ShardKey(copy), position: try copy.position(4) ?? .zero, start: try copy.bytes(5)
+      )
+    }
+  }
+}
+
+extension ReplicaReport {
+  fileprivate func encode(into writer: inout WireWriter) {
+    shard.encode(into: &writer)
+    writer.varint(4, revision.rawValue)
+    writer.varint(5, placing.rawValue)
+    writer.position(6, position)
+    writer.bool(7, isConfirmed)
+    if let problem { writer.alwaysString(8, problem) }
+    guard let election else { return }
+    writer.varint(9, election.term)
+    writer.nodes(10, election.voters)
+  }
+
+  fileprivate init(_ fields: MessageFields) throws(WireError) {
+    self.init(
+      shard: try ShardKey(fields), revision: LogIndex(try fields.number(4)),
+      placing: PlacementEpoch(try fields.number(5)))
+    (position, isConfirmed) = (try fields.position(6), try fields.number(7) != 0)
+    problem = try fields.texts(8).last?.cut(to: ByteCount(512))
+    guard try fields.has(9) else { return }
+    let voters = Set(try fields.nodes(10)).sorted().prefix(Limits.placementsPerShard)
+    election = ShardElection(term: try fields.number(9), voters: Array(voters))
+  }
+}
+
+extension HostAnswer {
+  /// The items before the answer, which has the heartbeat's. The first one begins them anew.
+  var pages: [[UInt8]] {
+    var (pages, writer) = ([[UInt8]](), WireWriter())
+    writer.alwaysVarint(1, version.rawValue)
+    if let since { writer.alwaysVarint(2, since.rawValue) }
+    writer.varint(3, round)
+    writer.nodes(4, probed)
+    writer.bool(5, awaitsConfirmation)
+    for assignment in assignments {
+      writer.message(6) { assignment.encode(into: &$0) }
+      if writer.count > 1 << 18 { pages.append(writer.take()) }
+    }
+    for key in removed {
+      writer.message(7) { key.encode(into: &$0) }
+      if writer.count > 1 << 18 { pages.append(writer.take()) }
+    }
+    return writer.count > 0 ? pages + [writer.take()] : pages
+  }
+
+  mutating func read(page: [UInt8]) throws(WireError) {
+    try WireReader.reading(page) { reader throws(WireError) in
+      let fields = try MessageFields(consuming: &reader)
+      if try fields.has(1) {
+        self = HostAnswer(heartbeat)
+        version = LogIndex(try fields.number(1))
+        since = try fields.has(2) ? LogIndex(try fields.number(2)) : nil
+        (round, probed) = (try fields.number(3), try fields.nodes(4))
+        awaitsConfirmation = try fields.number(5) != 0
+      }
+      for each in try fields.messages(6) { assignments.append(try .init(MessageFields(each))) }
+      for each in try fields.messages(7) { removed.append(try ShardKey(MessageFields(each))) }
+    }
+  }
+}
+
+extension ShardAssignment {
+  fileprivate func encode(into writer: inout WireWriter) {
+    shard.encode(into: &writer)
+    writer.varint(4, UInt32(routing.rawValue))
+    writer.bytes(5, range.start)
+    if let end = range.end { writer.alwaysBytes(6, end) }
+    writer.replicas(7, [replica])
+    writer.varint(8, UInt32(duty.rawValue))
+    writer.varint(9, epoch.rawValue)
+    if let leader { writer.string(10, leader.name) }
+    writer.replicas(11, voters)
+    writer.replicas(12, nextVoters)
+    writer.replicas(13, learners)
+    for (node, address) in addresses.sorted(by: { $0.key < $1.key }) {
+      writer.message(14) {
+        $0.string(1, node.name)
+        $0.string(2, address)
+      }
+    }
+    writer.origin(15, origin)
+    writer.goal(16, wish, of: shard)
+    writer.varint(17, revision.rawValue)
+    writer.bool(18, isWatched)
+    writer.bool(19, isUrgent)
+    writer.varint(20, tableCreated.rawValue)
+  }
+
+  fileprivate init(_ fields: MessageFields) throws(WireError) {
+    let key = try ShardKey(fields)
+    _ = try fields.required(7)
+    self.init(
+      shard: key, routing: try fields.enumerated(4),
+      range: ShardRange(
+        shard: key.shard, start: try fields.bytes(5),
+        end: try fields.has(6) ? try fields.bytes(6) : nil),
+      replica: try fields.replicas(7)[0], duty: try fields.enumerated(8),
+      epoch: PlacementEpoch(try fields.number(9)), leader: try fields.nodes(10).last,
+      voters: try fields.replicas(11))
+    (nextVoters, learners) = (try fields.replicas(12), try fields.replicas(13))
+    for each in try fields.messages(14) {
+      addresses[try MessageFields(each).node(1)] = try MessageFields(each).text(2)
+    }
+    (origin, wish) = (try fields.origin(15), try fields.goal(16, of: key))
+    (revision, tableCreated) = (LogIndex(try fields.number(17)), LogIndex(try fields.number(20)))
+    (isWatched, isUrgent) = (try fields.number(18) != 0, try fields.number(19) != 0)
+  }
+}

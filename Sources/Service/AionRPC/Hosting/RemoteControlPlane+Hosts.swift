@@ -1,0 +1,87 @@
+import AionCatalog
+import AionLeadership
+public import AionModel
+
+extension RemoteControlPlane {
+  /// Reserves a stop of nodes with hosts, if each of their shards keeps a majority of caught-up
+  /// voters beside the nodes that are down or reserved. Returns once their leaders have moved.
+  ///
+  /// Nothing is copied off a node until its reservation ends: with its next process, or after
+  /// `limit`. Its leaders then return. Calling it again renews the reservation.
+  ///
+  /// - Throws: `Refusals.cannotStop` with the shards that forbid it; `Refusals.noHost`.
+  public func reserveStop(
+    of nodes: [NodeID], for limit: Duration = .seconds(300)
+  ) async throws(ClusterError) {
+    guard let time = TimeToLive(limit) else {
+      throw Refusals.invalidArgument("a stop is reserved for 1 ms to 49 days, not for \(limit)")
+    }
+    _ = try await ask(elector: .stop(nodes, for: time))
+  }
+
+  /// As `changeShard`, and waits until the change is complete, for as long as a call may take.
+  ///
+  /// - Throws: As `changeShard`; `Refusals.changeIncomplete` if the change was given up, or goes
+  ///   on.
+  public func complete(_ goal: ShardGoal, of shard: ShardKey) async throws(ClusterError) {
+    try await timed { () async throws(ClusterError) in
+      let before = try await self.table(shard.table)?.ranges.range(of: shard.shard)
+      try await self.changeShard(shard, to: goal)
+      var pause = Duration.milliseconds(2)
+      while let record = try await self.ask(LeadershipQuery(of: shard)).first, record.isBusy {
+        guard CallDeadline.left(at: self.link.time(), else: .zero) > pause + .milliseconds(250)
+        else {
+          throw Refusals.changeIncomplete((shard, "goes on (\(record.stage))"))
+        }
+        guard (try? await Task.sleep(for: pause)) != nil else { throw .cancelled }
+        pause = min(pause * 2, .milliseconds(200))
+      }
+      guard try await self.isReached(goal, by: shard, whoseRangeWas: before) else {
+        throw Refusals.changeIncomplete((shard, "was given up"))
+      }
+    }
+  }
+
+  private func isReached(
+    _ goal: ShardGoal, by shard: ShardKey, whoseRangeWas before: ShardRange?
+  ) async throws(ClusterError) -> Bool {
+    switch goal {
+    case .survivor: true
+    case .split: try await table(shard.table)?.ranges.range(of: shard.shard) != before
+    case .leader(let node): try await leader(of: .key(shard))?.node == node
+    case .placements:
+      try await shards(of: shard.table).contains { $0.key == shard && goal.isReached(by: $0) }
+    }
+  }
+
+  package func ask(elector request: ElectorRequest) async throws(ClusterError) -> [String] {
+    try await timed { () async throws(ClusterError) in
+      var lines: [String]?
+      _ = try await self.link.answer(to: request) { payload in
+        lines = (try? ForecastPage(decoding: payload))?.notes
+        return lines != nil
+      }
+      guard let lines else { throw .unreadable }
+      return lines
+    }
+  }
+
+  package func send(_ request: HostRequest) async throws(ClusterError) -> HostAnswer {
+    try await timed { () async throws(ClusterError) in
+      var all = HostAnswer(HeartbeatAnswer(.heldDown, catalogVersion: .zero, placementEpoch: .zero))
+      let answer = try await self.link.answer(to: request) { (try? all.read(page: $0)) != nil }
+      guard case .heartbeat(let heartbeat) = answer else { throw .unreadable }
+      all.heartbeat = heartbeat
+      return all
+    }
+  }
+}
+
+extension Refusals {
+  /// A change of a shard has not reached its goal.
+  public static let changeIncomplete = NamedRefusal("ZA020") {
+    (change: (shard: ShardKey, state: String)) in
+    "the change of shard \(change.shard) \(change.state); "
+      + "aionctl shards why \(change.shard) says more"
+  }
+}

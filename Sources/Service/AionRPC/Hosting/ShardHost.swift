@@ -1,0 +1,211 @@
+import AionCatalog
+public import AionLeadership
+public import AionModel
+import Synchronization
+
+/// Runs a node's part of its shards' elections, inside the engine's process.
+///
+///     let host = try await ShardHost.start(
+///       .init(node: "node-7", address: "10.0.0.7:7000", directory: path), engine: engine, on:
+///       plane)
+///     if host.holdsLease(of: shard, epoch: epoch) { … }   // read from the own copy
+///     await host.stop()                                   // hands over first
+///
+/// It registers the node, receives its assignments, calls the engine, and reports. While the
+/// control plane is away, the leases end and the assignments stay (Docs/Building/Leadership.md).
+public final class ShardHost: Sendable {
+  /// The node, and how its shards are led.
+  public struct Configuration: Sendable {
+    /// The node's name in the catalog.
+    public var node: NodeID
+    /// Where other nodes and clients reach it.
+    public var address: String
+    /// An existing directory on the disk that has the engine's copies. The host keeps the file
+    /// `aion-disk` there, which must be lost if the copies are.
+    public var directory: String
+    /// Granted, or reported for an engine that elects.
+    public var leadership = LeadershipKind.granted
+    /// The length of a lease. The shards of a node that dies pause for about so long.
+    public var timeToLive = Duration.seconds(10)
+    /// Attributes of the node, such as its zone. They replace stored ones with the same keys.
+    public var attributes: [NodeAttributeConstraint] = []
+
+    public init(node: NodeID, address: String, directory: String) {
+      (self.node, self.address, self.directory) = (node, address, directory)
+    }
+  }
+
+  private let configuration: Configuration
+  private let engine: any ShardEngine
+  private let plane: RemoteControlPlane
+  private let disk: DiskMark
+  private let core: Mutex<HostCore>
+  private let inputs = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
+  private let running = Mutex<Task<NodeStanding?, Never>?>(nil)
+  private let refusal = Mutex<ClusterError?>(nil)
+
+  private init(
+    _ configuration: Configuration, _ engine: any ShardEngine, _ plane: RemoteControlPlane,
+    _ disk: DiskMark, _ core: HostCore
+  ) {
+    (self.configuration, self.engine, self.plane) = (configuration, engine, plane)
+    self.disk = disk
+    self.core = Mutex(core)
+  }
+
+  /// Registers the node, and returns once it has its assignments. The host runs until `stop`.
+  ///
+  /// - Throws: `unreachable` when no leader answers in the time of a call of `plane`;
+  ///   `Refusals.foreignDisk`, `Refusals.needsFeatureLevel`; code 58030 for the directory, or if
+  ///   the engine cannot list its copies; code 22023 for a time to live that is not allowed.
+  public static func start(
+    _ configuration: Configuration, engine: any ShardEngine, on plane: RemoteControlPlane
+  ) async throws(ClusterError) -> ShardHost {
+    guard let timeToLive = TimeToLive(configuration.timeToLive) else {
+      throw .timeToLive("\(configuration.timeToLive)", allowed: "1 ms to 49 days are possible")
+    }
+    guard configuration.leadership != .recorded else {
+      throw Refusals.invalidArgument("recorded leadership needs no host; start a NodeAgent")
+    }
+    try configuration.attributes.check()
+    let disk = try DiskMark(in: configuration.directory)
+    let heartbeat = Heartbeat(
+      node: configuration.node, rpcEndpoint: configuration.address,
+      agent: AgentID(.random(in: 1...UInt64.max)), timeToLive: timeToLive)
+    let copies: [StoredReplica]
+    do { copies = try await engine.replicas() } catch {
+      throw .other(sqlState: "58030", message: "the engine cannot list its replicas: \(error)")
+    }
+    var core = HostCore(
+      HostRequest(heartbeat, disk: disk.id, leadership: configuration.leadership), holding: copies)
+    for request in core.takeRequests(at: .now) {
+      core.handle(try await plane.send(request), request: request.sequence, at: .now)
+    }
+    if !configuration.attributes.isEmpty {
+      try await plane.setAttributes(of: configuration.node, to: configuration.attributes)
+    }
+    let host = ShardHost(configuration, engine, plane, disk, core)
+    host.running.withLock { $0 = Task { await host.run() } }
+    return host
+  }
+
+  /// Whether the leader of this epoch may read from its own copy of the shard. Ask after the
+  /// request has arrived.
+  public func holdsLease(of shard: ShardKey, epoch: PlacementEpoch) -> Bool {
+    core.withLock { $0.leaseEpoch(of: shard, at: .now) } == epoch
+  }
+
+  /// Has the host ask the engine for a replica's status now. Call it when the replica fails, wins
+  /// an election, or changes its mind about leading.
+  public func statusChanged(of shard: ShardKey) { change { $0.refresh(shard, at: .now) } }
+
+  /// Why the last request to the control plane failed; nil if it was answered.
+  public var lastFailure: ClusterError? { refusal.withLock { $0 } }
+
+  /// As `RemoteControlPlane.reserveStop`, for this node.
+  public func reserveStop(for limit: Duration = .seconds(300)) async throws(ClusterError) {
+    try await plane.reserveStop(of: [configuration.node], for: limit)
+  }
+
+  /// Waits until the host has ended. If another process has taken the node's name, or the node was
+  /// removed, this process should end.
+  ///
+  /// - Returns: Why it ended by itself; nil after `stop`, and when the waiting task is cancelled.
+  public func untilEnded() async -> NodeStanding? {
+    let task = running.withLock { $0 }
+    return await FirstOf.wait(atMost: nil) { await task?.value } ?? nil
+  }
+
+  /// Hands over the shards that the node leads, gives up its leases, and has it marked down. The
+  /// engine must go on replicating until this returns.
+  ///
+  /// - Parameter limit: How long to wait for the hand-overs. The other shards are failed over.
+  /// - Returns: Whether all shards were handed over, and the control plane knows of the end.
+  @discardableResult
+  public func stop(within limit: Duration = .seconds(5)) async -> Bool {
+    change { $0.leave() }
+    let end = ContinuousClock.now + limit
+    while core.withLock({ $0.leaderCount > 0 && $0.lease.standing?.isFinal != true }), .now < end,
+      (try? await Task.sleep(for: .milliseconds(5))) != nil
+    {}
+    let (left, goodbye) = core.withLock { ($0.leaderCount, $0.end()) }
+    inputs.continuation.finish()
+    _ = await running.withLock { $0 }?.value
+    disk.unlock()
+    let answer = try? await plane.within(configuration.timeToLive / 2).send(goodbye)
+    return left == 0 && answer != nil
+  }
+}
+
+// MARK: - Running
+
+extension ShardHost {
+  private func change(_ input: (inout HostCore) -> Void) {
+    core.withLock { input(&$0) }
+    inputs.continuation.yield()
+  }
+
+  /// Returns once the last call of the engine has.
+  private func run() async -> NodeStanding? {
+    await withDiscardingTaskGroup { group in
+      var alarm: ContinuousClock.Instant?
+      var listed = ContinuousClock.now - .seconds(1)
+      inputs.continuation.yield()
+      for await _ in inputs.stream {
+        let now = ContinuousClock.now
+        let (requests, calls, wake, needsList, standing) = core.withLock { core in
+          (
+            core.takeRequests(at: now), core.takeCalls(at: now), core.nextWake,
+            core.needsStoredReplicas, core.lease.standing
+          )
+        }
+        if standing?.isFinal == true { break }
+        for request in requests { group.addTask { await self.send(request) } }
+        for call in calls { group.addTask { await self.perform(call) } }
+        if needsList, now - listed >= .milliseconds(200) {
+          listed = now
+          group.addTask { await self.listReplicas() }
+        }
+        guard let wake, alarm.map({ wake < $0 || $0 <= now }) ?? true else { continue }
+        alarm = wake
+        group.addTask {
+          try? await Task.sleep(until: wake)
+          self.inputs.continuation.yield()
+        }
+      }
+      group.cancelAll()
+    }
+    return core.withLock { $0.lease.standing }.flatMap { $0.isFinal ? $0 : nil }
+  }
+
+  private func send(_ request: HostRequest) async {
+    let limit = request.longestWait + configuration.timeToLive / 3
+    do throws(ClusterError) {
+      let answer = try await plane.within(limit).send(request)
+      refusal.withLock { $0 = nil }
+      change { $0.handle(answer, request: request.sequence, at: .now) }
+    } catch {
+      refusal.withLock { $0 = error }
+      change { $0.fail(request: request.sequence, at: .now) }
+    }
+  }
+
+  private func perform(_ call: EngineCall) async {
+    var outcome = EngineCall.Outcome.done(nil)
+    do {
+      switch call {
+      case .assign(let assignment): outcome = .done(try await engine.assign(assignment))
+      case .status(let shard): outcome = .done(try await engine.status(of: shard))
+      case .drop(let shard): try await engine.drop(shard)
+      }
+    } catch {
+      outcome = .failed("\(error)")
+    }
+    change { $0.finish(call.shard, outcome, at: .now) }
+  }
+
+  private func listReplicas() async {
+    guard let copies = try? await engine.replicas() else { return }
+    change { $0.note(stored: copies) }
+  }
+}

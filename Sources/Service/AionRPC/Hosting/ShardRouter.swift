@@ -1,0 +1,81 @@
+import AionCatalog
+public import AionLeadership
+public import AionModel
+
+/// Sends requests for rows to the leaders of their shards, through hand-overs, failovers and
+/// splits.
+///
+///     let value = try await router.withLeader(of: orders, key: key) { route in
+///       switch try await node(at: route.address).get(key, in: route.shard) {
+///       case .value(let value): return value
+///       case .notLeader: throw ShardRouter.NotDone()
+///       }
+///     }
+///
+/// It routes by its cache alone, and so goes on while the control plane is away.
+public struct ShardRouter: Sendable {
+  /// Throw it if the request has certainly had no effect: the node does not lead the shard, the row
+  /// is not in its range, or no connection came about. The router then tries again.
+  public struct NotDone: Error, Hashable, Sendable {
+    /// For the error at the deadline.
+    public var reason: String
+
+    public init(_ reason: String = "it does not lead the shard") { self.reason = reason }
+  }
+
+  private let catalog: CachedControlPlane
+
+  public init(_ catalog: CachedControlPlane) { self.catalog = catalog }
+
+  /// Calls `body` with the route of a row, until it returns or the time is over.
+  ///
+  /// - Parameters:
+  ///   - limit: No call begins after this time. `body` has to limit its own.
+  ///   - mayRepeat: Whether the request may take effect twice, as a read may. Otherwise any other
+  ///     error than `NotDone` ends the call, because the outcome is unknown.
+  /// - Throws: The error of `body`; `unreachable` if nothing was done in time; `cancelled`;
+  ///   `tableWithoutShards`.
+  nonisolated(nonsending) public func withLeader<Answer>(
+    of table: TableKey, key: [UInt8], within limit: Duration = .seconds(30),
+    mayRepeat: Bool = false, _ body: nonisolated(nonsending) (ShardRoute) async throws -> Answer
+  ) async throws -> Answer {
+    let end = ContinuousClock.now + limit
+    var pause = Duration.milliseconds(2)
+    var unknown: (any Error)?
+    while true {
+      let route = try catalog.snapshot().route(of: table, key: key)
+      var reason = ""
+      do {
+        return try await body(route)
+      } catch let refusal as NotDone {
+        reason = refusal.reason
+      } catch {
+        guard mayRepeat, !Task.isCancelled else { throw error }
+        unknown = error
+      }
+      // The catalog may name the new leader before that has heard of it, and the other way round.
+      try await wait(until: min(end, .now + pause)) {
+        (try? $0.route(of: table, key: key)) != route
+      }
+      pause = min(pause * 2, .milliseconds(100))
+      guard .now < end else {
+        throw unknown
+          ?? ClusterError.unreachable(
+            reason: "\(route.node) has not served \(route.shard) within \(limit): \(reason)")
+      }
+    }
+  }
+
+  private func wait(
+    until end: ContinuousClock.Instant, orFor isNew: (ClusterSnapshot) -> Bool
+  ) async throws(ClusterError) {
+    while .now < end, case let state = catalog.snapshot(), !isNew(state) {
+      do throws(ClusterError) {
+        try await catalog.waitFor(state.applied.next, within: end - .now)
+      } catch {
+        if case .unreachable = error { return }
+        guard (try? await Task.sleep(until: end)) != nil else { throw .cancelled }
+      }
+    }
+  }
+}

@@ -1,0 +1,56 @@
+package import AionModel
+
+/// The cluster and the faults of one run of a `LeadershipWorld`, all from its seed.
+package struct LeadershipScenario: Sendable {
+  enum Fault: String, CaseIterable, Sendable {
+    case crash, pause, partition, isolation, lostDisk, secondProcess, engineFailure
+    case leaderChange, outage, restore
+    case drain, mark, transfer, place, split, stop
+  }
+
+  let seed: UInt64
+  /// With recorded leadership, the nodes obey the placements that the planners write.
+  let leadership: LeadershipKind
+  let nodes: Int
+  let voters: Int
+  let shards: Int
+  /// The faults of this run; some appear several times, and so happen more often.
+  let faults: [Fault]
+  let faultInterval: Span
+  /// How often a message, a commit or a call of the engine is late, and a message is lost.
+  let lateness: Odds
+  let loss: Odds
+  /// Whether disks may be lost until a shard has no majority.
+  let isReckless: Bool
+  let keptEntries: UInt64
+  let duration = Span.seconds(10)
+  let timeToLive = Span.seconds(1)
+
+  package init(seed: UInt64, leadership: LeadershipKind = .granted) {
+    var random = SplitMix64(seed: seed, concern: 46)
+    (self.seed, self.leadership) = (seed, leadership)
+    voters = random.one(of: [3, 3, 3, 5])
+    nodes = voters + random.number(in: 1...2)
+    shards = random.number(in: 1...2)
+    var chosen = Fault.allCases.flatMap { fault in
+      Array(repeating: fault, count: random.one(of: [0, 0, 1, 1, 4]))
+    }
+    // After a restore, the catalog cannot tell which disks may be lost.
+    let restores = leadership == .granted && random.happens(.percent(12))
+    chosen.removeAll { restores ? $0 == .lostDisk || $0 == .secondProcess : $0 == .restore }
+    faults = chosen + [restores ? .restore : .crash]
+    faultInterval = .milliseconds(random.one(of: [80, 250, 600]))
+    lateness = Odds(perMillion: random.one(of: [0, 5_000, 30_000, 100_000]))
+    loss = Odds(perMillion: random.one(of: [0, 0, 10_000, 50_000]))
+    isReckless = random.happens(.percent(10))
+    keptEntries = random.one(of: [2, 16, 1_024])
+  }
+}
+
+/// The outcome of one run.
+package struct LeadershipReport: Sendable {
+  package let violation: String?
+  package let duration: Span
+  /// How often each kind of event happened.
+  package let counts: [String: Int]
+}

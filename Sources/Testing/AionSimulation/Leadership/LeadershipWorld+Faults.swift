@@ -1,0 +1,191 @@
+import AionCatalog
+import AionLeadership
+import AionModel
+import AionPlacement
+
+extension LeadershipWorld {
+  func injectFaults() {
+    after(random.span(around: scenario.faultInterval)) { [self] in
+      guard !isHealing else { return }
+      let (fault, shard) = (random.one(of: scenario.faults), random.one(of: shards))
+      // Leaders are hit more often than their share.
+      let node =
+        random.happens(.percent(40)) ? shard.leader?.node ?? names[0] : random.one(of: names)
+      let span = random.span(around: .milliseconds(random.one(of: [50, 500, 1_500])))
+      note("fault: \(fault.rawValue)", "\(node), \(shard.key), \(span)")
+      inject(fault, on: node, shard, for: span)
+      injectFaults()
+    }
+  }
+
+  private func inject(
+    _ fault: LeadershipScenario.Fault, on node: NodeID, _ shard: ShardDescriptor, for span: Span
+  ) {
+    let process = processes.last { $0.node == node }
+    switch fault {
+    case .crash: restart(node, after: span)
+    case .pause: process?.pausedUntil = now + span
+    case .partition:
+      let all = [""] + names.map(\.name)
+      let (side, isOneWay) = (
+        all.filter { _ in random.happens(.percent(40)) }, random.happens(.percent(30))
+      )
+      for one in side {
+        for other in all where !side.contains(other) { cut(one, other, span, isOneWay) }
+      }
+    case .isolation:
+      let others = random.one(of: [[""], names.map(\.name), [""] + names.map(\.name)])
+      for other in others { cut(other, node.name, span * 2, random.happens(.percent(30))) }
+    case .lostDisk, .secondProcess:
+      guard scenario.isReckless || shards.allSatisfy({ hasMajority($0.key, without: node) }) else {
+        return
+      }
+      disks[node] = nil
+      if fault == .lostDisk { restart(node, after: span) } else { start(node) }
+    case .engineFailure:
+      guard let process else { return }
+      process.trouble = (now + span, random.happens(.percent(50)))
+      act(process) { [self] in process.host.refresh(shard.key, at: instant(drift: process.drift)) }
+    case .leaderChange, .outage:
+      depose()
+      after(fault == .outage ? span * 2 : delay()) { [self] in electLeader() }
+    case .restore: restore(after: span)
+    case .drain: toggle(for: span * 3) { .setNodeDraining(node, to: $0) }
+    case .mark: toggle(for: span) { .markNode(node, live: !$0) }
+    case .transfer, .place, .split: change(shard, by: fault)
+    case .stop: stop(node, for: span)
+    }
+  }
+
+  private func cut(_ one: String, _ other: String, _ span: Span, _ isOneWay: Bool) {
+    cuts[[one, other]] = now + span
+    if !isOneWay { cuts[[other, one]] = now + span }
+  }
+
+  private func restart(_ node: NodeID, after span: Span) {
+    if let process = processes.last(where: { $0.node == node }) { kill(process) }
+    after(span) { [self] in start(node) }
+  }
+
+  /// Whether most voters of a shard, and of the next ones, have the disks that they were placed on.
+  private func hasMajority(_ key: ShardKey, without lost: NodeID? = nil) -> Bool {
+    guard let shard = state.snapshot.hostedShard(key) else { return true }
+    func isIntact(_ voter: ShardReplica) -> Bool {
+      voter.node != lost && shard.present.contains(voter)
+        && state.snapshot.host(of: voter.node)?.disk == disks[voter.node]?.id
+    }
+    if case .changingVoters(let next) = shard.record.stage, lost != nil,
+      next.count(where: isIntact) <= next.count / 2
+    {
+      return false
+    }
+    return shard.isMajority(isIntact)
+  }
+}
+
+// MARK: - Operators
+
+extension LeadershipWorld {
+  private func toggle(for span: Span, _ command: @escaping (Bool) -> Command) {
+    propose(CommandBatch(command(true)))
+    after(span) { [self] in propose(CommandBatch(command(false))) }
+  }
+
+  private func change(_ shard: ShardDescriptor, by fault: LeadershipScenario.Fault) {
+    let (key, target) = (shard.key, random.one(of: shard.voters).node)
+    let wanted = placements(of: key.shard)
+    guard scenario.leadership == .granted else {
+      if fault == .transfer { propose(CommandBatch(.transferLeadership(key, to: target))) }
+      return
+    }
+    guard fault != .split || shards.count < 5 else { return }
+    let goal: ShardGoal =
+      fault == .transfer ? .leader(target) : fault == .place ? .placements(wanted) : .split(at: nil)
+    propose(CommandBatch(.changeShard(key, to: goal)))
+  }
+
+  /// Restarts a node as `aionctl nodes stop-ok` allows it, or after its host has handed over.
+  private func stop(_ node: NodeID, for span: Span) {
+    guard let asked = leader, scenario.leadership == .granted else { return }
+    let finish = { [self] in
+      after(.milliseconds(150)) { [self] in
+        guard let process = processes.last(where: { $0.node == node }), process.pausedUntil <= now
+        else { return }
+        let goodbye = process.host.end()
+        send(from: node.name, to: "") { [self] in serve(goodbye) { _ in } }
+        restart(node, after: span)
+      }
+    }
+    if random.happens(.percent(30)), let process = processes.last(where: { $0.node == node }) {
+      act(process) { process.host.leave() }
+      return after(.milliseconds(150)) { [self] in
+        finish()
+        after(.seconds(4)) { [self] in if process.isRunning { restart(node, after: .zero) } }
+      }
+    }
+    asked.watch.elector.probe([node], at: instant(drift: asked.drift))
+    after(.milliseconds(100)) { [self] in
+      let time = instant(drift: asked.drift)
+      guard leader === asked, asked.watch.elector.obstacles(toStopOf: [node], at: time).isEmpty
+      else { return }
+      let command = Command.reserveStop(
+        [node], for: TimeToLive(.seconds(5)), beside: state.snapshot.stoppingNodes())
+      propose(CommandBatch(command)) { if $0 { finish() } }
+    }
+  }
+
+  /// Saves a backup, or replaces the control plane by its last one.
+  private func restore(after span: Span) {
+    guard !state.snapshot.awaitsConfirmation else { return }
+    guard let saved = backup, random.happens(.percent(40)) else { return backup = state.snapshot }
+    let second = Int64(1_800_000_000 + 10 * term)
+    guard
+      let restored = try? saved.refounded(
+        at: WallTime(nanosecondsSince1970: second * 1_000_000_000), savedAt: nil)
+    else { return fail("the backup cannot be restored") }
+    depose()
+    state = ClusterState(restored)
+    note("restore", "of \(saved.applied)")
+    after(span) { [self] in electLeader() }
+    every(.milliseconds(200)) { [self] in
+      guard state.snapshot.awaitsConfirmation else { return false }
+      if let survey = leader?.watch.elector.restoreSurvey(), survey.missing.isEmpty,
+        leader?.proposed.isEmpty == true
+      {
+        for batch in survey.batches { propose(batch) }
+      }
+      return true
+    }
+  }
+
+  /// Ends all faults. An operator uses force where a majority of the disks is lost.
+  func heal() {
+    isHealing = true
+    note("healing", "")
+    every(.seconds(1)) { [self] in
+      electLeader()
+      // Other processes have registered twice since, so the node is refused until its disk is
+      // empty.
+      for node in names where !state.snapshot.awaitsConfirmation {
+        guard let host = state.snapshot.host(of: node), let disk = disks[node],
+          !disk.records.isEmpty, ![host.disk, host.formerDisk].contains(disk.id)
+        else { continue }
+        disks[node] = nil
+      }
+      for process in processes where disks[process.node] !== process.disk { kill(process) }
+      for node in names { start(node) }
+      for node in state.snapshot.nodes() {
+        if node.isDraining { propose(CommandBatch(.setNodeDraining(node.id, to: false))) }
+        if node.isHeldDown { propose(CommandBatch(.markNode(node.id, live: true))) }
+      }
+      guard now > .start + scenario.duration + .seconds(15), !state.snapshot.awaitsConfirmation
+      else { return true }
+      for shard in shards where !hasMajority(shard.key) {
+        wasForced = true
+        note("force", "\(shard.key)")
+        propose(CommandBatch(.changeShard(shard.key, to: .survivor)))
+      }
+      return true
+    }
+  }
+}

@@ -1,0 +1,246 @@
+import AionCatalog
+import AionLeadership
+import AionModel
+import StoreEngine
+
+final class StoreDisk {
+  let id: DiskID
+  var records: [DiskRecord] = []
+
+  init(_ id: DiskID) { self.id = id }
+}
+
+/// One run of a node: a host and its engine.
+final class StoreProcess {
+  let node: NodeID
+  let address: String
+  let disk: StoreDisk
+  let drift: Int
+  var host: HostCore
+  var store: StoreNode
+  var isRunning = true
+  var pausedUntil = Moment.start
+  var wake: Moment?
+  /// Until then its engine throws, or declines to lead.
+  var trouble: (until: Moment, throws: Bool)?
+  var assigned: [ShardKey: ShardAssignment] = [:]
+  var waiting: [UInt64: (shard: ShardKey, done: (RowReply, PlacementEpoch) -> Void)] = [:]
+  /// With recorded leadership, in place of the host.
+  var agent = (lease: AgentLease(), version: LogIndex.zero)
+
+  init(_ hello: HostRequest, disk: StoreDisk, drift: Int, keptEntries: UInt64) {
+    (node, address) = (hello.node, hello.heartbeat.rpcEndpoint)
+    (self.disk, self.drift) = (disk, drift)
+    store = StoreNode(records: disk.records, keptEntries: keptEntries)
+    host = HostCore(hello, holding: store.storedReplicas())
+  }
+}
+
+extension LeadershipWorld {
+  /// Starts a process on the node's disk, unless one runs there.
+  func start(_ node: NodeID) {
+    let disk = disks[node] ?? StoreDisk(DiskID(random.next() | 1))
+    disks[node] = disk
+    guard !processes.contains(where: { $0.disk === disk }),
+      let timeToLive = TimeToLive(.microseconds(scenario.timeToLive.microseconds))
+    else { return }
+    // A node mostly keeps its address, so that old messages reach its next process.
+    let isTaken = processes.contains { $0.address == node.name }
+    let address =
+      isTaken || random.happens(.percent(20)) ? "\(node):\(random.below(9_999))" : node.name
+    let heartbeat = Heartbeat(
+      node: node, rpcEndpoint: address, agent: AgentID(random.next()), timeToLive: timeToLive)
+    let process = StoreProcess(
+      HostRequest(heartbeat, disk: disk.id, leadership: .granted), disk: disk, drift: drift(),
+      keptEntries: scenario.keptEntries)
+    processes.append(process)
+    note("start", address)
+    every(.milliseconds(50)) { [self] in
+      if process.pausedUntil <= now { act(process, onHost: false) { process.store.tick() } }
+      return process.isRunning
+    }
+    if scenario.leadership == .recorded { obeyCatalog(process, by: heartbeat) }
+    act(process) {}
+  }
+
+  func kill(_ process: StoreProcess) {
+    process.isRunning = false
+    process.waiting = [:]
+    processes.removeAll { $0 === process }
+  }
+
+  /// Gives a process an input, once it is not paused, and carries out what follows.
+  func act(_ process: StoreProcess, onHost: Bool = true, _ input: @escaping () -> Void) {
+    guard process.isRunning else { return }
+    guard process.pausedUntil <= now else {
+      return after(process.pausedUntil - now) { [self] in act(process, onHost: onHost, input) }
+    }
+    input()
+    flush(process)
+    if onHost, scenario.leadership == .granted { drive(process) }
+  }
+
+  func leaseEpoch(of shard: ShardKey, in process: StoreProcess) -> PlacementEpoch? {
+    let time = instant(drift: process.drift)
+    guard scenario.leadership == .recorded else {
+      return process.host.leaseEpoch(of: shard, at: time)
+    }
+    return process.agent.lease.validFor(at: time) > .zero ? process.assigned[shard]?.epoch : nil
+  }
+
+  func submit(
+    _ operation: RowOperation, to shard: ShardKey, on process: StoreProcess,
+    done: @escaping (RowReply, PlacementEpoch) -> Void
+  ) {
+    act(process, onHost: false) { [self] in
+      requests += 1
+      process.waiting[requests] = (shard, done)
+      let lease = leaseEpoch(of: shard, in: process)
+      process.store.submit(operation, to: shard, as: requests) { $0 == lease }
+    }
+  }
+
+  private func flush(_ process: StoreProcess) {
+    let effects = process.store.takeEffects()
+    process.disk.records += effects.records
+    for (address, message) in effects.messages {
+      send(from: process.node.name, to: message.to.node.name, mayRepeat: true) { [self] in
+        guard let peer = processes.first(where: { $0.address == address }) else { return }
+        act(peer, onHost: false) { peer.store.receive(message) }
+      }
+    }
+    for (request, reply) in effects.replies {
+      guard let (shard, done) = process.waiting.removeValue(forKey: request) else { continue }
+      let epoch = process.assigned[shard]?.epoch ?? .zero
+      after(.microseconds(200)) { done(reply, epoch) }
+    }
+  }
+
+  private func drive(_ process: StoreProcess) {
+    let time = instant(drift: process.drift)
+    if process.host.needsStoredReplicas {
+      process.host.note(stored: process.store.storedReplicas())
+    }
+    for call in process.host.takeCalls(at: time) {
+      after(delay()) { [self] in act(process) { [self] in perform(call, on: process) } }
+    }
+    for request in process.host.takeRequests(at: time) { transmit(request, of: process) }
+    guard let next = process.host.nextWake else { return }
+    let wake = now + .microseconds(max(Int((next - time) / .microseconds(1)), 0) + 50)
+    guard process.wake.map({ wake < $0 || $0 <= now }) ?? true else { return }
+    process.wake = wake
+    after(wake - now) { [self] in if process.wake == wake { act(process) {} } }
+  }
+
+  private func perform(_ call: EngineCall, on process: StoreProcess) {
+    let trouble = process.trouble.flatMap { $0.until > now && !isHealing ? $0 : nil }
+    var outcome = EngineCall.Outcome.failed("the disk is full")
+    if trouble?.throws != true {
+      switch call {
+      case .assign(let assignment): assign(assignment, on: process)
+      case .status: break
+      case .drop(let shard):
+        checkDrop(of: shard, by: process)
+        note("drop", "\(shard) on \(process.address)")
+        process.store.drop(shard)
+        process.assigned[shard] = nil
+      }
+      flush(process)
+      var status = process.store.status(of: call.shard)
+      status.objection = trouble.map { _ in "it is warming up" }
+      outcome = .done(status)
+    }
+    after(delay()) { [self, outcome] in
+      act(process) { [self] in
+        process.host.finish(call.shard, outcome, at: instant(drift: process.drift))
+      }
+    }
+  }
+
+  private func assign(_ assignment: ShardAssignment, on process: StoreProcess) {
+    process.store.assign(assignment)
+    let before = process.assigned.updateValue(assignment, forKey: assignment.shard)
+    note(
+      "assignment",
+      "\(process.address) is to \(assignment.duty) \(assignment.shard) at \(assignment.epoch) as "
+        + "\(assignment.replica), from \(process.store.status(of: assignment.shard).position)")
+    if assignment.duty == .lead, before?.epoch != assignment.epoch {
+      checkLog(of: process, leading: assignment)
+    }
+  }
+
+  private func transmit(_ request: HostRequest, of process: StoreProcess) {
+    let (name, sequence) = (process.node.name, request.sequence)
+    after(.milliseconds(request.waits ? 900 : 600)) { [self] in
+      act(process) { [self] in
+        process.host.fail(request: sequence, at: instant(drift: process.drift))
+      }
+    }
+    send(from: name, to: "", mayRepeat: true) { [self] in
+      serve(request) { [self] answer in
+        send(from: "", to: name) { [self] in
+          act(process) { [self] in handle(answer, to: sequence, in: process) }
+        }
+      }
+    }
+  }
+
+  private func handle(_ answer: HostAnswer?, to sequence: UInt64, in process: StoreProcess) {
+    let time = instant(drift: process.drift)
+    guard let answer else { return process.host.fail(request: sequence, at: time) }
+    process.host.handle(answer, request: sequence, at: time)
+    checkLeases(of: process)
+    guard answer.heartbeat.standing.isFinal else { return }
+    // It takes a process some time to end.
+    after(random.span(around: .milliseconds(500))) { [self] in
+      kill(process)
+      if disks[process.node] === process.disk { start(process.node) }
+    }
+  }
+
+  /// A node of a recorded table: it reports its positions, and does what the placements say.
+  private func obeyCatalog(_ process: StoreProcess, by heartbeat: Heartbeat) {
+    every(.milliseconds(300)) { [self] in
+      act(process) { [self] in
+        var heartbeat = heartbeat
+        heartbeat.registration = process.agent.lease.registration
+        for copy in process.store.storedReplicas() {
+          heartbeat.progress.shards[copy.shard] = ApplyPosition(copy.position.offset)
+        }
+        let sent = instant(drift: process.drift)
+        send(from: process.node.name, to: "") { [self, heartbeat] in
+          serve(heartbeat) { [self] answer, catalog in
+            send(from: "", to: process.node.name) { [self] in
+              act(process) { [self] in
+                obey(catalog, on: process)
+                process.agent.lease.handle(answer, sent: sent)
+              }
+            }
+          }
+        }
+      }
+      return process.isRunning
+    }
+  }
+
+  private func obey(_ catalog: ClusterSnapshot, on process: StoreProcess) {
+    guard catalog.applied > process.agent.version else { return }
+    process.agent.version = catalog.applied
+    for shard in catalog.shards() {
+      guard shard.placement(on: process.node) != nil, let leader = shard.leader,
+        let range = catalog.table(shard.key.table)?.ranges.range(of: shard.key.shard)
+      else {
+        process.store.drop(shard.key)
+        continue
+      }
+      func replica(_ node: NodeID) -> ShardReplica { ShardReplica(node: node, placing: .zero) }
+      var assignment = ShardAssignment(
+        shard: shard.key, routing: .hash, range: range, replica: replica(process.node),
+        duty: leader.node == process.node ? .lead : .follow, epoch: leader.leaseEpoch,
+        leader: leader.node, voters: shard.voters.map { replica($0.node) })
+      assignment.learners = shard.learners.map { replica($0.node) }
+      for node in catalog.nodes() { assignment.addresses[node.id] = node.rpcEndpoint }
+      assign(assignment, on: process)
+    }
+  }
+}

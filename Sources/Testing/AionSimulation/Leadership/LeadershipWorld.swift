@@ -1,0 +1,227 @@
+import AionCatalog
+import AionLeadership
+import AionModel
+import AionPlacement
+import StoreEngine
+
+/// A sharded store on nodes with disks and drifting clocks, under the shipped hosts, elector,
+/// planners and catalog (Docs/Internals/Simulation.md). The control plane's log is one state that
+/// entries reach late or never; `World` tests the Raft group below it.
+package final class LeadershipWorld {
+  let scenario: LeadershipScenario
+  var random: SplitMix64
+  private(set) var now = Moment.start
+  private var events = EventQueue<() -> Void>()
+  private let origin = ContinuousClock.now
+  private let listener: ((String) -> Void)?
+  private(set) var violation: String?
+  var counts: [String: Int] = [:]
+
+  var state = ClusterState()
+  var backup: ClusterSnapshot?
+  var leader: PlaneLeader?
+  var term: UInt64 = 0
+  var table: TableKey?
+  let names: [NodeID]
+  /// The disk that the next process of each node gets.
+  var disks: [NodeID: StoreDisk] = [:]
+  /// The processes that run.
+  var processes: [StoreProcess] = []
+  /// The links that lose everything, with the end of that. The control plane has the name "".
+  var cuts: [[String]: Moment] = [:]
+  var isHealing = false
+
+  var history = CounterHistory()
+  /// For each row, the highest value that a leader of each epoch has acknowledged.
+  var acknowledged: [String: [PlacementEpoch: Int64]] = [:]
+  /// Once an operator has used force, writes may be lost.
+  var wasForced = false
+  var requests: UInt64 = 0
+  /// The rows that were written since all is well again.
+  var writtenAtEnd: Set<String> = []
+  let keys = ["a", "b", "c", "d"]
+
+  package init(_ scenario: LeadershipScenario, listener: ((String) -> Void)? = nil) {
+    (self.scenario, self.listener) = (scenario, listener)
+    random = SplitMix64(seed: scenario.seed, concern: 47)
+    names = (1...scenario.nodes).compactMap { try? NodeID("n\($0)") }
+  }
+
+  package func run() -> LeadershipReport {
+    apply(CommandBatch([.raiseFeatureLevel(to: .newest), .bootstrapDefault(owner: "aion")]))
+    electLeader()
+    for name in names { start(name) }
+    every(.milliseconds(20)) { [self] in !createTable() }
+    let end = Moment.start + scenario.duration + .seconds(90)
+    while violation == nil, !isDone, now < end, let (time, event) = events.next() {
+      now = time
+      event()
+    }
+    if !isDone { fail("liveness: \(unrest ?? "some row takes no write")") }
+    // The events and the waiting requests refer to the world.
+    (events, leader, processes) = (EventQueue(), nil, [])
+    return LeadershipReport(violation: violation, duration: now - .start, counts: counts)
+  }
+
+  private var isDone: Bool { writtenAtEnd.count == keys.count }
+
+  private func createTable() -> Bool {
+    guard state.snapshot.liveNodes().count == names.count else { return false }
+    let placements = (0..<scenario.shards).map { self.placements(of: ShardID(UInt32($0))) }
+    let request = CreateTableRequest(name: "rows", database: .default)
+    guard
+      case .success(let applied) = apply(
+        CommandBatch(.createTable(request, placements: placements))),
+      case .createdTable(let key)? = applied.outcomes.first
+    else { return false }
+    (table, backup) = (key, state.snapshot)
+    for _ in 0..<3 { ask(as: StoreClient(state.snapshot)) }
+    injectFaults()
+    after(scenario.duration) { [self] in heal() }
+    return true
+  }
+
+  /// Random voters, the first of which leads.
+  func placements(of shard: ShardID) -> [ShardPlacement] {
+    var free = names
+    return (0..<scenario.voters).map { place in
+      ShardPlacement(
+        shard: shard, node: free.remove(at: random.below(free.count)),
+        role: place == 0 ? .leader : .follower)
+    }
+  }
+
+  var shards: [ShardDescriptor] { Array(state.snapshot.shards()) }
+
+  // MARK: Time and messages
+
+  func after(_ span: Span, _ event: @escaping () -> Void) { events.add(event, at: now + span) }
+
+  /// Repeats an event until it returns false.
+  func every(_ span: Span, _ event: @escaping () -> Bool) {
+    after(span) { [self] in if event() { every(span, event) } }
+  }
+
+  /// The time by a clock that gains so many millionths.
+  func instant(drift: Int) -> ContinuousClock.Instant {
+    origin + .microseconds(now.microseconds + now.microseconds * drift / 1_000_000)
+  }
+
+  /// Two clocks differ by less than the one percent that a lease allows for.
+  func drift() -> Int { random.one(of: [-4_900, 0, 4_900]) }
+
+  func delay() -> Span {
+    !isHealing && random.happens(scenario.lateness)
+      ? random.span(around: .milliseconds(random.one(of: [10, 100, 700])))
+      : .microseconds(100 + random.below(1_500))
+  }
+
+  func send(from: String, to: String, mayRepeat: Bool = false, _ arrival: @escaping () -> Void) {
+    if !isHealing, cuts[[from, to]].map({ $0 > now }) == true || random.happens(scenario.loss) {
+      return
+    }
+    after(delay(), arrival)
+    if mayRepeat, !isHealing, random.happens(scenario.loss) { after(delay() * 20, arrival) }
+  }
+
+  func note(_ kind: String, _ detail: @autoclosure () -> String) {
+    counts[kind, default: 0] += 1
+    listener?("\(now) \(kind): \(detail())")
+  }
+
+  func fail(_ text: String) { violation = violation ?? "\(text), at \(now)" }
+}
+
+// MARK: - Clients
+
+/// A client with a copy of the catalog, which it renews only when a request fails.
+final class StoreClient {
+  var catalog: ClusterSnapshot
+
+  init(_ catalog: ClusterSnapshot) { self.catalog = catalog }
+}
+
+extension LeadershipWorld {
+  fileprivate func ask(as client: StoreClient) {
+    let (key, isWrite) = (random.one(of: keys), random.happens(.percent(60)))
+    guard let table, let route = try? client.catalog.route(of: table, key: Array(key.utf8)) else {
+      return fail("row \(key) has no route")
+    }
+    let (ticket, isAtEnd) = (history.begin(key, isWrite: isWrite), isHealing && unrest == nil)
+    var isOpen = true
+    let next = { [self] (hasFailed: Bool) in
+      guard exchange(&isOpen, with: false) else { return }
+      if hasFailed, leader != nil { client.catalog = state.snapshot }
+      after(random.span(around: .milliseconds(25))) { [self] in ask(as: client) }
+    }
+    after(.milliseconds(200)) { next(true) }
+    after(delay()) { [self] in
+      guard let process = processes.first(where: { $0.address == route.address }) else { return }
+      submit(isWrite ? .add(key, 1) : .get(key), to: route.shard, on: process) {
+        [self] reply, epoch in
+        if let problem = history.end(ticket, with: reply), !wasForced { fail(problem) }
+        guard case .value(let text) = reply else { return next(true) }
+        counts[isWrite ? "write" : "read", default: 0] += 1
+        let value = text.flatMap { Int64($0) } ?? 0
+        acknowledged[key, default: [:]][epoch] = max(value, acknowledged[key]?[epoch] ?? 0)
+        if isWrite, isAtEnd { writtenAtEnd.insert(key) }
+        next(false)
+      }
+    }
+  }
+}
+
+// MARK: - Checks
+
+extension LeadershipWorld {
+  /// Only an answer of the control plane gives a lease, so this runs after each.
+  func checkLeases(of process: StoreProcess) {
+    for shard in shards where leaseEpoch(of: shard.key, in: process) != nil {
+      for other in processes where other !== process && leaseEpoch(of: shard.key, in: other) != nil
+      {
+        fail("two leases: \(process.address) and \(other.address) hold \(shard.key)")
+      }
+    }
+  }
+
+  /// Runs when an engine has become a leader.
+  func checkLog(of process: StoreProcess, leading assignment: ShardAssignment) {
+    guard !wasForced, var copy = process.store.copy(of: assignment.shard) else { return }
+    copy.apply(through: copy.last.offset)
+    for key in keys where assignment.range.contains(Array(key.utf8), by: assignment.routing) {
+      let needed = acknowledged[key]?.filter { $0.key < assignment.epoch }.values.max() ?? 0
+      guard case let own = copy.rows[key].flatMap({ Int64($0) }) ?? 0, own < needed else {
+        continue
+      }
+      fail(
+        "a lost write: \(process.address) leads \(assignment.shard) at \(assignment.epoch) "
+          + "with row \(key) at \(own), after \(needed)")
+    }
+  }
+
+  /// Runs before an engine drops a copy.
+  func checkDrop(of key: ShardKey, by process: StoreProcess) {
+    guard let replica = process.assigned[key]?.replica, !state.snapshot.awaitsConfirmation,
+      backup != nil, state.snapshot.hostedShard(key)?.voters.contains(replica) == true
+    else { return }
+    fail("a lost replica: \(process.address) drops \(key), and is a voter")
+  }
+
+  /// What is not yet as it should be after the faults.
+  var unrest: String? {
+    if state.snapshot.awaitsConfirmation { return "the restore is not confirmed" }
+    guard scenario.leadership == .granted else { return nil }
+    for key in shards.map(\.key) {
+      guard let shard = state.snapshot.hostedShard(key) else { continue }
+      guard
+        shard.record.isBusy || shard.record.home != nil || shard.present != shard.voters
+          || shard.voters.count < scenario.voters || !state.snapshot.isGranteeRunning(shard)
+      else { continue }
+      let reasons = leader.map {
+        $0.watch.elector.explanation(of: key, at: instant(drift: $0.drift))
+      }
+      return "\(key) has the voters \(shard.voters) of \(shard.present): \(reasons ?? [])"
+    }
+    return nil
+  }
+}
