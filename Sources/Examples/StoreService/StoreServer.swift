@@ -129,7 +129,8 @@ private final class StoreRunner {
       }
     } catch {
       // What is on the disk is unknown now, so the node must not answer any more.
-      FileHandle.standardError.write(Data("the journal cannot be written: \(error)\n".utf8))
+      let line = "the journal cannot be written: \(error)\n"
+      _ = write(STDERR_FILENO, line, line.utf8.count)
       exit(74)
     }
     for (address, run) in Dictionary(grouping: effects.messages, by: \.address) where !isCutOff {

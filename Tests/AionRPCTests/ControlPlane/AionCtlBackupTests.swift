@@ -27,7 +27,8 @@ final class AionCtlBackupTests {
           + options)
       // It waits that long for a leader. On a busy machine it may not reach the member in time.
       timeout *= 2
-      guard saved.exitCode != 2 else { continue }
+      let isUnasked = timeout <= 32 && saved.errors.contains("no leader is known; retry")
+      guard saved.exitCode != 2, !isUnasked else { continue }
       await endpoint.close()
       return saved
     }

@@ -3,7 +3,7 @@ package import AionModel
 /// The cluster and the faults of one run of a `LeadershipWorld`, all from its seed.
 package struct LeadershipScenario: Sendable {
   enum Fault: String, CaseIterable, Sendable {
-    case crash, pause, partition, isolation, lostDisk, secondProcess, engineFailure
+    case crash, pause, partition, isolation, lostDisk, secondProcess, engineFailure, stranding
     case leaderChange, outage, restore
     case drain, mark, transfer, place, split, stop
   }
@@ -20,6 +20,10 @@ package struct LeadershipScenario: Sendable {
   /// How often a message, a commit or a call of the engine is late, and a message is lost.
   let lateness: Odds
   let loss: Odds
+  /// How often a step of a shard is followed by a fault of one of its replicas.
+  let aim: Odds
+  /// The mean time that messages between nodes take longer than others.
+  let peerLag: Span
   /// Whether disks may be lost until a shard has no majority.
   let isReckless: Bool
   let keptEntries: UInt64
@@ -44,6 +48,8 @@ package struct LeadershipScenario: Sendable {
     loss = Odds(perMillion: random.one(of: [0, 0, 10_000, 50_000]))
     isReckless = random.happens(.percent(10))
     keptEntries = random.one(of: [2, 16, 1_024])
+    aim = Odds(perMillion: random.one(of: [0, 100_000, 400_000]))
+    peerLag = .milliseconds(random.one(of: [0, 0, 10, 30]))
   }
 }
 

@@ -18,6 +18,21 @@ extension LeadershipWorld {
     }
   }
 
+  /// The moments after a step are short, and faults at random times would seldom meet them.
+  func strike(_ key: ShardKey) {
+    guard !isHealing, random.happens(scenario.aim) else { return }
+    after(random.span(around: .milliseconds(random.one(of: [0, 2, 40, 100])))) { [self] in
+      guard !isHealing, let shard = state.snapshot.shard(key) else { return }
+      let node = random.one(of: [shard.leader, random.one(of: shard.placements)])?.node ?? names[0]
+      let fault = random.one(of: [
+        LeadershipScenario.Fault.crash, .isolation, .isolation, .engineFailure,
+      ])
+      let span = random.span(around: .milliseconds(random.one(of: [50, 300])))
+      note("fault: \(fault.rawValue)", "\(node), \(key), \(span)")
+      inject(fault, on: node, shard, for: span)
+    }
+  }
+
   private func inject(
     _ fault: LeadershipScenario.Fault, on node: NodeID, _ shard: ShardDescriptor, for span: Span
   ) {
@@ -46,6 +61,15 @@ extension LeadershipWorld {
       guard let process else { return }
       process.trouble = (now + span, random.happens(.percent(50)))
       act(process) { [self] in process.host.refresh(shard.key, at: instant(drift: process.drift)) }
+    case .stranding:
+      // A leader collects a tail that no other node has, and then gives up.
+      let leader = shard.leader?.node ?? node
+      for other in names {
+        cut(other.name, leader.name, .microseconds(span.microseconds * 2 + 500_000), false)
+      }
+      after(.milliseconds(400)) { [self] in
+        inject(.engineFailure, on: leader, shard, for: .milliseconds(50))
+      }
     case .leaderChange, .outage:
       depose()
       after(fault == .outage ? span * 2 : delay()) { [self] in electLeader() }

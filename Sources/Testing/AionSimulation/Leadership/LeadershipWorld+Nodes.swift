@@ -6,6 +6,8 @@ import StoreEngine
 final class StoreDisk {
   let id: DiskID
   var records: [DiskRecord] = []
+  /// What the records amount to, while no process runs on it.
+  var store: StoreNode?
 
   init(_ id: DiskID) { self.id = id }
 }
@@ -66,6 +68,7 @@ extension LeadershipWorld {
   func kill(_ process: StoreProcess) {
     process.isRunning = false
     process.waiting = [:]
+    process.disk.store = process.store
     processes.removeAll { $0 === process }
   }
 
@@ -164,6 +167,7 @@ extension LeadershipWorld {
       "assignment",
       "\(process.address) is to \(assignment.duty) \(assignment.shard) at \(assignment.epoch) as "
         + "\(assignment.replica), from \(process.store.status(of: assignment.shard).position)")
+    if assignment.origin != nil { checkVoters(of: assignment.shard) }
     if assignment.duty == .lead, before?.epoch != assignment.epoch {
       checkLog(of: process, leading: assignment)
     }

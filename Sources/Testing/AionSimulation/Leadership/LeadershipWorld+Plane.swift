@@ -29,6 +29,9 @@ extension LeadershipWorld {
         kind = "step " + "\(step.action)".prefix { $0 != "(" }
       }
       note(kind, "\(state.snapshot.applied): \(command)")
+      guard case .advanceShard(let step) = command else { continue }
+      checkVoters(of: step.shard)
+      strike(step.shard)
     }
     return outcome
   }

@@ -1,7 +1,6 @@
 import AionCatalog
 import AionLeadership
 import AionModel
-import AionPlacement
 import StoreEngine
 
 /// A sharded store on nodes with disks and drifting clocks, under the shipped hosts, elector,
@@ -120,7 +119,9 @@ package final class LeadershipWorld {
     if !isHealing, cuts[[from, to]].map({ $0 > now }) == true || random.happens(scenario.loss) {
       return
     }
-    after(delay(), arrival)
+    let isBetweenNodes = !isHealing && !from.isEmpty && !to.isEmpty
+    let lag = isBetweenNodes ? random.span(around: scenario.peerLag).microseconds : 0
+    after(.microseconds(delay().microseconds + lag), arrival)
     if mayRepeat, !isHealing, random.happens(scenario.loss) { after(delay() * 20, arrival) }
   }
 
@@ -164,64 +165,10 @@ extension LeadershipWorld {
         counts[isWrite ? "write" : "read", default: 0] += 1
         let value = text.flatMap { Int64($0) } ?? 0
         acknowledged[key, default: [:]][epoch] = max(value, acknowledged[key]?[epoch] ?? 0)
+        if isWrite { checkFormerLeaders(of: route.shard, before: epoch, have: value, at: key) }
         if isWrite, isAtEnd { writtenAtEnd.insert(key) }
         next(false)
       }
     }
-  }
-}
-
-// MARK: - Checks
-
-extension LeadershipWorld {
-  /// Only an answer of the control plane gives a lease, so this runs after each.
-  func checkLeases(of process: StoreProcess) {
-    for shard in shards where leaseEpoch(of: shard.key, in: process) != nil {
-      for other in processes where other !== process && leaseEpoch(of: shard.key, in: other) != nil
-      {
-        fail("two leases: \(process.address) and \(other.address) hold \(shard.key)")
-      }
-    }
-  }
-
-  /// Runs when an engine has become a leader.
-  func checkLog(of process: StoreProcess, leading assignment: ShardAssignment) {
-    guard !wasForced, var copy = process.store.copy(of: assignment.shard) else { return }
-    copy.apply(through: copy.last.offset)
-    for key in keys where assignment.range.contains(Array(key.utf8), by: assignment.routing) {
-      let needed = acknowledged[key]?.filter { $0.key < assignment.epoch }.values.max() ?? 0
-      guard case let own = copy.rows[key].flatMap({ Int64($0) }) ?? 0, own < needed else {
-        continue
-      }
-      fail(
-        "a lost write: \(process.address) leads \(assignment.shard) at \(assignment.epoch) "
-          + "with row \(key) at \(own), after \(needed)")
-    }
-  }
-
-  /// Runs before an engine drops a copy.
-  func checkDrop(of key: ShardKey, by process: StoreProcess) {
-    guard let replica = process.assigned[key]?.replica, !state.snapshot.awaitsConfirmation,
-      backup != nil, state.snapshot.hostedShard(key)?.voters.contains(replica) == true
-    else { return }
-    fail("a lost replica: \(process.address) drops \(key), and is a voter")
-  }
-
-  /// What is not yet as it should be after the faults.
-  var unrest: String? {
-    if state.snapshot.awaitsConfirmation { return "the restore is not confirmed" }
-    guard scenario.leadership == .granted else { return nil }
-    for key in shards.map(\.key) {
-      guard let shard = state.snapshot.hostedShard(key) else { continue }
-      guard
-        shard.record.isBusy || shard.record.home != nil || shard.present != shard.voters
-          || shard.voters.count < scenario.voters || !state.snapshot.isGranteeRunning(shard)
-      else { continue }
-      let reasons = leader.map {
-        $0.watch.elector.explanation(of: key, at: instant(drift: $0.drift))
-      }
-      return "\(key) has the voters \(shard.voters) of \(shard.present): \(reasons ?? [])"
-    }
-    return nil
   }
 }

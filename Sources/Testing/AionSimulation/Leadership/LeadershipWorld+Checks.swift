@@ -1,0 +1,110 @@
+import AionCatalog
+import AionLeadership
+import AionModel
+import AionPlacement
+import StoreEngine
+
+extension LeadershipWorld {
+  /// Only an answer of the control plane gives a lease, so this runs after each.
+  func checkLeases(of process: StoreProcess) {
+    for shard in shards where leaseEpoch(of: shard.key, in: process) != nil {
+      for other in processes where other !== process && leaseEpoch(of: shard.key, in: other) != nil
+      {
+        fail("two leases: \(process.address) and \(other.address) hold \(shard.key)")
+      }
+    }
+  }
+
+  /// Runs when an engine has become a leader.
+  func checkLog(of process: StoreProcess, leading assignment: ShardAssignment) {
+    guard !wasForced, var copy = process.store.copy(of: assignment.shard) else { return }
+    copy.apply(through: copy.last.offset)
+    for key in keys where assignment.range.contains(Array(key.utf8), by: assignment.routing) {
+      let needed = acknowledged[key]?.filter { $0.key < assignment.epoch }.values.max() ?? 0
+      guard case let own = copy.rows[key].flatMap({ Int64($0) }) ?? 0, own < needed else {
+        continue
+      }
+      fail(
+        "a lost write: \(process.address) leads \(assignment.shard) at \(assignment.epoch) "
+          + "with row \(key) at \(own), after \(needed)")
+    }
+  }
+
+  /// Runs after each step: whichever majority of the voters reported now, its furthest copy would
+  /// have every acknowledged write.
+  func checkVoters(of key: ShardKey) {
+    let catalog = state.snapshot
+    guard !wasForced, !catalog.awaitsConfirmation, let shard = catalog.hostedShard(key),
+      let range = catalog.table(key.table)?.ranges.range(of: key.shard)
+    else { return }
+    // After a restore, all holders report.
+    if case .sealed(_, .holders) = shard.record.stage { return }
+    let rows = keys.filter { range.contains(Array($0.utf8), by: .hash) }
+    var reports: [(position: ReplicaPosition, isWhole: Bool)] = []
+    for voter in shard.voters where shard.present.contains(voter) {
+      guard let disk = disks[voter.node], disk.id == catalog.host(of: voter.node)?.disk,
+        let store = processes.first(where: { $0.disk === disk })?.store ?? disk.store
+      else { continue }
+      let parent = shard.record.origin.flatMap { origin in
+        store.copy(of: ShardKey(table: key.table, shard: origin.shard)).flatMap {
+          $0.last == origin.position ? $0 : nil
+        }
+      }
+      var copy = store.copy(of: key) ?? parent ?? ShardCopy(routing: .hash, range: range)
+      copy.apply(through: copy.last.offset)
+      let isWhole = rows.allSatisfy {
+        copy.rows[$0].flatMap { Int64($0) } ?? 0 >= acknowledged[$0]?.values.max() ?? 0
+      }
+      reports.append((copy.last, isWhole))
+    }
+    let electable = reports.sorted { $0.position < $1.position }.dropFirst(shard.voters.count / 2)
+    guard !electable.allSatisfy(\.isWhole) else { return }
+    fail("a write at risk: a failover of \(key) could choose a copy without it, of \(reports)")
+  }
+
+  /// Runs after each acknowledged write. Clients soon leave a former leader, so a copy of it is asked.
+  func checkFormerLeaders(
+    of shard: ShardKey, before epoch: PlacementEpoch, have value: Int64, at key: String
+  ) {
+    for process in processes where !wasForced {
+      guard let own = process.assigned[shard], own.duty == .lead, own.epoch < epoch else {
+        continue
+      }
+      var store = process.store
+      let lease = leaseEpoch(of: shard, in: process)
+      store.submit(.get(key), to: shard, as: 0) { $0 == lease }
+      for case (0, .value(let text)) in store.takeEffects().replies
+      where text.flatMap({ Int64($0) }) ?? 0 < value {
+        fail(
+          "a stale read: \(process.address) would answer row \(key) with \(text ?? "nothing"), after \(value)"
+        )
+      }
+    }
+  }
+
+  /// Runs before an engine drops a copy.
+  func checkDrop(of key: ShardKey, by process: StoreProcess) {
+    guard let replica = process.assigned[key]?.replica, !state.snapshot.awaitsConfirmation,
+      backup != nil, state.snapshot.hostedShard(key)?.voters.contains(replica) == true
+    else { return }
+    fail("a lost replica: \(process.address) drops \(key), and is a voter")
+  }
+
+  /// What is not yet as it should be after the faults.
+  var unrest: String? {
+    if state.snapshot.awaitsConfirmation { return "the restore is not confirmed" }
+    guard scenario.leadership == .granted else { return nil }
+    for key in shards.map(\.key) {
+      guard let shard = state.snapshot.hostedShard(key) else { continue }
+      guard
+        shard.record.isBusy || shard.record.home != nil || shard.present != shard.voters
+          || shard.voters.count < scenario.voters || !state.snapshot.isGranteeRunning(shard)
+      else { continue }
+      let reasons = leader.map {
+        $0.watch.elector.explanation(of: key, at: instant(drift: $0.drift))
+      }
+      return "\(key) has the voters \(shard.voters) of \(shard.present): \(reasons ?? [])"
+    }
+    return nil
+  }
+}
