@@ -25,6 +25,9 @@ let nioCore = Target.Dependency.product(name: "NIOCore", package: "swift-nio")
 let nioPosix = Target.Dependency.product(name: "NIOPosix", package: "swift-nio")
 let nioEmbedded = Target.Dependency.product(name: "NIOEmbedded", package: "swift-nio")
 let nioSSL = Target.Dependency.product(name: "NIOSSL", package: "swift-nio-ssl")
+let lifecycle = Target.Dependency.product(
+  name: "ServiceLifecycle", package: "swift-service-lifecycle")
+let metrics = Target.Dependency.product(name: "CoreMetrics", package: "swift-metrics")
 let asn1 = Target.Dependency.product(name: "SwiftASN1", package: "swift-asn1")
 let crypto = Target.Dependency.product(name: "Crypto", package: "swift-crypto")
 let cryptoExtras = Target.Dependency.product(name: "CryptoExtras", package: "swift-crypto")
@@ -44,6 +47,7 @@ let system: [Target] = [
   .systemLibrary(name: "CLinuxFiles"),
   .systemLibrary(name: "CWallClock"),
   .target(name: "CHostileSystem"),
+  .target(name: "CSecondProcess"),
 ]
 
 // What an embedder links. It depends on no package.
@@ -56,13 +60,14 @@ let core: [Target] = [
   .target(name: "AionLeadership", dependencies: ["AionModel", "AionCatalog"]),
   .target(
     name: "AionPlacement", dependencies: ["AionModel", "AionText", "AionCatalog", "AionLeadership"]),
+  .target(name: "AionErrors", dependencies: ["AionModel", "AionPlacement"]),
   .target(name: "AionLog", dependencies: ["AionModel", "AionWire", "AionRaft", "CLZ4", "CCRC32C"]),
   .target(
     name: "AionNode", dependencies: ["AionModel", "AionWire", "AionRaft", "AionCatalog", "AionLog"]),
   .target(
     name: "AionCluster",
     dependencies: [
-      "AionModel", "AionRaft", "AionCatalog", "AionPlacement", "AionLog", "AionNode",
+      "AionModel", "AionRaft", "AionCatalog", "AionPlacement", "AionLog", "AionNode", "AionErrors",
       .target(name: "CLinuxFiles", condition: .when(platforms: [.linux])),
     ]),
 ]
@@ -72,9 +77,8 @@ let service: [Target] = [
   .target(
     name: "AionRPC",
     dependencies: [
-      "AionModel", "AionWire", "AionText", "CCRC32C", "AionCatalog", "AionLeadership", nioCore,
-      nioPosix, nioSSL,
-      asn1,
+      "AionModel", "AionWire", "AionText", "CCRC32C", "AionCatalog", "AionLeadership",
+      "AionPlacement", "AionErrors", nioCore, nioPosix, nioSSL, asn1, lifecycle,
     ]),
   .target(name: "AionPasswords", dependencies: ["AionModel", crypto, cryptoExtras]),
   .target(name: "AionSQL", dependencies: ["AionModel", "AionText", "AionCatalog", "CSQLite"]),
@@ -90,10 +94,11 @@ let service: [Target] = [
     name: "AionServer",
     dependencies: [
       "AionModel", "AionWire", "AionText", "AionRaft", "AionCatalog", "AionPlacement", "AionLog",
-      "AionNode", "AionCluster", "AionRPC", "AionSQL", "AionPostgres", "AionOutput",
-      "AionLeadership", logging,
-      nioCore,
-      nioPosix, nioSSL, .product(name: "NIOHTTP1", package: "swift-nio"),
+      "AionNode", "AionCluster", "AionRPC", "AionOutput", "AionLeadership", "AionErrors", logging,
+      metrics, lifecycle, nioCore, nioPosix, nioSSL,
+      .target(name: "AionSQL", condition: .when(traits: ["PostgreSQL"])),
+      .target(name: "AionPostgres", condition: .when(traits: ["PostgreSQL"])),
+      .product(name: "NIOHTTP1", package: "swift-nio", condition: .when(traits: ["HTTP"])),
     ]),
 ]
 
@@ -126,7 +131,7 @@ let programs: [Target] = [
     ]),
 ]
 
-// For testing a state machine or a history of one's own.
+// For testing an engine, a state machine or a history of one's own.
 let testing: [Target] = [
   .target(name: "AionHistory", dependencies: ["AionModel", "AionText"]),
   .executableTarget(
@@ -135,8 +140,9 @@ let testing: [Target] = [
     name: "AionSimulation",
     dependencies: [
       "AionModel", "AionWire", "AionRaft", "AionCatalog", "AionPlacement", "AionHistory", "AionLog",
-      "AionNode", "AionLeadership", "StoreEngine",
+      "AionNode", "AionLeadership", "StoreEngine", "CSecondProcess",
     ]),
+  .target(name: "AionEngineChecks", dependencies: ["AionErrors", "AionServer", logging]),
   .executableTarget(
     name: "aionsim", dependencies: ["AionModel", "AionSimulation", "AionOutput", argumentParser]),
 ]
@@ -202,7 +208,8 @@ let examples: [Target] = [
   .executableTarget(
     name: "sharded-store",
     dependencies: [
-      "AionRPC", "AionOutput", "ClusterRig", "StoreEngine", "StoreService", "aiond", argumentParser,
+      "AionRPC", "AionServer", "AionOutput", "ClusterRig", "StoreEngine", "StoreService", "aiond",
+      argumentParser,
     ], swiftSettings: driver),
   .target(
     name: "PostgresCapture", dependencies: ["AionText", "AionCluster"], swiftSettings: driver),
@@ -318,7 +325,12 @@ let tests: [Target] = [
       "AionModel", "AionRaft", "AionCatalog", "AionLog", "AionNode", "AionCluster", "AionText",
       "AionInspection",
     ]),
-  .testTarget(name: "ReadmeTests", dependencies: ["AionCluster"]),
+  .testTarget(
+    name: "ReadmeTests",
+    dependencies: [
+      "AionCluster", "AionRPC", "AionServer", "AionEngineChecks", "AionSimulation", "StoreEngine",
+      "ClusterRig", lifecycle, metrics,
+    ]),
   // Outside the package, like the programs that still use these names.
   .testTarget(
     name: "FormerNamesTests", dependencies: ["AionModel", "AionRaft"], packageAccess: false),
@@ -352,8 +364,17 @@ let package = Package(
       targets: ["AionModel", "AionWire", "AionLog", "AionNode", "AionHistory", "AionSimulation"]),
     // For those who ask a control plane over the network.
     .library(name: "AionRPC", targets: ["AionRPC"]),
+    // For those whose own processes carry a replicated control plane.
+    .library(name: "AionServer", targets: ["AionServer"]),
+    // For those who test that their engine keeps the promises of granted leadership.
+    .library(name: "AionEngineChecks", targets: ["AionEngineChecks"]),
     // For those who have a process's disk and clock fail; loaded before it, linked by nobody.
     .library(name: "HostileSystem", type: .dynamic, targets: ["CHostileSystem"]),
+  ],
+  traits: [
+    .default(enabledTraits: ["HTTP", "PostgreSQL"]),
+    .trait(name: "HTTP", description: "A member can serve pages."),
+    .trait(name: "PostgreSQL", description: "A member can serve PostgreSQL's clients."),
   ],
   dependencies: [
     .package(url: "https://github.com/apple/swift-argument-parser", from: "1.8.2"),
@@ -361,6 +382,7 @@ let package = Package(
     .package(url: "https://github.com/apple/swift-certificates", from: "1.21.1"),
     .package(url: "https://github.com/apple/swift-crypto", from: "4.5.2"),
     .package(url: "https://github.com/apple/swift-log", from: "1.16.2"),
+    .package(url: "https://github.com/apple/swift-metrics", from: "2.13.0"),
     .package(url: "https://github.com/apple/swift-nio", from: "2.101.2"),
     .package(url: "https://github.com/apple/swift-nio-ssl", from: "2.37.6"),
     .package(url: "https://github.com/swift-server/swift-service-lifecycle", from: "2.13.0"),
@@ -383,7 +405,7 @@ if Context.environment["AION_TESTS"] == "core" {
     if isLeftOut { leftOut.insert(target.name) }
   }
   package.targets.removeAll { leftOut.contains($0.name) }
-  package.products.removeAll { $0.name == "AionRPC" }
+  package.products.removeAll { leftOut.contains($0.name) }
 }
 
 // `tools/test only MODULE…` builds no other tests, and a plain `swift test` no mutants.

@@ -22,9 +22,9 @@ struct ChangeFeedTests {
   @Test("After a read it keeps 4,096 changes decoded, and then bytes again")
   func followsItsReaders() async throws {
     publish(1...1)
-    #expect(try await feed.changes(from: LogIndex(1)).map(\.batch) == [Self.encoded])
+    #expect(try await feed.page(from: LogIndex(1)).changes.map(\.batch) == [Self.encoded])
     publish(2...4_098)
-    let last = try await feed.changes(from: LogIndex(4_097))
+    let last = try await feed.page(from: LogIndex(4_097)).changes
     #expect(last.map(\.batch) == [Self.decoded, Self.encoded])
   }
 }

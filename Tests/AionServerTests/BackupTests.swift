@@ -68,8 +68,8 @@ struct BackupTests {
     try await cache.synchronize()
     try await cache.upsertNode(NodeDescriptor(id: "later", rpcEndpoint: "n:2"))
     #expect(cache.snapshot().nodes().map(\.id) == ["before", "later"])
-    #expect(cache.remote.cluster == new.plane.identity.cluster)
-    #expect(cache.remote.cluster != old.plane.identity.cluster)
+    #expect(cache.remote.cluster == new.member.identity.cluster)
+    #expect(cache.remote.cluster != old.member.identity.cluster)
     cache.close()
     await new.close()
   }

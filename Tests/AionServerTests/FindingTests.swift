@@ -12,9 +12,9 @@ import Testing
 
 @Suite("A group finds itself again", .serialized, .timeLimit(.minutes(5)))
 struct FindingTests {
-  private func lead(_ servers: [ReplicaServer], voters: Int = 3) async throws {
+  private func lead(_ servers: [MemberServer], voters: Int = 3) async throws {
     try await keepLooking(for: "a leader that all \(voters) voters know") {
-      servers.map { $0.plane.status() }
+      servers.map { $0.member.status() }
         .allSatisfy { $0.leader != nil && $0.membership.voters.count == voters }
     }
   }
@@ -26,26 +26,26 @@ struct FindingTests {
     defer { members.remove() }
     let addresses = try members.addresses()
     let founders = zip(members.names, addresses).map { FoundingMember(name: $0, address: $1) }
-    var servers: [ReplicaServer] = []
+    var servers: [MemberServer] = []
     for founder in founders {
       servers.append(
         try await members.start(founder.name, at: founder.address, .founding(founders)))
     }
     try await lead(servers)
-    _ = try await servers[0].plane.confirmRead()
+    _ = try await servers[0].member.confirmRead()
     await members.close(servers)
     servers = []
     for founder in founders {
       servers.append(try await members.start(founder.name, at: founder.address))
     }
     try await lead(servers)
-    #expect(servers.allSatisfy { $0.plane.status().leader != nil })
+    #expect(servers.allSatisfy { $0.member.status().leader != nil })
     await members.close(servers)
     try members.copyDirectories()
     let warnings = CountedLines(with: "does not vote until it has recovered")
     let copy = try await members.start("a", at: addresses[0], logger: warnings.logger)
     #expect(warnings.count == 1)
-    #expect(copy.plane.status().storage.recovery?.contains("--moved") == true)
+    #expect(copy.member.status().storage.recovery?.contains("--moved") == true)
     await copy.close()
     servers = []
     for founder in founders {
@@ -53,7 +53,7 @@ struct FindingTests {
         try await members.start(founder.name, at: founder.address) { $0.isMoved = true })
     }
     try await lead(servers)
-    #expect(servers.allSatisfy { $0.plane.status().storage.recovery == nil })
+    #expect(servers.allSatisfy { $0.member.status().storage.recovery == nil })
     await members.close(servers)
   }
 
@@ -67,7 +67,7 @@ struct FindingTests {
     async let third = members.start("c", at: before[2], .joining([before[0]]))
     var servers = [first, try await second, try await third]
     try await lead(servers)
-    #expect(Set(servers.map(\.plane.identity.replica)) == [1, 2, 3])
+    #expect(Set(servers.map(\.member.identity.replica)) == [1, 2, 3])
     await members.close(servers)
     let after = try members.addresses()
     servers = [
@@ -76,7 +76,7 @@ struct FindingTests {
       try await members.start("c", at: after[2], .joining([after[0]])),
     ]
     try await lead(servers)
-    #expect(servers.allSatisfy { $0.plane.status().leader != nil })
+    #expect(servers.allSatisfy { $0.member.status().leader != nil })
     await members.close(servers)
   }
 
@@ -139,7 +139,7 @@ struct FindingTests {
     // No flag names any of them, and they do not know the new address.
     let moved = try await members.start("a", at: try members.addresses()[0])
     try await keepLooking(for: "the member that has moved to find the others") {
-      moved.plane.status().membership.voters == [1, 4, 5]
+      moved.member.status().membership.voters == [1, 4, 5]
     }
     await plane.close()
     await members.close(group + [moved])
@@ -199,13 +199,13 @@ struct FindingTests {
     let addresses = try members.addresses()
     let (wrong, right) = (founders(at: try members.addresses()), founders(at: addresses))
     let warnings = CountedLines(with: "was begun with another --initial-cluster")
-    func start(_ place: Int, _ list: [FoundingMember]) async throws -> ReplicaServer {
+    func start(_ place: Int, _ list: [FoundingMember]) async throws -> MemberServer {
       try await members.start(
         members.names[place], at: addresses[place], .founding(list), logger: warnings.logger)
     }
     for place in addresses.indices { await members.close([try await start(place, wrong)]) }
     #expect(warnings.count == 0)
-    var group: [ReplicaServer] = []
+    var group: [MemberServer] = []
     for place in addresses.indices { group.append(try await start(place, right)) }
     #expect(warnings.count == 3)
     _ = try await group.leader()
@@ -245,7 +245,7 @@ struct FindingTests {
     configuration.advertise = Address(host: "0.0.0.0", port: 7_400)
     let logger = Logger(label: "test") { _ in SwiftLogNoOpLogHandler() }
     let fault = await #expect(throws: ServerFault.self) {
-      try await ReplicaServer.start(onceFree: configuration, logger: logger)
+      try await MemberServer.start(onceFree: configuration, logger: logger)
     }
     #expect(fault?.exitCode == 78 && fault?.description.contains("--advertise") == true)
   }

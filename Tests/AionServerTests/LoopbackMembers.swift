@@ -23,21 +23,21 @@ struct LoopbackMembers {
     _ name: NodeID, at address: Address, _ beginning: ServerBeginning = .alone,
     logger: Logger = Logger(label: "test") { _ in SwiftLogNoOpLogHandler() },
     _ change: (inout ServerConfiguration) throws -> Void = { _ in }
-  ) async throws -> ReplicaServer {
+  ) async throws -> MemberServer {
     var configuration = ServerConfiguration(
       directory: "\(folder)/\(name)", name: name, listen: address, beginning: beginning)
     configuration.tick = .milliseconds(20)
     configuration.joinTimeout = .hour
     try change(&configuration)
-    return try await ReplicaServer.start(onceFree: configuration, logger: logger)
+    return try await MemberServer.start(onceFree: configuration, logger: logger)
   }
 
   /// Starts all as founders of a group.
   func found(
     _ change: (inout ServerConfiguration) throws -> Void = { _ in }
-  ) async throws -> [ReplicaServer] {
+  ) async throws -> [MemberServer] {
     let founders = zip(names, try addresses()).map { FoundingMember(name: $0, address: $1) }
-    var servers: [ReplicaServer] = []
+    var servers: [MemberServer] = []
     for founder in founders {
       servers.append(
         try await start(founder.name, at: founder.address, .founding(founders), change))
@@ -47,12 +47,12 @@ struct LoopbackMembers {
 
   /// Starts a process that joins a group, and waits until it votes.
   func join(
-    _ name: NodeID, at address: Address, _ group: [ReplicaServer]
-  ) async throws -> ReplicaServer {
+    _ name: NodeID, at address: Address, _ group: [MemberServer]
+  ) async throws -> MemberServer {
     let joined = try await start(name, at: address, .joining(group.map(\.address)))
-    let id = joined.plane.identity.replica
+    let id = joined.member.identity.replica
     try await keepLooking(for: "\(name) to vote") {
-      joined.plane.status().membership.voters.contains(id)
+      joined.member.status().membership.voters.contains(id)
     }
     return joined
   }
@@ -61,21 +61,21 @@ struct LoopbackMembers {
     try FreePorts.take(3).map { Address(host: "127.0.0.1", port: $0) }
   }
 
-  func close(_ servers: [ReplicaServer]) async {
+  func close(_ servers: [MemberServer]) async {
     for server in servers { await server.close() }
   }
 
   func remove() { try? FileManager.default.removeItem(atPath: folder) }
 }
 
-extension ReplicaServer {
+extension MemberServer {
   /// Starts a member at an address that this process may just have used. A program that another
   /// test starts holds all sockets of this process until its `exec`, also those that are closed
   /// meanwhile.
   static func start(
     onceFree configuration: ServerConfiguration, logger: Logger
-  ) async throws -> ReplicaServer {
-    try await keepLooking(for: "\(configuration.listen) to be free") { () -> ReplicaServer? in
+  ) async throws -> MemberServer {
+    try await keepLooking(for: "\(configuration.listen) to be free") { () -> MemberServer? in
       do {
         return try await start(configuration, logger: logger)
       } catch ServerFault.listen(.bind(_, "address already in use")) {
@@ -86,7 +86,7 @@ extension ReplicaServer {
 
   /// Removes this member from its group, and closes it.
   func leave(group: RemoteControlPlane) async throws {
-    let replica = plane.identity.replica
+    let replica = member.identity.replica
     try await keepLooking(for: "the removal of replica \(replica)") {
       do throws(ClusterError) {
         try await group.manage(.remove(replica))
@@ -101,7 +101,7 @@ extension ReplicaServer {
   }
 }
 
-extension [ReplicaServer] {
+extension [MemberServer] {
   /// A client that knows the addresses of all.
   var client: RemoteControlPlane {
     var configuration = RemoteConfiguration(
@@ -111,12 +111,12 @@ extension [ReplicaServer] {
   }
 
   /// Waits until one of them leads, and the others follow it.
-  func leader() async throws -> ReplicaServer {
+  func leader() async throws -> MemberServer {
     try await keepLooking(for: "a leader that all \(count) members follow") {
       // A majority confirms the read. A member that knows no leader refuses it.
-      for server in self { _ = try? await server.plane.confirmRead() }
-      guard let leader = first(where: { $0.plane.status().role == .leader }),
-        allSatisfy({ $0.plane.status().leader == leader.plane.identity.replica })
+      for server in self { _ = try? await server.member.confirmRead() }
+      guard let leader = first(where: { $0.member.status().role == .leader }),
+        allSatisfy({ $0.member.status().leader == leader.member.identity.replica })
       else { return nil }
       return leader
     }

@@ -26,7 +26,7 @@ final class LostFounderTests {
     return fault
   }
 
-  private func founders(_ servers: [ReplicaServer]) -> [FoundingMember] {
+  private func founders(_ servers: [MemberServer]) -> [FoundingMember] {
     zip(members.names, servers).map { FoundingMember(name: $0, address: $1.address) }
   }
 
@@ -55,7 +55,7 @@ final class LostFounderTests {
       group.append(try await members.join(name, at: address, group))
       try await group.remove(at: 1).leave(group: plane)
     }
-    let voters = try await group.leader().plane.status().membership.voters
+    let voters = try await group.leader().member.status().membership.voters
     #expect(voters == [1, 4, 5])
     await servers[0].close()
     let fault = try await begin(founders)
@@ -75,7 +75,7 @@ final class LostFounderTests {
     try await group.remove(at: 1).leave(group: plane)
     group.append(try await members.join("e", at: founders[1].address, group))
     for _ in 0..<2 { try await group.remove(at: 0).leave(group: plane) }
-    let voters = try await group.leader().plane.status().membership.voters
+    let voters = try await group.leader().member.status().membership.voters
     #expect(voters == [4, 5])
     let fault = try await begin(founders)
     #expect(fault?.exitCode == 76)

@@ -32,7 +32,7 @@ struct PromotionTests {
     #expect(added.members.map(\.votes) == [true, false])
     // The directory as the first run leaves it: with an identity, and without a message.
     let identity = LogIdentity(
-      cluster: first.plane.identity.cluster, replica: 2, nodeName: "b")
+      cluster: first.member.identity.cluster, replica: 2, nodeName: "b")
     let begun = try await ReplicatedControlPlane.open(
       at: "\(members.folder)/b",
       configuration: ReplicaConfiguration(identity: identity, beginning: .join),
@@ -40,7 +40,7 @@ struct PromotionTests {
     await begun.close()
     let second = try await members.start("b", at: addresses[1])
     try await keepLooking(for: "the learner to vote") {
-      second.plane.status().membership.voters == [1, 2]
+      second.member.status().membership.voters == [1, 2]
     }
     await group.close()
     await members.close([first, second])

@@ -28,12 +28,12 @@ struct RaisingTests {
     let address = try members.addresses()[0]
     await (try await members.start("a", at: address) { $0.upgrade = .manual }).close()
     let again = try await members.start("a", at: address)
-    try await again.plane.upsertNode(NodeDescriptor(id: "n", rpcEndpoint: "n:1"))
-    #expect(again.plane.snapshot().featureLevel == .first)
+    try await again.member.upsertNode(NodeDescriptor(id: "n", rpcEndpoint: "n:1"))
+    #expect(again.member.snapshot().featureLevel == .first)
     await again.close()
     let automatic = try await members.start("a", at: address) { $0.upgrade = .automatic }
     try await keepLooking(for: "the newest feature level") {
-      automatic.plane.snapshot().featureLevel == .newest
+      automatic.member.snapshot().featureLevel == .newest
     }
     await automatic.close()
   }

@@ -21,7 +21,7 @@ struct RedialTests {
     let logger = Logger(label: "test") { label in
       LineLogHandler(label: label, logLevel: .info, format: .text) { lines.note($0) }
     }
-    func start(_ member: FoundingMember) async throws -> ReplicaServer {
+    func start(_ member: FoundingMember) async throws -> MemberServer {
       var configuration = ServerConfiguration(
         directory: "\(folder)/\(member.name)", name: member.name, listen: member.address,
         beginning: .founding(members))
@@ -29,7 +29,7 @@ struct RedialTests {
       configuration.limits.redialPauses = .hour ... .hour
       // A connection that ended because the machine is busy would not be made again.
       (configuration.limits.helloTime, configuration.limits.keepAlive) = (.hour, .hour)
-      return try await ReplicaServer.start(onceFree: configuration, logger: logger)
+      return try await MemberServer.start(onceFree: configuration, logger: logger)
     }
     let first = try await start(members[0])
     await lines.until("no connection to a member")

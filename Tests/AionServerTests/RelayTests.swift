@@ -23,7 +23,7 @@ final class RelayTests {
   deinit { members.remove() }
 
   private func client(
-    of server: ReplicaServer, isRelayed: Bool = true,
+    of server: MemberServer, isRelayed: Bool = true,
     _ change: (inout RemoteConfiguration) -> Void = { _ in }
   ) -> RemoteControlPlane {
     var configuration = RemoteConfiguration(addresses: [server.address], name: "app", seed: 1)
@@ -69,8 +69,8 @@ final class RelayTests {
     let writer = client(of: follower) { $0.token = "scribe" }
     try await use(writer)
     #expect(writer.addresses == [follower.address])
-    #expect(try await writer.status().replica.replica == leader.plane.identity.replica)
-    let changes = try await leader.plane.changePage(from: 1).changes
+    #expect(try await writer.status().replica.replica == leader.member.identity.replica)
+    let changes = try await leader.member.changePage(from: 1).changes
     let made = changes.first { $0.batch.commands.contains { "\($0)".contains("shop") } }
     #expect(made?.batch.origin?.author?.role == "writer")
 
@@ -102,7 +102,7 @@ final class RelayTests {
     let files = try certificates.client("anna", .writer)
     let writer = client(of: follower) { $0.security = .tls(files) }
     try await use(writer)
-    let changes = try await leader.plane.changePage(from: 1).changes
+    let changes = try await leader.member.changePage(from: 1).changes
     let made = changes.first { $0.batch.commands.contains { "\($0)".contains("shop") } }
     #expect(made?.batch.origin?.author?.credential.contains("anna") == true)
     await writer.close()

@@ -24,7 +24,7 @@ struct TableTests {
     configuration.timeout = .seconds(120)
     let plane = RemoteControlPlane(configuration)
     try await keepLooking(for: "the newest feature level") {
-      servers.allSatisfy { $0.plane.snapshot().featureLevel == .newest }
+      servers.allSatisfy { $0.member.snapshot().featureLevel == .newest }
     }
     _ = try await plane.createDatabase(CreateDatabaseRequest(name: "shop", owner: "anna"))
     for node in members.names {

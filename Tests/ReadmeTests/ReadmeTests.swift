@@ -3,39 +3,98 @@ import Foundation
 import TestSupport
 import Testing
 
-@Suite("The example in README.md")
+@Suite("The examples of README.md and of the articles", .timeLimit(.minutes(5)))
 struct ReadmeTests {
-  /// The lines after the one that begins with `start`, up to the one that is `end`.
-  private func lines(of path: String, after start: String, upTo end: String) throws -> [String] {
-    let all = try Checkout.text(of: path).split(separator: "\n", omittingEmptySubsequences: false)
-    let first = try #require(all.firstIndex { $0.hasPrefix(start) })
-    return all[(first + 1)...].prefix { $0 != end }.map(String.init)
+  private func files(in folder: String, ending: String) throws -> [String] {
+    try FileManager.default.subpathsOfDirectory(atPath: Checkout.file(folder).path)
+      .filter { $0.hasSuffix(ending) }.map { "\(folder)/\($0)" }
   }
 
-  @Test("It is the same code as in this test")
+  /// Without indentation, empty lines and imports.
+  private func code(_ text: some StringProtocol) -> String {
+    text.split(separator: "\n").map { $0.drop { $0 == " " } }
+      .filter { !$0.isEmpty && !$0.hasPrefix("import ") }.joined(separator: "\n")
+  }
+
+  @Test("Each is compiled: these tests have the same code")
   func sameWords() throws {
-    let readme = try lines(of: "README.md", after: "import AionCluster", upTo: "```")
-      .drop { $0.isEmpty }
-    let source = try lines(
-      of: "Tests/ReadmeTests/Example.swift", after: "func example(", upTo: "  return leader"
-    ).map { String($0.dropFirst(2)) }
-    #expect(Array(readme) == source)
+    // `tools/test outside` builds a package with the lines for manifests.
+    let sources = try
+      (files(in: "Tests/ReadmeTests", ending: ".swift") + ["tools/lib/outside/Package.swift.in"])
+      .map { code(try Checkout.text(of: $0)) }
+    var count = 0
+    for page in try ["README.md"] + files(in: "Sources", ending: ".md") {
+      for block in try Checkout.text(of: page).components(separatedBy: "```swift\n").dropFirst() {
+        let example = code(block.components(separatedBy: "```")[0])
+        #expect(sources.contains { $0.contains(example) }, "\(page):\n\(example)")
+        count += 1
+      }
+    }
+    #expect(count > 10)
   }
 
-  @Test("It works twice in a row, and its changes are there when the directory is opened again")
+  @Test(
+    "The first works twice in a row, and its changes are there when the directory is opened again")
   func works() async throws {
-    let directory = FileManager.default.temporaryDirectory
-      .appending(path: "aion-readme-\(UUID().uuidString)").path(percentEncoded: false)
-    defer { try? FileManager.default.removeItem(atPath: directory) }
-    let leader = try await example(directory: directory)
-    #expect(try await example(directory: directory) == leader)
-
-    let plane = try await DurableControlPlane.open(at: directory)
-    let table = try #require(try await plane.table(named: "ORDERS", in: .default))
-    #expect(
-      try await plane.shards(of: table.key).map(\.voters.count) == Array(repeating: 3, count: 16))
-    #expect(try await plane.liveNodes().map(\.id) == ["node-ap", "node-eu", "node-us"])
-    #expect(try await plane.leader(of: leader.shard) == leader)
-    await plane.close()
+    let folder = try Folder()
+    defer { folder.remove() }
+    let leader = try await embed(directory: folder["data"])
+    #expect(try await embed(directory: folder["data"]) == leader)
+    try await withDurableControlPlane(at: folder["data"]) { plane in
+      let table = try #require(try await plane.table(named: "ORDERS", in: .default))
+      let shards = try await plane.shards(of: table.key)
+      #expect(shards.map(\.voters.count) == Array(repeating: 3, count: 16))
+      #expect(plane.snapshot().liveNodes().map(\.id) == ["node-ap", "node-eu", "node-us"])
+      #expect(
+        plane.snapshot().shards(on: "node-eu") == shards && plane.snapshot().shards(on: "x").isEmpty
+      )
+      #expect(try await plane.leader(of: leader.shard) == leader)
+    }
+    #expect(try await testInMemory().map(\.name) == ["shop"])
   }
+
+  @Test(
+    "An embedded plane that runs moves the leaders off a node that goes down, and is closed at the end"
+  )
+  func maintains() async throws {
+    let folder = try Folder()
+    defer { folder.remove() }
+    _ = try await embed(directory: folder["data"])
+    let plane = try await DurableControlPlane.open(at: folder["data"])
+    let running = Task { try await maintain(plane, caughtUp: []) }
+    let down = try await plane.markNode("node-eu", live: false)
+    for try await _ in plane.changes(from: down.index)
+    where plane.snapshot().replicaCounts(on: "node-eu").leaders < 5 { break }
+    running.cancel()
+    try await running.value
+    await #expect(throws: ClusterError.closed) { try await plane.markNode("node-eu", live: true) }
+  }
+
+  @Test("Errors give their message to localizedDescription")
+  func errors() async throws {
+    let refusal: any Error = ClusterError.unknownNode("n1")
+    #expect(refusal.localizedDescription == ClusterError.unknownNode("n1").message)
+    let folder = try Folder()
+    defer { folder.remove() }
+    let fault = await #expect(throws: NodeFault.self) {
+      try await DurableControlPlane.open(at: folder["a/b"])
+    }
+    #expect((fault as (any Error)?)?.localizedDescription == fault?.description)
+  }
+}
+
+/// A temporary folder.
+struct Folder {
+  private let path = FileManager.default.temporaryDirectory.appending(path: "aion-readme-\(UUID())")
+    .path
+
+  init(with folders: [String] = []) throws {
+    for name in folders + [""] {
+      try FileManager.default.createDirectory(atPath: self[name], withIntermediateDirectories: true)
+    }
+  }
+
+  func remove() { try? FileManager.default.removeItem(atPath: path) }
+
+  subscript(name: String) -> String { "\(path)/\(name)" }
 }

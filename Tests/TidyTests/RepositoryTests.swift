@@ -130,9 +130,9 @@ struct RepositoryTests {
     }
   }
 
-  @Test("The index of contracts names types and functions that are there")
+  @Test("The page of specified names has types and functions that are there")
   func contracts() throws {
-    let page = "Docs/Building/Contracts.md"
+    let page = "Docs/Reference/Specification.md"
     let declaration = /\b(?:func|struct|class|enum|protocol|typealias|case|let|var) `?(\w+)/
     let declared = Set(
       try Repository.swiftFiles.get().filter { !$0.isTest }
@@ -140,7 +140,7 @@ struct RepositoryTests {
     // The first cell of a row, such as | `TxnScope.validateFragment(label:)` | … |
     let cells = try repository.text(of: page).linesKeepingEmpty.filter { $0.hasPrefix("| `") }
       .compactMap { $0.split(separator: "|").first }
-    #expect(cells.count > 40)
+    #expect(cells.count > 5)
     for name in cells.flatMap({ $0.matches(of: /`(\w+)[`.\x28]/).map { String($0.1) } })
     where !name.hasPrefix("Aion") {
       #expect(declared.contains(name), "\(page) names \(name), which is declared nowhere")

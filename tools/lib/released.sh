@@ -19,3 +19,16 @@ released_program() {
   fi
   echo "$program"
 }
+
+# The modules that a program of a release could import.
+released_modules=(AionModel AionWire AionRaft AionCatalog AionPlacement AionLog AionNode AionCluster AionRPC
+  AionHistory AionSimulation)
+
+# check_api COMMIT: fixtures/api/COMMIT.txt has the findings that break no source.
+check_api() {
+  say "Comparing the API with commit $1 …"
+  swift package --package-path "$package_root" diagnose-api-breaking-changes "$1" \
+    --targets "${released_modules[@]}" --baseline-dir "$build_directory/released/api" \
+    --breakage-allowlist-path "$package_root/fixtures/api/$1.txt" ||
+    fail "a program of commit $1 may no longer compile (above). Keep the old name, deprecated."
+}

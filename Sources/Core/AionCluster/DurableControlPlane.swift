@@ -24,9 +24,10 @@ import AionNode
 /// do not access the disk. If the task of a caller is cancelled, the caller stops waiting, and its
 /// change may still be applied.
 ///
-/// It is a Raft group with one voter. `ReplicatedControlPlane` is one member of a larger group.
+/// It is a Raft group with one voter. `MemberServer` of the product `AionServer` opens its directory
+/// as a member that others can join.
 public final class DurableControlPlane: ControlPlane, ClusterCatalog, TxnCoordinator,
-  CommandProposer
+  CommandProposer, ChangeSource
 {
   /// The data directory.
   public let path: String
@@ -149,7 +150,11 @@ extension DurableControlPlane {
   /// `applied`. If the next change is no longer kept, the stream throws `compacted`: start again
   /// from a new snapshot.
   public func changes(from index: LogIndex) -> ChangeStream {
-    ChangeStream(feed: feed, start: index)
+    feed.stream(from: index)
+  }
+
+  public func changePage(from index: LogIndex) async throws(ClusterError) -> ChangePage {
+    try await feed.page(from: index)
   }
 
   /// The state of this control plane, for operators. Never accesses the disk, and never waits for

@@ -1,9 +1,9 @@
 public import AionModel
 
 /// The state of a durable control plane, for operators.
-public struct DurableStatus: Hashable, Sendable {
+public struct DurableStatus: Hashable, Sendable, Codable {
   /// Whether it takes writes.
-  public enum Health: Hashable, Sendable {
+  public enum Health: Hashable, Sendable, Codable {
     case writable
     /// The last write found no room; the next one tries again.
     case diskFull

@@ -1,6 +1,7 @@
 // Types of other modules that applications need, so that `import AionCluster` is enough.
 
 @_exported public import AionCatalog
+@_exported public import AionErrors
 @_exported public import AionModel
 @_exported public import AionPlacement
 
@@ -11,3 +12,5 @@
 @_exported public import struct AionLog.RecoveryReport
 @_exported public import enum AionNode.NodeFault
 @_exported public import enum AionNode.OpeningStage
+@_exported public import struct AionRaft.Membership
+@_exported public import enum AionRaft.RoleName

@@ -1,5 +1,6 @@
 import AionOutput
 import AionRPC
+import AionServer
 import ArgumentParser
 import ClusterRig
 import Foundation
@@ -31,7 +32,9 @@ struct RunCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "run", abstract: "Start the store (the default).")
 
-  @Option(help: "The number of nodes.") var nodes = 4
+  @Option(help: "The number of nodes. (default: 4)") var nodes: Int?
+  @Flag(help: "Run three nodes that carry the control plane themselves, and no aiond.")
+  var embedded = false
   @Option(help: "The number of shards, each with three voters.") var shards = 8
   @Option(help: "The time to live of a node, in seconds.") var ttl = 2
   @Flag(help: "Move, split, kill, wipe, restart and drain under load, and count the writes.")
@@ -42,8 +45,12 @@ struct RunCommand: AsyncParsableCommand {
   var measure = false
 
   func validate() throws {
-    guard (4...64).contains(nodes), (1...16_000).contains(shards), (1...60).contains(ttl) else {
+    guard (4...64).contains(nodes ?? 4), (1...16_000).contains(shards), (1...60).contains(ttl)
+    else {
       throw ValidationError("--nodes is 4 to 64, --shards 1 to 16,000, and --ttl 1 to 60")
+    }
+    guard !embedded || nodes == nil && !measure else {
+      throw ValidationError("--embedded goes with neither --nodes nor --measure")
     }
     guard [demo, measure, faults != nil].count(where: \.self) <= 1, faults ?? 1 > 0 else {
       throw ValidationError("give one of --demo, --measure and --faults, the last above 0")
@@ -57,12 +64,19 @@ struct RunCommand: AsyncParsableCommand {
     }
     let process = ProcessInfo.processInfo.processIdentifier
     let folder = "\(FileManager.default.temporaryDirectory.path)/aion-sharded-store-\(process)"
-    let rig = try ClusterRig(
-      program: aiond, folder: folder, founders: 3, settings: ["AIONDB_SHARDING_ENABLED": "true"])
-    RigInterruption.close(rig)
-    defer { rig.close() }
+    let rig =
+      try embedded
+      ? nil
+      : ClusterRig(
+        program: aiond, folder: folder, founders: 3, settings: ["AIONDB_SHARDING_ENABLED": "true"])
+    if let rig { RigInterruption.close(rig) }
+    defer {
+      rig?.close()
+      try? FileManager.default.removeItem(atPath: folder)
+    }
     let store = try await StoreCluster(
-      rig, program: program, folder: folder, nodes: nodes, shards: shards, timeToLive: ttl)
+      rig, program: program, folder: folder, nodes: embedded ? 3 : nodes ?? 4, shards: shards,
+      timeToLive: ttl)
     defer { store.close() }
     guard demo || measure || faults != nil else { return await StoreConsole(store: store).run() }
     let trial = StoreTrial(store: store)
@@ -82,16 +96,32 @@ struct NodeCommand: AsyncParsableCommand {
   @Option(help: "The node's name.") var name: String
   @Option(help: "An existing directory for its data.") var directory: String
   @Option(help: "host:port to listen at.") var listen = "127.0.0.1:0"
-  @Option(help: "host:port of a member of the control plane; may be repeated.") var server: [String]
+  @Option(help: "host:port of a member of the control plane; may be repeated.") var server:
+    [String] = []
+  @Option(help: "Instead of --server, carry a member of this group: n1=host:port,n2=host:port,…")
+  var founders: String?
   @Option(help: "Its time to live, in seconds.") var ttl = 10
 
   func run() async throws {
     let addresses = server.compactMap { Address($0) }
-    guard addresses.count == server.count, Address(listen) != nil else {
-      throw ValidationError("--server and --listen take host:port")
+    guard addresses.count == server.count, Address(listen) != nil,
+      server.isEmpty != (founders == nil)
+    else {
+      throw ValidationError("give --server or --founders; --server and --listen take host:port")
     }
-    let plane = RemoteControlPlane(
-      RemoteConfiguration(addresses: addresses, name: name, seed: .random(in: 0...UInt64.max)))
+    guard let founders else {
+      return try await serve(
+        on: RemoteControlPlane(RemoteConfiguration(addresses: addresses, name: name)))
+    }
+    var member = try ServerConfiguration(
+      directory: "\(directory)-member", name: try NodeID(name), founders: founders)
+    member.sharding.isEnabled = true
+    try await withMemberServer(member, logger: .lines(.text, from: .error, as: name)) {
+      try await serve(on: $0.client)
+    }
+  }
+
+  private func serve(on plane: RemoteControlPlane) async throws {
     var settings = ShardHost.Configuration(
       node: try NodeID(name), address: listen, directory: directory)
     settings.timeToLive = .seconds(ttl)

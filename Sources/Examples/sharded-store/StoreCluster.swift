@@ -6,38 +6,70 @@ import StoreService
 
 /// The processes of the store, and what an operator does to them.
 final class StoreCluster {
-  let rig: ClusterRig
+  /// Nil if the nodes carry the control plane.
+  let rig: ClusterRig?
   let plane: RemoteControlPlane
   let catalog: CachedControlPlane
   let names: [NodeID]
   let timeToLive: Int
   private(set) var table = TableKey(database: .default, relation: 0)
-  private let program: String
-  private let folder: String
-  private var processes: [NodeID: (process: Process, input: FileHandle)] = [:]
+  private let launcher: Launcher
+  private var processes: [NodeID: Launcher.Running] = [:]
+
+  /// Starts the processes of nodes.
+  private struct Launcher {
+    typealias Running = (process: Process, input: FileHandle)
+
+    let program: String
+    let folder: String
+    let options: [String]
+
+    func launch(_ node: NodeID, at address: String?) throws -> Running {
+      let directory = "\(folder)/store-\(node)"
+      try FileManager.default.createDirectory(atPath: directory, withIntermediateDirectories: true)
+      let (process, input) = (Process(), Pipe())
+      _ = fcntl(input.fileHandleForWriting.fileDescriptor, F_SETFD, FD_CLOEXEC)
+      process.executableURL = URL(fileURLWithPath: program)
+      process.arguments =
+        ["node", "--name", node.name, "--directory", directory] + options
+        + (address.map { ["--listen", $0] } ?? [])
+      process.standardInput = input
+      try process.run()
+      return (process, input.fileHandleForWriting)
+    }
+  }
 
   init(
-    _ rig: ClusterRig, program: String, folder: String, nodes: Int, shards: Int, timeToLive: Int
+    _ rig: ClusterRig?, program: String, folder: String, nodes: Int, shards: Int, timeToLive: Int
   ) async throws {
-    try rig.startAll()
-    _ = try await rig.leader()
-    (self.rig, self.program, self.folder, self.timeToLive) = (rig, program, folder, timeToLive)
-    plane = RemoteControlPlane(rig.client).within(.seconds(60))
+    try rig?.startAll()
+    _ = try await rig?.leader()
+    (self.rig, self.timeToLive) = (rig, timeToLive)
+    let names = try (1...nodes).map { try NodeID("n\($0)") }
+    let members =
+      try rig?.addresses ?? FreePorts.take(nodes).map { Address(host: "127.0.0.1", port: $0) }
+    let group =
+      rig == nil
+      ? ["--founders", zip(names, members).map { "\($0)=\($1)" }.joined(separator: ",")]
+      : members.flatMap { ["--server", "\($0)"] }
+    self.names = names
+    launcher = Launcher(
+      program: program, folder: folder, options: ["--ttl", "\(timeToLive)"] + group)
+    for name in names where rig == nil { processes[name] = try launcher.launch(name, at: nil) }
+    plane = RemoteControlPlane(rig?.client ?? .init(addresses: members, name: "store")).within(
+      .seconds(60))
     catalog = try await CachedControlPlane.start(plane)
-    names = try (1...nodes).map { try NodeID("n\($0)") }
     try await wait("the group to reach its feature level") { $0.featureLevel == .newest }
     for name in names { try start(name) }
     try await wait("the nodes to register") { $0.liveNodes().count == nodes }
     let database = try await plane.createDatabase(
       CreateDatabaseRequest(name: "store", owner: "aion"))
-    let request = CreateTableRequest(name: "rows", database: database.id, shardCount: shards)
-    guard
-      case .createdTable(let key)? = try await catalog.propose(.createTable(request)).outcomes.first
-    else { throw StoreFailure("the table was not created") }
-    table = key
+    table = try await catalog.createTable("rows", in: database.id, shards: shards)
+    let options = rig?.clientOptions ?? ["--server", "\(members[0])"]
     StandardOutput.print(
-      "3 aiond, \(nodes) nodes, and the table store.rows with \(shards) shards. Look at it with\n"
-        + "  aionctl \(rig.clientOptions.joined(separator: " ")) shards list store.rows")
+      (rig == nil ? "3 nodes that carry the control plane" : "3 aiond, \(nodes) nodes")
+        + ", and the table store.rows with \(shards) shards. Look at it with\n"
+        + "  aionctl \(options.joined(separator: " ")) shards list store.rows")
   }
 
   var shards: [ShardDescriptor] { Array(catalog.snapshot().shards()) }
@@ -51,19 +83,8 @@ final class StoreCluster {
   /// Starts a node that does not run.
   func start(_ node: NodeID) throws {
     guard !isRunning(node) else { return }
-    let directory = "\(folder)/store-\(node)"
-    try FileManager.default.createDirectory(atPath: directory, withIntermediateDirectories: true)
-    let (process, input) = (Process(), Pipe())
-    _ = fcntl(input.fileHandleForWriting.fileDescriptor, F_SETFD, FD_CLOEXEC)
-    process.executableURL = URL(fileURLWithPath: program)
     // A node keeps its address, so that it is found while the control plane is away.
-    let address = catalog.snapshot().node(node).map { ["--listen", $0.rpcEndpoint] } ?? []
-    process.arguments =
-      ["node", "--name", node.name, "--directory", directory, "--ttl", "\(timeToLive)"] + address
-      + rig.addresses.flatMap { ["--server", "\($0)"] }
-    process.standardInput = input
-    try process.run()
-    processes[node] = (process, input.fileHandleForWriting)
+    processes[node] = try launcher.launch(node, at: catalog.snapshot().node(node)?.rpcEndpoint)
   }
 
   func signal(_ node: NodeID, _ number: Int32) {
@@ -75,7 +96,7 @@ final class StoreCluster {
   func kill(_ node: NodeID, wiping: Bool = false) async throws {
     signal(node, SIGKILL)
     try await untilEnded(node)
-    if wiping { try FileManager.default.removeItem(atPath: "\(folder)/store-\(node)") }
+    if wiping { try FileManager.default.removeItem(atPath: "\(launcher.folder)/store-\(node)") }
   }
 
   func setCutOff(_ node: NodeID, _ isCutOff: Bool) {

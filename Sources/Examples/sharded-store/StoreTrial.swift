@@ -106,6 +106,8 @@ struct StoreTrial {
     try await step("restart all nodes in turn") {
       for node in names { try await store.restart(node) }
     }
+    // Three nodes have no room for the replicas of one of them.
+    guard names.count > 3 else { return }
     try await step("drain \(names[0])") { try await store.drain(names[0]) }
     try await withoutControlPlane(for: .seconds(store.timeToLive + 1))
   }
@@ -122,11 +124,12 @@ struct StoreTrial {
   }
 
   func withoutControlPlane(for time: Duration) async throws {
+    guard let rig = store.rig else { return }
     try await step("kill the control plane, and start it after \(time.components.seconds) s") {
-      for member in store.rig.numbers { try store.rig.kill(member) }
+      for member in rig.numbers { try rig.kill(member) }
       try await Task.sleep(for: time)
-      try store.rig.startAll()
-      _ = try await store.rig.leader()
+      try rig.startAll()
+      _ = try await rig.leader()
     }
   }
 
@@ -136,12 +139,12 @@ struct StoreTrial {
     let rig = store.rig
     for number in 1...count {
       let node = store.names[Int(random.next() % UInt64(store.names.count))]
-      let member = rig.numbers[Int(random.next() % 3)]
+      let member = rig?.numbers[Int(random.next() % 3)] ?? 0
       let share = [5, 5, 20, 150][Int(random.next() % 4)]
       func last() async throws {
         try await Task.sleep(for: .milliseconds(store.timeToLive * 10 * share))
       }
-      switch random.next() % 8 {
+      switch random.next() % (rig == nil ? 6 : 8) {
       case 0, 1:
         try await store.kill(node)
         try await last()
@@ -154,11 +157,11 @@ struct StoreTrial {
         store.setCutOff(node, true)
         try await last()
         store.setCutOff(node, false)
-      case 6: try rig.restart(member)
+      case 6: try rig?.restart(member)
       default:
-        try rig.pause(member)
+        try rig?.pause(member)
         try await last()
-        try rig.resume(member)
+        try rig?.resume(member)
       }
       try await Task.sleep(for: .milliseconds(random.next() % 500))
       guard number.isMultiple(of: 50) else { continue }

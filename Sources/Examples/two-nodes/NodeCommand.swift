@@ -17,7 +17,7 @@ struct NodeCommand: AsyncParsableCommand {
     guard let address = Address(server) else { throw ValidationError("--server: host:port") }
     let node = try NodeID(name)
     let remote = RemoteControlPlane(
-      RemoteConfiguration(addresses: [address], name: name, seed: .random(in: 0...UInt64.max)))
+      RemoteConfiguration(addresses: [address], name: name))
     let plane = try await CachedControlPlane.start(remote)
     let executing = try await FragmentServer.start(
       FragmentServer.Setup(

@@ -26,7 +26,7 @@ struct Story {
     try await untilLive(plane, processes)
 
     let executor = FragmentExecutor(
-      FragmentExecutor.Configuration(name: "coordinator", seed: .random(in: 0...UInt64.max)),
+      FragmentExecutor.Configuration(name: "coordinator"),
       nodes: plane)
     let coordinator = Coordinator(table: Self.table, plane: plane, executor: executor)
     let expected = try await insert(coordinator)

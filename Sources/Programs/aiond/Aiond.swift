@@ -108,7 +108,7 @@ struct ServerRun {
 
   func run() async throws {
     let limit = ShutdownLimit(time: configuration.closingTime, logger: logger)
-    let starting = Task { try await ReplicaServer.start(configuration, logger: logger) }
+    let starting = Task { try await MemberServer.start(configuration, logger: logger) }
     let signal = Task {
       for await signal in endings {
         logger.info("\(signal) received, closing")
@@ -117,7 +117,7 @@ struct ServerRun {
       }
     }
     defer { signal.cancel() }
-    let server: ReplicaServer
+    let server: MemberServer
     do { server = try await starting.value } catch {
       guard starting.isCancelled else { throw error }
       // Nothing was served yet, and the directory has not changed.
@@ -131,7 +131,7 @@ struct ServerRun {
 
   /// - Returns: nil if a signal ended the server.
   private func failure(
-    of server: ReplicaServer, until signal: Task<Void, Never>
+    of server: MemberServer, until signal: Task<Void, Never>
   ) async -> ServerFault? {
     await withTaskGroup(of: ServerFault?.self) { group in
       group.addTask {

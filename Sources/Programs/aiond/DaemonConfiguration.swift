@@ -37,7 +37,7 @@ struct DaemonConfiguration {
     server.advertise = reading.read(DaemonSettings.advertise)
     server.pages = reading.read(DaemonSettings.http)
     server.postgres = reading.read(DaemonSettings.postgres)
-    server.postgresPrimary = Self.postgresPrimary(&reading)
+    if let primary = Self.postgresPrimary(&reading) { server.askStandbys(of: primary) }
     server.postgresStandbyLag = reading.read(DaemonSettings.postgresStandbyLag)
     server.joinTimeout = reading.read(DaemonSettings.joinTimeout)
     server.security = Self.security(&reading)

@@ -17,13 +17,13 @@ struct MemberHealthTests {
   init() async throws {
     let folder = FileManager.default.temporaryDirectory.appending(path: "aion-\(UUID())").path
     defer { try? FileManager.default.removeItem(atPath: folder) }
-    let server = try await ReplicaServer.start(
+    let server = try await MemberServer.start(
       ServerConfiguration(
         directory: folder, name: "a", listen: Address(host: "127.0.0.1", port: 0)),
       logger: Logger(label: "test") { label in
         LineLogHandler(label: label, logLevel: .critical, format: .text) { _ in }
       })
-    var status = server.plane.status()
+    var status = server.member.status()
     await server.close()
     status.membership = Membership(voters: [1, 2, 3])
     (status.role, status.leader, status.isIntroduced) = (.follower, 2, true)
@@ -261,9 +261,9 @@ struct MemberHealthTests {
     defer { members.remove() }
     let server = try await members.start("a", at: try members.addresses()[0])
     try await keepLooking(for: "the leader's view of itself") {
-      !server.plane.status().progress.isEmpty
+      !server.member.status().progress.isEmpty
     }
-    var known = server.plane.status().progress[0]
+    var known = server.member.status().progress[0]
     await server.close()
     var health = healthy
     #expect(health.answers(3) == nil, "a follower does not know")

@@ -109,9 +109,10 @@ struct ShardHostTests {
     }
   }
 
-  @Test("The demo of the sharded store loses no write", .processGroup)
-  func demo() async throws {
-    let run = try await Program.run("sharded-store", ["--demo", "--ttl", "3"])
+  @Test(
+    "The demo of the sharded store loses no write", .processGroup, arguments: [[], ["--embedded"]])
+  func demo(options: [String]) async throws {
+    let run = try await Program.run("sharded-store", ["--demo", "--ttl", "3"] + options)
     #expect(run.exitCode == 0, "\(run.errors)\(run.output)")
     #expect(run.output.contains(/\n[1-9]\d+ writes acknowledged, 0 lost/), "\(run.output)")
   }

@@ -15,7 +15,7 @@ enum Layers {
       modules: [
         "AionModel", "AionWire", "AionText", "CLZ4", "CCRC32C", "CJemalloc", "CEpoll",
         "CLinuxFiles",
-        "CSQLite", "CWallClock",
+        "CSQLite", "CWallClock", "CSecondProcess",
       ],
       outside: pure),
     Layer(
@@ -24,6 +24,7 @@ enum Layers {
       outside: pure),
     Layer(name: "durability", modules: ["AionLog", "StoreEngine"], outside: pure),
     Layer(name: "runtime", modules: ["AionNode"], outside: pure),
+    Layer(name: "errors", modules: ["AionErrors"], outside: system),
     Layer(name: "façade", modules: ["AionCluster", "AionSimulation"], outside: pure.union(system)),
     Layer(name: "SQL", modules: ["AionSQL"], outside: pure.union(system)),
     Layer(
@@ -32,11 +33,15 @@ enum Layers {
     Layer(
       name: "service", modules: ["AionRPC", "AionPostgres", "AionConfiguration", "AionOutput"],
       outside: pure.union(system).union([
-        "NIOCore", "NIOPosix", "NIOSSL", "SwiftASN1", "Crypto",
+        "NIOCore", "NIOPosix", "NIOSSL", "SwiftASN1", "Crypto", "ServiceLifecycle",
       ])),
     Layer(
       name: "server", modules: ["AionServer", "StoreService"],
-      outside: pure.union(system).union(["Logging", "NIOCore", "NIOHTTP1", "NIOPosix", "NIOSSL"])),
+      outside: pure.union(system).union([
+        "Logging", "NIOCore", "NIOHTTP1", "NIOPosix", "NIOSSL", "CoreMetrics", "ServiceLifecycle",
+      ])),
+    Layer(
+      name: "checks", modules: ["AionEngineChecks"], outside: pure.union(system).union(["Logging"])),
     Layer(
       name: "program support",
       modules: [

@@ -93,7 +93,19 @@ public struct ChangeHistory: Sendable {
     try kept(from: index, limit: limit).decoded()[...]
   }
 
-  /// The same without decoding, which can then be done outside of a lock.
+  /// The next changes from `index` on, of a state that includes the entries through `applied`.
+  ///
+  /// - Returns: nil if the entry at `index` is not applied yet.
+  package func page(
+    from index: LogIndex, through applied: LogIndex
+  ) throws(ClusterError) -> ChangePage? {
+    let changes = try kept(from: index, limit: ChangePage.longest).decoded()
+    guard index <= applied else { return nil }
+    let last = changes.count < ChangePage.longest ? nil : changes.last?.index
+    return ChangePage(changes: changes, through: last ?? applied)
+  }
+
+  /// The same as `changes` without decoding, which can then be done outside of a lock.
   package func kept(from index: LogIndex, limit: Int) throws(ClusterError) -> [KeptChange] {
     guard index >= start else { throw .compacted(asked: index, oldest: start) }
     // A copy: a slice would share the ring, and the next change would have to copy all of it.

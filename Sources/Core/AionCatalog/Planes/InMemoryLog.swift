@@ -9,6 +9,9 @@ public final class InMemoryLog: CommandProposer {
   private struct Contents {
     var state: ClusterState
     var history: ChangeHistory
+    /// Readers that wait for the next entry.
+    var waiting: [UInt64: AsyncStream<Never>.Continuation] = [:]
+    var lastWaiting: UInt64 = 0
 
     mutating func apply(_ batch: CommandBatch) -> BatchOutcome {
       let index = state.snapshot.applied.next
@@ -40,7 +43,10 @@ public final class InMemoryLog: CommandProposer {
   /// Applies the batch at the next index, which a refused batch uses up, too. If the batch needs a
   /// higher feature level, an entry of its own raises the level before.
   public func propose(_ batch: CommandBatch) throws(ClusterError) -> Applied {
-    try contents.withLock { contents throws(ClusterError) in
+    var woken: [UInt64: AsyncStream<Never>.Continuation] = [:]
+    defer { for reader in woken.values { reader.finish() } }
+    return try contents.withLock { contents throws(ClusterError) in
+      swap(&woken, &contents.waiting)
       let needed = batch.levels.needed
       if needed > contents.state.snapshot.featureLevel {
         _ = contents.apply(CommandBatch(.raiseFeatureLevel(to: needed)))
@@ -64,5 +70,21 @@ public final class InMemoryLog: CommandProposer {
     try contents.withLock { contents throws(ClusterError) in
       Array(try contents.history.changes(from: index))
     }
+  }
+
+  func changePage(from index: LogIndex) async throws(ClusterError) -> ChangePage {
+    while !Task.isCancelled {
+      let (next, signal) = AsyncStream<Never>.makeStream()
+      let (page, name) = try contents.withLock { contents throws(ClusterError) in
+        let page = try contents.history.page(from: index, through: contents.state.snapshot.applied)
+        contents.lastWaiting += 1
+        if page == nil { contents.waiting[contents.lastWaiting] = signal }
+        return (page, contents.lastWaiting)
+      }
+      if let page { return page }
+      for await _ in next {}
+      contents.withLock { $0.waiting[name] = nil }
+    }
+    throw .cancelled
   }
 }

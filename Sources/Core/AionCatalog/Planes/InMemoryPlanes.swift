@@ -21,6 +21,10 @@ extension InMemoryPlane {
   }
 
   public func snapshot() -> ClusterSnapshot { log.snapshot() }
+
+  public func changePage(from index: LogIndex) async throws(ClusterError) -> ChangePage {
+    try await log.changePage(from: index)
+  }
 }
 
 extension InMemoryLog {
@@ -30,15 +34,17 @@ extension InMemoryLog {
   }
 }
 
-/// A volatile control plane, for tests and for engines that run alone.
-public final class InMemoryControlPlane: ControlPlane, InMemoryPlane {
+/// A volatile control plane with all contracts, for tests and for engines that run alone.
+public final class InMemoryControlPlane: ControlPlane, ClusterCatalog, TxnCoordinator,
+  InMemoryPlane, ChangeSource
+{
   public let log: InMemoryLog
 
   public init(log: InMemoryLog = .byWallClock()) { self.log = log }
 }
 
 /// A volatile catalog of databases and roles.
-public final class InMemoryClusterCatalog: ClusterCatalog, InMemoryPlane {
+public final class InMemoryClusterCatalog: ClusterCatalog, InMemoryPlane, ChangeSource {
   public let log: InMemoryLog
 
   public init(log: InMemoryLog = .byWallClock()) { self.log = log }
@@ -46,7 +52,7 @@ public final class InMemoryClusterCatalog: ClusterCatalog, InMemoryPlane {
 
 /// A volatile transaction coordinator. If it shares the log of a control plane, it takes the
 /// leaders of shards from there. If not, the participants must name them.
-public final class InMemoryTxnCoordinator: TxnCoordinator, InMemoryPlane {
+public final class InMemoryTxnCoordinator: TxnCoordinator, InMemoryPlane, ChangeSource {
   public let log: InMemoryLog
 
   public init(log: InMemoryLog = .byWallClock()) { self.log = log }

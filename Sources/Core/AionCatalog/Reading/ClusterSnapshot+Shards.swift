@@ -22,6 +22,12 @@ extension ClusterSnapshot {
     run(of: table).map { $1.shard($0) }
   }
 
+  /// The shards with a replica on a node, learners included, in the order of their keys. It looks at
+  /// every shard; `replicaCounts(on:)` does not.
+  public func shards(on node: NodeID) -> [ShardDescriptor] {
+    placementCount(on: node) == 0 ? [] : shards().filter { $0.placement(on: node) != nil }
+  }
+
   /// The key of the shard that `reference` identifies; nil if there is none.
   ///
   /// - Throws: `ambiguousShard` for a number that shards of several tables have.

@@ -290,3 +290,9 @@ extension ClusterError {
 }
 
 extension SessionProposer: ServerClient where Base: ServerClient {}
+
+extension SessionProposer: ChangeSource where Base: ChangeSource {
+  public func changePage(from index: LogIndex) async throws(ClusterError) -> ChangePage {
+    try await base.changePage(from: index)
+  }
+}

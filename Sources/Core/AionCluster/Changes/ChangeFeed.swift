@@ -86,23 +86,20 @@ package final class ChangeFeed: Sendable {
     for waiter in waiting { waiter.resume(.failure(.closed)) }
   }
 
-  /// Returns changes from `index` on. Waits until there is at least one.
-  ///
-  /// - Throws: `compacted` if a change from `index` on has been dropped; `closed`, `cancelled`.
-  package func changes(from index: LogIndex) async throws(ClusterError) -> ArraySlice<Change> {
-    while true {
-      let waiter = Waiter<Void>()
-      let page = try pull(from: index, else: waiter)
-      guard page.isEmpty else { return try page.decoded()[...] }
-      try await waiter.wait()
+  /// A stream that does not keep its control plane alive.
+  func stream(from index: LogIndex) -> ChangeStream {
+    ChangeStream(from: index, matching: []) { index throws(ClusterError) in
+      try await self.page(from: index)
+    } state: {
+      ClusterSnapshot()
     }
   }
 
   /// Returns the changes from `index` on. Waits until the entry at `index` is applied, whether or
   /// not it changed anything.
   ///
-  /// - Throws: As `changes(from:)`.
-  func page(from index: LogIndex) async throws(ClusterError) -> ChangePage {
+  /// - Throws: `compacted` if a change from `index` on has been dropped; `closed`, `cancelled`.
+  package func page(from index: LogIndex) async throws(ClusterError) -> ChangePage {
     while true {
       let waiter = Waiter<Void>()
       if let (changes, through) = try pullPage(from: index, else: waiter) {
@@ -126,20 +123,6 @@ package final class ChangeFeed: Sendable {
       let isLastPage = changes.count < ChangePage.longest
       let last = changes.last?.index ?? state.through
       return (changes, isLastPage ? state.through : last)
-    }
-  }
-
-  /// Returns the changes from `index` on. If there are none, `waiter` is resumed at the next one.
-  private func pull(
-    from index: LogIndex, else waiter: Waiter<Void>
-  ) throws(ClusterError) -> [KeptChange] {
-    try state.withLock { state throws(ClusterError) in
-      let page = try state.read(from: index)
-      if page.isEmpty {
-        if state.isClosed { throw .closed }
-        state.waiting.add(waiter)
-      }
-      return page
     }
   }
 }

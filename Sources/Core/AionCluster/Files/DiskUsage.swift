@@ -10,7 +10,7 @@ public import AionModel
 #endif
 
 /// The disk space that a data directory uses, and the free space.
-public struct DiskUsage: Hashable, Sendable {
+public struct DiskUsage: Hashable, Sendable, Codable {
   /// Blocks of all files of the directory, preallocated ones included.
   public var used: ByteCount
   /// Space that the process's user may still use.

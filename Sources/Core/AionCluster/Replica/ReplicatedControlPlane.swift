@@ -18,7 +18,7 @@ import AionRaft
 /// The application provides the network: it passes received envelopes to `receive`, and sends those
 /// that the `ReplicaDelegate` gets.
 public final class ReplicatedControlPlane: ControlPlane, ClusterCatalog, TxnCoordinator,
-  CommandProposer
+  CommandProposer, ChangeSource
 {
   /// The data directory.
   public let path: String
@@ -198,7 +198,7 @@ extension ReplicatedControlPlane {
   /// `applied`. If the next change is no longer kept, or a snapshot of the leader has replaced the
   /// state, the stream throws `compacted`: start again from a new snapshot.
   public func changes(from index: LogIndex) -> ChangeStream {
-    ChangeStream(feed: feed, start: index)
+    feed.stream(from: index)
   }
 
   /// The changes at `index` and after it. Returns as soon as the entry at `index` is applied,

@@ -21,7 +21,7 @@ public protocol ShardEngine: Sendable {
 }
 
 /// The state of a replica, as its engine knows it.
-public struct ShardStatus: Hashable, Sendable {
+public struct ShardStatus: Hashable, Sendable, Codable {
   /// The last entry on disk.
   public var position: ReplicaPosition
   /// Of a leader: the last entry that it has acknowledged, or could.
@@ -43,7 +43,7 @@ public struct ShardStatus: Hashable, Sendable {
 }
 
 /// An election that a replica has won in its engine.
-public struct ShardElection: Hashable, Sendable {
+public struct ShardElection: Hashable, Sendable, Codable {
   /// Above zero, and higher for each later leader.
   public var term: UInt64
   /// The committed voters, with the leader. A voter that is no longer named drops its copy.
@@ -56,7 +56,7 @@ public struct ShardElection: Hashable, Sendable {
 }
 
 /// A copy of a shard on a node's disk.
-public struct StoredReplica: Hashable, Sendable {
+public struct StoredReplica: Hashable, Sendable, Codable {
   public var shard: ShardKey
   public var position: ReplicaPosition
   /// The start of its range. By it a restored control plane repeats the splits since its backup.

@@ -2,7 +2,7 @@ public import AionCatalog
 public import AionModel
 
 /// Where to send a request for a row.
-public struct ShardRoute: Hashable, Sendable {
+public struct ShardRoute: Hashable, Sendable, Codable {
   public var shard: ShardKey
   /// The shard's last leader. It may have lost the shard since, and then refuses.
   public var node: NodeID

@@ -1,5 +1,5 @@
 /// A role of the cluster, modelled on PostgreSQL's `pg_authid`.
-public struct ClusterRoleDescriptor: Hashable, Sendable {
+public struct ClusterRoleDescriptor: Hashable, Sendable, Codable {
   /// Unique in the cluster, ignoring ASCII case.
   public var name: String
   /// Whether clients can connect as this role (`rolcanlogin`).

@@ -1,5 +1,5 @@
 /// A node, as dashboards show it.
-public struct ControlPlaneNodeSnapshot: Hashable, Sendable {
+public struct ControlPlaneNodeSnapshot: Hashable, Sendable, Codable {
   public var id: NodeID
   public var rpcEndpoint: String
   public var isLive: Bool
@@ -14,7 +14,7 @@ public struct ControlPlaneNodeSnapshot: Hashable, Sendable {
 }
 
 /// Counts and versions of a control plane, all from one state.
-public struct ControlPlaneSnapshot: Hashable, Sendable {
+public struct ControlPlaneSnapshot: Hashable, Sendable, Codable {
   public var catalogVersion: CatalogVersion
   public var placementEpoch: PlacementEpoch
   /// The number of registered nodes, live or not.

@@ -1,5 +1,5 @@
 /// A logical database, modelled on PostgreSQL's `pg_database`.
-public struct DatabaseDescriptor: Hashable, Sendable {
+public struct DatabaseDescriptor: Hashable, Sendable, Codable {
   /// Never given to another database, even after this one was dropped.
   public var id: DatabaseID
   /// Unique in the cluster, ignoring ASCII case.
@@ -56,7 +56,7 @@ public struct DatabaseDescriptor: Hashable, Sendable {
 
 /// The properties of a database to create (`CREATE DATABASE`). They mean the same as in
 /// `DatabaseDescriptor`.
-public struct CreateDatabaseRequest: Hashable, Sendable {
+public struct CreateDatabaseRequest: Hashable, Sendable, Codable {
   public var name: String
   public var owner: String
   public var encoding: String

@@ -1,5 +1,5 @@
 /// The right of a shard's leader to act, fenced by the epoch at which it became leader.
-public struct EpochLease: Hashable, Sendable {
+public struct EpochLease: Hashable, Sendable, Codable {
   public var shard: ShardKey
   /// The node of the shard's leader.
   public var leader: NodeID

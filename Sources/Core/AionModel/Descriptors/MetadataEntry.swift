@@ -1,5 +1,5 @@
 /// A key and a value that the engine keeps in the catalog.
-public struct MetadataEntry: Hashable, Sendable {
+public struct MetadataEntry: Hashable, Sendable, Codable {
   /// The database with which the entry is dropped; `DatabaseID.cluster` for none.
   public var database: DatabaseID
   public var key: [UInt8]
@@ -16,7 +16,7 @@ public struct MetadataEntry: Hashable, Sendable {
 }
 
 /// Consecutive entries with one prefix, in the order of their keys.
-public struct MetadataPage: Hashable, Sendable {
+public struct MetadataPage: Hashable, Sendable, Codable {
   public var entries: [MetadataEntry]
   /// The value of `after:` for the next page; nil on the last one.
   public var next: [UInt8]?

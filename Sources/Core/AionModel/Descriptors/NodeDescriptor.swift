@@ -1,5 +1,5 @@
 /// A registered node of the database.
-public struct NodeDescriptor: Hashable, Sendable {
+public struct NodeDescriptor: Hashable, Sendable, Codable {
   public var id: NodeID
   /// The address at which other nodes reach it, `host:port`. Never empty.
   public var rpcEndpoint: String

@@ -1,5 +1,5 @@
 /// A registration of a node by its agent, which promises a heartbeat within each time to live.
-public struct NodeRegistration: Hashable, Sendable {
+public struct NodeRegistration: Hashable, Sendable, Codable {
   /// The placement epoch of the registration. If two processes register as one node, the later one
   /// counts.
   public var epoch: PlacementEpoch

@@ -23,7 +23,7 @@ public enum ReplicaRole: UInt8, Hashable, Sendable, CaseIterable, CustomStringCo
 
 /// One replica of a shard.
 @frozen
-public struct ShardPlacement: Hashable, Sendable {
+public struct ShardPlacement: Hashable, Sendable, Codable {
   public var shard: ShardID
   public var node: NodeID
   public var role: ReplicaRole
@@ -50,7 +50,7 @@ public struct ShardPlacement: Hashable, Sendable {
 
 /// A shard and its replicas.
 @frozen
-public struct ShardDescriptor: Hashable, Sendable {
+public struct ShardDescriptor: Hashable, Sendable, Codable {
   public var key: ShardKey
   /// The replicas, sorted by node. The order has no meaning.
   public let placements: [ShardPlacement]
@@ -59,6 +59,13 @@ public struct ShardDescriptor: Hashable, Sendable {
     self.key = key
     self.placements =
       placements.isSortedByNode ? placements : placements.sorted { $0.node < $1.node }
+  }
+
+  public init(from decoder: any Decoder) throws {
+    let fields = try decoder.container(keyedBy: CodingKeys.self)
+    self.init(
+      key: try fields.decode(ShardKey.self, forKey: .key),
+      placements: try fields.decode([ShardPlacement].self, forKey: .placements))
   }
 
   /// - Parameter placements: Already sorted by node, which is not checked.

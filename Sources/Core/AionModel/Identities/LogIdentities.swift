@@ -46,7 +46,7 @@ public struct LogIndex: Identity, Strideable {
 
 /// The term and index of an entry. Ordered by term, then by index, as Raft §5.4.1 compares logs.
 @frozen
-public struct LogPosition: Hashable, Comparable, Sendable, CustomStringConvertible {
+public struct LogPosition: Hashable, Comparable, Sendable, Codable, CustomStringConvertible {
   public var term: Term
   public var index: LogIndex
 

@@ -1,6 +1,6 @@
 /// Identifies a table in the cluster. Prints as `1/16384`: database and relation.
 @frozen
-public struct TableKey: Hashable, Comparable, Sendable, CustomStringConvertible {
+public struct TableKey: Hashable, Comparable, Sendable, Codable, CustomStringConvertible {
   public var database: DatabaseID
   public var relation: RelationID
 
@@ -22,7 +22,7 @@ public struct TableKey: Hashable, Comparable, Sendable, CustomStringConvertible 
 /// Identifies a shard in the cluster; a `ShardID` is unique inside its table only. Prints as
 /// `1/16384/shard-7`.
 @frozen
-public struct ShardKey: Hashable, Comparable, Sendable, CustomStringConvertible {
+public struct ShardKey: Hashable, Comparable, Sendable, Codable, CustomStringConvertible {
   public var table: TableKey
   public var shard: ShardID
 
@@ -51,7 +51,7 @@ public struct ShardKey: Hashable, Comparable, Sendable, CustomStringConvertible 
 /// A shard, as the caller identified it: by its key, or by its number if only one table has that
 /// number.
 @frozen
-public enum ShardReference: Hashable, Sendable, CustomStringConvertible {
+public enum ShardReference: Hashable, Sendable, Codable, CustomStringConvertible {
   case id(ShardID)
   case key(ShardKey)
 
@@ -61,4 +61,7 @@ public enum ShardReference: Hashable, Sendable, CustomStringConvertible {
     case .key(let key): "\(key)"
     }
   }
+
+  private enum IdCodingKeys: String, CodingKey { case _0 = "shard" }
+  private enum KeyCodingKeys: String, CodingKey { case _0 = "shard" }
 }

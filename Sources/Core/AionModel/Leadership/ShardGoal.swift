@@ -1,6 +1,6 @@
 /// A change of a shard whose leadership is granted or reported. The control plane, or the engine
 /// that elects, reaches it in steps (Docs/Building/Leadership.md).
-public enum ShardGoal: Hashable, Sendable, CustomStringConvertible {
+public enum ShardGoal: Hashable, Sendable, Codable, CustomStringConvertible {
   /// This voter is to lead.
   case leader(NodeID)
   /// The shard is to have these replicas. A new voter is a learner until it has caught up.
@@ -21,4 +21,7 @@ public enum ShardGoal: Hashable, Sendable, CustomStringConvertible {
     case .survivor: "the best survivor"
     }
   }
+
+  private enum LeaderCodingKeys: String, CodingKey { case _0 = "node" }
+  private enum PlacementsCodingKeys: String, CodingKey { case _0 = "placements" }
 }

@@ -1,6 +1,6 @@
 /// One replica of a shard: a node, a disk and one placing. A node that is placed again, or returns
 /// with another disk, is another replica, so late answers of the old one count for nothing.
-public struct ShardReplica: Hashable, Sendable, CustomStringConvertible {
+public struct ShardReplica: Hashable, Sendable, Codable, CustomStringConvertible {
   public var node: NodeID
   /// Tells the replicas of one shard on one node apart. It stays the same within a leader's epoch.
   public var placing: PlacementEpoch
@@ -14,7 +14,7 @@ public struct ShardReplica: Hashable, Sendable, CustomStringConvertible {
 }
 
 /// The place of an entry in the log of a shard. The epochs are compared first.
-public struct ReplicaPosition: Hashable, Comparable, Sendable, CustomStringConvertible {
+public struct ReplicaPosition: Hashable, Comparable, Sendable, Codable, CustomStringConvertible {
   /// The epoch of the leader that wrote the entry; for an engine that elects, its term.
   public var epoch: PlacementEpoch
   /// The number of the entry, in the engine's own unit.
@@ -36,7 +36,7 @@ public struct ReplicaPosition: Hashable, Comparable, Sendable, CustomStringConve
 }
 
 /// The shard from which a split has made another one.
-public struct ShardOrigin: Hashable, Sendable {
+public struct ShardOrigin: Hashable, Sendable, Codable {
   public var shard: ShardID
   /// Its last position before the split.
   public var position: ReplicaPosition

@@ -58,7 +58,7 @@ public struct HeartbeatAnswer: Hashable, Sendable {
 }
 
 /// The state of a node, as its agent sees it.
-public enum NodeStanding: Hashable, Sendable, CustomStringConvertible {
+public enum NodeStanding: Hashable, Sendable, Codable, CustomStringConvertible {
   /// The node is live. It is not marked down for silence before this time has passed since the
   /// heartbeat was sent.
   case live(for: Duration)

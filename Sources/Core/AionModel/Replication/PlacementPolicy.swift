@@ -1,6 +1,6 @@
 /// Named rules for placing replicas, which the catalog stores. The policy of a table holds; else
 /// that of its database; else that of the cluster; else the settings. Policies are not merged.
-public struct PlacementPolicy: Hashable, Sendable {
+public struct PlacementPolicy: Hashable, Sendable, Codable {
   /// ASCII case is ignored.
   public var name: String
   /// The number of voters of a shard, the leader included.
@@ -27,7 +27,7 @@ public struct PlacementPolicy: Hashable, Sendable {
 
 /// The object to which a policy is attached.
 @frozen
-public enum PolicyTarget: Hashable, Sendable, CustomStringConvertible {
+public enum PolicyTarget: Hashable, Sendable, Codable, CustomStringConvertible {
   case cluster
   case database(DatabaseID)
   case table(TableKey)
@@ -39,4 +39,7 @@ public enum PolicyTarget: Hashable, Sendable, CustomStringConvertible {
     case .table(let key): "table \(key)"
     }
   }
+
+  private enum DatabaseCodingKeys: String, CodingKey { case _0 = "database" }
+  private enum TableCodingKeys: String, CodingKey { case _0 = "table" }
 }

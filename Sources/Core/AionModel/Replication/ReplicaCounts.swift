@@ -1,5 +1,5 @@
 /// Numbers of replicas by role, for instance on one node.
-public struct ReplicaCounts: Hashable, Sendable {
+public struct ReplicaCounts: Hashable, Sendable, Codable {
   public var leaders = 0
   public var followers = 0
   public var learners = 0

@@ -1,5 +1,7 @@
 /// `key=value`: an attribute that a node must have, or is preferred for.
-public struct NodeAttributeConstraint: Hashable, Comparable, Sendable, CustomStringConvertible {
+public struct NodeAttributeConstraint: Hashable, Comparable, Sendable, Codable,
+  CustomStringConvertible
+{
   public var key: String
   public var value: String
 
@@ -16,7 +18,7 @@ public struct NodeAttributeConstraint: Hashable, Comparable, Sendable, CustomStr
 }
 
 /// The rules for placing replicas.
-public struct ReplicaPlacementPolicy: Hashable, Sendable {
+public struct ReplicaPlacementPolicy: Hashable, Sendable, Codable {
   /// The number of voters of a shard, the leader included.
   public var replicationFactor: Int
   /// The attributes of each node, such as `region`, `zone` and `disk`.

@@ -1,5 +1,5 @@
 /// A new table.
-public struct CreateTableRequest: Hashable, Sendable {
+public struct CreateTableRequest: Hashable, Sendable, Codable {
   public var name: String
   public var database: DatabaseID
   public var schema: String

@@ -1,6 +1,6 @@
 /// A table: its name, and the rule by which its keys find their shards. Columns are the engine's
 /// business, and may be kept in `definition`.
-public struct TableDescriptor: Hashable, Sendable {
+public struct TableDescriptor: Hashable, Sendable, Codable {
   /// The schema of a table for which none is named.
   public static let defaultSchema = "public"
 

@@ -1,6 +1,6 @@
 /// The routing values that one shard owns. Values are compared byte by byte, and a value is below
 /// every longer one that begins with it.
-public struct ShardRange: Hashable, Sendable {
+public struct ShardRange: Hashable, Sendable, Codable {
   public var shard: ShardID
   /// The lowest value; empty for the first range.
   public var start: [UInt8]

@@ -1,5 +1,5 @@
 /// The parameters that a query fragment has for the node that executes it.
-public struct FragmentRuntimeOptions: Hashable, Sendable {
+public struct FragmentRuntimeOptions: Hashable, Sendable, Codable {
   /// Together with `fragmentID` it identifies the fragment, for instance to cancel it.
   public var queryID: QueryID
   public var fragmentID: FragmentID

@@ -1,5 +1,5 @@
 /// A shard's part in a distributed write.
-public struct TxnParticipant: Hashable, Sendable {
+public struct TxnParticipant: Hashable, Sendable, Codable {
   public var shard: ShardKey
   /// The shard's leader as the coordinator knows it; nil: the leader in the catalog.
   public var leader: NodeID?
@@ -43,7 +43,7 @@ public enum TxnRecordStatus: UInt8, Hashable, Sendable, CustomStringConvertible 
 }
 
 /// The control plane's record of a transaction, which it keeps until `forget`.
-public struct TxnRecord: Hashable, Sendable {
+public struct TxnRecord: Hashable, Sendable, Codable {
   public var id: TxnID
   /// The shards that the transaction touches.
   public var scope: TxnScope

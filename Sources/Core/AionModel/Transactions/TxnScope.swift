@@ -1,5 +1,5 @@
 /// The shards that a distributed transaction reads or writes.
-public enum TxnScope: Hashable, Sendable {
+public enum TxnScope: Hashable, Sendable, Codable {
   /// No shard; only data of this process.
   case local
   case singleShard(ShardKey)
@@ -16,6 +16,8 @@ public enum TxnScope: Hashable, Sendable {
     case .readOnlyMultiShard(_, let shards), .multiShardWrite(_, let shards): shards
     }
   }
+
+  private enum SingleShardCodingKeys: String, CodingKey { case _0 = "shard" }
 }
 
 extension TxnScope {

@@ -4,9 +4,9 @@ import AionText
 /// The configuration of sharding. All of its values were checked.
 public struct ShardingConfiguration: Hashable, Sendable {
   /// Whether sharding is on. If not, maintenance never runs automatically.
-  public private(set) var isEnabled = ShardingSettings.enabled.standard
+  public var isEnabled = ShardingSettings.enabled.standard
   /// Whether maintenance runs automatically: when a node comes or goes, and on a timer.
-  public private(set) var autoRebalance = ShardingSettings.autoRebalance.standard
+  public var autoRebalance = ShardingSettings.autoRebalance.standard
   /// The number of voters of a shard, the leader included. Voters and learners together are at most
   /// 64.
   public private(set) var replicationFactor = ShardingSettings.replicationFactor.standard

@@ -51,7 +51,7 @@ public struct ReplicaPlacementOptions: Hashable, Sendable {
 }
 
 /// The placements of a new shard; `shard` can be passed to `upsertShard` as it is.
-public struct InitialPlacementPlan: Hashable, Sendable, CustomStringConvertible {
+public struct InitialPlacementPlan: Hashable, Sendable, Codable, CustomStringConvertible {
   public var shard: ShardDescriptor
   public var reason: InitialPlacementReason
 
@@ -71,7 +71,7 @@ public struct InitialPlacementPlan: Hashable, Sendable, CustomStringConvertible 
 }
 
 /// Why a new shard gets these voters.
-public enum InitialPlacementReason: Hashable, Sendable, CustomStringConvertible {
+public enum InitialPlacementReason: Hashable, Sendable, Codable, CustomStringConvertible {
   /// As many voters as the policy asks for; `spread` is that of the voter closest to another one.
   case full(voters: Int, leader: LeaderChoice, spread: SpreadReach)
   /// There are fewer candidates than voters asked for.

@@ -1,7 +1,7 @@
 public import AionModel
 
 /// Why this voter was chosen as the leader.
-public enum LeaderChoice: Hashable, Sendable, CustomStringConvertible {
+public enum LeaderChoice: Hashable, Sendable, Codable, CustomStringConvertible {
   /// It satisfies the most important lease preference that any candidate satisfies. `leaders` is
   /// the number of shards that it led before.
   case preferred(NodeAttributeConstraint, leaders: Int)
@@ -14,10 +14,13 @@ public enum LeaderChoice: Hashable, Sendable, CustomStringConvertible {
     case .fewestLeaders(let leaders): "led the fewest, \(leaders)"
     }
   }
+
+  private enum PreferredCodingKeys: String, CodingKey { case _0 = "attribute"; case leaders }
+  private enum FewestLeadersCodingKeys: String, CodingKey { case _0 = "count" }
 }
 
 /// The reported positions that a change of leaders rests on.
-struct LeaderEvidence: Hashable, Sendable {
+struct LeaderEvidence: Hashable, Sendable, Codable {
   /// The position of the new leader.
   var position: ApplyPosition?
   /// How the old leader has fallen back, if it is replaced for that.

@@ -2,7 +2,7 @@ public import AionModel
 
 /// A transfer of a shard's leadership. It is carried out only if the shard's replicas are still the
 /// expected ones.
-public struct LeadershipTransferPlan: Hashable, Sendable, CustomStringConvertible {
+public struct LeadershipTransferPlan: Hashable, Sendable, Codable, CustomStringConvertible {
   public let shard: ShardKey
   public let from: NodeID
   public let to: NodeID
@@ -45,7 +45,7 @@ public struct LeadershipTransferPlan: Hashable, Sendable, CustomStringConvertibl
 }
 
 /// Why the leadership of a shard is transferred.
-public enum LeadershipTransferReason: Hashable, Sendable, CustomStringConvertible {
+public enum LeadershipTransferReason: Hashable, Sendable, Codable, CustomStringConvertible {
   /// The leader's node is down, or the leader may have lost data.
   case leaderDown(LeaderChoice)
   case leaderDraining(LeaderChoice)
@@ -62,10 +62,14 @@ public enum LeadershipTransferReason: Hashable, Sendable, CustomStringConvertibl
     case .unevenLoad(let from, let to): "they lead \(from) and \(to) shards"
     }
   }
+
+  private enum LeaderDownCodingKeys: String, CodingKey { case _0 = "choice" }
+  private enum LeaderDrainingCodingKeys: String, CodingKey { case _0 = "choice" }
+  private enum LeasePreferenceCodingKeys: String, CodingKey { case _0 = "attribute" }
 }
 
 /// The outcome of a leadership transfer.
-public enum LeadershipTransferStatus: Hashable, Sendable, CustomStringConvertible {
+public enum LeadershipTransferStatus: Hashable, Sendable, Codable, CustomStringConvertible {
   case applied(PlacementEpoch)
   /// The new leader leads already.
   case skippedAlreadyLeader
@@ -94,10 +98,12 @@ public enum LeadershipTransferStatus: Hashable, Sendable, CustomStringConvertibl
     case .skippedUnknownShard: "skipped: the shard is gone"
     }
   }
+
+  private enum AppliedCodingKeys: String, CodingKey { case _0 = "epoch" }
 }
 
 /// A leadership transfer and its outcome.
-public struct LeadershipTransferOutcome: Hashable, Sendable, CustomStringConvertible {
+public struct LeadershipTransferOutcome: Hashable, Sendable, Codable, CustomStringConvertible {
   public let plan: LeadershipTransferPlan
   public let status: LeadershipTransferStatus
 

@@ -1,7 +1,7 @@
 public import AionModel
 
 /// The progress of draining a node.
-public struct DrainProgress: Hashable, Sendable {
+public struct DrainProgress: Hashable, Sendable, Codable {
   /// The outcome of the pass that has just run.
   public let maintenance: ReplicationMaintenanceOutcome
   /// Replicas that are still on the node. If the control plane counts them, those of all databases,

@@ -107,7 +107,7 @@ public struct ReplicationMaintainer<Plane: ControlPlane>: Sendable {
 }
 
 /// The outcome of marking a node, and of the maintenance pass after it.
-public struct NodeLivenessOutcome: Hashable, Sendable {
+public struct NodeLivenessOutcome: Hashable, Sendable, Codable {
   /// The placement epoch after the node was marked.
   public let epoch: PlacementEpoch
   /// nil if no pass was run.

@@ -29,7 +29,7 @@ public func maintainReplication(
 }
 
 /// The plans of one maintenance pass, with their outcomes.
-public struct ReplicationMaintenanceOutcome: Hashable, Sendable, CustomStringConvertible {
+public struct ReplicationMaintenanceOutcome: Hashable, Sendable, Codable, CustomStringConvertible {
   /// Caught-up learners that became voters.
   public internal(set) var promotions: [ReplicaRepairOutcome] = []
   public internal(set) var repairs: [ReplicaRepairOutcome] = []

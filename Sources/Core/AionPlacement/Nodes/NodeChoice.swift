@@ -2,7 +2,7 @@ public import AionModel
 
 /// The node that gets a replica. No live candidate was further apart from the other voters, and
 /// none that was equally far apart had fewer replicas.
-public struct NodeChoice: Hashable, Sendable, CustomStringConvertible {
+public struct NodeChoice: Hashable, Sendable, Codable, CustomStringConvertible {
   public let node: NodeID
   /// The number of its replicas before.
   public let replicas: Int
@@ -15,7 +15,7 @@ public struct NodeChoice: Hashable, Sendable, CustomStringConvertible {
 
 /// How far apart a replica is from the other voters of its shard, by the policy's spread
 /// attributes.
-public enum SpreadReach: Hashable, Sendable, CustomStringConvertible {
+public enum SpreadReach: Hashable, Sendable, Codable, CustomStringConvertible {
   /// The policy has no spread attributes.
   case unasked
   /// No other voter has the same value of any of these attributes.
@@ -31,6 +31,8 @@ public enum SpreadReach: Hashable, Sendable, CustomStringConvertible {
       "\(attribute) shared with \(others == 1 ? "another voter" : "\(others) voters")"
     }
   }
+
+  private enum SharingCodingKeys: String, CodingKey { case _0 = "attribute"; case others }
 }
 
 extension SpreadTable {

@@ -27,7 +27,7 @@ public func planLearnerPromotions(
 }
 
 /// Identifies a learner of a shard that is caught up.
-public struct ReplicaCatchupKey: Hashable, Comparable, Sendable, CustomStringConvertible {
+public struct ReplicaCatchupKey: Hashable, Comparable, Sendable, Codable, CustomStringConvertible {
   public var shard: ShardKey
   public var node: NodeID
 

@@ -2,7 +2,7 @@ public import AionModel
 
 /// A change to the replicas of one shard. It is carried out only if they are still the expected
 /// ones.
-public struct ReplicaRepairPlan: Hashable, Sendable, CustomStringConvertible {
+public struct ReplicaRepairPlan: Hashable, Sendable, Codable, CustomStringConvertible {
   public let shard: ShardKey
   /// The shard's replicas when the plan was made.
   public let expected: [ShardPlacement]
@@ -46,7 +46,7 @@ public struct ReplicaRepairPlan: Hashable, Sendable, CustomStringConvertible {
 }
 
 /// The change that a repair makes to a shard, and its cause.
-public enum ReplicaRepairReason: Hashable, Sendable, CustomStringConvertible {
+public enum ReplicaRepairReason: Hashable, Sendable, Codable, CustomStringConvertible {
   /// Adds a follower.
   case addVoter(NodeChoice, because: RepairCause)
   /// Replaces the voter that the cause names by a follower.
@@ -89,10 +89,20 @@ public enum ReplicaRepairReason: Hashable, Sendable, CustomStringConvertible {
       "drop voter \(node), \(voters) voters where \(asked) are asked: \(cause)"
     }
   }
+
+  private enum AddVoterCodingKeys: String, CodingKey { case _0 = "choice"; case because }
+  private enum StageLearnerCodingKeys: String, CodingKey {
+    case _0 = "choice"; case because, dropping
+  }
+  private enum PromoteLearnerCodingKeys: String, CodingKey { case _0 = "node"; case because }
+  private enum PromoteLearnerInPlaceCodingKeys: String, CodingKey { case _0 = "node"; case because }
+  private enum DropVoterCodingKeys: String, CodingKey {
+    case _0 = "node"; case because, voters, asked
+  }
 }
 
 /// Why a shard's replicas need a change.
-public enum RepairCause: Hashable, Sendable, CustomStringConvertible {
+public enum RepairCause: Hashable, Sendable, Codable, CustomStringConvertible {
   /// The shard has fewer voters than the replication factor.
   case missingVoter(has: Int, asked: Int)
   case downVoter(NodeID)
@@ -136,12 +146,18 @@ public enum RepairCause: Hashable, Sendable, CustomStringConvertible {
     default: description
     }
   }
+
+  private enum DownVoterCodingKeys: String, CodingKey { case _0 = "node" }
+  private enum DrainingVoterCodingKeys: String, CodingKey { case _0 = "node" }
+  private enum DrainingLearnerCodingKeys: String, CodingKey { case _0 = "node" }
+  private enum UnevenLoadCodingKeys: String, CodingKey { case _0 = "node"; case replicas }
+  private enum NarrowSpreadCodingKeys: String, CodingKey { case _0 = "node" }
 }
 
 /// A change of leaders that is part of a change of replicas.
-public struct LeaderHandover: Hashable, Sendable, CustomStringConvertible {
+public struct LeaderHandover: Hashable, Sendable, Codable, CustomStringConvertible {
   /// Why the leader does not stay.
-  public enum Cause: Hashable, Sendable {
+  public enum Cause: Hashable, Sendable, Codable {
     /// The leader's node is down, or the leader may have lost data.
     case leaderDown
     /// The change removes the leader's replica.
@@ -165,7 +181,7 @@ public struct LeaderHandover: Hashable, Sendable, CustomStringConvertible {
 }
 
 /// The outcome of a repair.
-public enum ReplicaRepairStatus: Hashable, Sendable, CustomStringConvertible {
+public enum ReplicaRepairStatus: Hashable, Sendable, Codable, CustomStringConvertible {
   case applied(PlacementEpoch)
   /// The shard already has the planned replicas.
   case skippedNoChange
@@ -194,10 +210,12 @@ public enum ReplicaRepairStatus: Hashable, Sendable, CustomStringConvertible {
     case .skippedUnknownShard: "skipped: the shard is gone"
     }
   }
+
+  private enum AppliedCodingKeys: String, CodingKey { case _0 = "epoch" }
 }
 
 /// A repair and its outcome.
-public struct ReplicaRepairOutcome: Hashable, Sendable, CustomStringConvertible {
+public struct ReplicaRepairOutcome: Hashable, Sendable, Codable, CustomStringConvertible {
   public let plan: ReplicaRepairPlan
   public let status: ReplicaRepairStatus
 

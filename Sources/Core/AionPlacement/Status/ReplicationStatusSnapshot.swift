@@ -2,7 +2,7 @@ package import AionCatalog
 public import AionModel
 
 /// The replication status of a set of shards.
-public struct ReplicationStatusSnapshot: Hashable, Sendable {
+public struct ReplicationStatusSnapshot: Hashable, Sendable, Codable {
   public private(set) var totalShards = 0
   /// Shards with more than half of their voters on nodes that are not down.
   public private(set) var shardsWithLiveQuorum = 0
@@ -65,7 +65,7 @@ public struct ReplicationStatusSnapshot: Hashable, Sendable {
 }
 
 /// The replication status of one shard.
-public struct ShardReplicationStatus: Hashable, Sendable {
+public struct ShardReplicationStatus: Hashable, Sendable, Codable {
   public let shard: ShardKey
   /// nil when the descriptor names none.
   public let leader: NodeID?
@@ -103,7 +103,7 @@ extension ShardReplicationStatus {
 }
 
 /// The replicas of one node.
-public struct NodeReplicationStatus: Hashable, Sendable {
+public struct NodeReplicationStatus: Hashable, Sendable, Codable {
   public let node: NodeID
   public let isRegistered: Bool
   /// True for an unregistered node, too.

@@ -50,7 +50,7 @@ public final class NodeAgent: Sendable {
   }
 
   /// The state of the node as far as its agent knows, and counts of the agent's work.
-  public struct Status: Hashable, Sendable {
+  public struct Status: Hashable, Sendable, Codable {
     /// The node's standing in the leader's last answer.
     public var standing: NodeStanding
     /// How long the node is certainly live.

@@ -14,7 +14,7 @@ import AionWire
 /// When the connection is lost, reads go on, `staleness` grows, and the copy catches up later; if
 /// it missed too much, it fetches the complete state again.
 public final class CachedControlPlane: ControlPlane, ClusterCatalog, TxnCoordinator,
-  CommandProposer
+  CommandProposer, ChangeSource
 {
   /// Counts of the cache's work since it was started.
   public struct Activity: Hashable, Sendable {
@@ -73,6 +73,10 @@ public final class CachedControlPlane: ControlPlane, ClusterCatalog, TxnCoordina
     following.cancel()
     mirror.close()
   }
+
+  func untilClosed() async {
+    _ = await FirstOf.wait(atMost: nil) { [following] in await following.value }
+  }
 }
 
 // MARK: - Reading
@@ -86,6 +90,12 @@ extension CachedControlPlane {
     _ body: (ClusterSnapshot) throws(ClusterError) -> Answer
   ) throws(ClusterError) -> Answer {
     try body(mirror.snapshot)
+  }
+
+  /// The changes that the local copy has applied. It keeps the last 16,384 commands or 4 MiB, and
+  /// none from before it has last fetched the complete state.
+  public func changePage(from index: LogIndex) async throws(ClusterError) -> ChangePage {
+    try await mirror.page(from: index)
   }
 
   /// The newest log index that the local copy includes.

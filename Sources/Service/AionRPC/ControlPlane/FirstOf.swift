@@ -2,7 +2,7 @@ import Synchronization
 
 /// Waits for a value until it is there, the time is over, or the caller is cancelled. A later value
 /// is ignored.
-final class FirstOf<Value: Sendable>: Sendable {
+package final class FirstOf<Value: Sendable>: Sendable {
   private struct State {
     var waiting: CheckedContinuation<Value?, Never>?
     var value: Value??
@@ -12,7 +12,7 @@ final class FirstOf<Value: Sendable>: Sendable {
 
   /// - Parameter time: nil for no limit.
   /// - Returns: nil when there is nothing yet.
-  static func wait(
+  package static func wait(
     atMost time: Duration?, for work: @escaping @Sendable () async -> Value
   ) async -> Value? {
     let first = FirstOf()

@@ -1,11 +1,13 @@
 import AionCatalog
 import AionModel
+import AionWire
 import Synchronization
 
 /// The local copy of a cache, and the callers that wait for a later version.
 final class Mirror: Sendable {
   fileprivate struct State {
     var cluster: ClusterState
+    var history: ChangeHistory
     var lastContact = ContinuousClock.now
     /// The last time at which the copy is known to have had every acknowledged write.
     var lastConfirmed = ContinuousClock.now
@@ -27,7 +29,11 @@ final class Mirror: Sendable {
   /// - Parameter now: The clock of the client that the copy belongs to.
   init(_ snapshot: ClusterSnapshot, now: @escaping @Sendable () -> ContinuousClock.Instant) {
     self.now = now
-    state = Mutex(State(cluster: ClusterState(snapshot)))
+    state = Mutex(State(cluster: ClusterState(snapshot), history: Self.history(after: snapshot)))
+  }
+
+  private static func history(after snapshot: ClusterSnapshot) -> ChangeHistory {
+    ChangeHistory(after: snapshot.applied, limit: 16_384, size: .mebibytes(4))
   }
 
   var snapshot: ClusterSnapshot { state.withLock { $0.cluster.snapshot } }
@@ -55,6 +61,7 @@ final class Mirror: Sendable {
       state.lastContact = .now
       if snapshot.applied >= state.cluster.snapshot.applied {
         state.cluster = ClusterState(snapshot)
+        state.history = Self.history(after: snapshot)
       }
       return state.takeReached()
     }
@@ -82,6 +89,9 @@ extension Mirror.State {
         activity.divergences += 1
         return false
       }
+      history.append(
+        encodedBatch: change.batch.encoded(), commands: change.batch.commands.count,
+        outcome: change.outcome, at: change.index, proposedAt: change.proposedAt)
     }
     if page.through > cluster.snapshot.applied { cluster.advance(to: page.through) }
     return true
@@ -109,6 +119,19 @@ extension Mirror.State {
 // MARK: - Waiting
 
 extension Mirror {
+  /// As `ChangeSource.changePage`.
+  func page(from index: LogIndex) async throws(ClusterError) -> ChangePage {
+    while true {
+      let page = try state.withLock { state throws(ClusterError) in
+        try state.history.page(from: index, through: state.cluster.snapshot.applied)
+      }
+      if let page { return page }
+      do throws(ClusterError) { try await wait(for: index) } catch {
+        guard case .unreachable = error else { throw error }
+      }
+    }
+  }
+
   /// Waits until everything up to `index` is here, or the call's time is over.
   func wait(for index: LogIndex) async throws(ClusterError) {
     let left = CallDeadline.left(at: now(), else: .seconds(86_400))

@@ -157,11 +157,13 @@ extension OwnCluster {
   }
 
   private func greet(_ address: Address, as cluster: ClusterID?) async -> ReplicaDirectory.Opened {
+    let (security, token) =
+      configuration.credentials?() ?? (configuration.security, configuration.token)
     do throws(ConnectionEnd) {
       return .success(
         try await ClientConnection.open(
-          to: address, cluster: cluster, as: configuration.name, token: configuration.token,
-          security: configuration.security, limits: configuration.limits))
+          to: address, cluster: cluster, as: configuration.name, token: token,
+          security: security, limits: configuration.limits))
     } catch {
       return .failure(error)
     }

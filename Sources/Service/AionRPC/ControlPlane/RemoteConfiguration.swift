@@ -31,6 +31,8 @@ public struct RemoteConfiguration: Sendable {
   public var token: String?
   /// The client's certificate, and the authority that it trusts.
   public var security = TransportSecurity.plaintext()
+  /// Replaces `security` and `token` for each new connection.
+  package var credentials: (@Sendable () -> (security: TransportSecurity, token: String?))?
   /// The limits of each connection.
   public var limits = ConnectionLimits()
   /// How long a call may take, with all its retries. The complete state may take longer, as long
@@ -59,6 +61,11 @@ public struct RemoteConfiguration: Sendable {
     self.addresses = addresses
     self.name = name
     self.seed = seed
+  }
+
+  /// The same with a random seed.
+  public init(addresses: [Address], name: String) {
+    self.init(addresses: addresses, name: name, seed: .random(in: 0...UInt64.max))
   }
 }
 

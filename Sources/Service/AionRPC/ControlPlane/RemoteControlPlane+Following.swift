@@ -1,5 +1,5 @@
-package import AionCatalog
-package import AionModel
+public import AionCatalog
+public import AionModel
 import Synchronization
 
 // The rule by which caches and `aionctl changes --follow` leave a member. A member that is cut off
@@ -55,6 +55,29 @@ extension RemoteControlPlane {
       else { continue }
       progress.noteBehind(at: through)
     }
+  }
+}
+
+extension RemoteControlPlane: ChangeSource {
+  /// Asks one member after the other, for as long as it takes: also while the group is away.
+  public func changePage(from index: LogIndex) async throws(ClusterError) -> ChangePage {
+    var failures = 0
+    while !link.directory.isClosed {
+      var found: ChangePage?
+      do throws(ClusterError) {
+        _ = try await followWhileCurrent(from: index) { page in
+          if page.through >= index { found = page }
+          return found == nil
+        }
+      } catch {
+        if found == nil, !error.isWorthAnother { throw error }
+      }
+      if let found { return found }
+      failures += 1
+      _ = await link.pause(before: failures)
+      if Task.isCancelled { throw .cancelled }
+    }
+    throw .closed
   }
 }
 

@@ -5,7 +5,7 @@ public import AionModel
 /// contract that a local one has.
 ///
 ///     let plane = RemoteControlPlane(
-///       RemoteConfiguration(addresses: [Address("10.0.0.1:7432")!], name: "app", seed: seed))
+///       RemoteConfiguration(addresses: [Address("10.0.0.1:7432")!], name: "app"))
 ///     try await plane.createDatabase(CreateDatabaseRequest(name: "shop", owner: "anna"))
 ///
 /// It finds the leader by itself, also after a change. A write takes effect exactly once, even if

@@ -147,6 +147,8 @@ package final class ReplicaDirectory: Sendable {
   /// Whether a member did not answer in time when it was last asked.
   var hasSilent: Bool { state.withLock { !$0.silent.isEmpty } }
 
+  var isClosed: Bool { state.withLock { $0.isClosed } }
+
   /// Ends all connections; no new ones are made.
   func close() {
     let open = state.withLock { state in

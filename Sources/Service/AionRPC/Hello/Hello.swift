@@ -47,7 +47,7 @@ public struct Hello: Hashable, Sendable {
 }
 
 /// A member's identity and address, as it introduces itself.
-public struct PeerIdentity: Hashable, Sendable {
+public struct PeerIdentity: Hashable, Sendable, Codable {
   /// The member's number in its group.
   public var replica: ReplicaID
   /// The process's name, for people.

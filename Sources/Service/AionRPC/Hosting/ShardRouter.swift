@@ -1,4 +1,4 @@
-import AionCatalog
+package import AionCatalog
 public import AionLeadership
 public import AionModel
 
@@ -12,7 +12,7 @@ public import AionModel
 ///       }
 ///     }
 ///
-/// It routes by its cache alone, and so goes on while the control plane is away.
+/// It routes by its copy of the state alone, and so goes on while the control plane is away.
 public struct ShardRouter: Sendable {
   /// Throw it if the request has certainly had no effect: the node does not lead the shard, the row
   /// is not in its range, or no connection came about. The router then tries again.
@@ -23,9 +23,21 @@ public struct ShardRouter: Sendable {
     public init(_ reason: String = "it does not lead the shard") { self.reason = reason }
   }
 
-  private let catalog: CachedControlPlane
+  private let state: @Sendable () -> ClusterSnapshot
+  /// Returns whether the entry has come.
+  private let waitForEntry: @Sendable (LogIndex) async -> Bool
 
-  public init(_ catalog: CachedControlPlane) { self.catalog = catalog }
+  /// A router for a client. A process with a member has `MemberServer.router`.
+  public init(_ catalog: CachedControlPlane) {
+    self.init(state: catalog.snapshot) { (try? await catalog.waitFor($0)) != nil }
+  }
+
+  package init(
+    state: @escaping @Sendable () -> ClusterSnapshot,
+    waitForEntry: @escaping @Sendable (LogIndex) async -> Bool
+  ) {
+    (self.state, self.waitForEntry) = (state, waitForEntry)
+  }
 
   /// Calls `body` with the route of a row, until it returns or the time is over.
   ///
@@ -43,7 +55,7 @@ public struct ShardRouter: Sendable {
     var pause = Duration.milliseconds(2)
     var unknown: (any Error)?
     while true {
-      let route = try catalog.snapshot().route(of: table, key: key)
+      let route = try state().route(of: table, key: key)
       var reason = ""
       do {
         return try await body(route)
@@ -54,9 +66,8 @@ public struct ShardRouter: Sendable {
         unknown = error
       }
       // The catalog may name the new leader before that has heard of it, and the other way round.
-      try await wait(until: min(end, .now + pause)) {
-        (try? $0.route(of: table, key: key)) != route
-      }
+      await wait(until: min(end, .now + pause)) { (try? $0.route(of: table, key: key)) != route }
+      if Task.isCancelled { throw ClusterError.cancelled }
       pause = min(pause * 2, .milliseconds(100))
       guard .now < end else {
         throw unknown
@@ -67,15 +78,20 @@ public struct ShardRouter: Sendable {
   }
 
   private func wait(
-    until end: ContinuousClock.Instant, orFor isNew: (ClusterSnapshot) -> Bool
-  ) async throws(ClusterError) {
-    while .now < end, case let state = catalog.snapshot(), !isNew(state) {
-      do throws(ClusterError) {
-        try await catalog.waitFor(state.applied.next, within: end - .now)
-      } catch {
-        if case .unreachable = error { return }
-        guard (try? await Task.sleep(until: end)) != nil else { throw .cancelled }
+    until end: ContinuousClock.Instant, orFor isNew: @escaping @Sendable (ClusterSnapshot) -> Bool
+  ) async {
+    await withTaskGroup { group in
+      group.addTask { try? await Task.sleep(until: end) }
+      group.addTask {
+        while case let known = state(), !isNew(known) {
+          guard await waitForEntry(known.applied.next) else {
+            return try? await Task.sleep(until: end)
+          }
+        }
+        return ()
       }
+      _ = await group.next()
+      group.cancelAll()
     }
   }
 }

@@ -33,7 +33,7 @@ public struct MaintenanceRequest: Hashable, Sendable {
 }
 
 /// One plan of a maintenance pass, with its outcome (aion.v1.MaintenancePage.Step).
-public struct MaintenanceStep: Hashable, Sendable {
+public struct MaintenanceStep: Hashable, Sendable, Codable {
   /// The step of the pass: `promote`, `repair`, `remove`, `move` or `lead`.
   public var kind: String
   /// The shard, the change and its reason, in words.

@@ -6,7 +6,7 @@ import AionWire
 
 extension ServiceStatus {
   /// Counters of streams since the start of the member.
-  public struct Streams: Hashable, Sendable {
+  public struct Streams: Hashable, Sendable, Codable {
     public var started: UInt64
     public var succeeded: UInt64
     public var failed: UInt64
@@ -31,7 +31,7 @@ extension ServiceStatus {
   }
 
   /// A node with a standby of a PostgreSQL.
-  public struct Standby: Hashable, Sendable {
+  public struct Standby: Hashable, Sendable, Codable {
     public var node: NodeID
     /// PostgreSQL's name for the state: `streaming`, `catchup` or `startup`. It is `silent` if the
     /// primary still reports `streaming`, but has not heard from the standby for 20 seconds.
@@ -50,7 +50,7 @@ extension ServiceStatus {
   }
 
   /// The standbys of a PostgreSQL server, as its primary reports them to the leader.
-  public struct Primary: Hashable, Sendable {
+  public struct Primary: Hashable, Sendable, Codable {
     /// The reason why the primary reports nothing, or that there are two primaries; nil if there is
     /// no problem, and on members other than the leader.
     public var problem: String?

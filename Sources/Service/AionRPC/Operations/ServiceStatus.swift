@@ -1,7 +1,7 @@
 public import AionModel
 
 /// The status of a member, for operators (aion.v1.ServiceStatus).
-public struct ServiceStatus: Hashable, Sendable {
+public struct ServiceStatus: Hashable, Sendable, Codable {
   /// The role of a member in its group.
   public enum Role: UInt8, Hashable, Sendable, CaseIterable {
     case leader = 1
@@ -11,7 +11,7 @@ public struct ServiceStatus: Hashable, Sendable {
   }
 
   /// A member of the group, as the one that is asked knows it.
-  public struct Member: Hashable, Sendable {
+  public struct Member: Hashable, Sendable, Codable {
     /// The member's number, name and address.
     public var peer: PeerIdentity
     /// Whether the member is a voter; if not, it is a learner.
@@ -31,7 +31,7 @@ public struct ServiceStatus: Hashable, Sendable {
   }
 
   /// A node that is being drained.
-  public struct Drain: Hashable, Sendable {
+  public struct Drain: Hashable, Sendable, Codable {
     public var node: NodeID
     /// Replicas that are still on it, of all databases; with 0 the node can be removed.
     public var replicasLeft: Int
@@ -52,7 +52,7 @@ public struct ServiceStatus: Hashable, Sendable {
   }
 
   /// A node that has voters although it lacks a required attribute.
-  public struct UnfitNode: Hashable, Sendable {
+  public struct UnfitNode: Hashable, Sendable, Codable {
     public var node: NodeID
     /// The voters on it, of all databases.
     public var voters: Int
@@ -140,4 +140,9 @@ public struct ServiceStatus: Hashable, Sendable {
     usedSpace = nil
     freeSpace = nil
   }
+}
+
+extension ServiceStatus.Role: Codable {
+  public init(from decoder: any Decoder) throws { self = try decoder.named() }
+  public func encode(to encoder: any Encoder) throws { try encoder.put("\(self)") }
 }

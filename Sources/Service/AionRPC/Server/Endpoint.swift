@@ -41,6 +41,9 @@ public final class Endpoint: Sendable {
       self.address = address
       self.seed = seed
     }
+
+    /// The same with a random seed.
+    public init(address: Address) { self.init(address: address, seed: .random(in: 0...UInt64.max)) }
   }
 
   /// Where it listens.

@@ -1,8 +1,9 @@
 public import AionCluster
 public import AionModel
 public import AionPlacement
-package import AionPostgres
 public import AionRPC
+public import CoreMetrics
+import Logging
 import NIOCore
 
 /// The configuration of one member process.
@@ -15,9 +16,9 @@ public struct ServerConfiguration: Sendable {
   public var listen: Address
   /// The address that others use to reach this process; nil if it is `listen`.
   public var advertise: Address?
-  /// The address of the HTTP pages; nil for none.
+  /// The address of the HTTP pages; nil for none. It needs the package's trait `HTTP`.
   public var pages: Address?
-  /// The address for PostgreSQL clients; nil: none.
+  /// The address for PostgreSQL clients; nil for none. It needs the trait `PostgreSQL`.
   public var postgres: Address?
   /// Whether the operator states that the directory was moved while the member was stopped. A
   /// directory at a new place is otherwise treated as an old copy, and recovers from the other
@@ -65,18 +66,20 @@ public struct ServerConfiguration: Sendable {
   /// The time between two maintenance passes. A pass also runs when a node comes or goes. Nil for
   /// no passes.
   public var maintenanceInterval: Duration? = .seconds(10)
-  /// The primary of a PostgreSQL cluster whose standbys are on nodes; nil for none. It reports
-  /// their progress.
-  package var postgresPrimary: PostgresTarget?
+  /// Makes the source of the progress of PostgreSQL standbys on nodes; nil for none.
+  var standbys: (@Sendable (_ permittedLag: ByteCount, Logger) -> any StandbySource)?
   /// The number of log bytes that a standby may lack and still count as caught up.
   public var postgresStandbyLag = ByteCount.mebibytes(1)
   /// Who raises the group's feature level after an upgrade: an operator or the leader. Unless this
   /// is set, a group that is founded empty goes to the newest level that its founders know.
   public var upgrade = UpgradePolicy.manual { didSet { isUpgradeSet = true } }
   private(set) var isUpgradeSet = false
+  /// Gets the metrics of `/metrics` every five seconds, such as `MetricsSystem.factory`.
+  public var metrics: (any MetricsFactory)?
   /// The network in which this process decides whether other machines reach its address.
   package var network = LocalNetwork.system
 
+  /// A member that serves loopback without TLS, and lets every client do everything.
   public init(
     directory: String, name: NodeID, listen: Address, beginning: ServerBeginning = .alone
   ) {
@@ -86,7 +89,19 @@ public struct ServerConfiguration: Sendable {
     self.beginning = beginning
   }
 
-  /// The maximum duration of `ReplicaServer.close` if the disk responds: the time to answer the
+  /// One of the founders of a group. It listens at its address in the list.
+  ///
+  /// - Parameter founders: `a=host:port,b=host:port,…`, the same for all of them.
+  /// - Throws: `configuration` if the list is malformed, or lacks the name.
+  public init(directory: String, name: NodeID, founders: String) throws(ServerFault) {
+    let members = try FoundingMember.list(founders)
+    guard let own = members.first(where: { $0.name == name }) else {
+      throw .configuration("\(name) is not among the founders, \(founders)")
+    }
+    self.init(directory: directory, name: name, listen: own.address, beginning: .founding(members))
+  }
+
+  /// The maximum duration of `MemberServer.close` if the disk responds: the time to answer the
   /// accepted writes, the same time to transfer the leadership, and some time to close the files.
   public var closingTime: Duration { tick * 2 * ReplicaConfiguration.leavingTicks + .seconds(5) }
 }

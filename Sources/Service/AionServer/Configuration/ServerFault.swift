@@ -1,9 +1,10 @@
+public import AionErrors
 public import AionModel
 public import AionNode
 public import AionRPC
 
 /// The reason why a member process cannot start or continue.
-public enum ServerFault: Error, Sendable, CustomStringConvertible {
+public enum ServerFault: DescribedError, Sendable {
   /// Invalid configuration.
   case configuration(String)
   /// The data directory cannot be opened.
@@ -31,6 +32,13 @@ public enum ServerFault: Error, Sendable, CustomStringConvertible {
     .configuration(
       "other members cannot reach this process at \(address); give the address that they can reach "
         + "with --advertise HOST:PORT")
+  }
+
+  /// The fault of a setting whose code the application has left out.
+  static func needsTrait(_ trait: String, for setting: String) -> ServerFault {
+    .configuration(
+      "`\(setting)` needs the trait \(trait); add it to the dependency on aion-cluster in Package.swift"
+    )
   }
 
   /// The exit code of the process (sysexits.h).

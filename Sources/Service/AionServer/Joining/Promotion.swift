@@ -51,7 +51,7 @@ extension Switchboard {
     guard !addresses.isEmpty else { return nil }
     let credentials = relay.credentials
     var remote = RemoteConfiguration(
-      addresses: addresses, name: configuration.name.name, seed: .random(in: 0...UInt64.max))
+      addresses: addresses, name: configuration.name.name)
     remote.cluster = cluster
     // The log has the refusals of the members' own connections.
     remote.notice = { _ in }

@@ -2,7 +2,6 @@ import AionCatalog
 import AionCluster
 import AionLeadership
 import AionModel
-import AionPostgres
 import AionRPC
 import Logging
 
@@ -64,11 +63,9 @@ struct NodeTasks {
 extension NodeTasks {
   /// Makes the PostgreSQL primary the leader of its reported shards. Its timeline is the term.
   private func followPrimary(under leading: Leading) async {
-    guard case .report(let report, _)? = watch.standbys?.reading, report.conflict == nil,
-      let node = try? NodeID(report.name)
-    else { return }
+    guard let primary = watch.standbys?.primary else { return }
     let steps = leading.plane.snapshot().steps(
-      followingPrimary: node, term: UInt64(report.timeline))
+      followingPrimary: primary.node, term: primary.timeline)
     // The next pass takes the rest, and repeats an entry that has failed.
     guard !steps.isEmpty else { return }
     _ = try? await leading.plane.propose(CommandBatch(Array(steps.prefix(Limits.commandsPerBatch))))

@@ -29,16 +29,14 @@ final class NodeWatch: Sendable {
   /// The setting that keeps this process from maintaining shards by itself; nil if there is none.
   let maintenanceOff: String?
   /// Nil if there is no PostgreSQL primary to ask.
-  let standbys: StandbyWatch?
+  let standbys: (any StandbySource)?
   let logger: Logger
   private let state = Mutex(State())
 
   init(_ configuration: ServerConfiguration, logger: Logger) {
     let sharding = configuration.sharding
     settings = configuration.nodes
-    standbys = configuration.postgresPrimary.map {
-      StandbyWatch($0, permittedLag: configuration.postgresStandbyLag, logger: logger)
-    }
+    standbys = configuration.standbys?(configuration.postgresStandbyLag, logger)
     var rules = sharding.rules
     // Only PostgreSQL can make a standby take writes.
     rules.keepsUnreportedLeaders = standbys != nil

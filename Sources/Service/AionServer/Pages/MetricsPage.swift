@@ -5,7 +5,7 @@ import AionRPC
 import AionRaft
 
 /// The metrics that `/metrics` shows. All are declared in this type; its extensions are in
-/// `MetricsPage+….swift`, `Followers.swift` and `Standbys.swift`. Until the process has opened its
+/// `MetricsPage+….swift`, `FollowerPages.swift` and `Standbys.swift`. Until the process has opened its
 /// directory, `StartingPages` shows a shorter page.
 struct MetricsPage {
   /// The maximum number of shards and of nodes with their own samples. Those of a larger catalog
@@ -13,7 +13,6 @@ struct MetricsPage {
   static let sampleLimit = 1_000
 
   var page = MetricsText()
-  var text: String { page.text }
 
   init(
     of plane: ReplicatedControlPlane, _ health: MemberHealth, over transport: TransportMeters,

@@ -10,16 +10,29 @@ struct MetricsText {
 
   static let contentType = "text/plain; version=0.0.4; charset=utf-8"
 
+  /// One line of the page.
+  struct Sample {
+    var name: String
+    var labels: [(name: String, value: String)]
+    /// That of its family.
+    var kind: Kind
+    var value: String
+  }
+
   private(set) var text = ""
+  private(set) var samples: [Sample] = []
+  private var kind = Kind.untyped
 
   /// Begins a metric. Its samples must follow.
   mutating func family(_ name: String, _ kind: Kind, _ help: String) {
+    self.kind = kind
     text += "# HELP \(name) \(help)\n# TYPE \(name) \(kind.rawValue)\n"
   }
 
   mutating func sample(
     _ name: String, _ labels: [(name: String, value: String)], _ value: some CustomStringConvertible
   ) {
+    samples.append(Sample(name: name, labels: labels, kind: kind, value: "\(value)"))
     text += name
     if !labels.isEmpty {
       let pairs = labels.map { "\($0.name)=\"\(Self.escaped($0.value))\"" }

@@ -28,7 +28,7 @@ final class ReplicationRecord: Sendable {
   func health(of snapshot: ClusterSnapshot, by observer: ClusterWatch? = nil) -> ShardHealth {
     var survey = ShardSurvey(of: snapshot, by: observer ?? watch.latest)
     var health = survey.health(with: totals(of: snapshot))
-    if let problem = watch.standbys?.reading.problem {
+    if let problem = watch.standbys?.problem {
       health.warnings.append("PostgreSQL: \(problem)")
     }
     return health

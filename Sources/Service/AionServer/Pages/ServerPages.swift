@@ -1,14 +1,12 @@
 import AionCluster
-import AionPostgres
 import AionRPC
-import NIOHTTP1
 
 /// The four HTTP pages of a process.
 struct ServerPages: Sendable {
   let switchboard: Switchboard
-  private let postgres: PostgresServer?
+  private let postgres: (any PostgresDoor)?
 
-  init(switchboard: Switchboard, postgres: PostgresServer?) {
+  init(switchboard: Switchboard, postgres: (any PostgresDoor)?) {
     self.switchboard = switchboard
     self.postgres = postgres
     // The first count goes through all shards. It runs in advance, so that no request has to wait
@@ -25,7 +23,9 @@ struct ServerPages: Sendable {
     case "/healthz": health
     case "/readyz": readiness
     case "/status": status
-    case "/metrics": metrics
+    case "/metrics":
+      metrics.map { Page(type: MetricsText.contentType, body: $0.text) }
+        ?? Page(status: .serviceUnavailable, body: "it is starting\n")
     default:
       Page(status: .notFound, body: "there are /healthz, /readyz, /status and /metrics\n")
     }
@@ -61,27 +61,25 @@ struct ServerPages: Sendable {
       health, of: plane.snapshot(), table: switchboard.watch.table, reloads: switchboard.reloads,
       replication: replication)
     if let postgres {
-      let applied = plane.snapshot().applied
-      page.followers = postgres.slots.map { StatusPage.Follower($0, of: applied) }
-      page.followerSessions = StatusPage.Sessions(ServiceStatus.Streams(postgres.meters))
+      page.followers = postgres.followers(of: plane.snapshot().applied)
+      page.followerSessions = StatusPage.Sessions(postgres.streams)
     }
     page.differingSettings = switchboard.differingSettings
-    page.postgres = switchboard.watch.standbys.map { StatusPage.Primary(ServiceStatus.Primary($0)) }
+    page.postgres = switchboard.watch.standbys.map { StatusPage.Primary($0.status) }
     return Page(type: "application/json", body: page.json)
   }
 
-  private var metrics: Page {
+  /// Nil while the process starts or closes.
+  var metrics: MetricsText? {
     guard let plane = switchboard.plane, let health = switchboard.health,
       let endpoint = switchboard.endpoint
-    else {
-      return Page(status: .serviceUnavailable, body: "it is starting\n")
-    }
+    else { return nil }
     var page = MetricsPage(
       of: plane, health, over: endpoint.meters, watch: switchboard.watch,
       reloads: switchboard.reloads, replication: replication)
-    if let postgres { page.addFollowers(postgres, of: plane.snapshot().applied) }
+    postgres?.addMetrics(to: &page, of: plane.snapshot().applied)
     page.addSettings(differ: switchboard.differingSettings != nil)
-    page.add(switchboard.watch.standbys.map { ServiceStatus.Primary($0) } ?? .init())
-    return Page(type: MetricsText.contentType, body: page.text)
+    page.add(switchboard.watch.standbys?.status ?? .init())
+    return page.page
   }
 }

@@ -1,28 +1,7 @@
 import AionModel
-import AionPostgres
 import AionRPC
 
 // The PostgreSQL standbys on nodes, as their primary reports them to the leader.
-
-extension ServiceStatus.Primary {
-  init(_ watch: StandbyWatch) {
-    let meters = watch.meters
-    self.init(
-      streams: ServiceStatus.Streams(
-        started: meters.sessionsStarted.value, succeeded: meters.sessionsSucceeded.value,
-        failed: meters.sessionsFailed.value, reconnects: meters.reconnects.value,
-        bytes: meters.bytesReceived.value, statusUpdates: meters.statusUpdates.value))
-    let reading = watch.reading
-    problem = reading.problem
-    guard case .report(let report, _) = reading else { return }
-    standbys = report.slowestStandbys(within: watch.permittedLag).compactMap { standby in
-      guard let node = try? NodeID(standby.name) else { return nil }
-      return ServiceStatus.Standby(
-        node: node, state: standby.shownState, lag: report.lag(of: standby),
-        isCaughtUp: report.isCaughtUp(standby, within: watch.permittedLag))
-    }.sorted { $0.node < $1.node }
-  }
-}
 
 extension StatusPage {
   /// The report of the PostgreSQL primary.

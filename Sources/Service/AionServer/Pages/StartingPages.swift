@@ -1,7 +1,6 @@
 import AionCluster
 import AionModel
 import Logging
-import NIOHTTP1
 import Synchronization
 
 /// The pages and log lines of a process while it opens its directory. The regular pages replace

@@ -18,7 +18,7 @@ final class PeerSettings: Sendable {
     var values = [
       "maintenance.interval": configuration.maintenanceInterval.map { "\($0)" } ?? "",
       // Members may reach the primary in different ways.
-      "postgres_primary": "\(configuration.postgresPrimary != nil)",
+      "postgres_primary": "\(configuration.standbys != nil)",
     ]
     for key in ShardingKey.allCases { values[key.rawValue] = sharding.value(of: key) }
     for key in TimingKey.allCases { values[key.rawValue] = sharding.value(of: key) }

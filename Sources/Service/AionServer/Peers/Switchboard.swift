@@ -2,7 +2,6 @@ import AionCluster
 import AionLog
 import AionModel
 import AionNode
-import AionPostgres
 import AionRPC
 import AionRaft
 import Logging
@@ -36,10 +35,12 @@ final class Switchboard: Host, ReplicaDelegate {
   let peerSettings: PeerSettings
   let reloads = ReloadRecord()
   let pulse = ReadPulse()
+  /// False until the feature level of a new group is decided.
+  let isFounded = Atomic(false)
   let relay: LeaderRelay
   let replication: ReplicationRecord
   /// Counters of PostgreSQL clients that follow the catalog; nil if there is no address for them.
-  let followers: ReplicationMeters?
+  let followers: @Sendable () -> ServiceStatus.Streams?
   private let directory: String
   private let logger: Logger
   private let state: Mutex<State>
@@ -49,7 +50,7 @@ final class Switchboard: Host, ReplicaDelegate {
   init(
     _ identity: PeerIdentity, of cluster: ClusterID, in directory: String, book: PeerBook,
     watch: NodeWatch, settings: PeerSettings, relay: LeaderRelay, replication: ReplicationRecord,
-    followers: ReplicationMeters?, logger: Logger,
+    followers: @escaping @Sendable () -> ServiceStatus.Streams?, logger: Logger,
     giveUp: @escaping @Sendable (ServerFault) -> Void
   ) {
     self.cluster = cluster

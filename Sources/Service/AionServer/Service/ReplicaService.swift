@@ -128,8 +128,8 @@ struct ReplicaService: ControlPlaneService {
     status.maintenanceOff = switchboard.watch.maintenanceOff
     status.differingSettings = switchboard.differingSettings
     status.accessWarnings = switchboard.reloads.warnings(at: .now)
-    status.followers = switchboard.followers.map { ServiceStatus.Streams($0) }
-    status.postgres = switchboard.watch.standbys.map { ServiceStatus.Primary($0) }
+    status.followers = switchboard.followers()
+    status.postgres = switchboard.watch.standbys?.status
     return status
   }
 

@@ -4,7 +4,7 @@ public import AionNode
 /// What the clients of a world do, with which state machine, and which rules hold for its states
 /// and answers.
 ///
-/// Write a workload to simulate your own state machine (Docs/Building/Simulating.md). The world
+/// Write a workload to simulate your own state machine. The world
 /// itself checks the properties that hold for any state machine.
 public protocol Workload: Sendable {
   associatedtype Machine: StateMachine

@@ -25,6 +25,7 @@ extension World {
     operations += 1
     let wall = WallTime(nanosecondsSince1970: Int64(now.microseconds) * 1_000)
     let request = load.next(for: clients[place].id, at: wall, &clientGenerator)
+    if case .write(_, let encoded, _) = request { writes?.append(encoded) }
     clients[place].current = Client.Current(
       operation: Operation(
         client: clients[place].id, number: operations, request: request, invokedAt: now,

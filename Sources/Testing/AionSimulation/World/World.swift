@@ -25,6 +25,8 @@ public final class World<Load: Workload> {
   var ledger: Ledger
   var budget = FaultBudget()
   var operations = 0
+  /// The encoded commands of the clients; nil unless somebody wants them.
+  var writes: [[UInt8]]?
   /// Whether every founder has been introduced. Before that, no disk may lose data.
   var isFounded = false
 

@@ -40,6 +40,9 @@ public final class FragmentExecutor: RemoteExecutor {
       self.name = name
       self.seed = seed
     }
+
+    /// The same with a random seed.
+    public init(name: String) { self.init(name: name, seed: .random(in: 0...UInt64.max)) }
   }
 
   private struct Calls {

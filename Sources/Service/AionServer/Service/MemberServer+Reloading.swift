@@ -1,7 +1,7 @@
 public import AionRPC
 import Logging
 
-extension ReplicaServer {
+extension MemberServer {
   /// Reloads certificates, tokens and revoked certificates with `read`, as `aiond` does at SIGHUP.
   ///
   /// If the files cannot be used, the previous ones stay in use. The log then has the reason;

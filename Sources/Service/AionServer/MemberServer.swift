@@ -2,15 +2,24 @@ public import AionCluster
 import AionLog
 import AionModel
 import AionNode
-import AionPostgres
 public import AionRPC
 public import Logging
+import Synchronization
 
-/// One member process of a replicated control plane: the member itself, its connections to other
-/// members and to clients, and its HTTP pages.
-public final class ReplicaServer: Sendable {
-  /// The control plane, with the same API as an embedded one.
-  public let plane: ReplicatedControlPlane
+/// One member of a replicated control plane, inside this process: its log, its connections to
+/// other members and to clients, and the care for nodes and shards. `aiond` is a program around it.
+///
+/// It installs no signal handler, changes no limit of the process, and never ends it.
+public final class MemberServer: Sendable {
+  /// The control plane of the group. Its writes reach the leader from any member, and its reads
+  /// see every acknowledged write.
+  ///
+  /// It shows the member's certificate, or without TLS a token with the role admin if `policy` has
+  /// one. `close` closes it.
+  public let client: RemoteControlPlane
+  /// This member alone. Its snapshots and changes cost no request, and may lag behind the leader's.
+  /// It takes writes only while it leads.
+  public let member: ReplicatedControlPlane
   /// The address for members and clients.
   public let address: Address
   /// The address of the HTTP pages.
@@ -21,8 +30,8 @@ public final class ReplicaServer: Sendable {
   let switchboard: Switchboard
   private let loop: ReplicaLoop
   private let endpoint: Endpoint
-  private let pages: PageServer?
-  private let postgres: PostgresServer?
+  private let pages: (any Door)?
+  private let postgres: (any PostgresDoor)?
   private let failures: AsyncStream<ServerFault>
   /// Background tasks: promotion to voter, search for the group, upgrades, and the care for nodes
   /// and shards.
@@ -35,7 +44,8 @@ public final class ReplicaServer: Sendable {
     endpoint: Endpoint, _ listeners: Listeners,
     tasks: [Task<Void, Never>], logger: Logger
   ) {
-    self.plane = plane
+    member = plane
+    client = opened.switchboard.ownClient(configuration, at: endpoint.address, logger: logger)
     self.endpoint = endpoint
     pages = listeners.pages
     postgres = listeners.postgres
@@ -64,14 +74,14 @@ public final class ReplicaServer: Sendable {
   ///
   /// - Throws: `ServerFault`; nothing is left running then.
   public static func start(
-    _ configuration: ServerConfiguration, logger: Logger
-  ) async throws(ServerFault) -> ReplicaServer {
+    _ configuration: ServerConfiguration, logger: Logger = Logger(label: "aion")
+  ) async throws(ServerFault) -> MemberServer {
     let certificate = try OwnCertificate(configuration)
     certificate?.check(at: .now, logger: logger)
     if let warning = configuration.policy.warningOfRepeatedToken { logger.warning("\(warning)") }
     let starting = StartingPages(logger: logger)
     let pages = try await configuration.pageServer { starting.page(at: $0) }
-    var postgres: PostgresServer?
+    var postgres: (any PostgresDoor)?
     do throws(ServerFault) {
       postgres = try await configuration.postgresServer(logger: logger)
       let address: ReservedAddress
@@ -95,14 +105,14 @@ public final class ReplicaServer: Sendable {
   private struct Listeners {
     var address: ReservedAddress
     var starting: StartingPages
-    var pages: PageServer?
-    var postgres: PostgresServer?
+    var pages: (any Door)?
+    var postgres: (any PostgresDoor)?
   }
 
   private static func open(
     _ configuration: ServerConfiguration, _ certificate: OwnCertificate?, _ listeners: Listeners,
     _ logger: Logger
-  ) async throws(ServerFault) -> ReplicaServer {
+  ) async throws(ServerFault) -> MemberServer {
     let start = try await ServerStart(configuration, at: listeners.address.address, logger: logger)
     let (failures, fail) = AsyncStream<ServerFault>.makeStream()
     let watch = NodeWatch(configuration, logger: logger)
@@ -111,7 +121,7 @@ public final class ReplicaServer: Sendable {
       watch: watch, settings: PeerSettings(configuration),
       relay: LeaderRelay(configuration, of: start.identity.cluster, logger: logger),
       replication: ReplicationRecord(configuration.sharding, watch),
-      followers: listeners.postgres?.meters, logger: logger,
+      followers: { [weak postgres = listeners.postgres] in postgres?.streams }, logger: logger,
       giveUp: { fail.yield($0) })
     let loop = ReplicaLoop()
     let plane: ReplicatedControlPlane
@@ -152,7 +162,7 @@ public final class ReplicaServer: Sendable {
   private static func listen(
     _ opened: Opened, _ plane: ReplicatedControlPlane, _ start: ServerStart, _ listeners: Listeners,
     _ configuration: ServerConfiguration, _ logger: Logger
-  ) async throws(ServerFault) -> ReplicaServer {
+  ) async throws(ServerFault) -> MemberServer {
     let switchboard = opened.switchboard
     let founding = FoundingLevel(
       configuration, hasBegun: start.hasBegun, switchboard: switchboard, logger: logger)
@@ -188,11 +198,18 @@ public final class ReplicaServer: Sendable {
       configuration, hasBegun: start.hasBegun, switchboard: switchboard, logger: logger)
     let upgrade = Upgrade.task(configuration.upgrade, switchboard: switchboard, logger: logger)
     let nodeTasks = configuration.nodeTasks(of: switchboard, logger)
-    return ReplicaServer(
+    return MemberServer(
       opened, configuration, plane: plane, endpoint: endpoint, listeners,
       tasks: [
+        Task {
+          await founding?.run()
+          switchboard.isFounded.store(true, ordering: .releasing)
+        },
         search, upgrade, Task { await promotion.run() }, Task { await nodeTasks.run() },
-        Task { await switchboard.pulse.run(plane) }, Task { await founding?.run() },
+        Task { await switchboard.pulse.run(plane) },
+        configuration.metrics.map { factory in
+          Task { await MetricsReporter.run(source, to: factory) }
+        },
         Task { await switchboard.reloads.watchExpiry(logger: logger) },
         Task { await AddressWatch(switchboard: switchboard, logger: logger).run() },
       ].compactMap { $0 }, logger: logger)
@@ -219,10 +236,8 @@ public final class ReplicaServer: Sendable {
     do throws(TLSFault) { try endpoint.renew(security, policy) } catch {
       throw .listen(.tls(error))
     }
-    try pages?.renew(security)
-    do throws(TLSFault) { try postgres?.renew(security, policy) } catch {
-      throw .listen(.tls(error))
-    }
+    try pages?.renew(security, policy)
+    try postgres?.renew(security, policy)
     switchboard.relay.renew(security, policy)
     if endpoint.keys.distrustMore(than: earlier) { switchboard.relay.disconnect() }
     switchboard.reloads.note(own?.expiry)
@@ -244,12 +259,14 @@ public final class ReplicaServer: Sendable {
 
   /// Answers the accepted requests, transfers the leadership and closes the files.
   public func close() async {
+    // Without a majority the session stays, and is dropped when there are too many.
+    await client.within(.seconds(1)).close()
     switchboard.leave()
     for task in tasks { task.cancel() }
     logger.info("shutting down")
     await postgres?.close()
     await switchboard.watch.standbys?.rest()
-    await plane.close()
+    await member.close()
     await switchboard.relay.close()
     // Let requests finish whose answers are ready. The loop is bounded because a task may wait for
     // a slow client.
@@ -272,7 +289,7 @@ extension ServerConfiguration {
   fileprivate func endpointSetup(
     for plane: ReplicatedControlPlane, on loop: ReplicaLoop
   ) -> Endpoint.Setup {
-    var setup = Endpoint.Setup(address: listen, seed: .random(in: 0...UInt64.max))
+    var setup = Endpoint.Setup(address: listen)
     setup.threads = connectionThreads
     setup.peerLoop = loop.loop
     setup.security = security
@@ -282,14 +299,5 @@ extension ServerConfiguration {
     setup.dropped = { [weak plane] in plane?.peerUnreachable($0) }
     setup.lost = { [weak plane] in plane?.peerLost($0) }
     return setup
-  }
-
-  fileprivate func pageServer(
-    source: @escaping @Sendable (String) -> Page
-  ) async throws(ServerFault) -> PageServer? {
-    guard let pages else { return nil }
-    return try await PageServer.start(
-      at: pages, security: security, connections: pageConnections
-    ) { source($0) }
   }
 }

@@ -1,3 +1,5 @@
+public import AionCluster
+
 extension ServerConfiguration {
   /// The former name of `commitDelay`.
   @available(*, deprecated, renamed: "commitDelay")
@@ -12,4 +14,14 @@ extension ServerConfiguration {
     get { joinTimeout }
     set { joinTimeout = newValue }
   }
+}
+
+/// The former name of `MemberServer`.
+@available(*, deprecated, renamed: "MemberServer")
+public typealias ReplicaServer = MemberServer
+
+extension MemberServer {
+  /// The former name of `member`.
+  @available(*, deprecated, renamed: "member")
+  public var plane: ReplicatedControlPlane { member }
 }

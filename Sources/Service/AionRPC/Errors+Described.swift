@@ -1,0 +1,8 @@
+public import AionErrors
+
+extension ConnectionEnd: DescribedError {}
+extension HelloRefusal: DescribedError {}
+extension ListenFault: DescribedError {}
+extension RequestFailure: DescribedError {}
+extension RevocationFault: DescribedError {}
+extension TLSFault: DescribedError {}

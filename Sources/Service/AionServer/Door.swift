@@ -1,0 +1,47 @@
+import AionModel
+import AionRPC
+import Logging
+
+/// A listener beside the one for members and clients. The package's traits decide which are built.
+protocol Door: AnyObject, Sendable {
+  var address: Address { get }
+
+  /// Reads the TLS files again, for new connections.
+  func renew(_ security: TransportSecurity, _ policy: AccessPolicy) throws(ServerFault)
+  func close() async
+}
+
+/// The listener for PostgreSQL clients.
+protocol PostgresDoor: Door {
+  /// The counters of clients that follow the catalog.
+  var streams: ServiceStatus.Streams { get }
+
+  func serve(_ service: ReplicaService)
+  func followers(of applied: LogIndex) -> [StatusPage.Follower]
+  func addMetrics(to page: inout MetricsPage, of applied: LogIndex)
+}
+
+extension ServerConfiguration {
+  /// Starts the server of the pages, if one is configured.
+  func pageServer(
+    source: @escaping @Sendable (String) -> Page
+  ) async throws(ServerFault) -> (any Door)? {
+    guard let pages else { return nil }
+    #if HTTP
+      return try await PageServer.start(at: pages, security: security, connections: pageConnections)
+      { source($0) }
+    #else
+      throw .needsTrait("HTTP", for: "pages = \(pages)")
+    #endif
+  }
+
+  /// Starts the server for PostgreSQL clients, if one is configured.
+  func postgresServer(logger: Logger) async throws(ServerFault) -> (any PostgresDoor)? {
+    guard let postgres else { return nil }
+    #if PostgreSQL
+      return try await PostgresListener(at: postgres, self, logger: logger)
+    #else
+      throw .needsTrait("PostgreSQL", for: "postgres = \(postgres)")
+    #endif
+  }
+}

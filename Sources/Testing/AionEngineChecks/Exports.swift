@@ -1,0 +1,3 @@
+// So that `import AionEngineChecks` is enough.
+
+@_exported public import AionServer

@@ -1,0 +1,38 @@
+import AionCluster
+
+// The examples of README.md and the articles, word for word. Each file imports one product.
+
+func embed(directory: String) async throws -> ShardPlacement {
+  let plane = try await DurableControlPlane.open(at: directory)
+  try await plane.bootstrapDefault(owner: "anna")
+  for region in ["eu", "us", "ap"] {
+    let node = try NodeID("node-\(region)")
+    try await plane.upsertNode(NodeDescriptor(id: node, rpcEndpoint: "\(region).example.org:7400"))
+  }
+  let orders = try await plane.createTable("orders", in: .default, shards: 16, ifNotExists: true)
+  let leader = try await plane.resolveWriteShard(of: orders, key: Array("order 4711".utf8))
+  await plane.close()
+  return leader
+}
+
+func maintain(_ plane: DurableControlPlane, caughtUp: Set<ReplicaCatchupKey>) async throws {
+  var settings = ShardingConfiguration()
+  settings.isEnabled = true
+  try await plane.run(maintaining: settings, caughtUp: { caughtUp })
+}
+
+func follow(
+  _ plane: some ChangeSource, orders: TableKey, handle: (Change) -> Void
+) async throws {
+  let state = try await plane.snapshot()
+  let filters: [ChangeFilter] = [.table(orders), .metadata(prefix: Array("schema/".utf8))]
+  for try await change in plane.changes(from: state.applied.next, matching: filters) {
+    handle(change)
+  }
+}
+
+func testInMemory() async throws -> [DatabaseDescriptor] {
+  let plane = InMemoryControlPlane()
+  let shop = try await plane.createDatabase(CreateDatabaseRequest(name: "shop", owner: "anna"))
+  return [shop]
+}
