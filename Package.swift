@@ -88,6 +88,13 @@ let service: [Target] = [
       "AionModel", "AionText", "AionCatalog", "AionRPC", "AionSQL", "AionPasswords", nioCore,
       nioPosix, nioSSL, crypto, asn1,
     ]),
+  .target(
+    name: "AionHTTP",
+    dependencies: [
+      "AionModel", "AionText", "AionCatalog", "AionLeadership", "AionPlacement", "AionRPC", logging,
+      nioCore, nioPosix, nioSSL,
+      .product(name: "HummingbirdCore", package: "hummingbird"),
+    ]),
   .target(name: "AionConfiguration", dependencies: ["AionModel", "AionText", "AionPlacement"]),
   .target(name: "AionOutput", dependencies: ["AionText"]),
   .target(
@@ -98,6 +105,7 @@ let service: [Target] = [
       metrics, lifecycle, nioCore, nioPosix, nioSSL,
       .target(name: "AionSQL", condition: .when(traits: ["PostgreSQL"])),
       .target(name: "AionPostgres", condition: .when(traits: ["PostgreSQL"])),
+      .target(name: "AionHTTP", condition: .when(traits: ["HTTP"])),
       .product(name: "NIOHTTP1", package: "swift-nio", condition: .when(traits: ["HTTP"])),
     ]),
 ]
@@ -373,7 +381,8 @@ let package = Package(
   ],
   traits: [
     .default(enabledTraits: ["HTTP", "PostgreSQL"]),
-    .trait(name: "HTTP", description: "A member can serve pages."),
+    .trait(
+      name: "HTTP", description: "A member can serve pages, the HTTP interface and the console."),
     .trait(name: "PostgreSQL", description: "A member can serve PostgreSQL's clients."),
   ],
   dependencies: [
@@ -385,6 +394,7 @@ let package = Package(
     .package(url: "https://github.com/apple/swift-metrics", from: "2.13.0"),
     .package(url: "https://github.com/apple/swift-nio", from: "2.101.2"),
     .package(url: "https://github.com/apple/swift-nio-ssl", from: "2.37.6"),
+    .package(url: "https://github.com/hummingbird-project/hummingbird", from: "2.28.1", traits: []),
     .package(url: "https://github.com/swift-server/swift-service-lifecycle", from: "2.13.0"),
   ],
   targets: folders.flatMap(\.value) + tests

@@ -34,7 +34,8 @@ struct AionBench: AsyncParsableCommand {
       rounds. Shown are the median of the rounds, the lowest and the highest.
       """,
     subcommands: [
-      AgentsBenchmark.self, HostsBenchmark.self, CatalogBenchmark.self, ClusterBenchmark.self,
+      AgentsBenchmark.self, HostsBenchmark.self, HTTPBenchmark.self, CatalogBenchmark.self,
+      ClusterBenchmark.self,
       CommitBenchmark.self,
       FollowerBenchmark.self, HotPathRun.self, InstructionsBenchmark.self, PeerRun.self,
       PeersBenchmark.self, PlacementBenchmark.self, QueriesBenchmark.self, RaftBenchmark.self,

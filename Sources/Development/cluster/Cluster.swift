@@ -54,11 +54,12 @@ struct Cluster: AsyncParsableCommand {
       let rig = try ClusterRig(
         program: program, folder: folder, founders: nodes, heartbeat: .milliseconds(heartbeat),
         certificates: tls ? try DevelopmentCertificates(in: "\(folder)/certs") : nil,
-        hostility: hostile ? [.network, .system] : [])
+        hostility: hostile ? [.network, .system] : [], hasAPI: true)
       RigInterruption.close(rig)
       defer { rig.close() }
       try rig.startAll()
       _ = try await rig.leader()
+      if let console = rig.console { StandardError.print("the console is at \(console)") }
       try await ClusterConsole(rig: rig).run()
     } catch let failure as RigFailure {
       StandardError.print("cluster: \(failure)")

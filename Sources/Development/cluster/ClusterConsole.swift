@@ -18,7 +18,9 @@ struct ClusterConsole {
       screen?.leave()
     }
     screen?.enter()
-    if isTerminal { say("look at it with\n  \(Self.connection(to: rig))") }
+    if isTerminal {
+      say("look at it with\n  \(Self.connection(to: rig))\nor at \(rig.console ?? "")")
+    }
     for await line in Self.typedLines {
       let words = line.split(separator: " ").map(String.init)
       guard let command = words.first else { continue }

@@ -35,6 +35,8 @@ struct RunCommand: AsyncParsableCommand {
   @Option(help: "The number of nodes. (default: 4)") var nodes: Int?
   @Flag(help: "Run three nodes that carry the control plane themselves, and no aiond.")
   var embedded = false
+  @Option(help: "Run this program as each node, on the HTTP interface: Docs/Examples/node.py.")
+  var nodeProgram: String?
   @Option(help: "The number of shards, each with three voters.") var shards = 8
   @Option(help: "The time to live of a node, in seconds.") var ttl = 2
   @Flag(help: "Move, split, kill, wipe, restart and drain under load, and count the writes.")
@@ -45,12 +47,12 @@ struct RunCommand: AsyncParsableCommand {
   var measure = false
 
   func validate() throws {
-    guard (4...64).contains(nodes ?? 4), (1...16_000).contains(shards), (1...60).contains(ttl)
+    guard (3...64).contains(nodes ?? 4), (1...16_000).contains(shards), (1...60).contains(ttl)
     else {
-      throw ValidationError("--nodes is 4 to 64, --shards 1 to 16,000, and --ttl 1 to 60")
+      throw ValidationError("--nodes is 3 to 64, --shards 1 to 16,000, and --ttl 1 to 60")
     }
-    guard !embedded || nodes == nil && !measure else {
-      throw ValidationError("--embedded goes with neither --nodes nor --measure")
+    guard !embedded || nodes == nil && nodeProgram == nil && !measure else {
+      throw ValidationError("--embedded goes with none of --nodes, --node-program and --measure")
     }
     guard [demo, measure, faults != nil].count(where: \.self) <= 1, faults ?? 1 > 0 else {
       throw ValidationError("give one of --demo, --measure and --faults, the last above 0")
@@ -68,14 +70,16 @@ struct RunCommand: AsyncParsableCommand {
       try embedded
       ? nil
       : ClusterRig(
-        program: aiond, folder: folder, founders: 3, settings: ["AIONDB_SHARDING_ENABLED": "true"])
+        program: aiond, folder: folder, founders: 3, settings: ["AIONDB_SHARDING_ENABLED": "true"],
+        hasAPI: true)
     if let rig { RigInterruption.close(rig) }
     defer {
       rig?.close()
       try? FileManager.default.removeItem(atPath: folder)
     }
     let store = try await StoreCluster(
-      rig, program: program, folder: folder, nodes: embedded ? 3 : nodes ?? 4, shards: shards,
+      rig, program: nodeProgram ?? program, isForeign: nodeProgram != nil, folder: folder,
+      nodes: embedded ? 3 : nodes ?? 4, shards: shards,
       timeToLive: ttl)
     defer { store.close() }
     guard demo || measure || faults != nil else { return await StoreConsole(store: store).run() }
@@ -100,6 +104,7 @@ struct NodeCommand: AsyncParsableCommand {
     [String] = []
   @Option(help: "Instead of --server, carry a member of this group: n1=host:port,n2=host:port,…")
   var founders: String?
+  @Option(help: "host:port at which that member serves the console.") var api: String?
   @Option(help: "Its time to live, in seconds.") var ttl = 10
 
   func run() async throws {
@@ -116,6 +121,7 @@ struct NodeCommand: AsyncParsableCommand {
     var member = try ServerConfiguration(
       directory: "\(directory)-member", name: try NodeID(name), founders: founders)
     member.sharding.isEnabled = true
+    member.api = api.flatMap { Address($0) }
     try await withMemberServer(member, logger: .lines(.text, from: .error, as: name)) {
       try await serve(on: $0.client)
     }

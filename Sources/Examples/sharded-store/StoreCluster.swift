@@ -12,6 +12,8 @@ final class StoreCluster {
   let catalog: CachedControlPlane
   let names: [NodeID]
   let timeToLive: Int
+  /// Whether the nodes are another program, which does not split.
+  let isForeign: Bool
   private(set) var table = TableKey(database: .default, relation: 0)
   private let launcher: Launcher
   private var processes: [NodeID: Launcher.Running] = [:]
@@ -22,7 +24,7 @@ final class StoreCluster {
 
     let program: String
     let folder: String
-    let options: [String]
+    let options: (NodeID) -> [String]
 
     func launch(_ node: NodeID, at address: String?) throws -> Running {
       let directory = "\(folder)/store-\(node)"
@@ -31,7 +33,7 @@ final class StoreCluster {
       _ = fcntl(input.fileHandleForWriting.fileDescriptor, F_SETFD, FD_CLOEXEC)
       process.executableURL = URL(fileURLWithPath: program)
       process.arguments =
-        ["node", "--name", node.name, "--directory", directory] + options
+        options(node) + ["--name", node.name, "--directory", directory]
         + (address.map { ["--listen", $0] } ?? [])
       process.standardInput = input
       try process.run()
@@ -40,21 +42,24 @@ final class StoreCluster {
   }
 
   init(
-    _ rig: ClusterRig?, program: String, folder: String, nodes: Int, shards: Int, timeToLive: Int
+    _ rig: ClusterRig?, program: String, isForeign: Bool, folder: String, nodes: Int, shards: Int,
+    timeToLive: Int
   ) async throws {
     try rig?.startAll()
     _ = try await rig?.leader()
-    (self.rig, self.timeToLive) = (rig, timeToLive)
+    (self.rig, self.timeToLive, self.isForeign) = (rig, timeToLive, isForeign)
     let names = try (1...nodes).map { try NodeID("n\($0)") }
     let members =
       try rig?.addresses ?? FreePorts.take(nodes).map { Address(host: "127.0.0.1", port: $0) }
-    let group =
-      rig == nil
-      ? ["--founders", zip(names, members).map { "\($0)=\($1)" }.joined(separator: ",")]
-      : members.flatMap { ["--server", "\($0)"] }
+    let consoles = try rig.map { rig in try rig.numbers.map(rig.apiPort) } ?? FreePorts.take(1)
+    let apis = consoles.flatMap { ["--api", "127.0.0.1:\($0)"] }
+    let founders = zip(names, members).map { "\($0)=\($1)" }.joined(separator: ",")
+    let servers = members.flatMap { ["--server", "\($0)"] }
     self.names = names
-    launcher = Launcher(
-      program: program, folder: folder, options: ["--ttl", "\(timeToLive)"] + group)
+    launcher = Launcher(program: program, folder: folder) { node in
+      let group = rig != nil ? servers : ["--founders", founders] + (node == names[0] ? apis : [])
+      return (isForeign ? apis : ["node"] + group) + ["--ttl", "\(timeToLive)"]
+    }
     for name in names where rig == nil { processes[name] = try launcher.launch(name, at: nil) }
     plane = RemoteControlPlane(rig?.client ?? .init(addresses: members, name: "store")).within(
       .seconds(60))
@@ -62,6 +67,10 @@ final class StoreCluster {
     try await wait("the group to reach its feature level") { $0.featureLevel == .newest }
     for name in names { try start(name) }
     try await wait("the nodes to register") { $0.liveNodes().count == nodes }
+    for (place, name) in names.enumerated() {
+      try await plane.setAttributes(
+        of: name, to: [.init(key: "zone", value: "zone-\(place % 3 + 1)")])
+    }
     let database = try await plane.createDatabase(
       CreateDatabaseRequest(name: "store", owner: "aion"))
     table = try await catalog.createTable("rows", in: database.id, shards: shards)
@@ -69,7 +78,8 @@ final class StoreCluster {
     StandardOutput.print(
       (rig == nil ? "3 nodes that carry the control plane" : "3 aiond, \(nodes) nodes")
         + ", and the table store.rows with \(shards) shards. Look at it with\n"
-        + "  aionctl \(options.joined(separator: " ")) shards list store.rows")
+        + "  aionctl \(options.joined(separator: " ")) shards list store.rows\n"
+        + "or at http://127.0.0.1:\(consoles[0])/console")
   }
 
   var shards: [ShardDescriptor] { Array(catalog.snapshot().shards()) }

@@ -45,6 +45,7 @@ struct StoreConsole {
     case ("restart", 1): try await store.restart(node(words[0]))
     case ("drain", 1): try await store.drain(node(words[0]))
     case ("split", 1):
+      guard !store.isForeign else { throw StoreFailure("these nodes do not split") }
       guard let number = UInt32(words[0]) else {
         throw StoreFailure("split takes a shard's number")
       }

@@ -87,8 +87,10 @@ struct StoreTrial {
   func demonstrate() async throws {
     let (plane, key, names) = (store.plane, store.shards[0].key, store.names)
     try await step("hand \(key.shard) over") { try await handOver(key) }
-    try await step("split it") {
-      try await store.retry { try await plane.complete(.split(at: nil), of: key) }
+    if !store.isForeign {
+      try await step("split it") {
+        try await store.retry { try await plane.complete(.split(at: nil), of: key) }
+      }
     }
     for wiping in [false, true] {
       guard let leader = store.shards[0].leader?.node else { return }

@@ -39,14 +39,29 @@ struct AionCtl: AsyncParsableCommand {
 
   static func main() async {
     StandardStreams.prepare()
-    let arguments: [String]
+    JSONMessages.turnOn(for: "aionctl", ifAmong: CommandLine.arguments)
     do {
       try ArgumentCheck.run()
-      arguments = try LeadingOptions.moved(Array(CommandLine.arguments.dropFirst()), in: Self.self)
+      let arguments = try LeadingOptions.moved(
+        Array(CommandLine.arguments.dropFirst()), in: Self.self)
       try checkSubcommand(in: arguments)
+      var command = try parseAsRoot(arguments)
+      if var command = command as? any AsyncParsableCommand {
+        try await command.run()
+      } else {
+        try command.run()
+      }
+      Printing.finish()
     } catch {
-      exit(withError: error)
+      fail(error)
     }
-    await main(arguments)
+  }
+
+  private static func fail(_ error: any Error) -> Never {
+    guard JSONMessages.isOn, exitCode(for: error) != .success, case let text = message(for: error),
+      !text.isEmpty
+    else { exit(withError: error) }
+    StandardError.print(text)
+    exit(withError: exitCode(for: error))
   }
 }

@@ -1,5 +1,8 @@
+import AionCatalog
+import AionModel
 import AionOutput
 import ArgumentParser
+import Synchronization
 
 /// The options for the output format.
 struct Printing: ParsableArguments {
@@ -20,5 +23,23 @@ struct Printing: ParsableArguments {
     case .table: sheet.table
     case .json: sheet.json
     }
+  }
+}
+
+extension Printing {
+  private static let lastWrite = Mutex<Applied?>(nil)
+
+  @Sendable static func note(_ applied: Applied) { lastWrite.withLock { $0 = applied } }
+
+  /// With `--json`, prints the result of the last write if the command has printed nothing.
+  static func finish() {
+    guard JSONMessages.isOn, !StandardOutput.isUsed, let applied = lastWrite.withLock({ $0 }) else {
+      return
+    }
+    var sheet = Sheet("index", "catalogVersion", "placementEpoch", "hasChanges")
+    sheet.add(
+      .number(applied.index.rawValue), .number(applied.catalogVersion.rawValue),
+      .number(applied.placementEpoch.rawValue), .flag(applied.hasChanges))
+    StandardOutput.print(sheet.json)
   }
 }

@@ -86,14 +86,38 @@ extension Sheet.Cell {
 // MARK: - For programs
 
 extension Sheet {
-  /// A JSON array of objects on one line, with sorted keys.
+  /// The names that `aionlog`, `/status` and the HTTP interface have for columns.
+  private static let commonNames = [
+    "connections": "allowsConnections", "created": "createdAt", "createdb": "canCreateDatabase",
+    "createrole": "canCreateRole", "decided": "decidedAt", "disk": "usedSpace",
+    "draining": "isDraining",
+    "endpoint": "rpcEndpoint", "expires": "validUntil", "free": "freeSpace", "left": "replicasLeft",
+    "limit": "connectionLimit", "live": "isLive", "login": "canLogin", "matched": "match",
+    "password": "hasPassword", "prefer": "leasePreferences", "require": "requiredAttributes",
+    "spread": "spreadAttributes", "superuser": "isSuperuser", "ttl": "timeToLive",
+    "votes": "isVoter",
+  ]
+
+  private func commonName(of column: String) -> String? {
+    switch column {
+    case "replicas": columns.contains("shard") ? "placements" : nil
+    case "id": columns.contains("owner") ? "database" : nil
+    case "shards": columns.contains("routing") ? "shardCount" : nil
+    default: Self.commonNames[column]
+    }
+  }
+
+  /// A JSON array of objects on one line, with sorted keys. A value whose column has another name
+  /// elsewhere stands under both.
   var json: String {
-    let order = columns.indices.sorted { columns[$0] < columns[$1] }
+    let order = columns.enumerated().flatMap { place, column in
+      [column, commonName(of: column)].compactMap { name in name.map { (name: $0, place: place) } }
+    }.sorted { $0.name < $1.name }
     // Row by row, because a million rows as one value would take much more memory than their text.
     var text = [UInt8(ascii: "[")]
     for row in rows {
       if text.count > 1 { text.append(UInt8(ascii: ",")) }
-      JSONValue.object(order.map { .init(columns[$0], row[$0].json) }).write(to: &text)
+      JSONValue.object(order.map { .init($0.name, row[$0.place].json) }).write(to: &text)
     }
     text.append(UInt8(ascii: "]"))
     return String(decoding: text, as: UTF8.self)

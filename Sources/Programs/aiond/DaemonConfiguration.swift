@@ -36,6 +36,8 @@ struct DaemonConfiguration {
     server.storage.mustExist = reading.read(DaemonSettings.mustExist)
     server.advertise = reading.read(DaemonSettings.advertise)
     server.pages = reading.read(DaemonSettings.http)
+    server.api = reading.read(DaemonSettings.api)
+    server.apiHosts = reading.read(DaemonSettings.apiHosts)
     server.postgres = reading.read(DaemonSettings.postgres)
     if let primary = Self.postgresPrimary(&reading) { server.askStandbys(of: primary) }
     server.postgresStandbyLag = reading.read(DaemonSettings.postgresStandbyLag)

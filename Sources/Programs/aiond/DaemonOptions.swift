@@ -53,6 +53,8 @@ struct GroupOptions: SettingOptions {
 
 struct ClientOptions: SettingOptions {
   @Option(DaemonSettings.http) var http: GivenSetting?
+  @Option(DaemonSettings.api) var api: GivenSetting?
+  @Option(DaemonSettings.apiHosts) var apiHosts: GivenSetting?
   @Option(DaemonSettings.postgres) var postgres: GivenSetting?
   @Option(DaemonSettings.connections) var connections: GivenSetting?
   @Option(DaemonSettings.queuedWrites) var queuedWrites: GivenSetting?

@@ -112,6 +112,12 @@ enum DaemonSettings {
   static let http = Setting(
     name("http"), .optional(.address), standard: Address(host: "127.0.0.1", port: 7_480),
     help: "Where to show /healthz, /readyz, /status and /metrics; empty for nowhere.")
+  static let api = Setting(
+    name("api"), .optional(.address), standard: nil,
+    help: "Where to serve the HTTP interface and the console, such as 127.0.0.1:7481.")
+  static let apiHosts = Setting(
+    name("api_hosts"), .list(of: .text("a host name"), limit: 16), standard: [],
+    help: "Further host names by which clients reach that address without TLS.")
   static let postgres = Setting(
     name("postgres"), .optional(.address), standard: nil,
     help: "Where to answer psql and other clients of PostgreSQL, such as 127.0.0.1:5433.")

@@ -30,6 +30,7 @@ extension ServerFault {
         switch address {
         case configuration.listen: "--listen"
         case configuration.pages: "--http"
+        case configuration.api: "--api"
         case configuration.postgres: "--postgres"
         default: "--listen"
         }

@@ -31,6 +31,20 @@ struct AionLogTool: ParsableCommand {
     guard CommandLine.argc > 0 else {
       exit(withError: ValidationError("the arguments cannot be read; mount /proc"))
     }
-    main(CommandLine.arguments.count == 1 ? ["--help"] : nil)
+    JSONMessages.turnOn(for: "aionlog", ifAmong: CommandLine.arguments)
+    do {
+      var command = try parseAsRoot(CommandLine.arguments.count == 1 ? ["--help"] : nil)
+      try command.run()
+    } catch {
+      fail(error)
+    }
+  }
+
+  private static func fail(_ error: any Error) -> Never {
+    guard JSONMessages.isOn, exitCode(for: error) != .success, case let text = message(for: error),
+      !text.isEmpty
+    else { exit(withError: error) }
+    StandardError.print(text)
+    exit(withError: exitCode(for: error))
   }
 }

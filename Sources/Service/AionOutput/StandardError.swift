@@ -14,6 +14,7 @@ public enum StandardError {
 
   /// Writes a text and its terminator without interruption by other threads.
   public static func print(_ text: String, terminator: String = "\n") {
+    let text = terminator == "\n" ? JSONMessages.line(text) : text
     lock.withLock { _ in try? OpenFile(STDERR_FILENO).writeAll(Array((text + terminator).utf8)) }
   }
 }

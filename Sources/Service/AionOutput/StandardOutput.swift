@@ -14,7 +14,10 @@ import Synchronization
 /// otherwise with a message on standard error and the code 74 (`EX_IOERR`). It ends with `exit`, so
 /// cleanup needs `atexit`; `defer` does not run.
 public enum StandardOutput {
-  private static let lock = Mutex(())
+  /// Guards the output, and says whether there has been any.
+  private static let lock = Mutex(false)
+
+  package static var isUsed: Bool { lock.withLock { $0 } }
 
   /// Writes a text and its terminator without interruption by other threads.
   public static func print(_ text: String, terminator: String = "\n") {
@@ -23,7 +26,8 @@ public enum StandardOutput {
 
   /// Writes bytes without interruption by other threads.
   public static func write(_ bytes: [UInt8]) {
-    lock.withLock { _ in
+    lock.withLock { isUsed in
+      isUsed = true
       do throws(OutputFailure) { try OpenFile(STDOUT_FILENO).writeAll(bytes) } catch {
         // The lock is kept, so that no other thread does the same.
         exit(exitCode(explaining: error))

@@ -11,12 +11,16 @@ protocol Door: AnyObject, Sendable {
   func close() async
 }
 
+/// A listener for clients of the catalog.
+protocol APIDoor: Door {
+  func serve(_ service: ReplicaService)
+}
+
 /// The listener for PostgreSQL clients.
-protocol PostgresDoor: Door {
+protocol PostgresDoor: APIDoor {
   /// The counters of clients that follow the catalog.
   var streams: ServiceStatus.Streams { get }
 
-  func serve(_ service: ReplicaService)
   func followers(of applied: LogIndex) -> [StatusPage.Follower]
   func addMetrics(to page: inout MetricsPage, of applied: LogIndex)
 }
@@ -32,6 +36,16 @@ extension ServerConfiguration {
       { source($0) }
     #else
       throw .needsTrait("HTTP", for: "pages = \(pages)")
+    #endif
+  }
+
+  /// Starts the server of the HTTP interface, if one is configured.
+  func apiServer() async throws(ServerFault) -> (any APIDoor)? {
+    guard let api else { return nil }
+    #if HTTP
+      return try await APIListener(at: api, self)
+    #else
+      throw .needsTrait("HTTP", for: "api = \(api)")
     #endif
   }
 

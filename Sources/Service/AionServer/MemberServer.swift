@@ -26,16 +26,20 @@ public final class MemberServer: Sendable {
   public let pagesAddress: Address?
   /// The address for PostgreSQL clients.
   public var postgresAddress: Address? { postgres?.address }
+  /// The address of the HTTP interface and the console.
+  public var apiAddress: Address? { api?.address }
 
   let switchboard: Switchboard
   private let loop: ReplicaLoop
   private let endpoint: Endpoint
   private let pages: (any Door)?
   private let postgres: (any PostgresDoor)?
+  private let api: (any APIDoor)?
   private let failures: AsyncStream<ServerFault>
   /// Background tasks: promotion to voter, search for the group, upgrades, and the care for nodes
   /// and shards.
   private let tasks: [Task<Void, Never>]
+  private let closing = Mutex<Task<Void, Never>?>(nil)
   private let configuration: ServerConfiguration
   let logger: Logger
 
@@ -48,7 +52,8 @@ public final class MemberServer: Sendable {
     client = opened.switchboard.ownClient(configuration, at: endpoint.address, logger: logger)
     self.endpoint = endpoint
     pages = listeners.pages
-    postgres = listeners.postgres
+    (postgres, api) = (listeners.postgres, listeners.api)
+    opened.switchboard.memberStatuses.attach(client)
     self.tasks = tasks
     self.configuration = configuration
     self.logger = logger
@@ -82,7 +87,9 @@ public final class MemberServer: Sendable {
     let starting = StartingPages(logger: logger)
     let pages = try await configuration.pageServer { starting.page(at: $0) }
     var postgres: (any PostgresDoor)?
+    var api: (any APIDoor)?
     do throws(ServerFault) {
+      api = try await configuration.apiServer()
       postgres = try await configuration.postgresServer(logger: logger)
       let address: ReservedAddress
       do throws(ListenFault) {
@@ -92,9 +99,10 @@ public final class MemberServer: Sendable {
         throw .listen(error)
       }
       let listeners = Listeners(
-        address: address, starting: starting, pages: pages, postgres: postgres)
+        address: address, starting: starting, pages: pages, postgres: postgres, api: api)
       return try await open(configuration, certificate, listeners, logger)
     } catch {
+      await api?.close()
       await postgres?.close()
       await pages?.close()
       throw error
@@ -107,6 +115,7 @@ public final class MemberServer: Sendable {
     var starting: StartingPages
     var pages: (any Door)?
     var postgres: (any PostgresDoor)?
+    var api: (any APIDoor)?
   }
 
   private static func open(
@@ -180,15 +189,19 @@ public final class MemberServer: Sendable {
     // A founder that listens at all addresses uses its address from the list of founders.
     switchboard.attach(
       endpoint, address: advertised.isUnspecified ? start.peer.address : "\(advertised)")
-    let source = ServerPages(switchboard: switchboard, postgres: listeners.postgres)
+    let source = ServerPages(
+      switchboard: switchboard, postgres: listeners.postgres, api: listeners.api?.address)
     listeners.starting.hand(over: { source.page(at: $0) })
-    listeners.postgres?.serve(ReplicaService(switchboard: switchboard))
+    for door in [listeners.postgres, listeners.api] {
+      door?.serve(ReplicaService(switchboard: switchboard))
+    }
     logger.info(
       "listening",
       metadata: [
         "address": "\(endpoint.address)",
         "pages": "\(listeners.pages?.address.description ?? "none")",
         "postgres": "\(listeners.postgres?.address.description ?? "none")",
+        "api": "\(listeners.api?.address.description ?? "none")",
         "cluster": "\(start.identity.cluster)", "replica": "\(start.identity.replica)",
         "name": "\(start.identity.nodeName)",
       ])
@@ -238,6 +251,7 @@ public final class MemberServer: Sendable {
     }
     try pages?.renew(security, policy)
     try postgres?.renew(security, policy)
+    try api?.renew(security, policy)
     switchboard.relay.renew(security, policy)
     if endpoint.keys.distrustMore(than: earlier) { switchboard.relay.disconnect() }
     switchboard.reloads.note(own?.expiry)
@@ -257,8 +271,18 @@ public final class MemberServer: Sendable {
       metadata: ["count": "\(released.count)"])
   }
 
-  /// Answers the accepted requests, transfers the leadership and closes the files.
+  /// Answers the accepted requests, transfers the leadership and closes the files. Another call
+  /// only waits for that.
   public func close() async {
+    let task = closing.withLock { (closing: inout Task<Void, Never>?) in
+      let task = closing ?? Task { await self.shutDown() }
+      closing = task
+      return task
+    }
+    await task.value
+  }
+
+  private func shutDown() async {
     // Without a majority the session stays, and is dropped when there are too many.
     await client.within(.seconds(1)).close()
     switchboard.leave()
@@ -271,6 +295,7 @@ public final class MemberServer: Sendable {
     // Let requests finish whose answers are ready. The loop is bounded because a task may wait for
     // a slow client.
     for _ in 0..<1_000 where switchboard.serving > 0 { await Task.yield() }
+    await api?.close()
     switchboard.detach()
     await endpoint.close()
     await loop.close()

@@ -35,7 +35,7 @@ struct ReferenceTests {
   @Test("Random runs carry out every command, and meet every refusal of the class ZA")
   func coverage() {
     var missing = Set(Command.kinds.map(\.name) + RefusalTextTests.samples.map(\.sqlState))
-    missing.subtract(CommandRow.hosted.flatMap(\.samples).map(\.command.kind))
+    missing.subtract((CommandRow.hosted + [.once]).flatMap(\.samples).map(\.command.kind))
     missing.subtract(RefusalTextTests.hostedSamples.map(\.sqlState))
     missing.formUnion(TableRouting.allCases.map(\.description))
     for seed in 0..<8 as Range<UInt64> {

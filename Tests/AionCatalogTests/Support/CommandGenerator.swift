@@ -15,17 +15,17 @@ struct CommandGenerator {
     var generator = CommandGenerator(seed: seed)
     let kinds = ClusterSnapshot.recordKinds
     while generator.batches < 5_000,
-      kinds.dropLast(2).contains(where: { $0.count(in: generator.state.snapshot) == 0 })
+      kinds.dropLast(3).contains(where: { $0.count(in: generator.state.snapshot) == 0 })
         || generator.batches < 600
     {
       _ = generator.batch()
     }
-    // Random runs make no hosts.
+    // Random runs make no hosts, and have no keys.
     var state = generator.state
     let table = TableKey(database: state.snapshot.databases()[0].id, relation: 99)
     let request = CreateTableRequest(name: "hosted", database: table.database, id: table.relation)
     let commands =
-      Command.host("h") + [
+      [.applyOnce(key: [1], fingerprint: 1)] + Command.host("h") + [
         .createTable(request, placements: [[.leader("h")]]),
         .changeShard(ShardKey(table: table, shard: 0), to: .survivor),
       ]

@@ -36,6 +36,11 @@ enum Layers {
         "NIOCore", "NIOPosix", "NIOSSL", "SwiftASN1", "Crypto", "ServiceLifecycle",
       ])),
     Layer(
+      name: "web", modules: ["AionHTTP"],
+      outside: pure.union(system).union([
+        "Logging", "NIOCore", "NIOPosix", "NIOSSL", "NIOHTTPTypes", "HTTPTypes", "HummingbirdCore",
+      ])),
+    Layer(
       name: "server", modules: ["AionServer", "StoreService"],
       outside: pure.union(system).union([
         "Logging", "NIOCore", "NIOHTTP1", "NIOPosix", "NIOSSL", "CoreMetrics", "ServiceLifecycle",

@@ -43,7 +43,7 @@ build_dependent() {
     say "$product: built in $((SECONDS - start)) s more"
     [[ $product != AionCluster ]] || refuse_built NIOCore Logging ServiceLifecycle
   done
-  refuse_built AionPostgres AionSQL NIOHTTP1 Crypto
+  refuse_built AionPostgres AionSQL AionHTTP HummingbirdCore NIOHTTP1 Crypto
 }
 
 refuse_built() {

@@ -27,22 +27,22 @@ public struct ChangeFilter: Hashable, Sendable {
 }
 
 /// Applies filters to consecutive changes.
-struct ChangeSieve: Sendable {
+package struct ChangeSieve: Sendable {
   private let filters: [ChangeFilter]
   /// For filters by node: a command that takes a replica away need not name its node.
   private var state: ClusterState?
-  private(set) var needsState: Bool
+  package private(set) var needsState: Bool
 
-  init(_ filters: [ChangeFilter]) {
+  package init(_ filters: [ChangeFilter]) {
     self.filters = filters
     needsState = filters.contains { if case .node = $0.subject { true } else { false } }
   }
 
-  mutating func begin(at snapshot: ClusterSnapshot) {
+  package mutating func begin(at snapshot: ClusterSnapshot) {
     (state, needsState) = (ClusterState(snapshot), false)
   }
 
-  mutating func passes(_ change: Change) -> Bool {
+  package mutating func passes(_ change: Change) -> Bool {
     guard !filters.isEmpty else { return true }
     let hosts = nodesWithChangedShards(by: change)
     return change.batch.commands.enumerated().contains { place, command in

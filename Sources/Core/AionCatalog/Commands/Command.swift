@@ -136,6 +136,10 @@ public enum Command: Hashable, Sendable {
   case reserveStop([NodeID], for: TimeToLive?, beside: [NodeID] = [])
   /// Lets a restored group grant shards again, once all of them are sealed.
   case confirmRestore
+
+  /// As the first command, makes its batch apply once. A later batch with this key changes nothing:
+  /// it gets the first one's outcome, or is refused if it has another fingerprint.
+  case applyOnce(key: [UInt8], fingerprint: UInt64)
 }
 
 extension Command {
@@ -231,6 +235,8 @@ extension Command {
     case .reserveStop(let nodes, let limit, let others):
       try Visitor.visit(ReserveStop(nodes: nodes, limit: limit, others: others), &target)
     case .confirmRestore: try Visitor.visit(ConfirmRestore(), &target)
+    case .applyOnce(let key, let fingerprint):
+      try Visitor.visit(ApplyOnce(key: key, fingerprint: fingerprint), &target)
     }
   }
 
@@ -249,6 +255,6 @@ extension Command {
     SetNodeAttributes.decoder, SetMaintenancePaused.decoder, PutMetadata.decoder,
     DeleteMetadata.decoder, DropIdleDatabase.decoder, DropUnusedRole.decoder, StartTxn.decoder,
     ChangeShard.decoder, RegisterHost.decoder, AdvanceShard.decoder, ReserveStop.decoder,
-    ConfirmRestore.decoder,
+    ConfirmRestore.decoder, ApplyOnce.decoder,
   ]
 }

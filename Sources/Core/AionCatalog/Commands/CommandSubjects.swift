@@ -51,7 +51,7 @@ package struct CommandSubjects {
   }
 
   /// The one shard that the command changes.
-  var changedShard: ShardKey? {
+  package var changedShard: ShardKey? {
     switch replicas {
     case .placed(let key, _, _), .led(let key, _), .removed(let key), .split(let key),
       .stepped(let key):

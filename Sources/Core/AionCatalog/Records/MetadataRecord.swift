@@ -58,7 +58,7 @@ extension MetadataRecord {
   }
 }
 
-package struct MetadataKey: Comparable, Sendable {
+package struct MetadataKey: Hashable, Comparable, Sendable {
   let database: DatabaseID
   let bytes: [UInt8]
 

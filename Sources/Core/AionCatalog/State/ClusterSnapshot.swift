@@ -40,13 +40,14 @@ public struct ClusterSnapshot: Sendable {
   package var clusterRecords = RecordTree<DatabaseID, ClusterRecord>()
   package var hostRecords = RecordTree<NodeID, HostRecord>()
   package var leadershipRecords = RecordTree<ShardKey, ShardLeadership>()
+  package var keyedWrites = RecordTree<MetadataKey, KeyedWrite>()
 
   /// The kind of each tree above, in the order of the field numbers.
   package static let recordKinds: [any StateRecord.Type] = [
     DatabaseDescriptor.self, ClusterRoleDescriptor.self, NodeDescriptor.self, ShardDescriptor.self,
     TxnRecord.self, SessionRecord.self, SessionReply.self, TableDescriptor.self,
     PlacementPolicy.self, PolicyAttachment.self, NodeAttributes.self, MetadataRecord.self,
-    TxnStart.self, ClusterRecord.self, HostRecord.self, ShardLeadership.self,
+    TxnStart.self, ClusterRecord.self, HostRecord.self, ShardLeadership.self, KeyedWrite.self,
   ]
 
   // Derived from the records above, and never encoded.
@@ -56,6 +57,8 @@ public struct ClusterSnapshot: Sendable {
   package var undecidedTxns = OrderedTree<TxnID, Void>()
   package var sessionUses = OrderedTree<SessionUse, Void>()
   package var tableNames = OrderedTree<TableNameKey, Void>()
+  package var keyedOrder = OrderedTree<LogIndex, MetadataKey>()
+  package var keyedLength = ByteCount.zero
   /// The part of `Limits.metadataLength` that is in use.
   package var metadataLength = ByteCount.zero
   /// The digest of all records, without that of the counters.

@@ -54,6 +54,9 @@ public struct ClusterState: Sendable {
   mutating func execute(_ batch: CommandBatch, at index: LogIndex) -> BatchOutcome {
     effects = Effects()
     do throws(ClusterError) {
+      if !batch.commands.isEmpty, case .applyOnce(let key, let fingerprint) = batch.commands[0] {
+        return .success(try execute(batch, once: ApplyOnce(key: key, fingerprint: fingerprint)))
+      }
       try checkPreconditions(of: batch)
       return .success(try applyCommands(batch, at: index))
     } catch {
@@ -70,7 +73,7 @@ public struct ClusterState: Sendable {
     snapshot.applied = index
   }
 
-  private func checkPreconditions(of batch: CommandBatch) throws(ClusterError) {
+  func checkPreconditions(of batch: CommandBatch) throws(ClusterError) {
     let count = batch.commands.count
     guard count <= Limits.commandsPerBatch else {
       throw .limitExceeded(.commandsPerBatch, asked: count, allowed: Limits.commandsPerBatch)
@@ -85,7 +88,7 @@ public struct ClusterState: Sendable {
     }
   }
 
-  private mutating func applyCommands(
+  mutating func applyCommands(
     _ batch: CommandBatch, at index: LogIndex
   ) throws(ClusterError) -> Applied {
     let outcomes = try outcomes(of: batch.commands)

@@ -66,6 +66,11 @@ extension Elector {
     return lines
   }
 
+  /// The last reported position of a replica; nil for a shard at rest.
+  package func position(of key: ShardKey, on node: NodeID) -> ReplicaPosition? {
+    books[key]?[node]?.report.position
+  }
+
   /// The learners on nodes that run their hosts, of shards whose leaders report.
   package func learners(at now: Instant) -> [HostedLearner] {
     books.keys.flatMap { key -> [HostedLearner] in

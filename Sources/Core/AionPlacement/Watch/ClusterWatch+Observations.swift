@@ -90,3 +90,23 @@ extension ClusterWatch {
     return stalls
   }
 }
+
+extension ClusterWatch {
+  /// The shards whose learners are watched, in the order of their keys.
+  package var shardsWithLearners: [ShardKey] {
+    Set(learners.byNode.values.flatMap(\.keys)).sorted()
+  }
+
+  /// The last reported position of each replica, for people.
+  package func positions(of shard: ShardDescriptor, in state: ClusterSnapshot) -> [NodeID: String] {
+    let observed = state.hostedShard(shard.key) == nil ? observations(in: state).nodes : [:]
+    var positions: [NodeID: String] = [:]
+    for node in shard.placements.map(\.node) {
+      let progress = observed[node]?.progress
+      positions[node] =
+        elector.position(of: shard.key, on: node)?.description
+        ?? (progress?.shards[shard.key] ?? progress?.applied)?.description
+    }
+    return positions
+  }
+}

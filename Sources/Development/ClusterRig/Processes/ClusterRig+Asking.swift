@@ -14,6 +14,19 @@ extension ClusterRig {
   /// The loopback port of a member's HTTP pages.
   package func pagePort(of number: Int) throws(RigFailure) -> Int { try node(number).ports.pages }
 
+  /// The loopback port of a member's HTTP interface.
+  package func apiPort(of number: Int) throws(RigFailure) -> Int {
+    guard let port = try node(number).ports.api else { throw .refused("the HTTP interface is off") }
+    return port
+  }
+
+  /// The address of a running member's console; nil if there is none.
+  package var console: String? {
+    running.first.flatMap { try? apiPort(of: $0) }.map {
+      "\(hasCertificates ? "https" : "http")://127.0.0.1:\($0)/console"
+    }
+  }
+
   /// The process id of a member; nil when it does not run.
   package func processIdentifier(of number: Int) throws(RigFailure) -> Int32? {
     try node(number).processIdentifier

@@ -28,6 +28,7 @@ public final class ClusterRig: Sendable {
   /// nil: members connect directly, and links cannot be cut.
   let network: RigNetwork?
   private let isSystemHostile: Bool
+  private let hasAPI: Bool
   /// How long to wait for the group to reach a state, and for an answer of it.
   let timeout: Duration
 
@@ -38,15 +39,16 @@ public final class ClusterRig: Sendable {
   ///   - settings: Additional variables of its environment.
   ///   - certificates: Makes the members' certificates; nil: no TLS.
   ///   - hostility: The faults around the processes that can be injected.
+  ///   - hasAPI: Whether the members serve the HTTP interface.
   ///   - timeout: How long to wait for the group to reach a state, and for an answer of it.
   public init(
     program: String, folder: String, founders: Int, heartbeat: Duration = .milliseconds(100),
     options: [String] = [], settings: [String: String] = [:],
-    certificates: DevelopmentCertificates? = nil, hostility: Hostility = [],
+    certificates: DevelopmentCertificates? = nil, hostility: Hostility = [], hasAPI: Bool = false,
     timeout: Duration = .seconds(60)
   ) throws(RigFailure) {
     self.program = program
-    self.timeout = timeout
+    (self.timeout, self.hasAPI) = (timeout, hasAPI)
     self.folder = folder
     self.founders = founders
     self.heartbeat = heartbeat
@@ -69,7 +71,7 @@ public final class ClusterRig: Sendable {
   package var security: TransportSecurity { clientFiles.map { .tls($0) } ?? .plaintext() }
 
   private func addNode() throws(RigFailure) -> RigNode {
-    let ports = try FreePorts.take(3)
+    let ports = try FreePorts.take(hasAPI ? 4 : 3)
     let number = state.withLock { state in
       state.count += 1
       return state.count
@@ -78,7 +80,8 @@ public final class ClusterRig: Sendable {
     let node = try RigNode(
       number: number,
       ports: RigNode.Ports(
-        own: ports[0], pages: ports[1], advertised: network == nil ? ports[0] : ports[2]),
+        own: ports[0], pages: ports[1], advertised: network == nil ? ports[0] : ports[2],
+        api: ports.dropFirst(3).first),
       folder: "\(folder)/n\(number)", settings: settings, tls: certificates?.replica("n\(number)"),
       isSystemHostile: isSystemHostile)
     state.withLock { $0.nodes.append(node) }
@@ -97,7 +100,7 @@ public final class ClusterRig: Sendable {
   /// The configuration of this process's clients, which are admins.
   package var client: RemoteConfiguration {
     var configuration = RemoteConfiguration(
-      addresses: addresses, name: "rig", seed: .random(in: 0...UInt64.max))
+      addresses: addresses, name: "rig")
     configuration.security = security
     configuration.timeout = timeout
     // Members change more often here than in production.

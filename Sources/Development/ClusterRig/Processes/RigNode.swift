@@ -11,6 +11,8 @@ final class RigNode: Sendable {
     var pages: Int
     /// The port for other members: its proxy's, or its own.
     var advertised: Int
+    /// Of the HTTP interface; nil if that is off.
+    var api: Int?
   }
 
   let number: Int
@@ -69,7 +71,7 @@ final class RigNode: Sendable {
         "--data", data, "--name", name, "--listen", "127.0.0.1:\(ports.own)", "--http",
         "127.0.0.1:\(ports.pages)",
       ] + (ports.advertised == ports.own ? [] : ["--advertise", "\(address)"]) + tlsArguments
-      + arguments
+      + (ports.api.map { ["--api", "127.0.0.1:\($0)"] } ?? []) + arguments
     child.environment = ProcessInfo.processInfo.environment.merging(settings) { $1 }
       .merging(system?.environment ?? [:]) { $1 }
     child.standardError = log

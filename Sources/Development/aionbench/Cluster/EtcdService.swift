@@ -158,7 +158,7 @@ extension EtcdService {
   }
 
   /// The leader's endpoint. Requests that are sent there need not be forwarded.
-  private func leaderEndpoint() throws -> String {
+  func leaderEndpoint() throws -> String {
     let text = try etcdctl(["endpoint", "status", "-w", "json"])
     let all = try JSONDecoder().decode([Member].self, from: Data(text.utf8))
     guard let leader = all.first(where: \.isLeader) else {

@@ -120,6 +120,8 @@ struct Connection: ParsableArguments {
     let (settings, memory) = try settings()
     var configuration = try settings.configuration()
     configuration.remembered = memory?.known
+    configuration.applied = Printing.note
+    if JSONMessages.isOn { configuration.notice = { StandardError.print($0) } }
     let plane = RemoteControlPlane(configuration)
     func close() async {
       if let memory, let cluster = plane.cluster, await plane.isClusterCertain() {
@@ -138,7 +140,8 @@ struct Connection: ParsableArguments {
       }
       let advice = await plane.advice(after: refusal, remembering: memory)
       await close()
-      StandardError.print("aionctl: \(refusal)" + (advice.map { "\naionctl: \($0.shown)" } ?? ""))
+      let message = "aionctl: \(refusal)" + (advice.map { "\naionctl: \($0.shown)" } ?? "")
+      StandardError.print(JSONMessages.line(message, sqlState: refusal.sqlState))
       throw ExitCode(refusal.isUnknowable ? 2 : 1)
     }
   }

@@ -1,3 +1,5 @@
+import AionCatalog
+
 /// The token and the certificate that a caller has shown. They are kept with its connection, to be
 /// checked again when the keys change.
 struct Credentials: Sendable {
@@ -32,5 +34,25 @@ struct Credentials: Sendable {
     } catch {
       return error
     }
+  }
+}
+
+extension Keyring.Keys {
+  /// The client that has shown these credentials with a request of its own.
+  ///
+  /// - Throws: Why they are refused.
+  package func client(
+    at address: String, token: String?, certificate: Certificate?,
+    verifiedBy authorities: Authorities
+  ) throws(HelloRefusal) -> ClientIdentity {
+    let credentials = Credentials(
+      caller: .client(name: "", token: token), certificate: certificate, authorities: authorities)
+    let rights = try credentials.rights(under: self)
+    guard let role = rights.role else { preconditionFailure("a client was let in without a role") }
+    let credential = token.map(policy.credential(of:)) ?? certificate?.credential ?? ""
+    return ClientIdentity(
+      name: address, role: role, nodes: rights.nodes,
+      origin: ChangeOrigin(author: .init(role: "\(role)", credential: credential, address: address))
+    )
   }
 }

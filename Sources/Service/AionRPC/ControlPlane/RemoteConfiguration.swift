@@ -1,3 +1,4 @@
+package import AionCatalog
 public import AionModel
 
 #if canImport(Glibc)
@@ -33,6 +34,8 @@ public struct RemoteConfiguration: Sendable {
   public var security = TransportSecurity.plaintext()
   /// Replaces `security` and `token` for each new connection.
   package var credentials: (@Sendable () -> (security: TransportSecurity, token: String?))?
+  /// Gets the result of each write.
+  package var applied: (@Sendable (Applied) -> Void)?
   /// The limits of each connection.
   public var limits = ConnectionLimits()
   /// How long a call may take, with all its retries. The complete state may take longer, as long

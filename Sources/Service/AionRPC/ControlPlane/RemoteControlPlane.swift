@@ -110,10 +110,17 @@ extension RemoteControlPlane {
   /// - Throws: The refusal of the state machine. After `outcomeUnknown` and `cancelled` the write
   ///   may have taken effect.
   public func propose(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
-    guard let (call, stamp) = begin(batch) else { return try await write(batch) }
+    guard let (call, stamp) = begin(batch) else { return noted(try await write(batch)) }
     await call.wait()
-    guard let applied = call.applied() else { return try await write(batch, stamp, after: call) }
+    guard let applied = call.applied() else {
+      return noted(try await write(batch, stamp, after: call))
+    }
     writes.endWrite(stamp)
+    return noted(applied)
+  }
+
+  private func noted(_ applied: Applied) -> Applied {
+    link.configuration.applied?(applied)
     return applied
   }
 

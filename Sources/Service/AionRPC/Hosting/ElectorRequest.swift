@@ -23,6 +23,8 @@ package enum ElectorRequest: Hashable, Sendable, GroupRequest {
   case survey
   /// `force`: although nodes are missing, or copies would be dropped.
   case confirm(force: Bool)
+  /// The view of the console at this path and query. The answer is its status and its HTML.
+  case view(String)
 
   package var mayBeRepeated: Bool { true }
   package var isShort: Bool { false }
@@ -38,6 +40,7 @@ package enum ElectorRequest: Hashable, Sendable, GroupRequest {
         fields.varint(2, limit.milliseconds)
       case .survey: break
       case .confirm(let force): fields.alwaysVarint(3, force ? 1 : 0)
+      case .view(let target): fields.string(4, target)
       }
     }
   }
@@ -47,6 +50,8 @@ package enum ElectorRequest: Hashable, Sendable, GroupRequest {
     let fields = try MessageFields(reader).required(Self.number)
     if let limit = try fields.timeToLive(2) {
       self = .stop(try fields.nodes(1), for: limit)
+    } else if try fields.has(4) {
+      self = .view(try fields.text(4))
     } else {
       self = try fields.has(3) ? .confirm(force: try fields.number(3) != 0) : .survey
     }

@@ -103,7 +103,7 @@ extension HostAnswer {
     return writer.count > 0 ? pages + [writer.take()] : pages
   }
 
-  mutating func read(page: [UInt8]) throws(WireError) {
+  package mutating func read(page: [UInt8]) throws(WireError) {
     try WireReader.reading(page) { reader throws(WireError) in
       let fields = try MessageFields(consuming: &reader)
       if try fields.has(1) {

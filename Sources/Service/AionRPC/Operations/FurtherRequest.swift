@@ -35,7 +35,7 @@ package enum FurtherRequest: Sendable {
   var neededRole: ClientRole {
     switch self {
     case .maintain(let request): request.neededRole
-    case .policies, .health, .query, .forecast, .elector(.survey): .reader
+    case .policies, .health, .query, .forecast, .elector(.survey), .elector(.view): .reader
     case .host, .elector(.stop): .writer
     case .elector(.confirm): .admin
     }

@@ -1,5 +1,5 @@
-import AionCatalog
-import AionModel
+package import AionCatalog
+package import AionModel
 import AionWire
 
 /// Handles requests of clients: decodes the operation, checks the client's role, calls the service,
@@ -224,7 +224,7 @@ extension ChangePage {
 
 extension CommandBatch {
   /// The batch with the client's verified identity as its author, whatever the batch itself says.
-  fileprivate func signed(by client: ClientIdentity) throws(ClusterError) -> CommandBatch {
+  package func signed(by client: ClientIdentity) throws(ClusterError) -> CommandBatch {
     if let command = commands.first(where: \.isOfLeader) {
       throw Refusals.invalidArgument(
         "only the leader of the control plane proposes \(command.kind)")

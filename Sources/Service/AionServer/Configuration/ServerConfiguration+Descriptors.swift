@@ -11,7 +11,8 @@ extension ServerConfiguration {
     // One loop for the member, one for the pages, and the loops for outgoing connections.
     let loops = connectionThreads + 2 + System.coreCount
     let (connections, pages) = (limits.connections, self.pages == nil ? 0 : pageConnections)
-    let clients = postgres == nil ? 0 : postgresConnections + ConnectionLimits.standingRoom
+    let web = api == nil ? 0 : min(apiConnections, limit / 4)
+    let clients = (postgres == nil ? 0 : postgresConnections + ConnectionLimits.standingRoom) + web
     let reserve = DescriptorBudget.reserve(loops: loops) + clients
     let budget = DescriptorBudget(
       limit: limit - clients, connections: connections, pageConnections: pages, loops: loops)
@@ -21,6 +22,7 @@ extension ServerConfiguration {
           + "at least. \(Self.remedy)")
     }
     var fitting = self
+    if api != nil { fitting.apiConnections = web }
     fitting.limits.connections = budget.connections
     fitting.pageConnections = budget.pageConnections
     if budget.connections < connections || budget.pageConnections < pages {

@@ -20,6 +20,12 @@ public struct ServerConfiguration: Sendable {
   public var pages: Address?
   /// The address for PostgreSQL clients; nil for none. It needs the trait `PostgreSQL`.
   public var postgres: Address?
+  /// The address of the HTTP interface and the console; nil for none. It needs the trait `HTTP`.
+  public var api: Address?
+  /// Host names by which clients reach `api` without TLS, besides those of this configuration.
+  public var apiHosts: [String] = []
+  /// The maximum number of open connections to `api`. Further connections wait.
+  public var apiConnections = 1_024
   /// Whether the operator states that the directory was moved while the member was stopped. A
   /// directory at a new place is otherwise treated as an old copy, and recovers from the other
   /// members first.

@@ -6,6 +6,10 @@ import AionPlacement
 import AionRPC
 import Logging
 
+#if HTTP
+  import AionHTTP
+#endif
+
 extension ReplicaService: HostService {
   func answer(host request: HostRequest) async throws(ClusterError) -> HostAnswer {
     try await switchboard.watch.handle(request, under: switchboard.leading())
@@ -30,6 +34,13 @@ extension ReplicaService: HostService {
       ]
     case .confirm(let force):
       return try await watch.confirm(force: force, on: plane, under: leading)
+    case .view(let target):
+      #if HTTP
+        let view = await Console.view(target, of: self)
+        return ["\(view.status)", view.html]
+      #else
+        throw .other(sqlState: "0A000", message: "this member has no console for \(target)")
+      #endif
     }
   }
 }

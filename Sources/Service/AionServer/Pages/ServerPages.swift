@@ -5,8 +5,10 @@ import AionRPC
 struct ServerPages: Sendable {
   let switchboard: Switchboard
   private let postgres: (any PostgresDoor)?
+  private let api: Address?
 
-  init(switchboard: Switchboard, postgres: (any PostgresDoor)?) {
+  init(switchboard: Switchboard, postgres: (any PostgresDoor)?, api: Address?) {
+    self.api = api
     self.switchboard = switchboard
     self.postgres = postgres
     // The first count goes through all shards. It runs in advance, so that no request has to wait
@@ -20,6 +22,7 @@ struct ServerPages: Sendable {
 
   func page(at path: String) -> Page {
     switch path {
+    case "/": index
     case "/healthz": health
     case "/readyz": readiness
     case "/status": status
@@ -29,6 +32,22 @@ struct ServerPages: Sendable {
     default:
       Page(status: .notFound, body: "there are /healthz, /readyz, /status and /metrics\n")
     }
+  }
+
+  private var index: Page {
+    let console =
+      api.map { "the console and the HTTP interface are at \($0)" }
+      ?? "aiond --api HOST:PORT serves a console and an HTTP interface"
+    return Page(
+      body: """
+        /healthz   whether the process runs
+        /readyz    whether clients should use this member
+        /status    this member and its group, as JSON
+        /metrics   for Prometheus
+
+        \(console)
+
+        """)
   }
 
   /// Whether a supervisor should restart the process. Problems that a restart cannot repair are

@@ -35,6 +35,7 @@ final class Switchboard: Host, ReplicaDelegate {
   let peerSettings: PeerSettings
   let reloads = ReloadRecord()
   let pulse = ReadPulse()
+  let memberStatuses = MemberStatuses()
   /// False until the feature level of a new group is decided.
   let isFounded = Atomic(false)
   let relay: LeaderRelay

@@ -7,7 +7,6 @@
   import Synchronization
 
   extension ReplicaService: PostgresSource {
-    var cluster: ClusterID { switchboard.cluster }
     var isLeading: Bool { (try? switchboard.leading()) != nil }
   }
 

@@ -93,7 +93,7 @@ final class LeaderRelay: Sendable {
   ///   member.
   func pass(
     _ request: Request, for client: ClientIdentity, to leader: ReplicaID, at addresses: [Address],
-    through items: ItemStream
+    eachItem item: ([UInt8]) async -> Bool
   ) async -> Response? {
     guard let connection = await connection(to: leader, at: addresses) else { return nil }
     // The request is not marked for forwarding, so a member that is no longer the leader refuses
@@ -101,7 +101,7 @@ final class LeaderRelay: Sendable {
     var passed = Request(request.payload, timeout: request.timeout, credit: request.credit)
     passed.author = client.origin.author
     do throws(RequestFailure) {
-      return .answer(try await connection.call(passed) { await items.send($0) })
+      return .answer(try await connection.call(passed, eachItem: item))
     } catch {
       switch error {
       case .tooManyRequests, .answerTooLong: return .failure(error)
@@ -205,6 +205,7 @@ extension Switchboard {
       leader != identity.replica, response.isForLeader || request.asksForStatus
     else { return response }
     return await relay.pass(
-      request, for: client, to: leader, at: book.addresses(of: leader), through: items) ?? response
+      request, for: client, to: leader, at: book.addresses(of: leader),
+      eachItem: { await items.send($0) }) ?? response
   }
 }

@@ -10,6 +10,8 @@ import AionRaft
 struct ReplicaService: ControlPlaneService {
   let switchboard: Switchboard
 
+  var cluster: ClusterID { switchboard.cluster }
+
   private func plane() throws(ClusterError) -> ReplicatedControlPlane {
     guard let plane = switchboard.plane else { throw .closed }
     return plane

@@ -8,8 +8,8 @@ package struct TableListing: CatalogListing {
   package static let name = "tables"
   package static let summary = "Tables that have a record."
   package static let columns: [ListingColumn<Record>] = [
-    .init("table", { $0.name }, in: .aionctl),
-    .init("id", { $0.table.key.description }, in: .aionctl),
+    .init("table", { $0.name }, heading: "name", in: .aionctl),
+    .init("id", { $0.table.key.description }, heading: "table", in: .aionctl),
     .init("routing", { $0.table.routing.description }, in: .aionctl),
     .init("shards", { UInt64($0.shards) }, in: .aionctl),
     .init("policy", { $0.policy }, in: .aionctl),

@@ -1,0 +1,308 @@
+#!/usr/bin/env python3
+"""A node of the sharded store, on the HTTP interface (Docs/Building/AnyLanguage.md).
+
+A leader sends its whole copy of a shard with every message, so it needs no log. It cannot split.
+The numbers in the comments are those of the engine's promises in Docs/Building/Leadership.md.
+"""
+
+import argparse
+import asyncio
+import json
+import os
+import random
+import struct
+import sys
+import time
+import urllib.error
+import urllib.request
+from pathlib import Path
+from typing import Any
+
+Json = dict[str, Any]
+NOT_LEADER, UNKNOWN = b"\x02", b"\x03"
+
+
+def save(path: Path, value: object) -> None:
+    """Replaces a file in one step, and returns once that is on disk."""
+    with open(path.with_suffix(".new"), "w") as file:
+        json.dump(value, file)
+        file.flush()
+        os.fsync(file.fileno())
+    os.replace(path.with_suffix(".new"), path)
+    folder = os.open(path.parent, os.O_RDONLY)
+    os.fsync(folder)
+    os.close(folder)
+
+
+def name_of(replica: Json) -> str:
+    return f"{replica['node']}#{replica['placing']}"
+
+
+class Replica:
+    """One copy of a shard, and what its leader knows of the others."""
+
+    def __init__(self, node: "Node", path: Path) -> None:
+        self.node, self.path = node, path
+        self.position, self.rows = [0, 0], dict[str, str]()  # epoch and offset of the last write
+        if path.exists():
+            self.position, self.rows = json.loads(path.read_text())
+        self.assignment: Json | None = None
+        self.epoch = 0  # the highest that it has been told, or has followed
+        self.is_leading = False
+        self.round = 0  # rises with everything that a majority must confirm
+        self.needed = 0  # the round that confirms the assignment
+        self.written = 0  # the round of the last write
+        self.answered: dict[str, int] = {}
+        self.news = asyncio.Event()
+
+    def assign(self, new: Json) -> None:
+        old, self.assignment = self.assignment or {}, new
+        is_new = not self.is_leading or int(new["epoch"]) > self.epoch
+        self.epoch = max(self.epoch, int(new["epoch"]))
+        self.is_leading = new["duty"] != "follow" and int(new["epoch"]) == self.epoch
+        if self.is_leading and is_new:
+            self.answered = {}
+        if self.is_leading and (is_new or new["nextVoters"] not in ([], old["nextVoters"])):
+            self.write()  # (4), and the entry that both majorities must have (1)
+        self.needed = self.written
+        self.send()
+
+    def write(self) -> None:
+        self.position = [self.epoch, self.position[1] + 1]
+        save(self.path, [self.position, self.rows])
+        self.round += 1
+        self.written = self.round
+
+    def send(self) -> None:
+        """Sends the copy to those that lack this round. Lost messages are sent again."""
+        self.news.set()
+        self.news = asyncio.Event()
+        if not (self.is_leading and (own := self.assignment)):
+            return
+        for other in own["voters"] + own["learners"]:
+            if other != own["replica"] and self.answered.get(name_of(other), 0) < self.round:
+                self.post(other, {"round": self.round, "copy": [self.position, self.rows]})
+
+    def post(self, other: Json, message: Json) -> None:
+        if own := self.assignment:
+            head = {"shard": own["shard"], "from": own["replica"], "to": name_of(other)}
+            self.node.post(other["rpcEndpoint"], head | {"epoch": self.epoch} | message)
+
+    def receive(self, message: Json) -> None:
+        own = self.assignment
+        if not own or message["to"] != name_of(own["replica"]) or message["epoch"] < self.epoch:
+            return  # (2)
+        if message["epoch"] > self.epoch:
+            self.epoch, self.is_leading = message["epoch"], False
+        if "copy" in message:
+            # A new leader's copy replaces any tail. A late message takes nothing back.
+            if self.position[0] != self.epoch or self.position < message["copy"][0]:
+                self.position, self.rows = message["copy"]
+                save(self.path, message["copy"])
+            self.post(message["from"], {"round": message["round"]})
+        else:
+            sender = name_of(message["from"])
+            self.answered[sender] = max(self.answered.get(sender, 0), message["round"])
+        self.news.set()
+        self.news = asyncio.Event()
+
+    def is_confirmed(self, wanted: int) -> bool:
+        """(1): whether a majority of the voters has this round, and one of the next voters."""
+        if not (self.is_leading and (own := self.assignment)):
+            return False
+        answered = self.answered | {name_of(own["replica"]): wanted}
+        return all(
+            2 * sum(answered.get(name_of(voter), 0) >= wanted for voter in voters) > len(voters)
+            for voters in (own["voters"], own["nextVoters"])
+            if voters
+        )
+
+    async def perform(self, kind: int, key: str, argument: bytes) -> bytes:
+        """Carries out a client's get (1), put (2) or add (3)."""
+        if not (self.is_leading and self.assignment and self.assignment["duty"] == "lead"):
+            return NOT_LEADER
+        if kind == 2:
+            self.rows[key] = argument[4:].decode()
+        elif kind == 3:
+            old = self.rows.get(key, "")
+            number = int(old) if old.removeprefix("-").isdecimal() else 0
+            self.rows[key] = str(number + struct.unpack(">q", argument)[0])
+        if kind != 1:
+            self.write()
+        elif time.clock_gettime(time.CLOCK_BOOTTIME) >= self.node.lease_end:
+            self.round += 1  # (5): without the lease a majority must confirm the epoch
+        epoch, wanted, value = self.epoch, self.round, self.rows.get(key)
+        self.send()
+        while self.epoch == epoch and self.is_leading and not self.is_confirmed(wanted):
+            await self.news.wait()
+        if self.epoch != epoch or not self.is_leading:
+            return NOT_LEADER if kind == 1 else UNKNOWN
+        if value is None:
+            return struct.pack(">BI", 1, 0)
+        return struct.pack(">BII", 1, 1, len(value.encode())) + value.encode()
+
+    def place(self) -> Json:
+        return {"epoch": str(self.position[0]), "offset": str(self.position[1])}
+
+    def report(self, own: Json) -> Json:
+        return {
+            "shard": own["shard"],
+            "revision": own["revision"],
+            "placing": own["replica"]["placing"],
+            "position": self.place(),
+            "isConfirmed": own["duty"] == "lead" and self.is_confirmed(self.needed),
+        }
+
+
+class Node:
+    """The host's part, and the sockets."""
+
+    def __init__(self, options: argparse.Namespace) -> None:
+        self.options, self.folder = options, Path(options.directory)
+        self.replicas = {
+            path.stem.replace("_", "/"): Replica(self, path) for path in self.folder.glob("*.copy")
+        }
+        if not (self.folder / "disk").exists():
+            save(self.folder / "disk", str(random.randrange(1, 2**64)))
+        self.lease_end = 0.0
+        self.is_cut_off = self.is_leaving = False
+        self.links: dict[str, asyncio.Task[tuple[asyncio.StreamReader, asyncio.StreamWriter]]] = {}
+
+    def call(self, request: Json) -> Json | None:
+        """One call of the control plane. After a failure the next one goes to another member."""
+        url = f"http://{self.options.api[0]}/v1/nodes/{self.options.name}/host"
+        body, headers = json.dumps(request).encode(), {"Content-Type": "application/json"}
+        try:
+            asked = urllib.request.Request(url, body, headers)
+            with urllib.request.urlopen(asked, timeout=self.options.ttl * 0.6) as answer:
+                return dict(json.load(answer))
+        except urllib.error.HTTPError as refusal:
+            if refusal.code < 500 and (problem := json.load(refusal))["sqlState"] != "40001":
+                sys.exit(f"{self.options.name}: {problem['detail']}")
+        except OSError:
+            pass
+        self.options.api.append(self.options.api.pop(0))
+        return None
+
+    async def host(self, address: str) -> None:
+        request: Json = {
+            "rpcEndpoint": address,
+            "agent": str(random.randrange(1, 2**64)),
+            "disk": json.loads((self.folder / "disk").read_text()),
+            "timeToLiveMilliseconds": self.options.ttl * 1000,
+            "bringsReplicas": bool(self.replicas),
+            "version": "0",
+        }
+        answer: Json = {"probed": [], "awaitsConfirmation": False}
+        for sequence in range(1, sys.maxsize):
+            assigned = [(one, one.assignment) for one in self.replicas.values() if one.assignment]
+            reports = [
+                one.report(own) for one, own in assigned if own["isWatched"] or answer["probed"]
+            ]
+            leads = any(own["duty"] != "follow" and own["voters"][1:] for _, own in assigned)
+            if self.is_leaving and not leads:
+                self.lease_end, request["isGoodbye"] = 0, True
+            request |= {"sequence": str(sequence), "reports": reports, "isLeaving": self.is_leaving}
+            request["wait"] = not (reports or self.is_leaving)
+            stored = [
+                {"shard": shard, "position": one.place(), "start": ""}
+                for shard, one in self.replicas.items()
+            ]
+            sent = time.clock_gettime(time.CLOCK_BOOTTIME)
+            more = {"stored": stored} if answer["awaitsConfirmation"] else {}
+            new = await asyncio.to_thread(self.call, request | more)
+            if "isGoodbye" in request:
+                return
+            if new and new["standing"] not in ("live", "heldDown"):
+                sys.exit(f"{self.options.name} has ended: {new['standing']}")
+            if new and new["standing"] == "live":
+                answer = new
+                request |= {"registration": new["registration"], "round": new["round"]}
+                if int(new["version"]) > int(request["version"]):
+                    self.take(new)
+                    request |= {"version": new["version"], "bringsReplicas": False}
+            if new:  # only after the assignments, which may revoke a grant
+                self.lease_end = sent + new["leaseMilliseconds"] / 1000
+            await asyncio.sleep(0.01 if new and new["standing"] == "live" else 0.05)
+
+    def take(self, answer: Json) -> None:
+        wanted = {assignment["shard"]: assignment for assignment in answer["assignments"]}
+        for shard, replica in list(self.replicas.items()):
+            if shard in wanted:
+                is_gone = 0 < replica.position[0] < int(wanted[shard]["tableCreated"])
+            else:
+                is_gone = answer["isComplete"] or shard in answer["removed"]
+            if is_gone:
+                replica.is_leading = False
+                replica.send()
+                self.replicas.pop(shard).path.unlink(missing_ok=True)
+        for shard, assignment in wanted.items():
+            if shard not in self.replicas:
+                path = self.folder / f"{shard.replace('/', '_')}.copy"
+                self.replicas[shard] = Replica(self, path)
+            self.replicas[shard].assign(assignment)
+
+    def post(self, address: str, message: Json) -> None:
+        """Sends a message to another node if there is a connection, and else makes one."""
+        link = self.links.get(address)
+        if link is None or link.done() and (link.exception() or link.result()[0].at_eof()
+                                            or link.result()[1].is_closing()):  # fmt: skip
+            host, port = address.rsplit(":", 1)
+            self.links[address] = asyncio.create_task(asyncio.open_connection(host, int(port)))
+        elif link.done() and not self.is_cut_off:
+            writer, packet = link.result()[1], b"\x01" + json.dumps(message).encode()
+            if writer.transport.get_write_buffer_size() < 2**20:
+                writer.write(struct.pack(">I", len(packet)) + packet)
+
+    async def serve(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
+        """A packet is its length and its fields (StoreService/Packet.swift)."""
+
+        async def answer(packet: bytes) -> None:
+            number, database, table, shard, kind, length = struct.unpack(">xQIQIBI", packet[:30])
+            key, rest = packet[30 : 30 + length].decode(), packet[30 + length :]
+            replica = self.replicas.get(f"{database}/{table}/shard-{shard}")
+            reply = await replica.perform(kind, key, rest) if replica else NOT_LEADER
+            if not writer.is_closing():
+                writer.write(struct.pack(">IBQ", 9 + len(reply), 3, number) + reply)
+
+        try:
+            async with asyncio.TaskGroup() as requests:
+                while True:
+                    packet = await reader.readexactly(int.from_bytes(await reader.readexactly(4)))
+                    if packet[0] == 2:
+                        requests.create_task(answer(packet))
+                    elif not self.is_cut_off:
+                        message = json.loads(packet[1:])
+                        if replica := self.replicas.get(message["shard"]):
+                            replica.receive(message)
+        except* (EOFError, OSError, asyncio.CancelledError):
+            writer.close()
+
+    def read_command(self) -> None:
+        """The lines cut and join begin and end a partition. At the end the node leaves."""
+        if words := os.read(0, 4096).split():
+            self.is_cut_off = words[-1] == b"cut"
+        else:
+            asyncio.get_running_loop().remove_reader(0)
+            self.is_leaving = True
+
+    async def run(self) -> None:
+        host, port = self.options.listen.rsplit(":", 1)
+        server = await asyncio.start_server(self.serve, host, int(port))
+        asyncio.get_running_loop().add_reader(0, self.read_command)
+        hosting = asyncio.create_task(self.host(f"{host}:{server.sockets[0].getsockname()[1]}"))
+        while not hosting.done():
+            await asyncio.sleep(0.05)
+            for replica in self.replicas.values():
+                replica.send()
+        await hosting
+
+
+if __name__ == "__main__":
+    parser = argparse.ArgumentParser(description="Run one node until standard input ends.")
+    parser.add_argument("--name", required=True)
+    parser.add_argument("--directory", required=True, help="an existing directory for its data")
+    parser.add_argument("--listen", default="127.0.0.1:0")
+    parser.add_argument("--api", action="append", required=True, help="host:port of aiond --api")
+    parser.add_argument("--ttl", type=int, default=10, help="its time to live, in seconds")
+    asyncio.run(Node(parser.parse_args()).run())

@@ -1,0 +1,81 @@
+import Foundation
+
+/// A connection to an HTTP/1.1 server on loopback, for one thread. Its calls block.
+package final class HTTPConnection {
+  package struct Answer: Sendable {
+    package var status: Int
+    /// By their names in lower case.
+    package var headers: [String: String]
+    package var text: String
+  }
+
+  private let descriptor: Int32
+  private var received: [UInt8] = []
+  private var buffer = [UInt8](repeating: 0, count: 1 << 16)
+
+  /// - Parameter seconds: How long each read and write may take.
+  package init?(port: Int, seconds: Int = 120) {
+    guard let descriptor = LoopbackSocket.open() else { return nil }
+    self.descriptor = descriptor
+    var time = timeval(tv_sec: seconds, tv_usec: 0)
+    for option in [SO_RCVTIMEO, SO_SNDTIMEO] {
+      setsockopt(descriptor, SOL_SOCKET, option, &time, socklen_t(MemoryLayout<timeval>.size))
+    }
+    guard LoopbackSocket.connect(descriptor, to: port) else { return nil }
+  }
+
+  deinit { close(descriptor) }
+
+  /// The bytes of a request. Headers replace those that it has by itself.
+  package static func request(
+    _ method: String, _ target: String, body: String? = nil, headers: [String: String] = [:]
+  ) -> [UInt8] {
+    var all = ["host": "localhost"]
+    if let body {
+      (all["content-type"], all["content-length"]) = ("application/json", "\(body.utf8.count)")
+    }
+    let lines = all.merging(headers) { $1 }.map { "\($0): \($1)\r\n" }.sorted().joined()
+    return Array("\(method) \(target) HTTP/1.1\r\n\(lines)\r\n\(body ?? "")".utf8)
+  }
+
+  /// One request on a connection and a thread of its own.
+  package static func ask(_ request: [UInt8], port: Int, seconds: Int = 120) async -> Answer? {
+    await withCheckedContinuation { continuation in
+      Thread.detachNewThread {
+        continuation.resume(returning: HTTPConnection(port: port, seconds: seconds)?.ask(request))
+      }
+    }
+  }
+
+  /// - Returns: nil without an answer that has a `Content-Length`.
+  package func ask(_ request: [UInt8]) -> Answer? {
+    guard send(descriptor, request, request.count, Int32(MSG_NOSIGNAL)) == request.count else {
+      return nil
+    }
+    var end = received.firstRange(of: [13, 10, 13, 10])
+    while end == nil, receive() { end = received.firstRange(of: [13, 10, 13, 10]) }
+    guard let end else { return nil }
+    let lines = received[..<end.lowerBound].split { $0 == 13 || $0 == 10 }.map {
+      String(decoding: $0, as: UTF8.self)
+    }
+    var headers: [String: String] = [:]
+    for pair in lines.dropFirst().map({ $0.split(separator: ":", maxSplits: 1) })
+    where pair.count == 2 {
+      headers[pair[0].lowercased()] = String(pair[1].drop { $0 == " " })
+    }
+    guard let status = Int(lines[0].dropFirst(9).prefix(3)),
+      let length = headers["content-length"].flatMap({ Int($0) })
+    else { return nil }
+    while received.count < end.upperBound + length { guard receive() else { return nil } }
+    defer { received.removeFirst(end.upperBound + length) }
+    return Answer(
+      status: status, headers: headers,
+      text: String(decoding: received[end.upperBound...].prefix(length), as: UTF8.self))
+  }
+
+  private func receive() -> Bool {
+    let count = recv(descriptor, &buffer, buffer.count, 0)
+    if count > 0 { received += buffer[..<count] }
+    return count > 0
+  }
+}

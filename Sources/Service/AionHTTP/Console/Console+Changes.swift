@@ -1,0 +1,99 @@
+import AionCatalog
+import AionModel
+import AionRPC
+
+extension Console {
+  /// The newest 40 that pass, newest first. It reads back through about 20,000 commands at most.
+  ///
+  /// - Returns: With the `before` of the next older page; nil if no older change is kept.
+  func recentChanges(
+    before end: LogIndex, passing: (Change) -> Bool
+  ) async throws -> (changes: [Change], older: LogIndex?) {
+    var (found, end, budget) = ([Change](), min(end, state.applied.next), 20_000)
+    while end > 1, budget > 0 {
+      var (start, isOldest) = (LogIndex(max(end.rawValue, 257) - 256), false)
+      var page: ChangePage
+      do { page = try await source.changes(from: start) } catch ClusterError.compacted(
+        _, let oldest)
+      {
+        guard oldest < end else { return (found, nil) }
+        (start, isOldest) = (oldest, true)
+        page = try await source.changes(from: start)
+      }
+      for change in page.changes.reversed() where change.index < end {
+        budget -= change.batch.commands.count
+        if change.isOfCatalog, passing(change) { found.append(change) }
+        if found.count == 40 { return (found, change.index) }
+      }
+      if isOldest { return (found, nil) }
+      (end, budget) = (start, budget - 1)
+    }
+    return (found, end > 1 ? end : nil)
+  }
+
+  func changes() async throws -> Content {
+    let (node, table, shard, text) = (
+      try take("node", .node), try take("table", .table), try take("shard", .shard), target["text"]
+    )
+    let (changes, older) = try await recentChanges(
+      before: try take("before", .id) ?? state.applied.next
+    ) { change in
+      let commands = change.batch.commands
+      let isOfTable = table.map { key in
+        commands.indices.contains {
+          commands[$0].concerns(key, outcome: change.outcome.ofCommand(at: $0))
+        }
+      }
+      guard isOfTable != false, shard.map({ !change.commands(concerning: $0).isEmpty }) != false,
+        node.map({ node in commands.contains { $0.concerns(node) } }) != false
+      else { return false }
+      return text.map {
+        "\(change.batch.origin?.author?.description ?? "") \(change.batch.origin?.cause ?? "") \(commands.prefix(16))"
+          .contains($0)
+      } ?? true
+    }
+    let filters = [
+      ("text", "Who, why or what"), ("node", "Node"), ("table", "Table id"), ("shard", "Shard id"),
+    ]
+    let inputs = filters.map {
+      "<label>\($1) <input name=\"\($0)\" value=\"\(target[$0] ?? "")\"></label>" as HTML
+    }
+    let kept = filters.compactMap { name, _ in
+      target[name].map { "&amp;\(name)=\(query: $0)" as HTML }
+    }
+    let more: HTML =
+      older.map { "<a href=\"/console/changes?before=\($0)\(kept)\">Older changes</a>" }
+      ?? "No older change is in memory. <code>aionlog history</code> reads the log."
+    return Content(
+      title: "Changes",
+      body:
+        "<section><form>\(inputs)<button>Filter</button></form>\(self.table(of: changes, concerning: shard))\(HTML.note(more))</section>"
+    )
+  }
+
+  func table(of changes: some Sequence<Change>, concerning shard: ShardKey?) -> HTML {
+    let rows = changes.map { change -> [HTML] in
+      let commands =
+        shard.map(change.commands(concerning:))
+        ?? change.batch.commands.filter { $0.kind != "applyOnce" }
+      let key = commands.first?.subjects.changedShard
+      let words: HTML = "\(commands.first?.description.cut(to: ByteCount(200)) ?? "")"
+      let what: HTML =
+        key.map { shard == nil ? "<a href=\"/console/shard?id=\($0)\">\(words)</a>" : words }
+        ?? words
+      let rest: HTML =
+        commands.count > 1 ? " <span class=\"note\">and \(commands.count - 1) more</span>" : ""
+      let cause = key.map { change.batch.origin?.cause(of: $0) } ?? change.batch.origin?.cause
+      let time = "\(change.proposedAt)"
+      return [
+        "\(change.index)", "<span class=\"what\">\(what)\(rest)</span>",
+        "<time datetime=\"\(time)\">\(time.prefix(10)) \(time.dropFirst(11).prefix(8))</time>",
+        "\(change.batch.origin?.author?.description ?? "the control plane")",
+        "\(cause ?? "–")",
+      ]
+    }
+    return .table(
+      ["Index", "What", "When (UTC)", "Who", "Why"], rows,
+      else: "No such change is among the recent ones.")
+  }
+}

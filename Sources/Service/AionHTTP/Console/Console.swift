@@ -1,0 +1,139 @@
+package import AionCatalog
+package import AionModel
+package import AionPlacement
+package import AionRPC
+
+/// A page of the console.
+package struct ConsoleView: Sendable {
+  package var status: Int
+  package var html: String
+
+  package init(status: Int, html: String) { (self.status, self.html) = (status, html) }
+}
+
+/// What the console needs of the member that renders it.
+package protocol ConsoleSource: Sendable {
+  /// The state, and the leader's observations; on another member they are empty.
+  func situation() -> (watch: ClusterWatch, state: ClusterSnapshot)
+  func status() async -> ServiceStatus
+  func health(of state: ClusterSnapshot, by watch: ClusterWatch) -> ShardHealth
+  /// Those in the catalog, and those of the settings.
+  func attributes(of node: NodeID, in state: ClusterSnapshot) -> [NodeAttributeConstraint]
+  /// The recent statuses of the members that answer.
+  func statuses(of members: [PeerIdentity]) async -> [ServiceStatus]
+  func changes(from index: LogIndex) async throws(ClusterError) -> ChangePage
+  func forecast(_ request: ForecastRequest) async throws(ClusterError) -> ForecastPage
+}
+
+/// Renders one view (Docs/Operating/Console.md).
+package struct Console {
+  /// A view before it gets its frame.
+  struct Content {
+    var title: String
+    var body: HTML
+    /// False if making it takes long.
+    var isRefreshed = true
+  }
+
+  let source: any ConsoleSource
+  let target: Target
+  let status: ServiceStatus
+  let watch: ClusterWatch
+  let state: ClusterSnapshot
+
+  /// - Parameter text: The path and the query.
+  package static func view(_ text: String, of source: any ConsoleSource) async -> ConsoleView {
+    guard let target = try? Target(text) else { return ConsoleView(status: 400, html: "") }
+    let (status, (watch, state)) = (await source.status(), source.situation())
+    let console = Console(
+      source: source, target: target, status: status, watch: watch, state: state)
+    do {
+      return ConsoleView(status: 200, html: console.framed(try await console.content()).text)
+    } catch {
+      let problem = Problem(error)
+      let content = Content(
+        title: "Nothing to show", body: "<section><p>\(problem.message)</p></section>")
+      return ConsoleView(status: problem.status, html: console.framed(content).text)
+    }
+  }
+
+  private func content() async throws -> Content {
+    switch target.path {
+    case "/console", "/console/": await overview()
+    case "/console/nodes": nodes()
+    case "/console/node": try await node(need("name", .node))
+    case "/console/databases": try databases()
+    case "/console/database": try database(need("id", .id))
+    case "/console/table": try table(need("id", .table))
+    case "/console/shard": try await shard(need("id", .shard))
+    case "/console/moving": moving()
+    case "/console/changes": try await changes()
+    default: throw Problem.missing("such view")
+    }
+  }
+
+  func take<Value>(_ name: String, _ form: Form<Value>) throws -> Value? {
+    try target[name].map { try Fields([], texts: [(name, $0)]).need(name, form) }
+  }
+
+  private func need<Value>(_ name: String, _ form: Form<Value>) throws -> Value {
+    try Fields([], texts: target[name].map { [(name, $0)] } ?? []).need(name, form)
+  }
+
+  private static let tabs = [
+    ("", "Overview", ["", "/"]), ("/nodes", "Nodes", ["/nodes", "/node"]),
+    ("/databases", "Databases", ["/databases", "/database", "/table", "/shard"]),
+    ("/moving", "Moving now", ["/moving"]), ("/changes", "Changes", ["/changes"]),
+  ]
+
+  private func framed(_ content: Content) -> HTML {
+    let tabs = Self.tabs.map { path, title, own -> HTML in
+      let current: HTML =
+        own.contains { target.path == "/console" + $0 } ? " aria-current=\"page\"" : ""
+      return "<a href=\"/console\(path)\"\(current)>\(title)</a>"
+    }
+    let caution: HTML =
+      status.role == .leader
+      ? ""
+      : "<p class=\"verdict warn\">\(Condition.warn.mark)No leader answers. This is what member \(status.replica.name) knows; it may be out of date.</p>"
+    return """
+      <!DOCTYPE html><html lang="en"><head><meta charset="utf-8">
+      <meta name="viewport" content="width=device-width, initial-scale=1">
+      <title>\(content.title) · aion-cluster</title><link rel="icon" href="/console/icon.svg">
+      <link rel="stylesheet" href="/console/style.css"><script src="/console/refresh.js" defer></script>
+      </head><body><a class="skip" href="#main">Skip to the content</a>
+      <header><b>aion-cluster</b><nav aria-label="Views">\(tabs)</nav>
+      <label id="live" hidden><input type="checkbox" checked> Refresh</label></header>
+      <p id="stale" class="verdict warn" role="status" hidden>\(Condition.warn.mark)This member does not answer. The page is out of date.</p>
+      <main id="main" data-refresh="\(content.isRefreshed)"><h1>\(content.title)</h1>\(caution)\(content.body)
+      <footer>Cluster \(status.cluster) · index \(state.applied) · from member \(status.replica.name) · release \(status.release)</footer>
+      </main></body></html>
+      """
+  }
+}
+
+// MARK: - Links
+
+extension Console {
+  func name(of key: TableKey) -> String {
+    let database = state.database(key.database)?.name ?? "\(key.database)"
+    guard let table = state.table(key) else { return "\(database)/\(key.relation)" }
+    return "\(database).\(table.schema == "public" ? table.name : table.qualifiedName)"
+  }
+
+  func link(_ key: TableKey) -> HTML { "<a href=\"/console/table?id=\(key)\">\(name(of: key))</a>" }
+
+  func link(_ key: ShardKey, isShort: Bool = false) -> HTML {
+    "<a href=\"/console/shard?id=\(key)\">\(isShort ? "" : name(of: key.table) + " ")\(key.shard)</a>"
+  }
+}
+
+extension String {
+  /// As one word of a shell command.
+  var forShell: String {
+    let isPlain =
+      !hasPrefix("-")
+      && allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "-._/".contains($0)) }
+    return isPlain ? self : "'" + replacing("'", with: #"'\''"#) + "'"
+  }
+}

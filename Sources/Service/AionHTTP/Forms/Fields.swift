@@ -1,0 +1,89 @@
+import AionModel
+import AionText
+
+/// The values of a request, by name. A reader that runs on one without a request declares what it
+/// would read, so that the OpenAPI file cannot differ from the code.
+final class Fields {
+  private enum Given { case json(ParsedJSON.Content), text(String) }
+
+  /// Nil while a reader is being described.
+  private var given: [String: Given]?
+  private(set) var declared: [Declared] = []
+
+  init() {}
+
+  /// - Parameter texts: The parameters of path and query.
+  init(_ members: [ParsedJSON.Member], texts: [(name: String, value: String)] = []) throws {
+    given = [:]
+    for (name, value) in members.map({ ($0.name, Given.json($0.value.content)) })
+      + texts.map({ ($0.name, .text($0.value)) })
+    {
+      guard given?.updateValue(value, forKey: name) == nil else {
+        throw Problem.invalid("\(Self.shown(name)) is given twice")
+      }
+    }
+  }
+
+  convenience init(body: [UInt8], texts: [(name: String, value: String)]) throws {
+    guard !body.isEmpty else {
+      try self.init([], texts: texts)
+      return
+    }
+    let content: ParsedJSON.Content
+    do throws(JSONFault) {
+      let start = body.starts(with: [0xEF, 0xBB, 0xBF]) ? 3 : 0
+      content = try ParsedJSON(line: body[start...], deepest: APILimits.nesting).content
+    } catch {
+      throw Problem(400, "22032", "the body is no JSON in UTF-8: \(error)")
+    }
+    guard case .object(let members) = content else {
+      throw Problem.invalid("the body must be an object")
+    }
+    try self.init(members, texts: texts)
+  }
+
+  /// A value that must be given.
+  func need<Value>(_ name: String, _ form: Form<Value>, _ help: String? = nil) throws -> Value {
+    guard
+      let value = try find(name, form, help, isRequired: true) ?? (given == nil ? form.sample : nil)
+    else {
+      throw Problem.invalid("\"\(name)\" is missing: \(form.expected)")
+    }
+    return value
+  }
+
+  /// A value that may be left out.
+  func take<Value>(_ name: String, _ form: Form<Value>, _ help: String? = nil) throws -> Value? {
+    try find(name, form, help, isRequired: false)
+  }
+
+  /// Refuses what nobody has read: it may be a misspelled precondition.
+  func finish() throws {
+    guard let name = given?.keys.min() else { return }
+    throw Problem.invalid("\(Self.shown(name)) is unknown here; /v1/openapi.json has the names")
+  }
+
+  private func find<Value>(
+    _ name: String, _ form: Form<Value>, _ help: String?, isRequired: Bool
+  ) throws -> Value? {
+    guard given != nil else {
+      declared.append(Declared(name: name, schema: form.schema, isRequired: isRequired, help: help))
+      return nil
+    }
+    let content: ParsedJSON.Content
+    switch given?.removeValue(forKey: name) {
+    case nil: return nil
+    case .json(let json): content = json
+    case .text(let text) where form.schema["type"] == .text("integer"): content = .number(text)
+    case .text(let text) where form.schema["type"] == .text("boolean"):
+      content = Bool(text).map { .flag($0) } ?? .null
+    case .text(let text): content = .text(text)
+    }
+    guard let value = try form.read(content) else {
+      throw Problem.invalid("\"\(name)\" must be \(form.expected)")
+    }
+    return value
+  }
+
+  private static func shown(_ name: String) -> String { "\"\(name.cut(to: ByteCount(64)))\"" }
+}

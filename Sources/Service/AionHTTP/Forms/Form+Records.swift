@@ -1,0 +1,204 @@
+import AionCatalog
+import AionModel
+import AionRPC
+import AionText
+
+/// A record, and the state that has the rest of its answer.
+struct Found<Record: Sendable>: Sendable {
+  let record: Record
+  let state: ClusterSnapshot
+}
+
+extension Form<Found<DatabaseDescriptor>> {
+  static let database = shape("Database") {
+    Property("database", .id) { $0.record.id }
+    Property("name", .text) { $0.record.name }
+    Property("owner", .text) { $0.record.owner }
+    Property("encoding", .text) { $0.record.encoding }
+    Property("collate", .text) { $0.record.collate }
+    Property("ctype", .text) { $0.record.ctype }
+    Property(maybe: "tablespace", .id) { $0.record.tablespace }
+    Property(maybe: "connectionLimit", .count) { $0.record.connectionLimit.map { Int($0) } }
+    Property("isTemplate", .flag) { $0.record.isTemplate }
+    Property("allowsConnections", .flag) { $0.record.allowsConnections }
+    Property("createdAt", .time) { $0.record.createdAt }
+    Property(maybe: "policy", .text) { $0.state.attachedPolicy(of: .database($0.record.id)) }
+  }
+}
+
+extension Form<Found<ClusterRoleDescriptor>> {
+  static let role = shape("Role") {
+    Property("name", .text) { $0.record.name }
+    Property("canLogin", .flag) { $0.record.canLogin }
+    Property("isSuperuser", .flag) { $0.record.isSuperuser }
+    Property("canCreateDatabase", .flag) { $0.record.canCreateDatabase }
+    Property("canCreateRole", .flag) { $0.record.canCreateRole }
+    Property("inheritsPrivileges", .flag) { $0.record.inheritsPrivileges }
+    Property(maybe: "connectionLimit", .count) { $0.record.connectionLimit.map { Int($0) } }
+    Property(maybe: "validUntil", .time) { $0.record.validUntil }
+    Property("hasPassword", .flag) { $0.record.passwordHash != nil }
+  }
+}
+
+extension Form<Found<NodeDescriptor>> {
+  static let nodeRecord = shape("Node") {
+    Property("node", .node) { $0.record.id }
+    Property("rpcEndpoint", .text) { $0.record.rpcEndpoint }
+    Property("isLive", .flag) { $0.record.isLive }
+    Property("isDraining", .flag) { $0.record.isDraining }
+    Property(maybe: "registered", .id, "The index at which its agent or host has registered.") {
+      $0.record.registration?.epoch
+    }
+    Property(maybe: "timeToLiveMilliseconds", .timeToLive) { $0.record.registration?.timeToLive }
+    Property("attributes", .list(of: .attribute)) { $0.state.attributes(of: $0.record.id) }
+    Property("leaders", .count) { $0.state.replicaCounts(on: $0.record.id).leaders }
+    Property("followers", .count) { $0.state.replicaCounts(on: $0.record.id).followers }
+    Property("learners", .count) { $0.state.replicaCounts(on: $0.record.id).learners }
+  }
+}
+
+extension Form<Found<TableDescriptor>> {
+  static let tableRecord = shape("Table") {
+    Property("table", .table) { $0.record.key }
+    Property("schema", .text) { $0.record.schema }
+    Property("name", .text) { $0.record.name }
+    Property("routing", .choice(TableRouting.allCases)) { $0.record.routing }
+    Property("shardCount", .count) { $0.record.ranges.count }
+    Property(maybe: "policy", .text) { $0.record.policy }
+    Property("leadership", .choice(LeadershipKind.allCases)) { $0.record.leadership }
+    Property("version", .id) { $0.record.version }
+    Property("definition", .bytes) { $0.record.definition }
+  }
+}
+
+extension Found<ShardDescriptor> {
+  var range: ShardRange? {
+    state.table(record.key.table).flatMap {
+      $0.routing == .modulo ? nil : $0.ranges.range(of: record.key.shard)
+    }
+  }
+}
+
+extension Form<Found<ShardDescriptor>> {
+  static let shardRecord = shape("Shard") {
+    Property("shard", .shard) { $0.record.key }
+    Property("placements", .list(of: .placement)) { $0.record.placements }
+    Property(maybe: "leader", .node, "The last one, also during a failover.") {
+      $0.record.leader?.node
+    }
+    Property(maybe: "epoch", .id, "Of its leader: a fencing token.") {
+      $0.record.leader?.leaseEpoch
+    }
+    Property(maybe: "start", .hexadecimal, "The lowest routing value of its range.") {
+      $0.range?.start
+    }
+    Property(maybe: "end", .hexadecimal, "The lowest one above; none for the last range.") {
+      $0.range?.end
+    }
+    Property(maybe: "change", .text, "The change in progress, for people.") {
+      $0.state.hostedShard($0.record.key).flatMap { $0.record.isBusy ? $0.record.words : nil }
+    }
+  }
+}
+
+extension Form<Found<PlacementPolicy>> {
+  static let policy = shape("Policy") {
+    Property("name", .text) { $0.record.name }
+    Property("voters", .count) { $0.record.voters }
+    Property("requiredAttributes", .list(of: .attribute)) { $0.record.requiredAttributes }
+    Property("spreadAttributes", .list(of: .text)) { $0.record.spreadAttributes }
+    Property("leasePreferences", .list(of: .attribute)) { $0.record.leasePreferences }
+  }
+}
+
+extension Form<Found<MetadataEntry>> {
+  static let entry = shape("MetadataEntry") {
+    Property("database", .id) { $0.record.database }
+    Property("key", .bytes) { $0.record.key }
+    Property("value", .bytes) { $0.record.value }
+    Property("index", .id, "Of its last change.") { $0.record.index }
+  }
+}
+
+extension Form<Found<TxnRecord>> {
+  static let transaction = shape("Transaction") {
+    Property("txn", .id) { $0.record.id }
+    Property("status", .choice([TxnRecordStatus.active, .prepared, .committed, .aborted])) {
+      $0.record.status
+    }
+    Property("shards", .list(of: .shard)) { $0.record.scope.shards }
+    Property("participants", .list(of: .text), "Each as SHARD@LEADER.") {
+      $0.record.participants.map { "\($0.shard)" + ($0.leader.map { "@\($0)" } ?? "") }
+    }
+    Property(maybe: "decidedAt", .id) { $0.record.decidedAt }
+    Property(maybe: "coordinator", .node) { $0.state.start(of: $0.record.id)?.coordinator }
+    Property(maybe: "started", .time) { $0.state.start(of: $0.record.id)?.time }
+  }
+}
+
+extension Form<JSONValue> {
+  /// An object whose `kind` says which other members it has.
+  static func kinded(_ title: String, _ description: String) -> Self {
+    let kind = Declared(name: "kind", schema: Form<String>.text.schema, isRequired: true, help: nil)
+    var schema = Declared.schema(of: [kind], isClosed: false)
+    schema.add("additionalProperties", .flag(true))
+    return Form(schema: schema, write: { $0.withStringIdentities }).titled(title, description)
+  }
+
+  static let outcome = kinded(
+    "Outcome",
+    "done; created, with the members of a database; createdTable, with table; split, with shard; began, with txn; allocated and decided, with value."
+  )
+}
+
+extension Form<Applied> {
+  static let applied = shape("Applied") {
+    Property("index", .id, "Of the log entry.") { $0.index }
+    Property("catalogVersion", .id) { $0.catalogVersion }
+    Property("placementEpoch", .id) { $0.placementEpoch }
+    Property("hasChanges", .flag) { $0.hasChanges }
+    Property("outcomes", .list(of: .outcome), "One for each command.") { $0.outcomes.map(\.fields) }
+  }
+}
+
+extension Form<Change> {
+  static let change = shape("Change") {
+    Property("index", .id) { $0.index }
+    Property("time", .time) { $0.proposedAt }
+    Property(maybe: "author", .text) { $0.batch.origin?.author?.description }
+    Property(maybe: "cause", .text) { $0.batch.origin?.cause }
+    Property("commands", .list(of: .kinded("LoggedCommand", "As aionlog dump --json prints it."))) {
+      $0.batch.commands.map(\.fields)
+    }
+    Property("outcomes", .list(of: .outcome)) {
+      ((try? $0.outcome.get())?.outcomes ?? []).map(\.fields)
+    }
+  }
+}
+
+extension Form<ServiceStatus> {
+  private static let member = Form<ServiceStatus.Member>.shape("Member") {
+    Property("replica", .id) { $0.peer.replica }
+    Property("name", .text) { $0.peer.name }
+    Property("address", .text) { $0.peer.address }
+    Property("isVoter", .flag) { $0.votes }
+    Property(maybe: "match", .id, "Its last entry; only the leader knows it.") { $0.matched }
+  }
+
+  static let status = shape("Status") {
+    Property("cluster", .text) { "\($0.cluster)" }
+    Property("release", .text) { $0.release }
+    Property("featureLevel", .count) { Int($0.featureLevel.rawValue) }
+    Property("replica", .id) { $0.replica.replica }
+    Property("name", .text) { $0.replica.name }
+    Property("role", .choice(ServiceStatus.Role.allCases)) { $0.role }
+    Property(maybe: "leader", .id) { $0.leader }
+    Property("term", .id) { $0.term }
+    Property("committed", .id) { $0.committed }
+    Property("applied", .id) { $0.applied }
+    Property("catalogVersion", .id) { $0.catalogVersion }
+    Property("placementEpoch", .id) { $0.placementEpoch }
+    Property("problems", .list(of: .text)) { $0.problem.map { [$0] } ?? [] }
+    Property("members", .list(of: member)) { $0.members }
+  }
+}

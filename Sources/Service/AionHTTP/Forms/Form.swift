@@ -1,0 +1,147 @@
+import AionText
+
+/// How a value looks in JSON. One declaration reads it, writes it, and gives its schema.
+struct Form<Value: Sendable>: Sendable {
+  var schema: JSONValue
+  /// What a message says that the value must be.
+  var expected = ""
+  /// Stands in for the value while a reader is being described; nil if it is only written.
+  var sample: Value?
+  /// Returns nil for another type or form.
+  var read: @Sendable (ParsedJSON.Content) throws -> Value? = { _ in nil }
+  var write: @Sendable (Value) -> JSONValue = { _ in .null }
+
+  /// A string.
+  static func string(
+    _ expected: String, pattern: String? = nil, sample: Value,
+    read: @escaping @Sendable (String) throws -> Value?,
+    write: @escaping @Sendable (Value) -> String
+  ) -> Self {
+    Form(
+      schema: JSONValue(fields: ["type": .text("string"), "pattern": pattern.map { .text($0) }]),
+      expected: expected, sample: sample,
+      read: { if case .text(let text) = $0 { try read(text) } else { nil } },
+      write: { .text(write($0)) })
+  }
+
+  /// One of some cases, by its name.
+  static func choice(_ cases: [Value]) -> Self {
+    let names = cases.map { "\($0)" }
+    var form = string(names.joined(separator: " or "), sample: cases[0]) {
+      names.firstIndex(of: $0).map { cases[$0] }
+    } write: {
+      "\($0)"
+    }
+    form.schema.add("enum", .list(names.map { .text($0) }))
+    return form
+  }
+
+  static func list<Element>(of element: Form<Element>) -> Self where Value == [Element] {
+    Form(
+      schema: JSONValue(fields: ["type": .text("array"), "items": element.schema]),
+      expected: "a list, each \(element.expected)", sample: [],
+      read: { content in
+        guard case .list(let items) = content else { return nil }
+        let values = try items.compactMap { try element.read($0.content) }
+        return values.count == items.count ? values : nil
+      }, write: { .list($0.map(element.write)) })
+  }
+
+  /// An object in a request.
+  static func object(_ title: String, _ body: @escaping @Sendable (Fields) throws -> Value) -> Self
+  {
+    let described = Fields()
+    let sample = try? body(described)
+    return Form(
+      schema: Declared.schema(of: described.declared, title: title, isClosed: true),
+      expected: "an object", sample: sample,
+      read: { content in
+        guard case .object(let members) = content else { return nil }
+        let fields = try Fields(members)
+        let value = try body(fields)
+        try fields.finish()
+        return value
+      })
+  }
+
+  /// An object in an answer.
+  static func shape(_ title: String, @Properties<Value> _ list: () -> [Property<Value>]) -> Self {
+    let properties = list()
+    return Form(
+      schema: Declared.schema(of: properties.map(\.declared), title: title, isClosed: false),
+      write: { value in
+        .object(
+          properties.compactMap { property in
+            property.write(value).map { .init(property.declared.name, $0) }
+          })
+      })
+  }
+
+  /// The value as a string; nil if it is none.
+  func text(of value: Value) -> String? {
+    guard case .text(let text) = write(value) else { return nil }
+    return text
+  }
+
+  /// The same with a description in the schema.
+  func titled(_ title: String, _ description: String) -> Self {
+    var form = self
+    form.schema.add("title", .text(title))
+    form.schema.add("description", .text(description))
+    return form
+  }
+}
+
+/// A member of an object, or a parameter.
+struct Declared: Sendable {
+  let name: String
+  let schema: JSONValue
+  let isRequired: Bool
+  let help: String?
+
+  static func schema(of members: [Declared], title: String? = nil, isClosed: Bool) -> JSONValue {
+    let required = members.filter(\.isRequired).map { JSONValue.text($0.name) }
+    let properties = members.map { member in
+      let isNamed = member.schema["title"] != nil
+      var schema =
+        isNamed && member.help != nil
+        ? JSONValue(fields: ["allOf": .list([member.schema])]) : member.schema
+      schema.add("description", member.help.map { .text($0) })
+      return JSONValue.Member(member.name, schema)
+    }
+    return JSONValue(fields: [
+      "title": title.map { .text($0) }, "type": .text("object"),
+      "required": required.isEmpty ? nil : .list(required),
+      "properties": .object(properties), "additionalProperties": isClosed ? .flag(false) : nil,
+    ])
+  }
+}
+
+/// A member of an object in an answer.
+struct Property<Owner>: Sendable {
+  let declared: Declared
+  let write: @Sendable (Owner) -> JSONValue?
+
+  init<Value>(
+    _ name: String, _ form: Form<Value>, _ help: String? = nil,
+    _ value: @escaping @Sendable (Owner) -> Value
+  ) {
+    declared = Declared(name: name, schema: form.schema, isRequired: true, help: help)
+    write = { form.write(value($0)) }
+  }
+
+  /// One that is left out if it is nil.
+  init<Value>(
+    maybe name: String, _ form: Form<Value>, _ help: String? = nil,
+    _ value: @escaping @Sendable (Owner) -> Value?
+  ) {
+    declared = Declared(name: name, schema: form.schema, isRequired: false, help: help)
+    write = { value($0).map(form.write) }
+  }
+}
+
+@resultBuilder
+enum Properties<Owner> {
+  static func buildExpression(_ property: Property<Owner>) -> Property<Owner> { property }
+  static func buildBlock(_ properties: Property<Owner>...) -> [Property<Owner>] { properties }
+}

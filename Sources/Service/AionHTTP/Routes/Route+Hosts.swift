@@ -1,0 +1,191 @@
+import AionLeadership
+import AionModel
+import AionRPC
+import HTTPTypes
+
+// The messages of a `ShardHost`. Docs/Building/AnyLanguage.md has the rules that a node must keep.
+
+extension Route {
+  static let host = Route(
+    .post, "/nodes/{node}/host", "callAsHost",
+    "Report a node's replicas, and get its assignments and its lease.", answer: .hostAnswer
+  ) { fields in
+    let request = try fields.hostRequest()
+    let waits =
+      try fields.take(
+        "wait", .flag, "For a change of this node, a quarter of the time to live at most.") == true
+    return { call in
+      try call.requireRight(for: [request.node])
+      var held = request
+      (held.waits, held.reports, held.stored) = (true, [], nil)
+      // The leader takes no reports from a request that waits.
+      if !waits || !request.reports.isEmpty || request.stored != nil {
+        let answer = try await call.source.send(request, for: call.client)
+        guard waits, request.heartbeat.registration == answer.heartbeat.registration else {
+          return answer
+        }
+      }
+      return try await call.source.send(held, for: call.client)
+    }
+  }
+
+  static let reserveStop = Route(
+    .post, "/nodes/{node}/stop", "reserveStop",
+    "Reserve a stop of a node with a host, as aionctl nodes stop-ok does.", answer: .reasons
+  ) { fields in
+    let (node, limit) = (
+      try fields.need("node", .node), try fields.need("forMilliseconds", .timeToLive)
+    )
+    return { call in
+      try call.requireRight(for: [node])
+      return try await call.source.send(.stop([node], for: limit), for: call.client)
+    }
+  }
+}
+
+extension Fields {
+  fileprivate func hostRequest() throws -> HostRequest {
+    var heartbeat = Heartbeat(
+      node: try need("node", .node), rpcEndpoint: try need("rpcEndpoint", .text),
+      agent: try need("agent", .id, "A random number for each process."),
+      timeToLive: try need("timeToLiveMilliseconds", .timeToLive))
+    heartbeat.registration = try take("registration", .id, "From the last answer.")
+    heartbeat.isGoodbye =
+      try take("isGoodbye", .flag, "The process has given up its leases for ever.") ?? false
+    var request = HostRequest(
+      heartbeat,
+      disk: try need("disk", .id, "A random number above zero that is lost with the copies."),
+      leadership: try take("leadership", .choice([LeadershipKind.granted, .reported])) ?? .granted)
+    request.sequence = try need("sequence", .long, "Higher in each call of a process.")
+    request.known = try take("version", .id, "Of the assignments that the node has taken.") ?? .zero
+    request.round = try take("round", .long, "From the last answer.") ?? 0
+    request.isLeaving = try take("isLeaving", .flag, "Asks to hand its shards over.") ?? false
+    request.bringsReplicas =
+      try take("bringsReplicas", .flag, "It has copies, and has had no assignments yet.") ?? false
+    request.reports = try take("reports", .list(of: .report)) ?? []
+    request.stored = try take(
+      "stored", .list(of: .stored), "All its copies, while the answer has awaitsConfirmation.")
+    guard request.reports.count <= HostRequest.reportLimit else {
+      throw Problem(400, "54000", "a call may have \(HostRequest.reportLimit) reports")
+    }
+    return request
+  }
+}
+
+extension Form<ReplicaPosition> {
+  fileprivate static let position: Self = {
+    var form = object("Position") {
+      ReplicaPosition(epoch: try $0.need("epoch", .id), offset: try $0.need("offset", .long))
+    }
+    form.write =
+      shape("") {
+        Property("epoch", .id) { $0.epoch }
+        Property("offset", .long) { $0.offset }
+      }.write
+    return form
+  }()
+}
+
+extension Form<ReplicaReport> {
+  private static let election = Form<ShardElection>.object("Election") {
+    ShardElection(term: try $0.need("term", .long), voters: try $0.need("voters", .list(of: .node)))
+  }
+
+  fileprivate static let report = object("Report") { fields in
+    var report = ReplicaReport(
+      shard: try fields.need("shard", .shard),
+      revision: try fields.need("revision", .id, "Of the assignment that is in force."),
+      placing: try fields.need("placing", .id, "Of its replica."))
+    report.position = try fields.take(
+      "position", .position, "The last entry on disk; none if the engine has failed.")
+    report.isConfirmed =
+      try fields.take(
+        "isConfirmed", .flag,
+        "A leader has acknowledged all that it had written when it took the assignment.") ?? false
+    report.problem = try fields.take("problem", .text, "Why it has failed, or declines to lead.")?
+      .cut(to: ByteCount(256))
+    report.election = try fields.take(
+      "election", election, "With reported leadership, while it leads.")
+    return report
+  }
+}
+
+extension Form<StoredReplica> {
+  fileprivate static let stored = object("StoredReplica") {
+    StoredReplica(
+      shard: try $0.need("shard", .shard), position: try $0.need("position", .position),
+      start: try $0.need("start", .hexadecimal))
+  }
+}
+
+extension Form<ShardAssignment> {
+  private static let replica = Form<(ShardReplica, ShardAssignment)>.shape("Replica") {
+    Property("node", .node) { $0.0.node }
+    Property("placing", .id, "Tells the replicas on one node apart.") { $0.0.placing }
+    Property("rpcEndpoint", .text) { $0.1.addresses[$0.0.node] ?? "" }
+  }
+
+  fileprivate static let assignment = shape("Assignment") {
+    Property("shard", .shard) { $0.shard }
+    Property("revision", .id) { $0.revision }
+    Property("duty", .choice([ShardAssignment.Duty.lead, .feed, .follow])) { $0.duty }
+    Property("epoch", .id) { $0.epoch }
+    Property(maybe: "leader", .node, "None while the shard is sealed.") { $0.leader }
+    Property("replica", replica, "The one on this node.") { ($0.replica, $0) }
+    Property("voters", .list(of: replica)) { own in own.voters.map { ($0, own) } }
+    Property("nextVoters", .list(of: replica)) { own in own.nextVoters.map { ($0, own) } }
+    Property("learners", .list(of: replica)) { own in own.learners.map { ($0, own) } }
+    Property("routing", .choice(TableRouting.allCases)) { $0.routing }
+    Property("start", .hexadecimal) { $0.range.start }
+    Property(maybe: "end", .hexadecimal) { $0.range.end }
+    Property(maybe: "origin", .shard, "The shard from which it is being split.") { own in
+      own.origin.map { ShardKey(table: own.shard.table, shard: $0.shard) }
+    }
+    Property(maybe: "originPosition", .position) { $0.origin?.position }
+    Property(maybe: "wishedLeader", .node, "With reported leadership.") {
+      if case .leader(let node)? = $0.wish { node } else { nil }
+    }
+    Property(maybe: "wishedPlacements", .list(of: .placement)) {
+      if case .placements(let all)? = $0.wish { all } else { nil }
+    }
+    Property("tableCreated", .id, "A copy from a lower epoch is of a dropped table.") {
+      $0.tableCreated
+    }
+    Property("isWatched", .flag, "The control plane waits for its reports.") { $0.isWatched }
+  }
+}
+
+extension Form<HostAnswer> {
+  fileprivate static let hostAnswer = shape("HostAnswer") {
+    Property(
+      "standing", .choice(["live", "heldDown", "departed", "superseded", "removed"]),
+      "After the last three the process must end."
+    ) {
+      switch $0.heartbeat.standing {
+      case .live: "live"
+      case .heldDown: "heldDown"
+      case .departed: "departed"
+      case .superseded: "superseded"
+      case .removed: "removed"
+      }
+    }
+    Property(maybe: "registration", .id) { $0.heartbeat.registration }
+    Property(
+      "leaseMilliseconds", .count, "Counted from the sending of the call; zero ends the lease."
+    ) {
+      guard case .live(let time) = $0.heartbeat.standing, $0.version > .zero else { return 0 }
+      return Int(time * 0.99 / .milliseconds(1))
+    }
+    Property("version", .id, "Take the assignments only if it is above the node's.") { $0.version }
+    Property("isComplete", .flag, "The node is to drop each copy without an assignment here.") {
+      $0.version > .zero && $0.since == nil
+    }
+    Property("assignments", .list(of: .assignment), "Those that have changed.") { $0.assignments }
+    Property("removed", .list(of: .shard), "The copies to drop.") { $0.removed }
+    Property("round", .long, "When it changes, report again.") { $0.round }
+    Property("probed", .list(of: .node), "Shards with a voter on one of these count as watched.") {
+      $0.probed
+    }
+    Property("awaitsConfirmation", .flag) { $0.awaitsConfirmation }
+  }
+}

@@ -1,0 +1,248 @@
+import AionCatalog
+import AionLeadership
+import AionModel
+import AionRPC
+import HTTPTypes
+
+/// Some records of a list.
+struct ListPage<Record: Sendable>: Sendable {
+  var items: [Record]
+  var next: String?
+  var index: LogIndex
+}
+
+extension Fields {
+  fileprivate func freshness() throws -> Freshness {
+    let isLocal =
+      try take(
+        "consistency", .choice(["linearizable", "local"]),
+        "local: this member's state, without asking the leader.") == "local"
+    let least: LogIndex? = try take(
+      "atLeast", .id, "As local, but waits until the member has this index.")
+    return isLocal || least != nil ? .local(atLeast: least ?? .zero) : .linearizable
+  }
+
+  func database() throws -> DatabaseID {
+    try take("database", .id, "Without it: the cluster.") ?? .cluster
+  }
+}
+
+extension Route {
+  /// One record, or 404.
+  private static func one<Key: Sendable, Record>(
+    _ path: String, _ name: String, _ key: (String, Form<Key>), _ form: Form<Found<Record>>,
+    find: @escaping @Sendable (ClusterSnapshot, Key) -> Record?
+  ) -> Route {
+    Route(.get, "\(path)/{\(key.0)}", "get\(name)", "Read a \(name.lowercased()).", answer: form) {
+      fields in
+      let (wanted, freshness) = (try fields.need(key.0, key.1), try fields.freshness())
+      return { call in
+        let state = try await call.state(freshness)
+        guard let record = find(state, wanted) else {
+          throw Problem.missing("such \(name.lowercased())")
+        }
+        return Found(record: record, state: state)
+      }
+    }
+  }
+
+  /// The candidates after a key, in order. Those that are nil do not pass the filters.
+  private typealias Scan<Key, Record> =
+    @Sendable (ClusterSnapshot, _ after: Key?) throws -> any Sequence<(Key, Record?)>
+
+  /// A page ends after `limit` records, after 4 MiB of their values, or after 100,000 candidates.
+  private static func list<Key: Sendable, Record>(
+    _ path: String, _ name: String, _ key: Form<Key>, _ form: Form<Found<Record>>,
+    weight: @escaping @Sendable (Record) -> Int = { _ in 0 },
+    scan: @escaping @Sendable (Fields) throws -> Scan<Key, Record>
+  ) -> Route {
+    let page = Form<ListPage<Found<Record>>>.shape("\(name)Page") {
+      Property("items", .list(of: form)) { $0.items }
+      Property(
+        maybe: "next", .text, "Pass it as after, even if this page is empty; none on the last page."
+      ) { $0.next }
+      Property("index", .id, "Of the state. Changes after it begin at the next one.") { $0.index }
+    }
+    return Route(.get, path, "list\(name)", "List the \(name.lowercased()).", answer: page) {
+      fields in
+      let (candidates, after) = (
+        try scan(fields), try fields.take("after", key, "The next of the page before.")
+      )
+      let limit =
+        try fields.take("limit", .count(1...APILimits.longestPage), "100 by default.") ?? 100
+      let freshness = try fields.freshness()
+      return { call in
+        let state = try await call.state(freshness)
+        return try await withTaskExecutorPreference(globalConcurrentExecutor) {
+          var page = ListPage<Found<Record>>(items: [], index: state.applied)
+          var (last, seen, length) = (Key?.none, 0, 0)
+          for (own, record) in try candidates(state, after) {
+            guard page.items.count < limit, seen < 100_000, length < 4 << 20 else {
+              page.next = last.flatMap(key.text)
+              break
+            }
+            (last, seen, length) = (own, seen + 1, length + (record.map(weight) ?? 0))
+            if let record { page.items.append(Found(record: record, state: state)) }
+          }
+          return page
+        }
+      }
+    }
+  }
+
+  static let reads: [Route] =
+    catalog + placement + [
+      Route(.get, "/status", "getStatus", "The status of this member.", answer: .status) { _ in
+        { await $0.source.status() }
+      }
+    ]
+
+  private static let catalog: [Route] = [
+    list("/databases", "Databases", Form<DatabaseID>.id, .database) { fields in
+      let name = try fields.take("name", .text)
+      return { state, after in
+        guard let name else {
+          return state.databaseRecords.after(after).lazy.map { ($0.key, $0.value.record) }
+        }
+        return state.database(named: name).map { [($0.id, $0)] } ?? []
+      }
+    },
+    one("/databases", "Database", ("database", .id), .database) { $0.database($1 as DatabaseID) },
+    list("/roles", "Roles", .text, .role) { _ in
+      { state, after in
+        state.roleRecords.after(after.map(FoldedName.init)).lazy.map {
+          ($0.value.record.name, $0.value.record)
+        }
+      }
+    },
+    one("/roles", "Role", ("name", .text), .role) { $0.role(named: $1) },
+    list("/tables", "Tables", .table, .tableRecord, weight: { $0.definition.count }) { fields in
+      let database: DatabaseID? = try fields.take("database", .id)
+      let (name, schema) = (
+        try fields.take("name", .text, "Needs database."),
+        try fields.take("schema", .text, "Of the name; public by default.")
+      )
+      return { state, after in
+        guard let name else {
+          return state.tableRecords.after(after).lazy.map {
+            ($0.key, database ?? $0.key.database == $0.key.database ? $0.value.record : nil)
+          }
+        }
+        guard let database else { throw Problem.invalid("\"name\" needs \"database\"") }
+        return state.table(named: name, in: database, schema: schema ?? "public").map {
+          [($0.key, $0)]
+        } ?? []
+      }
+    },
+    one("/tables", "Table", ("table", .table), .tableRecord) { $0.table($1) },
+    list("/metadata", "Metadata", .bytes, .entry, weight: { $0.value.count }) { fields in
+      let (database, prefix) = (try fields.database(), try fields.take("prefix", .bytes) ?? [])
+      return { state, after in
+        let tree = state.metadataRecords
+        let first = tree.rank(of: MetadataKey(database: database, bytes: prefix))
+        let start = max(
+          first, after.map { tree.rank(after: MetadataKey(database: database, bytes: $0)) } ?? 0)
+        return tree.elements(fromRank: start).lazy.map(\.value.record.entry)
+          .prefix { $0.database == database && $0.key.starts(with: prefix) }.map { ($0.key, $0) }
+      }
+    },
+    Route(
+      .get, "/metadata/{key}", "getMetadata", "Read an entry of the engine's metadata.",
+      answer: .entry
+    ) { fields in
+      let (key, database, freshness) = (
+        try fields.need("key", .bytes), try fields.database(), try fields.freshness()
+      )
+      return { call in
+        let state = try await call.state(freshness)
+        guard let entry = state.metadata(key, in: database) else {
+          throw Problem.missing("such key")
+        }
+        return Found(record: entry, state: state)
+      }
+    },
+    list(
+      "/transactions", "Transactions", Form<TxnID>.id, .transaction,
+      weight: { $0.scope.shards.count * 64 }
+    ) { fields in
+      let isOpen = try fields.take("undecided", .flag) == true
+      return { state, after in
+        state.txnRecords.after(after).lazy.map {
+          ($0.key, !isOpen || $0.value.record.decidedAt == nil ? $0.value.record : nil)
+        }
+      }
+    },
+    one("/transactions", "Transaction", ("txn", .id), .transaction) { $0.record($1) },
+  ]
+
+  private static let placement: [Route] = [
+    list("/nodes", "Nodes", .node, .nodeRecord) { _ in
+      { state, after in state.nodeRecords.after(after).lazy.map { ($0.key, $0.value.record) } }
+    },
+    one("/nodes", "Node", ("node", .node), .nodeRecord) { $0.node($1) },
+    list("/shards", "Shards", .shard, .shardRecord) { fields in
+      let (table, node) = (
+        try fields.take("table", .table),
+        try fields.take("node", .node, "Only those with a replica there.")
+      )
+      return { state, after in
+        state.shards(of: table, after: after).lazy.map { shard in
+          (shard.key, node.map { shard.placement(on: $0) != nil } ?? true ? shard : nil)
+        }
+      }
+    },
+    one("/shards", "Shard", ("shard", .shard), .shardRecord) { $0.shard($1) },
+    Route(
+      .get, "/shards/{shard}/why", "explainShard",
+      "Why the replicas of a shard move now, or do not.", answer: .reasons
+    ) { fields in
+      let shard = try fields.need("shard", .shard)
+      return { try await $0.source.forecast(.shard(shard), for: $0.client) }
+    },
+    Route(
+      .get, "/tables/{table}/route", "routeKey", "The shard of a row, and its last leader.",
+      answer: .route
+    ) { fields in
+      let (table, key, freshness) = (
+        try fields.need("table", .table), try fields.need("key", .bytes), try fields.freshness()
+      )
+      return { try await $0.state(freshness).route(of: table, key: key) }
+    },
+    list("/policies", "Policies", .text, .policy) { _ in
+      { state, after in
+        state.policyRecords.after(after.map(FoldedName.init)).lazy.map {
+          ($0.value.record.name, $0.value.record)
+        }
+      }
+    },
+    one("/policies", "Policy", ("name", .text), .policy) { $0.policy(named: $1) },
+  ]
+}
+
+extension Form<ShardRoute> {
+  fileprivate static let route = shape("Route") {
+    Property("shard", .shard) { $0.shard }
+    Property("leader", .node, "It may have lost the shard since, and then refuses.") { $0.node }
+    Property("rpcEndpoint", .text) { $0.address }
+    Property("epoch", .id) { $0.epoch }
+  }
+}
+
+extension Form<[String]> {
+  static let reasons = shape("Reasons") { Property("reasons", .list(of: .text)) { $0 } }
+}
+
+extension OrderedTree {
+  func after(_ key: Key?) -> Elements { elements(fromRank: key.map { rank(after: $0) } ?? 0) }
+}
+
+extension ClusterSnapshot {
+  /// In the order of their keys.
+  func shards(of table: TableKey?, after key: ShardKey?) -> some Sequence<ShardDescriptor> {
+    let first = table.map { shardRecords.rank(of: ShardKey(table: $0, shard: 0)) } ?? 0
+    let start = max(first, key.map { shardRecords.rank(after: $0) } ?? 0)
+    return shardRecords.elements(fromRank: start).lazy.prefix {
+      table ?? $0.key.table == $0.key.table
+    }.map { $0.value.shard($0.key) }
+  }
+}

@@ -1,0 +1,183 @@
+import AionCatalog
+import AionModel
+import AionRPC
+import HTTPTypes
+
+extension Fields {
+  fileprivate func id() throws -> DatabaseID { try need("database", .id) }
+  fileprivate func limit(_ name: String) throws -> UInt32? {
+    try take(name, .count, "Without it: no limit.").map { UInt32($0) }
+  }
+  fileprivate func expecting() throws -> LogIndex? {
+    try take("expecting", .id, "The index that the entry must have; 0: it must not exist.")
+  }
+}
+
+extension Write {
+  static let databases: [Write] = [
+    Write(
+      "createDatabase", .post, "/databases", "Create a database.",
+      command: { fields in
+        var request = CreateDatabaseRequest(
+          name: try fields.need("name", .text), owner: try fields.need("owner", .text))
+        request.encoding = try fields.take("encoding", .text) ?? request.encoding
+        request.collate = try fields.take("collate", .text) ?? request.collate
+        request.ctype = try fields.take("ctype", .text) ?? request.ctype
+        request.tablespace = try fields.take("tablespace", .id) ?? request.tablespace
+        request.connectionLimit = try fields.limit("connectionLimit")
+        request.isTemplate = try fields.take("isTemplate", .flag) ?? request.isTemplate
+        request.allowsConnections =
+          try fields.take("allowsConnections", .flag) ?? request.allowsConnections
+        request.template = try fields.take("template", .text)
+        return .createDatabase(request, createdAt: .now)
+      }),
+    Write(
+      "bootstrapDefault", .post, "/default-database", "Create the database 1, unless it exists.",
+      command: { .bootstrapDefault(owner: try $0.need("owner", .text)) }),
+    Write(
+      "dropDatabase", .delete, "/databases/{database}",
+      "Drop a database without an undecided transaction, and all that it has.",
+      command: { .dropIdleDatabase(try $0.id()) }),
+    Write(
+      "renameDatabase", .put, "/databases/{database}/name", "Rename a database.",
+      command: { .renameDatabase(try $0.id(), to: try $0.need("to", .text)) }),
+    Write(
+      "setDatabaseOwner", .put, "/databases/{database}/owner", "Change its owner.",
+      command: { .setDatabaseOwner(try $0.id(), to: try $0.need("to", .text)) }),
+    Write(
+      "setDatabaseTablespace", .put, "/databases/{database}/tablespace", "Change its tablespace.",
+      command: { .setDatabaseTablespace(try $0.id(), to: try $0.take("to", .id)) }),
+    Write(
+      "setDatabaseConnectionLimit", .put, "/databases/{database}/connection-limit",
+      "Limit its connections.",
+      command: { .setDatabaseConnectionLimit(try $0.id(), to: try $0.limit("to")) }),
+    Write(
+      "setDatabaseAllowsConnections", .put, "/databases/{database}/allows-connections",
+      "Allow or forbid connections.",
+      command: { .setDatabaseAllowsConnections(try $0.id(), to: try $0.need("to", .flag)) }),
+    Write(
+      "setDatabaseIsTemplate", .put, "/databases/{database}/is-template", "Mark it as a template.",
+      command: { .setDatabaseIsTemplate(try $0.id(), to: try $0.need("to", .flag)) }),
+    Write("upsertRole", .put, "/roles/{name}", "Create a role, or replace it.", draft: upsertRole),
+    Write(
+      "dropRole", .delete, "/roles/{name}", "Drop a role that owns no database.",
+      command: { .dropUnusedRole(name: try $0.need("name", .text)) }),
+    Write(
+      "putMetadata", .put, "/metadata/{key}", "Store a value of the engine.",
+      command: {
+        .putMetadata(
+          try $0.need("key", .bytes), value: try $0.need("value", .bytes), in: try $0.database(),
+          expecting: try $0.expecting())
+      }),
+    Write(
+      "deleteMetadata", .delete, "/metadata/{key}", "Remove a value of the engine.",
+      command: {
+        .deleteMetadata(
+          try $0.need("key", .bytes), in: try $0.database(), expecting: try $0.expecting())
+      }),
+  ]
+
+  private static func upsertRole(_ fields: Fields) throws -> Draft {
+    var role = ClusterRoleDescriptor(name: try fields.need("name", .text))
+    role.canLogin = try fields.take("canLogin", .flag) ?? false
+    role.isSuperuser = try fields.take("isSuperuser", .flag) ?? false
+    role.canCreateDatabase = try fields.take("canCreateDatabase", .flag) ?? false
+    role.canCreateRole = try fields.take("canCreateRole", .flag) ?? false
+    role.inheritsPrivileges = try fields.take("inheritsPrivileges", .flag) ?? true
+    role.connectionLimit = try fields.limit("connectionLimit")
+    role.validUntil = try fields.take("validUntil", .time)
+    let hash = try fields.take(
+      "passwordHash", .text,
+      "As PostgreSQL stores it; empty for none. Without it the password stays, and a change of the catalog at the same moment gives 409."
+    )
+    return { [role] call, batch in
+      var role = role
+      if let hash {
+        role.passwordHash = hash.isEmpty ? nil : PasswordHash(hash)
+      } else {
+        let state = try await call.state()
+        role.passwordHash = state.role(named: role.name)?.passwordHash
+        batch.expectedCatalogVersion = batch.expectedCatalogVersion ?? state.catalogVersion
+      }
+      batch.commands.append(.upsertRole(role))
+    }
+  }
+
+  static let tables: [Write] = [
+    Write(
+      "createTable", .post, "/tables", "Create a table; the leader places its shards.",
+      command: { fields in
+        var request = CreateTableRequest(
+          name: try fields.need("name", .text), database: try fields.id())
+        request.schema = try fields.take("schema", .text) ?? request.schema
+        request.id = try fields.take("id", .id)
+        request.routing =
+          try fields.take("routing", .choice(TableRouting.allCases)) ?? request.routing
+        request.shardCount = try fields.take("shardCount", .count(1...Limits.shardsPerTable))
+        request.splitPoints =
+          try fields.take("splitPoints", .list(of: .hexadecimal), "With routing by key.") ?? []
+        request.policy = try fields.take("policy", .text)
+        request.leadership = try fields.take(
+          "leadership", .choice(LeadershipKind.allCases), "By default that of its nodes.")
+        request.definition = try fields.take("definition", .bytes) ?? []
+        request.ifNotExists = try fields.take("ifNotExists", .flag) ?? false
+        return .createTable(request)
+      }),
+    Write(
+      "renameTable", .put, "/tables/{table}/name", "Rename a table.",
+      command: {
+        .renameTable(
+          try $0.need("table", .table), to: try $0.need("to", .text),
+          schema: try $0.take("schema", .text))
+      }),
+    Write(
+      "alterTable", .put, "/tables/{table}/definition", "Replace its definition.",
+      command: {
+        .alterTable(
+          try $0.need("table", .table), definition: try $0.need("definition", .bytes),
+          expecting: try $0.need("expecting", .id, "Its version."))
+      }),
+    Write(
+      "dropTable", .delete, "/tables/{table}", "Drop a table with its shards.",
+      command: { .dropTable(try $0.need("table", .table)) }),
+  ]
+
+  static let transactions: [Write] = [
+    Write(
+      "beginTxn", .post, "/transactions", "Begin a transaction that writes to shards.",
+      command: { fields in
+        let (shards, node) = (
+          try fields.need("shards", .list(of: .shard)), try fields.need("coordinator", .node)
+        )
+        return .startTxn(
+          shards.count == 1
+            ? .singleShard(shards[0]) : .multiShardWrite(coordinator: node, shards: shards),
+          coordinator: node, at: .now)
+      }),
+    Write(
+      "allocateReadSnapshot", .post, "/read-snapshots", "Get a timestamp for reading shards.",
+      command: { .allocateReadSnapshot(try $0.need("shards", .list(of: .shard))) }),
+    Write(
+      "prepareTxn", .post, "/transactions/{txn}/prepare", "Mark it prepared.",
+      command: {
+        .prepareTxn(
+          try $0.need("txn", .id), participants: try $0.need("participants", .list(of: participant))
+        )
+      }),
+    Write(
+      "decideTxn", .put, "/transactions/{txn}/decision", "Commit or abort it.",
+      command: {
+        .decideTxn(
+          try $0.need("txn", .id), try $0.need("decision", .choice([TxnDecision.commit, .abort])))
+      }),
+    Write(
+      "forgetTxn", .delete, "/transactions/{txn}", "Remove the record of a decided transaction.",
+      command: { .forgetTxn(try $0.need("txn", .id)) }),
+  ]
+
+  private static let participant = Form<TxnParticipant>.object("Participant") {
+    TxnParticipant(
+      shard: try $0.need("shard", .shard),
+      leader: try $0.take("leader", .node, "Refused if another node leads by now."))
+  }
+}

@@ -1,0 +1,130 @@
+import AionCatalog
+import AionModel
+import HTTPTypes
+
+extension Fields {
+  fileprivate func node() throws -> NodeID { try need("node", .node) }
+  fileprivate func shard() throws -> ShardKey { try need("shard", .shard) }
+}
+
+extension [ShardPlacement] {
+  fileprivate func of(_ key: ShardKey) -> Self {
+    map { ShardPlacement(shard: key.shard, node: $0.node, role: $0.role) }
+  }
+}
+
+extension Write {
+  static let nodes: [Write] = [
+    Write(
+      "upsertNode", .put, "/nodes/{node}", "Register a node without a host, or change its address.",
+      command: {
+        .upsertNode(
+          NodeDescriptor(id: try $0.node(), rpcEndpoint: try $0.need("rpcEndpoint", .text)))
+      }),
+    Write(
+      "markNode", .put, "/nodes/{node}/live", "Mark it live or down.",
+      command: { .markNode(try $0.node(), live: try $0.need("isLive", .flag)) }),
+    Write(
+      "setNodeDraining", .put, "/nodes/{node}/draining", "Begin or end its drain.",
+      command: { .setNodeDraining(try $0.node(), to: try $0.need("to", .flag)) }),
+    Write(
+      "setNodeAttributes", .post, "/nodes/{node}/attributes", "Set or remove attributes.",
+      command: {
+        .setNodeAttributes(
+          try $0.node(), to: try $0.take("to", .list(of: .attribute)) ?? [],
+          removing: try $0.take("removing", .list(of: .text)) ?? [])
+      }),
+    Write(
+      "removeNode", .delete, "/nodes/{node}", "Remove a node without replicas.",
+      command: { .removeNode(try $0.node()) }),
+  ]
+
+  static let shards: [Write] = [
+    Write(
+      "upsertShard", .put, "/shards/{shard}",
+      "Create or replace a shard that belongs to no table of ranges.",
+      command: { fields in
+        let key = try fields.shard()
+        return .upsertShard(
+          ShardDescriptor(
+            key: key, placements: try fields.need("placements", .list(of: .placement)).of(key)))
+      }),
+    Write(
+      "removeShard", .delete, "/shards/{shard}", "Remove such a shard.",
+      command: { .removeShard(try $0.shard()) }),
+    Write(
+      "transferLeadership", .put, "/shards/{shard}/leader",
+      "Name another leader. With hosts this begins a hand-over.",
+      draft: { fields in
+        let (key, node) = (try fields.shard(), try fields.need("to", .node))
+        return change(
+          key, .transferLeadership(key, to: node), hosted: .changeShard(key, to: .leader(node)))
+      }),
+    Write(
+      "updatePlacement", .put, "/shards/{shard}/placements",
+      "Replace its replicas. With hosts this begins the change.",
+      draft: { fields in
+        let key = try fields.shard()
+        let (new, old) = (
+          try fields.need("to", .list(of: .placement)).of(key),
+          try fields.take("expecting", .list(of: .placement))?.of(key)
+        )
+        return change(
+          key, .updatePlacement(key, to: new, expecting: old),
+          hosted: .changeShard(key, to: .placements(new), expecting: old))
+      }),
+    Write(
+      "splitShard", .post, "/shards/{shard}/split", "Split it. With hosts this begins the split.",
+      draft: { fields in
+        let (key, point) = (
+          try fields.shard(),
+          try fields.take("at", .hexadecimal, "By default the middle of a range of hashes.")
+        )
+        return change(
+          key, .splitShard(key, at: point), hosted: .changeShard(key, to: .split(at: point)))
+      }),
+  ]
+
+  /// The command for the table's kind of leadership. The state refuses the other one.
+  private static func change(_ key: ShardKey, _ recorded: Command, hosted: Command) -> Draft {
+    { call, batch in
+      let isRecorded = try await call.state().leadership(of: key.table) == .recorded
+      batch.commands.append(isRecorded ? recorded : hosted)
+    }
+  }
+
+  static let policies: [Write] = [
+    Write(
+      "setPolicy", .put, "/policies/{name}", "Store a policy, or replace it.",
+      command: { fields in
+        var policy = PlacementPolicy(
+          name: try fields.need("name", .text),
+          voters: try fields.need("voters", .count(1...Limits.placementsPerShard)))
+        policy.requiredAttributes =
+          try fields.take("requiredAttributes", .list(of: .attribute)) ?? []
+        policy.spreadAttributes = try fields.take("spreadAttributes", .list(of: .text)) ?? []
+        policy.leasePreferences = try fields.take("leasePreferences", .list(of: .attribute)) ?? []
+        return .setPolicy(policy)
+      }),
+    Write(
+      "dropPolicy", .delete, "/policies/{name}", "Drop a policy that is attached to nothing.",
+      command: { .dropPolicy(name: try $0.need("name", .text)) }),
+    Write(
+      "attachPolicy", .post, "/policy-attachments",
+      "Attach a policy to a table, to a database, or else to the cluster.",
+      command: { fields in
+        let (table, database) = (
+          try fields.take("table", .table), try fields.take("database", Form<DatabaseID>.id)
+        )
+        guard table == nil || database == nil else {
+          throw Problem.invalid("give \"table\" or \"database\"")
+        }
+        return .attachPolicy(
+          try fields.take("policy", .text, "Without it: detach."),
+          to: table.map { .table($0) } ?? database.map { .database($0) } ?? .cluster)
+      }),
+    Write(
+      "setMaintenancePaused", .put, "/maintenance/paused", "Pause or resume maintenance.",
+      command: { .setMaintenancePaused(try $0.need("to", .flag)) }),
+  ]
+}

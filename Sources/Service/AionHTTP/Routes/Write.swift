@@ -1,0 +1,94 @@
+import AionCatalog
+import AionModel
+import AionRPC
+import AionText
+import HTTPTypes
+
+/// A command, as an operation of its own and as an element of a batch.
+struct Write: Sendable {
+  /// Completes the command when the request is carried out.
+  typealias Draft = @Sendable (Call, inout CommandBatch) async throws -> Void
+
+  let kind: String
+  private let method: HTTPRequest.Method
+  private let path: String
+  private let summary: String
+  private let read: @Sendable (Fields) throws -> Draft
+
+  static let all: [Write] = databases + nodes + tables + shards + policies + transactions
+
+  init(
+    _ kind: String, _ method: HTTPRequest.Method, _ path: String, _ summary: String,
+    draft: @escaping @Sendable (Fields) throws -> Draft
+  ) {
+    (self.kind, self.method, self.path, self.summary, read) = (kind, method, path, summary, draft)
+  }
+
+  init(
+    _ kind: String, _ method: HTTPRequest.Method, _ path: String, _ summary: String,
+    command: @escaping @Sendable (Fields) throws -> Command
+  ) {
+    self.init(
+      kind, method, path, summary,
+      draft: { fields in
+        let command = try command(fields)
+        return { $1.commands.append(command) }
+      })
+  }
+
+  var route: Route { Route.writing(method, path, kind, summary) { [read] in [try read($0)] } }
+
+  /// Any of them, by its `kind`.
+  static let form: Form<Draft> = {
+    let forms = all.map { write in
+      Form<Draft>.object(write.kind.prefix(1).uppercased() + write.kind.dropFirst()) { fields in
+        _ = try fields.need("kind", .choice([write.kind]))
+        return try write.read(fields)
+      }
+    }
+    return Form(
+      schema: JSONValue(fields: ["oneOf": .list(forms.map(\.schema))]),
+      expected: "a command with a known kind",
+      read: { content in
+        guard case .object(let members) = content,
+          case .text(let kind)? = members.first(where: { $0.name == "kind" })?.value.content
+        else { return nil }
+        return try all.firstIndex { $0.kind == kind }.flatMap { try forms[$0].read(content) }
+      })
+  }()
+}
+
+extension Route {
+  static let batch = writing(
+    .post, "/batch", "applyBatch", "Apply commands together, or not at all."
+  ) {
+    try $0.need(
+      "commands", .list(of: Write.form),
+      "Each has the members of the operation that is named as its kind.")
+  }
+
+  fileprivate static func writing(
+    _ method: HTTPRequest.Method, _ path: String, _ name: String, _ summary: String,
+    _ read: @escaping @Sendable (Fields) throws -> [Write.Draft]
+  ) -> Route {
+    var route = Route(method, path, name, summary, answer: .applied) { fields in
+      let drafts = try read(fields)
+      let version: CatalogVersion? = try fields.take("expectedCatalogVersion", .id)
+      let epoch: PlacementEpoch? = try fields.take("expectedPlacementEpoch", .id)
+      let cause = try fields.take("cause", .text, "The log keeps it.")
+      return { call in
+        var batch = CommandBatch(
+          call.once.map { [.applyOnce(key: $0.key, fingerprint: $0.fingerprint)] } ?? [],
+          expecting: version, placementEpoch: epoch)
+        batch.origin = cause.map { ChangeOrigin(cause: $0) }
+        for draft in drafts { try await draft(call, &batch) }
+        try call.requireRight(for: Operation.propose(batch).nodes)
+        var applied = try await call.source.propose(batch, for: call.client)
+        if call.once != nil { applied.outcomes.removeFirst() }
+        return applied
+      }
+    }
+    route.takesIdempotencyKey = true
+    return route
+  }
+}

@@ -1,0 +1,92 @@
+import AionModel
+import AionText
+import HTTPTypes
+
+/// The answer to a request.
+struct Reply {
+  var head: HTTPResponse
+  var body: [UInt8]
+
+  private static let policy =
+    "default-src 'none'; style-src 'self'; script-src 'self'; connect-src 'self'; img-src 'self'; "
+    + "form-action 'self'; base-uri 'none'; frame-ancestors 'none'"
+
+  init(_ status: Int = 200, type: String, _ body: [UInt8]) {
+    self.body = body
+    head = HTTPResponse(
+      status: .init(code: status),
+      headerFields: [
+        .contentType: type, .contentLength: "\(body.count)", .cacheControl: "no-store",
+        .xContentTypeOptions: "nosniff", .crossOriginResourcePolicy: "same-origin",
+      ])
+    if type.hasPrefix("text/html") { head.headerFields[.contentSecurityPolicy] = Self.policy }
+  }
+
+  init(_ status: Int = 200, type: String = "application/json", json: JSONValue) {
+    var bytes: [UInt8] = []
+    json.write(to: &bytes)
+    self.init(status, type: type, bytes + [UInt8(ascii: "\n")])
+  }
+}
+
+/// A refusal, as a problem document (RFC 9457).
+struct Problem: Error {
+  var status: Int
+  var sqlState: String
+  var message: String
+  var headers = HTTPFields()
+
+  init(_ status: Int, _ sqlState: String, _ message: String, headers: HTTPFields = [:]) {
+    (self.status, self.sqlState, self.message, self.headers) = (status, sqlState, message, headers)
+  }
+
+  static func invalid(_ message: String) -> Problem { Problem(400, "22023", message) }
+  static func missing(_ subject: String) -> Problem {
+    Problem(404, "42704", "there is no \(subject)")
+  }
+
+  init(_ error: any Error) {
+    if let problem = error as? Problem {
+      self = problem
+    } else if let refusal = error as? ClusterError {
+      self.init(Self.status(of: refusal), refusal.sqlState, refusal.message)
+    } else {
+      self.init(400, "08P01", "the request cannot be read", headers: [.connection: "close"])
+    }
+  }
+
+  private static func status(of error: ClusterError) -> Int {
+    if error.leavesChangeOpen { return 504 }
+    return switch error.sqlState {
+    case "22023", "42602", "42622", "54000", "ZA003", "ZA004": 400
+    case "3D000", "42704", "ZA001", "ZA008": 404
+    case "72000": 410
+    case "08001", "25006", "53000", "53100", "57P01": 503
+    default: 409
+    }
+  }
+
+  static let form = Form<Problem>.shape("Problem") {
+    Property("title", .text) { HTTPResponse.Status(code: $0.status).reasonPhrase }
+    Property("status", .count) { $0.status }
+    Property("sqlState", .text, "Stable across releases.") { $0.sqlState }
+    Property("detail", .text, "The message, for people.") { $0.message }
+  }
+
+  var reply: Reply {
+    var reply = Reply(status, type: "application/problem+json", json: Self.form.write(self))
+    reply.head.headerFields += headers
+    return reply
+  }
+}
+
+extension HTTPField.Name {
+  static let cluster = known("Aion-Cluster")
+  static let idempotencyKey = known("Idempotency-Key")
+  static let fetchSite = known("Sec-Fetch-Site")
+
+  private static func known(_ name: String) -> Self {
+    guard let known = Self(name) else { preconditionFailure("\(name) is no name of a header") }
+    return known
+  }
+}

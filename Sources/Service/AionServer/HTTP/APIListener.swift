@@ -1,0 +1,178 @@
+#if HTTP
+  import AionCatalog
+  import AionCluster
+  import AionHTTP
+  import AionLeadership
+  import AionModel
+  import AionPlacement
+  import AionRPC
+  import AionWire
+
+  /// The server of the HTTP interface and the console.
+  final class APIListener: APIDoor {
+    private let server: APIServer
+
+    init(
+      at address: Address, _ configuration: ServerConfiguration
+    ) async throws(ServerFault) {
+      var setup = APIServer.Setup(
+        address: address, security: configuration.security, policy: configuration.policy)
+      setup.hosts =
+        configuration.apiHosts
+        + [configuration.advertise?.host, configuration.listen.host].compactMap(\.self)
+      setup.connections = configuration.apiConnections
+      do throws(ListenFault) { server = try await APIServer.start(setup) } catch {
+        throw .listen(error)
+      }
+    }
+
+    var address: Address { server.address }
+
+    func serve(_ service: ReplicaService) { server.serve(service) }
+    func close() async { await server.close() }
+
+    func renew(_ security: TransportSecurity, _ policy: AccessPolicy) throws(ServerFault) {
+      do throws(TLSFault) { try server.renew(security, policy) } catch {
+        throw .listen(.tls(error))
+      }
+    }
+  }
+
+  extension ReplicaService: APISource {
+    func propose(
+      _ batch: CommandBatch, for client: ClientIdentity
+    ) async throws(ClusterError) -> Applied {
+      let signed = try batch.signed(by: client)
+      return try await atLeader(Operation.propose(batch), for: client) { () throws(ClusterError) in
+        try await propose(signed)
+      } read: { answer, _ in
+        if case .applied(let applied) = answer { applied } else { nil }
+      }
+    }
+
+    func send(
+      _ request: HostRequest, for client: ClientIdentity
+    ) async throws(ClusterError) -> HostAnswer {
+      // A node must soon learn that this member is of no use.
+      let limit = request.longestWait + min(request.heartbeat.timeToLive.duration / 3, .seconds(10))
+      return try await atLeader(request, for: client, within: limit) { () throws(ClusterError) in
+        try await answer(host: request)
+      } read: { answer, pages in
+        guard case .heartbeat(let heartbeat) = answer else { return nil }
+        var all = HostAnswer(heartbeat)
+        for page in pages { try all.read(page: page) }
+        all.heartbeat = heartbeat
+        return all
+      }
+    }
+
+    func send(
+      _ request: ElectorRequest, for client: ClientIdentity
+    ) async throws(ClusterError) -> [String] {
+      try await atLeader(request, for: client) { () throws(ClusterError) in
+        try await answer(elector: request, author: client.origin.author)
+      } read: {
+        try Self.notes(in: $1)
+      }
+    }
+
+    func forecast(
+      _ request: ForecastRequest, for client: ClientIdentity
+    ) async throws(ClusterError) -> [String] {
+      try await atLeader(request, for: client) { () throws(ClusterError) in
+        try await withTaskExecutorPreference(globalConcurrentExecutor) { () throws(ClusterError) in
+          try await forecast(request).notes
+        }
+      } read: {
+        try Self.notes(in: $1)
+      }
+    }
+
+    func view(
+      _ target: String, within limit: Duration, for client: ClientIdentity
+    ) async -> ConsoleView {
+      if switchboard.leadership.role != .leader,
+        case (.status, let pages)? = await relay(
+          ElectorRequest.view(target), for: client, within: limit),
+        let lines = try? Self.notes(in: pages), lines.count == 2, let status = Int(lines[0])
+      {
+        return ConsoleView(status: status, html: lines[1])
+      }
+      return await withTaskExecutorPreference(globalConcurrentExecutor) {
+        await Console.view(target, of: self)
+      }
+    }
+
+    private static func notes(in pages: [[UInt8]]) throws -> [String] {
+      try pages.flatMap { try ForecastPage(decoding: $0).notes }
+    }
+
+    /// Does the work here if this member leads, and else passes the request on, until the time is over.
+    private func atLeader<Answer>(
+      _ request: @autoclosure () -> some WireMessage, for client: ClientIdentity,
+      within limit: Duration = .seconds(10),
+      here: () async throws(ClusterError) -> Answer,
+      read: (OperationAnswer, [[UInt8]]) throws -> Answer?
+    ) async throws(ClusterError) -> Answer {
+      let end = ContinuousClock.now + limit
+      while true {
+        do throws(ClusterError) { return try await here() } catch {
+          guard case .notLeader = error, .now < end, !switchboard.isLeaving else { throw error }
+        }
+        switch await relay(request(), for: client, within: end - .now) {
+        case nil, (.refused(.notLeader), _)?:
+          guard (try? await Task.sleep(for: .milliseconds(20))) != nil else { throw .cancelled }
+        case (.refused(let error), _)?: throw error
+        case (let answer, let pages)?:
+          guard let answer = try? read(answer, pages) else { throw .outcomeUnknown }
+          return answer
+        }
+      }
+    }
+
+    /// - Returns: nil if nothing was done.
+    private func relay(
+      _ request: some WireMessage, for client: ClientIdentity, within limit: Duration
+    ) async -> (OperationAnswer, pages: [[UInt8]])? {
+      guard let leader = switchboard.leadership.leader, leader != switchboard.identity.replica
+      else { return nil }
+      var pages: [[UInt8]] = []
+      let response = await switchboard.relay.pass(
+        Request(request.encoded(), timeout: max(limit, .milliseconds(100)), credit: 8), for: client,
+        to: leader, at: switchboard.book.addresses(of: leader)
+      ) { page in
+        pages.append(page)
+        return true
+      }
+      guard case .answer(let payload)? = response else { return nil }
+      return ((try? OperationAnswer(decoding: payload)) ?? .refused(.outcomeUnknown), pages)
+    }
+  }
+
+  extension ReplicaService: ConsoleSource {
+    func situation() -> (watch: ClusterWatch, state: ClusterSnapshot) {
+      (try? switchboard.watch.current(under: switchboard.leading()))
+        ?? (switchboard.watch.latest, switchboard.plane?.snapshot() ?? ClusterSnapshot())
+    }
+
+    func health(of state: ClusterSnapshot, by watch: ClusterWatch) -> ShardHealth {
+      switchboard.replication.health(of: state, by: watch)
+    }
+
+    func attributes(of node: NodeID, in state: ClusterSnapshot) -> [NodeAttributeConstraint] {
+      let stored = state.attributes(of: node)
+      return stored
+        + (switchboard.replication.sharding.nodeAttributes[node] ?? []).filter { set in
+          !stored.contains { $0.key == set.key }
+        }
+    }
+
+    func statuses(of members: [PeerIdentity]) async -> [ServiceStatus] {
+      let own = await status()
+      let others = members.filter { $0.replica != own.replica.replica }.compactMap {
+        Address($0.address)
+      }
+      return [own] + (await switchboard.memberStatuses.recent(at: others))
+    }
+  }
+#endif

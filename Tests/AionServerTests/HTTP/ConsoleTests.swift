@@ -1,0 +1,87 @@
+import AionCatalog
+import AionModel
+import AionPlacement
+import AionRPC
+import AionServer
+import ClusterRig
+import Testing
+
+@Suite("The console", .timeLimit(.minutes(10)))
+struct ConsoleTests {
+  private let name = "<b x=\"'>&\u{202E}"
+
+  private func fill(_ plane: RemoteControlPlane) async throws {
+    let plane = plane.because(name)
+    let database = try await plane.createDatabase(CreateDatabaseRequest(name: name, owner: name))
+    for node in ["n1", "n2", name] {
+      try await plane.upsertNode(NodeDescriptor(id: NodeID(node), rpcEndpoint: name))
+      try await plane.setAttributes(of: NodeID(node), to: [.init(key: "zone", value: "<u>")])
+    }
+    try await plane.createTable(name, in: database.id, shards: 2)
+  }
+
+  @Test("Every link leads to a view, in which names stay text")
+  func links() async throws {
+    try await withWebGroup(of: 3) { servers, _ in
+      try await fill(servers[0].client)
+      try await servers[0].client.markNode(NodeID(name), draining: true)
+      let web = try WebClient(servers[1])
+      var (open, seen) = (["/console"], Set(["/console"]))
+      while let target = open.popLast() {
+        let page = try await web.ok("GET \(target)").raw
+        guard page.headers["content-type"]?.hasPrefix("text/html") == true else { continue }
+        #expect(page.headers["content-security-policy"]?.hasPrefix("default-src 'none'") == true)
+        #expect(
+          !page.text.contains(/<b x|<u>/) && !page.text.unicodeScalars.contains("\u{202E}"),
+          "\(target)"
+        )
+        #expect(
+          page.text.contains("from member \(servers[0].member.identity.nodeName)"), "\(target)")
+        for link in page.text.matches(of: /(?:href|src)="([^"#]+)"/).map({
+          $0.1.replacing("&amp;", with: "&")
+        }) {
+          try #require(link.hasPrefix("/console"))
+          if seen.insert(String(link)).inserted { open.append(String(link)) }
+        }
+      }
+      let views = Set(seen.map { $0.prefix { $0 != "?" } })
+      #expect(views.count == 12, "\(views.sorted())")
+      #expect(
+        try await web("GET /console/node?name=%3Cb+x").description.contains(
+          /^404.*&#60;b x/.dotMatchesNewlines()))
+    }
+  }
+
+  @Test("The overview says what is wrong, the worst first, and what to type")
+  func overview() async throws {
+    try await withWebGroup { servers, _ in
+      let (web, plane) = (try WebClient(servers[0]), servers[0].client)
+      try await fill(plane)
+      #expect(try await web.ok("GET /console").raw.text.contains("All is well"))
+      for node in ["n1", "n2"] as [NodeID] { try await plane.markNode(node, live: false) }
+      let page = try await web.ok("GET /console").raw.text
+      #expect(
+        page.contains(
+          /needs you now.*without a live majority: <b>2<.*--problems.*is down.*--node n1/),
+        "\(page)")
+      #expect(
+        try await web.ok("GET /console/changes?node=n2&text=down").raw.text.matches(of: /<time/)
+          .count == 1)
+    }
+  }
+
+  @Test("Without a leader a member shows what it knows, and answers local reads")
+  func leaderless() async throws {
+    try await withWebGroup(of: 3) { servers, _ in
+      try await fill(servers[0].client)
+      try await servers[2].untilReady()
+      for server in [servers[1], servers[0]] { await server.close() }
+      let web = try WebClient(servers[2])
+      // The leader has handed over to it, and it has yet to miss its majority.
+      try await keepLooking(for: "the notice") {
+        try await web.ok("GET /console/nodes").raw.text.contains(/No leader answers.*n2/)
+      }
+      #expect(try await web.ok("GET /v1/nodes/n1?consistency=local")["node"] == "n1")
+    }
+  }
+}
