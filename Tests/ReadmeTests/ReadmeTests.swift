@@ -54,7 +54,7 @@ struct ReadmeTests {
   }
 
   @Test(
-    "An embedded plane that runs moves the leaders off a node that goes down, and is closed at the end"
+    "An embedded plane that runs moves leaders off a node that is down, and is closed at the end"
   )
   func maintains() async throws {
     let folder = try Folder()

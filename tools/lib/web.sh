@@ -33,7 +33,8 @@ check_schema() {
   # changes would wait.
   (cd "$folder" && schemathesis run "http://${port#api=}/v1/openapi.json" --seed 1 --max-examples 25 \
     --exclude-checks positive_data_acceptance --exclude-operation-id listChanges --workers 2 \
-    --no-color "$@")
+    --header "Aion-Cluster: $(grep -om1 'cluster=[0-9a-f]*' log | cut -d= -f2)" \
+    --suppress-health-check all --no-color "$@")
 }
 
 # Looks at the console during the store's demo. The screenshots go to .build/console.

@@ -24,8 +24,8 @@ import AionNode
 /// do not access the disk. If the task of a caller is cancelled, the caller stops waiting, and its
 /// change may still be applied.
 ///
-/// It is a Raft group with one voter. `MemberServer` of the product `AionServer` opens its directory
-/// as a member that others can join.
+/// It is a Raft group with one voter. `MemberServer` of the product `AionServer` opens its
+/// directory as a member that others can join.
 public final class DurableControlPlane: ControlPlane, ClusterCatalog, TxnCoordinator,
   CommandProposer, ChangeSource
 {

@@ -73,7 +73,8 @@ extension Trial {
     try FileManager.default.createDirectory(atPath: directory, withIntermediateDirectories: true)
     let node = TrialNode(name, engine: try await start(name, directory))
     running.withLock { $0.append(node) }
-    // Only a restart waits for the end of a lease. Elsewhere a slow machine must not cause a failover.
+    // Only a restart waits for the end of a lease. Elsewhere a slow machine must not cause a
+    // failover.
     try await node.start(
       in: directory, timeToLive: .seconds(promise == .restart ? 3 : 60), on: plane)
     return node

@@ -44,6 +44,6 @@ struct ApplyOnceTests {
 extension CommandRow {
   static let once = CommandRow(weight: 0) { _ in .applyOnce(key: [1], fingerprint: 1) }
     .sample(
-      .applyOnce(key: [97], fingerprint: 7), #"once for the key "a""#,
-      #"{"kind":"applyOnce","key":"a","fingerprint":7}"#)
+      .applyOnce(key: [107], fingerprint: 7), #"once for the key "k""#,
+      #"{"kind":"applyOnce","key":"k","fingerprint":7}"#)
 }

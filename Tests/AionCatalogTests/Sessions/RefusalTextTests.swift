@@ -15,6 +15,8 @@ struct RefusalTextTests {
     let message: String
     /// What was applied before the refused command.
     var before: [Command] = []
+    /// A batch of its own after that.
+    var then: [Command] = []
     let refused: Command
     var isRestored = false
 
@@ -107,6 +109,12 @@ struct RefusalTextTests {
       message: "the control plane was restored, and its voters may be out of date; see aionctl "
         + "shards confirm", before: hosts + [.hostedTable()], refused: .confirmRestore,
       isRestored: true),
+    Sample(
+      name: "keyReused", sqlState: "ZA021",
+      message: "the idempotency key was used for another request, at index 2; choose a new key for "
+        + "each write", before: [.raiseFeatureLevel(to: 2)],
+      then: [.applyOnce(key: [1], fingerprint: 1)],
+      refused: .applyOnce(key: [1], fingerprint: 2)),
   ]
 
   private static let hosts = Machine.shop + ["a", "b", "c"].flatMap { Command.host($0) }
@@ -139,6 +147,7 @@ struct RefusalTextTests {
   func texts(sample: Sample) throws {
     var machine = Machine()
     try machine.apply(CommandBatch(sample.before))
+    if !sample.then.isEmpty { try machine.apply(CommandBatch(sample.then)) }
     if sample.isRestored {
       let now = WallTime(nanosecondsSince1970: 1_800_000_000_000_000_000)
       machine.state = ClusterState(try machine.snapshot.refounded(at: now, savedAt: nil))
@@ -236,5 +245,6 @@ struct RefusalTextTests {
     "AionCatalog/Backup/DatabaseRestoration.swift",
     "AionCatalog/Encoding/ClusterError+Decoding.swift",
     "AionCatalog/Planes/CommandProposer+Restoring.swift",
+    "AionModel/Identities/Identities+Codable.swift",
   ]
 }

@@ -80,8 +80,8 @@ struct StateQueryTests {
         """)
     #expect(
       try await output("txns", "--undecided", "--json") == """
-        [{"abandoned":false,"coordinator":null,"decided":null,"participants":[],\
-        "shards":["2/7/shard-0"],"started":null,"status":"active","txn":2}]
+        [{"abandoned":false,"coordinator":null,"decided":null,"decidedAt":null,\
+        "participants":[],"shards":["2/7/shard-0"],"started":null,"status":"active","txn":2}]
 
         """)
     await endpoint.close()

@@ -63,7 +63,10 @@ struct APITests {
     ("GET /v1/metadata/a/b", nil, #"'value':'\\x00\\xc3\\xa9'"#),
     (
       "POST /v1/batch",
-      "{'commands':[{'kind':'putMetadata','key':'a/c','value':''},{'kind':'putMetadata','key':'b','value':''}]}",
+      """
+      {'commands':[{'kind':'putMetadata','key':'a/c','value':''},{'kind':'putMetadata','key':'b',\
+      'value':''}]}
+      """,
       ""
     ),
     ("GET /v1/metadata?prefix=a/&after=a/b", nil, "{'items':[{'database':'0','key':'a/c'"),
@@ -82,7 +85,10 @@ struct APITests {
   ]
 
   private static func host(_ sequence: Int, _ more: String = "") -> String {
-    "{'rpcEndpoint':'h:1','agent':'1','disk':'1','timeToLiveMilliseconds':600000,'sequence':'\(sequence)'\(more)}"
+    """
+    {'rpcEndpoint':'h:1','agent':'1','disk':'1','timeToLiveMilliseconds':600000,\
+    'sequence':'\(sequence)'\(more)}
+    """
   }
 
   @Test("A follower serves the OpenAPI file, and answers each of its operations as it says")
@@ -147,12 +153,16 @@ struct APITests {
       ("POST /v1/databases", String(repeating: "[", count: 17), 400, "16 deep"),
       (
         "POST /v1/batch",
-        "{'commands':[{'kind':'putMetadata','key':'a','value':''},{'kind':'dropTable','table':'1/1'}]}",
+        """
+        {'commands':[{'kind':'putMetadata','key':'a','value':''},{'kind':'dropTable',\
+        'table':'1/1'}]}
+        """,
         404, "ZA001"
       ),
       ("POST /v1/batch", "{'commands':[{'kind':'confirmRestore'}]}", 400, "known kind"),
       ("GET /v1/nodes?limit=1001", nil, 400, "1 to 1000"), ("GET /v1/nodes/%ff", nil, 400, "UTF-8"),
       ("GET /v1/nodes/n1", nil, 404, "no such node"), ("GET /v1/nothing", nil, 404, "openapi"),
+      ("GET /v1/nodes?atLeast=99", nil, 409, "not reached"),
       ("DELETE /v1/status", nil, 405, "GET"),
     ] as [(String, String?, Int, String)])
   func refused(line: String, body: String?, status: Int, words: String) async throws {
@@ -184,7 +194,7 @@ struct APITests {
         (writer.with("origin", "http://localhost:81"), 403), (writer.with("origin", "null"), 403),
         (writer.with("sec-fetch-site", "cross-site"), 403),
         (writer.with("content-type", "text/plain"), 415),
-        (writer.with("aion-cluster", "0"), 421), (writer.with("content-length", "9000000"), 413),
+        (writer.with("aion-cluster", "0"), 409), (writer.with("content-length", "9000000"), 413),
       ]
       for (web, status) in cases {
         #expect(

@@ -74,7 +74,8 @@ struct DrainCommandTests {
       #expect(half.errors.contains("50%: 2 of 4 replicas have left c"), "\(half)")
       async let waited = Self.run("nodes drain c --wait --json", at: servers)
       _ = try await Self.run("maintenance 1 --apply --caught-up e", at: servers)
-      #expect(try await waited.output == #"[{"left":0,"node":"c","obstacle":null}]"# + "\n")
+      let done = #"[{"left":0,"node":"c","obstacle":null,"replicasLeft":0}]"#
+      #expect(try await waited.output == done + "\n")
       await plane.close()
     }
   }

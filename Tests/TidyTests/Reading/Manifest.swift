@@ -18,7 +18,9 @@ struct Manifest: Sendable {
       }, uniquingKeysWith: { first, _ in first })
     for call in text.matches(of: /\.(target|executableTarget|testTarget|systemLibrary)\(\s*name:/) {
       let arguments = text[call.range.lowerBound...].balanced("(", ")")
-      guard let name = arguments.firstMatch(of: /name:\s*"([^"]+)"/) else { continue }
+      // A later `.target(name:)` is a dependency on the target.
+      guard let name = arguments.firstMatch(of: /name:\s*"([^"]+)"/), targets[String(name.1)] == nil
+      else { continue }
       targets[String(name.1)] = Target(
         name: String(name.1),
         isProgram: call.1 == "executableTarget",

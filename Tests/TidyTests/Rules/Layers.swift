@@ -46,7 +46,8 @@ enum Layers {
         "Logging", "NIOCore", "NIOHTTP1", "NIOPosix", "NIOSSL", "CoreMetrics", "ServiceLifecycle",
       ])),
     Layer(
-      name: "checks", modules: ["AionEngineChecks"], outside: pure.union(system).union(["Logging"])),
+      name: "checks", modules: ["AionEngineChecks"],
+      outside: pure.union(system).union(["Logging"])),
     Layer(
       name: "program support",
       modules: [

@@ -22,8 +22,8 @@ extension ClusterSnapshot {
     run(of: table).map { $1.shard($0) }
   }
 
-  /// The shards with a replica on a node, learners included, in the order of their keys. It looks at
-  /// every shard; `replicaCounts(on:)` does not.
+  /// The shards with a replica on a node, learners included, in the order of their keys. It looks
+  /// at every shard; `replicaCounts(on:)` does not.
   public func shards(on node: NodeID) -> [ShardDescriptor] {
     placementCount(on: node) == 0 ? [] : shards().filter { $0.placement(on: node) != nil }
   }

@@ -77,8 +77,11 @@ struct HTTPBenchmark: AsyncParsableCommand {
     }
     let ratios = pairs.map { $0 / $1 }.sorted()
     StandardOutput.print(
-      "\(clients) clients: \(Int(pairs.map(\.0).sorted()[rounds / 2])) writes a second, etcd's gateway "
-        + "\(Int(pairs.map(\.1).sorted()[rounds / 2])); ratios \(ratios.map { String(format: "%.2f", $0) }.joined(separator: " "))"
+      """
+      \(clients) clients: \(Int(pairs.map(\.0).sorted()[rounds / 2])) writes a second, etcd's \
+      gateway \(Int(pairs.map(\.1).sorted()[rounds / 2])); ratios \
+      \(ratios.map { String(format: "%.2f", $0) }.joined(separator: " "))
+      """
     )
   }
 
@@ -120,11 +123,15 @@ struct HTTPBenchmark: AsyncParsableCommand {
       throw BenchmarkFailure("\(taken.count) of \(count * 100) changes have arrived")
     }
     StandardOutput.print(
-      "a change reaches 100 waiting clients in \(taken[taken.count / 2]) (median), \(taken[taken.count * 99 / 100]) (p99)"
+      """
+      a change reaches 100 waiting clients in \(taken[taken.count / 2]) (median), \
+      \(taken[taken.count * 99 / 100]) (p99)
+      """
     )
   }
 
-  /// Tables of 10,000 shards, each on three neighbouring nodes. One node is down, and one is drained.
+  /// Tables of 10,000 shards, each on three neighbouring nodes. One node is down, and one is
+  /// drained.
   private func fill(_ plane: RemoteControlPlane) async throws {
     let nodes = try (0..<1_000).map { try NodeID("node-\($0)") }
     _ = try await plane.propose(
@@ -172,7 +179,10 @@ struct HTTPBenchmark: AsyncParsableCommand {
         }
       }
       StandardOutput.print(
-        "/console\(view): \(Int(times.sorted()[3] / .milliseconds(1))) ms (median), \(Int(times[0] / .milliseconds(1))) ms (first), \(length / 1_000) kB"
+        """
+        /console\(view): \(Int(times.sorted()[3] / .milliseconds(1))) ms (median), \
+        \(Int(times[0] / .milliseconds(1))) ms (first), \(length / 1_000) kB
+        """
       )
     }
   }

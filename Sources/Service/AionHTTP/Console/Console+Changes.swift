@@ -48,8 +48,11 @@ extension Console {
         node.map({ node in commands.contains { $0.concerns(node) } }) != false
       else { return false }
       return text.map {
-        "\(change.batch.origin?.author?.description ?? "") \(change.batch.origin?.cause ?? "") \(commands.prefix(16))"
-          .contains($0)
+        """
+        \(change.batch.origin?.author?.description ?? "") \(change.batch.origin?.cause ?? "") \
+        \(commands.prefix(16))
+        """
+        .contains($0)
       } ?? true
     }
     let filters = [
@@ -67,7 +70,10 @@ extension Console {
     return Content(
       title: "Changes",
       body:
-        "<section><form>\(inputs)<button>Filter</button></form>\(self.table(of: changes, concerning: shard))\(HTML.note(more))</section>"
+        """
+        <section><form>\(inputs)<button>Filter</button></form>\
+        \(self.table(of: changes, concerning: shard))\(HTML.note(more))</section>
+        """
     )
   }
 

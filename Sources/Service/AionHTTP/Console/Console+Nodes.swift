@@ -36,7 +36,10 @@ extension Console {
       ]
     }
     let form: HTML =
-      "<form><label>Name contains <input name=\"name\" value=\"\(part ?? "")\"></label><button>Find</button></form>"
+      """
+      <form><label>Name contains <input name="name" value="\(part ?? "")"></label><button>Find\
+      </button></form>
+      """
     let table = HTML.table(
       ["Node", "State", "Zone", "Leaders", "Followers", "Learners", "Address"], rows, of: all.count,
       else: "There is no such node.")
@@ -73,7 +76,10 @@ extension Console {
     }
     guard drain.replicasLeft > 0 else {
       return
-        "<p>\(Condition.good.badge("empty")) \(HTML.command("aionctl nodes remove \(id.name.forShell)"))</p>"
+        """
+        <p>\(Condition.good.badge("empty")) \
+        \(HTML.command("aionctl nodes remove \(id.name.forShell)"))</p>
+        """
     }
     return "<p>\(progress(of: drain))</p>\(HTML.list([drain.obstacle].compactMap(\.self)))"
   }
@@ -84,13 +90,19 @@ extension Console {
     let usual = max(
       drain.replicasLeft, counts.reduce(0) { $0 + $1.counts.total } / max(1, counts.count), 1)
     return
-      "<progress max=\"\(String(usual))\" value=\"\(String(usual - drain.replicasLeft))\" aria-hidden=\"true\"></progress> \(drain.replicasLeft) replicas left"
+      """
+      <progress max="\(String(usual))" value="\(String(usual - drain.replicasLeft))" \
+      aria-hidden="true"></progress> \(drain.replicasLeft) replicas left
+      """
   }
 
   private func forecast(of id: NodeID, isAsked: Bool) async throws -> HTML {
     guard isAsked else {
       return .note(
-        "<a href=\"/console/node?name=\(query: id)&amp;forecast=1\">Forecast where its replicas would go</a>"
+        """
+        <a href="/console/node?name=\(query: id)&amp;forecast=1">Forecast where its replicas \
+        would go</a>
+        """
       )
     }
     let forecast = try await source.forecast(.drain([id]))
@@ -99,8 +111,10 @@ extension Console {
       $0.after - $0.before > $1.after - $1.before
     }
     let rows = takers.prefix(20).map { [HTML.link($0.id), "\($0.before)", "\($0.after)"] }
-    return
-      "\(HTML.list(forecast.notes + stuck))\(HTML.table(["Would go to", "Replicas now", "Afterwards"], rows, of: takers.count, else: "No replica would move."))"
+    let table = HTML.table(
+      ["Would go to", "Replicas now", "Afterwards"], rows, of: takers.count,
+      else: "No replica would move.")
+    return "\(HTML.list(forecast.notes + stuck))\(table)"
   }
 
   /// No index has the shards of a node, so a page looks at 200,000 of them at most.

@@ -22,7 +22,10 @@ extension Console {
       ? "Something needs you now"
       : worst == .good ? "All is well" : "Working, with warnings"
     let rows = findings.prefix(20).map { finding -> HTML in
-      "<li class=\"\(finding.condition)\">\(finding.condition.mark)<span>\(finding.text)</span>\(finding.command.map(HTML.command) ?? "")</li>"
+      """
+      <li class="\(finding.condition)">\(finding.condition.mark)<span>\(finding.text)</span>\
+      \(finding.command.map(HTML.command) ?? "")</li>
+      """
     }
     let totals = HTML.facts([
       "Members": "\(members.count) of \(status.members.count)",
@@ -146,11 +149,17 @@ extension Console {
     for node in worstFirst(nodes) where length < 80_000 {
       let ((condition, word), load) = (condition(of: node), state.placementCount(on: node.id))
       let start: HTML =
-        "<a class=\"\(condition) s\((load * 3 + most / 2) / most)\" href=\"/console/node?name=\(query: node.id)\""
+        """
+        <a class="\(condition) s\((load * 3 + most / 2) / most)" \
+        href="/console/node?name=\(query: node.id)"
+        """
       let tile: HTML =
         isSmall
         ? "\(start)><b>\(condition.mark)\(node.id)</b>\(word), \(load) replicas</a>"
-        : "\(start) title=\"\(node.id): \(word), \(load)\">\(condition == .good ? "" : condition.mark)</a>"
+        : """
+        \(start) title="\(node.id): \(word), \(load)">\
+        \(condition == .good ? "" : condition.mark)</a>
+        """
       let zone = zone(of: node.id) ?? "No zone"
       length += tile.text.utf8.count + (zones[zone] == nil ? zone.utf8.count + 60 : 0)
       zones[zone, default: []].append(tile)
@@ -161,9 +170,15 @@ extension Console {
     }
     let rest: HTML =
       shown < nodes.count
-      ? " \(nodes.count - shown) more, none of them worse, are in <a href=\"/console/nodes\">Nodes</a>."
+      ? """
+       \(nodes.count - shown) more, none of them worse, are in <a href="/console/nodes">Nodes\
+      </a>.
+      """
       : ""
     return
-      "<div class=\"map \(isSmall ? "tiles" : "dots")\">\(groups)</div>\(HTML.note("A larger node has more replicas.\(rest)"))"
+      """
+      <div class="map \(isSmall ? "tiles" : "dots")">\(groups)</div>\
+      \(HTML.note("A larger node has more replicas.\(rest)"))
+      """
   }
 }

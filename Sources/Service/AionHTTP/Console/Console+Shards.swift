@@ -44,7 +44,10 @@ extension Console {
     let more: HTML =
       all.count > HTML.rowLimit
       ? .note(
-        "<a href=\"/console/databases?after=\(all[all.startIndex + HTML.rowLimit - 1].key)\">Further databases</a>"
+        """
+        <a href="/console/databases?after=\(all[all.startIndex + HTML.rowLimit - 1].key)">Further \
+        databases</a>
+        """
       ) : ""
     return Content(title: "Databases", body: "<section>\(table)\(more)</section>")
   }
@@ -90,13 +93,19 @@ extension Console {
     }
     let facts = HTML.facts([
       "Database":
-        "<a href=\"/console/database?id=\(key.database)\">\(state.database(key.database)?.name ?? "\(key.database)")</a>",
+        """
+      <a href="/console/database?id=\(key.database)">\
+      \(state.database(key.database)?.name ?? "\(key.database)")</a>
+      """,
       "Shards": "\(state.run(of: key).count)", "Routing": "\(state.table(key)?.routing ?? .modulo)",
       "Leadership": "\(state.leadership(of: key))",
       "Policy": "\(state.policy(of: .table(key))?.name ?? "the settings")",
     ])
     let form: HTML =
-      "<form action=\"/console/shard\"><label>Go to <input name=\"id\" value=\"\(key)/shard-0\"></label><button>Show</button></form>"
+      """
+      <form action="/console/shard"><label>Go to <input name="id" value="\(key)/shard-0"></label>\
+      <button>Show</button></form>
+      """
     let table = HTML.table(
       ["Shard", "State", "Leader", "Other replicas", "Range"], rows, of: shards.count, else: "")
     let body: [HTML] = [
@@ -116,7 +125,10 @@ extension Console {
       isHash ? Array(value.prefix(4)).hexadecimal : Array(value.prefix(24)).escaped
     }
     return
-      "<code>\(range.start.isEmpty ? "start" : bound(range.start)) – \(range.end.map(bound) ?? "end")</code>"
+      """
+      <code>\(range.start.isEmpty ? "start" : bound(range.start)) – \
+      \(range.end.map(bound) ?? "end")</code>
+      """
   }
 
   /// Ranges of hashes are as wide as their share. Beyond 128, neighbours are drawn as their worst.
@@ -147,10 +159,16 @@ extension Console {
       let text: HTML =
         label.isEmpty ? "" : "<text x=\"\(percent(left + width / 2))\" y=\"27\">\(label)</text>"
       return
-        "<a href=\"/console/shard?id=\(key)/\(worst)\" class=\"\(condition)\"><title>\(worst)</title><rect x=\"\(percent(left))\" width=\"\(percent(width))\" height=\"44\"/>\(text)</a>"
+        """
+        <a href="/console/shard?id=\(key)/\(worst)" class="\(condition)"><title>\(worst)</title>\
+        <rect x="\(percent(left))" width="\(percent(width))" height="44"/>\(text)</a>
+        """
     }
     return
-      "<svg class=\"bar\" height=\"44\" role=\"group\" aria-label=\"The ranges, in their order\">\(pieces)</svg>"
+      """
+      <svg class="bar" height="44" role="group" aria-label="The ranges, in their order">\(pieces)\
+      </svg>
+      """
   }
 
   func shard(_ key: ShardKey) async throws -> Content {
@@ -189,7 +207,10 @@ extension Console {
       isAsked
       ? ""
       : .note(
-        "<a href=\"/console/shard?id=\(key)&amp;plan=1\">Ask the planners why it moves, or does not</a>"
+        """
+        <a href="/console/shard?id=\(key)&amp;plan=1">Ask the planners why it moves, or does not\
+        </a>
+        """
       )
     let atRest: HTML =
       state.hostedShard(key) == nil

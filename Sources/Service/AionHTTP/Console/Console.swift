@@ -95,18 +95,25 @@ package struct Console {
     let caution: HTML =
       status.role == .leader
       ? ""
-      : "<p class=\"verdict warn\">\(Condition.warn.mark)No leader answers. This is what member \(status.replica.name) knows; it may be out of date.</p>"
+      : """
+      <p class="verdict warn">\(Condition.warn.mark)No leader answers. This is what member \
+      \(status.replica.name) knows; it may be out of date.</p>
+      """
     return """
       <!DOCTYPE html><html lang="en"><head><meta charset="utf-8">
       <meta name="viewport" content="width=device-width, initial-scale=1">
       <title>\(content.title) · aion-cluster</title><link rel="icon" href="/console/icon.svg">
-      <link rel="stylesheet" href="/console/style.css"><script src="/console/refresh.js" defer></script>
+      <link rel="stylesheet" href="/console/style.css">
+      <script src="/console/refresh.js" defer></script>
       </head><body><a class="skip" href="#main">Skip to the content</a>
       <header><b>aion-cluster</b><nav aria-label="Views">\(tabs)</nav>
       <label id="live" hidden><input type="checkbox" checked> Refresh</label></header>
-      <p id="stale" class="verdict warn" role="status" hidden>\(Condition.warn.mark)This member does not answer. The page is out of date.</p>
-      <main id="main" data-refresh="\(content.isRefreshed)"><h1>\(content.title)</h1>\(caution)\(content.body)
-      <footer>Cluster \(status.cluster) · index \(state.applied) · from member \(status.replica.name) · release \(status.release)</footer>
+      <p id="stale" class="verdict warn" role="status" hidden>\(Condition.warn.mark)\
+      This member does not answer. The page is out of date.</p>
+      <main id="main" data-refresh="\(content.isRefreshed)"><h1>\(content.title)</h1>\
+      \(caution)\(content.body)
+      <footer>Cluster \(status.cluster) · index \(state.applied) · \
+      from member \(status.replica.name) · release \(status.release)</footer>
       </main></body></html>
       """
   }
@@ -124,7 +131,9 @@ extension Console {
   func link(_ key: TableKey) -> HTML { "<a href=\"/console/table?id=\(key)\">\(name(of: key))</a>" }
 
   func link(_ key: ShardKey, isShort: Bool = false) -> HTML {
-    "<a href=\"/console/shard?id=\(key)\">\(isShort ? "" : name(of: key.table) + " ")\(key.shard)</a>"
+    """
+    <a href="/console/shard?id=\(key)">\(isShort ? "" : name(of: key.table) + " ")\(key.shard)</a>
+    """
   }
 }
 

@@ -97,11 +97,16 @@ extension HTML {
       total.flatMap { $0 > lines.count ? note("These are \(lines.count) of \($0).") : nil } ?? ""
     let head = headings.map { "<th scope=\"col\">\($0)" as HTML }
     return
-      "<div class=\"rows\" tabindex=\"0\"><table><thead><tr>\(head)<tbody>\(lines)</table></div>\(rest)"
+      """
+      <div class="rows" tabindex="0"><table><thead><tr>\(head)<tbody>\(lines)</table></div>\(rest)
+      """
   }
 
   static func facts(_ facts: KeyValuePairs<String, HTML?>) -> HTML {
-    "<dl>\(facts.compactMap { name, value in value.map { "<div><dt>\(name)</dt><dd>\($0)</dd></div>" as HTML } })</dl>"
+    let shown = facts.compactMap { name, value in
+      value.map { "<div><dt>\(name)</dt><dd>\($0)</dd></div>" as HTML }
+    }
+    return "<dl>\(shown)</dl>"
   }
 
   static func list(_ lines: [String]) -> HTML {

@@ -147,7 +147,10 @@ extension Form<JSONValue> {
 
   static let outcome = kinded(
     "Outcome",
-    "done; created, with the members of a database; createdTable, with table; split, with shard; began, with txn; allocated and decided, with value."
+    """
+    done; created, with the members of a database; createdTable, with table; split, with shard; \
+    began, with txn; allocated and decided, with value.
+    """
   )
 }
 

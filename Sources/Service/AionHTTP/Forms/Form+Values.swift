@@ -96,7 +96,7 @@ extension Form<ShardKey> {
 extension Form<ShardPlacement> {
   /// Its shard is zero.
   static let placement = string(
-    "a replica, such as \"n1:leader\"", pattern: ":(leader|follower|learner)$",
+    "a replica, such as \"n1:leader\"", pattern: "^.+:(leader|follower|learner)$",
     sample: ShardPlacement(shard: 0, node: .local, role: .leader)
   ) { text in
     guard let colon = text.utf8.lastIndex(of: UInt8(ascii: ":")),
@@ -110,7 +110,7 @@ extension Form<ShardPlacement> {
 
 extension Form<NodeAttributeConstraint> {
   static let attribute = string(
-    "an attribute, such as \"zone=a\"", pattern: "=",
+    "an attribute, such as \"zone=a\"", pattern: "^[^=]*=.*$",
     sample: NodeAttributeConstraint(key: "", value: "")
   ) { text in
     let parts = text.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)

@@ -41,11 +41,16 @@ struct OpenAPI {
   }()
 
   private static let introduction =
-    "Identities, indexes and versions are strings of digits. Each answer names its cluster in the header Aion-Cluster. "
-    + "Later releases may add members to answers. Slashes in the value of a path's parameter need no encoding."
+    """
+    Identities, indexes and versions are strings of digits. Each answer names its cluster in the \
+    header Aion-Cluster. Later releases may add members to answers. Slashes in the value of a \
+    path's parameter need no encoding.
+    """
   private static let statuses =
-    "400, 413, 415: malformed. 401, 403: no right. 404: unknown. 409: refused. 410: no longer kept. 421: another cluster. "
-    + "429, 503: nothing was done; try again. 504: the write may have taken effect."
+    """
+    400, 413, 415: malformed. 401, 403: no right. 404: unknown. 409: refused. 410: no longer \
+    kept. 429, 503: nothing was done; try again. 504: the write may have taken effect.
+    """
 
   private static let headers = [
     ("Cluster", header("Aion-Cluster", "Only a member of this cluster may answer.")),

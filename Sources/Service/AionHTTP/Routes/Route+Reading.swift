@@ -18,7 +18,7 @@ extension Fields {
         "consistency", .choice(["linearizable", "local"]),
         "local: this member's state, without asking the leader.") == "local"
     let least: LogIndex? = try take(
-      "atLeast", .id, "As local, but waits until the member has this index.")
+      "atLeast", .id, "As local, but waits a second at most for this index.")
     return isLocal || least != nil ? .local(atLeast: least ?? .zero) : .linearizable
   }
 

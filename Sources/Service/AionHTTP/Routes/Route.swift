@@ -83,7 +83,8 @@ struct Call: Sendable {
 
   /// Asks again while the group has no leader.
   func state(_ freshness: Freshness = .linearizable) async throws -> ClusterSnapshot {
-    let state = try await within(APILimits.patience) { [source] in
+    let isLocal = freshness != .linearizable
+    let state = try await within(isLocal ? .seconds(1) : APILimits.patience) { [source] in
       while true {
         do { return try await source.snapshot(freshness) } catch ClusterError.notLeader {
           try await Task.sleep(for: .milliseconds(20))
@@ -91,6 +92,11 @@ struct Call: Sendable {
       }
     }
     guard let state else {
+      if isLocal {
+        throw Problem(
+          409, "55000",
+          "this member has not reached the index of atLeast; ask again, or another one")
+      }
       throw Problem(
         503, "25006",
         "this member cannot confirm its state; ask another one, or add consistency=local")

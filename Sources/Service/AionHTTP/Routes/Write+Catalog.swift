@@ -88,7 +88,10 @@ extension Write {
     role.validUntil = try fields.take("validUntil", .time)
     let hash = try fields.take(
       "passwordHash", .text,
-      "As PostgreSQL stores it; empty for none. Without it the password stays, and a change of the catalog at the same moment gives 409."
+      """
+      As PostgreSQL stores it; empty for none. Without it the password stays, and a change of the \
+      catalog at the same moment gives 409.
+      """
     )
     return { [role] call, batch in
       var role = role

@@ -52,7 +52,7 @@ final class Responder: Sendable {
   ) async throws -> Reply {
     if let wanted = request.headers[.cluster], wanted.lowercased() != "\(source.cluster)" {
       throw Problem(
-        421, "08004",
+        409, "08004",
         "this member belongs to cluster \(source.cluster), and the request names another")
     }
     let method = request.method == .head ? .get : request.method
@@ -129,7 +129,10 @@ extension Responder {
     guard isEncrypted || hosts.contains(host) || Address(host: host, port: 0).tlsName == nil else {
       throw Problem(
         403, "42501",
-        "this member does not go by the name in the header Host; use its address, or add the name to the setting api_hosts"
+        """
+        this member does not go by the name in the header Host; use its address, or add the name \
+        to the setting api_hosts
+        """
       )
     }
     let isForeign = head.headerFields[.origin].map { origin in

@@ -37,7 +37,10 @@ public enum ServerFault: DescribedError, Sendable {
   /// The fault of a setting whose code the application has left out.
   static func needsTrait(_ trait: String, for setting: String) -> ServerFault {
     .configuration(
-      "`\(setting)` needs the trait \(trait); add it to the dependency on aion-cluster in Package.swift"
+      """
+      `\(setting)` needs the trait \(trait); add it to the dependency on aion-cluster in \
+      Package.swift
+      """
     )
   }
 

@@ -107,7 +107,8 @@
       try pages.flatMap { try ForecastPage(decoding: $0).notes }
     }
 
-    /// Does the work here if this member leads, and else passes the request on, until the time is over.
+    /// Does the work here if this member leads, and else passes the request on, until the time is
+    /// over.
     private func atLeader<Answer>(
       _ request: @autoclosure () -> some WireMessage, for client: ClientIdentity,
       within limit: Duration = .seconds(10),

@@ -5,8 +5,8 @@ import AionRPC
 import AionRaft
 
 /// The metrics that `/metrics` shows. All are declared in this type; its extensions are in
-/// `MetricsPage+….swift`, `FollowerPages.swift` and `Standbys.swift`. Until the process has opened its
-/// directory, `StartingPages` shows a shorter page.
+/// `MetricsPage+….swift`, `FollowerPages.swift` and `Standbys.swift`. Until the process has opened
+/// its directory, `StartingPages` shows a shorter page.
 struct MetricsPage {
   /// The maximum number of shards and of nodes with their own samples. Those of a larger catalog
   /// are left out, because a page of a million lines would be useless.

@@ -84,7 +84,8 @@
       }
       let end = context.eventLoop.makePromise(of: Void.self)
       written = end.futureResult
-      // Set before the end is written, because the client's next request may arrive during the write.
+      // Set before the end is written, because the client's next request may arrive during the
+      // write.
       isAnswering = false
       if isLast { closeOnceWritten(context) }
       context.writeAndFlush(wrapOutboundOut(.end(nil)), promise: end)

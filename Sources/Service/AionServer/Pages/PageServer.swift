@@ -31,7 +31,8 @@
 
     /// Starts the server.
     ///
-    /// Beyond loopback it serves pages over TLS, or without encryption if that is explicitly allowed.
+    /// Beyond loopback it serves pages over TLS, or without encryption if that is explicitly
+    /// allowed.
     ///
     /// - Parameter connections: The maximum number of open connections. Further ones wait until one
     ///   ends.

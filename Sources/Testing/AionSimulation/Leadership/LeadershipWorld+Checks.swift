@@ -62,7 +62,8 @@ extension LeadershipWorld {
     fail("a write at risk: a failover of \(key) could choose a copy without it, of \(reports)")
   }
 
-  /// Runs after each acknowledged write. Clients soon leave a former leader, so a copy of it is asked.
+  /// Runs after each acknowledged write. Clients soon leave a former leader, so a copy of it is
+  /// asked.
   func checkFormerLeaders(
     of shard: ShardKey, before epoch: PlacementEpoch, have value: Int64, at key: String
   ) {
@@ -76,7 +77,10 @@ extension LeadershipWorld {
       for case (0, .value(let text)) in store.takeEffects().replies
       where text.flatMap({ Int64($0) }) ?? 0 < value {
         fail(
-          "a stale read: \(process.address) would answer row \(key) with \(text ?? "nothing"), after \(value)"
+          """
+          a stale read: \(process.address) would answer row \(key) with \(text ?? "nothing"), \
+          after \(value)
+          """
         )
       }
     }

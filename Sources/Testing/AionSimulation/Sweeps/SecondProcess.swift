@@ -7,7 +7,8 @@ import CSecondProcess
 /// and dictionaries, once for each process: all members of one world agree on them.
 ///
 /// The question is the mangled name of the state machine, and each command as hexadecimal digits.
-/// The answer is the digest after each command, and a hash of the last state's snapshot. Each is a line.
+/// The answer is the digest after each command, and a hash of the last state's snapshot. Each is a
+/// line.
 enum SecondProcess {
   static func compare(_ machine: (some StateMachine).Type, after writes: [[UInt8]]) -> Violation? {
     guard aion_has_second_process() else { return nil }
@@ -29,8 +30,11 @@ enum SecondProcess {
     }
     return Violation(
       .determinism,
-      "another process has another \(place < writes.count ? "digest after command \(place + 1)" : "snapshot"), "
-        + "so a directory would not open again; use neither Hasher nor the order of a Set or a Dictionary"
+      """
+      another process has another \
+      \(place < writes.count ? "digest after command \(place + 1)" : "snapshot"), so a directory \
+      would not open again; use neither Hasher nor the order of a Set or a Dictionary
+      """
     )
   }
 

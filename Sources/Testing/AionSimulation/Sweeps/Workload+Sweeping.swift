@@ -22,8 +22,8 @@ extension Workload {
   /// Runs a world for each seed.
   ///
   /// On Linux, a second process of this program also applies the commands of the first run that
-  /// passes. If its digests or snapshots differ, that run violates `determinism`. The second process
-  /// ends before `main`. It finds the state machine by name, which must not be private.
+  /// passes. If its digests or snapshots differ, that run violates `determinism`. The second
+  /// process ends before `main`. It finds the state machine by name, which must not be private.
   ///
   /// - Parameters:
   ///   - scenario: The scenario of a seed.

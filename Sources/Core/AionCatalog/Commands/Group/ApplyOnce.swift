@@ -65,6 +65,7 @@ extension ClusterState {
 extension Refusals {
   /// Another request was applied under this idempotency key.
   public static let keyReused = NamedRefusal("ZA021") { (index: LogIndex) in
-    "the idempotency key was used for another request, at index \(index); choose a new key for each write"
+    "the idempotency key was used for another request, at index \(index); choose a new key for "
+      + "each write"
   }
 }
