@@ -81,6 +81,16 @@ struct GroupUpgradeTests {
     #expect(outcomes.map { $0 != nil } == [true, false, true])
   }
 
+  @Test("Writes of a feature level that the group has reached share one sync")
+  func groupCommitAtLevel() throws {
+    let world = try NodeWorld()
+    _ = try world.propose([Self.raise])[0].get()
+    let before = world.status.syncedBatches
+    _ = world.propose(
+      (1...64).map { .removeShard(ShardKey(database: 1, relation: 1, shard: ShardID($0))) })
+    #expect(world.status.syncedBatches - before == 1)
+  }
+
   @Test("An earlier release cannot continue with a directory whose group has raised its level")
   func goingBack() throws {
     let group = try Group.founded(3)

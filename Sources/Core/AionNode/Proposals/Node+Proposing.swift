@@ -44,8 +44,9 @@ extension Node {
   private func batch(of submissions: [Submission<Machine.Command>], from start: Int) -> Range<Int> {
     var size = 0
     for place in start..<submissions.count {
-      // A command that needs a feature level is proposed alone, because it may be refused for that.
-      if Machine.levels(of: submissions[place].command) != .first {
+      // A command above the group's feature level is proposed alone: it may be refused for that.
+      let levels = Machine.levels(of: submissions[place].command)
+      if levels != .first, max(levels.needed, levels.known) > machine.featureLevel {
         return start..<max(place, start + 1)
       }
       size += submissions[place].encoded.count
