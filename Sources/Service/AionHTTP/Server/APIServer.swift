@@ -44,7 +44,7 @@ package final class APIServer: Sendable {
     let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
     let running = Task {
       // On the thread of their connections, requests need not wake another one.
-      await withTaskExecutorPreference(LoopExecutor(group.next())) {
+      await withTaskExecutorPreference(ServingLoop(group.next())) {
         do { try await run(setup, responder, on: group) { report.yield(.success($0)) } } catch {
           report.yield(.failure(error))
         }
@@ -91,17 +91,5 @@ package final class APIServer: Sendable {
     responder.attach(nil)
     running.cancel()
     await running.value
-  }
-}
-
-/// Runs tasks on an event loop.
-private final class LoopExecutor: TaskExecutor {
-  private let loop: any EventLoop
-
-  init(_ loop: any EventLoop) { self.loop = loop }
-
-  func enqueue(_ job: consuming ExecutorJob) {
-    let job = UnownedJob(job)
-    loop.execute { job.runSynchronously(on: self.asUnownedTaskExecutor()) }
   }
 }

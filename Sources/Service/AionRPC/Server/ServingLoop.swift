@@ -1,11 +1,11 @@
 import AionCatalog
 import AionWire
-import NIOCore
+package import NIOCore
 import Synchronization
 
 /// Runs tasks and answers requests on an event loop. So a short request needs no other thread, and
 /// the answers to requests that were committed together are sent together.
-final class ServingLoop: TaskExecutor {
+package final class ServingLoop: TaskExecutor {
   enum Work: Sendable {
     case job(UnownedJob)
     case call(@Sendable () -> Void)
@@ -27,12 +27,14 @@ final class ServingLoop: TaskExecutor {
   private let loop: any EventLoop
   private let state = Mutex(State())
 
-  init(_ loop: any EventLoop) { self.loop = loop }
+  package init(_ loop: any EventLoop) { self.loop = loop }
 
   /// Whether the calling thread is the event loop.
   var isCurrent: Bool { loop.inEventLoop }
 
-  func enqueue(_ job: consuming ExecutorJob) { add(.job(UnownedJob(job)), unlessClosed: false) }
+  package func enqueue(_ job: consuming ExecutorJob) {
+    add(.job(UnownedJob(job)), unlessClosed: false)
+  }
 
   /// Does the work on the event loop, soon; at once when this is it. Not after `close`.
   func run(_ work: Work) {
