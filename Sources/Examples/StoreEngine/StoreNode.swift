@@ -51,6 +51,7 @@ public struct StoreNode: Sendable {
       replicas[shard] = StoreReplica(copy)
       effects.records.append(.copy(shard, copy))
     }
+    if assignment.duty == .follow { advance(shard) }
     replicas[shard]?.assign(assignment, &effects)
     touched.insert(shard)
   }
@@ -93,6 +94,7 @@ public struct StoreNode: Sendable {
 
   /// Takes a message of another node. It may be late, or come twice.
   public mutating func receive(_ message: PeerMessage) {
+    if message.epoch > replicas[message.shard]?.epoch ?? .zero { advance(message.shard) }
     replicas[message.shard]?.receive(message, &effects)
     touched.insert(message.shard)
   }
@@ -108,18 +110,21 @@ public struct StoreNode: Sendable {
 
   /// What the inputs since the last call have caused.
   public mutating func takeEffects() -> StoreEffects {
-    for shard in touched.sorted() {
-      busy.remove(shard)
-      guard var replica = replicas.removeValue(forKey: shard) else { continue }
-      if let assignment = replica.assignment, var leader = replica.leading.take() {
-        leader.advance(&replica.copy, under: assignment, &effects)
-        if leader.isBusy(with: replica.copy) { busy.insert(shard) }
-        replica.leading = leader
-      }
-      replica.copy.shorten(keeping: keptEntries)
-      replicas[shard] = replica
-    }
+    for shard in touched.sorted() { advance(shard) }
     touched.removeAll(keepingCapacity: true)
     return exchange(&effects, with: StoreEffects())
+  }
+
+  /// Also before a leader steps down, so that a write that a majority has gets its answer.
+  private mutating func advance(_ shard: ShardKey) {
+    busy.remove(shard)
+    guard var replica = replicas.removeValue(forKey: shard) else { return }
+    if let assignment = replica.assignment, var leader = replica.leading.take() {
+      leader.advance(&replica.copy, under: assignment, &effects)
+      if leader.isBusy(with: replica.copy) { busy.insert(shard) }
+      replica.leading = leader
+    }
+    replica.copy.shorten(keeping: keptEntries)
+    replicas[shard] = replica
   }
 }
