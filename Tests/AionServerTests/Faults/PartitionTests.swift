@@ -56,7 +56,7 @@ struct PartitionTests {
           if ways == .outgoing {
             try await lags(follower, in: rig)
           } else {
-            try await misses(follower, in: rig)
+            try await misses(leader, at: follower, in: rig)
           }
           try await healed(rig, recorder)
         }
@@ -73,7 +73,7 @@ struct PartitionTests {
           let follower = try #require(rig.numbers.first { $0 != leader })
           try rig.set(rule, from: .node(leader), to: .node(follower))
           try rig.set(rule, from: .node(follower), to: .node(leader))
-          try await misses(follower, in: rig)
+          try await misses(leader, at: follower, in: rig)
           try await healed(rig, recorder)
         }
       }
@@ -95,15 +95,15 @@ struct PartitionTests {
     }
   }
 
-  /// The follower knows no leader, and has kept its term: with a higher one it would depose the
-  /// leader once it is back. The leader's term may rise, if the machine is too busy for heartbeats.
-  private func misses(_ follower: Int, in rig: ClusterRig) async throws {
-    let pages = try await rig.wait("n\(follower) knows no leader") { pages in
-      pages[follower].map { $0.leader == nil } ?? false
+  /// The follower has lost its leader, and has kept its term: with a higher one it would depose the
+  /// leader once it is back. Another one may be elected, if the machine is too busy for heartbeats.
+  private func misses(_ leader: Int, at follower: Int, in rig: ClusterRig) async throws {
+    let pages = try await rig.wait("n\(follower) does not follow n\(leader)") { pages in
+      pages[follower].map { $0.leader != UInt64(leader) } ?? false
     }
     let term = try #require(pages[follower]).term
     try await rig.wait("a leader in term \(term) or later, where n\(follower) is") { pages in
-      pages.contains { $0.key != follower && $0.value.role == "leader" && $0.value.term >= term }
+      pages.contains { $0.value.role == "leader" && $0.value.term >= term }
     }
   }
 
