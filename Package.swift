@@ -185,6 +185,10 @@ let development: [Target] = [
     dependencies: [
       "AionModel", "AionCatalog", "AionHistory", "AionRPC", "AionServer", "ProgramRig",
     ]),
+  .target(
+    name: "StoreRig",
+    dependencies: ["AionRPC", "AionOutput", "ClusterRig", "StoreEngine", "StoreService"],
+    swiftSettings: driver),
   .executableTarget(
     name: "cluster",
     dependencies: [
@@ -193,7 +197,10 @@ let development: [Target] = [
     swiftSettings: driver),
   .executableTarget(
     name: "chaos",
-    dependencies: ["AionHistory", "AionOutput", "ClusterRig", "aiond", "aionctl", argumentParser],
+    dependencies: [
+      "AionModel", "AionHistory", "AionOutput", "ClusterRig", "StoreRig", "aiond", "aionctl",
+      argumentParser,
+    ],
     swiftSettings: driver),
   .executableTarget(
     name: "aionbench",
@@ -201,7 +208,7 @@ let development: [Target] = [
       "AionModel", "AionWire", "AionRaft", "AionCatalog", "AionPlacement", "AionCluster", "AionRPC",
       "AionPostgres", "AionOutput", "AionServer", "ClusterRig", "aiond", argumentParser, nioCore,
       nioEmbedded, nioSSL, .target(name: "CEpoll", condition: .when(platforms: [.linux])),
-      "AionText", "AionLeadership",
+      "AionText", "AionLeadership", "StoreRig", "StoreEngine", "StoreService",
     ]),
 ]
 
@@ -216,7 +223,8 @@ let examples: [Target] = [
   .executableTarget(
     name: "sharded-store",
     dependencies: [
-      "AionRPC", "AionServer", "AionOutput", "ClusterRig", "StoreEngine", "StoreService", "aiond",
+      "AionRPC", "AionServer", "AionOutput", "ClusterRig", "StoreRig", "StoreEngine",
+      "StoreService", "aiond",
       argumentParser,
     ], swiftSettings: driver),
   .target(

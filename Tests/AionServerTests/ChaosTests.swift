@@ -83,6 +83,15 @@ struct ChaosTests {
     #expect(figures.acknowledgedWrites > 0 && figures.outages.longestMilliseconds > 0)
   }
 
+  @Test("tools/chaos checks the rows of the sharded store", .processGroup)
+  func store() async throws {
+    let ended = try await Ended(
+      "chaos",
+      ["--store", "--minutes", "0.05", "--seed", "1", "--clients", "2", "--faults", "kill,link"])
+    #expect(ended.status == 0, "\(ended.output)\(ended.errors)")
+    #expect(ended.output.contains(/store +[1-9][0-9]* writes acknowledged, 0 lost/))
+  }
+
   private struct Figures: Decodable {
     struct Fault: Decodable {
       var kind: String

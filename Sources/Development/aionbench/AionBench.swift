@@ -35,8 +35,7 @@ struct AionBench: AsyncParsableCommand {
       """,
     subcommands: [
       AgentsBenchmark.self, HostsBenchmark.self, HTTPBenchmark.self, CatalogBenchmark.self,
-      ClusterBenchmark.self,
-      CommitBenchmark.self,
+      ClusterBenchmark.self, CommitBenchmark.self, StoreBenchmark.self,
       FollowerBenchmark.self, HotPathRun.self, InstructionsBenchmark.self, PeerRun.self,
       PeersBenchmark.self, PlacementBenchmark.self, QueriesBenchmark.self, RaftBenchmark.self,
       RecoverBenchmark.self, SnapshotBenchmark.self, TablesBenchmark.self,

@@ -1,6 +1,7 @@
 import AionOutput
 import ClusterRig
 import Foundation
+import StoreRig
 
 /// The figures of a run.
 struct ChaosSummary: Encodable {
@@ -33,6 +34,7 @@ struct ChaosSummary: Encodable {
   var violation: String?
   /// 0, or nil when there is a violation: some may be lost.
   var lost: Int?
+  var store: StoreTrial.Outcome?
 
   init(_ report: Chaos.Report, seed: UInt64, outageAbove limit: Duration) {
     self.seed = seed
@@ -59,7 +61,7 @@ struct ChaosSummary: Encodable {
   func json() throws -> String { try jsonText() }
 
   /// Printed in place of the figures when a fault did not have its expected result.
-  static func json(of failure: RigFailure, seed: UInt64) throws -> String {
+  static func json(of failure: any Error, seed: UInt64) throws -> String {
     struct Failed: Encodable {
       var seed: UInt64
       var failure: String
@@ -96,6 +98,7 @@ extension ChaosSummary {
         + "\(Self.text(outages.totalMilliseconds)) in all",
       "no write for   \(Self.text(outages.longestMilliseconds)) at most",
     ]
+    if let store { lines.append("store          \(store)") }
     if let violation {
       return (lines + ["FAILED, seed \(seed)", violation]).joined(separator: "\n")
     }

@@ -1,8 +1,11 @@
 import AionHistory
+import AionModel
 import AionOutput
 import ArgumentParser
 import ClusterRig
 import Foundation
+import StoreRig
+import Synchronization
 
 /// Injects faults into processes, networks, disks and clocks while clients write and read, and then
 /// checks their answers.
@@ -55,6 +58,9 @@ struct ChaosTool: AsyncParsableCommand {
   @Flag(help: "Use TLS, with certificates that aionctl makes for this run.")
   var tls = false
 
+  @Flag(help: "Also run the sharded store, with faults in its nodes, and check its rows.")
+  var store = false
+
   @Flag(help: "Print one JSON object.")
   var json = false
 
@@ -71,6 +77,7 @@ struct ChaosTool: AsyncParsableCommand {
     }
     guard (1...1_024).contains(clients) else { throw ValidationError("--clients: 1 to 1024") }
     guard heartbeat >= 5 else { throw ValidationError("--heartbeat: at least 5") }
+    guard !store || !tls else { throw ValidationError("--store: not with --tls") }
     let lonely = faults.filter { $0.leastNodes > nodes }.map(\.rawValue)
     guard lonely.isEmpty else {
       throw ValidationError(
@@ -87,14 +94,17 @@ struct ChaosTool: AsyncParsableCommand {
     do {
       let rig = try ClusterRig(
         program: program, folder: folder, founders: founders ?? nodes,
-        heartbeat: .milliseconds(heartbeat), settings: Chaos.settings,
+        heartbeat: .milliseconds(heartbeat),
+        settings: Chaos.settings.merging(store ? StoreCluster.settings : [:]) { $1 },
         certificates: tls ? try DevelopmentCertificates(in: "\(folder)/certs") : nil,
-        hostility: faults.reduce(into: Hostility()) { $0.formUnion($1.hostility) })
+        hostility: faults.reduce(into: Hostility()) { $0.formUnion($1.hostility) }, hasAPI: store)
       RigInterruption.close(rig)
       defer { rig.close() }
+      say("seed \(seed)")
+      if store { return try await injectBesideStore(into: rig) }
       try rig.startAll()
       try conclude(try await inject(into: rig))
-    } catch let failure as RigFailure {
+    } catch let failure where failure is RigFailure || failure is StoreFailure {
       StandardOutput.print(
         json ? try ChaosSummary.json(of: failure, seed: seed) : "FAILED\n\(failure)")
       say(repetition)
@@ -103,7 +113,6 @@ struct ChaosTool: AsyncParsableCommand {
   }
 
   private func inject(into rig: ClusterRig) async throws -> Chaos.Report {
-    say("seed \(seed)")
     let chaos = Chaos(
       clients: clients, nodes: nodes, duration: .milliseconds(Int(minutes * 60_000)), seed: seed,
       kinds: faults)
@@ -112,10 +121,31 @@ struct ChaosTool: AsyncParsableCommand {
     }
   }
 
-  private func conclude(_ report: Chaos.Report) throws {
+  /// The faults of nodes and those of members know nothing of each other, and overlap.
+  private func injectBesideStore(into rig: ClusterRig) async throws {
+    let store = try await StoreCluster(rig, folder: rig.folder, nodes: 4, shards: 8, timeToLive: 2)
+    defer { store.close() }
+    let trial = StoreTrial(store: store)
+    let isOver = Atomic(false)
+    let members = Task {
+      defer { isOver.store(true, ordering: .relaxed) }
+      return try await inject(into: rig)
+    }
+    let rows = try await trial.underLoad {
+      var random = SplitMix64(seed: seed)
+      repeat {
+        try await trial.injectOne(alsoInto: nil, using: &random)
+      } while !isOver.load(ordering: .relaxed)
+      _ = try await members.value
+    }
+    try conclude(try await members.value, rows: rows)
+  }
+
+  private func conclude(_ report: Chaos.Report, rows: StoreTrial.Outcome? = nil) throws {
     try save(report.trial)
     // Followers campaign after ten heartbeats, so a shorter pause is no outage.
-    let summary = ChaosSummary(report, seed: seed, outageAbove: .milliseconds(heartbeat * 10))
+    var summary = ChaosSummary(report, seed: seed, outageAbove: .milliseconds(heartbeat * 10))
+    summary.store = rows
     StandardOutput.print(json ? try summary.json() : summary.text)
     guard report.trial.violation != nil else { return }
     say(repetition)
@@ -127,6 +157,7 @@ struct ChaosTool: AsyncParsableCommand {
     return "repeat with tools/chaos --minutes \(minutes) --seed \(seed) --nodes \(nodes) "
       + (founders.map { "--founders \($0) " } ?? "")
       + "--clients \(clients) --heartbeat \(heartbeat) --faults \(kinds)" + (tls ? " --tls" : "")
+      + (store ? " --store" : "")
   }
 
   private func say(_ line: String) { StandardError.print(line) }

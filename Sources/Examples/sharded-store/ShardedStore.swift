@@ -4,6 +4,7 @@ import AionServer
 import ArgumentParser
 import ClusterRig
 import Foundation
+import StoreRig
 import StoreService
 
 /// A small database whose shards are led by grants (Docs/Building/ShardedStore.md).
@@ -43,25 +44,22 @@ struct RunCommand: AsyncParsableCommand {
   var demo = false
   @Option(help: "Inject this many kills, pauses and partitions under load.") var faults: Int?
   @Option(help: "The seed that chooses the faults.") var seed: UInt64 = 1
-  @Flag(help: "Time hand-overs, a rolling restart, an absent control plane and a failover.")
-  var measure = false
 
   func validate() throws {
     guard (3...64).contains(nodes ?? 4), (1...16_000).contains(shards), (1...60).contains(ttl)
     else {
       throw ValidationError("--nodes is 3 to 64, --shards 1 to 16,000, and --ttl 1 to 60")
     }
-    guard !embedded || nodes == nil && nodeProgram == nil && !measure else {
-      throw ValidationError("--embedded goes with none of --nodes, --node-program and --measure")
+    guard !embedded || nodes == nil && nodeProgram == nil else {
+      throw ValidationError("--embedded goes with neither --nodes nor --node-program")
     }
-    guard [demo, measure, faults != nil].count(where: \.self) <= 1, faults ?? 1 > 0 else {
-      throw ValidationError("give one of --demo, --measure and --faults, the last above 0")
+    guard !demo || faults == nil, faults ?? 1 > 0 else {
+      throw ValidationError("give --demo, or --faults with a number above 0")
     }
   }
 
   func run() async throws {
-    guard let aiond = ProgramPath.find("aiond"), let program = ProgramPath.find("sharded-store")
-    else {
+    guard let aiond = ProgramPath.find("aiond") else {
       throw ValidationError("aiond is not built beside this program; use tools/sharded-store")
     }
     let process = ProcessInfo.processInfo.processIdentifier
@@ -70,7 +68,7 @@ struct RunCommand: AsyncParsableCommand {
       try embedded
       ? nil
       : ClusterRig(
-        program: aiond, folder: folder, founders: 3, settings: ["AIONDB_SHARDING_ENABLED": "true"],
+        program: aiond, folder: folder, founders: 3, settings: StoreCluster.settings,
         hasAPI: true)
     if let rig { RigInterruption.close(rig) }
     defer {
@@ -78,17 +76,17 @@ struct RunCommand: AsyncParsableCommand {
       try? FileManager.default.removeItem(atPath: folder)
     }
     let store = try await StoreCluster(
-      rig, program: nodeProgram ?? program, isForeign: nodeProgram != nil, folder: folder,
-      nodes: embedded ? 3 : nodes ?? 4, shards: shards,
-      timeToLive: ttl)
+      rig, nodeProgram: nodeProgram, folder: folder, nodes: embedded ? 3 : nodes ?? 4,
+      shards: shards, timeToLive: ttl)
     defer { store.close() }
-    guard demo || measure || faults != nil else { return await StoreConsole(store: store).run() }
+    StandardOutput.print(store.introduction)
+    guard demo || faults != nil else { return await StoreConsole(store: store).run() }
     let trial = StoreTrial(store: store)
-    try await trial.underLoad {
+    let outcome = try await trial.underLoad {
       if demo { try await trial.demonstrate() }
-      if measure { try await trial.measure() }
       if let faults { try await trial.inject(faults, seed: seed) }
     }
+    StandardOutput.print("\(outcome)")
   }
 }
 
@@ -141,13 +139,6 @@ struct NodeCommand: AsyncParsableCommand {
     // Requests that are on their way get a refusal, and not a broken connection.
     try? await Task.sleep(for: .milliseconds(100))
   }
-}
-
-/// An unexpected result of a step.
-struct StoreFailure: Error, CustomStringConvertible {
-  var description: String
-
-  init(_ description: String) { self.description = description }
 }
 
 /// The lines of standard input, read on a thread of their own.

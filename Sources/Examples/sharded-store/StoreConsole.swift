@@ -1,6 +1,7 @@
 import AionOutput
 import AionRPC
 import StoreEngine
+import StoreRig
 import StoreService
 
 /// Carries out the commands of standard input.

@@ -52,7 +52,7 @@ enum Layers {
       name: "program support",
       modules: [
         "AionRaftTranscript", "AionRaftExplorer", "CrashRig", "PostgresCapture", "ClusterRig",
-        "ProgramRig", "AionInspection",
+        "ProgramRig", "StoreRig", "AionInspection",
       ],
       outside: pure.union(system)),
   ]
@@ -65,6 +65,7 @@ enum Layers {
     Arrow(from: "AionPlacement", to: "AionLeadership"),
     Arrow(from: "AionPostgres", to: "AionRPC"),
     Arrow(from: "ClusterRig", to: "ProgramRig"),
+    Arrow(from: "StoreRig", to: "ClusterRig"),
   ]
 
   struct Arrow: Equatable, Sendable {

@@ -157,14 +157,19 @@ extension EtcdService {
     return try JSONDecoder().decode(Answer.self, from: Data(text.utf8)).header.revision
   }
 
-  /// The leader's endpoint. Requests that are sent there need not be forwarded.
-  func leaderEndpoint() throws -> String {
+  private func statuses() throws -> [Member] {
     let text = try etcdctl(["endpoint", "status", "-w", "json"])
     let all = try JSONDecoder().decode([Member].self, from: Data(text.utf8))
-    guard let leader = all.first(where: \.isLeader) else {
-      throw BenchmarkFailure("etcd has no leader")
-    }
-    return leader.endpoint
+    guard all.contains(where: \.isLeader) else { throw BenchmarkFailure("etcd has no leader") }
+    return all.filter(\.isLeader) + all.filter { !$0.isLeader }
+  }
+
+  /// The leader's endpoint. Requests that are sent there need not be forwarded.
+  func leaderEndpoint() throws -> String { try statuses()[0].endpoint }
+
+  /// The members, the leader first.
+  func membersFromLeader() throws -> [(id: UInt64, port: Int)] {
+    try statuses().map { ($0.status.header.id, URL(string: $0.endpoint)?.port ?? 0) }
   }
 
   var clientOptions: [String] {

@@ -1,51 +1,31 @@
 import AionOutput
-import AionRPC
-import ClusterRig
+package import AionRPC
+package import ClusterRig
 import Foundation
 import StoreEngine
 import StoreService
 import Synchronization
 
-/// Clients that read and add all the time, and check every answer.
-final class StoreLoad: Sendable {
-  struct Tally {
-    var history = CounterHistory()
-    var problems: [String] = []
-    var failed = 0
-    /// The longest request since `takeLongest`.
-    var longest = Duration.zero
-  }
+/// Steps and faults under load.
+package struct StoreTrial {
+  /// The counts of a trial in which no write was lost and no read was stale.
+  package struct Outcome: Encodable, CustomStringConvertible {
+    var acknowledgedWrites: Int
+    var unknown: Int
 
-  let keys = (1...64).map { "row \($0)" }
-  let tally = Mutex(Tally())
-
-  func takeLongest() -> Duration { tally.withLock { exchange(&$0.longest, with: .zero) } }
-
-  /// - Returns: Whether there was an answer.
-  @discardableResult
-  func ask(_ key: String, isWrite: Bool, by client: StoreClient) async -> Bool {
-    let (ticket, start) = (
-      tally.withLock { $0.history.begin(key, isWrite: isWrite) }, ContinuousClock.now
-    )
-    let reply = (try? await client.perform(isWrite ? .add(key, 1) : .get(key)).map { $0 } ?? "0")
-    return tally.withLock { tally in
-      tally.longest = max(tally.longest, .now - start)
-      if reply == nil, !Task.isCancelled { tally.failed += 1 }
-      if let problem = tally.history.end(ticket, with: reply.map(RowReply.value) ?? .unknown) {
-        tally.problems.append(problem)
-      }
-      return reply != nil
+    package var description: String {
+      "\(acknowledgedWrites) writes acknowledged, 0 lost, no stale read; "
+        + "\(unknown) requests without an answer"
     }
   }
-}
 
-/// Steps and faults under load.
-struct StoreTrial {
-  let store: StoreCluster
-  let load = StoreLoad()
+  package let store: StoreCluster
+  private let load = StoreLoad()
 
-  /// Reads every row at the end, and says whether all acknowledged writes are there.
-  func underLoad(_ steps: () async throws -> Void) async throws {
+  package init(store: StoreCluster) { self.store = store }
+
+  /// Reads every row at the end, and throws unless all acknowledged writes are there.
+  package func underLoad(_ steps: () async throws -> Void) async throws -> Outcome {
     let (client, load) = (try await store.client(), load)
     let clients = (0..<8).map { _ in
       Task {
@@ -68,12 +48,11 @@ struct StoreTrial {
       ($0.history.acknowledged, $0.failed, $0.problems)
     }
     guard problems.isEmpty else { throw StoreFailure(problems.prefix(10).joined(separator: "\n")) }
-    StandardOutput.print(
-      "\(written) writes acknowledged, 0 lost, no stale read; \(failed) requests without an answer")
+    return Outcome(acknowledgedWrites: written, unknown: failed)
   }
 
   /// Prints a line with the longest wait of a client meanwhile.
-  func step(_ title: String, _ body: () async throws -> Void) async throws {
+  package func step(_ title: String, _ body: () async throws -> Void) async throws {
     _ = load.takeLongest()
     let (start, failed) = (ContinuousClock.now, load.tally.withLock(\.failed))
     try await body()
@@ -84,7 +63,7 @@ struct StoreTrial {
         + "\(load.tally.withLock(\.failed) - failed) without an answer")
   }
 
-  func demonstrate() async throws {
+  package func demonstrate() async throws {
     let (plane, key, names) = (store.plane, store.shards[0].key, store.names)
     try await step("hand \(key.shard) over") { try await handOver(key) }
     if !store.isForeign {
@@ -114,7 +93,7 @@ struct StoreTrial {
     try await withoutControlPlane(for: .seconds(store.timeToLive + 1))
   }
 
-  func handOver(_ key: ShardKey) async throws {
+  package func handOver(_ key: ShardKey) async throws {
     try await store.retry {
       try await store.catalog.synchronize()
       let followers = store.catalog.snapshot().shard(key)?.voters.filter { $0.role == .follower }
@@ -125,7 +104,7 @@ struct StoreTrial {
     }
   }
 
-  func withoutControlPlane(for time: Duration) async throws {
+  package func withoutControlPlane(for time: Duration) async throws {
     guard let rig = store.rig else { return }
     try await step("kill the control plane, and start it after \(time.components.seconds) s") {
       for member in rig.numbers { try rig.kill(member) }
@@ -136,43 +115,47 @@ struct StoreTrial {
   }
 
   /// One fault at a time, for a random time, but each begins before the store is over the last.
-  func inject(_ count: Int, seed: UInt64) async throws {
+  package func inject(_ count: Int, seed: UInt64) async throws {
     var random = SplitMix64(seed: seed)
-    let rig = store.rig
     for number in 1...count {
-      let node = store.names[Int(random.next() % UInt64(store.names.count))]
-      let member = rig?.numbers[Int(random.next() % 3)] ?? 0
-      let share = [5, 5, 20, 150][Int(random.next() % 4)]
-      func last() async throws {
-        try await Task.sleep(for: .milliseconds(store.timeToLive * 10 * share))
-      }
-      switch random.next() % (rig == nil ? 6 : 8) {
-      case 0, 1:
-        try await store.kill(node)
-        try await last()
-        try store.start(node)
-      case 2, 3:
-        store.signal(node, SIGSTOP)
-        try await last()
-        store.signal(node, SIGCONT)
-      case 4, 5:
-        store.setCutOff(node, true)
-        try await last()
-        store.setCutOff(node, false)
-      case 6: try rig?.restart(member)
-      default:
-        try rig?.pause(member)
-        try await last()
-        try rig?.resume(member)
-      }
-      try await Task.sleep(for: .milliseconds(random.next() % 500))
+      try await injectOne(alsoInto: store.rig, using: &random)
       guard number.isMultiple(of: 50) else { continue }
       StandardOutput.print(
         "\(number) faults, \(load.tally.withLock(\.history.acknowledged)) writes")
     }
   }
+
+  /// Kills, pauses or cuts off a node, or a member of `rig`, and ends that again.
+  package func injectOne(alsoInto rig: ClusterRig?, using random: inout SplitMix64) async throws {
+    let node = store.names[Int(random.next() % UInt64(store.names.count))]
+    let member = rig?.numbers[Int(random.next() % 3)] ?? 0
+    let share = [5, 5, 20, 150][Int(random.next() % 4)]
+    func last() async throws {
+      try await Task.sleep(for: .milliseconds(store.timeToLive * 10 * share))
+    }
+    switch random.next() % (rig == nil ? 6 : 8) {
+    case 0, 1:
+      try await store.kill(node)
+      try await last()
+      try store.start(node)
+    case 2, 3:
+      store.signal(node, SIGSTOP)
+      try await last()
+      store.signal(node, SIGCONT)
+    case 4, 5:
+      store.setCutOff(node, true)
+      try await last()
+      store.setCutOff(node, false)
+    case 6: try rig?.restart(member)
+    default:
+      try rig?.pause(member)
+      try await last()
+      try rig?.resume(member)
+    }
+    try await Task.sleep(for: .milliseconds(random.next() % 500))
+  }
 }
 
 extension Duration {
-  var inMilliseconds: String { "\(Int(self / .milliseconds(1))) ms" }
+  package var inMilliseconds: String { "\(Int(self / .milliseconds(1))) ms" }
 }

@@ -1,20 +1,21 @@
-import AionOutput
-import AionRPC
-import ClusterRig
+package import AionRPC
+package import ClusterRig
 import Foundation
-import StoreService
+package import StoreService
 
 /// The processes of the store, and what an operator does to them.
-final class StoreCluster {
+package final class StoreCluster {
   /// Nil if the nodes carry the control plane.
   let rig: ClusterRig?
-  let plane: RemoteControlPlane
-  let catalog: CachedControlPlane
-  let names: [NodeID]
+  package let plane: RemoteControlPlane
+  package let catalog: CachedControlPlane
+  package let names: [NodeID]
   let timeToLive: Int
   /// Whether the nodes are another program, which does not split.
-  let isForeign: Bool
-  private(set) var table = TableKey(database: .default, relation: 0)
+  package let isForeign: Bool
+  package private(set) var table = TableKey(database: .default, relation: 0)
+  /// Says what runs, and how to look at it.
+  package private(set) var introduction = ""
   private let launcher: Launcher
   private var processes: [NodeID: Launcher.Running] = [:]
 
@@ -41,10 +42,20 @@ final class StoreCluster {
     }
   }
 
-  init(
-    _ rig: ClusterRig?, program: String, isForeign: Bool, folder: String, nodes: Int, shards: Int,
+  /// The settings that the members of its rig need.
+  package static let settings = ["AIONDB_SHARDING_ENABLED": "true"]
+
+  /// - Parameters:
+  ///   - rig: Its members are started here. nil: the nodes carry the control plane.
+  ///   - nodeProgram: Runs as each node, on the HTTP interface; by default `sharded-store node`.
+  package init(
+    _ rig: ClusterRig?, nodeProgram: String? = nil, folder: String, nodes: Int, shards: Int,
     timeToLive: Int
   ) async throws {
+    guard let program = nodeProgram ?? ProgramPath.find("sharded-store") else {
+      throw StoreFailure("sharded-store is not built beside this program")
+    }
+    let isForeign = nodeProgram != nil
     try rig?.startAll()
     _ = try await rig?.leader()
     (self.rig, self.timeToLive, self.isForeign) = (rig, timeToLive, isForeign)
@@ -54,10 +65,10 @@ final class StoreCluster {
     let consoles = try rig.map { rig in try rig.numbers.map(rig.apiPort) } ?? FreePorts.take(1)
     let apis = consoles.flatMap { ["--api", "127.0.0.1:\($0)"] }
     let founders = zip(names, members).map { "\($0)=\($1)" }.joined(separator: ",")
-    let servers = members.flatMap { ["--server", "\($0)"] }
     self.names = names
     launcher = Launcher(program: program, folder: folder) { node in
-      let group = rig != nil ? servers : ["--founders", founders] + (node == names[0] ? apis : [])
+      let servers = rig?.addresses.flatMap { ["--server", "\($0)"] }
+      let group = servers ?? ["--founders", founders] + (node == names[0] ? apis : [])
       return (isForeign ? apis : ["node"] + group) + ["--ttl", "\(timeToLive)"]
     }
     for name in names where rig == nil { processes[name] = try launcher.launch(name, at: nil) }
@@ -75,16 +86,16 @@ final class StoreCluster {
       CreateDatabaseRequest(name: "store", owner: "aion"))
     table = try await catalog.createTable("rows", in: database.id, shards: shards)
     let options = rig?.clientOptions ?? ["--server", "\(members[0])"]
-    StandardOutput.print(
+    introduction =
       (rig == nil ? "3 nodes that carry the control plane" : "3 aiond, \(nodes) nodes")
-        + ", and the table store.rows with \(shards) shards. Look at it with\n"
-        + "  aionctl \(options.joined(separator: " ")) shards list store.rows\n"
-        + "or at http://127.0.0.1:\(consoles[0])/console")
+      + ", and the table store.rows with \(shards) shards. Look at it with\n"
+      + "  aionctl \(options.joined(separator: " ")) shards list store.rows\n"
+      + "or at http://127.0.0.1:\(consoles[0])/console"
   }
 
-  var shards: [ShardDescriptor] { Array(catalog.snapshot().shards()) }
+  package var shards: [ShardDescriptor] { Array(catalog.snapshot().shards()) }
 
-  func client() async throws -> StoreClient {
+  package func client() async throws -> StoreClient {
     try await StoreClient(of: table, routedBy: ShardRouter(catalog))
   }
 
@@ -103,7 +114,7 @@ final class StoreCluster {
   }
 
   /// SIGKILL.
-  func kill(_ node: NodeID, wiping: Bool = false) async throws {
+  package func kill(_ node: NodeID, wiping: Bool = false) async throws {
     signal(node, SIGKILL)
     try await untilEnded(node)
     if wiping { try FileManager.default.removeItem(atPath: "\(launcher.folder)/store-\(node)") }
@@ -114,7 +125,7 @@ final class StoreCluster {
   }
 
   /// Restarts a node so that no client notices; starts one that does not run.
-  func restart(_ node: NodeID) async throws {
+  package func restart(_ node: NodeID) async throws {
     let before = catalog.snapshot().node(node)?.registration
     if isRunning(node) {
       try await retry { try await plane.reserveStop(of: [node]) }
@@ -125,7 +136,7 @@ final class StoreCluster {
     try await wait("\(node) to register") { $0.node(node)?.registration != before }
   }
 
-  func drain(_ node: NodeID) async throws {
+  package func drain(_ node: NodeID) async throws {
     _ = try await plane.propose(.setNodeDraining(node, to: true))
     try await wait("\(node) to be empty") { $0.placementCount(on: node) == 0 }
   }
@@ -153,5 +164,5 @@ final class StoreCluster {
     while isRunning(node) { try await Task.sleep(for: .milliseconds(5)) }
   }
 
-  func close() { for node in names { signal(node, SIGKILL) } }
+  package func close() { for node in names { signal(node, SIGKILL) } }
 }

@@ -1,17 +1,18 @@
 import AionOutput
 import AionRPC
 import StoreEngine
+import StoreRig
 import StoreService
 import Synchronization
 
 extension StoreTrial {
-  /// The figures of Docs/Reference/Performance.md.
-  func measure() async throws {
+  /// Times hand-overs, a rolling restart, an absent control plane and a failover.
+  func measure(handOvers: Int) async throws {
     let client = try await store.client()
     try await step("write to every shard") {
       try await write(to: store.shards.map(\.key), by: client)
     }
-    try await measureHandOvers(by: client)
+    try await measure(handOvers: handOvers, by: client)
     let before = store.shards.map { $0.placements.map(\.node) }
     try await step("restart all nodes in turn") {
       for node in store.names { try await store.restart(node) }
@@ -30,7 +31,7 @@ extension StoreTrial {
   }
 
   /// One writer writes to a shard without a pause. Its longest request counts for each hand-over.
-  private func measureHandOvers(by client: StoreClient) async throws {
+  private func measure(handOvers: Int, by client: StoreClient) async throws {
     let (shard, writes) = (store.shards[0].key, StoreLoad())
     let key = try keys(in: [shard])[0]
     _ = try await client.perform(.put(key, "0"))
@@ -38,19 +39,16 @@ extension StoreTrial {
       while !Task.isCancelled { await writes.ask(key, isWrite: true, by: client) }
     }
     var pauses: [Duration] = []
-    for _ in 0..<200 {
+    for _ in 0..<handOvers {
       try await handOver(shard)
       try await Task.sleep(for: .milliseconds(50))
       pauses.append(writes.takeLongest())
     }
     writer.cancel()
     await writer.value
-    pauses.sort()
     let (failed, problems) = writes.tally.withLock { ($0.failed, $0.problems) }
     if let problem = problems.first { throw StoreFailure(problem) }
-    StandardOutput.print(
-      "200 hand-overs: a writer pauses for \(pauses[99].inMilliseconds) (median), "
-        + "\(pauses[197].inMilliseconds) (p99); \(failed) without an answer")
+    StandardOutput.print("\(handOvers) hand-overs: \(pauses.summary); \(failed) without an answer")
   }
 
   private func write(to shards: [ShardKey], by client: StoreClient) async throws {
