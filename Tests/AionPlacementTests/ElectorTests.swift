@@ -120,6 +120,18 @@ struct ElectorTests {
     #expect(["b", "c"].map { cluster.state.snapshot.replicaCounts(on: $0).leaders } == [500, 500])
   }
 
+  @Test(
+    "A host with a thousand shards that wait for a majority asks its engine four times a second")
+  func crowd() throws {
+    let cluster = try HostedCluster(shards: 1_000)
+    (cluster.hosts["a"], cluster.hosts["b"]) = (nil, nil)
+    try cluster.pass(.seconds(5))
+    var calls = 0
+    cluster.engine = { _, _ in calls += 1 }
+    try cluster.pass(.seconds(1))
+    #expect((3_000...4_000).contains(calls))
+  }
+
   @Test("Shards at rest are in no request and no answer, and a change reaches only its nodes")
   func atRest() throws {
     let cluster = try HostedCluster(shards: 100)

@@ -13,8 +13,7 @@ package struct HostCore: Sendable {
   package private(set) var awaitsConfirmation = false
   private var template: HostRequest
   private var replicas: [ShardKey: HostedReplica] = [:]
-  /// The replicas with a call that is running or due.
-  private var active: Set<ShardKey> = []
+  private var agenda = Agenda()
   private var unsent: Set<ShardKey> = []
   private var stored: (replicas: [StoredReplica], isSent: Bool)?
   private var probed: [NodeID] = []
@@ -62,15 +61,10 @@ package struct HostCore: Sendable {
     return goodbye
   }
 
-  /// When `takeRequests` or `takeCalls` will have something without another input.
+  /// When `takeRequests` or `takeCalls` may have something again without another input.
   package var nextWake: Instant? {
     guard !hasEnded, lease.standing?.isFinal != true else { return nil }
-    let calls = active.lazy.compactMap { key -> Instant? in
-      guard let replica = replicas[key] else { return nil }
-      guard let running = replica.running else { return replica.due }
-      return replica.report?.problem == Self.silence ? nil : running.since + timeToLive
-    }
-    return [calls.min(), inFlight.allSatisfy(\.request.waits) ? retry : nil].compactMap(\.self)
+    return [agenda.next, inFlight.allSatisfy(\.request.waits) ? retry : nil].compactMap(\.self)
       .min()
   }
 }
@@ -158,11 +152,11 @@ extension HostCore {
       ? Array(Set(replicas.keys).subtracting(answer.assignments.lazy.map(\.shard))) : answer.removed
     for key in removed where replicas[key] != nil {
       replicas[key]?.want(nil, at: now)
-      active.insert(key)
+      agenda.set(key, to: now, now: now)
     }
     for assignment in answer.assignments {
       replicas[assignment.shard, default: HostedReplica()].want(assignment, at: now)
-      active.insert(assignment.shard)
+      agenda.set(assignment.shard, to: now, now: now)
     }
   }
 
@@ -175,40 +169,41 @@ extension HostCore {
 
 extension HostCore {
   private static let silence = "the engine does not answer"
+  /// With more replicas that are not at rest, none is asked for its status in haste.
+  private static let crowd = 64
 
   package mutating func takeCalls(at now: Instant) -> [EngineCall] {
     var calls: [EngineCall] = []
-    for key in active where !hasEnded {
-      guard var replica = replicas[key] else { continue }
-      if let call = replica.beginCall(for: key, at: now) {
-        calls.append(call)
-      } else if let running = replica.running {
-        guard now >= running.since + timeToLive, replica.report?.problem != Self.silence else {
-          continue
+    for key in hasEnded ? [] : agenda.take(at: now) {
+      if let call = replicas[key]?.beginCall(for: key, at: now) { calls.append(call) }
+      var next = replicas[key]?.due
+      if let since = replicas[key]?.running?.since {
+        next = now < since + timeToLive ? since + timeToLive : nil
+        if next == nil, replicas[key]?.report?.problem != Self.silence {
+          replicas[key]?.fail(Self.silence)
+          unsent.insert(key)
         }
-        replica.fail(Self.silence)
-        unsent.insert(key)
-      } else {
-        if replica.due == nil { active.remove(key) }
-        continue
       }
-      replicas[key] = replica
+      agenda.set(key, to: next, now: now)
     }
-    return calls.sorted { $0.shard < $1.shard }
+    return calls
   }
 
   package mutating func finish(_ shard: ShardKey, _ outcome: EngineCall.Outcome, at now: Instant) {
     guard var replica = replicas[shard] else { return }
-    if replica.finish(outcome, at: now, isProbed: isProbed(replica)) { unsent.insert(shard) }
+    let isCrowded = agenda.count > Self.crowd
+    if replica.finish(outcome, at: now, isProbed: isProbed(replica), isCrowded: isCrowded) {
+      unsent.insert(shard)
+    }
     replicas[shard] = replica.isGone ? nil : replica
-    if replica.due == nil { active.remove(shard) }
+    agenda.set(shard, to: replica.due, now: now)
   }
 
   /// The engine says that the status of a replica has changed.
   package mutating func refresh(_ shard: ShardKey, at now: Instant) {
     guard replicas[shard]?.wanted != nil else { return }
     replicas[shard]?.refresh(at: now)
-    active.insert(shard)
+    agenda.set(shard, to: now, now: now)
   }
 
   /// Whether the control plane needs the engine's list of copies.

@@ -60,9 +60,13 @@ struct HostedReplica: Sendable {
     return call
   }
 
-  /// - Parameter isProbed: Whether the position is wanted although the shard is at rest.
+  /// - Parameters:
+  ///   - isProbed: Whether the position is wanted although the shard is at rest.
+  ///   - isCrowded: Whether many other replicas wait for the engine.
   /// - Returns: Whether the control plane needs the report.
-  mutating func finish(_ outcome: EngineCall.Outcome, at now: Instant, isProbed: Bool) -> Bool {
+  mutating func finish(
+    _ outcome: EngineCall.Outcome, at now: Instant, isProbed: Bool, isCrowded: Bool
+  ) -> Bool {
     guard let call = running.take()?.call else { return false }
     let before = report
     switch (call, outcome) {
@@ -84,7 +88,7 @@ struct HostedReplica: Sendable {
     let isWatched = isProbed || wanted?.isWatched == true
     if isWatched || isRefreshing || report?.problem != nil {
       let (first, last): (Duration, Duration) =
-        wanted?.isUrgent == true
+        wanted?.isUrgent == true && !isCrowded
         ? (.milliseconds(2), .milliseconds(50)) : (.milliseconds(10), .milliseconds(250))
       pause = min(max(pause * 2, first), last)
       due = due ?? now + pause
