@@ -326,12 +326,21 @@ let tests: [Target] = [
   .testTarget(
     name: "AionConfigurationTests",
     dependencies: ["AionModel", "AionText", "AionPlacement", "AionConfiguration"]),
+  .target(
+    name: "ServerSupport", dependencies: ["AionServer", "ClusterRig", logging],
+    swiftSettings: driver),
+  .testTarget(
+    name: "AionHTTPTests",
+    dependencies: [
+      "AionServer", "ClusterRig", "ServerSupport", "aiond", "aionctl", "sharded-store",
+    ]),
   .testTarget(
     name: "AionServerTests",
     dependencies: [
       "AionModel", "AionRaft", "AionCatalog", "AionLog", "AionNode", "AionCluster",
       "AionRPC", "AionServer", "ClusterRig", "StockTools", "aiond", "aionctl", "cluster", "chaos",
-      "AionPasswords", "AionPlacement", "sharded-store", logging, nioCore, nioPosix, nioSSL,
+      "AionPasswords", "AionPlacement", "sharded-store", "ServerSupport", lifecycle, logging,
+      nioCore, nioPosix, nioSSL,
     ]),
   .testTarget(name: "CrashTests", dependencies: ["AionCluster", "CrashRig", "crash"]),
   .testTarget(name: "PostgresCaptureTests", dependencies: ["AionCluster", "PostgresCapture"]),

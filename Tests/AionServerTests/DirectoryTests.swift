@@ -3,6 +3,7 @@ import ClusterRig
 import Foundation
 import NIOCore
 import NIOPosix
+import ServerSupport
 import TestSupport
 import Testing
 

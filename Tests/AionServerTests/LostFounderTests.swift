@@ -4,6 +4,7 @@ import AionRPC
 import AionRaft
 import AionServer
 import Foundation
+import ServerSupport
 import Testing
 
 @Suite("A founder that has lost its directory", .serialized, .timeLimit(.minutes(5)))

@@ -1,6 +1,7 @@
 import AionServer
 import ClusterRig
 import Foundation
+import ServerSupport
 import TestSupport
 import Testing
 

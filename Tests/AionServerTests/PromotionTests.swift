@@ -5,6 +5,7 @@ import AionNode
 import AionRPC
 import AionRaft
 import AionServer
+import ServerSupport
 import Testing
 
 @Suite("Learners become voters", .serialized, .timeLimit(.minutes(5)))

@@ -5,6 +5,7 @@ import AionServer
 import ClusterRig
 import Foundation
 import Logging
+import ServerSupport
 import Testing
 
 @Suite("Who was not there and is heard of", .timeLimit(.minutes(5)))

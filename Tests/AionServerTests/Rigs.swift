@@ -1,5 +1,6 @@
 import ClusterRig
 import Foundation
+import ServerSupport
 import TestSupport
 import Testing
 

@@ -3,6 +3,7 @@ import AionModel
 import AionPasswords
 import AionRPC
 import AionServer
+import ServerSupport
 import TestSupport
 import Testing
 

@@ -1,5 +1,6 @@
 import AionRPC
 import AionServer
+import ServerSupport
 import Testing
 
 @Suite("Where other machines reach a process", .timeLimit(.minutes(5)))

@@ -3,6 +3,7 @@ import AionModel
 import AionRPC
 import AionServer
 import ClusterRig
+import ServerSupport
 import Testing
 
 @Suite("Links of a rig", .serialized, .timeLimit(.minutes(5)))

@@ -3,6 +3,7 @@ import AionRPC
 import AionServer
 import ClusterRig
 import Foundation
+import ServerSupport
 import Testing
 
 @Suite("A machine that was copied while the original runs", .serialized, .timeLimit(.minutes(5)))

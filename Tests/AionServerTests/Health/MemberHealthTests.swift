@@ -7,6 +7,7 @@ import AionServer
 import ClusterRig
 import Foundation
 import Logging
+import ServerSupport
 import Testing
 
 @Suite("What a replica says of its health")

@@ -2,6 +2,7 @@ import AionModel
 import AionRPC
 import AionServer
 import ClusterRig
+import ServerSupport
 import TestSupport
 import Testing
 

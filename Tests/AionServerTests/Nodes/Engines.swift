@@ -1,6 +1,7 @@
 import AionModel
 import AionRPC
 import ClusterRig
+import ServerSupport
 import Synchronization
 
 /// How far the engines of some nodes are, as their agents report it.

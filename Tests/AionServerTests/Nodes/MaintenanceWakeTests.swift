@@ -1,6 +1,7 @@
 import AionModel
 import AionRPC
 import ClusterRig
+import ServerSupport
 import TestSupport
 import Testing
 

@@ -2,6 +2,7 @@ import AionModel
 import AionPlacement
 import AionRPC
 import ClusterRig
+import ServerSupport
 import Synchronization
 import TestSupport
 import Testing

@@ -2,6 +2,7 @@ import AionCatalog
 import AionModel
 import AionRPC
 import AionServer
+import ServerSupport
 import Testing
 
 @Suite("Tokens change under a member that relays", .timeLimit(.minutes(5)))

@@ -2,6 +2,7 @@ import AionRPC
 import AionServer
 import ClusterRig
 import Foundation
+import ServerSupport
 import TestSupport
 import Testing
 

@@ -5,6 +5,7 @@ import ClusterRig
 import NIOCore
 import NIOPosix
 import NIOSSL
+import ServerSupport
 import Testing
 
 extension ClusterRig {

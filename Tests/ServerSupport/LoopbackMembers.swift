@@ -1,25 +1,25 @@
 import AionCluster
 import AionLog
-import AionModel
-import AionRPC
+package import AionModel
+package import AionRPC
 import AionRaft
-import AionServer
+package import AionServer
 import ClusterRig
 import Foundation
-import Logging
+package import Logging
 import Synchronization
 import Testing
 
 /// Members of one group inside this process, at loopback, each with a directory of its own.
-struct LoopbackMembers {
-  let folder = FileManager.default.temporaryDirectory.appending(path: "aion-\(UUID())").path
-  let names: [NodeID] = ["a", "b", "c"]
+package struct LoopbackMembers {
+  package let folder = FileManager.default.temporaryDirectory.appending(path: "aion-\(UUID())").path
+  package let names: [NodeID] = ["a", "b", "c"]
 
-  init() throws {
+  package init() throws {
     try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
   }
 
-  func start(
+  package func start(
     _ name: NodeID, at address: Address, _ beginning: ServerBeginning = .alone,
     logger: Logger = Logger(label: "test") { _ in SwiftLogNoOpLogHandler() },
     _ change: (inout ServerConfiguration) throws -> Void = { _ in }
@@ -33,7 +33,7 @@ struct LoopbackMembers {
   }
 
   /// Starts all as founders of a group.
-  func found(
+  package func found(
     _ change: (inout ServerConfiguration) throws -> Void = { _ in }
   ) async throws -> [MemberServer] {
     let founders = zip(names, try addresses()).map { FoundingMember(name: $0, address: $1) }
@@ -46,7 +46,7 @@ struct LoopbackMembers {
   }
 
   /// Starts a process that joins a group, and waits until it votes.
-  func join(
+  package func join(
     _ name: NodeID, at address: Address, _ group: [MemberServer]
   ) async throws -> MemberServer {
     let joined = try await start(name, at: address, .joining(group.map(\.address)))
@@ -57,22 +57,22 @@ struct LoopbackMembers {
     return joined
   }
 
-  func addresses() throws -> [Address] {
+  package func addresses() throws -> [Address] {
     try FreePorts.take(3).map { Address(host: "127.0.0.1", port: $0) }
   }
 
-  func close(_ servers: [MemberServer]) async {
+  package func close(_ servers: [MemberServer]) async {
     for server in servers { await server.close() }
   }
 
-  func remove() { try? FileManager.default.removeItem(atPath: folder) }
+  package func remove() { try? FileManager.default.removeItem(atPath: folder) }
 }
 
 extension MemberServer {
   /// Starts a member at an address that this process may just have used. A program that another
   /// test starts holds all sockets of this process until its `exec`, also those that are closed
   /// meanwhile.
-  static func start(
+  package static func start(
     onceFree configuration: ServerConfiguration, logger: Logger
   ) async throws -> MemberServer {
     try await keepLooking(for: "\(configuration.listen) to be free") { () -> MemberServer? in
@@ -85,7 +85,7 @@ extension MemberServer {
   }
 
   /// Removes this member from its group, and closes it.
-  func leave(group: RemoteControlPlane) async throws {
+  package func leave(group: RemoteControlPlane) async throws {
     let replica = member.identity.replica
     try await keepLooking(for: "the removal of replica \(replica)") {
       do throws(ClusterError) {
@@ -103,7 +103,7 @@ extension MemberServer {
 
 extension [MemberServer] {
   /// A client that knows the addresses of all.
-  var client: RemoteControlPlane {
+  package var client: RemoteControlPlane {
     var configuration = RemoteConfiguration(
       addresses: map(\.address), name: "operator", seed: 1)
     configuration.timeout = .hour
@@ -111,7 +111,7 @@ extension [MemberServer] {
   }
 
   /// Waits until one of them leads, and the others follow it.
-  func leader() async throws -> MemberServer {
+  package func leader() async throws -> MemberServer {
     try await keepLooking(for: "a leader that all \(count) members follow") {
       // A majority confirms the read. A member that knows no leader refuses it.
       for server in self { _ = try? await server.member.confirmRead() }
@@ -124,15 +124,15 @@ extension [MemberServer] {
 }
 
 /// Counts the lines of a log that contain a text.
-final class CountedLines: Sendable {
+package final class CountedLines: Sendable {
   private let text: String
   private let found = Atomic<Int>(0)
 
-  init(with text: String) { self.text = text }
+  package init(with text: String) { self.text = text }
 
-  var count: Int { found.load(ordering: .relaxed) }
+  package var count: Int { found.load(ordering: .relaxed) }
 
-  var logger: Logger {
+  package var logger: Logger {
     Logger(label: "test") { label in
       LineLogHandler(label: label, logLevel: .warning, format: .text) { [self] line in
         if line.contains(text) { found.add(1, ordering: .relaxed) }

@@ -4,6 +4,7 @@ import AionPlacement
 import AionRPC
 import AionServer
 import ClusterRig
+import ServerSupport
 import Testing
 
 @Suite("The console", .timeLimit(.minutes(10)))

@@ -4,6 +4,7 @@ import AionRPC
 import AionServer
 import ClusterRig
 import Foundation
+import ServerSupport
 import TestSupport
 import Testing
 
@@ -164,6 +165,11 @@ struct APITests {
       ("GET /v1/nodes/n1", nil, 404, "no such node"), ("GET /v1/nothing", nil, 404, "openapi"),
       ("GET /v1/nodes?atLeast=99", nil, 409, "not reached"),
       ("DELETE /v1/status", nil, 405, "GET"),
+      (
+        "POST /v1/nodes/h/host", host(1).replacing("'disk':'1'", with: "'disk':'0'"), 400,
+        "above zero"
+      ),
+      ("POST /v1/batch", "{'commands':[{'kind':'dropTable'}]}", 400, "element 0"),
     ] as [(String, String?, Int, String)])
   func refused(line: String, body: String?, status: Int, words: String) async throws {
     try await withWebGroup { servers, _ in

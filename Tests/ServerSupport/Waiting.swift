@@ -1,9 +1,9 @@
-import ClusterRig
-import Testing
+package import ClusterRig
+package import Testing
 
 /// Looks again and again until something is there. If the time of the test is over before, its
 /// report says what was missing.
-func keepLooking<Found>(
+package func keepLooking<Found>(
   for what: @autoclosure () -> String, sourceLocation: SourceLocation = #_sourceLocation,
   until look: () async throws -> Found?
 ) async throws -> Found {
@@ -22,7 +22,7 @@ func keepLooking<Found>(
 }
 
 /// The same for a condition.
-func keepLooking(
+package func keepLooking(
   for what: @autoclosure () -> String, sourceLocation: SourceLocation = #_sourceLocation,
   until isMet: () async throws -> Bool
 ) async throws {
@@ -33,12 +33,12 @@ func keepLooking(
 
 extension Duration {
   /// Longer than any test may take: what waits so long ends with its test.
-  static let hour = Duration.seconds(3_600)
+  package static let hour = Duration.seconds(3_600)
 }
 
 extension ClusterRig {
   /// A sample without labels of a process's metrics.
-  func answeredMetric(_ name: String, of number: Int) async throws -> Double? {
+  package func answeredMetric(_ name: String, of number: Int) async throws -> Double? {
     let text = try await answeredPage("/metrics", of: number).text
     let line = text.split(separator: "\n").first { $0.hasPrefix(name + " ") }
     return line.flatMap { Double($0.dropFirst(name.count + 1)) }
