@@ -91,9 +91,8 @@ let service: [Target] = [
   .target(
     name: "AionHTTP",
     dependencies: [
-      "AionModel", "AionText", "AionCatalog", "AionLeadership", "AionPlacement", "AionRPC", logging,
-      nioCore, nioPosix, nioSSL,
-      .product(name: "HummingbirdCore", package: "hummingbird"),
+      "AionModel", "AionText", "AionCatalog", "AionLeadership", "AionPlacement", "AionRPC", nioCore,
+      nioPosix, nioSSL, .product(name: "NIOHTTP1", package: "swift-nio"),
     ]),
   .target(name: "AionConfiguration", dependencies: ["AionModel", "AionText", "AionPlacement"]),
   .target(name: "AionOutput", dependencies: ["AionText"]),
@@ -411,7 +410,6 @@ let package = Package(
     .package(url: "https://github.com/apple/swift-metrics", from: "2.13.0"),
     .package(url: "https://github.com/apple/swift-nio", from: "2.101.2"),
     .package(url: "https://github.com/apple/swift-nio-ssl", from: "2.37.6"),
-    .package(url: "https://github.com/hummingbird-project/hummingbird", from: "2.28.1", traits: []),
     .package(url: "https://github.com/swift-server/swift-service-lifecycle", from: "2.13.0"),
   ],
   targets: folders.flatMap(\.value) + tests

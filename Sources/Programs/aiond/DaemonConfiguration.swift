@@ -38,6 +38,7 @@ struct DaemonConfiguration {
     server.pages = reading.read(DaemonSettings.http)
     server.api = reading.read(DaemonSettings.api)
     server.apiHosts = reading.read(DaemonSettings.apiHosts)
+    server.apiConnections = reading.read(DaemonSettings.apiConnections)
     server.postgres = reading.read(DaemonSettings.postgres)
     if let primary = Self.postgresPrimary(&reading) { server.askStandbys(of: primary) }
     server.postgresStandbyLag = reading.read(DaemonSettings.postgresStandbyLag)

@@ -55,6 +55,7 @@ struct ClientOptions: SettingOptions {
   @Option(DaemonSettings.http) var http: GivenSetting?
   @Option(DaemonSettings.api) var api: GivenSetting?
   @Option(DaemonSettings.apiHosts) var apiHosts: GivenSetting?
+  @Option(DaemonSettings.apiConnections) var apiConnections: GivenSetting?
   @Option(DaemonSettings.postgres) var postgres: GivenSetting?
   @Option(DaemonSettings.connections) var connections: GivenSetting?
   @Option(DaemonSettings.queuedWrites) var queuedWrites: GivenSetting?

@@ -118,6 +118,9 @@ enum DaemonSettings {
   static let apiHosts = Setting(
     name("api_hosts"), .list(of: .text("a host name"), limit: 16), standard: [],
     help: "Further host names by which clients reach that address without TLS.")
+  static let apiConnections = Setting(
+    name("api_connections"), .number(2...100_000), standard: server.apiConnections,
+    help: "Connections to that address at a time; a further one replaces the oldest idle one.")
   static let postgres = Setting(
     name("postgres"), .optional(.address), standard: nil,
     help: "Where to answer psql and other clients of PostgreSQL, such as 127.0.0.1:5433.")

@@ -14,6 +14,7 @@ protocol Door: AnyObject, Sendable {
 /// A listener for clients of the catalog.
 protocol APIDoor: Door {
   func serve(_ service: ReplicaService)
+  func addMetrics(to page: inout MetricsPage, of applied: LogIndex)
 }
 
 /// The listener for PostgreSQL clients.
@@ -22,7 +23,6 @@ protocol PostgresDoor: APIDoor {
   var streams: ServiceStatus.Streams { get }
 
   func followers(of applied: LogIndex) -> [StatusPage.Follower]
-  func addMetrics(to page: inout MetricsPage, of applied: LogIndex)
 }
 
 extension ServerConfiguration {
@@ -32,18 +32,19 @@ extension ServerConfiguration {
   ) async throws(ServerFault) -> (any Door)? {
     guard let pages else { return nil }
     #if HTTP
-      return try await PageServer.start(at: pages, security: security, connections: pageConnections)
-      { source($0) }
+      return try await PageServer(at: pages, security: security, connections: pageConnections) {
+        source($0)
+      }
     #else
       throw .needsTrait("HTTP", for: "pages = \(pages)")
     #endif
   }
 
   /// Starts the server of the HTTP interface, if one is configured.
-  func apiServer() async throws(ServerFault) -> (any APIDoor)? {
+  func apiServer(logger: Logger) async throws(ServerFault) -> (any APIDoor)? {
     guard let api else { return nil }
     #if HTTP
-      return try await APIListener(at: api, self)
+      return try await APIListener(at: api, self, logger: logger)
     #else
       throw .needsTrait("HTTP", for: "api = \(api)")
     #endif

@@ -89,7 +89,7 @@ public final class MemberServer: Sendable {
     var postgres: (any PostgresDoor)?
     var api: (any APIDoor)?
     do throws(ServerFault) {
-      api = try await configuration.apiServer()
+      api = try await configuration.apiServer(logger: logger)
       postgres = try await configuration.postgresServer(logger: logger)
       let address: ReservedAddress
       do throws(ListenFault) {
@@ -190,7 +190,7 @@ public final class MemberServer: Sendable {
     switchboard.attach(
       endpoint, address: advertised.isUnspecified ? start.peer.address : "\(advertised)")
     let source = ServerPages(
-      switchboard: switchboard, postgres: listeners.postgres, api: listeners.api?.address)
+      switchboard: switchboard, postgres: listeners.postgres, api: listeners.api)
     listeners.starting.hand(over: { source.page(at: $0) })
     for door in [listeners.postgres, listeners.api] {
       door?.serve(ReplicaService(switchboard: switchboard))

@@ -22,7 +22,7 @@ struct MetricsPageTests {
         .matches(of: /\n(\| `(aion\w+)` \| \w+ \| [^|\n]+ \|)/)
         .map { (String($0.2), String($0.1)) },
       uniquingKeysWith: { first, _ in "\(first), and a second row" })
-    let options = ["--postgres", "127.0.0.1:0"]
+    let options = ["--postgres", "127.0.0.1:0", "--api", "127.0.0.1:0"]
     try await ClusterRig.runSecurely(founders: 1, options: options) { rig, _ in
       // The leader takes up the watch of nodes a moment after its election.
       var shown: [String: String] = [:]

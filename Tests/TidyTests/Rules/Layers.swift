@@ -38,7 +38,7 @@ enum Layers {
     Layer(
       name: "web", modules: ["AionHTTP"],
       outside: pure.union(system).union([
-        "Logging", "NIOCore", "NIOPosix", "NIOSSL", "NIOHTTPTypes", "HTTPTypes", "HummingbirdCore",
+        "NIOCore", "NIOPosix", "NIOSSL", "NIOHTTP1",
       ])),
     Layer(
       name: "server", modules: ["AionServer", "StoreService"],

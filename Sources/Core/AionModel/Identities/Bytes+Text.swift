@@ -15,14 +15,19 @@ extension [UInt8] {
   package var escaped: String {
     let text = String(validating: self, as: UTF8.self)
     let isVisible = text.map { !$0.unicodeScalars.contains(where: \.isHidden) } ?? false
+    let digits = Array("0123456789abcdef".utf8)
     var result: [UInt8] = []
+    result.reserveCapacity(count)
     for byte in self {
       if byte == UInt8(ascii: "\\") {
         result += [byte, byte]
       } else if isVisible || 0x20..<0x7F ~= byte {
         result.append(byte)
       } else {
-        result += "\\x\([byte].hexadecimal)".utf8
+        result.append(UInt8(ascii: "\\"))
+        result.append(UInt8(ascii: "x"))
+        result.append(digits[Int(byte >> 4)])
+        result.append(digits[Int(byte & 15)])
       }
     }
     return String(decoding: result, as: UTF8.self)

@@ -1,7 +1,7 @@
 import AionModel
 import AionRPC
 import AionText
-import HTTPTypes
+import NIOHTTP1
 
 /// The description of all routes, in OpenAPI 3.0.
 struct OpenAPI {

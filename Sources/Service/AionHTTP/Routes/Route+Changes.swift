@@ -1,7 +1,7 @@
 import AionCatalog
 import AionModel
 import AionRPC
-import HTTPTypes
+import NIOHTTP1
 
 extension Route {
   private static let changePage = Form<ChangePage>.shape("ChangesPage") {
@@ -10,7 +10,7 @@ extension Route {
   }
 
   static let changes = Route(
-    .get, "/changes", "listChanges",
+    .GET, "/changes", "listChanges",
     "The changes from an index on. Waits until there is one; 410 if it is no longer kept.",
     answer: changePage
   ) { fields in
@@ -36,7 +36,9 @@ extension Call {
     from start: LogIndex, matching filters: [ChangeFilter], waiting limit: Duration
   ) async throws -> ChangePage {
     let end = ContinuousClock.now + limit
-    let state = try await source.snapshot(.local(atLeast: .zero))
+    // Without a wait, the page must have every change that was acknowledged before.
+    let state =
+      limit > .zero ? try await source.snapshot(.local(atLeast: .zero)) : try await self.state()
     var sieve = ChangeSieve(filters)
     if sieve.needsState { sieve.begin(at: state) }
     var found = ChangePage(changes: [], through: start.previous)
@@ -58,13 +60,22 @@ extension Call {
     try waiting.enter()
     defer { waiting.leave() }
     while found.changes.isEmpty, case let next = found.through.next,
-      let page = try await within(end - .now, { try await source.changes(from: next) })
+      let page = try await page(from: next, until: end)
     {
       take(page)
     }
     // A member that is cut off from its group has no changes either.
     if found.changes.isEmpty { _ = try await self.state() }
     return found
+  }
+
+  /// - Returns: nil if no entry has come in time.
+  private func page(
+    from index: LogIndex, until end: ContinuousClock.Instant
+  ) async throws -> ChangePage? {
+    try await waiting.hold(self) {
+      try await within(end - .now) { try await source.changes(from: index) }
+    }
   }
 }
 

@@ -1,13 +1,13 @@
 import AionLeadership
 import AionModel
 import AionRPC
-import HTTPTypes
+import NIOHTTP1
 
 // The messages of a `ShardHost`. Docs/Building/AnyLanguage.md has the rules that a node must keep.
 
 extension Route {
   static let host = Route(
-    .post, "/nodes/{node}/host", "callAsHost",
+    .POST, "/nodes/{node}/host", "callAsHost",
     "Report a node's replicas, and get its assignments and its lease.", answer: .hostAnswer
   ) { fields in
     let request = try fields.hostRequest()
@@ -25,12 +25,14 @@ extension Route {
           return answer
         }
       }
-      return try await call.source.send(held, for: call.client)
+      return try await call.waiting.hold(call) { [held] in
+        try await call.source.send(held, for: call.client)
+      }
     }
   }
 
   static let reserveStop = Route(
-    .post, "/nodes/{node}/stop", "reserveStop",
+    .POST, "/nodes/{node}/stop", "reserveStop",
     "Reserve a stop of a node with a host, as aionctl nodes stop-ok does.", answer: .reasons
   ) { fields in
     let (node, limit) = (

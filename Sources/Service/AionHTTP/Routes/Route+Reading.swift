@@ -2,7 +2,7 @@ import AionCatalog
 import AionLeadership
 import AionModel
 import AionRPC
-import HTTPTypes
+import NIOHTTP1
 
 /// Some records of a list.
 struct ListPage<Record: Sendable>: Sendable {
@@ -33,7 +33,7 @@ extension Route {
     _ path: String, _ name: String, _ key: (String, Form<Key>), _ form: Form<Found<Record>>,
     find: @escaping @Sendable (ClusterSnapshot, Key) -> Record?
   ) -> Route {
-    Route(.get, "\(path)/{\(key.0)}", "get\(name)", "Read a \(name.lowercased()).", answer: form) {
+    Route(.GET, "\(path)/{\(key.0)}", "get\(name)", "Read a \(name.lowercased()).", answer: form) {
       fields in
       let (wanted, freshness) = (try fields.need(key.0, key.1), try fields.freshness())
       return { call in
@@ -63,7 +63,7 @@ extension Route {
       ) { $0.next }
       Property("index", .id, "Of the state. Changes after it begin at the next one.") { $0.index }
     }
-    return Route(.get, path, "list\(name)", "List the \(name.lowercased()).", answer: page) {
+    return Route(.GET, path, "list\(name)", "List the \(name.lowercased()).", answer: page) {
       fields in
       let (candidates, after) = (
         try scan(fields), try fields.take("after", key, "The next of the page before.")
@@ -73,26 +73,24 @@ extension Route {
       let freshness = try fields.freshness()
       return { call in
         let state = try await call.state(freshness)
-        return try await withTaskExecutorPreference(globalConcurrentExecutor) {
-          var page = ListPage<Found<Record>>(items: [], index: state.applied)
-          var (last, seen, length) = (Key?.none, 0, 0)
-          for (own, record) in try candidates(state, after) {
-            guard page.items.count < limit, seen < 100_000, length < 4 << 20 else {
-              page.next = last.flatMap(key.text)
-              break
-            }
-            (last, seen, length) = (own, seen + 1, length + (record.map(weight) ?? 0))
-            if let record { page.items.append(Found(record: record, state: state)) }
+        var page = ListPage<Found<Record>>(items: [], index: state.applied)
+        var (last, seen, length) = (Key?.none, 0, 0)
+        for (own, record) in try candidates(state, after) {
+          guard page.items.count < limit, seen < 100_000, length < 4 << 20 else {
+            page.next = last.flatMap(key.text)
+            break
           }
-          return page
+          (last, seen, length) = (own, seen + 1, length + (record.map(weight) ?? 0))
+          if let record { page.items.append(Found(record: record, state: state)) }
         }
+        return page
       }
     }
   }
 
   static let reads: [Route] =
     catalog + placement + [
-      Route(.get, "/status", "getStatus", "The status of this member.", answer: .status) { _ in
+      Route(.GET, "/status", "getStatus", "The status of this member.", answer: .status) { _ in
         { await $0.source.status() }
       }
     ]
@@ -147,7 +145,7 @@ extension Route {
       }
     },
     Route(
-      .get, "/metadata/{key}", "getMetadata", "Read an entry of the engine's metadata.",
+      .GET, "/metadata/{key}", "getMetadata", "Read an entry of the engine's metadata.",
       answer: .entry
     ) { fields in
       let (key, database, freshness) = (
@@ -193,14 +191,14 @@ extension Route {
     },
     one("/shards", "Shard", ("shard", .shard), .shardRecord) { $0.shard($1) },
     Route(
-      .get, "/shards/{shard}/why", "explainShard",
+      .GET, "/shards/{shard}/why", "explainShard",
       "Why the replicas of a shard move now, or do not.", answer: .reasons
     ) { fields in
       let shard = try fields.need("shard", .shard)
       return { try await $0.source.forecast(.shard(shard), for: $0.client) }
     },
     Route(
-      .get, "/tables/{table}/route", "routeKey", "The shard of a row, and its last leader.",
+      .GET, "/tables/{table}/route", "routeKey", "The shard of a row, and its last leader.",
       answer: .route
     ) { fields in
       let (table, key, freshness) = (

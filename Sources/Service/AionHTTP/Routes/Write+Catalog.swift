@@ -1,7 +1,7 @@
 import AionCatalog
 import AionModel
 import AionRPC
-import HTTPTypes
+import NIOHTTP1
 
 extension Fields {
   fileprivate func id() throws -> DatabaseID { try need("database", .id) }
@@ -16,7 +16,7 @@ extension Fields {
 extension Write {
   static let databases: [Write] = [
     Write(
-      "createDatabase", .post, "/databases", "Create a database.",
+      "createDatabase", .POST, "/databases", "Create a database.",
       command: { fields in
         var request = CreateDatabaseRequest(
           name: try fields.need("name", .text), owner: try fields.need("owner", .text))
@@ -32,45 +32,45 @@ extension Write {
         return .createDatabase(request, createdAt: .now)
       }),
     Write(
-      "bootstrapDefault", .post, "/default-database", "Create the database 1, unless it exists.",
+      "bootstrapDefault", .POST, "/default-database", "Create the database 1, unless it exists.",
       command: { .bootstrapDefault(owner: try $0.need("owner", .text)) }),
     Write(
-      "dropDatabase", .delete, "/databases/{database}",
+      "dropDatabase", .DELETE, "/databases/{database}",
       "Drop a database without an undecided transaction, and all that it has.",
       command: { .dropIdleDatabase(try $0.id()) }),
     Write(
-      "renameDatabase", .put, "/databases/{database}/name", "Rename a database.",
+      "renameDatabase", .PUT, "/databases/{database}/name", "Rename a database.",
       command: { .renameDatabase(try $0.id(), to: try $0.need("to", .text)) }),
     Write(
-      "setDatabaseOwner", .put, "/databases/{database}/owner", "Change its owner.",
+      "setDatabaseOwner", .PUT, "/databases/{database}/owner", "Change its owner.",
       command: { .setDatabaseOwner(try $0.id(), to: try $0.need("to", .text)) }),
     Write(
-      "setDatabaseTablespace", .put, "/databases/{database}/tablespace", "Change its tablespace.",
+      "setDatabaseTablespace", .PUT, "/databases/{database}/tablespace", "Change its tablespace.",
       command: { .setDatabaseTablespace(try $0.id(), to: try $0.take("to", .id)) }),
     Write(
-      "setDatabaseConnectionLimit", .put, "/databases/{database}/connection-limit",
+      "setDatabaseConnectionLimit", .PUT, "/databases/{database}/connection-limit",
       "Limit its connections.",
       command: { .setDatabaseConnectionLimit(try $0.id(), to: try $0.limit("to")) }),
     Write(
-      "setDatabaseAllowsConnections", .put, "/databases/{database}/allows-connections",
+      "setDatabaseAllowsConnections", .PUT, "/databases/{database}/allows-connections",
       "Allow or forbid connections.",
       command: { .setDatabaseAllowsConnections(try $0.id(), to: try $0.need("to", .flag)) }),
     Write(
-      "setDatabaseIsTemplate", .put, "/databases/{database}/is-template", "Mark it as a template.",
+      "setDatabaseIsTemplate", .PUT, "/databases/{database}/is-template", "Mark it as a template.",
       command: { .setDatabaseIsTemplate(try $0.id(), to: try $0.need("to", .flag)) }),
-    Write("upsertRole", .put, "/roles/{name}", "Create a role, or replace it.", draft: upsertRole),
+    Write("upsertRole", .PUT, "/roles/{name}", "Create a role, or replace it.", draft: upsertRole),
     Write(
-      "dropRole", .delete, "/roles/{name}", "Drop a role that owns no database.",
+      "dropRole", .DELETE, "/roles/{name}", "Drop a role that owns no database.",
       command: { .dropUnusedRole(name: try $0.need("name", .text)) }),
     Write(
-      "putMetadata", .put, "/metadata/{key}", "Store a value of the engine.",
+      "putMetadata", .PUT, "/metadata/{key}", "Store a value of the engine.",
       command: {
         .putMetadata(
           try $0.need("key", .bytes), value: try $0.need("value", .bytes), in: try $0.database(),
           expecting: try $0.expecting())
       }),
     Write(
-      "deleteMetadata", .delete, "/metadata/{key}", "Remove a value of the engine.",
+      "deleteMetadata", .DELETE, "/metadata/{key}", "Remove a value of the engine.",
       command: {
         .deleteMetadata(
           try $0.need("key", .bytes), in: try $0.database(), expecting: try $0.expecting())
@@ -108,7 +108,7 @@ extension Write {
 
   static let tables: [Write] = [
     Write(
-      "createTable", .post, "/tables", "Create a table; the leader places its shards.",
+      "createTable", .POST, "/tables", "Create a table; the leader places its shards.",
       command: { fields in
         var request = CreateTableRequest(
           name: try fields.need("name", .text), database: try fields.id())
@@ -127,27 +127,27 @@ extension Write {
         return .createTable(request)
       }),
     Write(
-      "renameTable", .put, "/tables/{table}/name", "Rename a table.",
+      "renameTable", .PUT, "/tables/{table}/name", "Rename a table.",
       command: {
         .renameTable(
           try $0.need("table", .table), to: try $0.need("to", .text),
           schema: try $0.take("schema", .text))
       }),
     Write(
-      "alterTable", .put, "/tables/{table}/definition", "Replace its definition.",
+      "alterTable", .PUT, "/tables/{table}/definition", "Replace its definition.",
       command: {
         .alterTable(
           try $0.need("table", .table), definition: try $0.need("definition", .bytes),
           expecting: try $0.need("expecting", .id, "Its version."))
       }),
     Write(
-      "dropTable", .delete, "/tables/{table}", "Drop a table with its shards.",
+      "dropTable", .DELETE, "/tables/{table}", "Drop a table with its shards.",
       command: { .dropTable(try $0.need("table", .table)) }),
   ]
 
   static let transactions: [Write] = [
     Write(
-      "beginTxn", .post, "/transactions", "Begin a transaction that writes to shards.",
+      "beginTxn", .POST, "/transactions", "Begin a transaction that writes to shards.",
       command: { fields in
         let (shards, node) = (
           try fields.need("shards", .list(of: .shard)), try fields.need("coordinator", .node)
@@ -158,23 +158,23 @@ extension Write {
           coordinator: node, at: .now)
       }),
     Write(
-      "allocateReadSnapshot", .post, "/read-snapshots", "Get a timestamp for reading shards.",
+      "allocateReadSnapshot", .POST, "/read-snapshots", "Get a timestamp for reading shards.",
       command: { .allocateReadSnapshot(try $0.need("shards", .list(of: .shard))) }),
     Write(
-      "prepareTxn", .post, "/transactions/{txn}/prepare", "Mark it prepared.",
+      "prepareTxn", .POST, "/transactions/{txn}/prepare", "Mark it prepared.",
       command: {
         .prepareTxn(
           try $0.need("txn", .id), participants: try $0.need("participants", .list(of: participant))
         )
       }),
     Write(
-      "decideTxn", .put, "/transactions/{txn}/decision", "Commit or abort it.",
+      "decideTxn", .PUT, "/transactions/{txn}/decision", "Commit or abort it.",
       command: {
         .decideTxn(
           try $0.need("txn", .id), try $0.need("decision", .choice([TxnDecision.commit, .abort])))
       }),
     Write(
-      "forgetTxn", .delete, "/transactions/{txn}", "Remove the record of a decided transaction.",
+      "forgetTxn", .DELETE, "/transactions/{txn}", "Remove the record of a decided transaction.",
       command: { .forgetTxn(try $0.need("txn", .id)) }),
   ]
 

@@ -1,6 +1,6 @@
 import AionCatalog
 import AionModel
-import HTTPTypes
+import NIOHTTP1
 
 extension Fields {
   fileprivate func node() throws -> NodeID { try need("node", .node) }
@@ -16,32 +16,32 @@ extension [ShardPlacement] {
 extension Write {
   static let nodes: [Write] = [
     Write(
-      "upsertNode", .put, "/nodes/{node}", "Register a node without a host, or change its address.",
+      "upsertNode", .PUT, "/nodes/{node}", "Register a node without a host, or change its address.",
       command: {
         .upsertNode(
           NodeDescriptor(id: try $0.node(), rpcEndpoint: try $0.need("rpcEndpoint", .text)))
       }),
     Write(
-      "markNode", .put, "/nodes/{node}/live", "Mark it live or down.",
+      "markNode", .PUT, "/nodes/{node}/live", "Mark it live or down.",
       command: { .markNode(try $0.node(), live: try $0.need("isLive", .flag)) }),
     Write(
-      "setNodeDraining", .put, "/nodes/{node}/draining", "Begin or end its drain.",
+      "setNodeDraining", .PUT, "/nodes/{node}/draining", "Begin or end its drain.",
       command: { .setNodeDraining(try $0.node(), to: try $0.need("to", .flag)) }),
     Write(
-      "setNodeAttributes", .post, "/nodes/{node}/attributes", "Set or remove attributes.",
+      "setNodeAttributes", .POST, "/nodes/{node}/attributes", "Set or remove attributes.",
       command: {
         .setNodeAttributes(
           try $0.node(), to: try $0.take("to", .list(of: .attribute)) ?? [],
           removing: try $0.take("removing", .list(of: .text)) ?? [])
       }),
     Write(
-      "removeNode", .delete, "/nodes/{node}", "Remove a node without replicas.",
+      "removeNode", .DELETE, "/nodes/{node}", "Remove a node without replicas.",
       command: { .removeNode(try $0.node()) }),
   ]
 
   static let shards: [Write] = [
     Write(
-      "upsertShard", .put, "/shards/{shard}",
+      "upsertShard", .PUT, "/shards/{shard}",
       "Create or replace a shard that belongs to no table of ranges.",
       command: { fields in
         let key = try fields.shard()
@@ -50,10 +50,10 @@ extension Write {
             key: key, placements: try fields.need("placements", .list(of: .placement)).of(key)))
       }),
     Write(
-      "removeShard", .delete, "/shards/{shard}", "Remove such a shard.",
+      "removeShard", .DELETE, "/shards/{shard}", "Remove such a shard.",
       command: { .removeShard(try $0.shard()) }),
     Write(
-      "transferLeadership", .put, "/shards/{shard}/leader",
+      "transferLeadership", .PUT, "/shards/{shard}/leader",
       "Name another leader. With hosts this begins a hand-over.",
       draft: { fields in
         let (key, node) = (try fields.shard(), try fields.need("to", .node))
@@ -61,7 +61,7 @@ extension Write {
           key, .transferLeadership(key, to: node), hosted: .changeShard(key, to: .leader(node)))
       }),
     Write(
-      "updatePlacement", .put, "/shards/{shard}/placements",
+      "updatePlacement", .PUT, "/shards/{shard}/placements",
       "Replace its replicas. With hosts this begins the change.",
       draft: { fields in
         let key = try fields.shard()
@@ -74,7 +74,7 @@ extension Write {
           hosted: .changeShard(key, to: .placements(new), expecting: old))
       }),
     Write(
-      "splitShard", .post, "/shards/{shard}/split", "Split it. With hosts this begins the split.",
+      "splitShard", .POST, "/shards/{shard}/split", "Split it. With hosts this begins the split.",
       draft: { fields in
         let (key, point) = (
           try fields.shard(),
@@ -95,7 +95,7 @@ extension Write {
 
   static let policies: [Write] = [
     Write(
-      "setPolicy", .put, "/policies/{name}", "Store a policy, or replace it.",
+      "setPolicy", .PUT, "/policies/{name}", "Store a policy, or replace it.",
       command: { fields in
         var policy = PlacementPolicy(
           name: try fields.need("name", .text),
@@ -107,10 +107,10 @@ extension Write {
         return .setPolicy(policy)
       }),
     Write(
-      "dropPolicy", .delete, "/policies/{name}", "Drop a policy that is attached to nothing.",
+      "dropPolicy", .DELETE, "/policies/{name}", "Drop a policy that is attached to nothing.",
       command: { .dropPolicy(name: try $0.need("name", .text)) }),
     Write(
-      "attachPolicy", .post, "/policy-attachments",
+      "attachPolicy", .POST, "/policy-attachments",
       "Attach a policy to a table, to a database, or else to the cluster.",
       command: { fields in
         let (table, database) = (
@@ -124,7 +124,7 @@ extension Write {
           to: table.map { .table($0) } ?? database.map { .database($0) } ?? .cluster)
       }),
     Write(
-      "setMaintenancePaused", .put, "/maintenance/paused", "Pause or resume maintenance.",
+      "setMaintenancePaused", .PUT, "/maintenance/paused", "Pause or resume maintenance.",
       command: { .setMaintenancePaused(try $0.need("to", .flag)) }),
   ]
 }

@@ -2,7 +2,7 @@ import AionCatalog
 import AionModel
 import AionRPC
 import AionText
-import HTTPTypes
+import NIOHTTP1
 
 /// A command, as an operation of its own and as an element of a batch.
 struct Write: Sendable {
@@ -10,7 +10,7 @@ struct Write: Sendable {
   typealias Draft = @Sendable (Call, inout CommandBatch) async throws -> Void
 
   let kind: String
-  private let method: HTTPRequest.Method
+  private let method: HTTPMethod
   private let path: String
   private let summary: String
   private let read: @Sendable (Fields) throws -> Draft
@@ -18,14 +18,14 @@ struct Write: Sendable {
   static let all: [Write] = databases + nodes + tables + shards + policies + transactions
 
   init(
-    _ kind: String, _ method: HTTPRequest.Method, _ path: String, _ summary: String,
+    _ kind: String, _ method: HTTPMethod, _ path: String, _ summary: String,
     draft: @escaping @Sendable (Fields) throws -> Draft
   ) {
     (self.kind, self.method, self.path, self.summary, read) = (kind, method, path, summary, draft)
   }
 
   init(
-    _ kind: String, _ method: HTTPRequest.Method, _ path: String, _ summary: String,
+    _ kind: String, _ method: HTTPMethod, _ path: String, _ summary: String,
     command: @escaping @Sendable (Fields) throws -> Command
   ) {
     self.init(
@@ -60,7 +60,7 @@ struct Write: Sendable {
 
 extension Route {
   static let batch = writing(
-    .post, "/batch", "applyBatch", "Apply commands together, or not at all."
+    .POST, "/batch", "applyBatch", "Apply commands together, or not at all."
   ) {
     try $0.need(
       "commands", .list(of: Write.form),
@@ -68,7 +68,7 @@ extension Route {
   }
 
   fileprivate static func writing(
-    _ method: HTTPRequest.Method, _ path: String, _ name: String, _ summary: String,
+    _ method: HTTPMethod, _ path: String, _ name: String, _ summary: String,
     _ read: @escaping @Sendable (Fields) throws -> [Write.Draft]
   ) -> Route {
     var route = Route(method, path, name, summary, answer: .applied) { fields in

@@ -1,31 +1,34 @@
 import AionModel
 import AionText
-import HTTPTypes
+package import NIOHTTP1
 
 /// The answer to a request.
-struct Reply {
-  var head: HTTPResponse
+package struct Reply: Sendable {
+  var status: Int
+  package var headers: HTTPHeaders
   var body: [UInt8]
 
   private static let policy =
     "default-src 'none'; style-src 'self'; script-src 'self'; connect-src 'self'; img-src 'self'; "
     + "form-action 'self'; base-uri 'none'; frame-ancestors 'none'"
 
-  init(_ status: Int = 200, type: String, _ body: [UInt8]) {
+  package init(_ status: Int = 200, type: String, _ body: [UInt8]) {
+    self.status = status
     self.body = body
-    head = HTTPResponse(
-      status: .init(code: status),
-      headerFields: [
-        .contentType: type, .contentLength: "\(body.count)", .cacheControl: "no-store",
-        .xContentTypeOptions: "nosniff", .crossOriginResourcePolicy: "same-origin",
-      ])
-    if type.hasPrefix("text/html") { head.headerFields[.contentSecurityPolicy] = Self.policy }
+    headers = [
+      "content-type": type, "cache-control": "no-store", "x-content-type-options": "nosniff",
+      "cross-origin-resource-policy": "same-origin",
+    ]
+    if type.hasPrefix("text/html") {
+      headers.add(name: "content-security-policy", value: Self.policy)
+    }
   }
 
   init(_ status: Int = 200, type: String = "application/json", json: JSONValue) {
     var bytes: [UInt8] = []
     json.write(to: &bytes)
-    self.init(status, type: type, bytes + [UInt8(ascii: "\n")])
+    bytes.append(UInt8(ascii: "\n"))
+    self.init(status, type: type, bytes)
   }
 }
 
@@ -34,11 +37,14 @@ struct Problem: Error {
   var status: Int
   var sqlState: String
   var message: String
-  var headers = HTTPFields()
+  var headers = HTTPHeaders()
 
-  init(_ status: Int, _ sqlState: String, _ message: String, headers: HTTPFields = [:]) {
+  init(_ status: Int, _ sqlState: String, _ message: String, headers: HTTPHeaders = [:]) {
     (self.status, self.sqlState, self.message, self.headers) = (status, sqlState, message, headers)
   }
+
+  static let unavailable = Problem(
+    503, "57P03", "this member is starting or closing; ask another one")
 
   static func invalid(_ message: String) -> Problem { Problem(400, "22023", message) }
   static func missing(_ subject: String) -> Problem {
@@ -51,7 +57,7 @@ struct Problem: Error {
     } else if let refusal = error as? ClusterError {
       self.init(Self.status(of: refusal), refusal.sqlState, refusal.message)
     } else {
-      self.init(400, "08P01", "the request cannot be read", headers: [.connection: "close"])
+      self.init(400, "08P01", "the request cannot be read")
     }
   }
 
@@ -67,7 +73,7 @@ struct Problem: Error {
   }
 
   static let form = Form<Problem>.shape("Problem") {
-    Property("title", .text) { HTTPResponse.Status(code: $0.status).reasonPhrase }
+    Property("title", .text) { HTTPResponseStatus(statusCode: $0.status).reasonPhrase }
     Property("status", .count) { $0.status }
     Property("sqlState", .text, "Stable across releases.") { $0.sqlState }
     Property("detail", .text, "The message, for people.") { $0.message }
@@ -75,18 +81,7 @@ struct Problem: Error {
 
   var reply: Reply {
     var reply = Reply(status, type: "application/problem+json", json: Self.form.write(self))
-    reply.head.headerFields += headers
+    reply.headers.add(contentsOf: headers)
     return reply
-  }
-}
-
-extension HTTPField.Name {
-  static let cluster = known("Aion-Cluster")
-  static let idempotencyKey = known("Idempotency-Key")
-  static let fetchSite = known("Sec-Fetch-Site")
-
-  private static func known(_ name: String) -> Self {
-    guard let known = Self(name) else { preconditionFailure("\(name) is no name of a header") }
-    return known
   }
 }

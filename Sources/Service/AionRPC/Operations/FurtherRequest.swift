@@ -74,8 +74,10 @@ extension OperationServer {
       return .failure(.foreignNode(foreign))
     }
     do throws(ClusterError) {
-      // Going through many records takes long.
-      return try await withTaskExecutorPreference(globalConcurrentExecutor) {
+      // Going through many records takes long, and a heartbeat must not wait behind that.
+      let executor: any TaskExecutor =
+        if case .host = request { globalConcurrentExecutor } else { BulkExecutor.shared }
+      return try await withTaskExecutorPreference(executor) {
         () throws(ClusterError) in
         .answer(try await answer(to: request, for: client, through: items).encoded())
       }

@@ -39,7 +39,10 @@ public struct OperationServer<Service: ControlPlaneService>: Sendable {
       guard !operation.isBrief else {
         return .answer(try await answer(to: operation, for: client, through: items).encoded())
       }
-      return try await withTaskExecutorPreference(globalConcurrentExecutor) {
+      // Routers learn of a failover by the changes, which must not wait behind lists.
+      let executor: any TaskExecutor =
+        if case .changes = operation { globalConcurrentExecutor } else { BulkExecutor.shared }
+      return try await withTaskExecutorPreference(executor) {
         () throws(ClusterError) in
         .answer(try await answer(to: operation, for: client, through: items).encoded())
       }

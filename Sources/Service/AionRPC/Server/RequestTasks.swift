@@ -1,8 +1,8 @@
-import NIOCore
+package import NIOCore
 import Synchronization
 
 /// The tasks in which requests are worked on, of all connections of a process.
-final class RequestTasks: Sendable {
+package final class RequestTasks: Sendable {
   private struct State {
     var running = 0
     var waiting: [CheckedContinuation<Void, Never>] = []
@@ -12,7 +12,7 @@ final class RequestTasks: Sendable {
   private let state = Mutex(State())
 
   /// - Parameter group: The event loops of all connections.
-  init(on group: any EventLoopGroup) {
+  package init(on group: any EventLoopGroup) {
     executors = Dictionary(
       uniqueKeysWithValues: group.makeIterator().map { (ObjectIdentifier($0), ServingLoop($0)) })
   }
@@ -21,7 +21,7 @@ final class RequestTasks: Sendable {
   ///
   /// - Parameter isBrief: Whether its work is so short that it may be done on the event loop, from
   ///   now on until it has to wait, and whenever it goes on.
-  func begin(
+  package func begin(
     on loop: any EventLoop, isBrief: Bool, _ work: @escaping @Sendable () async -> Void
   ) -> Task<Void, Never> {
     state.withLock { $0.running += 1 }
@@ -30,6 +30,9 @@ final class RequestTasks: Sendable {
       self.ended()
     }
     guard isBrief else { return Task(operation: body) }
+    guard #available(macOS 26, *) else {
+      return Task(executorPreference: executor(of: loop), operation: body)
+    }
     return Task.immediate(executorPreference: executor(of: loop), operation: body)
   }
 
@@ -42,7 +45,7 @@ final class RequestTasks: Sendable {
   }
 
   /// Waits until there is no task left, and leaves the event loops alone from then on.
-  func close() async {
+  package func close() async {
     await waitForAll()
     for executor in executors.values { executor.close() }
   }

@@ -1,11 +1,11 @@
 import AionCatalog
 import AionWire
-package import NIOCore
+import NIOCore
 import Synchronization
 
 /// Runs tasks and answers requests on an event loop. So a short request needs no other thread, and
 /// the answers to requests that were committed together are sent together.
-package final class ServingLoop: TaskExecutor {
+final class ServingLoop: TaskExecutor {
   enum Work: Sendable {
     case job(UnownedJob)
     case call(@Sendable () -> Void)
@@ -27,12 +27,12 @@ package final class ServingLoop: TaskExecutor {
   private let loop: any EventLoop
   private let state = Mutex(State())
 
-  package init(_ loop: any EventLoop) { self.loop = loop }
+  init(_ loop: any EventLoop) { self.loop = loop }
 
   /// Whether the calling thread is the event loop.
   var isCurrent: Bool { loop.inEventLoop }
 
-  package func enqueue(_ job: consuming ExecutorJob) {
+  func enqueue(_ job: consuming ExecutorJob) {
     add(.job(UnownedJob(job)), unlessClosed: false)
   }
 

@@ -22,7 +22,14 @@ extension ServerConfiguration {
           + "at least. \(Self.remedy)")
     }
     var fitting = self
-    if api != nil { fitting.apiConnections = web }
+    if api != nil, web < apiConnections {
+      fitting.apiConnections = web
+      logger.warning(
+        """
+        this process may have \(limit) files open, so its HTTP interface holds \(web) connections. \
+        \(Self.remedy) to \(apiConnections * 4), or lower the setting 'api_connections'
+        """)
+    }
     fitting.limits.connections = budget.connections
     fitting.pageConnections = budget.pageConnections
     if budget.connections < connections || budget.pageConnections < pages {

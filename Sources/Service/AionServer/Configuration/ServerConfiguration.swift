@@ -24,7 +24,8 @@ public struct ServerConfiguration: Sendable {
   public var api: Address?
   /// Host names by which clients reach `api` without TLS, besides those of this configuration.
   public var apiHosts: [String] = []
-  /// The maximum number of open connections to `api`. Further connections wait.
+  /// The maximum number of open connections to `api`. A further connection takes the place of the
+  /// oldest idle one, or waits if none is idle.
   public var apiConnections = 1_024
   /// Whether the operator states that the directory was moved while the member was stopped. A
   /// directory at a new place is otherwise treated as an old copy, and recovers from the other
@@ -45,7 +46,7 @@ public struct ServerConfiguration: Sendable {
   public var policy = AccessPolicy.trustful
   /// Limits of all connections: from clients, from members and to members.
   public var limits = ConnectionLimits()
-  /// The maximum number of open connections to the pages. Further connections wait.
+  /// The maximum number of open connections to the pages, as `apiConnections`.
   public var pageConnections = 256
   /// Concurrent sessions of PostgreSQL clients; a further login is refused.
   public var postgresConnections = 100

@@ -7,13 +7,15 @@
   import AionPlacement
   import AionRPC
   import AionWire
+  import Logging
+  import Synchronization
 
   /// The server of the HTTP interface and the console.
   final class APIListener: APIDoor {
     private let server: APIServer
 
     init(
-      at address: Address, _ configuration: ServerConfiguration
+      at address: Address, _ configuration: ServerConfiguration, logger: Logger
     ) async throws(ServerFault) {
       var setup = APIServer.Setup(
         address: address, security: configuration.security, policy: configuration.policy)
@@ -21,7 +23,14 @@
         configuration.apiHosts
         + [configuration.advertise?.host, configuration.listen.host].compactMap(\.self)
       setup.connections = configuration.apiConnections
-      do throws(ListenFault) { server = try await APIServer.start(setup) } catch {
+      let throttle = Mutex(LogThrottle(interval: .seconds(10)))
+      setup.loginFailed = { address, reason in
+        guard let suppressed = throttle.withLock({ $0.pass(at: .now) }) else { return }
+        var metadata: Logger.Metadata = ["from": "\(address)", "reason": "\(reason)"]
+        if suppressed > 0 { metadata["before"] = "\(suppressed) more" }
+        logger.warning("refused a login to the HTTP interface", metadata: metadata)
+      }
+      do throws(ListenFault) { server = try await APIServer(setup) } catch {
         throw .listen(error)
       }
     }
@@ -30,6 +39,24 @@
 
     func serve(_ service: ReplicaService) { server.serve(service) }
     func close() async { await server.close() }
+
+    func addMetrics(to metrics: inout MetricsPage, of _: LogIndex) {
+      let answers = "aion_http_requests_total"
+      metrics.page.family(
+        answers, .counter, "Answers of the HTTP interface, by status code; 401 is a failed login.")
+      for (status, count) in server.meters.answers {
+        metrics.page.sample(answers, [("code", "\(status)")], count)
+      }
+      metrics.page.single(
+        "aion_http_connections", .gauge, "Open connections to the HTTP interface.",
+        server.meters.connections)
+      metrics.page.single(
+        "aion_http_waiting_requests", .gauge, "Requests that wait for changes or for assignments.",
+        server.waitingRequests)
+      metrics.page.single(
+        "aion_http_evicted_connections_total", .counter,
+        "Idle or stalled connections that were closed to make room.", server.meters.evictions.value)
+    }
 
     func renew(_ security: TransportSecurity, _ policy: AccessPolicy) throws(ServerFault) {
       do throws(TLSFault) { try server.renew(security, policy) } catch {
@@ -80,9 +107,7 @@
       _ request: ForecastRequest, for client: ClientIdentity
     ) async throws(ClusterError) -> [String] {
       try await atLeader(request, for: client) { () throws(ClusterError) in
-        try await withTaskExecutorPreference(globalConcurrentExecutor) { () throws(ClusterError) in
-          try await forecast(request).notes
-        }
+        try await forecast(request).notes
       } read: {
         try Self.notes(in: $1)
       }
@@ -98,7 +123,7 @@
       {
         return ConsoleView(status: status, html: lines[1])
       }
-      return await withTaskExecutorPreference(globalConcurrentExecutor) {
+      return await withTaskExecutorPreference(BulkExecutor.shared) {
         await Console.view(target, of: self)
       }
     }

@@ -1,8 +1,8 @@
 #if HTTP
+  import AionHTTP
   import AionRPC
   import NIOCore
   import NIOHTTP1
-  import NIOPosix
   import NIOSSL
   import Synchronization
 
@@ -11,60 +11,46 @@
   final class PageServer: Door {
     typealias Source = @Sendable (_ path: String) async -> Page
 
-    /// An idle connection is closed after this time.
-    static let timeout = TimeAmount.seconds(30)
-
-    let address: Address
-    private let channel: any Channel
-    private let group: MultiThreadedEventLoopGroup
+    private let server: WebServer
     private let protection: PageProtection
 
-    private init(
-      _ channel: any Channel, at address: Address, group: MultiThreadedEventLoopGroup,
-      _ protection: PageProtection
-    ) {
-      self.channel = channel
-      self.address = address
-      self.group = group
-      self.protection = protection
-    }
+    var address: Address { server.address }
 
     /// Starts the server.
     ///
     /// Beyond loopback it serves pages over TLS, or without encryption if that is explicitly
     /// allowed.
     ///
-    /// - Parameter connections: The maximum number of open connections. Further ones wait until one
-    ///   ends.
-    static func start(
+    /// - Parameter connections: As for `WebServer`.
+    init(
       at address: Address, security: TransportSecurity, connections: Int, source: @escaping Source
-    ) async throws(ServerFault) -> PageServer {
-      let protection = PageProtection(try tlsContext(for: address, security))
-      let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
-      let bootstrap = ServerBootstrap(group: group)
-        .accepting(atMost: connections)
-        .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
-        // A client may close its sending side after its request.
-        .childChannelOption(.allowRemoteHalfClosure, value: true)
-        .childChannelInitializer { channel in
-          channel.eventLoop.makeCompletedFuture {
-            let pipeline = channel.pipeline.syncOperations
-            if let context = protection.context {
-              try pipeline.addHandler(NIOSSLServerHandler(context: context))
-            }
-            try pipeline.addHandler(IdleStateHandler(allTimeout: Self.timeout))
-            try pipeline.configureHTTPServerPipeline(withErrorHandling: true)
-            try pipeline.addHandler(PageHandler(source))
+    ) async throws(ServerFault) {
+      let protection = PageProtection(try Self.tlsContext(for: address, security))
+      self.protection = protection
+      do throws(ListenFault) {
+        server = try await WebServer(at: address, connections: connections) { channel in
+          if let context = protection.context {
+            try channel.pipeline.syncOperations.addHandler(NIOSSLServerHandler(context: context))
           }
+          return { Self.admit($0, to: source) }
         }
-      do {
-        let channel = try await bootstrap.bind(host: address.host, port: address.port).get()
-        let port = channel.localAddress?.port ?? address.port
-        return PageServer(
-          channel, at: Address(host: address.host, port: port), group: group, protection)
       } catch {
-        try? await group.shutdownGracefully()
-        throw .listen(.bind(address, systemReason(of: error)))
+        throw .listen(error)
+      }
+    }
+
+    private static func admit(_ head: HTTPRequestHead, to source: @escaping Source) -> Reception {
+      let hasBody =
+        head.headers.contains(name: "transfer-encoding")
+        || head.headers["content-length"].contains { $0 != "0" }
+      guard head.method == .GET || head.method == .HEAD, !hasBody else {
+        var refusal = Reply(Page(status: .methodNotAllowed, body: "only GET and HEAD\n"))
+        refusal.headers.add(name: "allow", value: "GET, HEAD")
+        return .refused(refusal)
+      }
+      let path = String(head.uri.prefix { $0 != "?" })
+      return .accepted { _, _ in
+        await withTaskExecutorPreference(globalConcurrentExecutor) { Reply(await source(path)) }
       }
     }
 
@@ -87,8 +73,13 @@
     }
 
     func close() async {
-      try? await channel.close()
-      try? await group.shutdownGracefully()
+      await server.close()
+    }
+  }
+
+  extension Reply {
+    fileprivate init(_ page: Page) {
+      self.init(page.status.rawValue, type: page.type, Array(page.body.utf8))
     }
   }
 

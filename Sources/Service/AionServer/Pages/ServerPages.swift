@@ -5,9 +5,9 @@ import AionRPC
 struct ServerPages: Sendable {
   let switchboard: Switchboard
   private let postgres: (any PostgresDoor)?
-  private let api: Address?
+  private let api: (any APIDoor)?
 
-  init(switchboard: Switchboard, postgres: (any PostgresDoor)?, api: Address?) {
+  init(switchboard: Switchboard, postgres: (any PostgresDoor)?, api: (any APIDoor)?) {
     self.api = api
     self.switchboard = switchboard
     self.postgres = postgres
@@ -36,7 +36,7 @@ struct ServerPages: Sendable {
 
   private var index: Page {
     let console =
-      api.map { "the console and the HTTP interface are at \($0)" }
+      api.map { "the console and the HTTP interface are at \($0.address)" }
       ?? "aiond --api HOST:PORT serves a console and an HTTP interface"
     return Page(
       body: """
@@ -96,7 +96,7 @@ struct ServerPages: Sendable {
     var page = MetricsPage(
       of: plane, health, over: endpoint.meters, watch: switchboard.watch,
       reloads: switchboard.reloads, replication: replication)
-    postgres?.addMetrics(to: &page, of: plane.snapshot().applied)
+    for door in [postgres, api] { door?.addMetrics(to: &page, of: plane.snapshot().applied) }
     page.addSettings(differ: switchboard.differingSettings != nil)
     page.add(switchboard.watch.standbys?.status ?? .init())
     return page.page

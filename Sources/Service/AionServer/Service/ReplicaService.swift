@@ -44,7 +44,7 @@ struct ReplicaService: ControlPlaneService {
     let leading = try switchboard.leading()
     try await leading.confirm()
     let (state, settings) = (leading.plane.snapshot(), switchboard.replication.sharding)
-    return await withTaskExecutorPreference(globalConcurrentExecutor) {
+    return await withTaskExecutorPreference(BulkExecutor.shared) {
       batch.placingNewTables(in: state, by: settings)
     }
   }

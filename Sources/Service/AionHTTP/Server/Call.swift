@@ -1,0 +1,72 @@
+import AionCatalog
+import AionModel
+import AionRPC
+
+/// A request whose client is known.
+struct Call: Sendable {
+  let source: any APISource
+  let client: ClientIdentity
+  let login: Login
+  let waiting: WaitingRoom
+  let interruption: Latch<Interruption>
+  /// The idempotency key, and a hash of the request.
+  var once: (key: [UInt8], fingerprint: UInt64)?
+
+  /// Asks again while the group has no leader.
+  func state(_ freshness: Freshness = .linearizable) async throws -> ClusterSnapshot {
+    let isLocal = freshness != .linearizable
+    let state = try await within(isLocal ? .seconds(1) : APILimits.patience) { [source] in
+      while true {
+        do { return try await source.snapshot(freshness) } catch ClusterError.notLeader {
+          try await Task.sleep(for: .milliseconds(20))
+        }
+      }
+    }
+    guard let state else {
+      if isLocal {
+        throw Problem(
+          409, "55000",
+          "this member has not reached the index of atLeast; ask again, or another one")
+      }
+      throw Problem(
+        503, "25006",
+        "this member cannot confirm its state; ask another one, or add consistency=local")
+    }
+    return state
+  }
+
+  func requireRight(for route: Route) throws {
+    guard client.role < route.role else { return }
+    throw Problem(
+      403, "42501", "this needs the role \(route.role), and the client is a \(client.role)")
+  }
+
+  /// Refuses a client whose credential no longer gives the rights with which the request began.
+  func reviewCredential() throws {
+    let current = try login.client()
+    guard current.role < client.role || current.nodes != client.nodes else { return }
+    throw login.refusal("the rights of the client have changed")
+  }
+
+  /// Refuses a client whose certificate is not that of the node.
+  func requireRight(for nodes: [NodeID]) throws {
+    guard let foreign = nodes.first(where: { !client.nodes.covers($0) }) else { return }
+    throw Problem(
+      403, "42501", "only an admin and the certificate of node \(foreign) may speak for that node")
+  }
+
+  /// - Returns: nil if the time is over first.
+  func within<Answer: Sendable>(
+    _ limit: Duration, _ work: @escaping @Sendable () async throws -> Answer
+  ) async throws -> Answer? {
+    try await withThrowingTaskGroup(of: Answer?.self) { group in
+      group.addTask { try await work() }
+      group.addTask {
+        try? await Task.sleep(for: limit)
+        return nil
+      }
+      defer { group.cancelAll() }
+      return try await group.next() ?? nil
+    }
+  }
+}

@@ -1,0 +1,104 @@
+import AionModel
+import AionRPC
+import NIOCore
+
+/// The connections of one server, on its thread. It closes those whose clients are too slow, and
+/// those that take the room of others.
+final class ConnectionTable {
+  let tasks: RequestTasks
+  let meters: WebMeters
+  /// The value of the header `Date`, as of the last review.
+  private(set) var date = WallTime.now.httpDate
+
+  private let limit: Int
+  private var connections: [ObjectIdentifier: WebConnection] = [:]
+  /// Set once the server stops, and opened when its last connection has ended.
+  private var drained: Latch<Void>?
+
+  /// The time between two reviews. A client that was active within this time is not idle: its next
+  /// request may be on its way.
+  static let reviewInterval = TimeAmount.milliseconds(250)
+  /// After this time without progress, a client counts as stalled in a request or an answer.
+  private static let stall = TimeAmount.seconds(2)
+  /// The bytes of all answers whose clients are stalled.
+  private static let unreadLimit = 64 << 20
+
+  init(limit: Int, tasks: RequestTasks, meters: WebMeters) {
+    self.limit = limit
+    self.tasks = tasks
+    self.meters = meters
+  }
+
+  func add(_ connection: WebConnection) {
+    guard drained == nil else { return connection.abort() }
+    connections[ObjectIdentifier(connection)] = connection
+    meters.note(connections: connections.count)
+    makeRoom(at: .now())
+  }
+
+  func remove(_ connection: WebConnection) {
+    connections[ObjectIdentifier(connection)] = nil
+    meters.note(connections: connections.count)
+    if connections.isEmpty { drained?.open(()) }
+  }
+
+  func review() {
+    let now = NIODeadline.now()
+    date = WallTime.now.httpDate
+    var unread = 0
+    for connection in connections.values {
+      let isStalled = now - connection.lastProgress >= Self.stall
+      switch connection.phase {
+      case .working, .closed: continue
+      case .lingering where isStalled: connection.abort()
+      case .sending(let length) where isStalled:
+        unread += length
+        if unread > Self.unreadLimit { evict(connection) }
+      case .idle, .receiving, .sending, .lingering: break
+      }
+      if now - connection.phaseStart >= TimeAmount(APILimits.silence) { connection.timeOut() }
+    }
+    makeRoom(at: now)
+  }
+
+  /// Ends each connection after its current answer, and opens the latch when none is left.
+  func stop(opening latch: Latch<Void>) {
+    drained = latch
+    for connection in connections.values { connection.stop() }
+    if connections.isEmpty { latch.open(()) }
+  }
+
+  func abortAll() { for connection in connections.values { connection.abort() } }
+
+  private func makeRoom(at now: NIODeadline) {
+    while connections.count > limit {
+      let idle = connections.values.lazy.filter { Self.isIdle($0, at: now) }
+      guard let oldest = idle.min(by: { $0.lastProgress < $1.lastProgress }) else { return }
+      evict(oldest)
+    }
+  }
+
+  private static func isIdle(_ connection: WebConnection, at now: NIODeadline) -> Bool {
+    switch connection.phase {
+    case .idle, .lingering: now - connection.lastProgress >= reviewInterval
+    case .receiving, .sending: now - connection.lastProgress >= stall
+    case .working, .closed: false
+    }
+  }
+
+  private func evict(_ connection: WebConnection) {
+    meters.evictions.add()
+    connection.abort()
+  }
+}
+
+extension WallTime {
+  /// `Sun, 06 Nov 1994 08:49:37 GMT` (RFC 9110, 5.6.7)
+  fileprivate var httpDate: String {
+    let parts = description.split { "-T.".contains($0) }
+    let days = Int(max(0, nanosecondsSince1970) / 86_400_000_000_000)
+    let weekday = ["Thu", "Fri", "Sat", "Sun", "Mon", "Tue", "Wed"][days % 7]
+    let months = "Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec".split(separator: " ")
+    return "\(weekday), \(parts[2]) \(months[(Int(parts[1]) ?? 1) - 1]) \(parts[0]) \(parts[3]) GMT"
+  }
+}

@@ -1,0 +1,248 @@
+import AionModel
+import AionRPC
+import NIOCore
+import NIOHTTP1
+import NIOSSL
+
+/// Answers the requests of one connection, one at a time and in their order.
+///
+/// It goes on reading while it works on a request, to notice a client that leaves. It pauses once a
+/// further request has arrived.
+final class WebConnection: ChannelDuplexHandler {
+  typealias InboundIn = HTTPServerRequestPart
+  typealias OutboundIn = HTTPServerResponsePart
+  typealias OutboundOut = HTTPServerResponsePart
+
+  enum Phase {
+    /// Until the head of a request is complete.
+    case idle
+    case receiving(Reception)
+    case working(Task<Void, Never>, Latch<Interruption>)
+    case sending(length: Int)
+    /// The last answer is sent, and the client may still be sending. Closing now would reset the
+    /// connection, and the client could lose that answer.
+    case lingering
+    case closed
+  }
+
+  private(set) var phase = Phase.idle {
+    didSet {
+      phaseStart = .now()
+      lastProgress = phaseStart
+    }
+  }
+  private(set) var phaseStart = NIODeadline.now()
+  /// When the client has last sent a part of a body, or taken a part of an answer.
+  private(set) var lastProgress = NIODeadline.now()
+
+  private let decoder: RequestDecoder
+  private let table: ConnectionTable
+  private let admit: (HTTPRequestHead) -> Reception
+  private var context: ChannelHandlerContext?
+  private var queue = CircularBuffer<Result<HTTPServerRequestPart, Problem>>()
+  /// The head of the newest request in `queue`, until its end arrives.
+  private var arriving: HTTPRequestHead?
+  /// The request that is being answered.
+  private var request: HTTPRequestHead?
+  private var body: [UInt8] = []
+  private var isReadPending = false
+  private var isAdvancing = false
+  private var hasInputEnded = false
+  private var isStopping = false
+
+  /// TLS encrypts a write at once, so a long one would hold up the other connections.
+  private static let chunkLength = 256 << 10
+
+  init(
+    _ decoder: RequestDecoder, in table: ConnectionTable,
+    admit: @escaping (HTTPRequestHead) -> Reception
+  ) {
+    self.decoder = decoder
+    self.table = table
+    self.admit = admit
+  }
+
+  /// Ends the connection after the answer that is being made or sent.
+  func stop() {
+    isStopping = true
+    switch phase {
+    case .working(_, let interruption): interruption.open(.serverStops)
+    case .sending, .closed: break
+    case .idle, .receiving, .lingering: abort()
+    }
+  }
+
+  /// Closes the socket, without waiting for the client to acknowledge the end of TLS.
+  func abort() {
+    guard let context else { return }
+    end()
+    let first = try? context.pipeline.syncOperations.context(handlerType: NIOSSLServerHandler.self)
+    context.close(promise: nil)
+    first?.close(promise: nil)
+  }
+
+  private func end() {
+    if case .working(let task, _) = phase { task.cancel() }
+    phase = .closed
+    decoder.discardRest()
+    context = nil
+    table.remove(self)
+  }
+}
+
+// MARK: - Events of the channel
+
+extension WebConnection {
+  func channelActive(context: ChannelHandlerContext) {
+    self.context = context
+    table.add(self)
+  }
+
+  func channelInactive(context: ChannelHandlerContext) { end() }
+
+  func channelRead(context: ChannelHandlerContext, data: NIOAny) {
+    let part = unwrapInboundIn(data)
+    if case .head(let head) = part { arriving = head }
+    if case .end = part, let head = arriving.take() {
+      if head.isLast { decoder.discardRest() }
+      if head.offersUpgrade { decoder.declineUpgrade() }
+    }
+    queue.append(.success(part))
+    advance()
+  }
+
+  func read(context: ChannelHandlerContext) {
+    isReadPending = !queue.isEmpty
+    if !isReadPending { context.read() }
+  }
+
+  func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
+    guard case ChannelEvent.inputClosed = event else { return }
+    // The client may have closed only its sending side, so it still gets its answers.
+    hasInputEnded = true
+    if case .working(_, let interruption) = phase { interruption.open(.clientLeft) }
+    advance()
+  }
+
+  func errorCaught(context: ChannelHandlerContext, error: any Error) {
+    guard error is HTTPParserError else { return abort() }
+    queue.append(.failure(Problem(400, "08P01", "the request is no HTTP/1.1: \(error)")))
+    advance()
+  }
+}
+
+// MARK: - Requests
+
+extension WebConnection {
+  private var takesInput: Bool {
+    switch phase {
+    case .idle, .receiving, .lingering: true
+    case .working, .sending, .closed: false
+    }
+  }
+
+  private func advance() {
+    guard !isAdvancing else { return }
+    isAdvancing = true
+    while takesInput, let input = queue.popFirst() { handle(input) }
+    isAdvancing = false
+    if takesInput, hasInputEnded { return abort() }
+    if isReadPending, let context { read(context: context) }
+  }
+
+  private func handle(_ input: Result<HTTPServerRequestPart, Problem>) {
+    switch (phase, input) {
+    case (.lingering, _): break
+    case (_, .failure(let problem)): send(problem.reply, isEarly: true)
+    case (_, .success(.head(let head))): begin(head)
+    case (.receiving(.accepted), .success(.body(let part))):
+      lastProgress = .now()
+      body += part.readableBytesView
+      if body.count > APILimits.body { send(Problem.bodyTooLong.reply, isEarly: true) }
+    case (.receiving(.accepted(let work)), .success(.end)): start(work)
+    case (.receiving(.refused(let reply)), .success(.end)): send(reply)
+    case (_, .success(.body)), (_, .success(.end)): break
+    }
+  }
+
+  private func begin(_ head: HTTPRequestHead) {
+    request = head
+    let reception = admit(head)
+    let isTooLong = head[header: "content-length"].map { Int($0) ?? .max } ?? 0 > APILimits.body
+    let awaitsConsent = head[header: "expect"]?.lowercased() == "100-continue"
+    if case .refused(let reply) = reception, isTooLong || awaitsConsent {
+      return send(reply, isEarly: true)
+    }
+    guard !isTooLong else { return send(Problem.bodyTooLong.reply, isEarly: true) }
+    phase = .receiving(reception)
+    guard awaitsConsent, head.version == .http1_1 else { return }
+    let consent = HTTPResponseHead(version: .http1_1, status: .continue)
+    context?.writeAndFlush(wrapOutboundOut(.head(consent)), promise: nil)
+  }
+
+  private func start(_ work: @escaping Reception.Work) {
+    guard let loop = context?.eventLoop else { return }
+    let interruption = Latch<Interruption>()
+    if hasInputEnded { interruption.open(.clientLeft) }
+    let body = exchange(&body, with: [])
+    let connection = NIOLoopBound(self, eventLoop: loop)
+    let task = table.tasks.begin(on: loop, isBrief: true) {
+      let reply = await work(body, interruption)
+      loop.execute { connection.value.send(reply) }
+    }
+    phase = .working(task, interruption)
+  }
+
+  /// Ends a connection whose client has used up its time.
+  func timeOut() {
+    guard case .receiving = phase else { return abort() }
+    send(Problem(408, "57014", "the body comes too slowly").reply, isEarly: true)
+  }
+}
+
+// MARK: - Answers
+
+extension WebConnection {
+  /// - Parameter isEarly: Whether the request has not been read to its end.
+  private func send(_ reply: Reply, isEarly: Bool = false) {
+    guard let context else { return }
+    let request = request.take()
+    let isLast = isEarly || isStopping || request?.isLast != false
+    var head = HTTPResponseHead(
+      version: .http1_1, status: .init(statusCode: reply.status), headers: reply.headers)
+    head.headers.add(name: "content-length", value: "\(reply.body.count)")
+    head.headers.add(name: "date", value: table.date)
+    head.headers.add(name: "connection", value: isLast ? "close" : "keep-alive")
+    if isLast { decoder.discardRest() }
+    body = []
+    table.meters.countAnswer(status: reply.status)
+    phase = .sending(length: reply.body.count)
+    context.write(wrapOutboundOut(.head(head)), promise: nil)
+    write(request?.method == .HEAD ? [] : reply.body[...]) { [self] in
+      guard !isStopping, isEarly || !isLast else { return abort() }
+      phase = isEarly ? .lingering : .idle
+      advance()
+    }
+  }
+
+  private func write(_ bytes: ArraySlice<UInt8>, then done: @escaping () -> Void) {
+    guard let context else { return }
+    let rest = bytes.dropFirst(Self.chunkLength)
+    let chunk = wrapOutboundOut(
+      .body(.byteBuffer(ByteBuffer(bytes: bytes.prefix(Self.chunkLength)))))
+    let written = context.write(chunk)
+    if rest.isEmpty { context.write(wrapOutboundOut(.end(nil)), promise: nil) }
+    context.flush()
+    written.assumeIsolated().whenComplete { [self] outcome in
+      guard case .success = outcome, let loop = self.context?.eventLoop else { return abort() }
+      lastProgress = .now()
+      guard !rest.isEmpty else { return done() }
+      loop.assumeIsolated().execute { self.write(rest, then: done) }
+    }
+  }
+}
+
+extension Problem {
+  fileprivate static let bodyTooLong = Problem(
+    413, "54000", "a body may take \(ByteCount(APILimits.body))")
+}

@@ -1,0 +1,78 @@
+package import AionRPC
+import NIOCore
+import NIOHTTP1
+import NIOPosix
+
+/// Serves HTTP/1.1 at one address, on a thread of its own (Docs/Internals/Decisions/0014-http.md).
+package final class WebServer: Sendable {
+  package let address: Address
+  package let meters = WebMeters()
+
+  private let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
+  private let listener: any Channel
+  private let tasks: RequestTasks
+  private let table: NIOLoopBound<ConnectionTable>
+  private let reviews: RepeatedTask
+
+  /// Begins to listen.
+  ///
+  /// - Parameter connections: A further connection takes the place of the oldest idle one. If none
+  ///   is idle, further ones wait.
+  package init(
+    at address: Address, connections: Int, service: @escaping WebService
+  ) async throws(ListenFault) {
+    let loop = group.next()
+    let tasks = RequestTasks(on: group)
+    self.tasks = tasks
+    do {
+      let table = try await loop.submit { [meters] in
+        NIOLoopBound(
+          ConnectionTable(limit: connections, tasks: tasks, meters: meters), eventLoop: loop)
+      }.get()
+      self.table = table
+      listener = try await ServerBootstrap(group: group)
+        // The connection above the limit makes the table close an idle one.
+        .accepting(atMost: min(connections, 1 << 30) + 1)
+        .serverChannelOption(.backlog, value: 1_024)
+        .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
+        .childChannelOption(.tcpOption(.tcp_nodelay), value: 1)
+        .childChannelOption(.allowRemoteHalfClosure, value: true)
+        .childChannelInitializer { channel in
+          loop.makeCompletedFuture { try Self.prepare(channel, for: service, in: table.value) }
+        }
+        .bind(host: address.host, port: address.port).get()
+    } catch {
+      try? await group.shutdownGracefully()
+      throw .bind(address, systemReason(of: error))
+    }
+    self.address = Address(host: address.host, port: listener.localAddress?.port ?? address.port)
+    reviews = loop.scheduleRepeatedTask(initialDelay: .zero, delay: ConnectionTable.reviewInterval)
+    {
+      [table] _ in table.value.review()
+    }
+  }
+
+  private static func prepare(
+    _ channel: any Channel, for service: WebService, in table: ConnectionTable
+  ) throws {
+    let admit = try service(channel)
+    let decoder = RequestDecoder()
+    try channel.pipeline.syncOperations.addHandlers([
+      HTTPResponseEncoder(), ByteToMessageHandler(decoder, maximumBufferSize: APILimits.head * 8),
+      WebConnection(decoder, in: table, admit: admit),
+    ])
+  }
+
+  /// Gives the requests in progress two seconds for their answers, and ends all connections.
+  package func close() async {
+    let loop = group.next()
+    let drained = Latch<Void>()
+    try? await listener.close()
+    reviews.cancel()
+    loop.execute { [table] in table.value.stop(opening: drained) }
+    _ = await FirstOf.wait(atMost: .seconds(2)) { await drained.wait() }
+    try? await loop.submit { [table] in table.value.abortAll() }.get()
+    await tasks.close()
+    try? await group.shutdownGracefully()
+  }
+}
