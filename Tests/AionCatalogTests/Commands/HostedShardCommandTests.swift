@@ -160,15 +160,17 @@ extension CommandRow {
         "a"
       )
       .step(.recover(holders: ["b"]), "seal \(key) after a restore, held by b", "b"),
-    unused.change(.split(at: [1]), "a split at 0x01").change(.survivor, "the best survivor")
-      .change(.split(at: nil), "a split in the middle").change(
-        .leader("a"), "leader a", #","to":"a""#
-      )
-      .sample(
-        .changeShard(key, to: .placements([.leader("a", of: 7)]), expecting: [.leader("b", of: 7)]),
-        "change \(key) to replicas a:leader, expecting [b leader]",
-        #"{"kind":"changeShard","shard":"\#(key)","goal":"replicas a:leader","#
-          + #""to":["a:leader"],"expecting":["b:leader"]}"#),
+    unused.change(.split(at: [1]), "a split at 0x01", #","at":"01""#).change(
+      .survivor, "the best survivor"
+    )
+    .change(.split(at: nil), "a split in the middle").change(
+      .leader("a"), "leader a", #","to":"a""#
+    )
+    .sample(
+      .changeShard(key, to: .placements([.leader("a", of: 7)]), expecting: [.leader("b", of: 7)]),
+      "change \(key) to replicas a:leader, expecting [b leader]",
+      #"{"kind":"changeShard","shard":"\#(key)","goal":"replicas a:leader","#
+        + #""to":["a:leader"],"expecting":["b:leader"]}"#),
     unused.sample(
       .registerHost(HostIdentity(node: "a", agent: 2, disk: 3, leadership: .granted)),
       "register the host of node a, agent 2, disk 3, granted leadership",
@@ -182,10 +184,13 @@ extension CommandRow {
   private static let unused = CommandRow(weight: 0) { _ in .confirmRestore }
 
   private func step(_ action: ShardStep.Action, _ words: String, _ node: String? = nil) -> Self {
-    sample(
+    let name = "\(action)".prefix { $0 != "(" }
+    let leader = ["grant", "elected"].contains(name) ? #","leader":"a""# : ""
+    return sample(
       .advanceShard(ShardStep(action, of: Self.key, at: 9)), words,
       #"{"kind":"advanceShard","shard":"\#(Self.key)","step":"\#(words)","#
-        + #""nodes":[\#(node.map { "\"\($0)\"" } ?? "")],"expecting":9}"#)
+        + #""nodes":[\#(node.map { "\"\($0)\"" } ?? "")],"expecting":9,"#
+        + #""action":"\#(name)"\#(leader)}"#)
   }
 
   private func change(_ goal: ShardGoal, _ words: String, _ more: String = "") -> Self {

@@ -6,6 +6,7 @@ public struct ChangeFilter: Hashable, Sendable {
   fileprivate enum Subject: Hashable {
     case table(TableKey)
     case node(NodeID)
+    case database(DatabaseID)
     case metadata(prefix: [UInt8], DatabaseID)
   }
 
@@ -13,6 +14,9 @@ public struct ChangeFilter: Hashable, Sendable {
 
   /// Changes of a table or of its shards, and the dropping of its database.
   public static func table(_ table: TableKey) -> Self { Self(subject: .table(table)) }
+
+  /// Changes of a database, and of its tables, shards and metadata.
+  package static func database(_ id: DatabaseID) -> Self { Self(subject: .database(id)) }
 
   /// Changes of a node, and of the shards that have a replica on it before or afterwards.
   ///
@@ -50,6 +54,7 @@ package struct ChangeSieve: Sendable {
       return filters.contains { filter in
         switch filter.subject {
         case .table(let table): command.concerns(table, outcome: outcome)
+        case .database(let id): command.changes(database: id, outcome: outcome)
         case .node(let node):
           command.concerns(node) || hosts?.contains(node) ?? command.subjects.mayChangeOtherNodes
         case .metadata(let prefix, let database): command.changesMetadata(prefix, in: database)
@@ -79,6 +84,12 @@ extension CommandSubjects {
 }
 
 extension Command {
+  fileprivate func changes(database id: DatabaseID, outcome: CommandOutcome) -> Bool {
+    if case .created(let database) = outcome { return database.id == id }
+    return concerns(DatabaseSubject(ids: [id], name: nil)) || subjects.table?.database == id
+      || changesMetadata([], in: id)
+  }
+
   fileprivate func changesMetadata(_ prefix: [UInt8], in database: DatabaseID) -> Bool {
     if case .removedDatabase(database)? = subjects.replicas { return true }
     if case .putMetadata(let key, _, database, _) = self { return key.starts(with: prefix) }

@@ -72,7 +72,7 @@ final class Fields {
     }
     let content: ParsedJSON.Content
     switch given?.removeValue(forKey: name) {
-    case nil: return nil
+    case nil, .json(.null): return nil
     case .json(let json): content = json
     case .text(let text) where form.schema["type"] == .text("integer"): content = .number(text)
     case .text(let text) where form.schema["type"] == .text("boolean"):

@@ -63,7 +63,9 @@ extension Form<Found<TableDescriptor>> {
     Property("schema", .text) { $0.record.schema }
     Property("name", .text) { $0.record.name }
     Property("routing", .choice(TableRouting.allCases)) { $0.record.routing }
-    Property("shardCount", .count) { $0.record.ranges.count }
+    Property("shardCount", .count) {
+      $0.record.routing == .modulo ? $0.state.run(of: $0.record.key).count : $0.record.ranges.count
+    }
     Property(maybe: "policy", .text) { $0.record.policy }
     Property("leadership", .choice(LeadershipKind.allCases)) { $0.record.leadership }
     Property("version", .id) { $0.record.version }
@@ -164,17 +166,24 @@ extension Form<Applied> {
   }
 }
 
-extension Form<Change> {
+extension Form<Found<Change>> {
   static let change = shape("Change") {
-    Property("index", .id) { $0.index }
-    Property("time", .time) { $0.proposedAt }
-    Property(maybe: "author", .text) { $0.batch.origin?.author?.description }
-    Property(maybe: "cause", .text) { $0.batch.origin?.cause }
+    Property("index", .id) { $0.record.index }
+    Property("time", .time) { $0.record.proposedAt }
+    Property(maybe: "author", .text) { $0.record.batch.origin?.author?.description }
+    Property(maybe: "cause", .text) { $0.record.batch.origin?.cause }
     Property("commands", .list(of: .kinded("LoggedCommand", "As aionlog dump --json prints it."))) {
-      $0.batch.commands.map(\.fields)
+      $0.record.batch.commands.map(\.fields)
     }
     Property("outcomes", .list(of: .outcome)) {
-      ((try? $0.outcome.get())?.outcomes ?? []).map(\.fields)
+      ((try? $0.record.outcome.get())?.outcomes ?? []).map(\.fields)
+    }
+    Property(
+      maybe: "shards", .list(of: .shardRecord),
+      "Those that it has moved, granted or split, as they are when the page is made."
+    ) { change in
+      let shards = change.shards.map { Found(record: $0, state: change.state) }
+      return shards.isEmpty ? nil : shards
     }
   }
 }

@@ -146,7 +146,7 @@ extension Form<WallTime> {
   } write: {
     "\($0)"
   }
-  .titled("Time", "ISO 8601 in UTC: 2030-01-31T12:00:00Z, with or without milliseconds.")
+  .titled("Time", "ISO 8601 in UTC: 2030-01-31T12:00:00Z, with or without a fraction.")
 }
 
 extension Form<TimeToLive> {
@@ -178,9 +178,14 @@ extension [UInt8] {
 }
 
 extension WallTime {
-  /// The inverse of `description`, which ascends with the time.
+  /// The inverse of `description`, which ascends with the time. It drops what is below a
+  /// millisecond.
   fileprivate init?(iso text: String) {
-    let wanted = text.utf8.count == 20 ? text.dropLast() + ".000Z" : text[...]
+    guard let zone = ["Z", "+00:00"].first(where: text.hasSuffix) else { return nil }
+    let parts = text.dropLast(zone.count).split(separator: ".", omittingEmptySubsequences: false)
+    let fraction = parts.count == 1 ? "0" : parts[1]
+    guard parts.count <= 2, UInt64(digits: fraction) != nil else { return nil }
+    let wanted = "\(parts[0]).\((fraction + "00").prefix(3))Z"
     var (low, high) = (Int64(0), Int64.max / 1_000_000)
     while low < high {
       let middle = (low + high) / 2

@@ -42,7 +42,12 @@ struct Form<Value: Sendable>: Sendable {
       expected: "a list, each \(element.expected)", sample: [],
       read: { content in
         guard case .list(let items) = content else { return nil }
-        let values = try items.compactMap { try element.read($0.content) }
+        let values = try items.enumerated().compactMap { place, item in
+          do { return try element.read(item.content) } catch var problem as Problem {
+            problem.message = "element \(place) of the list: \(problem.message)"
+            throw problem
+          }
+        }
         return values.count == items.count ? values : nil
       }, write: { .list($0.map(element.write)) })
   }
@@ -103,10 +108,13 @@ struct Declared: Sendable {
     let required = members.filter(\.isRequired).map { JSONValue.text($0.name) }
     let properties = members.map { member in
       let isNamed = member.schema["title"] != nil
+      // In a request, null means the same as leaving the member out.
+      let isNullable = isClosed && !member.isRequired
       var schema =
-        isNamed && member.help != nil
+        isNamed && (member.help != nil || isNullable)
         ? JSONValue(fields: ["allOf": .list([member.schema])]) : member.schema
       schema.add("description", member.help.map { .text($0) })
+      schema.add("nullable", isNullable ? .flag(true) : nil)
       return JSONValue.Member(member.name, schema)
     }
     return JSONValue(fields: [

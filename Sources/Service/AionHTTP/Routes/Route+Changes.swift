@@ -4,9 +4,11 @@ import AionRPC
 import NIOHTTP1
 
 extension Route {
-  private static let changePage = Form<ChangePage>.shape("ChangesPage") {
-    Property("changes", .list(of: .change)) { $0.changes }
-    Property("next", .id, "Pass it as from.") { $0.through.next }
+  private static let changePage = Form<Found<ChangePage>>.shape("ChangesPage") {
+    Property("changes", .list(of: .change)) { page in
+      page.record.changes.map { Found(record: $0, state: page.state) }
+    }
+    Property("next", .id, "Pass it as from.") { $0.record.through.next }
   }
 
   static let changes = Route(
@@ -18,16 +20,21 @@ extension Route {
       "from", .id, "The index of a list plus one, or the next of the page before.")
     let wait =
       try fields.take("wait", .count(0...APILimits.longestWait), "In seconds; 30 by default.") ?? 30
-    let (prefix, database) = (
-      try fields.take("prefix", .bytes, "Of keys of metadata."), try fields.database()
-    )
+    let prefix = try fields.take("prefix", .bytes, "Of keys of metadata.")
+    let database: DatabaseID? = try fields.take(
+      "database", .id, "Of the prefix; by default the cluster. Without a prefix: all its changes.")
     let filters = [
       try fields.take("table", .table, "With several filters, a change must match one.").map(
         ChangeFilter.table),
       try fields.take("node", .node).map(ChangeFilter.node),
-      prefix.map { .metadata(prefix: $0, in: database) },
+      prefix.map { .metadata(prefix: $0, in: database ?? .cluster) }
+        ?? database.map { .database($0) },
     ].compactMap(\.self)
-    return { try await $0.changes(from: max(start, 1), matching: filters, waiting: .seconds(wait)) }
+    return { call in
+      let page = try await call.changes(
+        from: max(start, 1), matching: filters, waiting: .seconds(wait))
+      return Found(record: page, state: try await call.source.snapshot(.local(atLeast: .zero)))
+    }
   }
 }
 
@@ -76,6 +83,29 @@ extension Call {
     try await waiting.hold(self) {
       try await within(end - .now) { try await source.changes(from: index) }
     }
+  }
+}
+
+extension Found<Change> {
+  /// The shards whose leader, replicas or range the change may have altered, as they are now.
+  var shards: [ShardDescriptor] {
+    var keys: Set<ShardKey> = []
+    var divided: [TableKey: Set<ShardID>] = [:]
+    for (place, command) in record.batch.commands.enumerated() {
+      if let key = command.subjects.changedShard { keys.insert(key) }
+      if case .split(let sibling)? = record.outcome.ofCommand(at: place) { keys.insert(sibling) }
+      if case .advanceShard(let step) = command, case .divide = step.action {
+        divided[step.shard.table, default: []].insert(step.shard.shard)
+      }
+    }
+    // The step does not name the new shard, which owns the next range.
+    for (table, narrowed) in divided {
+      guard let ranges = state.table(table)?.ranges else { continue }
+      for (lower, upper) in zip(ranges, ranges.dropFirst()) where narrowed.contains(lower.shard) {
+        keys.insert(ShardKey(table: table, shard: upper.shard))
+      }
+    }
+    return keys.sorted().compactMap(state.shard)
   }
 }
 

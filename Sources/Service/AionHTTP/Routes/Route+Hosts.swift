@@ -16,6 +16,7 @@ extension Route {
         "wait", .flag, "For a change of this node, a quarter of the time to live at most.") == true
     return { call in
       try call.requireRight(for: [request.node])
+      guard request.disk != 0 else { throw Problem.invalid("\"disk\" must be above zero") }
       var held = request
       (held.waits, held.reports, held.stored) = (true, [], nil)
       // The leader takes no reports from a request that waits.

@@ -13,13 +13,14 @@ struct ListPage<Record: Sendable>: Sendable {
 
 extension Fields {
   fileprivate func freshness() throws -> Freshness {
-    let isLocal =
-      try take(
-        "consistency", .choice(["linearizable", "local"]),
-        "local: this member's state, without asking the leader.") == "local"
+    let consistency = try take(
+      "consistency", .choice(["linearizable", "local"]),
+      "local: this member's state, without asking the leader.")
     let least: LogIndex? = try take(
       "atLeast", .id, "As local, but waits a second at most for this index.")
-    return isLocal || least != nil ? .local(atLeast: least ?? .zero) : .linearizable
+    // A linearizable read includes every index that a client can know.
+    let isLocal = consistency == "local" || consistency == nil && least != nil
+    return isLocal ? .local(atLeast: least ?? .zero) : .linearizable
   }
 
   func database() throws -> DatabaseID {
@@ -118,12 +119,16 @@ extension Route {
       let database: DatabaseID? = try fields.take("database", .id)
       let (name, schema) = (
         try fields.take("name", .text, "Needs database."),
-        try fields.take("schema", .text, "Of the name; public by default.")
+        try fields.take("schema", .text, "With name, public by default.")
       )
       return { state, after in
         guard let name else {
-          return state.tableRecords.after(after).lazy.map {
-            ($0.key, database ?? $0.key.database == $0.key.database ? $0.value.record : nil)
+          return state.tableRecords.after(after).lazy.map { key, table in
+            let isInSchema =
+              schema.map { FoldedName($0) == FoldedName(table.record.schema) } ?? true
+            return (
+              key, database ?? key.database == key.database && isInSchema ? table.record : nil
+            )
           }
         }
         guard let database else { throw Problem.invalid("\"name\" needs \"database\"") }

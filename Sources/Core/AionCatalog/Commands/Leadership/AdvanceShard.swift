@@ -15,7 +15,8 @@ struct AdvanceShard: CatalogCommand {
   var fields: JSONFields {
     [
       "shard": .described(step.shard), "step": .described(step), "nodes": .texts(step.nodes),
-      "expecting": .identity(step.revision),
+      "expecting": .identity(step.revision), "action": .text(step.action.name),
+      "leader": .described(step.action.newLeader),
     ]
   }
 

@@ -26,9 +26,10 @@ struct ChangeShard: CatalogCommand {
       case .placements(let wanted): .placements(wanted)
       case .split, .survivor: nil
       }
+    let point: [UInt8]? = if case .split(let point) = goal { point } else { nil }
     return [
       "shard": .described(key), "goal": .described(goal), "to": target,
-      "expecting": .placements(expected),
+      "expecting": .placements(expected), "at": .described(point?.hexadecimal),
     ]
   }
 

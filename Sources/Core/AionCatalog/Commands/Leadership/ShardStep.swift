@@ -123,3 +123,31 @@ extension ShardStep {
     self.init(action, of: try ShardKey(message), at: LogIndex(try message.number(4)))
   }
 }
+
+extension ShardStep.Action {
+  /// For programs that read changes as JSON.
+  var name: String {
+    switch self {
+    case .seal: "seal"
+    case .grant: "grant"
+    case .revoke: "revoke"
+    case .beginVoters: "beginVoters"
+    case .commitVoters: "commitVoters"
+    case .divide: "divide"
+    case .finishSplit: "finishSplit"
+    case .aim: "aim"
+    case .cancel: "cancel"
+    case .elected: "elected"
+    case .recover: "recover"
+    }
+  }
+
+  var newLeader: NodeID? {
+    switch self {
+    case .grant(let node, _, _), .elected(let node, _, _): node
+    case .seal, .revoke, .beginVoters, .commitVoters, .divide, .finishSplit, .aim, .cancel,
+      .recover:
+      nil
+    }
+  }
+}
