@@ -88,22 +88,10 @@ extension Write {
     role.validUntil = try fields.take("validUntil", .time)
     let hash = try fields.take(
       "passwordHash", .text,
-      """
-      As PostgreSQL stores it; empty for none. Without it the password stays, and a change of the \
-      catalog at the same moment gives 409.
-      """
-    )
-    return { [role] call, batch in
-      var role = role
-      if let hash {
-        role.passwordHash = hash.isEmpty ? nil : PasswordHash(hash)
-      } else {
-        let state = try await call.state()
-        role.passwordHash = state.role(named: role.name)?.passwordHash
-        batch.expectedCatalogVersion = batch.expectedCatalogVersion ?? state.catalogVersion
-      }
-      batch.commands.append(.upsertRole(role))
-    }
+      "As PostgreSQL stores it; empty for none. Without it the password stays.")
+    guard let hash else { return { [role] in $1.appendKeepingPassword(role) } }
+    role.passwordHash = hash.isEmpty ? nil : PasswordHash(hash)
+    return { [role] in $1.append(.upsertRole(role)) }
   }
 
   static let tables: [Write] = [

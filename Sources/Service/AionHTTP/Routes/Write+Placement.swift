@@ -89,7 +89,7 @@ extension Write {
   private static func change(_ key: ShardKey, _ recorded: Command, hosted: Command) -> Draft {
     { call, batch in
       let isRecorded = try await call.state().leadership(of: key.table) == .recorded
-      batch.commands.append(isRecorded ? recorded : hosted)
+      batch.append(isRecorded ? recorded : hosted)
     }
   }
 

@@ -7,7 +7,7 @@ import NIOHTTP1
 /// A command, as an operation of its own and as an element of a batch.
 struct Write: Sendable {
   /// Completes the command when the request is carried out.
-  typealias Draft = @Sendable (Call, inout CommandBatch) async throws -> Void
+  typealias Draft = @Sendable (Call, inout DraftBatch) async throws -> Void
 
   let kind: String
   private let method: HTTPMethod
@@ -32,7 +32,7 @@ struct Write: Sendable {
       kind, method, path, summary,
       draft: { fields in
         let command = try command(fields)
-        return { $1.commands.append(command) }
+        return { $1.append(command) }
       })
   }
 
@@ -81,9 +81,10 @@ extension Route {
           call.once.map { [.applyOnce(key: $0.key, fingerprint: $0.fingerprint)] } ?? [],
           expecting: version, placementEpoch: epoch)
         batch.origin = cause.map { ChangeOrigin(cause: $0) }
-        for draft in drafts { try await draft(call, &batch) }
-        try call.requireRight(for: Operation.propose(batch).nodes)
-        var applied = try await call.source.propose(batch, for: call.client)
+        var drafted = DraftBatch(batch)
+        for draft in drafts { try await draft(call, &drafted) }
+        try call.requireRight(for: Operation.propose(drafted.batch).nodes)
+        var applied = try await drafted.propose(in: call)
         if call.once != nil { applied.outcomes.removeFirst() }
         return applied
       }

@@ -8,6 +8,7 @@ struct Call: Sendable {
   let client: ClientIdentity
   let login: Login
   let waiting: WaitingRoom
+  let roleWrites: WriteQueue
   let interruption: Latch<Interruption>
   /// The idempotency key, and a hash of the request.
   var once: (key: [UInt8], fingerprint: UInt64)?

@@ -10,6 +10,7 @@ import Synchronization
 final class Responder: Sendable {
   let keyring: Keyring
   let waiting: WaitingRoom
+  private let roleWrites = WriteQueue()
   private let hosts: Set<String>
   private let loginFailed: @Sendable (String, String) -> Void
   private let source = Mutex<(any APISource)?>(nil)
@@ -24,7 +25,7 @@ final class Responder: Sendable {
   func attach(_ source: (any APISource)?) { self.source.withLock { $0 = source } }
 
   /// A `WebService`. TLS uses the certificates that are in force when the connection begins.
-  func converse(on channel: any Channel) throws -> (HTTPRequestHead) -> Admission {
+  func converse(on channel: any Channel) throws -> (HTTPRequestHead) -> Reception {
     let keys = keyring.current
     let tls = keys.server.map { NIOSSLServerHandler(context: $0) }
     if let tls { try channel.pipeline.syncOperations.addHandler(tls) }
@@ -43,7 +44,7 @@ final class Responder: Sendable {
 
   private func admit(
     _ head: HTTPRequestHead, _ login: Login, isEncrypted: Bool
-  ) throws -> Admission.Work {
+  ) throws -> Reception.Work {
     let target = try Target(head.uri)
     try head.checkOrigin(to: target, among: hosts, isEncrypted: isEncrypted)
     do throws(Problem) { _ = try login.client() } catch {
@@ -62,6 +63,7 @@ final class Responder: Sendable {
         // The credential may have been withdrawn while the body arrived.
         let call = Call(
           source: source, client: try login.client(), login: login, waiting: waiting,
+          roleWrites: roleWrites,
           interruption: interruption)
         return namingCluster(try await answer(head, to: target, body: body, in: call))
       } catch {
