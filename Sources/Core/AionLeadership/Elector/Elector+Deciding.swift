@@ -29,17 +29,24 @@ extension Elector {
       dirty.formUnion(books.keys)
     }
     var choice = LeaderRanking(state, settings: settings)
-    for key in dirty.sorted() where commands.count < Self.stepLimit {
-      dirty.remove(key)
+    var unjudged = dirty.sorted()[...]
+    // A judgement holds a copy of the elector, so a change beside it would copy all of `books`.
+    var failures: [(shard: ShardKey, node: NodeID)] = []
+    var settled: [ShardKey] = []
+    while commands.count < Self.stepLimit, let key = unjudged.popFirst() {
       guard let judge = judge(of: key, at: now) else { continue }
       switch judge.verdict(choosing: &choice) {
       case .step(let action):
         commands.append(.advanceShard(ShardStep(action, of: key, at: judge.shard.record.revision)))
-        if judge.leaderProblem != nil { books[key]?.failure = (judge.shard.leader.node, now) }
-      case .rest where isReview && !needsBook(judge.shard) && !judge.hasProblems: books[key] = nil
+        if judge.leaderProblem != nil { failures.append((key, judge.shard.leader.node)) }
+      case .rest where isReview && !needsBook(judge.shard) && !judge.hasProblems:
+        settled.append(key)
       case .rest, .wait: break
       }
     }
+    dirty = Set(unjudged)
+    for (key, node) in failures { books[key]?.failure = (node, now) }
+    for key in settled { books[key] = nil }
     return commands
   }
 

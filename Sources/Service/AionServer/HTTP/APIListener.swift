@@ -97,7 +97,9 @@
       _ request: ElectorRequest, for client: ClientIdentity
     ) async throws(ClusterError) -> [String] {
       try await atLeader(request, for: client) { () throws(ClusterError) in
-        try await answer(elector: request, author: client.origin.author)
+        try await withTaskExecutorPreference(BulkExecutor.shared) { () throws(ClusterError) in
+          try await answer(elector: request, author: client.origin.author)
+        }
       } read: {
         try Self.notes(in: $1)
       }

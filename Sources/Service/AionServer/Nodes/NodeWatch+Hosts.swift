@@ -120,10 +120,12 @@ extension NodeWatch {
     var others: [NodeID] = []
     let obstacles = try await poll { () throws(ClusterError) in
       others = plane.snapshot().stoppingNodes()
-      return try withElector(of: leading) { elector in
+      // A copy, because all shards of a node take too long for the lock that heartbeats need.
+      let elector = try withElector(of: leading) { elector in
         elector.probe(nodes, at: .now)
-        return elector.obstacles(toStopOf: nodes, at: .now)
+        return elector
       }
+      return elector.obstacles(toStopOf: nodes, at: .now)
     } until: {
       $0.isEmpty
     }
@@ -134,7 +136,7 @@ extension NodeWatch {
     }
     _ = try await plane.propose(.reserveStop(nodes, for: limit, beside: others))
     let left = try await poll { () throws(ClusterError) in
-      try withElector(of: leading) { $0.leaderCount(on: nodes) }
+      try withElector(of: leading) { $0 }.leaderCount(on: nodes)
     } until: {
       $0 == 0
     }
