@@ -234,4 +234,21 @@ struct ElectorTests {
       HostRequest(heartbeat, disk: 9, leadership: .granted), holding: [copy])
     #expect(throws: Refusals.foreignDisk("a")) { try cluster.pass(.seconds(1)) }
   }
+
+  @Test(
+    "A reported election costs one entry at most, whichever voters it names", arguments: [3, 65])
+  func oddElection(voters count: Int) throws {
+    let cluster = try HostedCluster(.reported)
+    let voters = try ["a", "b", "c"] + (3..<count).map { try NodeID("n\($0)") }
+    cluster.engine = { node, outcome in
+      guard node == "b" else { return }
+      outcome = .done(
+        ShardStatus(position: .zero, election: ShardElection(term: 2, voters: voters + voters)))
+    }
+    cluster.hosts["b"]?.refresh(key, at: cluster.now)
+    try cluster.pass(.seconds(2))
+    let lines = cluster.watch.elector.explanation(of: key, at: cluster.now)
+    #expect(cluster.entries.count == (count == 3 ? 1 : 0))
+    #expect(count == 3 ? cluster.leader == "b" : "\(lines)".contains("at most 64 replicas"))
+  }
 }

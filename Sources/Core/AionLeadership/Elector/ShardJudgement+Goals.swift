@@ -28,11 +28,15 @@ extension ShardJudgement {
     let claims = book.reports.compactMap { heard in heard.report.election.map { (heard.node, $0) } }
     let valid = claims.filter { $0.1.voters.contains($0.0) }
     if let (node, election) = valid.max(by: { ($0.1.term, $0.0) < ($1.1.term, $1.0) }),
+      // During a change of voters, an engine may list the old and the new ones together.
+      case let voters = Set(election.voters).sorted(),
       election.term > shard.record.term
         || election.term == shard.record.term && node == leader.node
-          && election.voters.sorted() != shard.voters.map(\.node)
+          && voters != shard.voters.map(\.node)
     {
-      return .step(.elected(node, voters: election.voters.sorted(), term: election.term))
+      // A step that does nothing would be proposed again at every review.
+      let step = ShardStep.Action.elected(node, voters: voters, term: election.term)
+      return state.allows(step, of: shard) ? .step(step) : .wait(.validElection(node))
     }
     switch shard.record.goal {
     case nil:

@@ -19,6 +19,7 @@ struct ShardJudgement {
     case confirmation(NodeID)
     case sibling(ShardID)
     case engine
+    case validElection(NodeID)
 
     var description: String {
       func list(_ nodes: [NodeID]) -> String { nodes.map(\.name).joined(separator: ", ") }
@@ -34,6 +35,8 @@ struct ShardJudgement {
       case .confirmation(let node): "for \(node) to have an entry acknowledged"
       case .sibling(let shard): "until a majority has the first entry of \(shard)"
       case .engine: "for its engine to elect"
+      case .validElection(let node):
+        "for \(node) to report at most \(Limits.placementsPerShard) replicas, learners included"
       }
     }
   }

@@ -78,8 +78,7 @@ extension ReplicaReport {
     (position, isConfirmed) = (try fields.position(6), try fields.number(7) != 0)
     problem = try fields.texts(8).last?.cut(to: ByteCount(512))
     guard try fields.has(9) else { return }
-    let voters = Set(try fields.nodes(10)).sorted().prefix(Limits.placementsPerShard)
-    election = ShardElection(term: try fields.number(9), voters: Array(voters))
+    election = ShardElection(term: try fields.number(9), voters: try fields.nodes(10))
   }
 }
 

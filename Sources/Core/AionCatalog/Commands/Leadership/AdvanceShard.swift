@@ -34,14 +34,26 @@ struct AdvanceShard: CatalogCommand {
   }
 }
 
+extension ClusterSnapshot {
+  /// Whether the step is possible, and leaves valid placements.
+  package func allows(_ action: ShardStep.Action, of shard: HostedShard) -> Bool {
+    change(of: shard, by: action) != nil
+  }
+
+  fileprivate func change(of shard: HostedShard, by action: ShardStep.Action) -> ShardSteps? {
+    var change = ShardSteps(shard, in: self)
+    guard change.take(action),
+      (try? ShardDescriptor(key: shard.key, placements: change.placements).checkPlacements()) != nil
+    else { return nil }
+    return change
+  }
+}
+
 extension ClusterState {
   fileprivate mutating func take(_ step: ShardStep) {
     guard let shard = snapshot.hostedShard(step.shard), shard.record.revision == step.revision
     else { return }
-    var change = ShardSteps(shard, in: snapshot)
-    guard change.take(step.action),
-      (try? ShardDescriptor(key: shard.key, placements: change.placements).checkPlacements()) != nil
-    else { return }
+    guard var change = snapshot.change(of: shard, by: step.action) else { return }
     if case .divide(let position) = step.action {
       guard case .split(let point)? = shard.record.goal,
         let point = try? snapshot.splitPoint(of: shard.key, asked: point)
