@@ -12,6 +12,9 @@ public struct Applied: Hashable, Sendable {
   public var outcomes: [CommandOutcome]
   /// Whether the commands changed anything. The record of the client's session does not count.
   public var hasChanges: Bool
+  /// What a server tells the caller although the batch was applied, a sentence each: for example,
+  /// that a new table has fewer voters than its policy asks for. The log does not keep them.
+  public var warnings: [String] = []
 
   public init(
     index: LogIndex, catalogVersion: CatalogVersion, placementEpoch: PlacementEpoch,

@@ -13,6 +13,7 @@ extension Applied {
     for (place, outcome) in outcomes.enumerated() where outcome != .done {
       writer.message(6) { outcome.encode(into: &$0, place: place) }
     }
+    for warning in warnings { writer.string(7, warning) }
   }
 
   package init(from reader: inout WireReader) throws(WireError) {
@@ -28,6 +29,7 @@ extension Applied {
         let count = try reader.uint64(field)
         guard count <= Limits.commandsPerBatch else { throw reader.outOfRange(field) }
         outcomes = count == 1 ? ClusterState.done : Array(repeating: .done, count: Int(count))
+      case 7: warnings.append(try reader.string(field))
       default: try reader.skip(field)
       }
     }

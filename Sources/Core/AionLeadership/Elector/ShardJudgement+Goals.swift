@@ -19,8 +19,30 @@ extension ShardJudgement {
       return shard.isMajority(isCaughtUp)
         ? .step(.revoke(for: leader.node, returns: false))
         : wait(for: shard.voters.filter { !isCaughtUp($0) }.map(\.node), atMost: Limit.voter)
-    case .survivor, nil: return homecoming
+    case .survivor, nil:
+      let returned = returnedLearners
+      guard !returned.isEmpty, shard.isMajority(isCaughtUp) else { return homecoming }
+      return .step(.beginVoters((shard.voters + returned).sorted { $0.node < $1.node }))
     }
+  }
+
+  /// The caught-up learners that were placed with their table while their nodes were away, as far
+  /// as the shard lacks voters. They are promoted also where no maintenance runs.
+  private var returnedLearners: [ShardReplica] {
+    guard shard.shard.placements.count > shard.voters.count, !state.isMaintenancePaused,
+      let created = state.table(shard.key.table)?.created
+    else { return [] }
+    let wanted =
+      state.policy(of: .table(shard.key.table))?.voters ?? elector.settings.replicationFactor
+    let returned = shard.learners.filter { learner in
+      guard let placement = shard.shard.placement(on: learner.node),
+        let process = reporter(on: learner.node)
+      else { return false }
+      return placement.role == .learner && placement.leaseEpoch.index == created
+        && process.index > created
+        && isCaughtUp(learner)
+    }
+    return Array(returned.prefix(max(0, wanted - shard.voters.count)))
   }
 
   /// For a shard whose engine elects.

@@ -41,7 +41,7 @@ extension CommandProposer {
   public func placingNewTables(
     of batch: CommandBatch, by settings: ShardingConfiguration = ShardingConfiguration()
   ) async throws(ClusterError) -> CommandBatch {
-    self is any ServerClient
+    try self is any ServerClient
       ? batch : batch.placingNewTables(in: try await snapshot(), by: settings)
   }
 }

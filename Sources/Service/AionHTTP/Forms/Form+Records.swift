@@ -163,6 +163,9 @@ extension Form<Applied> {
     Property("placementEpoch", .id) { $0.placementEpoch }
     Property("hasChanges", .flag) { $0.hasChanges }
     Property("outcomes", .list(of: .outcome), "One for each command.") { $0.outcomes.map(\.fields) }
+    Property(maybe: "warnings", .list(of: .text), "For people; the write was applied.") {
+      $0.warnings.isEmpty ? nil : $0.warnings
+    }
   }
 }
 

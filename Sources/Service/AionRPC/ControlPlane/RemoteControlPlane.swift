@@ -121,6 +121,7 @@ extension RemoteControlPlane {
 
   private func noted(_ applied: Applied) -> Applied {
     link.configuration.applied?(applied)
+    for warning in applied.warnings { link.configuration.notice(warning) }
     return applied
   }
 

@@ -23,7 +23,8 @@ struct ReplicaService: ControlPlaneService {
   func propose(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
     guard let plane = switchboard.planeForWrites else { throw .nobodyLeads }
     do throws(ClusterError) {
-      return try await plane.propose(batch.hasUnplacedTables ? try await placed(batch) : batch)
+      try batch.refuseExpiryOfHosts(by: plane)
+      return try await batch.hasUnplacedTables ? createTables(of: batch) : plane.propose(batch)
     } catch {
       throw error == .closed ? .nobodyLeads : error
     }
@@ -32,21 +33,13 @@ struct ReplicaService: ControlPlaneService {
   func propose(
     _ batch: CommandBatch, done: @escaping @Sendable (Result<Applied, ClusterError>) -> Void
   ) -> Bool {
-    guard let plane = switchboard.planeForWrites, !batch.hasUnplacedTables else { return false }
+    guard let plane = switchboard.planeForWrites, !batch.hasUnplacedTables,
+      (try? batch.refuseExpiryOfHosts(by: plane)) != nil
+    else { return false }
     plane.propose(batch) { outcome in
       done(outcome.mapError { $0 == .closed ? .nobodyLeads : $0 })
     }
     return true
-  }
-
-  /// The leader places the shards of new tables, because its settings are the ones in force.
-  private func placed(_ batch: CommandBatch) async throws(ClusterError) -> CommandBatch {
-    let leading = try switchboard.leading()
-    try await leading.confirm()
-    let (state, settings) = (leading.plane.snapshot(), switchboard.replication.sharding)
-    return await withTaskExecutorPreference(BulkExecutor.shared) {
-      batch.placingNewTables(in: state, by: settings)
-    }
   }
 
   func snapshot(
@@ -219,6 +212,17 @@ extension ReplicaService: MemberService {
 
 extension ClusterError {
   fileprivate static let nobodyLeads = ClusterError.notLeader(leader: nil, address: nil)
+}
+
+extension CommandBatch {
+  /// The elector takes the expiry of a host as proof that its leases are over. Only the leader's own
+  /// measurement of the silence proves that.
+  fileprivate func refuseExpiryOfHosts(by plane: ReplicatedControlPlane) throws(ClusterError) {
+    for case .expireNode(let node, _) in commands where plane.snapshot().host(of: node) != nil {
+      throw Refusals.invalidArgument(
+        "node \(node) has a host that may still hold leases; use markNode")
+    }
+  }
 }
 
 extension Query {

@@ -1,0 +1,49 @@
+import AionCatalog
+import AionCluster
+import AionModel
+import AionPlacement
+import AionRPC
+import AionText
+
+extension ReplicaService {
+  /// The leader places the shards of new tables, because its settings are the ones in force.
+  func createTables(of batch: CommandBatch) async throws(ClusterError) -> Applied {
+    let leading = try switchboard.leading()
+    try await leading.confirm()
+    return try await withTaskExecutorPreference(BulkExecutor.shared) { () throws(ClusterError) in
+      var applied = try await leading.plane.propose(
+        batch.placingNewTables(in: leading.plane.snapshot(), by: switchboard.replication.sharding))
+      let state = leading.plane.snapshot()
+      for case (.createTable(let request, _), .createdTable(let key)) in zip(
+        batch.commands, applied.outcomes)
+      where applied.warnings.count < 100 {
+        guard let table = state.table(key), let flaw = flaw(of: table, asked: request, in: state)
+        else { continue }
+        applied.warnings.append("table \(JSONValue.text(table.qualifiedName)) \(flaw)")
+      }
+      return applied
+    }
+  }
+
+  /// How the table falls short of the request; nil if it does not.
+  private func flaw(
+    of table: TableDescriptor, asked request: CreateTableRequest, in state: ClusterSnapshot
+  ) -> String? {
+    if let kind = request.leadership, kind != table.leadership {
+      return "exists already, and its leadership is \(table.leadership), not \(kind)"
+    }
+    let wanted =
+      state.policy(of: .table(table.key))?.voters
+      ?? switchboard.replication.sharding.policy.replicationFactor
+    guard table.leadership == .granted,
+      let shard = state.shard(ShardKey(table: table.key, shard: 0)),
+      shard.voters.count < wanted
+    else { return nil }
+    let remedy =
+      shard.placements.count >= wanted
+      ? "it gains the others when their nodes return"
+      : "start more nodes" + (switchboard.watch.maintenanceOff.map { ", and set \($0)" } ?? "")
+    return
+      "has \(shard.voters.count) of \(wanted) voters, because too few nodes are live; \(remedy)"
+  }
+}
