@@ -9,8 +9,10 @@ struct CertificateOrder {
     case replica
     case client(ClientRole)
     /// The node of the database with this name.
-    case node
+    case node(NodeRole)
   }
+
+  enum NodeRole: String, CaseIterable { case node, writer }
 
   var holder: Holder
   /// The subject's common name, by which members are known.
@@ -31,7 +33,7 @@ struct CertificateOrder {
     case .authority: CertificateClaims()
     case .replica: CertificateClaims(replicaNames: [name])
     case .client(let role): CertificateClaims(role: role)
-    case .node: CertificateClaims(nodeNames: [name])
+    case .node(let role): CertificateClaims(nodeNames: [name], isNodeOnly: role == .node)
     }
   }
 

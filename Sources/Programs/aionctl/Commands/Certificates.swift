@@ -91,6 +91,7 @@ struct Certificates: AsyncParsableCommand {
 }
 
 extension CertificateOrder.KeyType: ExpressibleByArgument {}
+extension CertificateOrder.NodeRole: ExpressibleByArgument {}
 
 // MARK: - Making
 
@@ -144,11 +145,16 @@ extension Certificates {
       abstract: "Make a certificate for a node of the database.",
       discussion: """
         With it, the agent can register only the node with this name, and send heartbeats only for \
-        that node. It has the role writer. It also serves as the server certificate for executing \
-        query fragments.
+        that node. It also serves as the server certificate for executing query fragments.
+
+        Prefer --role node: its holder reads the catalog without the hashes of passwords, and \
+        changes only its own node. Members before 0.4.0 refuse such a certificate. A writer can \
+        also drop databases and create superusers.
         """)
 
     @Argument(help: "The node's name.") var name: CertificateName
+    @Option(help: "Its role, which says what it may do.") var role = CertificateOrder.NodeRole
+      .writer
 
     @Option(
       help: ArgumentHelp(
@@ -158,7 +164,7 @@ extension Certificates {
     @Option(help: "Days for which it is valid.") var days = 365
     @OptionGroup var making: Making
 
-    func run() async throws { try making.make(.node, named: name.text, at: host, days: days) }
+    func run() async throws { try making.make(.node(role), named: name.text, at: host, days: days) }
   }
 
   struct Client: AsyncParsableCommand {

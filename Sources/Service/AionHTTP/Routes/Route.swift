@@ -43,6 +43,11 @@ struct Route: Sendable {
     return method == .GET || length > APILimits.briefBody ? BulkExecutor.shared : nil
   }
 
+  /// Whether the role `node` may use it for its own node.
+  var isOpenToNodes: Bool {
+    [Self.host.name, Self.reserveStop.name, "setNodeAttributes"].contains(name)
+  }
+
   /// Whether the OpenAPI file has its values in a body. The other routes heed a body, too.
   var hasBody: Bool { method == .POST || method == .PUT }
   var parameter: String? { pieces.count == 3 ? pieces[1] : nil }

@@ -37,9 +37,9 @@ struct Call: Sendable {
   }
 
   func requireRight(for route: Route) throws {
-    guard client.role < route.role else { return }
+    guard client.role < route.role, !(client.isNode && route.isOpenToNodes) else { return }
     throw Problem(
-      403, "42501", "this needs the role \(route.role), and the client is a \(client.role)")
+      403, "42501", "this needs the role \(route.role), and the client is a \(client.roleName)")
   }
 
   /// Refuses a client whose credential no longer gives the rights with which the request began.

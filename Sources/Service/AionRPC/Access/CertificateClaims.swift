@@ -9,16 +9,19 @@ package struct CertificateClaims: Hashable, Sendable {
   package var replicaNames: [String] = []
   /// Names of nodes of the database that it may be, in the certificate's order.
   package var nodeNames: [String] = []
+  /// Whether those nodes have the role `node`. Otherwise they are writers.
+  package var isNodeOnly = false
   /// The owner's role as a client; nil: the certificate names none.
   package var role: ClientRole?
 
   package init(
     isAnyReplica: Bool = false, replicaNames: [String] = [], nodeNames: [String] = [],
-    role: ClientRole? = nil
+    isNodeOnly: Bool = false, role: ClientRole? = nil
   ) {
     self.isAnyReplica = isAnyReplica
     self.replicaNames = replicaNames
     self.nodeNames = nodeNames
+    self.isNodeOnly = isNodeOnly
     self.role = role
   }
 
@@ -26,6 +29,10 @@ package struct CertificateClaims: Hashable, Sendable {
     isAnyReplica = uris.contains(Self.anyReplica)
     replicaNames = uris.compactMap { Self.name(in: $0, after: Self.anyReplica) }
     nodeNames = uris.compactMap { Self.name(in: $0, after: Self.node) }
+    if nodeNames.isEmpty {
+      nodeNames = uris.compactMap { Self.name(in: $0, after: Self.nodeOnly) }
+      isNodeOnly = !nodeNames.isEmpty
+    }
     role = uris.compactMap(Self.role).max()
   }
 
@@ -46,9 +53,11 @@ package struct CertificateClaims: Hashable, Sendable {
   /// The owner's role as a client, also where it follows from another claim; nil: none.
   ///
   /// A member may be elected, and a leader can write anything, so a lower role for it as a client
-  /// would protect nothing (Docs/Internals/Decisions/0021-who-may-join.md). A node's agent writes.
+  /// would protect nothing (Docs/Internals/Decisions/0021-who-may-join.md). The role `node` is
+  /// a reader's with `ClientIdentity.isNode`, because the released `ClientRole` gets no new case.
   var clientRole: ClientRole? {
-    isReplica ? .admin : [role, nodeNames.isEmpty ? nil : .writer].compactMap { $0 }.max()
+    let ofNode: ClientRole? = nodeNames.isEmpty ? nil : isNodeOnly ? .reader : .writer
+    return isReplica ? .admin : [role, ofNode].compactMap { $0 }.max()
   }
 }
 
@@ -57,11 +66,14 @@ package struct CertificateClaims: Hashable, Sendable {
 extension CertificateClaims {
   private static let anyReplica = "aion:replica"
   private static let node = "aion:node"
+  /// A URI of its own, so that an earlier release does not take its holder for a writer.
+  private static let nodeOnly = "aion:node-only"
 
   /// In the form in which a certificate carries them.
   package var uris: [String] {
     (isAnyReplica ? [Self.anyReplica] : []) + replicaNames.map { "\(Self.anyReplica):\($0)" }
-      + nodeNames.map { "\(Self.node):\($0)" } + (role.map { ["aion:\($0)"] } ?? [])
+      + nodeNames.map { "\(isNodeOnly ? Self.nodeOnly : Self.node):\($0)" }
+      + (role.map { ["aion:\($0)"] } ?? [])
   }
 
   /// `aion:replica:NAME`, `aion:node:NAME`
@@ -82,7 +94,7 @@ extension CertificateClaims: CustomStringConvertible {
   package var description: String {
     var parts = replicaNames.map { "replica \($0)" }
     if isAnyReplica { parts.append("any replica") }
-    parts += nodeNames.map { "node \($0)" }
+    parts += nodeNames.map { "node \($0)" + (isNodeOnly ? " (role node)" : "") }
     if let role { parts.append("client \(role)") }
     return parts.isEmpty ? "nobody" : parts.joined(separator: ", ")
   }

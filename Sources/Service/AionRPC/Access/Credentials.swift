@@ -9,6 +9,8 @@ struct Credentials: Sendable {
     var role: ClientRole?
     var nodes = NodeRight.every
     var mayAskForOthers = false
+    /// As `ClientIdentity.isNode`.
+    var isNode = false
   }
 
   var caller: Hello.Caller
@@ -21,6 +23,9 @@ struct Credentials: Sendable {
     try keys.check(certificate, verifiedBy: authorities, at: .now)
     let (policy, claims) = (keys.policy, certificate?.claims)
     guard let role = try policy.role(of: caller, certificate: claims) else { return Rights() }
+    if case .client(_, token: nil) = caller, role == .reader, let claims, claims.isNodeOnly {
+      return Rights(role: role, nodes: .only(claims.nodeNames), isNode: true)
+    }
     return Rights(
       role: role, nodes: policy.nodes(of: role, certificate: claims),
       mayAskForOthers: policy.requiresReplicaCertificate
@@ -50,9 +55,6 @@ extension Keyring.Keys {
     let rights = try credentials.rights(under: self)
     guard let role = rights.role else { preconditionFailure("a client was let in without a role") }
     let credential = token.map(policy.credential(of:)) ?? certificate?.credential ?? ""
-    return ClientIdentity(
-      name: address, role: role, nodes: rights.nodes,
-      origin: ChangeOrigin(author: .init(role: "\(role)", credential: credential, address: address))
-    )
+    return ClientIdentity(address, as: role, with: rights, credential: credential, from: address)
   }
 }

@@ -184,7 +184,7 @@ extension NodeAgent.Configuration {
       guard level >= needed else { return .needsFeatureLevel(needed, current: level) }
       let stored = try await plane.ask(AttributeQuery(of: node)).first?.attributes ?? []
       if !attributes.allSatisfy(stored.contains) {
-        try await plane.setAttributes(of: node, to: attributes)
+        try await plane.setOwnAttributes(of: node, to: attributes)
       }
       return nil
     } catch {

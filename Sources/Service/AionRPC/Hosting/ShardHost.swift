@@ -82,7 +82,7 @@ public final class ShardHost: Sendable {
       core.handle(try await plane.send(request), request: request.sequence, at: .now)
     }
     if !configuration.attributes.isEmpty {
-      try await plane.setAttributes(of: configuration.node, to: configuration.attributes)
+      try await plane.setOwnAttributes(of: configuration.node, to: configuration.attributes)
     }
     let host = ShardHost(configuration, engine, plane, disk, core)
     host.running.withLock { $0 = Task { await host.run() } }

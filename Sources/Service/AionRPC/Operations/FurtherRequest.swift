@@ -67,7 +67,8 @@ extension OperationServer {
   func serve(
     _ request: FurtherRequest, for client: ClientIdentity, through items: ItemStream
   ) async -> Response {
-    guard client.role >= request.neededRole else {
+    // The requests that name nodes are heartbeats and stops.
+    guard client.role >= request.neededRole || client.isNode && !request.nodes.isEmpty else {
       return .failure(.forbidden(needs: request.neededRole, has: client.role))
     }
     if let foreign = request.nodes.first(where: { !client.nodes.covers($0) }) {

@@ -63,7 +63,7 @@ public struct OperationServer<Service: ControlPlaneService>: Sendable {
       answer { .failure(error) }
       return true
     }
-    guard operation.isBrief else { return false }
+    guard operation.isBrief, !(client.isNode && operation.readsPasswords) else { return false }
     switch operation {
     case .propose(let batch):
       do throws(ClusterError) {
@@ -101,7 +101,7 @@ public struct OperationServer<Service: ControlPlaneService>: Sendable {
     do throws(WireError) { operation = try Operation(decoding: request.payload) } catch {
       throw .notUnderstood("\(error)")
     }
-    guard client.role >= operation.neededRole else {
+    guard client.role >= operation.neededRole || client.isNode && operation.isOpenToNodes else {
       throw .forbidden(needs: operation.neededRole, has: client.role)
     }
     if let foreign = operation.nodes.first(where: { !client.nodes.covers($0) }) {
@@ -116,13 +116,13 @@ public struct OperationServer<Service: ControlPlaneService>: Sendable {
     switch operation {
     case .propose(let batch): .applied(try await service.propose(try batch.signed(by: client)))
     case .read(let query, let freshness):
-      .read(try await service.answer(to: query, freshness))
+      .read(try await service.answer(to: query, freshness).shown(to: client))
     case .snapshot(let freshness):
       .snapshot(
         try await send(
-          service.snapshot(freshness).readable(at: client.knownLevel), through: items))
+          service.snapshot(freshness).shown(to: client), through: items))
     case .changes(let index):
-      try await follow(from: index, knowing: client.knownLevel, through: items)
+      try await follow(from: index, for: client, through: items)
     case .status: .status(await service.status())
     case .manage(let management): .status(try await service.manage(management))
     case .heartbeat(let heartbeat): .heartbeat(try await service.heartbeat(heartbeat))
@@ -154,8 +154,9 @@ extension OperationServer {
 
   /// - Throws: The reason why it ended; it does not end by itself.
   private func follow(
-    from index: LogIndex, knowing level: FeatureLevel, through items: ItemStream
+    from index: LogIndex, for client: ClientIdentity, through items: ItemStream
   ) async throws(ClusterError) -> Never {
+    let level = client.knownLevel
     var next = index
     let member = service as? any MemberService
     while true {
@@ -165,6 +166,7 @@ extension OperationServer {
         let state = try await service.snapshot(.local(atLeast: page.through))
         try page.limit(to: level, in: state, asked: next)
       }
+      if client.isNode { page.changes = page.changes.compactMap { $0.hidingPasswords() } }
       page.contact = member?.contact
       try await send(page, asked: next, through: items)
       next = max(next, page.through.next)
@@ -209,6 +211,22 @@ extension OperationServer {
     }
     page.encodeEnd(through: page.through, into: &part)
     guard await items.send(part.take()) else { throw .cancelled }
+  }
+}
+
+extension ReadAnswer {
+  fileprivate func shown(to client: ClientIdentity) -> ReadAnswer {
+    var answer = self
+    if client.isNode { answer.roles = roles.map { $0.hidingPassword(at: index) } }
+    return answer
+  }
+}
+
+extension ClusterSnapshot {
+  /// The part of the state that the client can decode, and may read.
+  fileprivate func shown(to client: ClientIdentity) throws(ClusterError) -> ClusterSnapshot {
+    let known = readable(at: client.knownLevel)
+    return client.isNode ? known.hidingPasswords() : known
   }
 }
 

@@ -109,6 +109,9 @@ public struct ClientIdentity: Hashable, Sendable {
   package var origin = ChangeOrigin()
   /// Whether it is a member, which passes on requests of others.
   var mayAskForOthers = false
+  /// Whether it has the role `node`: a reader that is shown no hashes of passwords, and may send
+  /// the heartbeats, reports, attributes and stops of its own `nodes`.
+  package var isNode = false
 
   /// The client that a request is made for: another than this one when a member passes it on.
   func asking(_ request: Request) -> ClientIdentity {
@@ -117,4 +120,18 @@ public struct ClientIdentity: Hashable, Sendable {
     client.origin = ChangeOrigin(author: author)
     return client
   }
+}
+
+extension ClientIdentity {
+  init(
+    _ name: String, as role: ClientRole, with rights: Credentials.Rights, credential: String,
+    from address: String
+  ) {
+    self.init(
+      name: name, role: role, nodes: rights.nodes, mayAskForOthers: rights.mayAskForOthers,
+      isNode: rights.isNode)
+    origin = ChangeOrigin(author: .init(role: roleName, credential: credential, address: address))
+  }
+
+  package var roleName: String { isNode ? "node" : "\(role)" }
 }

@@ -181,13 +181,10 @@ final class HostConversation: Conversation {
     let (hello, rights) = (admitted.hello, admitted.rights)
     switch (hello.caller, rights.role) {
     case (.client(let name, _), let role?):
-      let author = ChangeOrigin.Author(
-        role: "\(role)", credential: credential(of: hello, connection.peerCertificate),
-        address: connection.channel.remoteAddress?.ipAddress ?? "")
       var client = ClientIdentity(
-        name: name, role: role, nodes: rights.nodes, knownLevel: hello.knownLevel,
-        origin: ChangeOrigin(author: author))
-      client.mayAskForOthers = rights.mayAskForOthers
+        name, as: role, with: rights, credential: credential(of: hello, connection.peerCertificate),
+        from: connection.channel.remoteAddress?.ipAddress ?? "")
+      client.knownLevel = hello.knownLevel
       return RequestConversation(
         host: host, client: client, frameLimit: hello.frameLimit, tasks: tasks, meters: meters,
         on: connection.channel.eventLoop)

@@ -204,6 +204,12 @@ extension Switchboard {
     guard request.mayBePassedOn, case .answer = response, let leader = leadership.leader,
       leader != identity.replica, response.isForLeader || request.asksForStatus
     else { return response }
+    // The leader would answer by this member's rights and feature level, and not by the client's.
+    if client.isNode || client.knownLevel < .newest,
+      (try? Operation(decoding: request.payload))?.readsPasswords == true
+    {
+      return response
+    }
     return await relay.pass(
       request, for: client, to: leader, at: book.addresses(of: leader),
       eachItem: { await items.send($0) }) ?? response
