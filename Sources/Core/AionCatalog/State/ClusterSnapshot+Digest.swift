@@ -24,4 +24,9 @@ extension ClusterSnapshot {
       counters.varint(6, featureLevel.rawValue)
     }
   }
+
+  /// Compares by digest, so it covers every kind of record and every property.
+  package func hasSameRecords(as other: ClusterSnapshot) -> Bool {
+    recordDigest == other.recordDigest
+  }
 }

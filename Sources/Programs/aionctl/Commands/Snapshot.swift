@@ -83,11 +83,7 @@ struct Snapshot: AsyncParsableCommand {
       do throws(ClusterError) {
         let snapshot = try await plane.snapshot()
         let status = try await plane.status()
-        guard status.featureLevel <= .newest else {
-          throw Self.refusal(
-            "the group is at feature level \(status.featureLevel), and this aionctl would leave "
-              + "out its records; install the group's release")
-        }
+        try Self.requireKnownLevel(of: status)
         return .leader(CatalogBackup(snapshot, savedAt: .now, cluster: status.cluster))
       } catch {
         failure = error
@@ -104,7 +100,15 @@ struct Snapshot: AsyncParsableCommand {
           "no leader confirms the state; start a majority of the members, or save one member's "
             + "state without --confirmed")
       }
+      try Self.requireKnownLevel(of: newest.status)
       return .member(newest.address, newest.status)
+    }
+
+    private static func requireKnownLevel(of status: ServiceStatus) throws(ClusterError) {
+      guard status.featureLevel > .newest else { return }
+      throw refusal(
+        "the group is at feature level \(status.featureLevel), and this aionctl would leave "
+          + "out its records; install the group's release")
     }
 
     private static func refusal(_ reason: String) -> ClusterError {

@@ -224,9 +224,22 @@ extension ReadAnswer {
 
 extension ClusterSnapshot {
   /// The part of the state that the client can decode, and may read.
+  ///
+  /// - Throws: For `aionctl`, unless that is the whole state. It may be saving a backup, and its
+  ///   earlier releases do not say so, or notice that something is missing.
   fileprivate func shown(to client: ClientIdentity) throws(ClusterError) -> ClusterSnapshot {
     let known = readable(at: client.knownLevel)
-    return client.isNode ? known.hidingPasswords() : known
+    let shown = client.isNode ? known.hidingPasswords() : known
+    guard client.name == "aionctl", !shown.hasSameRecords(as: self) else { return shown }
+    guard !client.isNode else {
+      throw .other(
+        sqlState: "42501",
+        message: "the role node may not read the complete state; use a reader's certificate")
+    }
+    throw .other(
+      sqlState: "55000",
+      message: "the group is at feature level \(featureLevel), and this aionctl would leave out "
+        + "some of its records; install aionctl \(Release.version)")
   }
 }
 
