@@ -21,6 +21,9 @@ package struct MemberHealth: Sendable {
   package var wasRemoved = false
   /// The time since the leader last confirmed that the state is up to date; nil if that is recent.
   package var unconfirmed: Duration?
+  /// Whether the leader has confirmed that since this process started. Until then the member cannot
+  /// know how far behind it is.
+  package var hasCaughtUp = true
   /// The certificate of its chain that has expired, in words; nil if none has.
   package var expired: String?
 
@@ -44,7 +47,9 @@ package struct MemberHealth: Sendable {
   /// is ready.
   package var unreadiness: String? {
     if let problem = problems.first(where: \.kind.keepsClientsAway) { return problem.text }
-    if members.isVoter(identity.replica) { return nil }
+    if members.isVoter(identity.replica) {
+      return hasCaughtUp ? nil : "it has not caught up with its leader since it started"
+    }
     return "it is a learner, and does not vote yet; it becomes a voter once it has caught up, or "
       + "with aionctl members promote \(identity.replica)"
   }

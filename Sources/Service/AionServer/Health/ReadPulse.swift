@@ -20,7 +20,8 @@ final class ReadPulse: Sendable {
       } catch {
         // There is no leader, or it does not answer. Try again.
       }
-      try? await Task.sleep(for: .seconds(1))
+      // The member is not ready before the first confirmation, so that one is sought in haste.
+      try? await Task.sleep(for: age == nil ? .milliseconds(20) : .seconds(1))
     }
   }
 

@@ -15,6 +15,7 @@ extension Switchboard {
     health.isLeaving = isLeaving
     health.wasRemoved = standing.wasRemoved
     health.unconfirmed = pulse.silence()
+    health.hasCaughtUp = pulse.age != nil
     health.expired = reloads.value.expiry?.problem(at: .now)
     return health
   }
