@@ -20,11 +20,16 @@ public protocol ReplicaDelegate: Sendable {
   func warned(_ fault: LogFault)
   /// The member has stopped taking part. Reads of its own state still work.
   func failed(_ fault: NodeFault)
+  /// Files were deleted under the member. The report is that of `DurableStatus.lostFiles`.
+  func lostFiles(_ report: String)
 }
 
 extension ReplicaDelegate {
   /// Does nothing: for a process that gets the members' addresses elsewhere.
   public func contactsChanged(_ contacts: [GroupRecord.Contact]) {}
+
+  /// Does nothing: the status has the report, too.
+  public func lostFiles(_ report: String) {}
 }
 
 /// The former name of `ReplicaDelegate`.

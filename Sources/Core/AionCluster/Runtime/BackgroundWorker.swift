@@ -1,35 +1,54 @@
 import AionCatalog
 import AionLog
 import AionNode
+import AionRaft
 import Dispatch
+import Synchronization
 
 /// Does a member's slow work on threads of its own: writes snapshots, verifies received ones, and
-/// prepares the next log file.
+/// prepares the next log file. It also has the member check its files every second.
 ///
 /// The member starts one job of each kind at a time, so there are at most three threads.
 final class BackgroundWorker: Sendable {
   private let store: SnapshotStore<PosixLogDirectory>
   private let queue: MemberQueue
   private let running = DispatchGroup()
+  private let unreportedSnapshot = Mutex<Result<SnapshotMetadata, LogFault>?>(nil)
 
   init(store: SnapshotStore<PosixLogDirectory>, queue: MemberQueue) {
     self.store = store
     self.queue = queue
+    Self.scheduleCheck(on: queue)
+  }
+
+  /// The checks end when the queue is closed.
+  private static func scheduleCheck(on queue: MemberQueue) {
+    DispatchQueue.global().asyncAfter(deadline: .now() + 1) { [weak queue] in
+      guard let queue, (try? queue.submit(.checkFiles)) != nil else { return }
+      scheduleCheck(on: queue)
+    }
   }
 
   /// Writes a snapshot.
   func start(_ work: BackgroundWork<ClusterState>) {
+    run(isUrgent: false) { .snapshotEnded(self.perform(work)) }
+  }
+
+  /// Writes a snapshot on the calling thread.
+  func perform(_ work: BackgroundWork<ClusterState>) -> Result<SnapshotMetadata, LogFault> {
     switch work {
     case .snapshot(let snapshot, let metadata):
-      run(isUrgent: false) { [store] in
-        .snapshotEnded(
-          Result { () throws(LogFault) in
-            try ClusterState.write(
-              snapshot, metadata, to: store, now: .now, afterChunk: DedicatedThread.yield)
-            return metadata
-          })
+      Result { () throws(LogFault) in
+        try ClusterState.write(
+          snapshot, metadata, to: store, now: .now, afterChunk: DedicatedThread.yield)
+        return metadata
       }
     }
+  }
+
+  /// The outcome of a snapshot that ended after the queue was closed.
+  func takeUnreportedSnapshot() -> Result<SnapshotMetadata, LogFault>? {
+    unreportedSnapshot.withLock { $0.take() }
   }
 
   /// Writes zeros into the next log file.
@@ -48,9 +67,12 @@ final class BackgroundWorker: Sendable {
   /// - Parameter isUrgent: If not, the threads that serve writes get a processor first.
   private func run(isUrgent: Bool = true, _ work: @escaping @Sendable () -> MemberRequest) {
     running.enter()
-    let body: @Sendable () -> Void = { [queue, running] in
+    let body: @Sendable () -> Void = { [self] in
       // A closed queue refuses the outcome. The next opening finds the files that were written.
-      try? queue.submit(work())
+      let request = work()
+      if (try? queue.submit(request)) == nil, case .snapshotEnded(let outcome) = request {
+        unreportedSnapshot.withLock { $0 = outcome }
+      }
       running.leave()
     }
     let isStarted = DedicatedThread.start {

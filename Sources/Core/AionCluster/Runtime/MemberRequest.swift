@@ -12,6 +12,8 @@ enum MemberRequest: Sendable {
   case snapshotEnded(Result<SnapshotMetadata, LogFault>)
   /// A background thread has prepared the next log file; nil when it failed.
   case segmentPrepared(PreparedSegment<PosixLogDirectory>?)
+  /// Look for files that were deleted under the member.
+  case checkFiles
   /// Run a task until it is suspended again.
   case run(UnownedJob, MemberExecutor)
 

@@ -33,6 +33,10 @@ struct MemberRunner: ~Copyable {
   private var contents = MemberQueue.Contents()
   /// On a shared thread only: how long there is nothing to do, unless something is queued.
   private var rest: MemberQueue.Rest?
+  /// Deleted files, until the directory is complete again.
+  var unrepaired: LostFiles?
+  /// Whether the directory was given up, and the state saved as a backup.
+  var hasRescuedState = false
 
   init(
     member: consuming Member, in directory: PosixLogDirectory, disk: DiskUsage?,
@@ -146,6 +150,7 @@ struct MemberRunner: ~Copyable {
     case .segmentPrepared(let segment):
       member.adopt(segment)
       measureDisk()
+    case .checkFiles: checkFiles()
     case .run(let job, let executor): executor.run(job)
     default: handleGroupRequest(request)
     }
@@ -220,6 +225,7 @@ struct MemberRunner: ~Copyable {
     callers.answerAll(.outcomeUnknown)
     if isInGroup { failGroupCallers() }
     background.finish()
+    checkFilesAtClose()
     member.close()
     feed.close()
   }

@@ -43,6 +43,8 @@ final class StatusBoard: Sendable {
     state.withLock { $0.storage.snapshotFailure = failure }
   }
 
+  func post(lostFiles report: String) { state.withLock { $0.storage.lostFiles = report } }
+
   func post(_ report: GroupReport, at now: SuspendingClock.Instant) {
     state.withLock { ($0.group, $0.reported) = (report, now) }
   }

@@ -122,7 +122,7 @@ struct ClosedSegment: Hashable, Sendable {
 /// The segment that is being written. It is not generic, because its type would then be looked up
 /// at run time for every write.
 struct OpenSegment {
-  let file: any LogFile
+  var file: any LogFile
   let number: SegmentNumber
   /// The offset of the next record.
   var offset: ByteCount

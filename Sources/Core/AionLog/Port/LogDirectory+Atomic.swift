@@ -4,7 +4,7 @@ extension LogDirectory {
   static var temporaryExtension: String { ".tmp" }
 
   /// Writes a small file atomically: afterwards it is complete and durable, or has not changed.
-  func writeAtomically(_ bytes: [UInt8], as name: String) throws(LogFault) {
+  package func writeAtomically(_ bytes: [UInt8], as name: String) throws(LogFault) {
     try writeAtomically(as: name) { _ in bytes }
   }
 

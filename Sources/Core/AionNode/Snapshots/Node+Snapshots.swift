@@ -23,7 +23,7 @@ extension Node {
     if snapshotPause == 0 { _ = startSnapshot(effects: &effects) }
   }
 
-  private mutating func startSnapshot(effects: inout Effects<Machine>) -> Bool {
+  mutating func startSnapshot(effects: inout Effects<Machine>) -> Bool {
     guard !isWritingSnapshot, !isGroupUnsaved, let term = raft.term(at: applied) else {
       return false
     }

@@ -116,7 +116,7 @@ extension GroupReport {
     if stuck.contains(server.address) {
       return "it lags by \(lag(of: status) ?? 0) entries, and makes no progress"
     }
-    return nil
+    return status.lostFiles
   }
 
   /// Whether there is a leader, even if this client cannot reach it.

@@ -32,6 +32,7 @@ extension ServiceStatus: WireMessage {
     writer.string(25, differingSettings ?? "")
     for warning in accessWarnings { writer.string(26, warning) }
     writer.bool(27, isMaintenancePaused)
+    if let lostFiles { writer.string(28, lostFiles) }
   }
 
   package init(from reader: inout WireReader) throws(WireError) {
@@ -72,6 +73,7 @@ extension ServiceStatus: WireMessage {
       case 25: differingSettings = try reader.string(field)
       case 26: accessWarnings.append(try reader.string(field))
       case 27: isMaintenancePaused = try reader.bool(field)
+      case 28: lostFiles = try reader.string(field)
       default: try reader.skip(field)
       }
     }

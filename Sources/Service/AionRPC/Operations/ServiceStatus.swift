@@ -114,6 +114,8 @@ public struct ServiceStatus: Hashable, Sendable, Codable {
   package var differingSettings: String?
   /// Warnings about its certificates and tokens.
   package var accessWarnings: [String] = []
+  /// Files that were deleted under it. Unlike `problem`, this does not keep a leader from writing.
+  package var lostFiles: String?
 
   /// The `problem` of a member that was removed begins with these words, also in release 0.2.0.
   package static let removalWords = "it was removed from its group"

@@ -36,10 +36,12 @@ package struct MemberHealth: Sendable {
   package var problems: [MemberProblem] {
     [
       isLeaving ? MemberProblem(.leaving, "it is shutting down") : nil,
-      fault.map { MemberProblem(.failed, "\($0)") },
+      fault.map {
+        MemberProblem(.failed, "\($0)" + (status.storage.lostFiles.map { ": \($0)" } ?? ""))
+      },
       expired.map { MemberProblem(.certificateExpired, $0) }, introduction, membership, recovery,
       leader,
-      progress, storage,
+      progress, storage, status.storage.lostFiles.map { MemberProblem(.filesDeleted, $0) },
     ].compactMap { $0 }
   }
 

@@ -26,6 +26,8 @@ extension NodeFault {
   /// running, because a supervisor would restart it again and again.
   package var mayPassWithRestart: Bool {
     switch self {
+    // The files are gone, and the process may hold the last copy of the state.
+    case .log(.file(let error)) where error.kind == .notFound: false
     case .log, .noThread: true
     case .undecodableCommand, .undecodableSnapshot, .wrongDigest, .otherNode, .otherFounders,
       .notAFounder, .contradictsGroup, .inconsistent:

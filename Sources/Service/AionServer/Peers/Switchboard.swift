@@ -351,6 +351,8 @@ extension Switchboard {
     if state.withLock({ $0.warnings.passes(fault, at: .now) }) { logger.warning("\(fault)") }
   }
 
+  func lostFiles(_ report: String) { logger.error("\(report)") }
+
   func failed(_ fault: NodeFault) {
     state.withLock { $0.fault = fault }
     logger.critical("this member has failed and takes no further part in its group: \(fault)")

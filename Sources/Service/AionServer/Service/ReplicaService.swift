@@ -113,7 +113,7 @@ struct ReplicaService: ControlPlaneService {
       return status
     }
     // Clients take a leader with a problem for one that takes no writes.
-    let harmless: [MemberProblem.Kind] = [.behind, .certificateExpired]
+    let harmless: [MemberProblem.Kind] = [.behind, .certificateExpired, .filesDeleted]
     var status = ServiceStatus(
       plane.status(), replica: switchboard.identity, book: switchboard.book,
       problem: switchboard.health?.problems.first { !harmless.contains($0.kind) }?.text)
@@ -123,6 +123,7 @@ struct ReplicaService: ControlPlaneService {
     status.maintenanceOff = switchboard.watch.maintenanceOff
     status.differingSettings = switchboard.differingSettings
     status.accessWarnings = switchboard.reloads.warnings(at: .now)
+    status.lostFiles = plane.status().storage.lostFiles
     status.followers = switchboard.followers()
     status.postgres = switchboard.watch.standbys?.status
     return status
@@ -215,8 +216,8 @@ extension ClusterError {
 }
 
 extension CommandBatch {
-  /// The elector takes the expiry of a host as proof that its leases are over. Only the leader's own
-  /// measurement of the silence proves that.
+  /// The elector takes the expiry of a host as proof that its leases are over. Only the leader's
+  /// own measurement of the silence proves that.
   fileprivate func refuseExpiryOfHosts(by plane: ReplicatedControlPlane) throws(ClusterError) {
     for case .expireNode(let node, _) in commands where plane.snapshot().host(of: node) != nil {
       throw Refusals.invalidArgument(

@@ -1,0 +1,72 @@
+import AionCatalog
+import AionLog
+import AionModel
+import AionNode
+import AionRaft
+
+extension MemberRunner {
+  /// Repairs a directory whose files were deleted, or else saves the state as a backup.
+  mutating func checkFiles() {
+    guard !hasRescuedState else { return }
+    guard let lost = member.repairLostFiles(effects: &effects) else { return reportRepair() }
+    if member.fault != nil {
+      rescueState(after: lost)
+    } else if unrepaired == nil {
+      unrepaired = lost
+      if lost.needsSnapshot { report(lost, "do not kill the member: it is saving its state") }
+    }
+    if !lost.needsSnapshot { reportRepair() }
+    carryOut()
+  }
+
+  /// The last check. The queue is closed, so this thread writes the snapshot itself.
+  mutating func checkFilesAtClose() {
+    guard !hasRescuedState else { return }
+    // A snapshot that ended after the closing has not been reported.
+    if let outcome = background.takeUnreportedSnapshot() {
+      member.snapshotEnded(outcome, effects: &effects)
+    }
+    guard let lost = member.repairLostFiles(effects: &effects) else { return reportRepair() }
+    unrepaired = unrepaired ?? lost
+    for work in exchange(&effects.work, with: []) {
+      member.snapshotEnded(background.perform(work), effects: &effects)
+    }
+    if member.repairLostFiles(effects: &effects)?.needsSnapshot == true || member.fault != nil {
+      rescueState(after: lost)
+    }
+    reportRepair()
+  }
+
+  private mutating func reportRepair() {
+    guard let lost = unrepaired.take() else { return }
+    report(lost, "the member has written its state again. Stop what deletes them, and restart it")
+  }
+
+  private mutating func rescueState(after lost: LostFiles) {
+    hasRescuedState = true
+    unrepaired = nil
+    var backup = CatalogBackup(
+      member.catalog.snapshot, savedAt: .now, cluster: member.identity.cluster)
+    backup.isUnconfirmed = member.membership.members.count > 1
+    let bytes = backup.encoded()
+    let name =
+      "rescued-\(member.identity.cluster)-\(member.identity.replica)-\(member.applied).backup"
+    let parent = String(path.reversed().drop { $0 == "/" }.drop { $0 != "/" }.reversed())
+    for folder in [path + "/", parent.isEmpty ? "./" : parent] {
+      guard
+        (try? PosixLogDirectory(path: folder, creating: false).writeAtomically(bytes, as: name))
+          != nil
+      else { continue }
+      return report(lost, "the member has stopped. Its state is in \(folder)\(name), for --restore")
+    }
+    report(lost, "the member has stopped. Run aionctl snapshot save before its process ends")
+  }
+
+  private func report(_ lost: LostFiles, _ outcome: String) {
+    let more = lost.names.count > 3 ? " and \(lost.names.count - 3) more" : ""
+    let names = lost.names.prefix(3).joined(separator: ", ") + more
+    let report = "files in \(path) were deleted or cut short (\(names)); \(outcome)"
+    board.post(lostFiles: report)
+    group?.delegate.lostFiles(report)
+  }
+}
