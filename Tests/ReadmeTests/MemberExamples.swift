@@ -63,7 +63,6 @@ func ordersTable(on server: MemberServer) async throws -> TableKey {
   try await server.client.bootstrapDefault(owner: "anna")
   let orders = try await server.client.createTable(
     "orders", in: .default, shards: 8, ifNotExists: true)
-  try await server.untilReady()  // This member, and so its router, has the table now.
   return orders
 }
 

@@ -135,7 +135,7 @@ struct ServerRun {
   ) async -> ServerFault? {
     await withTaskGroup(of: ServerFault?.self) { group in
       group.addTask {
-        do throws(ServerFault) { try await server.untilFailed() } catch { return error }
+        do throws(ServerFault) { try await server.untilRejected() } catch { return error }
         return nil
       }
       group.addTask {

@@ -23,8 +23,13 @@ public func withMemberServer<Answer: Sendable>(
           return nil
         }
         group.addTask {
-          try await server.untilReady()
-          return try await body(server)
+          do {
+            try await server.untilReady()
+            return try await body(server)
+          } catch {
+            // The body may meet the failure first.
+            throw server.switchboard.fate.failure.value?.map { $0 } ?? error
+          }
         }
         defer { group.cancelAll() }
         for try await case let answer? in group { return answer }
@@ -37,13 +42,17 @@ public func withMemberServer<Answer: Sendable>(
 }
 
 extension MemberServer: Service {
-  /// Waits for a graceful shutdown or a cancellation, and closes the member.
+  /// Waits for a graceful shutdown, a cancellation or `close`, and closes the member.
+  ///
+  /// Hosts and agents that use `client` are stopped first. They need it to hand their shards over,
+  /// and a `ServiceGroup` cancels all its services at once.
   ///
   /// - Throws: The `ServerFault` if the member cannot go on. It is closed then, too.
   public func run() async throws {
     try await withCleanup {
       try await cancelWhenGracefulShutdown { try await self.untilFailed() }
     } cleanup: {
+      await self.client.stopNodes()
       await self.close()
     }
   }
@@ -51,22 +60,31 @@ extension MemberServer: Service {
   /// Waits until the group has a leader, this member has every acknowledged write, and a new group
   /// has its feature level. Founders wait for each other.
   ///
-  /// - Throws: `cancelled`, `closed`.
+  /// - Throws: `cancelled`, `closed`; code 58030 if the member's disk has failed, and 57P01 if it
+  ///   was removed from its group.
   public func untilReady() async throws(ClusterError) {
     while !switchboard.isLeaving {
+      try switchboard.fate.check()
       if switchboard.isFounded.load(ordering: .acquiring), (try? await member.confirmRead()) != nil
       {
         return
       }
       guard (try? await Task.sleep(for: .milliseconds(10))) != nil else { throw .cancelled }
     }
+    try switchboard.fate.check()
     throw .closed
   }
 
-  /// Routes by this member's own state, so that the process needs no cache.
+  /// Routes by this member's own state, so that the process needs no cache. Once the member has
+  /// failed or was removed, the router throws as `untilReady` does.
   public var router: ShardRouter {
-    ShardRouter(state: member.snapshot) { [member] in
+    ShardRouter { [member, fate = switchboard.fate] in
+      try fate.check()
+      return member.snapshot()
+    } waitForEntry: { [member] in
       (try? await member.snapshot(atLeast: $0)) != nil
+    } catchUp: { [member] in
+      _ = try? await member.confirmRead()
     }
   }
 }

@@ -35,7 +35,6 @@ public final class MemberServer: Sendable {
   private let pages: (any Door)?
   private let postgres: (any PostgresDoor)?
   private let api: (any APIDoor)?
-  private let failures: AsyncStream<ServerFault>
   /// Background tasks: promotion to voter, search for the group, upgrades, and the care for nodes
   /// and shards.
   private let tasks: [Task<Void, Never>]
@@ -59,14 +58,12 @@ public final class MemberServer: Sendable {
     self.logger = logger
     switchboard = opened.switchboard
     loop = opened.loop
-    failures = opened.failures
     address = endpoint.address
     pagesAddress = listeners.pages?.address
   }
 
   private struct Opened {
     var switchboard: Switchboard
-    var failures: AsyncStream<ServerFault>
     var loop: ReplicaLoop
   }
 
@@ -123,15 +120,13 @@ public final class MemberServer: Sendable {
     _ logger: Logger
   ) async throws(ServerFault) -> MemberServer {
     let start = try await ServerStart(configuration, at: listeners.address.address, logger: logger)
-    let (failures, fail) = AsyncStream<ServerFault>.makeStream()
     let watch = NodeWatch(configuration, logger: logger)
     let switchboard = Switchboard(
       start.peer, of: start.identity.cluster, in: configuration.directory, book: start.book,
       watch: watch, settings: PeerSettings(configuration),
       relay: LeaderRelay(configuration, of: start.identity.cluster, logger: logger),
       replication: ReplicationRecord(configuration.sharding, watch),
-      followers: { [weak postgres = listeners.postgres] in postgres?.streams }, logger: logger,
-      giveUp: { fail.yield($0) })
+      followers: { [weak postgres = listeners.postgres] in postgres?.streams }, logger: logger)
     let loop = ReplicaLoop()
     let plane: ReplicatedControlPlane
     do throws(NodeFault) {
@@ -150,7 +145,7 @@ public final class MemberServer: Sendable {
       start.book.save(in: configuration.directory)
     }
     switchboard.reloads.note(certificate?.expiry)
-    let opened = Opened(switchboard: switchboard, failures: failures, loop: loop)
+    let opened = Opened(switchboard: switchboard, loop: loop)
     do throws(ServerFault) {
       if start.hasBegun {
         try configuration.refuseLoneDirectory(of: plane, at: start.peer.address)
@@ -228,11 +223,17 @@ public final class MemberServer: Sendable {
       ].compactMap { $0 }, logger: logger)
   }
 
-  /// Waits until the process fails or is closed. Returns at once if the task is cancelled.
+  /// Waits until the member fails or is closed. Returns at once if the task is cancelled.
   ///
-  /// - Throws: The failure.
+  /// - Throws: `directory` if its disk has failed, `configuration` if it was removed from its
+  ///   group, `strangeDirectory`.
   public func untilFailed() async throws(ServerFault) {
-    for await fault in failures { throw fault }
+    if case let fault?? = await switchboard.fate.failure.wait() { throw fault }
+  }
+
+  /// As `untilFailed`, but only for the failures after which `aiond` ends.
+  package func untilRejected() async throws(ServerFault) {
+    if case let fault?? = await switchboard.fate.rejection.wait() { throw fault }
   }
 
   /// Reads the TLS files again and applies a new access policy, for instance after a certificate
@@ -301,6 +302,7 @@ public final class MemberServer: Sendable {
     await loop.close()
     await pages?.close()
     logger.info("closed")
+    switchboard.fate.noteClosing()
   }
 }
 

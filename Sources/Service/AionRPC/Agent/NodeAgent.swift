@@ -80,6 +80,7 @@ public final class NodeAgent: Sendable {
   }
 
   private let pulse: AgentPulse
+  private let neighbours: RunningNodes
   private let beating: Task<NodeStanding?, Never>
   /// Stores the attributes, if the first attempt has failed.
   private let retrying: Task<Void, Never>?
@@ -90,6 +91,7 @@ public final class NodeAgent: Sendable {
     async
   {
     self.pulse = pulse
+    neighbours = plane.link.nodes
     beating = Task { await pulse.beatOn() }
     guard let failure = await configuration.storeAttributes(on: plane) else {
       retrying = nil
@@ -125,7 +127,9 @@ public final class NodeAgent: Sendable {
     try configuration.attributes.check()
     let pulse = AgentPulse(configuration, timeToLive, plane)
     try await pulse.report()
-    return await NodeAgent(pulse, configuration, plane)
+    let agent = await NodeAgent(pulse, configuration, plane)
+    plane.link.nodes.add(agent)
+    return agent
   }
 
   /// The state of the node, from the last answer.
@@ -159,6 +163,7 @@ public final class NodeAgent: Sendable {
   ///   time to live.
   @discardableResult
   public func stop(_ farewell: Farewell) async -> Bool {
+    defer { neighbours.remove(self) }
     pulse.stop()
     retrying?.cancel()
     _ = await beating.value

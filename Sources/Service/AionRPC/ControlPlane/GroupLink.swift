@@ -10,6 +10,7 @@ import Synchronization
 /// another one is safe.
 final class GroupLink: CommandProposer {
   let directory: ReplicaDirectory
+  let nodes = RunningNodes()
   let configuration: RemoteConfiguration
   let time: @Sendable () -> ContinuousClock.Instant
   private let sleep: @Sendable (Duration) async -> Void
@@ -19,6 +20,9 @@ final class GroupLink: CommandProposer {
     _ configuration: RemoteConfiguration, time: @escaping @Sendable () -> ContinuousClock.Instant,
     sleep: @escaping @Sendable (Duration) async -> Void
   ) {
+    var configuration = configuration
+    configuration.timeout = configuration.timeout.bounded
+    configuration.attemptTimeout = configuration.attemptTimeout.bounded
     self.configuration = configuration
     self.time = time
     self.sleep = sleep

@@ -52,7 +52,7 @@ public final class RemoteControlPlane: ControlPlane, ClusterCatalog, TxnCoordina
     self.cause = cause
     self.link = link
     self.writes = writes
-    self.timeout = timeout
+    self.timeout = timeout.bounded
     self.freshness = freshness
   }
 

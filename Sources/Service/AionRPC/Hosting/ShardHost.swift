@@ -41,7 +41,10 @@ public final class ShardHost: Sendable {
   private let disk: DiskMark
   private let core: Mutex<HostCore>
   private let inputs = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
-  private let running = Mutex<Task<NodeStanding?, Never>?>(nil)
+  /// Ends after the last call of the engine.
+  private let running = Mutex<Task<Void, Never>?>(nil)
+  /// Opens with the result of `untilEnded`.
+  private let ending = Latch<NodeStanding?>()
   private let refusal = Mutex<ClusterError?>(nil)
 
   private init(
@@ -85,7 +88,8 @@ public final class ShardHost: Sendable {
       try await plane.setOwnAttributes(of: configuration.node, to: configuration.attributes)
     }
     let host = ShardHost(configuration, engine, plane, disk, core)
-    host.running.withLock { $0 = Task { await host.run() } }
+    host.running.withLock { $0 = Task { await host.work() } }
+    plane.link.nodes.add(host)
     return host
   }
 
@@ -112,28 +116,42 @@ public final class ShardHost: Sendable {
   ///
   /// - Returns: Why it ended by itself; nil after `stop`, and when the waiting task is cancelled.
   public func untilEnded() async -> NodeStanding? {
-    let task = running.withLock { $0 }
-    return await FirstOf.wait(atMost: nil) { await task?.value } ?? nil
+    await ending.wait() ?? nil
   }
 
   /// Hands over the shards that the node leads, gives up its leases, and has it marked down. The
   /// engine must go on replicating until this returns.
   ///
   /// - Parameter limit: How long to wait for the hand-overs. The other shards are failed over.
+  ///   The call returns half a second later at most, also if the engine or the control plane hangs.
+  ///   The directory stays locked until the last call of the engine has returned.
   /// - Returns: Whether all shards were handed over, and the control plane knows of the end.
   @discardableResult
   public func stop(within limit: Duration = .seconds(5)) async -> Bool {
+    // In a task of its own, so that a cancelled caller hands its shards over, too.
+    await Task { await handOverAndEnd(by: .now + limit.bounded) }.value
+  }
+
+  private func handOverAndEnd(by end: ContinuousClock.Instant) async -> Bool {
     change { $0.leave() }
-    let end = ContinuousClock.now + limit
-    while core.withLock({ $0.leaderCount > 0 && $0.lease.standing?.isFinal != true }), .now < end,
+    while core.withLock({ $0.leaderCount > 0 && $0.lease.standing?.isFinal != true }),
+      ending.value == nil, .now < end,
       (try? await Task.sleep(for: .milliseconds(5))) != nil
     {}
     let (left, goodbye) = core.withLock { ($0.leaderCount, $0.end()) }
     inputs.continuation.finish()
-    _ = await running.withLock { $0 }?.value
-    disk.unlock()
-    let answer = try? await plane.within(configuration.timeToLive / 2).send(goodbye)
-    return left == 0 && answer != nil
+    let rest = max(end - .now, .milliseconds(500))
+    async let isHeard = FirstOf.wait(atMost: rest) { [self] in
+      (try? await plane.within(configuration.timeToLive / 2).send(goodbye)) != nil
+    }
+    await FirstOf.wait(atMost: rest) { [self] in
+      await running.withLock { $0 }?.value
+      disk.unlock()
+    }
+    let isComplete = await isHeard == true && left == 0
+    plane.link.nodes.remove(self)
+    ending.open(nil)
+    return isComplete
   }
 }
 
@@ -146,7 +164,7 @@ extension ShardHost {
   }
 
   /// Returns once the last call of the engine has.
-  private func run() async -> NodeStanding? {
+  private func work() async {
     await withDiscardingTaskGroup { group in
       var alarm: ContinuousClock.Instant?
       var listed = ContinuousClock.now - .seconds(1)
@@ -159,7 +177,10 @@ extension ShardHost {
             core.needsStoredReplicas, core.lease.standing
           )
         }
-        if standing?.isFinal == true { break }
+        if standing?.isFinal == true {
+          ending.open(standing)
+          break
+        }
         for request in requests { group.addTask { await self.send(request) } }
         for call in calls { group.addTask { await self.perform(call) } }
         if needsList, now - listed >= .milliseconds(200) {
@@ -175,7 +196,6 @@ extension ShardHost {
       }
       group.cancelAll()
     }
-    return core.withLock { $0.lease.standing }.flatMap { $0.isFinal ? $0 : nil }
   }
 
   private func send(_ request: HostRequest) async {

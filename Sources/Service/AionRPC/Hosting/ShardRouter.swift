@@ -23,20 +23,29 @@ public struct ShardRouter: Sendable {
     public init(_ reason: String = "it does not lead the shard") { self.reason = reason }
   }
 
-  private let state: @Sendable () -> ClusterSnapshot
+  private let state: @Sendable () throws -> ClusterSnapshot
   /// Returns whether the entry has come.
   private let waitForEntry: @Sendable (LogIndex) async -> Bool
+  /// Waits until the state has every acknowledged write, or the group cannot say.
+  private let catchUp: @Sendable () async -> Void
 
   /// A router for a client. A process with a member has `MemberServer.router`.
   public init(_ catalog: CachedControlPlane) {
-    self.init(state: catalog.snapshot) { (try? await catalog.waitFor($0)) != nil }
+    self.init(state: catalog.snapshot) {
+      (try? await catalog.waitFor($0)) != nil
+    } catchUp: {
+      _ = try? await catalog.synchronize()
+    }
   }
 
   package init(
-    state: @escaping @Sendable () -> ClusterSnapshot,
-    waitForEntry: @escaping @Sendable (LogIndex) async -> Bool
+    state: @escaping @Sendable () throws -> ClusterSnapshot,
+    waitForEntry: @escaping @Sendable (LogIndex) async -> Bool,
+    catchUp: @escaping @Sendable () async -> Void
   ) {
-    (self.state, self.waitForEntry) = (state, waitForEntry)
+    self.state = state
+    self.waitForEntry = waitForEntry
+    self.catchUp = catchUp
   }
 
   /// Calls `body` with the route of a row, until it returns or the time is over.
@@ -51,11 +60,11 @@ public struct ShardRouter: Sendable {
     of table: TableKey, key: [UInt8], within limit: Duration = .seconds(30),
     mayRepeat: Bool = false, _ body: nonisolated(nonsending) (ShardRoute) async throws -> Answer
   ) async throws -> Answer {
-    let end = ContinuousClock.now + limit
+    let end = ContinuousClock.now + limit.bounded
     var pause = Duration.milliseconds(2)
     var unknown: (any Error)?
     while true {
-      let route = try state().route(of: table, key: key)
+      let route = try await route(of: table, key: key, until: end)
       var reason = ""
       do {
         return try await body(route)
@@ -77,13 +86,24 @@ public struct ShardRouter: Sendable {
     }
   }
 
+  /// The table may be newer than the local state, so that catches up once before a refusal.
+  nonisolated(nonsending) private func route(
+    of table: TableKey, key: [UInt8], until end: ContinuousClock.Instant
+  ) async throws -> ShardRoute {
+    let known = try state()
+    if let route = try? known.route(of: table, key: key) { return route }
+    _ = await FirstOf.wait(atMost: min(end - .now, .seconds(5)), for: catchUp)
+    if Task.isCancelled { throw ClusterError.cancelled }
+    return try state().route(of: table, key: key)
+  }
+
   private func wait(
     until end: ContinuousClock.Instant, orFor isNew: @escaping @Sendable (ClusterSnapshot) -> Bool
   ) async {
     await withTaskGroup { group in
       group.addTask { try? await Task.sleep(until: end) }
       group.addTask {
-        while case let known = state(), !isNew(known) {
+        while let known = try? state(), !isNew(known) {
           guard await waitForEntry(known.applied.next) else {
             return try? await Task.sleep(until: end)
           }

@@ -39,7 +39,7 @@ extension CachedControlPlane: Service {
 }
 
 extension NodeStanding {
-  fileprivate func refuse() throws(ClusterError) {
+  func refuse() throws(ClusterError) {
     throw .other(sqlState: "57P01", message: "this process no longer speaks for its node: \(self)")
   }
 }

@@ -45,21 +45,18 @@ final class Switchboard: Host, ReplicaDelegate {
   private let directory: String
   private let logger: Logger
   private let state: Mutex<State>
-  /// Ends the process with a fault.
-  private let giveUp: @Sendable (ServerFault) -> Void
+  let fate = MemberFate()
 
   init(
     _ identity: PeerIdentity, of cluster: ClusterID, in directory: String, book: PeerBook,
     watch: NodeWatch, settings: PeerSettings, relay: LeaderRelay, replication: ReplicationRecord,
-    followers: @escaping @Sendable () -> ServiceStatus.Streams?, logger: Logger,
-    giveUp: @escaping @Sendable (ServerFault) -> Void
+    followers: @escaping @Sendable () -> ServiceStatus.Streams?, logger: Logger
   ) {
     self.cluster = cluster
     self.directory = directory
     (self.watch, peerSettings) = (watch, settings)
     (self.relay, self.replication, self.followers) = (relay, replication, followers)
     self.logger = logger
-    self.giveUp = giveUp
     state = Mutex(
       State(identity: identity, book: book, standing: OwnMembership(identity.replica)))
   }
@@ -186,7 +183,8 @@ extension Switchboard {
     }
     guard wasRemoved else { return }
     logger.warning("this member was removed from its group while it was down")
-    if isNewFounder { giveUp(.strangeDirectory(identity.replica, path: directory)) }
+    if isNewFounder { fate.reject(.strangeDirectory(identity.replica, path: directory)) }
+    fate.noteRemoval()
   }
 
   @discardableResult
@@ -325,7 +323,10 @@ extension Switchboard {
     logger.info(
       "membership changed",
       metadata: ["voters": "\(membership.voters)", "learners": "\(membership.learners)"])
-    if wasRemoved { logger.warning("this process is no longer a member of its group") }
+    if wasRemoved {
+      logger.warning("this process is no longer a member of its group")
+      fate.noteRemoval()
+    }
     connect()
   }
 
@@ -344,7 +345,7 @@ extension Switchboard {
     guard case .otherIncarnation = refusal.reason, let status = plane?.status(),
       status.storage.appliedIndex == .zero || status.storage.recovery != nil
     else { return }
-    giveUp(.strangeDirectory(identity.replica, path: directory))
+    fate.reject(.strangeDirectory(identity.replica, path: directory))
   }
 
   func warned(_ fault: LogFault) {
@@ -356,6 +357,7 @@ extension Switchboard {
   func failed(_ fault: NodeFault) {
     state.withLock { $0.fault = fault }
     logger.critical("this member has failed and takes no further part in its group: \(fault)")
+    fate.failure.open(.directory(fault))
   }
 
   /// Connects to the members that are needed, and closes all other connections.
@@ -390,12 +392,5 @@ extension Switchboard.State {
     if let leader = leadership.leader, !needed.contains(leader) { needed.append(leader) }
     return MissingAddresses(
       of: needed.filter { $0 != identity.replica }, in: book, reachesAny: reachesAny)
-  }
-}
-
-extension Envelope {
-  /// Chunks of snapshots have their own connection, so that heartbeats do not wait for them.
-  fileprivate var lane: Hello.Lane {
-    if case .snapshotChunk = body { .snapshots } else { .messages }
   }
 }
