@@ -275,9 +275,12 @@ extension WireReader {
   func text(in range: Range<Int>) throws(WireError) -> String {
     let utf8 = buffer[range]
     let span = UnsafeBufferPointer(rebasing: utf8.bindMemory(to: UInt8.self)[...])
-    guard let validated = try? UTF8Span(validating: span.span) else {
+    if #available(macOS 26, *), let validated = try? UTF8Span(validating: span.span) {
+      return String(copying: validated)
+    }
+    guard let text = String(validating: span, as: UTF8.self) else {
       throw WireError(.invalidUTF8, at: range.lowerBound)
     }
-    return String(copying: validated)
+    return text
   }
 }
