@@ -29,8 +29,11 @@ let lifecycle = Target.Dependency.product(
   name: "ServiceLifecycle", package: "swift-service-lifecycle")
 let metrics = Target.Dependency.product(name: "CoreMetrics", package: "swift-metrics")
 let asn1 = Target.Dependency.product(name: "SwiftASN1", package: "swift-asn1")
-let crypto = Target.Dependency.product(name: "Crypto", package: "swift-crypto")
-let cryptoExtras = Target.Dependency.product(name: "CryptoExtras", package: "swift-crypto")
+// A dependent fetches a package unless every use of it names a trait that is off.
+let crypto = Target.Dependency.product(
+  name: "Crypto", package: "swift-crypto", condition: .when(traits: ["PostgreSQL"]))
+let cryptoExtras = Target.Dependency.product(
+  name: "CryptoExtras", package: "swift-crypto", condition: .when(traits: ["PostgreSQL"]))
 let x509 = Target.Dependency.product(name: "X509", package: "swift-certificates")
 
 // Each list is a folder of Sources. A target names only what stands above it here.
@@ -326,12 +329,17 @@ let tests: [Target] = [
     name: "AionConfigurationTests",
     dependencies: ["AionModel", "AionText", "AionPlacement", "AionConfiguration"]),
   .target(
-    name: "ServerSupport", dependencies: ["AionServer", "ClusterRig", logging],
+    name: "ServerSupport",
+    dependencies: [
+      "AionModel", "AionRaft", "AionLog", "AionCluster", "AionRPC", "AionServer", "ClusterRig",
+      logging,
+    ],
     swiftSettings: driver),
   .testTarget(
     name: "AionHTTPTests",
     dependencies: [
-      "AionServer", "ClusterRig", "ServerSupport", "aiond", "aionctl", "sharded-store",
+      "AionModel", "AionCatalog", "AionPlacement", "AionRPC", "AionServer", "ClusterRig",
+      "ServerSupport", "aiond", "aionctl", "sharded-store",
     ]),
   .testTarget(
     name: "AionServerTests",

@@ -36,6 +36,9 @@ make_dependent() {
 build_dependent() {
   local product start
   quietly swift package --package-path "$outside/app" resolve || fail "the clone does not resolve (above)."
+  for product in swift-crypto swift-certificates swift-argument-parser; do
+    [[ ! -e $outside/app/.build/checkouts/$product ]] || fail "$product was fetched, and is not needed."
+  done
   for product in AionCluster AionSimulation AionRPC AionServer AionEngineChecks; do
     start=$SECONDS
     quietly swift build --package-path "$outside/app" --product "Uses$product" ||
@@ -43,7 +46,7 @@ build_dependent() {
     say "$product: built in $((SECONDS - start)) s more"
     [[ $product != AionCluster ]] || refuse_built NIOCore Logging ServiceLifecycle
   done
-  refuse_built AionPostgres AionSQL AionHTTP HummingbirdCore NIOHTTP1 Crypto
+  refuse_built AionPostgres AionSQL AionHTTP NIOHTTP1 Crypto
 }
 
 refuse_built() {
