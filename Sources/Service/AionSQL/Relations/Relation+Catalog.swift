@@ -89,7 +89,8 @@ extension Relation {
   ]
 
   private static func limit(_ limit: UInt32?) -> SQLValue {
-    limit.map { SQLValue($0) } ?? .integer(-1)
+    // The column is an int4, and the catalog allows more.
+    limit.map { SQLValue(min($0, UInt32(Int32.max))) } ?? .integer(-1)
   }
 
   /// The databases of the cluster, and the database that the session is connected to.
