@@ -164,5 +164,25 @@ package final class StoreCluster {
     while isRunning(node) { try await Task.sleep(for: .milliseconds(5)) }
   }
 
+  /// What `aionctl shards why` says of the first shards, those that are changing before the others.
+  package func diagnosis() async -> [String] {
+    let plane = plane.within(.seconds(5))
+    let state = (try? await plane.snapshot()) ?? catalog.snapshot()
+    var lines = names.map {
+      "node \($0): \(isRunning($0) ? "runs" : "has ended"), \(state.isLive($0) ? "live" : "down")"
+    }
+    let changing = state.shardChanges().map(\.key)
+    for key in (changing + state.shards().prefix(10).map(\.key).filter { !changing.contains($0) })
+      .prefix(10)
+    {
+      let placements = (state.shard(key)?.placements ?? []).map { "\($0.node):\($0.role)" }
+      lines.append("shards why \(key) (\(placements.joined(separator: " "))):")
+      do { lines += try await plane.forecast(.shard(key)).notes.map { "  \($0)" } } catch {
+        return lines + ["  \(error)"]
+      }
+    }
+    return lines
+  }
+
   package func close() { for node in names { signal(node, SIGKILL) } }
 }

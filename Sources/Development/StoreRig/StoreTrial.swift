@@ -72,14 +72,17 @@ package struct StoreTrial {
       }
     }
     for wiping in [false, true] {
-      guard let leader = store.shards[0].leader?.node else { return }
+      // Leader and epoch come from one state. If the shard moved between two reads, the demo would
+      // kill a follower, and wait for a failover that nothing calls for.
+      try await store.catalog.synchronize()
+      guard let grant = store.shards[0].leader else { return }
+      let leader = grant.node
       try await step(
         "kill its leader \(leader), and start it \(wiping ? "with an empty disk" : "again")"
       ) {
-        let killed = try await plane.placementEpoch
         try await store.kill(leader, wiping: wiping)
         try await store.wait("a failover") {
-          $0.shard(key)?.leader.map { $0.leaseEpoch > killed } == true
+          $0.shard(key)?.leader.map { $0.leaseEpoch > grant.leaseEpoch } == true
         }
         try await store.restart(leader)
       }

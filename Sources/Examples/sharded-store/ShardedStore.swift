@@ -19,7 +19,8 @@ struct ShardedStore: AsyncParsableCommand {
 
       \(StoreConsole.help)
 
-      Exits with 1 if a write is lost, a read is stale, or a step fails.
+      Exits with 1 if a write is lost, a read is stale, or a step fails. It then says what each \
+      shard waits for, and keeps the files.
       """,
     subcommands: [RunCommand.self, NodeCommand.self], defaultSubcommand: RunCommand.self)
 
@@ -71,10 +72,16 @@ struct RunCommand: AsyncParsableCommand {
         program: aiond, folder: folder, founders: 3, settings: StoreCluster.settings,
         hasAPI: true)
     if let rig { RigInterruption.close(rig) }
-    defer {
-      rig?.close()
-      try? FileManager.default.removeItem(atPath: folder)
+    do { try await run(on: rig, in: folder) } catch {
+      rig?.close(keepingFiles: true)
+      StandardError.print("sharded-store: the data and the logs are kept in \(folder)")
+      throw error
     }
+    rig?.close()
+    try? FileManager.default.removeItem(atPath: folder)
+  }
+
+  private func run(on rig: ClusterRig?, in folder: String) async throws {
     let store = try await StoreCluster(
       rig, nodeProgram: nodeProgram, folder: folder, nodes: embedded ? 3 : nodes ?? 4,
       shards: shards, timeToLive: ttl)
@@ -82,11 +89,16 @@ struct RunCommand: AsyncParsableCommand {
     StandardOutput.print(store.introduction)
     guard demo || faults != nil else { return await StoreConsole(store: store).run() }
     let trial = StoreTrial(store: store)
-    let outcome = try await trial.underLoad {
-      if demo { try await trial.demonstrate() }
-      if let faults { try await trial.inject(faults, seed: seed) }
+    do {
+      let outcome = try await trial.underLoad {
+        if demo { try await trial.demonstrate() }
+        if let faults { try await trial.inject(faults, seed: seed) }
+      }
+      StandardOutput.print("\(outcome)")
+    } catch {
+      for line in await store.diagnosis() { StandardError.print(line) }
+      throw error
     }
-    StandardOutput.print("\(outcome)")
   }
 }
 

@@ -222,12 +222,12 @@ extension ClusterRig {
   public func log(of number: Int) throws(RigFailure) -> String { try node(number).log() }
 
   /// Kills all and removes everything.
-  public func close() {
+  public func close(keepingFiles: Bool = false) {
     let nodes = state.withLock { $0.nodes }
     for node in nodes { node.send(SIGKILL) }
     for node in nodes { node.wait() }
     network?.shut()
-    try? FileManager.default.removeItem(atPath: folder)
+    if !keepingFiles { try? FileManager.default.removeItem(atPath: folder) }
   }
 }
 
