@@ -71,9 +71,9 @@ struct OpenAPIFile {
   static let path = "Docs/schema/openapi.json"
   private let file: Object
 
-  init() throws {
+  init(_ path: String = Self.path) throws {
     file = try #require(
-      JSONSerialization.jsonObject(with: Data(Checkout.text(of: Self.path).utf8)) as? Object)
+      JSONSerialization.jsonObject(with: Data(Checkout.text(of: path).utf8)) as? Object)
   }
 
   var operations: [(name: String, method: String, path: String, description: Object)] {
@@ -103,7 +103,7 @@ struct OpenAPIFile {
     return faults(of: answer.json as Any, by: content?["schema"], at: "the answer")
   }
 
-  private func resolved(_ value: Any?) -> Object {
+  func resolved(_ value: Any?) -> Object {
     let object = value as? Object ?? [:]
     if let only = (object["allOf"] as? [Any])?.first { return resolved(only) }
     guard let reference = object["$ref"] as? String else { return object }
@@ -146,6 +146,7 @@ func withWebGroup(
   defer { members.remove() }
   func configure(_ configuration: inout ServerConfiguration) throws {
     configuration.api = anywhere
+    configuration.pages = anywhere
     // A busy machine must not change the leader.
     configuration.electionTicks = 150
     try change(&configuration)
@@ -160,4 +161,21 @@ func withWebGroup(
     Issue.record(error)
   }
   await members.close(servers)
+}
+
+extension MemberServer {
+  /// Waits until `/metrics` has this line.
+  func untilMetric(_ line: String) async throws {
+    let port = try #require(pagesAddress).port
+    try await keepLooking(for: line) {
+      await HTTPConnection.ask(HTTPConnection.request("GET", "/metrics"), port: port)?.text
+        .contains("\n\(line)\n") == true
+    }
+  }
+}
+
+/// Runs blocking calls on a thread of their own.
+func onThread<Answer: Sendable>(_ body: @escaping @Sendable () -> Answer) async -> Answer {
+  await withCheckedContinuation { task in Thread.detachNewThread { task.resume(returning: body()) }
+  }
 }

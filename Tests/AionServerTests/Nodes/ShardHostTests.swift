@@ -3,31 +3,9 @@ import AionModel
 import AionRPC
 import ClusterRig
 import Foundation
-import Synchronization
+import ServerSupport
 import TestSupport
 import Testing
-
-/// Engines that share one log for each shard, so that every replica is caught up.
-private final class SharedLog: ShardEngine {
-  private let positions = Mutex<[ShardKey: ReplicaPosition]>([:])
-
-  func replicas() -> [StoredReplica] { [] }
-
-  func assign(_ assignment: ShardAssignment) -> ShardStatus {
-    if assignment.duty != .follow {
-      let first = ReplicaPosition(epoch: assignment.epoch, offset: 1)
-      positions.withLock { $0[assignment.shard] = max(first, $0[assignment.shard] ?? first) }
-    }
-    return status(of: assignment.shard)
-  }
-
-  func status(of shard: ShardKey) -> ShardStatus {
-    let position = positions.withLock { $0[shard] } ?? .zero
-    return ShardStatus(position: position, acknowledged: position)
-  }
-
-  func drop(_ shard: ShardKey) {}
-}
 
 @Suite("Hosts, routers and the sharded store", .serialized, .timeLimit(.minutes(10)))
 struct ShardHostTests {

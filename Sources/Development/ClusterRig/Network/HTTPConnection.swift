@@ -47,11 +47,22 @@ package final class HTTPConnection {
     }
   }
 
-  /// - Returns: nil without an answer that has a `Content-Length`.
+  /// - Returns: Whether all bytes were sent.
+  @discardableResult
+  package func write(_ bytes: [UInt8]) -> Bool {
+    bytes.isEmpty || send(descriptor, bytes, bytes.count, Int32(MSG_NOSIGNAL)) == bytes.count
+  }
+
+  /// Waits for the server to end the connection; false if it sends something, or nothing in time.
+  package func hasEnded() -> Bool {
+    let count = recv(descriptor, &buffer, 1, 0)
+    return received.isEmpty && (count == 0 || count < 0 && errno == ECONNRESET)
+  }
+
+  /// - Parameter request: Empty for the answer to an earlier one.
+  /// - Returns: nil without an answer that has a `Content-Length`, or is `100 Continue`.
   package func ask(_ request: [UInt8]) -> Answer? {
-    guard send(descriptor, request, request.count, Int32(MSG_NOSIGNAL)) == request.count else {
-      return nil
-    }
+    guard write(request) else { return nil }
     var end = received.firstRange(of: [13, 10, 13, 10])
     while end == nil, receive() { end = received.firstRange(of: [13, 10, 13, 10]) }
     guard let end else { return nil }
@@ -64,7 +75,7 @@ package final class HTTPConnection {
       headers[pair[0].lowercased()] = String(pair[1].drop { $0 == " " })
     }
     guard let status = Int(lines[0].dropFirst(9).prefix(3)),
-      let length = headers["content-length"].flatMap({ Int($0) })
+      let length = status == 100 ? 0 : headers["content-length"].flatMap({ Int($0) })
     else { return nil }
     while received.count < end.upperBound + length { guard receive() else { return nil } }
     defer { received.removeFirst(end.upperBound + length) }
