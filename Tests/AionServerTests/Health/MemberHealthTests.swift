@@ -54,6 +54,13 @@ struct MemberHealthTests {
     #expect(healthy.unreadiness == nil)
   }
 
+  @Test("One that has applied all it knows of is not ready before its leader has confirmed that")
+  func justStarted() {
+    var health = healthy
+    health.hasCaughtUp = false
+    #expect(health.unreadiness?.contains("has not caught up") == true)
+  }
+
   @Test("A learner has no problem, and is not ready: a rolling restart waits until it votes")
   func learner() {
     var health = healthy
