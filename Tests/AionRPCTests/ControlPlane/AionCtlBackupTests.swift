@@ -38,6 +38,24 @@ final class AionCtlBackupTests {
     try await Program.aionctl(["snapshot", "verify", file.path] + options)
   }
 
+  @Test(
+    "An aionctl of any earlier feature level saves all records, or none",
+    arguments: 0..<FeatureLevel.newest.rawValue)
+  func earlier(level: UInt32) async throws {
+    shared.apply(CommandBatch(.raiseFeatureLevel(to: .newest)))
+    write()
+    let endpoint = try await shared.serve(1, clientLevel: FeatureLevel(level))
+    let words = ["snapshot", "save", file.path, "-s", "\(endpoint.address)", "--timeout", "120"]
+    #expect(try await Program.aionctl(words).exitCode == 0)
+    let whole = try Data(contentsOf: file)
+    // A record of the newest level.
+    shared.apply(CommandBatch(.setPolicy(PlacementPolicy(name: "p"))))
+    let refused = try await Program.aionctl(words)
+    #expect(refused.exitCode == 1 && refused.errors.contains("would leave out"))
+    #expect(try Data(contentsOf: file) == whole)
+    await endpoint.close()
+  }
+
   @Test("A blank or removed member gives no backup", arguments: ["blank", "by its log", "as told"])
   func refused(member: String) async throws {
     if member != "blank" { write() }
