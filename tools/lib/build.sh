@@ -46,9 +46,13 @@ build() {
   say "Building $what …"
   # Without debugging information, which takes a sixth of the time. Warnings are errors here and not
   # in Package.swift, where the setting would break the builds of dependents in Xcode.
-  run_build swift build --package-path "$package_root" -c release -debug-info-format none \
+  run_build swift_build --package-path "$package_root" -c release -debug-info-format none \
     -Xswiftc -warnings-as-errors "$@" || fail "the build failed (above)."
 }
+
+# SwiftPM passes the traits to the compiler in the order of a hash table. With Swift's random hashing, every
+# second build would see other flags, and compile the whole package again.
+swift_build() { SWIFT_DETERMINISTIC_HASHING=1 swift build "$@"; }
 
 # A person at a terminal sees progress; a log or a pipe gets the words only when they matter.
 run_build() {
