@@ -39,6 +39,9 @@ struct UpgradeTests {
       }
       _ = try await rig.leader()
       try await write()
+      try await keepLooking(for: "the level of a new group") {
+        try await group.status().featureLevel == release.foundingLevel
+      }
       for (number, program) in [(1, today), (1, released), (1, today), (2, today)] {
         try await run(number, program)
       }
@@ -48,7 +51,9 @@ struct UpgradeTests {
         }
       }
       try await run(3, today)
-      #expect(try await group.status().featureLevel == .first, "an upgrade keeps the level")
+      #expect(
+        try await group.status().featureLevel == release.foundingLevel, "an upgrade keeps the level"
+      )
       // A member counts as ready once the leader has heard of it.
       try await rig.wait("the members' addresses are in the log") { pages in
         pages.values.allSatisfy { $0.last == pages.values.first?.last }
@@ -67,6 +72,22 @@ struct UpgradeTests {
     }
   }
 
+  @Test(
+    "An earlier aionctl saves a whole backup, or none",
+    arguments: EarlierRelease.all.filter { $0.level > .first })
+  func backup(by release: EarlierRelease) async throws {
+    try await ClusterRig.run(founders: 1) { rig in
+      try await rig.client().putMetadata([1], value: [2])
+      let file = try rig.directory(of: 1) + ".backup"
+      let saved = try await Ended(release.aionctl, ["snapshot", "save", file] + rig.clientOptions)
+      guard release.level >= 2 else {
+        #expect(saved.status == 1 && saved.errors.contains("would leave out"), "\(saved.errors)")
+        return
+      }
+      #expect(try CatalogBackup(path: file).snapshot.metadata([1])?.value == [2])
+    }
+  }
+
   @Test("aionctl works on a group of an earlier release", arguments: EarlierRelease.all)
   func earlierGroup(of release: EarlierRelease) async throws {
     try await ClusterRig.run(founders: 1, program: release.program) { rig in
@@ -82,8 +103,10 @@ struct UpgradeTests {
         let ended = try await run(line)
         #expect(ended.status == 0, "\(line): \(ended.errors)")
       }
-      let refused = try await run("tables create shop.orders")
-      #expect(refused.status == 1 && refused.errors.contains("0A000"), "\(refused.errors)")
+      let table = try await run("tables create shop.orders")
+      #expect(
+        release.level < 2 ? table.status == 1 && table.errors.contains("0A000") : table.status == 0,
+        "\(table.errors)")
       #expect(try await run("databases drop shop").status == 0)
     }
   }
@@ -102,7 +125,7 @@ struct UpgradeTests {
       let group = RemoteControlPlane(rig.client)
       try await group.upsertNode(NodeDescriptor(id: "n", rpcEndpoint: "a:1"))
       try await rig.wait("everyone is ready") { $0.count == 3 && $0.values.allSatisfy(\.isReady) }
-      #expect(try await group.status(at: rig.addresses[0]).release == "0.1.0")
+      #expect(try await group.status(at: rig.addresses[0]).release == release.version)
       try await keepLooking(for: "feature level \(release.level)") {
         try await group.status(at: rig.addresses[2]).featureLevel == release.level
       }
@@ -112,7 +135,7 @@ struct UpgradeTests {
 
   @Test(
     "A directory that a long name has made unreadable for its own release is restored, and opens",
-    arguments: EarlierRelease.all.filter { $0.level > .first }, [70_000, 2_000_000])
+    arguments: EarlierRelease.all.filter { $0.level == 1 }, [70_000, 2_000_000])
   func longName(by release: EarlierRelease, length: Int) async throws {
     try await ClusterRig.run(founders: 1, program: release.program) { rig in
       _ = try await rig.leader()
@@ -141,6 +164,11 @@ struct EarlierRelease: CustomTestStringConvertible {
   let program: String
 
   var testDescription: String { program }
+  /// The programs of 0.2.0 say 0.1.0, too.
+  var version: String { level < 2 ? "0.1.0" : "0.3.0" }
+  /// The level of a group that this release founds.
+  var foundingLevel: FeatureLevel { level < 2 ? .first : level }
+  var aionctl: String { program.dropLast("aiond".count) + "aionctl" }
 
   /// From lines `LEVEL PATH` in the environment.
   static let all: [EarlierRelease] =

@@ -1,0 +1,63 @@
+# Compares the public Swift declarations with those of each release.
+#
+# This calls the toolchain's API digester itself. `swift package diagnose-api-breaking-changes` skips the
+# modules that a product only re-exports, such as AionCatalog.
+
+# public_modules COMMIT: the modules that a program of this release could import.
+public_modules() {
+  echo AionSimulation AionRPC AionCluster AionModel AionWire AionRaft AionCatalog AionPlacement AionLog AionNode \
+    AionHistory
+  [[ $1 == 018fed0 || $1 == 0d31ef4 ]] || echo AionEngineChecks AionServer AionLeadership
+}
+
+digester() { "$(dirname "$(readlink -f "$(command -v swift)")")/swift-api-digester" "$@"; }
+
+# describe_module PACKAGE MODULE FILE: writes the declarations of a module that is built.
+describe_module() {
+  local search=(-I "$1/.build/release/Modules") map
+  while read -r map; do
+    search+=(-Xcc "-fmodule-map-file=$map" -I "${map%/*}")
+  done < <(grep -o -- '-fmodule-map-file=[^"]*' "$1/.build/release.yaml" | cut -d= -f2 | sort -u)
+  mkdir -p "${3%/*}"
+  quietly digester -dump-sdk -abort-on-module-fail -module "$2" "${search[@]}" -o "$3" ||
+    fail "the declarations of $2 cannot be read (above)."
+}
+
+# describe_release COMMIT: does nothing if the descriptions are there.
+describe_release() {
+  local module file
+  for module in $(public_modules "$1"); do
+    file=$build_directory/released/$1/$module.json
+    [[ ! -s $file ]] || continue
+    build_released "$1" --target "$module"
+    describe_module "$released_sources" "$module" "$file"
+  done
+}
+
+# findings COMMIT: what the digester reports about the modules of that release, a line each.
+findings() {
+  local module report=$build_directory/api/report
+  for module in $(public_modules "$1"); do
+    [[ -e $build_directory/api/$module.json ]] || describe_module "$package_root" "$module" "$build_directory/api/$module.json"
+    rm -f "$report"
+    quietly digester -diagnose-sdk -input-paths "$build_directory/released/$1/$module.json" \
+      -input-paths "$build_directory/api/$module.json" -o "$report" || fail "$module cannot be compared (above)."
+    sed "/^\/\*/d; /^$/d; s/^/$module: /" "$report"
+  done
+}
+
+check_api() {
+  local release commit target status=0
+  for target in AionEngineChecks AionSimulation; do exclusively build "$target" --target "$target"; done
+  rm -rf "$build_directory/api"
+  mkdir -p "$build_directory/api"
+  for release in "${releases[@]}"; do
+    commit=${release% *}
+    say "Comparing the API with commit $commit …"
+    describe_release "$commit"
+    findings "$commit" >"$build_directory/api/$commit.txt"
+    if grep -vxFf <(cat "$package_root/fixtures/releases/api-$commit.txt") "$build_directory/api/$commit.txt"; then status=1; fi
+  done
+  [[ $status -eq 0 ]] || fail "a released program may no longer compile (above). Keep the old name, deprecated." \
+    "If a finding breaks no source, add it to fixtures/releases/api-COMMIT.txt with the reason."
+}
