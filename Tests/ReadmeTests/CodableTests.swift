@@ -36,6 +36,11 @@ struct CodableTests {
     ]
   }
 
+  @Test("The empty ranges of a table that has adopted its shards come back")
+  func noRanges() throws {
+    #expect(try JSONDecoder().decode(TableRanges.self, from: Data("[]".utf8)).isEmpty)
+  }
+
   @Test("The keys are those of fixtures/codable.txt, and each value comes back")
   func keys() async throws {
     var role = ClusterRoleDescriptor.superuser(named: "anna")

@@ -132,7 +132,8 @@ extension TableRanges: Codable {
     self = try decoder.one { (list: [ShardRange]) in
       var ranges = TableRanges(capacity: list.count)
       for range in list { ranges.append(range.shard, from: range.start) }
-      return ranges.isValid && ranges.elementsEqual(list) ? ranges : nil
+      // A table that finds its shards by their number has no ranges.
+      return list.isEmpty || ranges.isValid && ranges.elementsEqual(list) ? ranges : nil
     }
   }
 
