@@ -164,7 +164,7 @@ extension ServiceStatus {
     warnIfPaused()
     guard let maintenanceOff else { return }
     StandardError.print(
-      "aionctl: \(maintenanceOff) is off, so nothing will move by itself, neither leaders nor "
-        + "replicas; turn it on, or run aionctl maintenance DATABASE --apply")
+      "aionctl: \(maintenanceOff) is off, so nothing will move by itself, except that granted "
+        + "shards fail over; turn it on, or run aionctl maintenance DATABASE --apply")
   }
 }
