@@ -365,7 +365,10 @@ let tests: [Target] = [
     ]),
   // Outside the package, like the programs that still use these names.
   .testTarget(
-    name: "FormerNamesTests", dependencies: ["AionModel", "AionRaft"], packageAccess: false),
+    name: "FormerNamesTests",
+    dependencies: [
+      "AionModel", "AionRaft", "AionLog", "AionNode", "AionCluster", "AionSimulation",
+    ], packageAccess: false),
   .testTarget(name: "TidyTests", swiftSettings: optimized),
 ]
 

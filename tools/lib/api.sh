@@ -19,8 +19,12 @@ describe_module() {
     search+=(-Xcc "-fmodule-map-file=$map" -I "${map%/*}")
   done < <(grep -o -- '-fmodule-map-file=[^"]*' "$1/.build/release.yaml" | cut -d= -f2 | sort -u)
   mkdir -p "${3%/*}"
-  quietly digester -dump-sdk -abort-on-module-fail -module "$2" "${search[@]}" -o "$3" ||
+  quietly digester -dump-sdk -abort-on-module-fail -module "$2" "${search[@]}" -o "$3.all" ||
     fail "the declarations of $2 cannot be read (above)."
+  # The digester also lists declarations with `package` access.
+  jq -c 'def public: (.children, .accessors | arrays) |= map(select(.isInternal | not) | public); .ABIRoot |= public' \
+    "$3.all" >"$3"
+  rm "$3.all"
 }
 
 # describe_release COMMIT: does nothing if the descriptions are there.
@@ -42,12 +46,14 @@ findings() {
     rm -f "$report"
     quietly digester -diagnose-sdk -input-paths "$build_directory/released/$1/$module.json" \
       -input-paths "$build_directory/api/$module.json" -o "$report" || fail "$module cannot be compared (above)."
-    sed "/^\/\*/d; /^$/d; s/^/$module: /" "$report"
+    # Command and CommandOutcome may gain cases.
+    sed -E "/^(\/\*|$)/d; /^EnumElement Command(Outcome)?\..* has been added/d; s/^/$module: /" "$report"
   done
 }
 
 check_api() {
   local release commit target status=0
+  require_packages jq
   for target in AionEngineChecks AionSimulation; do exclusively build "$target" --target "$target"; done
   rm -rf "$build_directory/api"
   mkdir -p "$build_directory/api"
@@ -56,8 +62,8 @@ check_api() {
     say "Comparing the API with commit $commit …"
     describe_release "$commit"
     findings "$commit" >"$build_directory/api/$commit.txt"
-    if grep -vxFf <(cat "$package_root/fixtures/releases/api-$commit.txt") "$build_directory/api/$commit.txt"; then status=1; fi
+    if grep -vxFf "$package_root/fixtures/releases/accepted-findings.txt" "$build_directory/api/$commit.txt"; then status=1; fi
   done
   [[ $status -eq 0 ]] || fail "a released program may no longer compile (above). Keep the old name, deprecated." \
-    "If a finding breaks no source, add it to fixtures/releases/api-COMMIT.txt with the reason."
+    "If a finding breaks no source, add it to fixtures/releases/accepted-findings.txt with the reason."
 }
