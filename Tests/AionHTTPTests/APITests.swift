@@ -164,7 +164,7 @@ struct APITests {
       ("GET /v1/nodes?limit=1001", nil, 400, "1 to 1000"), ("GET /v1/nodes/%ff", nil, 400, "UTF-8"),
       ("GET /v1/nodes/n1", nil, 404, "no such node"), ("GET /v1/nothing", nil, 404, "openapi"),
       ("GET /v1/nodes?atLeast=99", nil, 409, "not reached"),
-      ("DELETE /v1/status", nil, 405, "GET"),
+      ("DELETE /v1/status", nil, 405, "GET"), ("GET /v1/nodes/n1/live", nil, 405, "PUT"),
       (
         "POST /v1/nodes/h/host", host(1).replacing("'disk':'1'", with: "'disk':'0'"), 400,
         "above zero"

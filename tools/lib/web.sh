@@ -25,7 +25,7 @@ check_schema() {
   member=$!
   # shellcheck disable=SC2064
   trap "kill $member; wait $member; rm -rf '$folder'" EXIT
-  until port=$(grep -o 'api=127.0.0.1:[0-9]*' "$folder/log"); do
+  until port=$(grep -so 'api=127.0.0.1:[0-9]*' "$folder/log"); do
     kill -0 $member || fail "aiond has ended: $(cat "$folder/log")"
     sleep 0.1
   done

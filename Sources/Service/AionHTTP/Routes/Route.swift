@@ -62,24 +62,33 @@ struct Route: Sendable {
     return Substring(other.utf8.dropFirst(start.count).dropLast(end.count))
   }
 
-  static func find(
-    _ method: HTTPMethod, _ path: String
-  ) throws -> (Route, [(name: String, value: String)]) {
-    let found = all.indices.filter { all[$0].match(path) != nil }
-    guard !found.isEmpty else {
+  /// The route of a request.
+  struct Match {
+    let route: Route
+    let parameter: [(name: String, value: String)]
+    /// Set if the path also fits a longer route of other methods. `GET /nodes/a/live` reads the
+    /// node `a/live`; if there is none, the client has most likely used the wrong method.
+    let wrongMethod: Problem?
+  }
+
+  static func find(_ method: HTTPMethod, _ path: String) throws -> Match {
+    func tail(_ route: Route) -> Int { route.pieces.last?.utf8.count ?? 0 }
+    let found = all.indices.filter { all[$0].match(path) != nil }.map { all[$0] }
+    guard let longest = found.map(tail).max() else {
       throw Problem(404, "42883", "there is no such path; /v1/openapi.json has all")
     }
-    func tail(_ place: Int) -> Int { all[place].pieces.last?.utf8.count ?? 0 }
-    guard let place = found.filter({ all[$0].method == method }).max(by: { tail($0) < tail($1) })
-    else {
-      let allowed = Set(
-        found.filter { tail($0) == found.map(tail).max() }.map { all[$0].method.rawValue }
-      ).sorted().joined(separator: ", ")
-      throw Problem(405, "0A000", "this path takes \(allowed)", headers: ["allow": allowed])
+    func wrongMethod() -> Problem {
+      let allowed = found.filter { tail($0) == longest }.map(\.method.rawValue).sorted().joined(
+        separator: ", ")
+      return Problem(405, "0A000", "this path takes \(allowed)", headers: ["allow": allowed])
     }
-    let route = all[place]
-    return (
-      route, try route.parameter.map { [($0, try Target.decode(route.match(path) ?? ""))] } ?? []
-    )
+    guard let route = found.filter({ $0.method == method }).max(by: { tail($0) < tail($1) }) else {
+      throw wrongMethod()
+    }
+    return Match(
+      route: route,
+      parameter: try route.parameter.map { [($0, try Target.decode(route.match(path) ?? ""))] }
+        ?? [],
+      wrongMethod: tail(route) < longest ? wrongMethod() : nil)
   }
 }

@@ -87,18 +87,28 @@ final class Responder: Sendable {
       guard body.isEmpty else { throw Problem.invalid("this page takes no body") }
       return reply
     }
-    let (route, parameter) = try Route.find(method, target.path)
+    let match = try Route.find(method, target.path)
+    do { return try await answer(head, to: target, by: match, body: body, in: call) } catch {
+      guard [400, 404, 415].contains(Problem(error).status) else { throw error }
+      throw match.wrongMethod ?? error
+    }
+  }
+
+  private func answer(
+    _ head: HTTPRequestHead, to target: Target, by match: Route.Match, body: [UInt8], in call: Call
+  ) async throws -> Reply {
+    let route = match.route
     try call.requireRight(for: route)
     if route.hasBody || !body.isEmpty { try head.requireJSON() }
     return try await withTaskExecutorPreference(route.executor(forBodyOf: body.count)) {
-      let fields = try Fields(body: body, texts: target.query + parameter)
+      let fields = try Fields(body: body, texts: target.query + match.parameter)
       let handler = try route.prepare(fields)
       try fields.finish()
       var call = call
       call.once = head[header: "idempotency-key"].map {
         (
           Array($0.utf8),
-          TableRouting.hash(of: Array("\(method.rawValue) \(target.text) ".utf8) + body)
+          TableRouting.hash(of: Array("\(route.method.rawValue) \(target.text) ".utf8) + body)
         )
       }
       return Reply(json: try await handler(call))
