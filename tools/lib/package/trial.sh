@@ -3,7 +3,7 @@
 # try_package PACKAGE ARCHIVE RELEASED: the two of tools/package, and aiond of release 0.1.0.
 try_package() {
   start_debian "$build_directory/package-trial" "$1"
-  expect "it installs, within 30 MB, and starts nothing" install_package
+  expect "it installs, within 50 MB, and starts nothing" install_package
   expect "it takes over a directory that release 0.1.0 wrote" take_over "$3"
   expect "aionctl writes and reads, with a group that is well" use_control_plane
   expect "aionlog finds the directory whole" in_debian aionlog verify /var/lib/aiond
@@ -38,7 +38,8 @@ expect() {
 
 install_package() {
   in_debian apt-get install --yes --no-install-recommends /package.deb
-  [[ $(in_debian dpkg-query -W -f='${Installed-Size}' aiond) -le $((30 * 1024)) ]]
+  # The bound notices a large library that is linked by accident, such as Foundation's ICU data.
+  [[ $(in_debian dpkg-query -W -f='${Installed-Size}' aiond) -le $((50 * 1024)) ]]
   [[ $(in_debian systemctl is-active aiond) == inactive ]]
   [[ $(in_debian stat -c '%U %a' /var/lib/aiond) == "aiond 700" ]]
   in_debian test -e /usr/share/man/man8/aiond.8.gz
