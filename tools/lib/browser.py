@@ -82,9 +82,7 @@ def main(program: str, folder: Path) -> None:
         try:
             dress(browser, "light", 1200)
             browser.get(console)
-            # The page is not loaded again: it must notice the killed node by itself.
-            WebDriverWait(browser, 120, 0.1).until(lambda _: "is down" in browser.page_source)
-            browser.save_screenshot(str(folder / "demo.png"))
+            # The page must notice by itself that the demo has killed the control plane.
             WebDriverWait(browser, 300).until(
                 lambda _: browser.find_element(By.ID, "stale").is_displayed()
             )
@@ -93,8 +91,10 @@ def main(program: str, folder: Path) -> None:
             browser.execute("getLog", {"type": "browser"})
 
             store, console = start_store(program)
-            print("kill n2", file=store.stdin, flush=True)
             browser.get(console)
+            assert "is down" not in browser.page_source
+            # The page is not loaded again: it must notice the killed node by itself.
+            print("kill n2", file=store.stdin, flush=True)
             WebDriverWait(browser, 60).until(lambda _: "is down" in browser.page_source)
             look_at_all(browser, console, folder)
             use_keyboard_without_scripts(browser, console)
