@@ -23,7 +23,9 @@ extension ClusterSnapshot {
     case .changingVoters(let next): assignment.nextVoters = next
     case .revoked: assignment.duty = leads ? .feed : .follow
     case .sealed(let epoch, _):
-      (assignment.duty, assignment.epoch, assignment.leader) = (.follow, epoch, nil)
+      assignment.duty = .follow
+      assignment.epoch = epoch
+      assignment.leader = nil
     }
     assignment.learners = shard.learners
     for each in shard.present {

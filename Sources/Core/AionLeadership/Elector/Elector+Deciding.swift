@@ -22,15 +22,15 @@ extension Elector {
       return []
     }
     var commands: [Command] = []
-    let isReview = now - lastReview >= Self.reviewInterval
+    let isReview = now >= nextReview
     if isReview {
-      lastReview = now
+      nextReview = now + Self.reviewInterval
       commands = reviewStops(at: now)
-      dirty.formUnion(books.keys)
+      dirty.formUnion(shards.keys)
     }
     var choice = LeaderRanking(state, settings: settings)
     var unjudged = dirty.sorted()[...]
-    // A judgement holds a copy of the elector, so a change beside it would copy all of `books`.
+    // A judgement holds a copy of the elector, so a change beside it would copy all of `shards`.
     var failures: [(shard: ShardKey, node: NodeID)] = []
     var settled: [ShardKey] = []
     while commands.count < Self.stepLimit, let key = unjudged.popFirst() {
@@ -39,21 +39,21 @@ extension Elector {
       case .step(let action):
         commands.append(.advanceShard(ShardStep(action, of: key, at: judge.shard.record.revision)))
         if judge.leaderProblem != nil { failures.append((key, judge.shard.leader.node)) }
-      case .rest where isReview && !needsBook(judge.shard) && !judge.hasProblems:
+      case .rest where isReview && !needsTracking(judge.shard) && !judge.hasProblems:
         settled.append(key)
       case .rest, .wait: break
       }
     }
     dirty = Set(unjudged)
-    for (key, node) in failures { books[key]?.failure = (node, now) }
-    for key in settled { books[key] = nil }
+    for (key, node) in failures { shards[key]?.failure = (node, now) }
+    for key in settled { shards[key] = nil }
     return commands
   }
 
   func judge(of key: ShardKey, at now: Instant) -> ShardJudgement? {
     guard let shard = state.hostedShard(key) else { return nil }
-    let book = books[key] ?? ShardBook(revision: shard.record.revision, at: now)
-    return ShardJudgement(shard: shard, book: book, elector: self, now: now)
+    let tracked = shards[key] ?? TrackedShard(revision: shard.record.revision, at: now)
+    return ShardJudgement(shard: shard, tracked: tracked, elector: self, now: now)
   }
 
   /// What a hosted shard waits for, and what its engines have said, in words.
@@ -65,66 +65,30 @@ extension Elector {
     if case .wait(let cause) = judge.verdict(choosing: &choice) {
       lines.append("it waits \(cause)")
     }
-    for heard in judge.book.reports.sorted(by: { $0.node < $1.node }) {
-      guard let problem = heard.report.problem else { continue }
-      let verb = heard.report.position == nil ? "has failed" : "declines to lead"
-      lines.append("the engine on \(heard.node) \(verb): \(problem)")
+    for last in judge.tracked.reports.sorted(by: { $0.node < $1.node }) {
+      guard let problem = last.report.problem else { continue }
+      let verb = last.report.position == nil ? "has failed" : "declines to lead"
+      lines.append("the engine on \(last.node) \(verb): \(problem)")
     }
     return lines
   }
 
   /// The last reported position of a replica; nil for a shard at rest.
   package func position(of key: ShardKey, on node: NodeID) -> ReplicaPosition? {
-    books[key]?[node]?.report.position
+    shards[key]?[node]?.report.position
   }
 
   /// The learners on nodes that run their hosts, of shards whose leaders report.
   package func learners(at now: Instant) -> [HostedLearner] {
-    books.keys.flatMap { key -> [HostedLearner] in
-      guard let judge = judge(of: key, at: now), judge.book.mark(at: now) != nil else { return [] }
+    shards.keys.flatMap { key -> [HostedLearner] in
+      guard let judge = judge(of: key, at: now), judge.tracked.catchUpTarget(at: now) != nil else {
+        return []
+      }
       return judge.shard.learners.filter { state.hostProcess(of: $0.node) != nil }.map {
         HostedLearner(
           shard: key, node: $0.node, offset: judge.report(of: $0)?.position?.offset ?? 0,
           isCaughtUp: judge.isCaughtUp($0))
       }
     }
-  }
-}
-
-/// Breaks ties between replicas that may lead.
-struct LeaderRanking {
-  private let state: ClusterSnapshot
-  private let settings: ReplicaPlacementPolicy
-  private var rules: (table: TableKey, policy: ReplicaPlacementPolicy)?
-  /// The shards that each node has been chosen for, and does not lead yet.
-  private var chosen: [NodeID: Int] = [:]
-
-  init(_ state: ClusterSnapshot, settings: ReplicaPlacementPolicy) {
-    (self.state, self.settings) = (state, settings)
-  }
-
-  /// Nodes that stay come first, then the lease preferences decide, then the number of leaders.
-  mutating func best(
-    of nodes: [NodeID], for table: TableKey, isLeaving: (NodeID) -> Bool
-  ) -> NodeID? {
-    guard nodes.count > 1 else { return note(nodes.first) }
-    if rules?.table != table {
-      rules = (table, settings.overridden(by: state.policy(of: .table(table)), in: state))
-    }
-    let policy = rules?.policy ?? settings
-    func rank(_ node: NodeID) -> (Int, Int, Int, NodeID) {
-      (
-        isLeaving(node) ? 2 : state.node(node)?.isDraining == true ? 1 : 0,
-        policy.leasePreferences.firstIndex { policy.satisfies($0, on: node) } ?? .max,
-        state.replicaCounts(on: node).leaders + chosen[node, default: 0], node
-      )
-    }
-    let best = nodes.min { rank($0) < rank($1) }
-    return note(best)
-  }
-
-  private mutating func note(_ node: NodeID?) -> NodeID? {
-    if let node { chosen[node, default: 0] += 1 }
-    return node
   }
 }

@@ -34,7 +34,8 @@ extension Elector {
         copies[copy.shard, default: []].append((node, copy))
       }
     }
-    var (future, splits) = (ClusterState(state), [Command]())
+    var future = ClusterState(state)
+    var splits = [Command]()
     for (key, held) in copies.sorted(by: { $0.key < $1.key }) where state.shard(key) == nil {
       let start = held.max { $0.copy.position < $1.copy.position }?.copy.start ?? []
       guard let split = future.snapshot.split(making: key, at: start),

@@ -18,7 +18,7 @@ extension Elector {
 
   /// Has the hosts report the positions of all shards on these nodes, for the next seconds.
   package mutating func probe(_ nodes: [NodeID], at now: Instant) {
-    for node in nodes { asked[node] = now + .seconds(3) }
+    for node in nodes { probeEnds[node] = now + .seconds(3) }
     renewProbes(at: now)
   }
 
@@ -61,7 +61,7 @@ extension Elector {
       guard let stop = state.host(of: node)?.stop else { continue }
       let known = nodes[node]?.stop
       let seen = known.flatMap { $0.since == stop.since ? $0.seen : nil } ?? now
-      let fresh = NodeBook(floor: state.applied)
+      let fresh = TrackedNode(floor: state.applied)
       nodes[node, default: fresh].stop = (stop.since, seen)
       if now - seen >= stop.limit.duration { over.append(node) }
     }
@@ -70,12 +70,12 @@ extension Elector {
   }
 
   private mutating func renewProbes(at now: Instant) {
-    asked = asked.filter { $0.value > now }
+    probeEnds = probeEnds.filter { $0.value > now }
     let leaving = nodes.keys.filter {
       isLeaving($0) && state.isLive($0) && state.replicaCounts(on: $0).leaders > 0
     }
     let before = probed
-    probed = Set(leaving + asked.keys).sorted()
+    probed = Set(leaving + probeEnds.keys).sorted()
     let added = probed.filter { !before.contains($0) }
     guard !added.isEmpty else { return }
     round += 1

@@ -1,5 +1,5 @@
 package import AionCatalog
-public import AionModel
+package import AionModel
 
 /// Runs the elections of all hosted shards, for one leader of the control plane. Its inputs are the
 /// catalog and the requests of hosts; its outputs are their assignments, and commands to propose
@@ -11,29 +11,32 @@ package struct Elector: Sendable {
 
   /// The last state that was followed; empty while the cluster has no hosted shard.
   private(set) var state = ClusterSnapshot()
-  var nodes: [NodeID: NodeBook] = [:]
+  var nodes: [NodeID: TrackedNode] = [:]
   /// Only for shards that are not at rest, or were not a moment ago.
-  var books: [ShardKey: ShardBook] = [:]
+  var shards: [ShardKey: TrackedShard] = [:]
   /// The shards with news since the last decision.
   var dirty: Set<ShardKey> = []
   /// The nodes whose shards report their positions, ascending.
   var probed: [NodeID] = []
-  /// The nodes that someone wants to stop, and until when that is remembered.
-  var asked: [NodeID: Instant] = [:]
+  /// The nodes whose stop is being checked, and until when their shards report.
+  var probeEnds: [NodeID: Instant] = [:]
   var round: UInt64
   /// The nodes with news since `takeWoken`.
   var woken: Set<NodeID> = []
-  var lastReview: Instant
+  /// When all tracked shards are judged next.
+  var nextReview: Instant
   let start: Instant
   let settings: ReplicaPlacementPolicy
   /// Whether the voters or learners of a shard have changed, so that planners may go on.
-  package var hasPlacingNews = false
+  package var hasNewsForPlanners = false
 
   /// - Parameters:
   ///   - term: Differs for each leadership of the control plane.
   ///   - start: When the leadership began, or later.
   package init(term: UInt64, settings: ReplicaPlacementPolicy, from start: Instant) {
-    (self.settings, self.start, lastReview) = (settings, start, start)
+    self.settings = settings
+    self.start = start
+    nextReview = start
     var generator = SplitMix64(seed: term)
     round = generator.next() >> 1
   }
@@ -69,7 +72,7 @@ extension Elector {
         (after == nil ? old : new).leadership(of: key.table) != .recorded
           || old.leadership(of: key.table) != .recorded
       else { continue }
-      if before?.voters.map(\.node) != after?.voters.map(\.node) { hasPlacingNews = true }
+      if before?.voters.map(\.node) != after?.voters.map(\.node) { hasNewsForPlanners = true }
       for placement in before?.placements ?? [] {
         touch(key, on: placement.node)
         nodes[placement.node]?.shards.remove(key)
@@ -90,7 +93,7 @@ extension Elector {
   }
 
   private mutating func begin(at now: Instant) {
-    let fresh = NodeBook(floor: state.applied)
+    let fresh = TrackedNode(floor: state.applied)
     for table in state.tables() where table.leadership != .recorded {
       for (key, row) in state.run(of: table.key) {
         for placement in row.shard(key).placements {
@@ -106,8 +109,8 @@ extension Elector {
     let hosts = state.differences(of: HostRecord.self, since: old).map { ($1 ?? $0)?.key }
     for node in Set((described + hosts).compactMap(\.self)) {
       woken.insert(node)
-      if old.host(of: node)?.stop != state.host(of: node)?.stop { hasPlacingNews = true }
-      guard let shards = nodes[node]?.shards else { continue }
+      if old.host(of: node)?.stop != state.host(of: node)?.stop { hasNewsForPlanners = true }
+      guard let keys = nodes[node]?.shards else { continue }
       if old.hostProcess(of: node) != state.hostProcess(of: node) {
         nodes[node]?.floor = state.applied
         nodes[node]?.changed = [:]
@@ -115,7 +118,7 @@ extension Elector {
       let concernsPeers =
         old.node(node)?.rpcEndpoint != state.node(node)?.rpcEndpoint
         || old.host(of: node)?.diskSince != state.host(of: node)?.diskSince
-      for key in shards {
+      for key in keys {
         if concernsPeers { place(key, at: now) } else { consider(key, at: now) }
       }
     }
@@ -124,7 +127,7 @@ extension Elector {
   /// Tells the nodes of a shard that its assignments have changed.
   private mutating func place(_ key: ShardKey, at now: Instant) {
     guard state.leadership(of: key.table) != .recorded, let shard = state.shard(key) else {
-      books[key] = nil
+      shards[key] = nil
       return
     }
     for placement in shard.placements {
@@ -136,112 +139,24 @@ extension Elector {
 
   private mutating func touch(_ key: ShardKey, on node: NodeID) {
     let version = state.applied
-    nodes[node, default: NodeBook(floor: version)].changed[key] = version
+    nodes[node, default: TrackedNode(floor: version)].changed[key] = version
     woken.insert(node)
   }
 
-  /// Opens a book for a shard that is not at rest.
+  /// Begins to track a shard that is not at rest.
   mutating func consider(_ key: ShardKey, at now: Instant) {
-    guard let shard = state.hostedShard(key), books[key] != nil || needsBook(shard) else { return }
+    guard let shard = state.hostedShard(key), shards[key] != nil || needsTracking(shard) else {
+      return
+    }
     let revision = shard.record.revision
-    if books[key] == nil { books[key] = ShardBook(revision: revision, at: now) }
-    if books[key]?.stage.revision != revision { books[key]?.stage = (revision, now) }
+    if shards[key] == nil { shards[key] = TrackedShard(revision: revision, at: now) }
+    if shards[key]?.stage.revision != revision { shards[key]?.stage = (revision, now) }
     dirty.insert(key)
   }
 
-  func needsBook(_ shard: HostedShard) -> Bool {
+  func needsTracking(_ shard: HostedShard) -> Bool {
     shard.isWatched || shard.record.home != nil
       || shard.kind == .granted && !state.isGranteeRunning(shard)
       || !probed.isEmpty && shard.voters.contains { probed.contains($0.node) }
-  }
-}
-
-// MARK: - Hosts
-
-extension Elector {
-  /// Notes a request that is answered with a lease, and its reports.
-  ///
-  /// - Parameter arrival: When it arrived. The lease ends a time to live later at most.
-  package mutating func hear(
-    _ request: HostRequest, as registration: PlacementEpoch, arrival: Instant, now: Instant
-  ) {
-    let (node, end) = (request.node, arrival + request.heartbeat.timeToLive.duration)
-    var book = nodes.removeValue(forKey: node) ?? NodeBook(floor: state.applied)
-    book.formerLeaseEnd = book.leaseEnd(before: registration)
-    var process =
-      book.process.flatMap { $0.registration == registration ? $0 : nil }
-      ?? NodeBook.Process(registration: registration, leaseEnd: end)
-    process.leaseEnd = max(process.leaseEnd, end)
-    // A version of a group that a restore has replaced is below all of this one.
-    let hasTaken = request.known > process.known && request.known <= state.applied
-    if hasTaken {
-      process.known = request.known
-      book.changed = book.changed.filter { $0.value > request.known }
-    }
-    let isNewest = !request.waits && request.sequence > process.sequence
-    if isNewest { process.sequence = request.sequence }
-    if request.isLeaving, !process.isLeaving { (process.isLeaving, lastReview) = (true, start) }
-    process.stored = request.stored ?? process.stored
-    book.process = process
-    nodes[node] = book
-    for report in request.reports where isNewest {
-      guard let shard = state.hostedShard(report.shard), shard.replica(on: node) != nil else {
-        continue
-      }
-      books[shard.key, default: ShardBook(revision: shard.record.revision, at: now)].add(
-        ShardBook.Heard(node: node, process: registration, report: report),
-        isLeader: node == shard.leader.node, at: now)
-      dirty.insert(shard.key)
-    }
-  }
-
-  /// Whether the answer would tell the host something new.
-  package func hasNews(for request: HostRequest) -> Bool {
-    guard let book = nodes[request.node], request.round == round else { return true }
-    guard !state.awaitsConfirmation else { return false }
-    return book.process?.known ?? .zero < book.floor || !book.changed.isEmpty
-  }
-
-  /// - Parameter heartbeat: The answer to the request's heartbeat.
-  package func answer(to request: HostRequest, with heartbeat: HeartbeatAnswer) -> HostAnswer {
-    var answer = HostAnswer(heartbeat)
-    guard case .live = heartbeat.standing, let book = nodes[request.node] else { return answer }
-    (answer.round, answer.probed) = (round, probed)
-    answer.awaitsConfirmation = state.awaitsConfirmation
-    guard !answer.awaitsConfirmation else { return answer }
-    // Another process may have registered while the request waited. Its grants are not for this
-    // one.
-    guard let process = book.process, process.registration == heartbeat.registration,
-      state.hostProcess(of: request.node) == process.registration
-    else { return answer }
-    answer.version = state.applied
-    answer.since = process.known < book.floor ? nil : process.known
-    for key in answer.since == nil ? book.shards.sorted() : book.changed.keys.sorted() {
-      if let assignment = state.assignment(of: key, on: request.node) {
-        answer.assignments.append(assignment)
-      } else {
-        answer.removed.append(key)
-      }
-    }
-    return answer
-  }
-}
-
-extension Refusals {
-  /// The engine's directory has copies of shards, and the catalog does not know it for this node.
-  public static let foreignDisk = NamedRefusal("ZA019") { (node: NodeID) in
-    "the directory of node \(node) has replicas that this cluster does not know for it; check the "
-      + "node's name and the control plane's address, or start with an empty directory"
-  }
-}
-
-extension HostRequest {
-  /// A host drops each copy for which it has no assignment. So a catalog that is not its own must
-  /// never give it any.
-  package func checkDisk(in state: ClusterSnapshot) throws(ClusterError) {
-    let host = state.host(of: node)
-    guard
-      !bringsReplicas || state.awaitsConfirmation || [host?.disk, host?.formerDisk].contains(disk)
-    else { throw Refusals.foreignDisk(node) }
   }
 }

@@ -21,7 +21,7 @@ extension ShardJudgement {
         : wait(for: shard.voters.filter { !isCaughtUp($0) }.map(\.node), atMost: Limit.voter)
     case .survivor, nil:
       let returned = returnedLearners
-      guard !returned.isEmpty, shard.isMajority(isCaughtUp) else { return homecoming }
+      guard !returned.isEmpty, shard.isMajority(isCaughtUp) else { return returnOfLeader }
       return .step(.beginVoters((shard.voters + returned).sorted { $0.node < $1.node }))
     }
   }
@@ -47,7 +47,7 @@ extension ShardJudgement {
 
   /// For a shard whose engine elects.
   func reported(_ choice: inout LeaderRanking) -> Verdict {
-    let claims = book.reports.compactMap { heard in heard.report.election.map { (heard.node, $0) } }
+    let claims = tracked.reports.compactMap { last in last.report.election.map { (last.node, $0) } }
     let valid = claims.filter { $0.1.voters.contains($0.0) }
     if let (node, election) = valid.max(by: { ($0.1.term, $0.0) < ($1.1.term, $1.0) }),
       // During a change of voters, an engine may list the old and the new ones together.
@@ -62,7 +62,7 @@ extension ShardJudgement {
     }
     switch shard.record.goal {
     case nil:
-      guard let (node, returns) = successor(&choice) else { return homecoming }
+      guard let (node, returns) = successor(&choice) else { return returnOfLeader }
       return .step(.aim(at: node, returns: returns))
     case .leader? where age < Limit.voter, .placements? where age < Limit.learner:
       return .wait(.engine)
@@ -80,7 +80,7 @@ extension ShardJudgement {
       .map { ($0, state.host(of: leader.node)?.stop != nil) }
   }
 
-  private var homecoming: Verdict {
+  private var returnOfLeader: Verdict {
     guard let home = shard.record.home, !elector.isLeaving(home) else { return .rest }
     return state.hostProcess(of: home) != nil && shard.voters.contains { $0.node == home }
       ? .step(.aim(at: home, returns: false))
@@ -107,11 +107,12 @@ extension ShardJudgement {
 
   private func place(on wanted: [ShardPlacement]) -> Verdict {
     var next = wanted.filter(\.role.isVoting).map(\.node)
-    let (voters, chief) = (shard.voters.map(\.node), wanted.first { $0.role == .leader }?.node)
-    if let chief, chief != leader.node, voters.contains(chief),
+    let voters = shard.voters.map(\.node)
+    let wantedLeader = wanted.first { $0.role == .leader }?.node
+    if let wantedLeader, wantedLeader != leader.node, voters.contains(wantedLeader),
       next == voters || !next.contains(leader.node)
     {
-      return lead(by: chief)
+      return lead(by: wantedLeader)
     }
     // Only learners differ, as after a restore.
     guard next != voters else {

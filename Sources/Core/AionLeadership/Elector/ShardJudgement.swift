@@ -59,7 +59,7 @@ struct ShardJudgement {
   }
 
   let shard: HostedShard
-  let book: ShardBook
+  let tracked: TrackedShard
   let elector: Elector
   let now: Elector.Instant
 
@@ -68,7 +68,9 @@ struct ShardJudgement {
     ShardReplica(node: shard.leader.node, placing: shard.leader.leaseEpoch)
   }
   /// For how long the shard has been as it is.
-  var age: Duration { book.stage.revision == shard.record.revision ? now - book.stage.seen : .zero }
+  var age: Duration {
+    tracked.stage.revision == shard.record.revision ? now - tracked.stage.seen : .zero
+  }
 
   func verdict(choosing choice: inout LeaderRanking) -> Verdict {
     guard shard.kind == .granted else { return reported(&choice) }
@@ -93,7 +95,7 @@ struct ShardJudgement {
 
   /// The answer of this replica to the shard as it is now.
   func report(of replica: ShardReplica) -> ReplicaReport? {
-    guard let report = book[replica.node]?.report, report.revision == shard.record.revision,
+    guard let report = tracked[replica.node]?.report, report.revision == shard.record.revision,
       report.placing == replica.placing
     else { return nil }
     return report
@@ -101,32 +103,32 @@ struct ShardJudgement {
 
   /// The registration of the process that has sent the node's report, if that still runs.
   func reporter(on node: NodeID) -> PlacementEpoch? {
-    state.hostProcess(of: node).flatMap { $0 == book[node]?.process ? $0 : nil }
+    state.hostProcess(of: node).flatMap { $0 == tracked[node]?.process ? $0 : nil }
   }
 
   func isCaughtUp(_ replica: ShardReplica) -> Bool {
     guard reporter(on: replica.node) != nil, let position = report(of: replica)?.position,
-      report(of: leader)?.position != nil, let mark = book.mark(at: now)
+      report(of: leader)?.position != nil, let target = tracked.catchUpTarget(at: now)
     else { return false }
-    return position >= mark
+    return position >= target
   }
 
   func isWilling(_ node: NodeID) -> Bool {
-    reporter(on: node) != nil && book[node]?.report.problem == nil
+    reporter(on: node) != nil && tracked[node]?.report.problem == nil
   }
 
   /// Whether there is something to remember about an engine.
   var hasProblems: Bool {
-    book.failure.map { now - $0.time < Limit.failure } ?? false
-      || book.reports.contains { $0.report.problem != nil && reporter(on: $0.node) != nil }
+    tracked.failure.map { now - $0.time < Limit.failure } ?? false
+      || tracked.reports.contains { $0.report.problem != nil && reporter(on: $0.node) != nil }
   }
 
   /// Why the engine of the granted leader does not lead.
   var leaderProblem: String? {
-    guard !shard.record.isWithoutGrant, let heard = book[leader.node],
-      heard.report.placing == leader.placing, reporter(on: leader.node) != nil
+    guard !shard.record.isWithoutGrant, let last = tracked[leader.node],
+      last.report.placing == leader.placing, reporter(on: leader.node) != nil
     else { return nil }
-    return heard.report.problem.map { "the engine on \(leader.node) does not lead: \($0)" }
+    return last.report.problem.map { "the engine on \(leader.node) does not lead: \($0)" }
   }
 
   private var leaderLoss: String? {
@@ -149,7 +151,8 @@ extension ShardJudgement {
     let majority = shard.voters.count / 2 + 1
     let silent = shard.present.filter { position($0) == nil }.map(\.node)
     let furthest = shard.present.compactMap(position).max()
-    var (candidates, alone) = (shard.present.filter { position($0) == furthest }, true)
+    var candidates = shard.present.filter { position($0) == furthest }
+    var alone = true
     switch rule {
     case .holders(let holders):
       let missing = holders.filter(silent.contains)
@@ -161,7 +164,8 @@ extension ShardJudgement {
       }
     case .majority, .survivor:
       guard positions.count >= majority else {
-        let (kept, lost) = (shard.voters.filter(shard.present.contains), shard.learners)
+        let kept = shard.voters.filter(shard.present.contains)
+        let lost = shard.learners
         return .wait(
           .majority(
             silent: kept.map(\.node).filter(silent.contains),
@@ -175,7 +179,7 @@ extension ShardJudgement {
     }
     guard isOldLeaseOver(sealedAt: epoch, rule) else { return .wait(.lease(leader.node)) }
     candidates.removeAll { !isWilling($0.node) || !shard.present.contains($0) }
-    if let failure = book.failure, now - failure.time < Limit.failure,
+    if let failure = tracked.failure, now - failure.time < Limit.failure,
       now - failure.time < Limit.lastEntries
         || candidates.contains(where: { $0.node != failure.node })
     {
@@ -196,15 +200,16 @@ extension ShardJudgement {
     if case .holders = rule { return elector.hasOutlastedAllLeases(at: now) }
     guard let longest = state.host(of: leader.node)?.longestLease.duration else { return true }
     if age >= longest { return true }
-    let (node, book) = (state.node(leader.node), elector.nodes[leader.node])
+    let node = state.node(leader.node)
+    let tracked = elector.nodes[leader.node]
     guard let registration = node?.registration?.epoch, registration < leader.placing else {
       // Earlier leaders of the control plane have given their leases before this one began.
       return now >= elector.start + longest
-        && now >= book?.leaseEnd(before: node?.registration?.epoch) ?? now
+        && now >= tracked?.leaseEnd(before: node?.registration?.epoch) ?? now
     }
     // The grantee has been expired, or has taken the seal.
     return node?.isLive == false
-      || book?.process.map { $0.registration == registration && $0.known >= epoch.index } == true
+      || tracked?.process.map { $0.registration == registration && $0.known >= epoch.index } == true
   }
 }
 

@@ -54,7 +54,13 @@ public struct ShardAssignment: Hashable, Sendable {
     shard: ShardKey, routing: TableRouting, range: ShardRange, replica: ShardReplica, duty: Duty,
     epoch: PlacementEpoch, leader: NodeID?, voters: [ShardReplica]
   ) {
-    (self.shard, self.routing, self.range, self.replica) = (shard, routing, range, replica)
-    (self.duty, self.epoch, self.leader, self.voters) = (duty, epoch, leader, voters)
+    self.shard = shard
+    self.routing = routing
+    self.range = range
+    self.replica = replica
+    self.duty = duty
+    self.epoch = epoch
+    self.leader = leader
+    self.voters = voters
   }
 }

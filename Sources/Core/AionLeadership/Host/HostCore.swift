@@ -25,7 +25,7 @@ package struct HostCore: Sendable {
 
   private var timeToLive: Duration { template.heartbeat.timeToLive.duration }
 
-  /// - Parameter request: Says who the host is.
+  /// - Parameter request: Names the node, its process and its disk.
   package init(_ request: HostRequest, holding copies: [StoredReplica]) {
     template = request
     template.bringsReplicas = !copies.isEmpty
@@ -49,7 +49,10 @@ package struct HostCore: Sendable {
   }
 
   /// Asks the control plane to move the leaders away.
-  package mutating func leave() { (template.isLeaving, hasNews) = (true, true) }
+  package mutating func leave() {
+    template.isLeaving = true
+    hasNews = true
+  }
 
   /// Gives up all leases, for ever.
   ///
@@ -83,7 +86,8 @@ extension HostCore {
       request.reports = keys.compactMap { replicas[$0]?.report }
       request.stored = stored?.isSent == false ? stored?.replicas : nil
       unsent.subtract(keys)
-      (stored, hasNews) = (stored.map { ($0.replicas, true) }, false)
+      stored = stored.map { ($0.replicas, true) }
+      hasNews = false
       requests.append(request)
     }
     if isInTouch, !inFlight.contains(where: \.request.waits) {
@@ -131,7 +135,8 @@ extension HostCore {
     guard answer.round != template.round || answer.since == nil && !awaitsConfirmation else {
       return
     }
-    (template.round, stored) = (answer.round, nil)
+    template.round = answer.round
+    stored = nil
     for (key, replica) in replicas where replica.wanted != nil {
       let isWatched = replica.wanted?.isWatched == true || isProbed(replica)
       if isWatched { refresh(key, at: now) }
@@ -146,7 +151,8 @@ extension HostCore {
   }
 
   private mutating func take(_ answer: HostAnswer, at now: Instant) {
-    (version, template.bringsReplicas) = (answer.version, false)
+    version = answer.version
+    template.bringsReplicas = false
     let removed =
       answer.since == nil
       ? Array(Set(replicas.keys).subtracting(answer.assignments.lazy.map(\.shard))) : answer.removed
@@ -170,7 +176,7 @@ extension HostCore {
 extension HostCore {
   private static let silence = "the engine does not answer"
   /// With more replicas that are not at rest, none is asked for its status in haste.
-  private static let crowd = 64
+  private static let busyThreshold = 64
 
   package mutating func takeCalls(at now: Instant) -> [EngineCall] {
     var calls: [EngineCall] = []
@@ -191,8 +197,8 @@ extension HostCore {
 
   package mutating func finish(_ shard: ShardKey, _ outcome: EngineCall.Outcome, at now: Instant) {
     guard var replica = replicas[shard] else { return }
-    let isCrowded = agenda.count > Self.crowd
-    if replica.finish(outcome, at: now, isProbed: isProbed(replica), isCrowded: isCrowded) {
+    let isBusy = agenda.count > Self.busyThreshold
+    if replica.finish(outcome, at: now, isProbed: isProbed(replica), isBusy: isBusy) {
       unsent.insert(shard)
     }
     replicas[shard] = replica.isGone ? nil : replica

@@ -26,7 +26,9 @@ package struct HostRequest: Hashable, Sendable {
   package static let reportLimit = 8_192
 
   package init(_ heartbeat: Heartbeat, disk: DiskID, leadership: LeadershipKind) {
-    (self.heartbeat, self.disk, self.leadership) = (heartbeat, disk, leadership)
+    self.heartbeat = heartbeat
+    self.disk = disk
+    self.leadership = leadership
   }
 
   package var node: NodeID { heartbeat.node }
@@ -52,7 +54,9 @@ package struct ReplicaReport: Hashable, Sendable {
   package var election: ShardElection?
 
   package init(shard: ShardKey, revision: LogIndex, placing: PlacementEpoch) {
-    (self.shard, self.revision, self.placing) = (shard, revision, placing)
+    self.shard = shard
+    self.revision = revision
+    self.placing = placing
   }
 }
 

@@ -40,12 +40,16 @@ struct HostedReplica: Sendable {
   /// Takes an assignment, or its end.
   mutating func want(_ assignment: ShardAssignment?, at now: Instant) {
     guard assignment != wanted || assignment == nil else { return }
-    (wanted, due, pause) = (assignment, now, .zero)
+    wanted = assignment
+    due = now
+    pause = .zero
   }
 
   /// Asks for the status soon, even if the engine is being asked now.
   mutating func refresh(at now: Instant) {
-    (due, pause, isRefreshing) = (now, .zero, running != nil)
+    due = now
+    pause = .zero
+    isRefreshing = running != nil
   }
 
   mutating func beginCall(for shard: ShardKey, at now: Instant) -> EngineCall? {
@@ -56,16 +60,18 @@ struct HostedReplica: Sendable {
       call = wanted == applied?.assignment ? .status(shard) : .assign(wanted)
       epoch = max(epoch, wanted.epoch)
     }
-    (running, self.due, isRefreshing) = ((call, now), nil, false)
+    running = (call, now)
+    self.due = nil
+    isRefreshing = false
     return call
   }
 
   /// - Parameters:
   ///   - isProbed: Whether the position is wanted although the shard is at rest.
-  ///   - isCrowded: Whether many other replicas wait for the engine.
+  ///   - isBusy: Whether many other replicas wait for the engine.
   /// - Returns: Whether the control plane needs the report.
   mutating func finish(
-    _ outcome: EngineCall.Outcome, at now: Instant, isProbed: Bool, isCrowded: Bool
+    _ outcome: EngineCall.Outcome, at now: Instant, isProbed: Bool, isBusy: Bool
   ) -> Bool {
     guard let call = running.take()?.call else { return false }
     let before = report
@@ -77,7 +83,9 @@ struct HostedReplica: Sendable {
       due = due ?? now + pause
       return report != before
     case (.drop, .done), (_, .done(nil)):
-      (applied, report, epoch) = (nil, nil, .zero)
+      applied = nil
+      report = nil
+      epoch = .zero
       due = wanted == nil ? nil : now
       return false
     case (.assign(let assignment), .done(let status?)):
@@ -87,10 +95,10 @@ struct HostedReplica: Sendable {
     }
     let isWatched = isProbed || wanted?.isWatched == true
     if isWatched || isRefreshing || report?.problem != nil {
-      let (first, last): (Duration, Duration) =
-        wanted?.isUrgent == true && !isCrowded
-        ? (.milliseconds(2), .milliseconds(50)) : (.milliseconds(10), .milliseconds(250))
-      pause = min(max(pause * 2, first), last)
+      let isHurried = wanted?.isUrgent == true && !isBusy
+      let shortest = Duration.milliseconds(isHurried ? 2 : 10)
+      let longest = Duration.milliseconds(isHurried ? 50 : 250)
+      pause = min(max(pause * 2, shortest), longest)
       due = due ?? now + pause
     }
     if case .assign = call, isWatched { return true }

@@ -39,7 +39,7 @@ extension ClusterWatch {
         return .propose(CommandBatch(introduction))
       }
       elector.follow(state, at: now)
-      elector.hear(request, as: registration, arrival: arrival.time, now: now)
+      elector.handle(request, as: registration, arrival: arrival.time, now: now)
       return .admitted(answer)
     }
   }

@@ -47,7 +47,8 @@ extension ClusterWatch {
     observed.keepsUnreportedLeaders = rules.keepsUnreportedLeaders
     observed.followsOutage = outageEnd != nil
     for (id, presence) in presences {
-      let (node, reports) = (presence.node, table.reports[id] ?? NodeReports())
+      let node = presence.node
+      let reports = table.reports[id] ?? NodeReports()
       var observation = reports.observation(of: node, age: lookedAt - presence.since)
       observation.isUnheard = node.isLive && node.registration != nil && reports.newest == nil
       observed.nodes[id] = observation

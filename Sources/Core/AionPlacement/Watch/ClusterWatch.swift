@@ -23,7 +23,7 @@ package struct ClusterWatch: Sendable {
   package var elector: Elector
   let rules: MaintenanceRules
   private(set) var presences: [NodeID: Presence] = [:]
-  private(set) var learners = LearnerBook()
+  private(set) var learners = LearnerTable()
   /// Until when the replicas of silent nodes stay after many nodes were silent.
   private(set) var outageEnd: Duration?
   /// The agents that have said goodbye.
@@ -84,7 +84,8 @@ extension ClusterWatch {
     if nodes.areManySilent {
       outageEnd = clock.time + min(rules.replaceAfter, rules.settlingTime)
     } else if let end = outageEnd, end <= clock.time {
-      (outageEnd, isPassDue) = (nil, true)
+      outageEnd = nil
+      isPassDue = true
     }
     isFailoverOpen = nodes.contains { node in
       (!node.isLive || table.reports[node.id]?.fallenFrom.isEmpty == false)
@@ -96,7 +97,7 @@ extension ClusterWatch {
     followShards(in: state)
     elector.follow(state, at: now)
     let caughtUp = learners.note(elector.learners(at: now), in: state, at: clock.time)
-    if caughtUp || exchange(&elector.hasPlacingNews, with: false) { isPassDue = true }
+    if caughtUp || exchange(&elector.hasNewsForPlanners, with: false) { isPassDue = true }
   }
 
   /// The nodes to mark down, as `LivenessTable.takeSilent` finds them.

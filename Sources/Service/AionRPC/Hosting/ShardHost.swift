@@ -31,7 +31,9 @@ public final class ShardHost: Sendable {
     public var attributes: [NodeAttributeConstraint] = []
 
     public init(node: NodeID, address: String, directory: String) {
-      (self.node, self.address, self.directory) = (node, address, directory)
+      self.node = node
+      self.address = address
+      self.directory = directory
     }
   }
 
@@ -51,7 +53,9 @@ public final class ShardHost: Sendable {
     _ configuration: Configuration, _ engine: any ShardEngine, _ plane: RemoteControlPlane,
     _ disk: DiskMark, _ core: HostCore
   ) {
-    (self.configuration, self.engine, self.plane) = (configuration, engine, plane)
+    self.configuration = configuration
+    self.engine = engine
+    self.plane = plane
     self.disk = disk
     self.core = Mutex(core)
   }

@@ -97,8 +97,10 @@ private struct ShardSteps {
   private var epoch: PlacementEpoch { PlacementEpoch(state.applied) }
 
   init(_ shard: HostedShard, in state: ClusterSnapshot) {
-    (self.shard, self.state) = (shard, state)
-    (record, placements) = (shard.record, shard.shard.placements)
+    self.shard = shard
+    self.state = state
+    record = shard.record
+    placements = shard.shard.placements
   }
 
   /// - Returns: Whether the step is possible.
@@ -108,7 +110,8 @@ private struct ShardSteps {
     let leader = shard.leader.node
     switch action {
     case .seal:
-      (record.stage, record.goal) = (.sealed(epoch, .majority), nil)
+      record.stage = .sealed(epoch, .majority)
+      record.goal = nil
       return isGranted
     case .grant(let node, let process, let alone):
       return isGranted && state.hostProcess(of: node) == process && grant(to: node, alone: alone)
@@ -131,11 +134,13 @@ private struct ShardSteps {
       return isGranted && record.stage == .revoked(to: leader) && state.isGranteeRunning(shard)
     case .finishSplit: return isGranted && record.origin.take() != nil
     case .aim(let node, let returns):
-      (record.goal, record.home) = (.leader(node), returns ? record.home ?? leader : nil)
+      record.goal = .leader(node)
+      record.home = returns ? record.home ?? leader : nil
       return record.stage == .serving && record.origin == nil
     case .cancel:
       if !record.isBusy { record.home = nil }
-      (record.stage, record.goal) = (.serving, nil)
+      record.stage = .serving
+      record.goal = nil
       return !shard.record.isWithoutGrant
     case .elected(let node, let voters, let term):
       return shard.kind == .reported && elect(node, among: voters, in: term)
@@ -162,7 +167,8 @@ private struct ShardSteps {
     record.stage = .serving
     for place in placements.indices {
       if placements[place].node == node {
-        (placements[place].role, placements[place].leaseEpoch) = (.leader, epoch)
+        placements[place].role = .leader
+        placements[place].leaseEpoch = epoch
       } else if placements[place].role.isVoting {
         placements[place].role = alone ? .learner : .follower
       }
@@ -176,7 +182,8 @@ private struct ShardSteps {
     placements = placements.compactMap { old in
       var new = old
       if let voter = voters.first(where: { $0.node == old.node }) {
-        (new.role, new.leaseEpoch) = (old.role == .leader ? .leader : .follower, voter.placing)
+        new.role = old.role == .leader ? .leader : .follower
+        new.leaseEpoch = voter.placing
       } else if old.role.isVoting {
         guard wanted.contains(where: { $0.node == old.node }) else { return nil }
         new.role = .learner

@@ -61,7 +61,8 @@ struct ChangeShard: CatalogCommand {
       throw .placementChanged(key, expected: expected, current: current.placements)
     }
     if shard.kind == .granted, state.snapshot.awaitsConfirmation { throw Refusals.unconfirmed(()) }
-    var (record, placements) = (shard.record, current.placements)
+    var record = shard.record
+    var placements = current.placements
     let mayBegin = goal == .survivor || record.stage == .serving && record.origin == nil
     guard mayBegin, record.sibling == nil else { throw Refusals.shardBusy((key, record.words)) }
     record.goal = goal
@@ -80,7 +81,8 @@ struct ChangeShard: CatalogCommand {
       record.goal = .split(at: try state.snapshot.splitPoint(of: key, asked: point))
     case .survivor:
       guard shard.kind == .granted else { throw Refusals.otherLeadership((key, shard.kind)) }
-      (record.stage, record.goal) = (.sealed(PlacementEpoch(state.index), .survivor), nil)
+      record.stage = .sealed(PlacementEpoch(state.index), .survivor)
+      record.goal = nil
     }
     state.store(record, placements, after: shard)
     return .done

@@ -10,7 +10,10 @@ public struct HostIdentity: Hashable, Sendable {
   package var leadership: LeadershipKind
 
   package init(node: NodeID, agent: AgentID, disk: DiskID, leadership: LeadershipKind) {
-    (self.node, self.agent, self.disk, self.leadership) = (node, agent, disk, leadership)
+    self.node = node
+    self.agent = agent
+    self.disk = disk
+    self.leadership = leadership
   }
 }
 
@@ -53,17 +56,21 @@ struct RegisterHost: CatalogCommand {
     guard let registration = try state.requireNode(host.node).registration,
       registration.agent == host.agent
     else { return .done }
-    let (old, index) = (state.snapshot.host(of: host.node), PlacementEpoch(state.index))
+    let old = state.snapshot.host(of: host.node)
+    let index = PlacementEpoch(state.index)
     var new =
       old
       ?? HostRecord(
         key: host.node, agent: host.agent, leadership: host.leadership, disk: host.disk,
         diskSince: index, formerDisk: 0, longestLease: registration.timeToLive)
     if new.disk != host.disk {
-      (new.formerDisk, new.disk, new.diskSince) = (new.disk, host.disk, index)
+      new.formerDisk = new.disk
+      new.disk = host.disk
+      new.diskSince = index
     }
     if new.agent != host.agent { new.stop = nil }
-    (new.agent, new.leadership) = (host.agent, host.leadership)
+    new.agent = host.agent
+    new.leadership = host.leadership
     // A shard names its last leader until the lease of that one is over.
     let mayHoldLease = state.snapshot.replicaCounts(on: host.node).leaders > 0
     if !mayHoldLease || new.longestLease < registration.timeToLive {

@@ -34,7 +34,9 @@ public struct ShardStep: Hashable, Sendable, CustomStringConvertible {
   }
 
   package init(_ action: Action, of shard: ShardKey, at revision: LogIndex) {
-    (self.shard, self.action, self.revision) = (shard, action, revision)
+    self.shard = shard
+    self.action = action
+    self.revision = revision
   }
 
   public var description: String {
@@ -104,7 +106,8 @@ extension ShardStep {
   }
 
   init(_ message: MessageFields) throws(WireError) {
-    let (flag, number) = (try message.number(7) != 0, try message.number(8))
+    let flag = try message.number(7) != 0
+    let number = try message.number(8)
     let action: Action =
       switch try message.number(5) {
       case 1: .seal(reason: try message.text(9))

@@ -4,7 +4,7 @@ import AionModel
 
 /// The learners of all shards, as one leader of the control plane has seen them. Times are those of
 /// `ClusterWatch.time`.
-struct LearnerBook: Sendable {
+struct LearnerTable: Sendable {
   struct Learner: Sendable {
     /// When its node last reported, or else when it was first seen.
     var reported: Duration
@@ -99,7 +99,9 @@ struct LearnerBook: Sendable {
       let position = ShardPosition.inOwnLog(ApplyPosition(each.offset))
       let isWell = each.isCaughtUp || position.isBeyond(learner.position)
       learner.stalled = isWell ? .zero : learner.stalled + min(time - learner.reported, .seconds(1))
-      (learner.failing, learner.reported, learner.position) = (learner.stalled, time, position)
+      learner.failing = learner.stalled
+      learner.reported = time
+      learner.position = position
       if each.isCaughtUp {
         self.hosted.insert(ReplicaCatchupKey(shard: each.shard, node: each.node))
         hasCaughtUp = hasCaughtUp || learner.caughtUpAt == nil

@@ -1,0 +1,95 @@
+package import AionCatalog
+public import AionModel
+
+extension Elector {
+  /// Notes a request that is answered with a lease, and its reports.
+  ///
+  /// - Parameter arrival: When it arrived. The lease ends a time to live later at most.
+  package mutating func handle(
+    _ request: HostRequest, as registration: PlacementEpoch, arrival: Instant, now: Instant
+  ) {
+    let node = request.node
+    let end = arrival + request.heartbeat.timeToLive.duration
+    var tracked = nodes.removeValue(forKey: node) ?? TrackedNode(floor: state.applied)
+    tracked.formerLeaseEnd = tracked.leaseEnd(before: registration)
+    var process =
+      tracked.process.flatMap { $0.registration == registration ? $0 : nil }
+      ?? TrackedNode.Process(registration: registration, leaseEnd: end)
+    process.leaseEnd = max(process.leaseEnd, end)
+    // A version of a group that a restore has replaced is below all of this one.
+    let hasTaken = request.known > process.known && request.known <= state.applied
+    if hasTaken {
+      process.known = request.known
+      tracked.changed = tracked.changed.filter { $0.value > request.known }
+    }
+    let isNewest = !request.waits && request.sequence > process.sequence
+    if isNewest { process.sequence = request.sequence }
+    if request.isLeaving, !process.isLeaving {
+      process.isLeaving = true
+      nextReview = now
+    }
+    process.stored = request.stored ?? process.stored
+    tracked.process = process
+    nodes[node] = tracked
+    for report in request.reports where isNewest {
+      guard let shard = state.hostedShard(report.shard), shard.replica(on: node) != nil else {
+        continue
+      }
+      shards[shard.key, default: TrackedShard(revision: shard.record.revision, at: now)].add(
+        TrackedShard.LastReport(node: node, process: registration, report: report),
+        isLeader: node == shard.leader.node, at: now)
+      dirty.insert(shard.key)
+    }
+  }
+
+  /// Whether the answer would tell the host something new.
+  package func hasNews(for request: HostRequest) -> Bool {
+    guard let tracked = nodes[request.node], request.round == round else { return true }
+    guard !state.awaitsConfirmation else { return false }
+    return tracked.process?.known ?? .zero < tracked.floor || !tracked.changed.isEmpty
+  }
+
+  /// - Parameter heartbeat: The answer to the request's heartbeat.
+  package func answer(to request: HostRequest, with heartbeat: HeartbeatAnswer) -> HostAnswer {
+    var answer = HostAnswer(heartbeat)
+    guard case .live = heartbeat.standing, let tracked = nodes[request.node] else { return answer }
+    answer.round = round
+    answer.probed = probed
+    answer.awaitsConfirmation = state.awaitsConfirmation
+    guard !answer.awaitsConfirmation else { return answer }
+    // Another process may have registered while the request waited. Its grants are not for this
+    // one.
+    guard let process = tracked.process, process.registration == heartbeat.registration,
+      state.hostProcess(of: request.node) == process.registration
+    else { return answer }
+    answer.version = state.applied
+    answer.since = process.known < tracked.floor ? nil : process.known
+    for key in answer.since == nil ? tracked.shards.sorted() : tracked.changed.keys.sorted() {
+      if let assignment = state.assignment(of: key, on: request.node) {
+        answer.assignments.append(assignment)
+      } else {
+        answer.removed.append(key)
+      }
+    }
+    return answer
+  }
+}
+
+extension Refusals {
+  /// The engine's directory has copies of shards, and the catalog does not know it for this node.
+  public static let foreignDisk = NamedRefusal("ZA019") { (node: NodeID) in
+    "the directory of node \(node) has replicas that this cluster does not know for it; check the "
+      + "node's name and the control plane's address, or start with an empty directory"
+  }
+}
+
+extension HostRequest {
+  /// A host drops each copy for which it has no assignment. So a catalog that is not its own must
+  /// never give it any.
+  package func checkDisk(in state: ClusterSnapshot) throws(ClusterError) {
+    let host = state.host(of: node)
+    guard
+      !bringsReplicas || state.awaitsConfirmation || [host?.disk, host?.formerDisk].contains(disk)
+    else { throw Refusals.foreignDisk(node) }
+  }
+}

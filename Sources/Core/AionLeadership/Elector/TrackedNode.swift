@@ -1,0 +1,37 @@
+import AionCatalog
+import AionModel
+
+/// One node, as one leader of the control plane knows it.
+struct TrackedNode: Sendable {
+  typealias Instant = Elector.Instant
+
+  /// The hosted shards with a replica on the node.
+  var shards: Set<ShardKey> = []
+  /// When each assignment has changed that the host is not known to have.
+  var changed: [ShardKey: LogIndex] = [:]
+  /// A host with older assignments needs all of them.
+  var floor: LogIndex
+  /// The registration that was answered last.
+  var process: Process?
+  /// When the leases end that this leader has given to earlier registrations.
+  var formerLeaseEnd: Instant?
+  /// When the reserved stop was first seen.
+  var stop: (since: LogIndex, seen: Instant)?
+
+  struct Process: Sendable {
+    let registration: PlacementEpoch
+    var leaseEnd: Instant
+    /// The highest version that the host has named.
+    var known = LogIndex.zero
+    /// Of the newest request with reports.
+    var sequence: UInt64 = 0
+    var isLeaving = false
+    var stored: [StoredReplica]?
+  }
+
+  /// When the leases end that this leader has given to any other registration than this one.
+  func leaseEnd(before registration: PlacementEpoch?) -> Instant? {
+    [formerLeaseEnd, process?.registration == registration ? nil : process?.leaseEnd]
+      .compactMap(\.self).max()
+  }
+}
