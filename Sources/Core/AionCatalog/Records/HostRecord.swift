@@ -78,11 +78,11 @@ extension ClusterSnapshot {
   package func host(of node: NodeID) -> HostRecord? { hostRecords[node]?.record }
 
   /// The registration of a node that is live and runs a host.
-  package func hostProcess(of node: NodeID) -> PlacementEpoch? {
+  package func hostProcess(of node: NodeID) -> Registration? {
     guard let found = self.node(node), found.isLive, let registration = found.registration,
       host(of: node)?.agent == registration.agent
     else { return nil }
-    return registration.epoch
+    return Registration(at: registration.epoch)
   }
 
   /// The nodes for which a stop is reserved, ascending.

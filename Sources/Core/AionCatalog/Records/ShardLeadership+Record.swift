@@ -38,7 +38,7 @@ extension ShardLeadership {
       let holders = try message.nodes(9)
       let rule: SealRule =
         try message.has(8) ? .survivor : holders.isEmpty ? .majority : .holders(holders)
-      stage = .sealed(PlacementEpoch(try message.number(7)), rule)
+      stage = .sealed(GrantEpoch(try message.number(7)), rule)
     } else if try message.has(6) {
       stage = .revoked(to: try message.node(6))
     } else if try message.has(5) {

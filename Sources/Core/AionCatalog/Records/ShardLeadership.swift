@@ -24,7 +24,7 @@ package struct ShardLeadership: StateRecord {
     /// The grant is revoked, for a hand-over to this node or, if it is the leader, for a split.
     case revoked(to: NodeID)
     /// No replica follows a leader from before this epoch.
-    case sealed(PlacementEpoch, SealRule)
+    case sealed(GrantEpoch, SealRule)
   }
 
   /// The reports that end a seal.
@@ -40,6 +40,9 @@ package struct ShardLeadership: StateRecord {
   package var isBusy: Bool { stage != .serving || goal != nil || origin != nil }
 
   var isEmpty: Bool { !isBusy && home == nil && term == 0 }
+
+  /// The epoch of the seal; nil if the shard is not sealed.
+  package var seal: GrantEpoch? { if case .sealed(let epoch, _) = stage { epoch } else { nil } }
 
   /// Whether the leader of the placements may not serve.
   package var isWithoutGrant: Bool {
@@ -63,6 +66,10 @@ package struct HostedShard: Sendable {
   package let present: [ShardReplica]
 
   package var key: ShardKey { shard.key }
+  /// The last grant, also while the shard is sealed.
+  package var grant: GrantEpoch { GrantEpoch(at: leader.leaseEpoch) }
+  /// The voters whose nodes have returned with another disk.
+  package var lostVoters: [ShardReplica] { voters.filter { !present.contains($0) } }
   /// The new disk of a voter is one, too.
   package var learners: [ShardReplica] { present.filter { !voters.contains($0) } }
 
@@ -99,8 +106,8 @@ extension ClusterSnapshot {
 
   /// Whether the process to which the shard was last granted still runs the leader's node.
   package func isGranteeRunning(_ shard: HostedShard) -> Bool {
-    hostProcess(of: shard.leader.node).map { $0 < shard.leader.leaseEpoch } ?? false
-      && shard.replica(on: shard.leader.node)?.placing == shard.leader.leaseEpoch
+    hostProcess(of: shard.leader.node).map { $0.holds(shard.grant) } ?? false
+      && shard.replica(on: shard.leader.node).map(Placing.init(of:)) == shard.grant.leaderPlacing
   }
 
   /// The changes in progress, in the order of their shards.

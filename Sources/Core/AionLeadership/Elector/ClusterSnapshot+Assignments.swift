@@ -24,7 +24,7 @@ extension ClusterSnapshot {
     case .revoked: assignment.duty = leads ? .feed : .follow
     case .sealed(let epoch, _):
       assignment.duty = .follow
-      assignment.epoch = epoch
+      assignment.epoch = epoch.fencingToken
       assignment.leader = nil
     }
     assignment.learners = shard.learners

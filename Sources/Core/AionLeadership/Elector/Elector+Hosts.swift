@@ -6,7 +6,7 @@ extension Elector {
   ///
   /// - Parameter arrival: When it arrived. The lease ends a time to live later at most.
   package mutating func handle(
-    _ request: HostRequest, as registration: PlacementEpoch, arrival: Instant, now: Instant
+    _ request: HostRequest, as registration: Registration, arrival: Instant, now: Instant
   ) {
     let node = request.node
     let end = arrival + request.heartbeat.timeToLive.duration
@@ -59,7 +59,8 @@ extension Elector {
     guard !answer.awaitsConfirmation else { return answer }
     // Another process may have registered while the request waited. Its grants are not for this
     // one.
-    guard let process = tracked.process, process.registration == heartbeat.registration,
+    guard let process = tracked.process,
+      process.registration == heartbeat.registration.map(Registration.init(at:)),
       state.hostProcess(of: request.node) == process.registration
     else { return answer }
     answer.version = state.applied

@@ -39,7 +39,7 @@ extension ShardJudgement {
         let process = reporter(on: learner.node)
       else { return false }
       return placement.role == .learner && placement.leaseEpoch.index == created
-        && process.index > created
+        && process.isAfter(created)
         && isCaughtUp(learner)
     }
     return Array(returned.prefix(max(0, wanted - shard.voters.count)))

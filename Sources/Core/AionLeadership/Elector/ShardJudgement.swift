@@ -96,13 +96,13 @@ struct ShardJudgement {
   /// The answer of this replica to the shard as it is now.
   func report(of replica: ShardReplica) -> ReplicaReport? {
     guard let report = tracked[replica.node]?.report, report.revision == shard.record.revision,
-      report.placing == replica.placing
+      report.placing == Placing(of: replica)
     else { return nil }
     return report
   }
 
   /// The registration of the process that has sent the node's report, if that still runs.
-  func reporter(on node: NodeID) -> PlacementEpoch? {
+  func reporter(on node: NodeID) -> Registration? {
     state.hostProcess(of: node).flatMap { $0 == tracked[node]?.process ? $0 : nil }
   }
 
@@ -126,7 +126,7 @@ struct ShardJudgement {
   /// Why the engine of the granted leader does not lead.
   var leaderProblem: String? {
     guard !shard.record.isWithoutGrant, let last = tracked[leader.node],
-      last.report.placing == leader.placing, reporter(on: leader.node) != nil
+      last.report.placing == shard.grant.leaderPlacing, reporter(on: leader.node) != nil
     else { return nil }
     return last.report.problem.map { "the engine on \(leader.node) does not lead: \($0)" }
   }
@@ -144,7 +144,7 @@ struct ShardJudgement {
 
 extension ShardJudgement {
   private func failover(
-    sealedAt epoch: PlacementEpoch, by rule: ShardLeadership.SealRule, _ choice: inout LeaderRanking
+    sealedAt epoch: GrantEpoch, by rule: ShardLeadership.SealRule, _ choice: inout LeaderRanking
   ) -> Verdict {
     func position(_ replica: ShardReplica) -> ReplicaPosition? { report(of: replica)?.position }
     let positions = shard.voters.compactMap(position).sorted()
@@ -194,7 +194,7 @@ extension ShardJudgement {
   }
 
   private func isOldLeaseOver(
-    sealedAt epoch: PlacementEpoch, _ rule: ShardLeadership.SealRule
+    sealedAt epoch: GrantEpoch, _ rule: ShardLeadership.SealRule
   ) -> Bool {
     // After a restore, any node may hold a lease from the old group.
     if case .holders = rule { return elector.hasOutlastedAllLeases(at: now) }
@@ -202,14 +202,18 @@ extension ShardJudgement {
     if age >= longest { return true }
     let node = state.node(leader.node)
     let tracked = elector.nodes[leader.node]
-    guard let registration = node?.registration?.epoch, registration < leader.placing else {
+    guard let registration = node?.registration.map({ Registration(at: $0.epoch) }),
+      registration.holds(shard.grant)
+    else {
       // Earlier leaders of the control plane have given their leases before this one began.
       return now >= elector.start + longest
-        && now >= tracked?.leaseEnd(before: node?.registration?.epoch) ?? now
+        && now >= tracked?.leaseEnd(before: node?.registration.map { Registration(at: $0.epoch) })
+          ?? now
     }
     // The grantee has been expired, or has taken the seal.
     return node?.isLive == false
-      || tracked?.process.map { $0.registration == registration && $0.known >= epoch.index } == true
+      || tracked?.process.map { $0.registration == registration && epoch.isIncluded(in: $0.known) }
+        == true
   }
 }
 

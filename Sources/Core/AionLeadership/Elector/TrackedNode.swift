@@ -19,7 +19,7 @@ struct TrackedNode: Sendable {
   var stop: (since: LogIndex, seen: Instant)?
 
   struct Process: Sendable {
-    let registration: PlacementEpoch
+    let registration: Registration
     var leaseEnd: Instant
     /// The highest version that the host has named.
     var known = LogIndex.zero
@@ -30,7 +30,7 @@ struct TrackedNode: Sendable {
   }
 
   /// When the leases end that this leader has given to any other registration than this one.
-  func leaseEnd(before registration: PlacementEpoch?) -> Instant? {
+  func leaseEnd(before registration: Registration?) -> Instant? {
     [formerLeaseEnd, process?.registration == registration ? nil : process?.leaseEnd]
       .compactMap(\.self).max()
   }

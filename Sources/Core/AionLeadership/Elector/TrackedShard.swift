@@ -7,7 +7,7 @@ struct TrackedShard: Sendable {
 
   struct LastReport: Sendable {
     let node: NodeID
-    let process: PlacementEpoch
+    let process: Registration
     let report: ReplicaReport
   }
 

@@ -44,7 +44,7 @@ package struct ReplicaReport: Hashable, Sendable {
   package var shard: ShardKey
   /// Of that assignment.
   package var revision: LogIndex
-  package var placing: PlacementEpoch
+  package var placing: Placing
   /// nil if the engine has failed.
   package var position: ReplicaPosition?
   /// Whether a leader has acknowledged the entry that it wrote for the assignment.
@@ -53,7 +53,7 @@ package struct ReplicaReport: Hashable, Sendable {
   package var problem: String?
   package var election: ShardElection?
 
-  package init(shard: ShardKey, revision: LogIndex, placing: PlacementEpoch) {
+  package init(shard: ShardKey, revision: LogIndex, placing: Placing) {
     self.shard = shard
     self.revision = revision
     self.placing = placing

@@ -1,3 +1,4 @@
+import AionCatalog
 package import AionModel
 
 /// A call of a `ShardEngine`.
@@ -113,7 +114,7 @@ struct HostedReplica: Sendable {
   /// Notes that the engine has not carried out the wanted assignment.
   mutating func fail(_ reason: String) {
     report = wanted.map {
-      ReplicaReport(shard: $0.shard, revision: $0.revision, placing: $0.replica.placing)
+      ReplicaReport(shard: $0.shard, revision: $0.revision, placing: Placing(of: $0.replica))
     }
     report?.problem = reason.cut(to: Self.problemLength)
   }
@@ -123,7 +124,8 @@ struct HostedReplica: Sendable {
   private mutating func note(_ status: ShardStatus) {
     guard let (assignment, written) = applied else { return }
     var new = ReplicaReport(
-      shard: assignment.shard, revision: assignment.revision, placing: assignment.replica.placing)
+      shard: assignment.shard, revision: assignment.revision,
+      placing: Placing(of: assignment.replica))
     new.position = status.position
     new.isConfirmed =
       assignment.duty == .lead && status.acknowledged >= written

@@ -32,7 +32,9 @@ extension ClusterWatch {
     case .propose(let command):
       return .propose(CommandBatch(heartbeat.isGoodbye ? [command] : [command, introduction]))
     case .answer(let answer):
-      guard case .live = answer.standing, let registration = answer.registration else {
+      guard case .live = answer.standing,
+        let registration = answer.registration.map(Registration.init(at:))
+      else {
         return .admitted(answer)
       }
       guard state.hostProcess(of: request.node) == registration else {

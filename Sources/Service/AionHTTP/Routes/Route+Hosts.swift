@@ -1,3 +1,4 @@
+import AionCatalog
 import AionLeadership
 import AionModel
 import AionRPC

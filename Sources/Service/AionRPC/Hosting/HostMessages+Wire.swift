@@ -74,7 +74,7 @@ extension ReplicaReport {
   fileprivate init(_ fields: MessageFields) throws(WireError) {
     self.init(
       shard: try ShardKey(fields), revision: LogIndex(try fields.number(4)),
-      placing: PlacementEpoch(try fields.number(5)))
+      placing: Placing(try fields.number(5)))
     (position, isConfirmed) = (try fields.position(6), try fields.number(7) != 0)
     problem = try fields.texts(8).last?.cut(to: ByteCount(512))
     guard try fields.has(9) else { return }

@@ -110,7 +110,7 @@ private struct ShardSteps {
     let leader = shard.leader.node
     switch action {
     case .seal:
-      record.stage = .sealed(epoch, .majority)
+      record.stage = .sealed(GrantEpoch(at: epoch), .majority)
       record.goal = nil
       return isGranted
     case .grant(let node, let process, let alone):
@@ -213,7 +213,7 @@ private struct ShardSteps {
   /// change to them.
   private mutating func recover(on holders: [NodeID]) {
     add(holders)
-    record.stage = .sealed(epoch, holders.isEmpty ? .majority : .holders(holders))
+    record.stage = .sealed(GrantEpoch(at: epoch), holders.isEmpty ? .majority : .holders(holders))
     record.goal = .placements(shard.shard.stamped(with: .zero).placements)
   }
 

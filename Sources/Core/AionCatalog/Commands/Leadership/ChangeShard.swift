@@ -81,7 +81,7 @@ struct ChangeShard: CatalogCommand {
       record.goal = .split(at: try state.snapshot.splitPoint(of: key, asked: point))
     case .survivor:
       guard shard.kind == .granted else { throw Refusals.otherLeadership((key, shard.kind)) }
-      record.stage = .sealed(PlacementEpoch(state.index), .survivor)
+      record.stage = .sealed(GrantEpoch(state.index.rawValue), .survivor)
       record.goal = nil
     }
     state.store(record, placements, after: shard)

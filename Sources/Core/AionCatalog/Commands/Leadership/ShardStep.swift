@@ -14,7 +14,7 @@ public struct ShardStep: Hashable, Sendable, CustomStringConvertible {
   package enum Action: Hashable, Sendable {
     case seal(reason: String)
     /// Grants the shard to a registration of a node. `alone`: the other voters become learners.
-    case grant(NodeID, process: PlacementEpoch, alone: Bool)
+    case grant(NodeID, process: Registration, alone: Bool)
     /// `returns`: the leader is to get the shard back after its reserved stop.
     case revoke(for: NodeID, returns: Bool)
     case beginVoters([ShardReplica])
@@ -111,7 +111,7 @@ extension ShardStep {
     let action: Action =
       switch try message.number(5) {
       case 1: .seal(reason: try message.text(9))
-      case 2: .grant(try message.node(6), process: PlacementEpoch(number), alone: flag)
+      case 2: .grant(try message.node(6), process: Registration(number), alone: flag)
       case 3: .revoke(for: try message.node(6), returns: flag)
       case 4: .beginVoters(try message.replicas(10))
       case 5: .commitVoters
