@@ -45,7 +45,8 @@ extension ShardJudgement {
     return Array(returned.prefix(max(0, wanted - shard.voters.count)))
   }
 
-  /// For a shard whose engine elects.
+  /// For a shard whose engine elects. A term has one leader, so the claim of the highest term is
+  /// the newest, in whichever order the reports arrive.
   func reported(_ choice: inout LeaderRanking) -> Verdict {
     let claims = tracked.reports.compactMap { last in last.report.election.map { (last.node, $0) } }
     let valid = claims.filter { $0.1.voters.contains($0.0) }

@@ -74,6 +74,8 @@ struct ShardJudgement {
 
   func verdict(choosing choice: inout LeaderRanking) -> Verdict {
     guard shard.kind == .granted else { return reported(&choice) }
+    // The narrowed shard's next entry deletes the rows that have moved. Until a majority has the
+    // sibling's first entry, those rows may be needed to derive the sibling again.
     if let sibling = shard.record.sibling { return .wait(.sibling(sibling)) }
     if case .sealed(let epoch, let rule) = shard.record.stage {
       return failover(sealedAt: epoch, by: rule, &choice)
@@ -82,6 +84,8 @@ struct ShardJudgement {
     switch shard.record.stage {
     case .revoked(let target): return handOver(to: target)
     case .changingVoters:
+      // The confirmed entry is on a majority of the next voters, and with it all earlier writes.
+      // Giving up is safe, too: each write meanwhile is also on a majority of the old voters.
       if report(of: leader)?.isConfirmed == true { return .step(.commitVoters) }
       return age < Limit.bothMajorities
         ? .wait(.confirmation(leader.node))
@@ -93,7 +97,8 @@ struct ShardJudgement {
     }
   }
 
-  /// The answer of this replica to the shard as it is now.
+  /// The answer of this replica to the shard as it is now. A report for an earlier revision may be
+  /// outdated by later writes, and one for another placing is about another copy.
   func report(of replica: ShardReplica) -> ReplicaReport? {
     guard let report = tracked[replica.node]?.report, report.revision == shard.record.revision,
       report.placing == Placing(of: replica)
@@ -140,86 +145,13 @@ struct ShardJudgement {
   }
 }
 
-// MARK: - Failover
-
-extension ShardJudgement {
-  private func failover(
-    sealedAt epoch: GrantEpoch, by rule: ShardLeadership.SealRule, _ choice: inout LeaderRanking
-  ) -> Verdict {
-    func position(_ replica: ShardReplica) -> ReplicaPosition? { report(of: replica)?.position }
-    let positions = shard.voters.compactMap(position).sorted()
-    let majority = shard.voters.count / 2 + 1
-    let silent = shard.present.filter { position($0) == nil }.map(\.node)
-    let furthest = shard.present.compactMap(position).max()
-    var candidates = shard.present.filter { position($0) == furthest }
-    var alone = true
-    switch rule {
-    case .holders(let holders):
-      let missing = holders.filter(silent.contains)
-      guard missing.isEmpty else { return .wait(.reports(missing)) }
-    case .survivor where positions.count < majority:
-      let missing = silent.filter { state.hostProcess(of: $0) != nil }
-      guard furthest != nil, missing.isEmpty || age >= Limit.survivors else {
-        return .wait(.reports(missing.isEmpty ? silent : missing))
-      }
-    case .majority, .survivor:
-      guard positions.count >= majority else {
-        let kept = shard.voters.filter(shard.present.contains)
-        let lost = shard.learners
-        return .wait(
-          .majority(
-            silent: kept.map(\.node).filter(silent.contains),
-            lost: lost.map(\.node).filter { node in shard.voters.contains { $0.node == node } }))
-      }
-      // Every acknowledged write is on one of any majority of the voters.
-      candidates = shard.voters.filter {
-        position($0).map { $0 >= positions[majority - 1] } == true
-      }
-      alone = false
-    }
-    guard isOldLeaseOver(sealedAt: epoch, rule) else { return .wait(.lease(leader.node)) }
-    candidates.removeAll { !isWilling($0.node) || !shard.present.contains($0) }
-    if let failure = tracked.failure, now - failure.time < Limit.failure,
-      now - failure.time < Limit.lastEntries
-        || candidates.contains(where: { $0.node != failure.node })
-    {
-      candidates.removeAll { $0.node == failure.node }
-    }
-    let best = candidates.compactMap(position).max()
-    let nodes = candidates.filter { position($0) == best }.map(\.node)
-    guard let node = choice.best(of: nodes, for: shard.key.table, isLeaving: elector.isLeaving),
-      let process = reporter(on: node)
-    else { return .wait(.willingLeader) }
-    return .step(.grant(node, process: process, alone: alone))
-  }
-
-  private func isOldLeaseOver(
-    sealedAt epoch: GrantEpoch, _ rule: ShardLeadership.SealRule
-  ) -> Bool {
-    // After a restore, any node may hold a lease from the old group.
-    if case .holders = rule { return elector.hasOutlastedAllLeases(at: now) }
-    guard let longest = state.host(of: leader.node)?.longestLease.duration else { return true }
-    if age >= longest { return true }
-    let node = state.node(leader.node)
-    let tracked = elector.nodes[leader.node]
-    guard let registration = node?.registration.map({ Registration(at: $0.epoch) }),
-      registration.holds(shard.grant)
-    else {
-      // Earlier leaders of the control plane have given their leases before this one began.
-      return now >= elector.start + longest
-        && now >= tracked?.leaseEnd(before: node?.registration.map { Registration(at: $0.epoch) })
-          ?? now
-    }
-    // The grantee has been expired, or has taken the seal.
-    return node?.isLive == false
-      || tracked?.process.map { $0.registration == registration && epoch.isIncluded(in: $0.known) }
-        == true
-  }
-}
-
 // MARK: - Hand-over and split
 
 extension ShardJudgement {
+  /// The old leader reports for the revoked grant only after it has ended its lease and stopped
+  /// writing. So its position is final, a voter at that position has every write, and there is no
+  /// lease to wait for. A split needs a majority there, so that any failover of the sibling finds a
+  /// voter that can derive it.
   private func handOver(to target: NodeID) -> Verdict {
     guard let last = report(of: leader)?.position, let own = reporter(on: leader.node) else {
       return age < Limit.oldLeader

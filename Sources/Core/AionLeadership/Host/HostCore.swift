@@ -36,6 +36,9 @@ package struct HostCore: Sendable {
   }
 
   /// The epoch whose leader may read from its own copy of the shard; nil without a lease.
+  ///
+  /// It goes by the wanted assignment, not by the one that the engine has carried out. So a seal
+  /// ends the lease even while the engine hangs, as `HostRequest.known` promises.
   package func leaseEpoch(of shard: ShardKey, at now: Instant) -> PlacementEpoch? {
     guard let wanted = replicas[shard]?.wanted, wanted.duty == .lead,
       template.leadership == .granted, !hasEnded, lease.validFor(at: now) > .zero
@@ -125,6 +128,8 @@ extension HostCore {
     }
     retry = nil
     if answer.heartbeat.registration != lease.registration { stored?.isSent = false }
+    // Answers can overtake each other. An older one could bring back a revoked grant, and changes
+    // since a version that the host lacks could omit a seal.
     if answer.version > version, answer.since ?? .zero <= version { take(answer, at: now) }
     lease.handle(answer.heartbeat, sent: sent)
     // Without assignments the answer vouches for no grant.
@@ -216,4 +221,22 @@ extension HostCore {
   package var needsStoredReplicas: Bool { awaitsConfirmation && stored == nil }
 
   package mutating func note(stored replicas: [StoredReplica]) { stored = (replicas, false) }
+}
+
+// MARK: - Invariants
+
+extension HostCore {
+  /// Takes time for all replicas.
+  package func checkInvariants() {
+    let waiting = inFlight.count(where: \.request.waits)
+    precondition(waiting <= 1, "\(waiting) requests wait")
+    precondition(inFlight.count <= waiting + 1, "\(inFlight.count - waiting) requests report")
+    precondition(template.known <= version, "version \(version) fell below \(template.known)")
+    for (key, replica) in replicas {
+      guard let wanted = replica.wanted else { continue }
+      precondition(wanted.replica.node == template.node, "\(key) is for \(wanted.replica.node)")
+      precondition(wanted.epoch.index <= version, "epoch \(wanted.epoch) passed \(version)")
+      precondition(wanted.duty == .follow || wanted.leader == template.node, "\(key) has 2 leaders")
+    }
+  }
 }

@@ -1,0 +1,109 @@
+import AionCatalog
+import AionModel
+
+extension ShardJudgement {
+  /// What the reports of a sealed shard allow.
+  private enum Candidates {
+    /// `alone`: the other voters may lack writes, and become learners.
+    case replicas([ShardReplica], alone: Bool)
+    case unknown(Cause)
+  }
+
+  /// A grant is safe once the new leader has every acknowledged write, and the old one can no
+  /// longer answer a read from its own copy. The choice among the candidates is only a preference.
+  func failover(
+    sealedAt epoch: GrantEpoch, by rule: ShardLeadership.SealRule, _ choice: inout LeaderRanking
+  ) -> Verdict {
+    switch candidates(by: rule) {
+    case .unknown(let cause): return .wait(cause)
+    case .replicas(let replicas, let alone):
+      guard isOldLeaseOver(sealedAt: epoch, rule) else { return .wait(.lease(leader.node)) }
+      let nodes = preferred(among: replicas)
+      guard let node = choice.best(of: nodes, for: shard.key.table, isLeaving: elector.isLeaving),
+        let process = reporter(on: node)
+      else { return .wait(.willingLeader) }
+      return .step(.grant(node, process: process, alone: alone))
+    }
+  }
+
+  /// A replica that has reported for the seal refuses the old leader, so its position is final.
+  func position(of replica: ShardReplica) -> ReplicaPosition? { report(of: replica)?.position }
+
+  private func candidates(by rule: ShardLeadership.SealRule) -> Candidates {
+    let positions = shard.voters.compactMap(position).sorted()
+    let majority = shard.voters.count / 2 + 1
+    let silent = shard.present.filter { position(of: $0) == nil }.map(\.node)
+    let highest = shard.present.compactMap(position).max()
+    let furthest = shard.present.filter { position(of: $0) == highest }
+    switch rule {
+    case .holders(let holders):
+      // The voters of a backup may be out of date, so their majority proves nothing. The furthest
+      // of all copies has every acknowledged write.
+      let missing = holders.filter(silent.contains)
+      return missing.isEmpty ? .replicas(furthest, alone: true) : .unknown(.reports(missing))
+    case .survivor where positions.count < majority:
+      // Not safe: an operator has accepted that writes may be lost.
+      let missing = silent.filter { state.hostProcess(of: $0) != nil }
+      guard highest != nil, missing.isEmpty || age >= Limit.survivors else {
+        return .unknown(.reports(missing.isEmpty ? silent : missing))
+      }
+      return .replicas(furthest, alone: true)
+    case .majority, .survivor:
+      guard positions.count >= majority else {
+        let intact = shard.voters.filter(shard.present.contains).map(\.node)
+        return .unknown(
+          .majority(silent: intact.filter(silent.contains), lost: shard.lostVoters.map(\.node)))
+      }
+      // An acknowledged write is on a majority, and two majorities share a voter. So a voter that
+      // is as far as each voter of some majority has the write. If three voters report 40, 41 and
+      // 42, the one at 41 may lead, too: entry 42 is on one voter, and was never acknowledged.
+      let needed = positions[majority - 1]
+      return .replicas(
+        shard.voters.filter { position(of: $0).map { $0 >= needed } == true }, alone: false)
+    }
+  }
+
+  /// Whether no process can hold a lease for the last grant any more.
+  ///
+  /// A lease ends a time to live after its request was *sent*, and a leader of the control plane
+  /// answers only requests that arrived while it still led. Each case builds on these two facts.
+  private func isOldLeaseOver(
+    sealedAt epoch: GrantEpoch, _ rule: ShardLeadership.SealRule
+  ) -> Bool {
+    // After a restore, any node may hold a lease from the old group. That group has stopped before
+    // this leader began.
+    if case .holders = rule { return elector.hasOutlastedAllLeases(at: now) }
+    // Only hosts get leases, and a node with a replica keeps the record of its host.
+    guard let longest = state.host(of: leader.node)?.longestLease.duration else { return true }
+    // Each answer since the seal includes the seal, and a host takes that before it extends its
+    // lease. So the last lease is from a request that was sent before the seal.
+    if age >= longest { return true }
+    let node = state.node(leader.node)
+    let contact = elector.nodes[leader.node]
+    let current = node?.registration.map { Registration(at: $0.epoch) }
+    guard current?.holds(shard.grant) == true else {
+      // The grantee was replaced or marked down. It may still run, but gets no new lease. Earlier
+      // leaders gave their leases before this one began, and this one knows when its own end.
+      return now >= elector.start + longest
+        && now >= contact?.leaseEnd(before: current) ?? now
+    }
+    // A node is down and keeps its registration only after a time to live of silence, or after
+    // a goodbye, with which the process has given up its leases.
+    if node?.isLive == false { return true }
+    // The grantee itself says that it has taken the seal, which ends its lease for this shard.
+    guard let process = contact?.process, process.registration == current else { return false }
+    return epoch.isIncluded(in: process.known)
+  }
+
+  /// The furthest willing ones. A leader whose engine has just failed comes last.
+  private func preferred(among replicas: [ShardReplica]) -> [NodeID] {
+    var willing = replicas.filter { isWilling($0.node) && shard.present.contains($0) }
+    if let failure = tracked.failure, now - failure.time < Limit.failure,
+      now - failure.time < Limit.lastEntries || willing.contains(where: { $0.node != failure.node })
+    {
+      willing.removeAll { $0.node == failure.node }
+    }
+    let best = willing.compactMap(position).max()
+    return willing.filter { position(of: $0) == best }.map(\.node)
+  }
+}
