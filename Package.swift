@@ -124,7 +124,8 @@ let programs: [Target] = [
   .executableTarget(
     name: "aionctl",
     dependencies: [
-      "AionModel", "AionText", "AionCatalog", "AionRPC", "AionPasswords", "AionOutput",
+      "AionModel", "AionText", "AionCatalog", "AionLeadership", "AionRPC", "AionPasswords",
+      "AionOutput",
       argumentParser, asn1, crypto, x509,
     ]),
   .target(
@@ -279,9 +280,18 @@ let tests: [Target] = [
     dependencies: [
       "AionModel", "AionWire", "AionText", "AionCatalog", "ErrorSamples", "StockTools",
     ]),
+  .target(
+    name: "SupervisorSupport", dependencies: ["AionModel", "AionCatalog", "AionPlacement"],
+    swiftSettings: driver),
+  .testTarget(
+    name: "AionLeadershipTests",
+    dependencies: [
+      "AionModel", "AionCatalog", "AionLeadership", "AionPlacement", "AionRaftTranscript",
+      "SupervisorSupport",
+    ]),
   .testTarget(
     name: "AionPlacementTests",
-    dependencies: ["AionModel", "AionCatalog", "AionLeadership", "AionPlacement"]),
+    dependencies: ["AionModel", "AionCatalog", "AionPlacement", "SupervisorSupport"]),
   .testTarget(name: "AionHistoryTests", dependencies: ["AionModel", "AionHistory", "aionhistory"]),
   .testTarget(
     name: "AionLogTests",

@@ -1,6 +1,7 @@
 import AionCatalog
 import AionModel
 import AionPlacement
+import SupervisorSupport
 import Testing
 
 /// Six nodes in three zones. The zone of a node is the first letter of its name.
@@ -190,14 +191,13 @@ struct StoredPolicyTests {
     ])
   func change(_ command: Command) async throws {
     try await table(PlacementPolicy(name: "p"), shards: 300, on: ["a1", "b1"])
-    var watch = cluster.watch
     for isDue in [true, false] {
-      watch.look(at: cluster.state, now: .now)
-      #expect(watch.takePassDue() == isDue)
+      cluster.leader.look()
+      #expect(cluster.leader.takeWishForPasses() == isDue)
     }
     var rules = MaintenanceRules()
     rules.options.repair.maxLearnersPerNode = 1_000
-    var pass = ClusterWatch(rules, from: .now, longestLook: .seconds(1))
+    var pass = InstantLeader(rules, on: cluster.plane.log).supervisor.watch
       .pass(over: .default, in: cluster.state)
     pass.steps = [.repair]
     let plane = plane
@@ -205,8 +205,8 @@ struct StoredPolicyTests {
       _ = try await plane.propose(command)
     }
     #expect(outcome.repairs.count == 256 && cluster.learnerCount == 256, "one log entry")
-    watch.look(at: cluster.state, now: .now)
-    let isDue = watch.takePassDue()
+    cluster.leader.look()
+    let isDue = cluster.leader.takeWishForPasses()
     #expect(isDue)
   }
 

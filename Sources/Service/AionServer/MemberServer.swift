@@ -205,7 +205,6 @@ public final class MemberServer: Sendable {
     let search = PeerSearch.task(
       configuration, hasBegun: start.hasBegun, switchboard: switchboard, logger: logger)
     let upgrade = Upgrade.task(configuration.upgrade, switchboard: switchboard, logger: logger)
-    let nodeTasks = configuration.nodeTasks(of: switchboard, logger)
     return MemberServer(
       opened, configuration, plane: plane, endpoint: endpoint, listeners,
       tasks: [
@@ -213,7 +212,8 @@ public final class MemberServer: Sendable {
           await founding?.run()
           switchboard.isFounded.store(true, ordering: .releasing)
         },
-        search, upgrade, Task { await promotion.run() }, Task { await nodeTasks.run() },
+        search, upgrade, Task { await promotion.run() },
+        Task { await switchboard.watch.run(on: switchboard) },
         Task { await switchboard.pulse.run(plane) },
         configuration.metrics.map { factory in
           Task { await MetricsReporter.run(source, to: factory) }
@@ -307,11 +307,6 @@ public final class MemberServer: Sendable {
 }
 
 extension ServerConfiguration {
-  fileprivate func nodeTasks(of switchboard: Switchboard, _ logger: Logger) -> NodeTasks {
-    NodeTasks(
-      switchboard: switchboard, watch: switchboard.watch, lookInterval: nodes.lookInterval,
-      maintenanceInterval: maintenanceInterval, logger: logger)
-  }
 
   fileprivate func endpointSetup(
     for plane: ReplicatedControlPlane, on loop: ReplicaLoop

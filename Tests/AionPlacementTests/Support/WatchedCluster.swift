@@ -1,9 +1,11 @@
 import AionCatalog
 import AionModel
 import AionPlacement
+import SupervisorSupport
 import Testing
 
-/// A catalog, the watch of its leader, and agents that a test plays. The test advances the time.
+/// A catalog, the supervisor of its leader, and agents that a test plays. The test advances the
+/// time.
 final class WatchedCluster {
   private struct Agent {
     var id: AgentID
@@ -12,20 +14,21 @@ final class WatchedCluster {
   }
 
   let plane = InMemoryControlPlane()
-  var watch: ClusterWatch
+  private(set) var leader: InstantLeader
   private let rules: MaintenanceRules
-  /// Nothing depends on when it is.
-  private var now = ContinuousClock.now
+
   private var agents: [NodeID: Agent] = [:]
   private var lastAgent: UInt64 = 0
 
   init(_ configure: (inout MaintenanceRules) -> Void = { _ in }) {
     var rules = ShardingConfiguration().rules
+    rules.passInterval = .seconds(86_400)
     configure(&rules)
     self.rules = rules
-    watch = ClusterWatch(rules, from: now, longestLook: .seconds(1))
+    leader = InstantLeader(rules, on: plane.log)
   }
 
+  var watch: ClusterWatch { leader.supervisor.watch }
   var state: ClusterSnapshot { plane.snapshot() }
 
   static func key(_ number: UInt32) -> ShardKey { ShardDescriptor.voters([], number: number).key }
@@ -80,48 +83,32 @@ final class WatchedCluster {
       timeToLive: try #require(TimeToLive(.seconds(10))), registration: agent.registration,
       progress: agent.progress)
     change(&heartbeat)
-    now += .milliseconds(1)
-    let arrival = (time: now, state: state)
-    while true {
-      switch watch.respond(to: heartbeat, arrival: arrival, in: state) {
-      case .answer(let answer):
-        agents[node]?.registration = answer.registration ?? agent.registration
-        return answer.standing
-      case .propose(let command): try apply(command)
-      case .retry: throw ClusterError.cancelled
-      }
-    }
+    leader.pause(for: .milliseconds(1))
+    var reply: InstantLeader.Reply?
+    leader.ask(.heartbeat(heartbeat)) { reply = $0 }
+    guard case .heartbeat(let answer)? = try reply?.get() else { throw ClusterError.cancelled }
+    agents[node]?.registration = answer.registration ?? agent.registration
+    return answer.standing
   }
 
   /// Time goes by, with a look and a heartbeat of each agent every second.
   func wait(_ seconds: Int) throws {
-    watch.look(at: state, now: now)
+    leader.look()
     for _ in 0..<seconds {
-      now += .seconds(1)
-      watch.look(at: state, now: now)
-      for silent in watch.takeSilent(at: now) {
-        try apply(.expireNode(silent.node, registration: silent.registration))
-      }
-      for registration in watch.takeLostRegistrations() { try apply(registration) }
+      leader.advance(by: .seconds(1))
       for node in agents.keys.sorted() { try beat(node) }
     }
   }
 
   /// The leader does not run for a while.
-  func pause(_ seconds: Int) { now += .seconds(seconds) }
+  func pause(_ seconds: Int) { leader.pause(for: .seconds(seconds)) }
 
-  func changeLeader() { watch = ClusterWatch(rules, from: now, longestLook: .seconds(1)) }
+  func changeLeader() { leader = InstantLeader(rules, on: plane.log, from: leader.now) }
 
   /// Runs a pass, and returns its plans in words.
   @discardableResult
   func maintain(_ change: (inout MaintenancePass) -> Void = { _ in }) async throws -> [String] {
-    watch.look(at: state, now: now)
-    var pass = watch.pass(over: .default, in: state)
-    change(&pass)
-    var applied: [ShardChange] = []
-    try await pass.run(on: plane) { applied += $0.filter(\.isApplied).map(\.change) }
-    watch.note(applied, by: pass, in: state)
-    return applied.map(\.description)
+    try await leader.maintain(change)
   }
 
   /// The replicas of a shard: `a:leader b:follower`.
@@ -135,7 +122,7 @@ final class WatchedCluster {
   var learnerCount: Int { state.shards().reduce(0) { $0 + $1.learners.count } }
 
   var health: ShardHealth {
-    watch.look(at: state, now: now)
+    leader.look()
     var totals = ReplicationTotals(policy: rules.policy)
     totals.update(to: state, lost: watch.lostNodes)
     var survey = ShardSurvey(of: state, by: watch)
@@ -143,7 +130,7 @@ final class WatchedCluster {
   }
 
   var problems: [String] {
-    watch.look(at: state, now: now)
+    leader.look()
     var survey = ShardSurvey(of: state, by: watch)
     return survey.problems(among: Array(state.shards())).flatMap(\.problems)
   }

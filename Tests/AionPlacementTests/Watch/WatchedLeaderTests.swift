@@ -1,6 +1,7 @@
 import AionCatalog
 import AionModel
 import AionPlacement
+import SupervisorSupport
 import Testing
 
 @Suite("Leaders of shards are chosen by the reported positions")
@@ -67,9 +68,9 @@ struct WatchedLeaderTests {
     try cluster.stop("a")
     #expect(try await cluster.maintain().isEmpty)
     #expect(cluster.health.withoutLeader == 3)
-    _ = cluster.watch.takePassDue()
+    _ = cluster.leader.takeWishForPasses()
     try cluster.report("c", with: at(1_000))
-    let isDue = cluster.watch.takePassDue()
+    let isDue = cluster.leader.takeWishForPasses()
     #expect(isDue)
     try await cluster.maintain()
     #expect(cluster.leaders == ["c"])
@@ -352,7 +353,7 @@ struct SuspectReplicaTests {
     try cluster.stop("a")
     try cluster.start("b", "c", with: at(1))
     #expect(try await cluster.maintain().isEmpty)
-    cluster.watch.vouch(for: ["c"], in: .default)
+    cluster.leader.step(.vouch(["c"], in: .default))
     try await cluster.maintain()
     #expect(cluster.leaders == ["c"])
   }

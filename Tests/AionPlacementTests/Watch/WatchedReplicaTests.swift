@@ -1,6 +1,7 @@
 import AionCatalog
 import AionModel
 import AionPlacement
+import SupervisorSupport
 import Testing
 
 @Suite("Down is not lost")
@@ -18,9 +19,9 @@ struct AbsenceTests {
     try cluster.stop("c")
     try cluster.wait(298)
     #expect(try await cluster.maintain().isEmpty)
-    _ = cluster.watch.takePassDue()
+    _ = cluster.leader.takeWishForPasses()
     try cluster.wait(2)
-    let isDue = cluster.watch.takePassDue()
+    let isDue = cluster.leader.takeWishForPasses()
     #expect(isDue)
     #expect(try await cluster.maintain().count == 1 && cluster.learnerCount == 1)
   }
@@ -128,12 +129,12 @@ struct WatchedLearnerTests {
     try cluster.apply(.setNodeDraining("c", to: true))
     #expect(try await cluster.maintain().count == 1)
     #expect(try await cluster.maintain().isEmpty)
-    _ = cluster.watch.takePassDue()
+    _ = cluster.leader.takeWishForPasses()
     try cluster.beat("a")
-    var isDue = cluster.watch.takePassDue()
+    var isDue = cluster.leader.takeWishForPasses()
     #expect(!isDue)
     try cluster.beat("d")
-    isDue = cluster.watch.takePassDue()
+    isDue = cluster.leader.takeWishForPasses()
     #expect(isDue)
     try await cluster.maintain()
     #expect(cluster.replicas() == "a:leader b:follower d:follower")

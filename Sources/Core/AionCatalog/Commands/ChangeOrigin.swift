@@ -46,6 +46,17 @@ public struct ChangeOrigin: Hashable, Sendable {
     encoded = writer.take()
   }
 
+  /// A cause with a line for each shard, as far as there is room; nil without lines.
+  package init?(linesForShards lines: some Sequence<String>) {
+    var cause = ""
+    for line in lines {
+      guard cause.utf8.count + 1 + line.utf8.count <= Self.causeLimit.bytes else { break }
+      cause += cause.isEmpty ? line : "\n" + line
+    }
+    guard !cause.isEmpty else { return nil }
+    self.init(cause: cause)
+  }
+
   init(encoded: [UInt8]) { self.encoded = encoded }
 
   /// The client that made the change. It is nil if the control plane made the change, or a process
@@ -66,9 +77,16 @@ public struct ChangeOrigin: Hashable, Sendable {
     let start = "\(shard): "
     let lines = cause.split(separator: "\n", omittingEmptySubsequences: false)
     let end = lines.firstIndex { $0.hasPrefix(Self.requestPrefix) } ?? lines.endIndex
-    guard let line = lines[..<end].first(where: { $0.hasPrefix(start) }) else { return cause }
-    let request = end < lines.endIndex ? "; " + lines[end...].joined(separator: "\n") : ""
-    return String(line.dropFirst(start.count)) + request
+    let request = end < lines.endIndex ? lines[end...].joined(separator: "\n") : nil
+    guard let line = lines[..<end].first(where: { $0.hasPrefix(start) }) else {
+      // The reasons of other shards do not explain this one.
+      return end > 0 && lines[..<end].allSatisfy(Self.beginsWithShard) ? request : cause
+    }
+    return String(line.dropFirst(start.count)) + (request.map { "; \($0)" } ?? "")
+  }
+
+  private static func beginsWithShard(_ line: Substring) -> Bool {
+    line.prefix { $0 != " " }.filter { !$0.isNumber } == "//shard-:"
   }
 
   private static let requestPrefix = "requested: "

@@ -11,16 +11,14 @@ package struct HostedLearner: Sendable {
 
 extension Elector {
   /// The time between two looks at all shards that are not at rest.
-  package static let reviewInterval = Duration.milliseconds(100)
+  private static let reviewInterval = Duration.milliseconds(100)
   /// The most steps in one log entry.
   private static let stepLimit = 4_096
 
-  /// The commands for the next log entry. Call it again once that is applied or has failed.
-  package mutating func takeCommands(at now: Instant) -> [Command] {
-    guard !state.awaitsConfirmation else {
-      dirty = []
-      return []
-    }
+  /// The next log entry, if there is a step to take. Call it again once that entry is applied or
+  /// has failed.
+  package mutating func takeSteps(at now: Instant) -> CommandBatch? {
+    guard !state.awaitsConfirmation else { return nil }
     var commands: [Command] = []
     let isReview = now >= nextReview
     if isReview {
@@ -32,12 +30,19 @@ extension Elector {
     var unjudged = dirty.sorted()[...]
     // A judgement holds a copy of the elector, so a change beside it would copy all of `shards`.
     var failures: [(shard: ShardKey, node: NodeID)] = []
+    var steps: [ProposedStep] = []
     var settled: [ShardKey] = []
-    while commands.count < Self.stepLimit, let key = unjudged.popFirst() {
+    while commands.count + steps.count < Self.stepLimit, let key = unjudged.popFirst() {
       guard let judge = judge(of: key, at: now) else { continue }
+      func step(_ action: ShardStep.Action) -> ShardStep {
+        ShardStep(action, of: key, at: judge.shard.record.revision)
+      }
       switch judge.verdict(choosing: &choice) {
       case .step(let action):
-        commands.append(.advanceShard(ShardStep(action, of: key, at: judge.shard.record.revision)))
+        let positions = judge.shard.record.seal == nil ? nil : judge.positions
+        steps.append(ProposedStep(step: step(action), positions: positions))
+      case .seal(let cause, let reason):
+        steps.append(ProposedStep(step: step(.seal(reason: reason)), sealCause: cause))
         if judge.leaderProblem != nil { failures.append((key, judge.shard.leader.node)) }
       case .rest where isReview && !needsTracking(judge.shard) && !judge.hasProblems:
         settled.append(key)
@@ -47,7 +52,13 @@ extension Elector {
     dirty = Set(unjudged)
     for (key, node) in failures { shards[key]?.failure = (node, now) }
     for key in settled { shards[key] = nil }
-    return commands
+    for proposed in steps { shards[proposed.step.shard]?.proposed = proposed }
+    var batch = CommandBatch(commands + steps.map { .advanceShard($0.step) })
+    let reasons = steps.lazy.compactMap { own in
+      own.positions.map { "\(own.step.shard): positions: \($0)" }
+    }
+    batch.origin = ChangeOrigin(linesForShards: reasons)
+    return batch.commands.isEmpty ? nil : batch
   }
 
   func judge(of key: ShardKey, at now: Instant) -> ShardJudgement? {

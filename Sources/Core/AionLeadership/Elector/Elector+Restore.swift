@@ -7,12 +7,16 @@ package struct RestoreSurvey: Sendable {
   package var missing: [NodeID] = []
   /// The copies of shards that the catalog does not have. Confirming drops them.
   package var unknown: [ShardKey] = []
-  /// The shards that differ from the backup, each with a line for people.
-  package var differences: [(shard: ShardKey, text: String)] = []
+  /// The shards that differ from the backup.
+  var differences: [RestoreComparison.Finding] = []
   /// The log entries that confirm the restore, in order.
   package var batches: [CommandBatch] = []
 
-  package init() {}
+  package var report: RestoreComparison {
+    RestoreComparison(
+      .unconfirmed,
+      findings: missing.map { .missingNode($0) } + unknown.map { .unknownShard($0) } + differences)
+  }
 }
 
 extension Elector {
@@ -45,7 +49,7 @@ extension Elector {
         continue
       }
       splits.append(split)
-      survey.differences.append((key, "was split off at 0x\(start.hexadecimal)"))
+      survey.differences.append(.split(key, at: start))
     }
     guard splits.isEmpty else {
       // The steps must name the revisions that the new shards will have.
@@ -61,7 +65,7 @@ extension Elector {
         let step = ShardStep(
           .recover(holders: held.map(\.node)), of: key, at: shard.record.revision)
         steps.append(.advanceShard(step))
-        if let text = shard.difference(from: held) { survey.differences.append((key, text)) }
+        if let found = shard.difference(from: held) { survey.differences.append(found) }
       }
     }
     survey.batches =
@@ -84,11 +88,13 @@ extension ClusterSnapshot {
 }
 
 extension HostedShard {
-  fileprivate func difference(from held: [(node: NodeID, copy: StoredReplica)]) -> String? {
-    guard let newest = held.map(\.copy.position.epoch).max() else { return "is held by no node" }
+  fileprivate func difference(
+    from held: [(node: NodeID, copy: StoredReplica)]
+  ) -> RestoreComparison.Finding? {
+    guard let newest = held.map(\.copy.position.epoch).max() else { return .notHeld(key) }
     guard newest > leader.leaseEpoch || held.map(\.node) != present.map(\.node) else { return nil }
-    return
-      "is held by \(held.map(\.node.name).joined(separator: ", ")) at epoch \(newest); the backup "
-      + "has \(present.map(\.node.name).joined(separator: ", ")) at \(leader.leaseEpoch)"
+    return .changed(
+      key, now: .init(held.map(\.node), at: newest),
+      inBackup: .init(present.map(\.node), at: leader.leaseEpoch))
   }
 }

@@ -23,6 +23,7 @@ package struct Elector: Sendable {
   var round: UInt64
   /// The nodes with news since `takeWoken`.
   var woken: Set<NodeID> = []
+  var events: [ShardEvent] = []
   /// When all tracked shards are judged next.
   var nextReview: Instant
   let start: Instant
@@ -49,8 +50,11 @@ package struct Elector: Sendable {
 
   package func hasHost(_ node: NodeID) -> Bool { state.hostProcess(of: node) != nil }
 
-  /// Whether `takeCommands` may have something before the next review.
-  package var hasNews: Bool { !dirty.isEmpty }
+  /// When `takeSteps` may have something; nil in a cluster without hosts.
+  package func nextDecision(after now: Instant) -> Instant? {
+    guard state.applied > .zero, !state.awaitsConfirmation else { return nil }
+    return dirty.isEmpty ? nextReview : now
+  }
 }
 
 // MARK: - The catalog
@@ -67,6 +71,15 @@ extension Elector {
     if old.awaitsConfirmation != new.awaitsConfirmation { woken.formUnion(nodes.keys) }
     guard old.placementEpoch != new.placementEpoch || old.catalogVersion != new.catalogVersion
     else { return }
+    let stepped = new.differences(of: ShardLeadership.self, since: old).compactMap {
+      ($1 ?? $0)?.key
+    }
+    for key in stepped {
+      guard let before = old.hostedShard(key), let after = new.hostedShard(key),
+        let event = event(from: before, to: after, at: now)
+      else { continue }
+      events.append(event)
+    }
     for (before, after) in new.differences(of: ShardDescriptor.self, since: old) {
       guard let key = (after ?? before)?.key,
         (after == nil ? old : new).leadership(of: key.table) != .recorded
@@ -79,9 +92,7 @@ extension Elector {
       }
       place(key, at: now)
     }
-    for (before, after) in new.differences(of: ShardLeadership.self, since: old) {
-      if let key = (after ?? before)?.key { place(key, at: now) }
-    }
+    for key in stepped { place(key, at: now) }
     for (before, after) in new.differences(of: TableDescriptor.self, since: old) {
       // Shards that existed have become a table, or a restored catalog has repeated a split.
       guard let after, after.leadership != .recorded,
@@ -151,6 +162,7 @@ extension Elector {
     let revision = shard.record.revision
     if shards[key] == nil { shards[key] = TrackedShard(revision: revision, at: now) }
     if shards[key]?.stage.revision != revision { shards[key]?.stage = (revision, now) }
+    shards[key]?.follow(shard, in: state, at: now)
     dirty.insert(key)
   }
 

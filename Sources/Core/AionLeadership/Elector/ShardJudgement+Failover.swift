@@ -29,6 +29,16 @@ extension ShardJudgement {
   /// A replica that has reported for the seal refuses the old leader, so its position is final.
   func position(of replica: ShardReplica) -> ReplicaPosition? { report(of: replica)?.position }
 
+  /// Such as "a unknown, b at 7:41, c at 7:42".
+  var positions: String {
+    shard.present.map { replica in
+      let role = shard.voters.contains(replica) ? "" : " (no voter)"
+      let will = report(of: replica)?.problem == nil ? "" : " (cannot lead)"
+      return
+        "\(replica.node) \(position(of: replica).map { "at \($0)" } ?? "unknown")\(role)\(will)"
+    }.joined(separator: ", ")
+  }
+
   private func candidates(by rule: ShardLeadership.SealRule) -> Candidates {
     let positions = shard.voters.compactMap(position).sorted()
     let majority = shard.voters.count / 2 + 1

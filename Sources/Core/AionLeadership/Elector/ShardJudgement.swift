@@ -5,6 +5,7 @@ import AionModel
 struct ShardJudgement {
   enum Verdict {
     case step(ShardStep.Action)
+    case seal(SealCause, reason: String)
     case wait(Cause)
     case rest
   }
@@ -22,14 +23,13 @@ struct ShardJudgement {
     case validElection(NodeID)
 
     var description: String {
-      func list(_ nodes: [NodeID]) -> String { nodes.map(\.name).joined(separator: ", ") }
-      return switch self {
-      case .reports(let nodes): "for the reports of \(list(nodes))"
+      switch self {
+      case .reports(let nodes): "for the reports of \(nodes.names)"
       case .majority(let silent, let lost):
-        "for a majority of its voters" + (silent.isEmpty ? "" : "; no report from \(list(silent))")
-          + (lost.isEmpty ? "" : "; another disk in \(list(lost))")
+        "for a majority of its voters" + (silent.isEmpty ? "" : "; no report from \(silent.names)")
+          + (lost.isEmpty ? "" : "; another disk in \(lost.names)")
           + ". aionctl shards recover --force goes on without them, and may lose writes"
-      case .catchingUp(let nodes): "for \(list(nodes)) to catch up"
+      case .catchingUp(let nodes): "for \(nodes.names) to catch up"
       case .lease(let node): "for the lease of \(node) to end"
       case .willingLeader: "for a replica that is far enough, is live and does not decline"
       case .confirmation(let node): "for \(node) to have an entry acknowledged"
@@ -80,7 +80,8 @@ struct ShardJudgement {
     if case .sealed(let epoch, let rule) = shard.record.stage {
       return failover(sealedAt: epoch, by: rule, &choice)
     }
-    if let reason = leaderLoss ?? leaderProblem { return .step(.seal(reason: reason)) }
+    if let leaderLoss { return leaderLoss }
+    if let leaderProblem { return .seal(.engine, reason: leaderProblem) }
     switch shard.record.stage {
     case .revoked(let target): return handOver(to: target)
     case .changingVoters:
@@ -136,12 +137,14 @@ struct ShardJudgement {
     return last.report.problem.map { "the engine on \(leader.node) does not lead: \($0)" }
   }
 
-  private var leaderLoss: String? {
+  private var leaderLoss: Verdict? {
     guard !state.isGranteeRunning(shard) else { return nil }
-    guard state.isLive(leader.node) else { return "its leader \(leader.node) is down" }
+    guard state.isLive(leader.node) else {
+      return .seal(.nodeDown, reason: "its leader \(leader.node) is down")
+    }
     return shard.present.contains(leader)
-      ? "its leader \(leader.node) has another process"
-      : "its leader \(leader.node) has another disk"
+      ? .seal(.newProcess, reason: "its leader \(leader.node) has another process")
+      : .seal(.newDisk, reason: "its leader \(leader.node) has another disk")
   }
 }
 
@@ -156,7 +159,7 @@ extension ShardJudgement {
     guard let last = report(of: leader)?.position, let own = reporter(on: leader.node) else {
       return age < Limit.oldLeader
         ? .wait(.reports([leader.node]))
-        : .step(.seal(reason: "its leader \(leader.node) has not answered the hand-over"))
+        : .seal(.handOver, reason: "its leader \(leader.node) has not answered the hand-over")
     }
     func hasAll(_ voter: ShardReplica) -> Bool { report(of: voter)?.position == last }
     if target == leader.node {

@@ -18,6 +18,9 @@ struct TrackedShard: Sendable {
   private var newest: (position: ReplicaPosition, time: Instant)?
   private var sample: (position: ReplicaPosition, time: Instant)?
   private var earlier: ReplicaPosition?
+  var proposed: ProposedStep?
+  /// When the shard was first seen without a leader; nil while it has one.
+  var leaderlessSince: Instant?
   /// The last leader whose engine has failed or declined, and when.
   var failure: (node: NodeID, time: Instant)?
 
@@ -46,5 +49,9 @@ struct TrackedShard: Sendable {
   /// A position that the leader had a moment ago.
   func catchUpTarget(at now: Instant) -> ReplicaPosition? {
     newest.flatMap { now - $0.time >= Self.lag ? $0.position : earlier ?? sample?.position }
+  }
+
+  mutating func follow(_ shard: HostedShard, in state: ClusterSnapshot, at now: Instant) {
+    leaderlessSince = shard.record.isWithoutGrant ? leaderlessSince ?? now : nil
   }
 }

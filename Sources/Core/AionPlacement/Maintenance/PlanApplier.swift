@@ -88,7 +88,7 @@ struct PlanApplier<Plane: ControlPlane> {
       }
       do throws(ClusterError) {
         var batch = CommandBatch(commands, placementEpoch: snapshot.placementEpoch)
-        batch.origin = ChangeOrigin(cause: cause(of: feasible.map { plans[$0] }))
+        batch.origin = ChangeOrigin(linesForShards: feasible.map { plans[$0].description })
         let applied = try await proposer.propose(batch)
         for index in feasible { statuses[index] = Plan.applied(applied.placementEpoch) }
       } catch {
@@ -102,17 +102,6 @@ struct PlanApplier<Plane: ControlPlane> {
       statuses[index] = status
     }
     return statuses.compactMap { $0 }
-  }
-
-  /// The cause for the log: a line for each plan, up to the length limit.
-  private func cause<Plan: PlacementPlan>(of plans: [Plan]) -> String {
-    var cause = ""
-    for plan in plans {
-      let line = "\(cause.isEmpty ? "" : "\n")\(plan)"
-      guard cause.utf8.count + line.utf8.count <= ChangeOrigin.causeLimit.bytes else { break }
-      cause += line
-    }
-    return cause
   }
 
   /// Why a plan cannot be carried out; nil if it can.
@@ -171,7 +160,7 @@ extension PlanApplier {
     }
     var batch = CommandBatch(
       .updatePlacement(plan.shard, to: plan.placements, expecting: plan.expected))
-    batch.origin = ChangeOrigin(cause: cause(of: [plan]))
+    batch.origin = ChangeOrigin(linesForShards: [plan.description])
     do throws(ClusterError) { return try await proposer.propose(batch).placementEpoch } catch {
       guard case Refusals.otherLeadership = error else { throw error }
     }

@@ -41,4 +41,11 @@ package struct ShardChangeOutcome: Sendable {
   package let isApplied: Bool
   /// In words.
   package let status: String
+
+  package init(step: MaintenancePass.Step, change: ShardChange, isApplied: Bool, status: String) {
+    self.step = step
+    self.change = change
+    self.isApplied = isApplied
+    self.status = status
+  }
 }

@@ -1,24 +1,16 @@
 package import AionCatalog
-package import AionLeadership
+import AionLeadership
 package import AionModel
 
 extension ClusterWatch {
-  package enum HostResponse: Sendable {
-    /// Have the elector answer with this: at once, or when it has news for the host.
-    case admitted(HeartbeatAnswer)
-    /// Propose this batch, and then ask again with the state after it.
-    case propose(CommandBatch)
-    /// Ask again with a newer state.
-    case retry
-  }
 
   /// As `respond(to:arrival:in:)` for a heartbeat.
   ///
   /// - Throws: `Refusals.foreignDisk`, `Refusals.needsFeatureLevel`.
-  package mutating func respond(
+  mutating func respond(
     to request: HostRequest, arrival: (time: Instant, state: ClusterSnapshot),
     in state: ClusterSnapshot, now: Instant
-  ) throws(ClusterError) -> HostResponse {
+  ) throws(ClusterError) -> Response {
     guard state.featureLevel >= HostRecord.kind.level else {
       throw .needsFeatureLevel(HostRecord.kind.level, current: state.featureLevel)
     }
@@ -29,20 +21,20 @@ extension ClusterWatch {
     let introduction = Command.registerHost(request.identity)
     switch respond(to: heartbeat, arrival: arrival, in: state) {
     case .retry: return .retry
-    case .propose(let command):
-      return .propose(CommandBatch(heartbeat.isGoodbye ? [command] : [command, introduction]))
+    case .propose(let commands):
+      return .propose(heartbeat.isGoodbye ? commands : commands + [introduction])
     case .answer(let answer):
       guard case .live = answer.standing,
         let registration = answer.registration.map(Registration.init(at:))
       else {
-        return .admitted(answer)
+        return .answer(answer)
       }
       guard state.hostProcess(of: request.node) == registration else {
-        return .propose(CommandBatch(introduction))
+        return .propose([introduction])
       }
-      elector.follow(state, at: now)
+
       elector.handle(request, as: registration, arrival: arrival.time, now: now)
-      return .admitted(answer)
+      return .answer(answer)
     }
   }
 }

@@ -3,6 +3,18 @@ import AionLeadership
 package import AionModel
 
 extension ClusterWatch {
+  /// The databases with shards, ascending; none while maintenance is off.
+  package func databasesToMaintain(in state: ClusterSnapshot) -> [DatabaseID] {
+    rules.maintenanceOff == nil ? Set(state.shards().lazy.map(\.key.database)).sorted() : []
+  }
+
+  /// A copy that takes an operator's word as `Supervisor.Input.vouch` does, for a dry run.
+  package func vouching(for nodes: [NodeID], in database: DatabaseID) -> ClusterWatch {
+    var copy = self
+    copy.vouch(for: nodes, in: database)
+    return copy
+  }
+
   /// A maintenance pass by the observations at this moment.
   ///
   /// - Parameter state: The catalog of the last call of `look`.

@@ -1,10 +1,10 @@
-package import AionCatalog
+import AionCatalog
 package import AionLeadership
-package import AionModel
+import AionModel
 
 /// Everything that the leader of a control plane knows about nodes and shards beyond the catalog,
 /// and its decisions: the answers to heartbeats, which nodes are silent, and when a maintenance
-/// pass is due (Docs/Internals/Decisions/0020-liveness.md). Each leadership begins with a new one.
+/// pass is due (Docs/Internals/Decisions/0020-liveness.md). Only its `Supervisor` changes it.
 ///
 /// It reads no clock. The states that it is given must not go back.
 package struct ClusterWatch: Sendable {
@@ -20,7 +20,7 @@ package struct ClusterWatch: Sendable {
   }
 
   package private(set) var table: LivenessTable
-  package var elector: Elector
+  package internal(set) var elector: Elector
   let rules: MaintenanceRules
   private(set) var presences: [NodeID: Presence] = [:]
   private(set) var learners = LearnerTable()
@@ -42,8 +42,8 @@ package struct ClusterWatch: Sendable {
   /// - Parameters:
   ///   - longestLook: As for `LivenessTable`.
   ///   - term: As for `Elector`.
-  package init(
-    _ rules: MaintenanceRules, from start: Instant, longestLook: Duration, term: UInt64 = 0
+  init(
+    _ rules: MaintenanceRules, from start: Instant, longestLook: Duration, term: UInt64
   ) {
     elector = Elector(term: term, settings: rules.policy, from: start)
     self.rules = rules
@@ -61,8 +61,10 @@ package struct ClusterWatch: Sendable {
   /// The time of the last call of `look`.
   var lookedAt: Duration { clock.time }
 
+  mutating func makePassDue() { isPassDue = true }
+
   /// Whether something has happened since the last call that a maintenance pass should act on.
-  package mutating func takePassDue() -> Bool {
+  mutating func takePassDue() -> Bool {
     defer { isPassDue = false }
     return isPassDue
   }
@@ -72,7 +74,7 @@ package struct ClusterWatch: Sendable {
 
 extension ClusterWatch {
   /// Advances the time, and follows the catalog.
-  package mutating func look(at state: ClusterSnapshot, now: Instant) {
+  mutating func look(at state: ClusterSnapshot, now: Instant) {
     clock = (max(clock.lastLook, now), time(at: now))
     let nodes = state.nodes()
     table.look(at: nodes, now: now)
@@ -95,18 +97,18 @@ extension ClusterWatch {
     if newest.differs(from: stored) { isPassDue = true }
     stored = newest
     followShards(in: state)
-    elector.follow(state, at: now)
+
     let caughtUp = learners.note(elector.learners(at: now), in: state, at: clock.time)
     if caughtUp || exchange(&elector.hasNewsForPlanners, with: false) { isPassDue = true }
   }
 
   /// The nodes to mark down, as `LivenessTable.takeSilent` finds them.
-  package mutating func takeSilent(at now: Instant) -> [SilentNode] { table.takeSilent(at: now) }
+  mutating func takeSilent(at now: Instant) -> [SilentNode] { table.takeSilent(at: now) }
 
   /// The registrations to give back to nodes that were marked down and then live, and whose agents
   /// have not registered again within their time to live. Without one, a node whose agent has died
   /// would stay live for ever. Each is given back once, so an operator can still retire an agent.
-  package mutating func takeLostRegistrations() -> [Command] {
+  mutating func takeLostRegistrations() -> [(node: NodeID, command: Command)] {
     let unwatched = presences.values.filter { $0.node.isLive && $0.node.registration == nil }
     return unwatched.sorted { $0.node.id < $1.node.id }.compactMap { presence in
       let node = presence.node
@@ -114,14 +116,15 @@ extension ClusterWatch {
         clock.time - presence.since >= last.timeToLive.duration,
         givenBack.updateValue(last.epoch, forKey: node.id) != last.epoch
       else { return nil }
-      return .registerNode(
+      let command = Command.registerNode(
         node.id, rpcEndpoint: node.rpcEndpoint, agent: last.agent, timeToLive: last.timeToLive,
         renewing: last.epoch)
+      return (node.id, command)
     }
   }
 
   /// As `LivenessTable.settle`.
-  package mutating func settle(_ silent: SilentNode) { table.settle(silent) }
+  mutating func settle(_ silent: SilentNode) { table.settle(silent) }
 
   private mutating func presence(of node: NodeDescriptor) -> Presence {
     let known = presences[node.id]
@@ -158,10 +161,10 @@ extension ClusterWatch {
 // MARK: - Heartbeats
 
 extension ClusterWatch {
-  package enum Response: Sendable {
+  enum Response: Sendable {
     case answer(HeartbeatAnswer)
-    /// Propose this command, and then ask again with the state after it.
-    case propose(Command)
+    /// Propose these commands, and then ask again with the state after them.
+    case propose([Command])
     /// Ask again with a newer state.
     case retry
   }
@@ -169,7 +172,7 @@ extension ClusterWatch {
   /// - Parameters:
   ///   - arrival: The time and the catalog when the heartbeat arrived.
   ///   - state: The catalog after a linearizable read that began after the heartbeat arrived.
-  package mutating func respond(
+  mutating func respond(
     to heartbeat: Heartbeat, arrival: (time: Instant, state: ClusterSnapshot),
     in state: ClusterSnapshot
   ) -> Response {
@@ -195,12 +198,13 @@ extension ClusterWatch {
       noteReport(in: heartbeat, as: registration, arrival: arrival, in: state)
       return answer(.live(for: registration.timeToLive.duration), registration.epoch)
     case .register(let renewing):
-      return .propose(
+      return .propose([
         .registerNode(
           heartbeat.node, rpcEndpoint: heartbeat.rpcEndpoint, agent: heartbeat.agent,
-          timeToLive: heartbeat.timeToLive, renewing: renewing))
+          timeToLive: heartbeat.timeToLive, renewing: renewing)
+      ])
     case .depart(let registration):
-      return .propose(.expireNode(heartbeat.node, registration: registration))
+      return .propose([.expireNode(heartbeat.node, registration: registration)])
     case .tell(let standing): return answer(standing)
     }
   }
@@ -247,12 +251,12 @@ extension ClusterWatch {
   /// Remembers the learners that a pass has staged or given up.
   ///
   /// - Parameter state: The catalog after the changes.
-  package mutating func note(
-    _ applied: [ShardChange], by pass: MaintenancePass, in state: ClusterSnapshot
+  mutating func note(
+    _ outcomes: [ShardChangeOutcome], by pass: MaintenancePass, in state: ClusterSnapshot
   ) {
     followShards(in: state)
     let before = pass.observed.learners
-    for change in applied {
+    for change in outcomes.filter(\.isApplied).map(\.change) {
       func key(_ node: NodeID) -> ReplicaCatchupKey {
         ReplicaCatchupKey(shard: change.shard, node: node)
       }
@@ -276,7 +280,7 @@ extension ClusterWatch {
   }
 
   /// Takes an operator's word that the replicas of a database on these nodes are caught up.
-  package mutating func vouch(for nodes: [NodeID], in database: DatabaseID) {
+  mutating func vouch(for nodes: [NodeID], in database: DatabaseID) {
     for node in nodes {
       table.reports[node]?.fallenFrom.forEachPosition { log, _ in
         if case .own(let shard) = log, shard.database != database { return }

@@ -13,6 +13,11 @@ package struct MaintenanceRules: Sendable {
   /// position.
   package var keepsUnreportedLeaders = false
 
+  /// The time between two maintenance passes that no event has asked for; nil for no passes at all.
+  package var passInterval: Duration? = .seconds(10)
+  /// The setting that keeps the leader from moving replicas by itself; nil if there is none.
+  package var maintenanceOff: String?
+
   package init() {}
 
   /// How long a learner may make no progress before its shard counts as stuck.

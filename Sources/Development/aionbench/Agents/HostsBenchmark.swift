@@ -28,31 +28,41 @@ struct HostsBenchmark: ParsableCommand {
   private func measure(_ count: Int) throws -> String {
     let (clock, now) = (ContinuousClock(), ContinuousClock.now)
     var (state, requests) = try cluster(shards: count)
-    var watch = ClusterWatch(MaintenanceRules(), from: now, longestLook: .seconds(3_600))
+    var supervisor = Supervisor(.init(MaintenanceRules()), seed: 0, from: now)
+    func send(_ place: Int) -> Supervisor.Output {
+      let id = Supervisor.RequestID(UInt64(place))
+      return supervisor.step(
+        .request(id, .host(requests[place]), (now, state.snapshot)), in: state.snapshot, at: now)
+    }
     func ask(_ place: Int) throws {
-      let (request, snapshot) = (requests[place], state.snapshot)
-      guard
-        case .admitted(let heartbeat) = try watch.respond(
-          to: request, arrival: (now, snapshot), in: snapshot, now: now)
-      else { throw ValidationError("\(request.node) is not admitted") }
-      requests[place].known = watch.elector.answer(to: request, with: heartbeat).version
+      guard case .host(let answer)? = try send(place).answers.first?.answer.get()
+      else { throw ValidationError("\(requests[place].node) is not admitted") }
+      requests[place].known = answer.version
+      requests[place].round = answer.round
     }
     let first = try clock.measure { for place in requests.indices { try ask(place) } }
     let rounds = try (0..<9).map { _ in
       try clock.measure { for place in requests.indices { try ask(place) } }
+    }
+    for place in requests.indices {
+      requests[place].waits = true
+      _ = send(place)
     }
     let key = ShardKey(database: .default, relation: 16_384, shard: 0)
     _ = try state.apply(
       CommandBatch(.changeShard(key, to: .leader(requests[1].node))),
       at: state.snapshot.applied.next
     ).get()
-    let change = clock.measure { watch.elector.follow(state.snapshot, at: now) }
+    var woken = 0
+    let change = clock.measure {
+      woken = supervisor.step(.newState, in: state.snapshot, at: now).answers.count
+    }
     func micro(_ time: Duration) -> Int { Int(time / .microseconds(1)) }
     return
       "\(count) shards: a new leader tells all hosts in \(micro(first) / 1_000) ms; "
       + "a request at rest "
       + "\(micro(rounds.sorted()[4] * 1_000 / hosts)) ns; a change \(micro(change)) µs, wakes "
-      + "\(watch.elector.takeWoken().count) hosts"
+      + "\(woken) hosts"
   }
 
   /// Tables of a hundred shards, each shard on three neighbouring hosts.

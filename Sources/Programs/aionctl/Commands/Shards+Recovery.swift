@@ -69,9 +69,10 @@ extension Shards {
 
     func run() async throws {
       try await connection.show { plane in
-        var sheet = Sheet("finding")
-        for line in try await plane.ask(elector: apply ? .confirm(force: force) : .survey) {
-          sheet.add(.text(line))
+        let answer = try await plane.ask(elector: apply ? .confirm(force: force) : .survey)
+        var sheet = Sheet(columns: ["finding"], rows: answer.asLines.map { [.text($0)] })
+        if case .restore(let report) = answer, connection.printing.format != .table {
+          report.addFacts(to: &sheet)
         }
         return sheet
       }

@@ -42,7 +42,7 @@ extension Route {
     )
     return { call in
       try call.requireRight(for: [node])
-      return try await call.source.send(.stop([node], for: limit), for: call.client)
+      return try await call.source.send(.stop([node], for: limit), for: call.client).asLines
     }
   }
 }

@@ -20,7 +20,7 @@ package protocol APISource: Sendable {
   ) async throws(ClusterError) -> HostAnswer
   func send(
     _ request: ElectorRequest, for client: ClientIdentity
-  ) async throws(ClusterError) -> [String]
+  ) async throws(ClusterError) -> ElectorAnswer
   func forecast(
     _ request: ForecastRequest, for client: ClientIdentity
   ) async throws(ClusterError) -> [String]

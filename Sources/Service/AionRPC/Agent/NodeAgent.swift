@@ -1,5 +1,6 @@
 import AionCatalog
 public import AionModel
+import AionPlacement
 
 /// Keeps a node live in the control plane, from inside the process that is the node.
 ///
@@ -200,11 +201,4 @@ extension NodeAgent.Configuration {
 
 extension TimeToLive {
   fileprivate static let longest = Duration.milliseconds(Int64(UInt32.max))
-}
-
-extension ClusterError {
-  /// The refusal of a time to live that is not allowed; SQLSTATE 22023, invalid parameter value.
-  package static func timeToLive(_ asked: String, allowed: String) -> ClusterError {
-    .other(sqlState: "22023", message: "a node's time to live cannot be \(asked): \(allowed)")
-  }
 }

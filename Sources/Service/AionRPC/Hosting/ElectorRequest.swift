@@ -9,10 +9,9 @@ package import AionWire
 package protocol HostService: Sendable {
   func answer(host request: HostRequest) async throws(ClusterError) -> HostAnswer
 
-  /// - Returns: Lines for people.
   func answer(
     elector request: ElectorRequest, author: ChangeOrigin.Author?
-  ) async throws(ClusterError) -> [String]
+  ) async throws(ClusterError) -> ElectorAnswer
 }
 
 /// A request that needs the reports of hosts, which only the leader has.
@@ -30,7 +29,7 @@ package enum ElectorRequest: Hashable, Sendable, GroupRequest {
   package var isShort: Bool { false }
 
   /// The number of the request among the operations.
-  private static var number: UInt32 { 15 }
+  static var number: UInt32 { 15 }
 
   package func encode(into writer: inout WireWriter) {
     writer.message(Self.number) { fields in
@@ -42,7 +41,13 @@ package enum ElectorRequest: Hashable, Sendable, GroupRequest {
       case .confirm(let force): fields.alwaysVarint(3, force ? 1 : 0)
       case .view(let target): fields.string(4, target)
       }
+      fields.bool(5, true)
     }
+  }
+
+  /// Whether the sender of this request reads more than `ElectorAnswer.lines`.
+  static func readsTypedAnswers(_ reader: WireReader) throws(WireError) -> Bool {
+    try MessageFields(reader).required(number).number(5) != 0
   }
 
   /// - Throws: `missingField` for any other request.
@@ -71,10 +76,11 @@ extension OperationServer {
   }
 
   func send(
-    _ request: ElectorRequest, of client: ClientIdentity, through items: ItemStream
+    _ request: ElectorRequest, isTyped: Bool, of client: ClientIdentity, through items: ItemStream
   ) async throws(ClusterError) {
     guard let service = service as? any HostService else { throw .watchesNoShards }
-    let lines = try await service.answer(elector: request, author: client.origin.author)
-    guard await items.send(ForecastPage(notes: lines).encoded()) else { throw .cancelled }
+    let answer = try await service.answer(elector: request, author: client.origin.author)
+    let page = isTyped ? answer : .lines(answer.asLines)
+    guard await items.send(page.encoded()) else { throw .cancelled }
   }
 }

@@ -10,7 +10,7 @@ extension HostRequest: GroupRequest {
   package var isShort: Bool { !waits }
 
   /// The number of the request among the operations.
-  private static var number: UInt32 { 14 }
+  static var number: UInt32 { 14 }
 
   package func encode(into writer: inout WireWriter) {
     writer.message(Self.number) { fields in

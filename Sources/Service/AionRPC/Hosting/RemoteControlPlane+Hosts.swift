@@ -54,15 +54,15 @@ extension RemoteControlPlane {
     }
   }
 
-  package func ask(elector request: ElectorRequest) async throws(ClusterError) -> [String] {
+  package func ask(elector request: ElectorRequest) async throws(ClusterError) -> ElectorAnswer {
     try await timed { () async throws(ClusterError) in
-      var lines: [String]?
+      var answer: ElectorAnswer?
       _ = try await self.link.answer(to: request) { payload in
-        lines = (try? ForecastPage(decoding: payload))?.notes
-        return lines != nil
+        answer = try? ElectorAnswer(decoding: payload)
+        return answer != nil
       }
-      guard let lines else { throw .unreadable }
-      return lines
+      guard let answer else { throw .unreadable }
+      return answer
     }
   }
 

@@ -1,6 +1,7 @@
 import AionCatalog
 public import AionLeadership
 public import AionModel
+import AionPlacement
 import Synchronization
 
 /// Runs a node's part of its shards' elections, inside the engine's process.

@@ -14,7 +14,7 @@ package enum ForecastRequest: Hashable, Sendable {
 
 extension ForecastRequest: WireMessage {
   /// The number of the request among the operations.
-  private static var number: UInt32 { 13 }
+  static var number: UInt32 { 13 }
 
   package func encode(into writer: inout WireWriter) {
     writer.message(Self.number) { fields in

@@ -1,6 +1,7 @@
 import AionCatalog
 package import AionLeadership
 import AionModel
+import AionWire
 
 /// The requests of clients that came after `Operation`, a released enum that gets no new cases.
 package enum FurtherRequest: Sendable {
@@ -10,34 +11,44 @@ package enum FurtherRequest: Sendable {
   case query(QueryRequest)
   case forecast(ForecastRequest)
   case host(HostRequest)
-  case elector(ElectorRequest)
+  case elector(ElectorRequest, isTyped: Bool)
 
+  /// Nil for any other request, and for one that cannot be read.
   package init?(_ payload: [UInt8]) {
-    if let request = try? HostRequest(decoding: payload) {
-      self = .host(request)
-    } else if let request = try? ElectorRequest(decoding: payload) {
-      self = .elector(request)
-    } else if let request = try? MaintenanceRequest(decoding: payload) {
-      self = .maintain(request)
-    } else if let request = try? PolicyRequest(decoding: payload) {
-      self = .policies(request)
-    } else if let request = try? ShardHealthRequest(decoding: payload) {
-      self = .health(request)
-    } else if let request = try? QueryRequest(decoding: payload) {
-      self = .query(request)
-    } else if let request = try? ForecastRequest(decoding: payload) {
-      self = .forecast(request)
-    } else {
+    let found = try? WireReader.reading(payload) { reader throws(WireError) -> Self? in
+      var fields = reader
+      while let field = try fields.next() {
+        if let request = try Self(number: field.number, from: &reader) { return request }
+        try fields.skip(field)
+      }
       return nil
+    }
+    guard let found else { return nil }
+    self = found
+  }
+
+  private init?(number: UInt32, from reader: inout WireReader) throws(WireError) {
+    switch number {
+    case MaintenanceRequest.number, MaintenanceRequest.numberWithOptions:
+      self = .maintain(try MaintenanceRequest(from: &reader))
+    case ShardHealthRequest.number: self = .health(try ShardHealthRequest(from: &reader))
+    case QueryRequest.number: self = .query(try QueryRequest(from: &reader))
+    case PolicyRequest.number: self = .policies(try PolicyRequest(from: &reader))
+    case ForecastRequest.number: self = .forecast(try ForecastRequest(from: &reader))
+    case HostRequest.number: self = .host(try HostRequest(from: &reader))
+    case ElectorRequest.number:
+      let isTyped = try ElectorRequest.readsTypedAnswers(reader)
+      self = .elector(try ElectorRequest(from: &reader), isTyped: isTyped)
+    default: return nil
     }
   }
 
   var neededRole: ClientRole {
     switch self {
     case .maintain(let request): request.neededRole
-    case .policies, .health, .query, .forecast, .elector(.survey), .elector(.view): .reader
-    case .host, .elector(.stop): .writer
-    case .elector(.confirm): .admin
+    case .policies, .health, .query, .forecast, .elector(.survey, _), .elector(.view, _): .reader
+    case .host, .elector(.stop, _): .writer
+    case .elector(.confirm, _): .admin
     }
   }
 
@@ -45,7 +56,7 @@ package enum FurtherRequest: Sendable {
   var nodes: [NodeID] {
     switch self {
     case .host(let request): [request.node]
-    case .elector(.stop(let nodes, _)): nodes
+    case .elector(.stop(let nodes, _), _): nodes
     case .maintain, .policies, .health, .query, .forecast, .elector: []
     }
   }
@@ -58,7 +69,7 @@ package enum FurtherRequest: Sendable {
     case .query(let request): request.mayBeRepeated
     case .forecast(let request): request.mayBeRepeated
     case .host(let request): request.mayBeRepeated
-    case .elector(let request): request.mayBeRepeated
+    case .elector(let request, _): request.mayBeRepeated
     }
   }
 }
@@ -96,7 +107,8 @@ extension OperationServer {
     case .health(let request): try await sendHealth(request, through: items)
     case .forecast(let request): try await sendForecast(request, through: items)
     case .host(let request): return try await answer(host: request, through: items)
-    case .elector(let request): try await send(request, of: client, through: items)
+    case .elector(let request, let isTyped):
+      try await send(request, isTyped: isTyped, of: client, through: items)
     case .query(let request):
       return .read(try request.query.readAnswer(from: await service.snapshot(request.freshness)))
     }

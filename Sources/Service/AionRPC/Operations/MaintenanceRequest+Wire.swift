@@ -6,9 +6,9 @@ package import AionWire
 
 extension MaintenanceRequest: WireMessage {
   /// The number of the request among the operations.
-  private static var number: UInt32 { 8 }
+  static var number: UInt32 { 8 }
   /// That of a request with options, which a server of an earlier release must refuse, not ignore.
-  private static var numberWithOptions: UInt32 { 9 }
+  static var numberWithOptions: UInt32 { 9 }
 
   package func encode(into writer: inout WireWriter) {
     writer.message(hasOptions ? Self.numberWithOptions : Self.number) {

@@ -16,7 +16,7 @@ package struct PolicyRequest: Hashable, Sendable, GroupRequest {
   package var isShort: Bool { false }
 
   /// The number of the request among the operations.
-  private static var number: UInt32 { 12 }
+  static var number: UInt32 { 12 }
 
   package func encode(into writer: inout WireWriter) {
     writer.message(Self.number) { fields in

@@ -17,7 +17,7 @@ package struct QueryRequest: Sendable {
 
 extension QueryRequest: WireMessage {
   /// The number of the request among the operations.
-  private static var number: UInt32 { 11 }
+  static var number: UInt32 { 11 }
 
   package func encode(into writer: inout WireWriter) {
     writer.message(Self.number) {

@@ -20,7 +20,7 @@ package struct ShardHealthRequest: Hashable, Sendable {
 
 extension ShardHealthRequest: WireMessage {
   /// The number of the request among the operations.
-  private static var number: UInt32 { 10 }
+  static var number: UInt32 { 10 }
 
   package func encode(into writer: inout WireWriter) {
     writer.message(Self.number) {

@@ -95,13 +95,11 @@
 
     func send(
       _ request: ElectorRequest, for client: ClientIdentity
-    ) async throws(ClusterError) -> [String] {
+    ) async throws(ClusterError) -> ElectorAnswer {
       try await atLeader(request, for: client) { () throws(ClusterError) in
-        try await withTaskExecutorPreference(BulkExecutor.shared) { () throws(ClusterError) in
-          try await answer(elector: request, author: client.origin.author)
-        }
-      } read: {
-        try Self.notes(in: $1)
+        try await answer(elector: request, author: client.origin.author)
+      } read: { _, pages in
+        try pages.last.map { try ElectorAnswer(decoding: $0) }
       }
     }
 
@@ -110,8 +108,8 @@
     ) async throws(ClusterError) -> [String] {
       try await atLeader(request, for: client) { () throws(ClusterError) in
         try await forecast(request).notes
-      } read: {
-        try Self.notes(in: $1)
+      } read: { _, pages in
+        try pages.flatMap { try ForecastPage(decoding: $0).notes }
       }
     }
 
@@ -121,17 +119,13 @@
       if switchboard.leadership.role != .leader,
         case (.status, let pages)? = await relay(
           ElectorRequest.view(target), for: client, within: limit),
-        let lines = try? Self.notes(in: pages), lines.count == 2, let status = Int(lines[0])
+        let page = pages.last, let view = try? ElectorAnswer(decoding: page).asView
       {
-        return ConsoleView(status: status, html: lines[1])
+        return ConsoleView(status: view.status, html: view.html)
       }
       return await withTaskExecutorPreference(BulkExecutor.shared) {
         await Console.view(target, of: self)
       }
-    }
-
-    private static func notes(in pages: [[UInt8]]) throws -> [String] {
-      try pages.flatMap { try ForecastPage(decoding: $0).notes }
     }
 
     /// Does the work here if this member leads, and else passes the request on, until the time is

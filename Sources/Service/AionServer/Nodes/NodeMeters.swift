@@ -1,3 +1,4 @@
+import AionLeadership
 import AionPlacement
 import AionRPC
 import Synchronization
@@ -16,6 +17,8 @@ final class NodeMeters: Sendable {
   let departures = Meter()
   let passes = Meter()
   let failedPasses = Meter()
+  /// Expiries and steps of shards that were not committed.
+  let failedProposals = Meter()
 
   typealias Step = MaintenancePass.Step
 
@@ -35,6 +38,26 @@ final class NodeMeters: Sendable {
       for outcome in outcomes {
         plans[outcome.step, default: Plans()].applied += outcome.isApplied ? 1 : 0
         plans[outcome.step, default: Plans()].skipped += outcome.isApplied ? 0 : 1
+      }
+    }
+  }
+
+  /// The changes of the leadership of hosted shards.
+  struct Elections {
+    var counts: [ShardEvent.Kind: Int] = [:]
+    /// The sum of the times between the end of a grant and the next grant.
+    var pauses = Duration.zero
+  }
+
+  private let counted = Mutex(Elections())
+
+  var elections: Elections { counted.withLock { $0 } }
+
+  func count(_ events: [ShardEvent]) {
+    counted.withLock { counted in
+      for event in events {
+        counted.counts[event.kind, default: 0] += 1
+        counted.pauses += event.pause
       }
     }
   }

@@ -1,11 +1,51 @@
 import AionCatalog
 import AionCluster
+import AionLeadership
 import AionModel
 import AionPlacement
 import AionRPC
 import Logging
 
 extension NodeWatch {
+  /// Runs the passes that the supervisor has asked for.
+  ///
+  /// - Returns: The error of the last pass that has failed.
+  func maintainAll(under leading: Leading) async -> ClusterError? {
+    await standbys?.read(in: leading.plane.snapshot())
+    await followPrimary(under: leading)
+    if leading.plane.snapshot().awaitsConfirmation {
+      logger.warning(
+        "no shard is granted", metadata: ["reason": "\(Refusals.unconfirmed(()).message)"])
+    }
+    var failure: ClusterError?
+    let databases = latest.databasesToMaintain(in: leading.plane.snapshot())
+    for database in databases where !leading.isOver && !Task.isCancelled {
+      do throws(ClusterError) {
+        try await maintain(MaintenanceRequest(database: database, isDryRun: false), under: leading)
+      } catch {
+        failure = error
+        meters.failedPasses.add()
+        logger.warning(
+          "a maintenance pass failed",
+          metadata: ["database": "\(database)", "reason": "\(error.message)"])
+      }
+    }
+    return failure
+  }
+
+  /// Makes the PostgreSQL primary the leader of its reported shards. Its timeline is the term.
+  private func followPrimary(under leading: Leading) async {
+    guard let primary = standbys?.primary else { return }
+    let steps = leading.plane.snapshot().steps(
+      followingPrimary: primary.node, term: primary.timeline)
+    guard !steps.isEmpty else { return }
+    // The next pass takes the rest, and repeats an entry that has failed.
+    let batch = CommandBatch(Array(steps.prefix(Limits.commandsPerBatch)))
+    do throws(ClusterError) { _ = try await leading.plane.propose(batch) } catch {
+      recordFailure(of: batch, error)
+    }
+  }
+
   /// Runs one maintenance pass over a database with the server's policy. Promotes learners that
   /// have caught up, according to their nodes or to the PostgreSQL primary.
   ///
@@ -40,10 +80,9 @@ extension NodeWatch {
     for request: MaintenanceRequest, under leading: Leading
   ) throws(ClusterError) -> (MaintenancePass, ClusterSnapshot) {
     let (database, vouched) = (request.database, request.caughtUpNodes)
-    if !request.isDryRun { try withWatch(of: leading) { $0.vouch(for: vouched, in: database) } }
-    var (watch, state) = try current(under: leading)
-    watch.vouch(for: vouched, in: database)
-    var pass = watch.pass(over: database, in: state)
+    if !request.isDryRun { try runtime(of: leading).step(.vouch(vouched, in: database)) }
+    let (watch, state) = try current(under: leading)
+    var pass = watch.vouching(for: vouched, in: database).pass(over: database, in: state)
     pass.dropsLearners = request.dropsLearners
     if request.onlyRemoves { pass.steps = [.remove] }
     guard standbys != nil || !vouched.isEmpty else { return (pass, state) }
@@ -65,9 +104,8 @@ extension NodeWatch {
         "maintenance",
         metadata: ["database": "\(database)", "plan": "\(outcome.change) -> \(outcome.status)"])
     }
-    let applied = outcomes.filter(\.isApplied).map(\.change)
     // A later leadership does not inherit this memory.
-    _ = try? withWatch(of: leading) { $0.note(applied, by: pass, in: leading.plane.snapshot()) }
+    try? runtime(of: leading).step(.planned(outcomes, by: pass))
   }
 }
 

@@ -1,3 +1,4 @@
+import AionLeadership
 import AionModel
 import AionPlacement
 import AionRPC
@@ -31,6 +32,35 @@ extension MetricsPage {
       guard let silence = table.silence(of: node, at: now) else { continue }
       page.sample(prefix + "silence_seconds", [("node", node.name)], silence.seconds)
     }
+  }
+
+  mutating func addElections(_ meters: NodeMeters) {
+    let elections = meters.elections
+    let seals = "aion_shard_seals_total"
+    page.family(seals, .counter, "Granted shards that lost their leader, by cause.")
+    for cause in SealCause.allCases {
+      page.sample(seals, [("cause", cause.rawValue)], elections.counts[.sealed(cause)] ?? 0)
+    }
+    let leaders = "aion_shard_elections_total"
+    page.family(leaders, .counter, "New leaders of granted and reported shards, by kind.")
+    let kinds: [(ShardEvent.Kind, String)] = [
+      (.failedOver, "failover"), (.handedOver, "hand_over"), (.elected, "reported"),
+    ]
+    for (kind, label) in kinds {
+      page.sample(leaders, [("kind", label)], elections.counts[kind] ?? 0)
+    }
+    page.single(
+      "aion_shard_leaderless_seconds_total", .counter,
+      "Time of all granted shards without a leader, counted at their next grant.",
+      elections.pauses.seconds)
+    page.single(
+      "aion_shard_changes_given_up_total", .counter,
+      "Hand-overs, splits and changes of voters that were given up.", elections.counts[.gaveUp] ?? 0
+    )
+    page.single(
+      "aion_supervisor_failed_proposals_total", .counter,
+      "Entries with expiries of nodes or steps of shards that were not committed.",
+      meters.failedProposals.value)
   }
 
   mutating func addMaintenance(_ meters: NodeMeters, isPaused: Bool) {

@@ -43,6 +43,7 @@ struct MetricsPage {
     if let expiry = reloads.value.expiry { add(expiry.time) }
     add(reloads.value)
     addNodes(watch.meters, watch.table)
+    addElections(watch.meters)
     addMaintenance(watch.meters, isPaused: snapshot.isMaintenancePaused)
   }
 }

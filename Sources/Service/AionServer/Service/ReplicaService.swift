@@ -77,7 +77,10 @@ struct ReplicaService: ControlPlaneService {
   }
 
   func heartbeat(_ heartbeat: Heartbeat) async throws(ClusterError) -> HeartbeatAnswer {
-    try await switchboard.watch.handle(heartbeat, under: switchboard.leading())
+    guard case .heartbeat(let answer) = try await supervise(.heartbeat(heartbeat)) else {
+      preconditionFailure("the heartbeat of \(heartbeat.node) has another kind of answer")
+    }
+    return answer
   }
 
   /// Answers a query about leases. Only the leader knows the remaining time of a lease. Other

@@ -105,7 +105,7 @@ extension LeadershipWorld {
           || shard.voters.count < scenario.voters || !state.snapshot.isGranteeRunning(shard)
       else { continue }
       let reasons = leader.map {
-        $0.watch.elector.explanation(of: key, at: instant(drift: $0.drift))
+        $0.look().elector.explanation(of: key, at: instant(drift: 0))
       }
       return "\(key) has the voters \(shard.voters) of \(shard.present): \(reasons ?? [])"
     }

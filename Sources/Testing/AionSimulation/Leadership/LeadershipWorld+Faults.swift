@@ -147,15 +147,8 @@ extension LeadershipWorld {
         after(.seconds(4)) { [self] in if process.isRunning { restart(node, after: .zero) } }
       }
     }
-    asked.watch.elector.probe([node], at: instant(drift: asked.drift))
-    after(.milliseconds(100)) { [self] in
-      let time = instant(drift: asked.drift)
-      guard leader === asked, asked.watch.elector.obstacles(toStopOf: [node], at: time).isEmpty
-      else { return }
-      let command = Command.reserveStop(
-        [node], for: TimeToLive(.seconds(5)), beside: state.snapshot.stoppingNodes())
-      propose(CommandBatch(command)) { if $0 { finish() } }
-    }
+    guard let limit = TimeToLive(.seconds(5)) else { return }
+    asked.ask(.stop([node], for: limit, by: nil)) { if case .success = $0 { finish() } }
   }
 
   /// Saves a backup, or replaces the control plane by its last one.
@@ -167,17 +160,15 @@ extension LeadershipWorld {
       let restored = try? saved.refounded(
         at: WallTime(nanosecondsSince1970: second * 1_000_000_000), savedAt: nil)
     else { return fail("the backup cannot be restored") }
+    // The old group is stopped before the new one is founded.
+    leader?.end()
     depose()
     state = ClusterState(restored)
     note("restore", "of \(saved.applied)")
     after(span) { [self] in electLeader() }
     every(.milliseconds(200)) { [self] in
       guard state.snapshot.awaitsConfirmation else { return false }
-      if let survey = leader?.watch.elector.restoreSurvey(), survey.missing.isEmpty,
-        leader?.proposed.isEmpty == true
-      {
-        for batch in survey.batches { propose(batch) }
-      }
+      leader?.ask(.confirmRestore(force: false, by: nil)) { _ in }
       return true
     }
   }

@@ -193,6 +193,7 @@ extension LeadershipWorld {
     let time = instant(drift: process.drift)
     guard let answer else { return process.host.fail(request: sequence, at: time) }
     process.host.handle(answer, request: sequence, at: time)
+    process.host.checkInvariants()
     checkLeases(of: process)
     guard answer.heartbeat.standing.isFinal else { return }
     // It takes a process some time to end.

@@ -3,7 +3,7 @@ import AionLeadership
 import AionModel
 import StoreEngine
 
-/// A sharded store on nodes with disks and drifting clocks, under the shipped hosts, elector,
+/// A sharded store on nodes with disks and drifting clocks, under the shipped hosts, supervisor,
 /// planners and catalog (Docs/Internals/Simulation.md). The control plane's log is one state that
 /// entries reach late or never; `World` tests the Raft group below it.
 package final class LeadershipWorld {
@@ -18,7 +18,9 @@ package final class LeadershipWorld {
 
   var state = ClusterState()
   var backup: ClusterSnapshot?
-  var leader: PlaneLeader?
+  var leader: SimulatedLeader?
+  /// The entries of the leader that are not committed yet, in order.
+  var proposed: [(batch: CommandBatch, done: (BatchOutcome) -> Void)] = []
   var term: UInt64 = 0
   var table: TableKey?
   let names: [NodeID]
@@ -58,7 +60,10 @@ package final class LeadershipWorld {
     }
     if !isDone { fail("liveness: \(unrest ?? "some row takes no write")") }
     // The events and the waiting requests refer to the world.
-    (events, leader, processes) = (EventQueue(), nil, [])
+    leader.take()?.end()
+    events = EventQueue()
+    proposed = []
+    processes = []
     return LeadershipReport(violation: violation, duration: now - .start, counts: counts)
   }
 

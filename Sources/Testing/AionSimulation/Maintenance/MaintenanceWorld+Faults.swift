@@ -159,7 +159,7 @@ extension MaintenanceWorld {
         entries.allSatisfy(\.hasFallen)
       else { continue }
       note("loss accepted", "\(shard.key)")
-      leader.watch.vouch(for: live, in: shard.key.database)
+      leader.runtime.step(.vouch(live, in: shard.key.database))
       leader.ledger.trust(live)
     }
   }

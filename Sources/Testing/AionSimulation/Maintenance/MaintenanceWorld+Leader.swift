@@ -3,38 +3,44 @@ import AionModel
 import AionPlacement
 
 extension MaintenanceWorld {
-  /// One leadership of the control plane. It does with its watch what the server does.
+  /// One leadership of the control plane, and what the checks remember about it.
   final class Leader {
-    var watch: ClusterWatch
+    let runtime: SimulatedLeader
     var ledger = ReportLedger()
     let since: Moment
-    var isInPass = false
-    var isPassDue = false
+
     /// The learners that its plans have added for the sake of a voter.
     var staged: Set<ReplicaCatchupKey> = []
     /// The learners that its plans have removed, perhaps because they made no progress.
     var dropped: Set<ReplicaCatchupKey> = []
 
-    init(_ watch: ClusterWatch, since: Moment) {
-      self.watch = watch
+    init(_ runtime: SimulatedLeader, since: Moment) {
+      self.runtime = runtime
       self.since = since
     }
   }
 
   func electLeader() {
-    let watch = ClusterWatch(scenario.rules, from: instant(now), longestLook: .seconds(1))
-    leader = Leader(watch, since: now)
+    var settings = Supervisor.Settings(scenario.rules)
+    settings.rules.passInterval = .seconds(5)
+    let surroundings = SimulatedLeader.Surroundings(
+      clock: { [self] in instant(now) }, after: after,
+      delay: { [self] in generator.span(around: .milliseconds(1)) }, propose: propose,
+      runPasses: { [self] in if let leader { beginPass(over: 2, as: leader) } }, record: record)
+    leader?.runtime.end()
+    leader = Leader(
+      SimulatedLeader(settings, seed: 0, state: state.snapshot, in: surroundings), since: now)
   }
 
   /// Ends the leadership. The next leader commits some of the open proposals.
   func deposeLeader() {
-    leader = nil
+    leader.take()?.runtime.end()
     for _ in 0..<generator.number(in: 0...proposals.count) { commit() }
     proposals = []
   }
 
-  /// - Parameter done: Called with whether the batch was applied, unless the leadership ends.
-  func propose(_ batch: CommandBatch, done: @escaping (Bool) -> Void = { _ in }) {
+  /// - Parameter done: Called with the outcome, unless the leadership ends.
+  func propose(_ batch: CommandBatch, done: @escaping (BatchOutcome) -> Void = { _ in }) {
     guard let proposer = leader else { return }
     proposals.append((batch, done))
     after(generator.span(around: .milliseconds(generator.one(of: [2, 2, 200])))) { [self] in
@@ -45,63 +51,38 @@ extension MaintenanceWorld {
   private func commit() {
     let (batch, done) = proposals.removeFirst()
     let before = state.snapshot
-    let isApplied = (try? state.apply(batch, at: before.applied.next).get()) != nil
+    let outcome = state.apply(batch, at: before.applied.next)
     checkLeases(after: before)
     guard let leader else { return }
     leader.ledger.follow(from: before, to: state.snapshot, at: now)
     leader.staged = leader.staged.filter {
       state.snapshot.shard($0.shard)?.placement(on: $0.node)?.role == .learner
     }
-    done(isApplied)
+    leader.runtime.state = state.snapshot
+    done(outcome)
   }
 
-  func look() {
-    guard let leader else { return }
-    leader.watch.look(at: state.snapshot, now: instant(now))
-    for silent in leader.watch.takeSilent(at: instant(now)) {
-      note("node expired", "\(silent.node)")
-      propose(CommandBatch(.expireNode(silent.node, registration: silent.registration))) {
-        [self] _ in wake()
-      }
+  private func record(_ event: Supervisor.Event) {
+    switch event {
+    case .registered(let node, _): note("node registered", "\(node)")
+    case .departed(let node): note("node departed", "\(node)")
+    case .expired(let node): note("node expired", "\(node)")
+    case .watchedAgain(let node): note("registration given back", "\(node)")
+    case .hopelessHeartbeat, .shards, .failed: break
     }
-    for registration in leader.watch.takeLostRegistrations() {
-      note("registration given back", "\(registration)")
-      propose(CommandBatch(registration))
-    }
-    if leader.watch.takePassDue() { wake() }
   }
 
   func receive(_ heartbeat: Heartbeat, answer: @escaping (HeartbeatAnswer, ClusterSnapshot) -> Void)
   {
-    guard let receiver = leader else { return }
-    let arrival = (time: instant(now), state: state.snapshot)
-    // The time to confirm the leadership.
-    after(generator.span(around: .milliseconds(2))) { [self] in
-      guard leader === receiver else { return }
-      respond(to: heartbeat, arrival: arrival, as: receiver, attempts: 4, answer)
-    }
-  }
-
-  private func respond(
-    to heartbeat: Heartbeat, arrival: (time: ContinuousClock.Instant, state: ClusterSnapshot),
-    as leader: Leader, attempts: Int, _ answer: @escaping (HeartbeatAnswer, ClusterSnapshot) -> Void
-  ) {
-    guard attempts > 0 else { return }
-    let again = { [self] in
-      respond(to: heartbeat, arrival: arrival, as: leader, attempts: attempts - 1, answer)
-    }
-    switch leader.watch.respond(to: heartbeat, arrival: arrival, in: state.snapshot) {
-    case .answer(let reply):
+    guard let leader else { return }
+    let epoch = state.snapshot.placementEpoch
+    leader.runtime.ask(.heartbeat(heartbeat)) { [self] result in
+      guard case .success(.heartbeat(let reply)) = result else { return }
       if case .live = reply.standing {
-        leader.ledger.note(heartbeat, arrivedAt: arrival.state.placementEpoch, in: state.snapshot)
+        leader.ledger.note(heartbeat, arrivedAt: epoch, in: state.snapshot)
       }
       answer(reply, state.snapshot)
-    case .propose(let command):
-      note(heartbeat.isGoodbye ? "node departed" : "node registered", "\(heartbeat.node)")
-      propose(CommandBatch(command)) { _ in again() }
-    case .retry: again()
     }
-    if leader.watch.takePassDue() { wake() }
   }
 }
 
@@ -117,25 +98,11 @@ extension MaintenanceWorld {
     var changed: Set<ShardKey> = []
   }
 
-  /// Starts a pass over each database, now or after the passes in progress.
-  func wake() {
-    guard let leader else { return }
-    leader.isPassDue = leader.isInPass
-    guard !leader.isInPass else { return }
-    leader.isInPass = true
-    beginPass(over: 2, as: leader)
-  }
-
   private func beginPass(over database: DatabaseID, as leader: Leader) {
     guard database <= 3 else {
-      leader.isInPass = false
-      if leader.watch.takePassDue() || leader.isPassDue {
-        after(.milliseconds(1)) { [self] in wake() }
-      }
-      return
+      return leader.runtime.step(.passesEnded(failure: nil))
     }
-    leader.watch.look(at: state.snapshot, now: instant(now))
-    let value = leader.watch.pass(over: database, in: state.snapshot)
+    let value = leader.runtime.look().pass(over: database, in: state.snapshot)
     proceed(Pass(value: value, database: database, ledger: leader.ledger), as: leader)
   }
 
@@ -153,8 +120,9 @@ extension MaintenanceWorld {
         Command.updatePlacement($0.shard, to: $0.placements, expecting: $0.expected)
       }
       let batch = CommandBatch(commands, placementEpoch: snapshot.placementEpoch)
-      return propose(batch) { [self] isApplied in
-        if isApplied { finish(changes, of: step, in: &pass, as: leader) }
+      return propose(batch) { [self] outcome in
+        leader.runtime.step(.planned(outcome.outcomes(of: changes, in: step), by: pass.value))
+        if case .success = outcome { finish(changes, of: step, in: &pass, as: leader) }
         proceed(pass, as: leader)
       }
     }
@@ -165,7 +133,7 @@ extension MaintenanceWorld {
     _ changes: [ShardChange], of step: MaintenancePass.Step, in pass: inout Pass, as leader: Leader
   ) {
     pass.value.note(changes)
-    leader.watch.note(changes, by: pass.value, in: state.snapshot)
+
     for change in changes {
       note("plan: \(step.rawValue)", "\(change)")
       pass.changed.insert(change.shard)

@@ -5,7 +5,7 @@ import AionPlacement
 /// Nodes with agents, and the leader of a control plane that watches them and maintains their
 /// shards, in virtual time (Docs/Internals/Simulation.md).
 ///
-/// The catalog, `ClusterWatch`, `MaintenancePass` and `AgentLease` are the shipped code. The group
+/// The catalog, `Supervisor`, `MaintenancePass` and `AgentLease` are the shipped code. The group
 /// is reduced to a log that takes time to commit, and to leaders that end and begin.
 package final class MaintenanceWorld {
   /// The result of a run.
@@ -33,7 +33,7 @@ package final class MaintenanceWorld {
   var state = ClusterState()
   /// nil while the control plane has no leader.
   var leader: Leader?
-  var proposals: [(batch: CommandBatch, done: (Bool) -> Void)] = []
+  var proposals: [(batch: CommandBatch, done: (BatchOutcome) -> Void)] = []
   var isHealing = false
   var lastPlanned = Moment.start
   private(set) var now = Moment.start
@@ -70,7 +70,9 @@ package final class MaintenanceWorld {
       if now >= end { failToHeal(disorder) }
     }
     // The events refer to the world.
-    (queue, proposals) = (EventQueue(), [])
+    leader.take()?.runtime.end()
+    queue = EventQueue()
+    proposals = []
     return Report(
       violation: violation, duration: now - .start, counts: counts, fingerprint: fingerprint,
       spread: state.snapshot.shards().map { votersByZone(of: $0).sorted() },
@@ -93,14 +95,7 @@ package final class MaintenanceWorld {
       for node in nodes { node.work(at: now, among: nodesByID, &generator) }
       return true
     }
-    every(.milliseconds(250)) { [self] in
-      look()
-      return true
-    }
-    every(.seconds(5)) { [self] in
-      wake()
-      return true
-    }
+
     after(.seconds(10)) { [self] in injectFaults() }
     after(scenario.duration) { [self] in heal() }
   }

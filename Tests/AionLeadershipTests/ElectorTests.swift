@@ -2,110 +2,8 @@ import AionCatalog
 import AionLeadership
 import AionModel
 import AionPlacement
+import SupervisorSupport
 import Testing
-
-/// Hosts and a leader between which messages take no time. Engines do at once what they are told.
-private final class HostedCluster {
-  var state = ClusterState()
-  var now = ContinuousClock.now
-  var watch: ClusterWatch
-  var hosts: [NodeID: HostCore] = [:]
-  /// Changes what an engine answers.
-  var engine: (NodeID, inout EngineCall.Outcome) -> Void = { _, _ in }
-  private(set) var entries: [[Command]] = []
-  private(set) var answers: [(node: NodeID, reports: Int, assignments: Int)] = []
-  private var assigned: [NodeID: [ShardKey: ShardAssignment]] = [:]
-  private var held:
-    [(request: HostRequest, answer: HeartbeatAnswer, until: ContinuousClock.Instant)] = []
-
-  static let key = ShardKey(database: 1, relation: 16_384, shard: 0)
-
-  /// The hosts a to d, and shards on the first three.
-  init(shards: UInt32 = 1, _ kind: LeadershipKind = .granted) throws {
-    watch = ClusterWatch(MaintenanceRules(), from: now, longestLook: .seconds(60))
-    try apply(.raiseFeatureLevel(to: .newest), .bootstrapDefault(owner: "ada"))
-    for node in ["a", "b", "c", "d"] as [NodeID] {
-      let heartbeat = Heartbeat(
-        node: node, rpcEndpoint: "\(node):1", agent: 1,
-        timeToLive: try #require(TimeToLive(.seconds(4))))
-      hosts[node] = HostCore(HostRequest(heartbeat, disk: 1, leadership: kind), holding: [])
-    }
-    try pass(.seconds(1))
-    let roles: [(NodeID, ReplicaRole)] = [("a", .leader), ("b", .follower), ("c", .follower)]
-    let placements = (0..<shards).map { id in
-      roles.map { ShardPlacement(shard: ShardID(id), node: $0, role: $1) }
-    }
-    try apply(.createTable(CreateTableRequest(name: "t", database: 1), placements: placements))
-    try pass(.milliseconds(200))
-    (entries, answers) = ([], [])
-  }
-
-  var leader: NodeID? { state.snapshot.shard(Self.key)?.leader?.node }
-
-  func assignment(on node: NodeID) -> ShardAssignment? { assigned[node]?[Self.key] }
-
-  func apply(_ commands: Command...) throws { try apply(commands) }
-
-  func apply(_ commands: [Command]) throws {
-    _ = try state.apply(CommandBatch(commands), at: state.snapshot.applied.next).get()
-    entries.append(commands)
-  }
-
-  func pass(_ time: Duration) throws {
-    for _ in 0..<Int(time / .milliseconds(20)) {
-      now += .milliseconds(20)
-      watch.look(at: state.snapshot, now: now)
-      for silent in watch.takeSilent(at: now) {
-        try apply(.expireNode(silent.node, registration: silent.registration))
-      }
-      for node in hosts.keys.sorted() { try run(node) }
-      watch.elector.follow(state.snapshot, at: now)
-      let commands = watch.elector.takeCommands(at: now)
-      if !commands.isEmpty { try apply(commands) }
-      watch.elector.follow(state.snapshot, at: now)
-      let woken = watch.elector.takeWoken()
-      for (request, heartbeat, until) in exchange(&held, with: []) {
-        if until <= now || woken.contains(request.node) {
-          answer(request, heartbeat)
-        } else {
-          held.append((request, heartbeat, until))
-        }
-      }
-    }
-  }
-
-  private func run(_ node: NodeID) throws {
-    for call in hosts[node]?.takeCalls(at: now) ?? [] {
-      if case .assign(let assignment) = call {
-        assigned[node, default: [:]][call.shard] = assignment
-      }
-      // Every replica has the first entry of the shard's last leader.
-      let epoch = state.snapshot.shard(call.shard)?.leader?.leaseEpoch ?? .zero
-      let position = ReplicaPosition(epoch: epoch, offset: 1)
-      var outcome = EngineCall.Outcome.done(ShardStatus(position: position, acknowledged: position))
-      engine(node, &outcome)
-      hosts[node]?.finish(call.shard, outcome, at: now)
-    }
-    for request in hosts[node]?.takeRequests(at: now) ?? [] {
-      func respond() throws -> ClusterWatch.HostResponse {
-        try watch.respond(to: request, arrival: (now, state.snapshot), in: state.snapshot, now: now)
-      }
-      if case .propose(let batch) = try respond() { try apply(batch.commands) }
-      guard case .admitted(let heartbeat) = try respond() else { continue }
-      if request.waits, !watch.elector.hasNews(for: request) {
-        held.append((request, heartbeat, now + request.longestWait))
-      } else {
-        answer(request, heartbeat)
-      }
-    }
-  }
-
-  private func answer(_ request: HostRequest, _ heartbeat: HeartbeatAnswer) {
-    let answer = watch.elector.answer(to: request, with: heartbeat)
-    answers.append((request.node, request.reports.count, answer.assignments.count))
-    hosts[request.node]?.handle(answer, request: request.sequence, at: now)
-  }
-}
 
 @Suite("The elector and its hosts")
 struct ElectorTests {
@@ -115,16 +13,21 @@ struct ElectorTests {
   func manyShards() throws {
     let cluster = try HostedCluster(shards: 1_000)
     cluster.hosts["a"] = nil
-    try cluster.pass(.milliseconds(4_200))
+    try cluster.pass(.milliseconds(4_500))
     #expect(cluster.entries.map(\.count) == [1, 1_000, 1_000])
-    #expect(["b", "c"].map { cluster.state.snapshot.replicaCounts(on: $0).leaders } == [500, 500])
+    #expect(["b", "c"].map { cluster.state.replicaCounts(on: $0).leaders } == [500, 500])
+    let logged = cluster.plane.events.compactMap { event -> Int? in
+      if case .shards(_, let all) = event { all.count } else { nil }
+    }
+    #expect(logged == [1_000, 1_000], "one line for the seals, and one for the grants")
   }
 
   @Test(
     "A host with a thousand shards that wait for a majority asks its engine four times a second")
-  func crowd() throws {
+  func busyHost() throws {
     let cluster = try HostedCluster(shards: 1_000)
-    (cluster.hosts["a"], cluster.hosts["b"]) = (nil, nil)
+    cluster.hosts["a"] = nil
+    cluster.hosts["b"] = nil
     try cluster.pass(.seconds(5))
     var calls = 0
     cluster.engine = { _, _ in calls += 1 }
@@ -163,27 +66,27 @@ struct ElectorTests {
   @Test("Without a majority a shard waits and says for which nodes, until it is forced")
   func force() throws {
     let cluster = try HostedCluster()
-    (cluster.hosts["a"], cluster.hosts["b"]) = (nil, nil)
+    cluster.hosts["a"] = nil
+    cluster.hosts["b"] = nil
     try cluster.pass(.seconds(20))
     let lines = cluster.watch.elector.explanation(of: key, at: cluster.now)
     #expect(
       cluster.leader == "a" && lines.contains { $0.contains("no report from a, b") }, "\(lines)")
     try cluster.apply(.changeShard(key, to: .survivor))
     try cluster.pass(.seconds(1))
-    #expect(cluster.state.snapshot.shard(key)?.voters.map(\.node) == ["c"])
+    #expect(cluster.state.shard(key)?.voters.map(\.node) == ["c"])
   }
 
   @Test("A reserved stop moves the leader, forbids a second stop, and the leader returns after it")
   func stop() throws {
     let cluster = try HostedCluster()
-    func obstacles(_ node: NodeID) throws -> [String] {
-      cluster.watch.elector.probe([node], at: cluster.now)
-      try cluster.pass(.seconds(1))
-      return cluster.watch.elector.obstacles(toStopOf: [node], at: cluster.now).map(\.reason)
+    let limit = try #require(TimeToLive(.seconds(5)))
+    _ = try cluster.ask(.stop(["a"], for: limit, by: nil))
+    #expect(cluster.leader != "a")
+    let refusal = #expect(throws: ClusterError.self) {
+      try cluster.ask(.stop(["b"], for: limit, by: nil))
     }
-    #expect(try obstacles("a").isEmpty)
-    try cluster.apply(.reserveStop(["a"], for: TimeToLive(.seconds(5))))
-    #expect(try obstacles("b") == ["a has a stop reserved, b is to stop"] && cluster.leader != "a")
+    #expect(refusal?.message.contains("(a has a stop reserved, b is to stop)") == true)
     try cluster.pass(.seconds(5))
     #expect(cluster.leader == "a")
   }

@@ -1,0 +1,76 @@
+package import AionModel
+
+/// How the copies of the hosts differ from a catalog that was restored.
+package struct RestoreComparison: Hashable, Sendable {
+  package enum Stage: UInt8, Sendable {
+    case notRestored = 1
+    case unconfirmed = 2
+    case confirmed = 3
+  }
+
+  /// The nodes with copies of a shard, and the newest epoch among them.
+  package struct Holders: Hashable, Sendable {
+    package let nodes: [NodeID]
+    package let epoch: PlacementEpoch
+
+    package init(_ nodes: [NodeID], at epoch: PlacementEpoch) {
+      self.nodes = nodes
+      self.epoch = epoch
+    }
+  }
+
+  package enum Finding: Hashable, Sendable {
+    /// Its host has not listed its copies.
+    case missingNode(NodeID)
+    /// The catalog does not have it. Confirming drops its copies.
+    case unknownShard(ShardKey)
+    case split(ShardKey, at: [UInt8])
+    case notHeld(ShardKey)
+    case changed(ShardKey, now: Holders, inBackup: Holders)
+  }
+
+  private static let findingLimit = 1_000
+
+  package var stage: Stage
+  /// The worst first.
+  package let findings: [Finding]
+  /// The number of further findings.
+  package let omitted: Int
+
+  package init(_ stage: Stage, findings: [Finding] = [], omitted: Int = 0) {
+    self.stage = stage
+    self.findings = Array(findings.prefix(Self.findingLimit))
+    self.omitted = omitted + (findings.count - self.findings.count)
+  }
+
+  /// For people: the findings, the number of omitted ones if there are any, and the stage.
+  package var lines: [String] {
+    let last =
+      switch stage {
+      case .notRestored: "no restore waits for its confirmation"
+      case .unconfirmed: "the restore is not confirmed yet; add --apply"
+      case .confirmed: "the restore is confirmed"
+      }
+    return findings.map(\.line) + (omitted > 0 ? ["and \(omitted) more"] : []) + [last]
+  }
+}
+
+extension RestoreComparison.Finding {
+  fileprivate var line: String {
+    switch self {
+    case .missingNode(let node):
+      "node \(node) has not told its replicas; it may have the newest writes"
+    case .unknownShard(let key): "shard \(key) is not in the backup; confirming drops its replicas"
+    case .split(let key, let start): "shard \(key) was split off at 0x\(start.hexadecimal)"
+    case .notHeld(let key): "shard \(key) is held by no node"
+    case .changed(let key, let now, let backup):
+      "shard \(key) is held by \(now.nodes.names) at epoch \(now.epoch); the backup has "
+        + "\(backup.nodes.names) at \(backup.epoch)"
+    }
+  }
+}
+
+extension [NodeID] {
+  /// Such as "a, b".
+  package var names: String { map(\.name).joined(separator: ", ") }
+}

@@ -1,0 +1,102 @@
+package import AionCatalog
+package import AionLeadership
+package import AionModel
+
+extension Supervisor {
+  package enum Input: Sendable {
+    /// The time of `Output.wake` has come. An early tick does no harm.
+    case tick
+    /// Nothing but the state that comes with every input.
+    case newState
+    /// Brings `watch` up to date, for a reader or a maintenance pass.
+    case look
+    /// The caller must have confirmed its leadership after the request arrived. Then no later
+    /// leader has begun to count the time of leases before the request was sent.
+    case request(RequestID, Request, Arrival)
+    /// The client waits no longer. The request gets no answer.
+    case cancel(RequestID)
+    /// If the proposal was applied, the state includes it.
+    case outcome(ProposalID, BatchOutcome)
+    case finished(RequestID, Job.Finding)
+    /// The outcomes of the plans of one log entry of a maintenance pass.
+    case planned([ShardChangeOutcome], by: MaintenancePass)
+    /// The passes that `Output.wantsPasses` has asked for are over.
+    case passesEnded(failure: ClusterError?)
+    /// An operator says that the replicas of a database on these nodes are caught up.
+    case vouch([NodeID], in: DatabaseID)
+  }
+
+  /// The work that the caller must do, in any order.
+  package struct Output: Sendable {
+    package var proposals: [(id: ProposalID, batch: CommandBatch)] = []
+    package var answers: [(id: RequestID, answer: Result<Answer, ClusterError>)] = []
+    package var events: [Event] = []
+    package var jobs: [Job] = []
+    /// Whether to run a maintenance pass over each of `ClusterWatch.databasesToMaintain`.
+    package var wantsPasses = false
+    /// When the next tick is due. That may be now.
+    package var wake: Instant
+  }
+
+  package enum Request: Sendable {
+    case heartbeat(Heartbeat)
+    case host(HostRequest)
+    /// Reserves a stop, and waits for the leaders to leave the nodes.
+    case stop([NodeID], for: TimeToLive, by: ChangeOrigin?)
+    case surveyRestore
+    /// `force`: although nodes are missing, or copies would be dropped.
+    case confirmRestore(force: Bool, by: ChangeOrigin?)
+  }
+
+  package enum Answer: Sendable {
+    case heartbeat(HeartbeatAnswer)
+    case host(HostAnswer)
+    case stopReserved
+    case restore(RestoreComparison)
+  }
+
+  /// The time and the catalog when a request arrived.
+  package typealias Arrival = (time: Instant, state: ClusterSnapshot)
+
+  /// For logs and metrics.
+  package enum Event: Sendable {
+    case registered(NodeID, endpoint: String)
+    case departed(NodeID)
+    case expired(NodeID)
+    /// A node that was marked live has got its last registration back, and can expire again.
+    case watchedAgain(NodeID)
+    /// A heartbeat of a node that is marked down, superseded or removed.
+    case hopelessHeartbeat
+    /// All events of one kind that one input has shown; at least one.
+    case shards(ShardEvent.Kind, [ShardEvent])
+    /// A proposal for which no client waits has failed.
+    case failed(CommandBatch, ClusterError)
+  }
+
+  /// Work on many shards, with a copy of what it needs, so that no heartbeat waits for it.
+  package struct Job: Sendable {
+    package enum Finding: Sendable {
+      /// `beside`: the stops that were reserved at that moment.
+      case obstacles([StopObstacle], beside: [NodeID])
+      case leadersLeft(Int)
+      case survey(RestoreSurvey)
+    }
+
+    let request: RequestID
+    let work: @Sendable () -> Finding
+
+    /// - Returns: The input for the supervisor.
+    package func run() -> Input { .finished(request, work()) }
+  }
+
+  /// The caller chooses a new one for each request.
+  package struct RequestID: Identity {
+    package var rawValue: UInt64
+    package init(rawValue: UInt64) { self.rawValue = rawValue }
+  }
+
+  package struct ProposalID: Identity {
+    package var rawValue: UInt64
+    package init(rawValue: UInt64) { self.rawValue = rawValue }
+  }
+}

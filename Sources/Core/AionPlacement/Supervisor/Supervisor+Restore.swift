@@ -1,0 +1,63 @@
+import AionCatalog
+import AionLeadership
+import AionModel
+
+extension Supervisor {
+  /// A confirmation takes two rounds if the first has to repeat splits. Each round is a survey,
+  /// and then its entries, one after the other.
+  struct PendingRestore: Sendable {
+    let confirms: Bool
+    var isForced = false
+    var origin: ChangeOrigin?
+    var roundsLeft = 2
+    /// Of the first survey.
+    var report: RestoreComparison?
+    var batches: ArraySlice<CommandBatch> = []
+  }
+
+  mutating func beginRestore(_ id: RequestID, _ restore: PendingRestore) {
+    guard state.awaitsConfirmation else {
+      return answer(id, .success(.restore(RestoreComparison(.notRestored))))
+    }
+    advanceRestore(id, restore)
+  }
+
+  mutating func continueRestore(_ id: RequestID, with survey: RestoreSurvey) {
+    guard var restore = restores[id] else { return }
+    guard restore.confirms else { return answer(id, .success(.restore(survey.report))) }
+    // In each round: a node that has restarted since the first may have the newest copy.
+    guard restore.isForced || survey.missing.isEmpty && survey.unknown.isEmpty else {
+      let refusal = Refusals.invalidArgument(
+        "the restore is not confirmed: \(survey.missing.count) nodes are missing, and "
+          + "\(survey.unknown.count) unknown shards would be dropped; see aionctl shards confirm")
+      return answer(id, .failure(refusal))
+    }
+    restore.report = restore.report ?? survey.report
+    restore.batches = survey.batches[...]
+    advanceRestore(id, restore)
+  }
+
+  mutating func continueRestore(_ id: RequestID, after outcome: BatchOutcome) {
+    guard let restore = restores[id] else { return }
+    if case .failure(let error) = outcome { return answer(id, .failure(error)) }
+    advanceRestore(id, restore)
+  }
+
+  private mutating func advanceRestore(_ id: RequestID, _ restore: PendingRestore) {
+    var restore = restore
+    if !state.awaitsConfirmation, var report = restore.report {
+      report.stage = .confirmed
+      return answer(id, .success(.restore(report)))
+    }
+    if var batch = restore.batches.popFirst() {
+      batch.origin = restore.origin
+      propose(batch, for: .request(id))
+    } else {
+      guard restore.roundsLeft > 0 else { return answer(id, .failure(Refusals.unconfirmed(()))) }
+      restore.roundsLeft -= 1
+      let job = Job(request: id) { [elector = watch.elector] in .survey(elector.restoreSurvey()) }
+      output.jobs.append(job)
+    }
+    restores[id] = restore
+  }
+}

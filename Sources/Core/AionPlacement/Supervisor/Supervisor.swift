@@ -1,0 +1,215 @@
+package import AionCatalog
+import AionLeadership
+import AionModel
+
+/// The supervision of nodes and shards by one leader of the control plane: it answers heartbeats,
+/// marks silent nodes down, runs elections, reserves stops, confirms a restore, and asks for
+/// maintenance passes (Docs/Internals/Decisions/0037-one-supervisor.md).
+///
+/// It is not replicated, and reads no clock. Each leadership begins with a new one.
+package struct Supervisor: Sendable {
+  package typealias Instant = ContinuousClock.Instant
+
+  package struct Settings: Sendable {
+    package var rules: MaintenanceRules
+    /// The time between two checks for silent nodes.
+    package var lookInterval = Duration.milliseconds(250)
+    /// The limits for a node that registers.
+    package var minimumTimeToLive = Duration.seconds(1)
+    package var maximumTimeToLive = Duration.seconds(3_600)
+
+    package init(_ rules: MaintenanceRules) { self.rules = rules }
+  }
+
+  /// What a proposal is for.
+  enum Purpose: Sendable {
+    case steps
+    case expiry(SilentNode)
+    case lostRegistration(NodeID)
+    case request(RequestID)
+  }
+
+  /// The pause after steps have failed, so that a full disk does not make the leader spin.
+  private static let retryInterval = Duration.milliseconds(100)
+
+  /// What the leader knows beyond the catalog. Reports and passes work on a copy of it.
+  package internal(set) var watch: ClusterWatch
+  let settings: Settings
+  private(set) var state = ClusterSnapshot()
+  private(set) var now: Instant
+  var output: Output
+
+  /// The heartbeats that wait for their registration or goodbye to be applied.
+  var admissions: [RequestID: Admission] = [:]
+  var held = HeldRequests()
+  var stops: [RequestID: PendingStop] = [:]
+  var restores: [RequestID: PendingRestore] = [:]
+  private var proposals: [ProposalID: (purpose: Purpose, batch: CommandBatch)] = [:]
+  private var lastProposal: ProposalID = 0
+  /// The earliest time for the next steps of shards; nil while steps are being proposed. One entry
+  /// at a time lets the steps of many shards share the next one.
+  private var stepsAllowed: Instant?
+  private var nextLook: Instant
+  private var nextPasses: Instant?
+  private var arePassesRunning = false
+
+  /// - Parameters:
+  ///   - seed: Differs for each leadership, also of a restored group.
+  ///   - start: When the leadership began, or later.
+  package init(_ settings: Settings, seed: UInt64, from start: Instant) {
+    self.settings = settings
+    watch = ClusterWatch(
+      settings.rules, from: start, longestLook: settings.lookInterval * 4, term: seed)
+    now = start
+    output = Output(wake: start)
+    stepsAllowed = start
+    nextLook = start
+    nextPasses = settings.rules.passInterval.map { start + $0 }
+  }
+
+  /// - Parameter newest: The leader's state. An older one than before is ignored, as an earlier
+  /// time is.
+  package mutating func step(
+    _ input: Input, in newest: ClusterSnapshot, at time: Instant
+  ) -> Output {
+    if newest.applied >= state.applied { state = newest }
+    now = max(now, time)
+    watch.elector.follow(state, at: now)
+    reportElections()
+    switch input {
+    case .tick: tick()
+    case .newState: break
+    case .look: watch.look(at: state, now: now)
+    case .request(let id, let request, let arrival): begin(request, as: id, arrival)
+    case .cancel(let id): forget(id)
+    case .outcome(let id, let outcome): finish(id, with: outcome)
+    case .finished(let id, .obstacles(let found, let others)): reserve(id, found, beside: others)
+    case .finished(let id, .leadersLeft(let count)): finishStop(id, leadersLeft: count)
+    case .finished(let id, .survey(let survey)): continueRestore(id, with: survey)
+    case .planned(let outcomes, let pass): watch.note(outcomes, by: pass, in: state)
+    case .passesEnded: arePassesRunning = false
+    case .vouch(let nodes, let database): watch.vouch(for: nodes, in: database)
+    }
+    for node in watch.elector.takeWoken() { release(node) }
+    askForPasses()
+    output.wake = nextWake
+    return exchange(&output, with: Output(wake: now))
+  }
+
+  /// Only a tick judges shards, so a request takes time for its own reports alone.
+  private mutating func tick() {
+    if nextLook <= now { checkNodes() }
+    if let due = nextSteps, due <= now, let steps = watch.elector.takeSteps(at: now) {
+      stepsAllowed = nil
+      propose(steps, for: .steps)
+    }
+    for node in held.due(at: now) { release(node) }
+    for id in stops.keys.sorted() { checkStopIfDue(id) }
+  }
+
+  private mutating func checkNodes() {
+    nextLook = now + settings.lookInterval
+    watch.look(at: state, now: now)
+    for silent in watch.takeSilent(at: now) {
+      let command = Command.expireNode(silent.node, registration: silent.registration)
+      propose(CommandBatch(command), for: .expiry(silent))
+    }
+    for (node, command) in watch.takeLostRegistrations() {
+      propose(CommandBatch(command), for: .lostRegistration(node))
+    }
+  }
+
+  private mutating func begin(_ request: Request, as id: RequestID, _ arrival: Arrival) {
+    switch request {
+    case .heartbeat(let heartbeat): admit(id, Admission(heartbeat: heartbeat, arrival: arrival))
+    case .host(let request):
+      admit(id, Admission(heartbeat: request.heartbeat, host: request, arrival: arrival))
+    case .stop(let nodes, let limit, let origin): beginStop(id, of: nodes, for: limit, by: origin)
+    case .surveyRestore: beginRestore(id, PendingRestore(confirms: false))
+    case .confirmRestore(let force, let origin):
+      beginRestore(id, PendingRestore(confirms: true, isForced: force, origin: origin))
+    }
+  }
+
+  private mutating func finish(_ id: ProposalID, with outcome: BatchOutcome) {
+    guard let (purpose, batch) = proposals.removeValue(forKey: id) else { return }
+    switch (purpose, outcome) {
+    case (.request(let request), _):
+      continueAdmission(request, after: outcome)
+      continueStop(request, after: outcome)
+      continueRestore(request, after: outcome)
+      return
+    case (.steps, .success): stepsAllowed = now
+    case (.steps, .failure): stepsAllowed = now + Self.retryInterval
+    case (.expiry(let silent), .success(let applied)):
+      if applied.hasChanges { output.events.append(.expired(silent.node)) }
+      watch.makePassDue()
+    case (.expiry(let silent), .failure(let error)):
+      // If the expiry may still be applied, the node gets no lease until it registers again.
+      if !error.leavesChangeOpen { watch.settle(silent) }
+    case (.lostRegistration(let node), .success): output.events.append(.watchedAgain(node))
+    case (.lostRegistration, .failure): break
+    }
+    if case .failure(let error) = outcome { output.events.append(.failed(batch, error)) }
+  }
+
+  private mutating func reportElections() {
+    var events = watch.elector.takeEvents()
+    while let kind = events.first?.kind {
+      output.events.append(.shards(kind, events.filter { $0.kind == kind }))
+      events.removeAll { $0.kind == kind }
+    }
+  }
+
+  private mutating func askForPasses() {
+    guard !arePassesRunning, let interval = settings.rules.passInterval, let due = nextPasses,
+      watch.takePassDue() || due <= now
+    else { return }
+    if due <= now { nextPasses = now + interval }
+    arePassesRunning = true
+    output.wantsPasses = true
+  }
+
+  private var nextSteps: Instant? {
+    guard let stepsAllowed, let due = watch.elector.nextDecision(after: now) else { return nil }
+    return max(stepsAllowed, due)
+  }
+
+  private var nextWake: Instant {
+    var wake = min(nextLook, nextSteps ?? nextLook, held.nextEnd ?? nextLook)
+    if !arePassesRunning, let nextPasses { wake = min(wake, nextPasses) }
+    for stop in stops.values { wake = min(wake, stop.nextCheck ?? wake) }
+    return wake
+  }
+
+  mutating func propose(_ batch: CommandBatch, for purpose: Purpose) {
+    lastProposal.rawValue += 1
+    proposals[lastProposal] = (purpose, batch)
+    output.proposals.append((lastProposal, batch))
+  }
+
+  mutating func answer(_ id: RequestID, _ answer: Result<Answer, ClusterError>) {
+    forget(id)
+    output.answers.append((id, answer))
+  }
+
+  private mutating func forget(_ id: RequestID) {
+    admissions[id] = nil
+    held.remove(id)
+    stops[id] = nil
+    restores[id] = nil
+  }
+
+  /// Takes time for all shards, so only tests and simulators call it.
+  package func checkInvariants() {
+    watch.elector.checkInvariants()
+    var steps = 0
+    var orphans = Set(admissions.keys)
+    for proposal in proposals.values {
+      if case .steps = proposal.purpose { steps += 1 }
+      if case .request(let id) = proposal.purpose { orphans.remove(id) }
+    }
+    precondition(steps == (stepsAllowed == nil ? 1 : 0), "\(steps) entries of steps are open")
+    precondition(orphans.isEmpty, "the requests \(orphans) wait for no proposal")
+  }
+}

@@ -1,0 +1,111 @@
+// aion.v1.ElectorAnswer (Docs/schema/aion/v1/leadership.proto)
+
+import AionCatalog
+package import AionLeadership
+import AionModel
+package import AionWire
+
+/// The answer to an `ElectorRequest`.
+package enum ElectorAnswer: Hashable, Sendable {
+  case restore(RestoreComparison)
+  case view(status: Int, html: String)
+  /// None for a reserved stop. Release 0.3.0 sends and expects every answer as lines.
+  case lines([String])
+
+  package var asLines: [String] {
+    switch self {
+    case .restore(let report): report.lines
+    case .view(let status, let html): ["\(status)", html]
+    case .lines(let lines): lines
+    }
+  }
+
+  /// Also from a leader of release 0.3.0.
+  package var asView: (status: Int, html: String)? {
+    switch self {
+    case .view(let status, let html): (status, html)
+    case .lines(let lines) where lines.count == 2: Int(lines[0]).map { ($0, lines[1]) }
+    case .lines, .restore: nil
+    }
+  }
+}
+
+extension ElectorAnswer: WireMessage {
+  package func encode(into writer: inout WireWriter) {
+    switch self {
+    case .lines(let lines): for line in lines { writer.string(2, line) }
+    case .view(let status, let html):
+      writer.message(5) { fields in
+        fields.varint(1, UInt64(clamping: status))
+        fields.string(2, html)
+      }
+    case .restore(let report):
+      writer.message(6) { fields in
+        fields.varint(1, UInt32(report.stage.rawValue))
+        for finding in report.findings { fields.message(2) { finding.encode(into: &$0) } }
+        fields.varint(3, UInt64(clamping: report.omitted))
+      }
+    }
+  }
+
+  package init(from reader: inout WireReader) throws(WireError) {
+    let answer = try MessageFields(consuming: &reader)
+    if let view = try answer.message(5) {
+      self = .view(status: try view.count(1), html: try view.text(2))
+    } else if let report = try answer.message(6) {
+      var findings: [RestoreComparison.Finding] = []
+      var omitted = Int(try report.number32(3))
+      for message in try report.messages(2) {
+        if let known = try RestoreComparison.Finding(MessageFields(message)) {
+          findings.append(known)
+        } else {
+          omitted += 1
+        }
+      }
+      self = .restore(
+        RestoreComparison(try report.enumerated(1), findings: findings, omitted: omitted))
+    } else {
+      self = .lines(try answer.texts(2))
+    }
+  }
+}
+
+extension RestoreComparison.Finding {
+  fileprivate func encode(into writer: inout WireWriter) {
+    func head(_ kind: UInt32, _ key: ShardKey?) {
+      writer.varint(1, kind)
+      if let key { writer.message(2) { key.encode(into: &$0) } }
+    }
+    switch self {
+    case .missingNode(let node):
+      head(1, nil)
+      writer.nodes(3, [node])
+    case .unknownShard(let key): head(2, key)
+    case .split(let key, let start):
+      head(3, key)
+      writer.bytes(7, start)
+    case .notHeld(let key): head(4, key)
+    case .changed(let key, let now, let backup):
+      head(5, key)
+      writer.nodes(3, now.nodes)
+      writer.varint(4, now.epoch.rawValue)
+      writer.nodes(5, backup.nodes)
+      writer.varint(6, backup.epoch.rawValue)
+    }
+  }
+
+  /// Nil for a kind of a later release.
+  fileprivate init?(_ fields: MessageFields) throws(WireError) {
+    func holders(_ first: UInt32) throws(WireError) -> RestoreComparison.Holders {
+      .init(try fields.nodes(first), at: PlacementEpoch(try fields.number(first + 1)))
+    }
+    switch try fields.number(1) {
+    case 1: self = .missingNode(try fields.node(3))
+    case 2: self = .unknownShard(try fields.shard(2))
+    case 3: self = .split(try fields.shard(2), at: try fields.bytes(7))
+    case 4: self = .notHeld(try fields.shard(2))
+    case 5: self = .changed(try fields.shard(2), now: try holders(3), inBackup: try holders(5))
+    default: return nil
+    }
+  }
+}

@@ -1,0 +1,52 @@
+import AionCatalog
+import AionLeadership
+import AionModel
+import AionPlacement
+import AionRPC
+
+#if HTTP
+  import AionHTTP
+#endif
+
+extension ReplicaService: HostService {
+  func supervise(_ request: Supervisor.Request) async throws(ClusterError) -> Supervisor.Answer {
+    let runtime = try switchboard.watch.runtime(of: switchboard.leading())
+    switch request {
+    case .heartbeat, .host: switchboard.watch.meters.heartbeats.add()
+    case .stop, .surveyRestore, .confirmRestore: break
+    }
+    return try await runtime.ask(request)
+  }
+
+  func answer(host request: HostRequest) async throws(ClusterError) -> HostAnswer {
+    guard case .host(let answer) = try await supervise(.host(request)) else {
+      preconditionFailure("the request of \(request.node) has another kind of answer")
+    }
+    return answer
+  }
+
+  func answer(
+    elector request: ElectorRequest, author: ChangeOrigin.Author?
+  ) async throws(ClusterError) -> ElectorAnswer {
+    let origin = ChangeOrigin(author: author)
+    let asked: Supervisor.Request
+    switch request {
+    case .stop(let nodes, let limit): asked = .stop(nodes, for: limit, by: origin)
+    case .survey: asked = .surveyRestore
+    case .confirm(let force): asked = .confirmRestore(force: force, by: origin)
+    case .view(let target): return try await leadersView(target)
+    }
+    guard case .restore(let report) = try await supervise(asked) else { return .lines([]) }
+    return .restore(report)
+  }
+
+  private func leadersView(_ target: String) async throws(ClusterError) -> ElectorAnswer {
+    try await switchboard.leading().confirm()
+    #if HTTP
+      let view = await Console.view(target, of: self)
+      return .view(status: view.status, html: view.html)
+    #else
+      throw .other(sqlState: "0A000", message: "this member has no console for \(target)")
+    #endif
+  }
+}

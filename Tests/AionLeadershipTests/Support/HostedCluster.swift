@@ -1,0 +1,185 @@
+import AionCatalog
+import AionLeadership
+import AionModel
+import AionPlacement
+import SupervisorSupport
+import Testing
+
+/// Hosts and a supervisor between which messages take no time. Engines do at once what they are
+/// told, and copy their leader's log at once unless they lag.
+final class HostedCluster {
+  private(set) var plane: InstantLeader
+  var hosts: [NodeID: HostCore] = [:]
+  /// The position of each copy.
+  var copies: [NodeID: [ShardKey: ReplicaPosition]] = [:]
+  /// The nodes that get no entries from their leaders.
+  var lagging: Set<NodeID> = []
+  /// Changes what an engine answers.
+  var engine: (NodeID, inout EngineCall.Outcome) -> Void = { _, _ in }
+  var onEntry: (CommandBatch) -> Void = { _ in }
+  var onCall: (NodeID, EngineCall) -> Void = { _, _ in }
+  private(set) var entries: [[Command]] = []
+  private(set) var answers: [(node: NodeID, reports: Int, assignments: Int)] = []
+  private(set) var assigned: [NodeID: [ShardKey: ShardAssignment]] = [:]
+  let rules: MaintenanceRules
+  private let kind: LeadershipKind
+  private var disks: [NodeID: DiskID] = [:]
+  private var agents: [NodeID: AgentID] = [:]
+  private var open: [NodeID: Set<UInt64>] = [:]
+  private var refusal: ClusterError?
+  private var term: UInt64 = 0
+
+  static let key = ShardKey(database: 1, relation: 16_384, shard: 0)
+
+  /// The hosts a to d with a time to live of 4 s, and shards on the first three.
+  init(
+    shards: UInt32 = 1, _ kind: LeadershipKind = .granted,
+    _ configure: (inout MaintenanceRules) -> Void = { _ in }
+  ) throws {
+    var rules = ShardingConfiguration().rules
+    configure(&rules)
+    self.rules = rules
+    self.kind = kind
+    plane = InstantLeader(rules, on: InMemoryControlPlane().log)
+    changeLeader()
+    try apply(.raiseFeatureLevel(to: .newest), .bootstrapDefault(owner: "ada"))
+    for node in ["a", "b", "c", "d"] as [NodeID] { try start(node) }
+    try pass(.seconds(1))
+    let roles: [(NodeID, ReplicaRole)] = [("a", .leader), ("b", .follower), ("c", .follower)]
+    let placements = (0..<shards).map { id in
+      roles.map { ShardPlacement(shard: ShardID(id), node: $0, role: $1) }
+    }
+    try apply(.createTable(CreateTableRequest(name: "t", database: 1), placements: placements))
+    try pass(.milliseconds(200))
+    entries = []
+    answers = []
+    plane.events = []
+  }
+
+  var state: ClusterSnapshot { plane.log.snapshot() }
+  var now: ContinuousClock.Instant { plane.now }
+  var watch: ClusterWatch { plane.look() }
+  var leader: NodeID? { state.shard(Self.key)?.leader?.node }
+  func assignment(on node: NodeID) -> ShardAssignment? { assigned[node]?[Self.key] }
+
+  func apply(_ commands: Command...) throws {
+    _ = try plane.log.propose(CommandBatch(commands))
+    plane.onEntry(CommandBatch(commands))
+  }
+
+  /// Starts a new process of the node.
+  func start(_ node: NodeID, withEmptyDisk isEmpty: Bool = false) throws {
+    if isEmpty {
+      disks[node, default: 1].rawValue += 1
+      copies[node] = nil
+    }
+    agents[node, default: 0].rawValue += 1
+    let heartbeat = Heartbeat(
+      node: node, rpcEndpoint: "\(node):1", agent: agents[node] ?? 0,
+      timeToLive: try #require(TimeToLive(.seconds(4))))
+    let hello = HostRequest(heartbeat, disk: disks[node] ?? 1, leadership: kind)
+    hosts[node] = HostCore(hello, holding: stored(on: node))
+    assigned[node] = nil
+  }
+
+  /// Gives the control plane a new leader; with a state, that of a restored group.
+  func changeLeader(restoring restored: ClusterSnapshot? = nil) {
+    term += 1
+    let log = restored.map { InMemoryLog($0) } ?? plane.log
+    plane = InstantLeader(rules, on: log, seed: term, from: now)
+    plane.onEntry = { [unowned self] batch in
+      entries.append(batch.commands)
+      onEntry(batch)
+    }
+    for (node, requests) in exchange(&open, with: [:]) {
+      for request in requests { hosts[node]?.fail(request: request, at: plane.now) }
+    }
+  }
+
+  /// - Throws: The refusal of a host's request.
+  func pass(_ time: Duration) throws {
+    for _ in 0..<Int(time / .milliseconds(20)) {
+      plane.advance(by: .milliseconds(20))
+      for node in hosts.keys.sorted() { run(node) }
+      if let error = refusal.take() { throw error }
+    }
+    plane.supervisor.checkInvariants()
+    for host in hosts.values { host.checkInvariants() }
+  }
+
+  /// Lets time pass until the request is answered.
+  func ask(_ request: Supervisor.Request) throws -> Supervisor.Answer {
+    var reply: InstantLeader.Reply?
+    plane.ask(request) { reply = $0 }
+    for _ in 0..<500 where reply == nil { try pass(.milliseconds(20)) }
+    return try #require(reply).get()
+  }
+
+  private func stored(on node: NodeID) -> [StoredReplica] {
+    (copies[node] ?? [:]).map {
+      StoredReplica(shard: $0, position: $1, start: assigned[node]?[$0]?.range.start ?? [])
+    }
+  }
+
+  private func run(_ node: NodeID) {
+    if hosts[node]?.needsStoredReplicas == true { hosts[node]?.note(stored: stored(on: node)) }
+    for call in hosts[node]?.takeCalls(at: now) ?? [] {
+      var outcome = EngineCall.Outcome.done(perform(call, on: node))
+      engine(node, &outcome)
+      onCall(node, call)
+      hosts[node]?.finish(call.shard, outcome, at: now)
+    }
+    for request in hosts[node]?.takeRequests(at: now) ?? [] {
+      let process = agents[node]
+      open[node, default: []].insert(request.sequence)
+      plane.ask(.host(request)) { [unowned self] reply in
+        guard agents[node] == process else { return }
+        open[node]?.remove(request.sequence)
+        if case .failure(let error) = reply { refusal = error }
+        guard case .success(.host(let answer)) = reply else { return }
+        answers.append((node, request.reports.count, answer.assignments.count))
+        hosts[node]?.handle(answer, request: request.sequence, at: now)
+      }
+    }
+  }
+}
+
+// MARK: - The engines
+
+extension HostedCluster {
+  /// Appends entries at a leader.
+  func write(_ count: UInt64, to key: ShardKey, on node: NodeID) {
+    guard let own = assigned[node]?[key], own.duty == .lead else { return }
+    let offset = (copies[node]?[key]?.offset ?? 0) + count
+    copies[node, default: [:]][key] = ReplicaPosition(epoch: own.epoch, offset: offset)
+    for other in hosts.keys { catchUp(key, on: other) }
+  }
+
+  private func catchUp(_ key: ShardKey, on node: NodeID) {
+    guard !lagging.contains(node), let own = assigned[node]?[key], let leader = own.leader,
+      hosts[leader] != nil, assigned[leader]?[key]?.epoch == own.epoch,
+      let position = copies[leader]?[key]
+    else { return }
+    copies[node, default: [:]][key] = position
+  }
+
+  private func perform(_ call: EngineCall, on node: NodeID) -> ShardStatus? {
+    let key = call.shard
+    switch call {
+    case .drop:
+      assigned[node]?[key] = nil
+      copies[node]?[key] = nil
+    case .assign(let new):
+      let old = assigned[node, default: [:]].updateValue(new, forKey: key)
+      if old?.epoch != new.epoch || !new.nextVoters.isEmpty { write(1, to: key, on: node) }
+    case .status: break
+    }
+    catchUp(key, on: node)
+    guard let own = assigned[node]?[key] else { return nil }
+    let position = copies[node]?[key] ?? .zero
+    let isAcknowledged = [own.voters, own.nextVoters].allSatisfy { voters in
+      voters.isEmpty || voters.count { copies[$0.node]?[key] == position } > voters.count / 2
+    }
+    return ShardStatus(position: position, acknowledged: isAcknowledged ? position : .zero)
+  }
+}
