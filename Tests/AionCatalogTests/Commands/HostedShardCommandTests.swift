@@ -138,7 +138,7 @@ extension Command {
 }
 
 extension CommandRow {
-  /// Random runs leave these out: they need reports of hosts, which `LeadershipWorld` has.
+  /// These have random runs of their own: `CommandGenerator.hostedRun`.
   static let hosted: [CommandRow] = [
     unused.step(.seal(reason: "late"), "seal \(key): late")
       .step(

@@ -32,13 +32,39 @@ struct ReferenceTests {
     }
   }
 
+  @Test("The same with hosts, steps of shards, keys and a restore", arguments: seeds)
+  func hostedRun(seed: UInt64) throws {
+    var reference = ReferenceCluster()
+    try CommandGenerator.hostedRun(seed: seed) {
+      reference.restore(as: $0)
+    } apply: { batch, answer, state in
+      var expected = reference.apply(batch, at: state.applied.rawValue)
+      // The reference does not put the stage of a shard into words.
+      if case .failure(Refusals.shardBusy) = expected, case .failure(Refusals.shardBusy) = answer {
+        expected = answer
+      }
+      guard answer != expected || !isEqual(state, reference) else { return }
+      let context = "seed \(seed), \(batch): tools/test core --filter ReferenceTests"
+      try #require(Bool(false), "\(answer) instead of \(expected); \(context)")
+    }
+  }
+
   @Test("Random runs carry out every command, and meet every refusal of the class ZA")
-  func coverage() {
+  func coverage() throws {
     var missing = Set(Command.kinds.map(\.name) + RefusalTextTests.samples.map(\.sqlState))
-    missing.subtract((CommandRow.hosted + [.once]).flatMap(\.samples).map(\.command.kind))
-    missing.subtract(RefusalTextTests.hostedSamples.map(\.sqlState))
+    var steps: Set<String> = []
     missing.formUnion(TableRouting.allCases.map(\.description))
     for seed in 0..<8 as Range<UInt64> {
+      try CommandGenerator.hostedRun(seed: seed) { _ in
+      } apply: { batch, outcome, _ in
+        if case .failure(let error) = outcome { missing.remove(error.sqlState) }
+        guard case .success(let applied) = outcome, applied.hasChanges else { return }
+        missing.subtract(batch.commands.map(\.kind))
+        guard batch.commands.count == 1, case .advanceShard(let step) = batch.commands[0] else {
+          return
+        }
+        steps.insert(String("\(step.action)".prefix { $0 != "(" }))
+      }
       var (generator, state) = (CommandGenerator(seed: seed), ClusterState())
       for index in 1...600 as ClosedRange<UInt64> {
         let batch = generator.batch()
@@ -50,6 +76,7 @@ struct ReferenceTests {
       }
     }
     #expect(missing.isEmpty)
+    #expect(steps.count == 11, "\(steps.sorted())")
   }
 
   /// A table whose name, policy, or route of a row is another one in the reference.
@@ -88,6 +115,7 @@ struct ReferenceTests {
       && snapshot.undecided() == reference.txns.filter { $0.decision == nil }
       && hasSameSessions(snapshot, reference)
       && snapshot.tables().map(ReferenceTable.init) == reference.tables
+      && ReferenceHosting(snapshot) == reference.hosting
       && ReferenceExtras(snapshot) == reference.extras
       && snapshot.cluster.lastTableID.rawValue == reference.lastTable
   }

@@ -12,6 +12,7 @@ struct ReferenceExtras: Equatable {
   var metadata: [MetadataEntry] = []
   var starts: [TxnID: TxnStart] = [:]
   var isPaused = false
+  var awaitsConfirmation = false
 }
 
 extension ReferenceExtras {
@@ -28,6 +29,7 @@ extension ReferenceExtras {
     metadata = snapshot.metadataRecords.elements.map(\.value.record.entry)
     for (txn, _) in snapshot.txnStarts.elements { starts[txn] = snapshot.start(of: txn) }
     isPaused = snapshot.isMaintenancePaused
+    awaitsConfirmation = snapshot.awaitsConfirmation
   }
 }
 

@@ -21,6 +21,7 @@ struct ReferenceTable: Equatable {
   var ranges: [Range]
   var version: UInt64
   var definition: [UInt8]
+  var leadership = LeadershipKind.recorded
 
   var quotedName: String { "\"\(schema).\(name)\"" }
 }
@@ -30,7 +31,7 @@ extension ReferenceTable {
     self.init(
       key: table.key, schema: table.schema, name: table.name, routing: table.routing,
       ranges: table.ranges.map { Range(shard: $0.shard, start: $0.start, end: $0.end) },
-      version: table.version.rawValue, definition: table.definition)
+      version: table.version.rawValue, definition: table.definition, leadership: table.leadership)
   }
 }
 
@@ -85,7 +86,7 @@ extension ReferenceCluster {
       let txn = TxnID(lastTxn)
       extras.starts[txn] = TxnStart(txn: txn, coordinator: coordinator, time: time)
       return outcome
-    default: try applyToExtras(command, at: index)
+    default: try applyToHosts(command, at: index)
     }
     return .done
   }
@@ -119,10 +120,24 @@ extension ReferenceCluster {
     } else {
       table.ranges = try addShards(placements, to: table, request)
     }
+    table.leadership = try leadership(for: request, on: placements.joined().map(\.node).sorted())
     tables.append(table)
     tables.sort { $0.key < $1.key }
     extras.attached[.table(key)] = policy
     return .createdTable(key)
+  }
+
+  private func leadership(
+    for request: CreateTableRequest, on nodes: [NodeID]
+  ) throws(ClusterError) -> LeadershipKind {
+    let kinds = nodes.map { hosting.hosts[$0]?.leadership ?? .recorded }
+    if request.leadership == nil, kinds.contains(where: { $0 != kinds[0] }) {
+      throw request.invalid("is placed on nodes with different kinds of leadership: name its kind")
+    }
+    let kind = request.leadership ?? kinds.first ?? .recorded
+    if kind == .granted, extras.awaitsConfirmation { throw Refusals.unconfirmed(()) }
+    for node in nodes where kind == .granted { try checkGrants(node) }
+    return kind
   }
 
   private mutating func addShards(
@@ -190,7 +205,18 @@ extension ReferenceCluster {
     _ key: ShardKey, at asked: [UInt8]?, _ index: UInt64
   ) throws(ClusterError) -> CommandOutcome {
     let old = try shard(key)
-    guard var table = table(key.table),
+    let isGranted = kind(of: key) == .granted
+    if isGranted, !extras.awaitsConfirmation { throw Refusals.otherLeadership((key, .granted)) }
+    let new = addRange(to: key, from: try splitPoint(of: key, asked: asked), index)
+    let voters = old.placements.filter { $0.role != .learner }
+      .map { ShardPlacement(shard: new.shard, node: $0.node, role: $0.role) }
+    if !isGranted { replace(old) { _ in PlacementEpoch(index) } }
+    replace(ShardDescriptor(key: new, placements: voters)) { _ in PlacementEpoch(index) }
+    return .split(new)
+  }
+
+  func splitPoint(of key: ShardKey, asked: [UInt8]?) throws(ClusterError) -> [UInt8] {
+    guard let table = table(key.table),
       let place = table.ranges.firstIndex(where: { $0.shard == key.shard })
     else { throw Refusals.cannotSplit((key, "its table finds shards by their number")) }
     if asked == nil, table.routing == .key {
@@ -206,16 +232,20 @@ extension ReferenceCluster {
       let reason = "0x\(point.hexadecimal) is not inside its range; aionctl tables show has that"
       throw Refusals.cannotSplit((key, reason))
     }
+    return point
+  }
+
+  mutating func addRange(to key: ShardKey, from point: [UInt8], _ index: UInt64) -> ShardKey {
+    guard var table = table(key.table),
+      let place = table.ranges.firstIndex(where: { $0.shard == key.shard })
+    else { preconditionFailure("\(key) has no range") }
+    let range = table.ranges[place]
     let new = ShardKey(table: key.table, shard: ShardID(UInt32(table.ranges.count)))
     table.ranges[place].end = point
     table.ranges.insert(.init(shard: new.shard, start: point, end: range.end), at: place + 1)
     table.version = index
     tables = tables.map { $0.key == table.key ? table : $0 }
-    let voters = old.placements.filter { $0.role != .learner }
-      .map { ShardPlacement(shard: new.shard, node: $0.node, role: $0.role) }
-    replace(old) { _ in PlacementEpoch(index) }
-    replace(ShardDescriptor(key: new, placements: voters)) { _ in PlacementEpoch(index) }
-    return .split(new)
+    return new
   }
 
   /// The shard of a row, in a table that has shards.
@@ -237,6 +267,8 @@ extension ReferenceCluster {
     tables.removeAll { $0.key == table }
     shards.removeAll { $0.key.table == table }
     extras.attached[.table(table)] = nil
+    hosting.changes = hosting.changes.filter { $0.key.table != table }
+    hosting.revisions = hosting.revisions.filter { $0.key.table != table }
   }
 
   func table(_ key: TableKey) -> ReferenceTable? { tables.first { $0.key == key } }

@@ -26,6 +26,8 @@ struct ReferenceCluster {
   var lastTable: UInt64 = 16_383
   var tables: [ReferenceTable] = []
   var extras = ReferenceExtras()
+  var hosting = ReferenceHosting()
+  var keyed: [[UInt8]: (fingerprint: UInt64, applied: Applied)] = [:]
 
   mutating func apply(_ batch: CommandBatch, at index: UInt64) -> BatchOutcome {
     guard let stamp = batch.stamp else { return applyAnew(batch, at: index) }
@@ -57,6 +59,13 @@ struct ReferenceCluster {
   }
 
   private mutating func applyAnew(_ batch: CommandBatch, at index: UInt64) -> BatchOutcome {
+    guard case .applyOnce(let key, let fingerprint)? = batch.commands.first else {
+      return applyCommands(batch, at: index)
+    }
+    return apply(batch, once: key, fingerprint, at: index)
+  }
+
+  mutating func applyCommands(_ batch: CommandBatch, at index: UInt64) -> BatchOutcome {
     let before = self
     var hasChanges = false
     if let expected = batch.expectedCatalogVersion, expected != catalogVersion {
@@ -91,7 +100,7 @@ struct ReferenceCluster {
       {
         hasChanges = true
       }
-      if nodes != step.nodes || shards != step.shards {
+      if nodes != step.nodes || shards != step.shards || hosting != step.hosting {
         placementEpoch = PlacementEpoch(index)
         hasChanges = true
       }
@@ -255,12 +264,14 @@ extension ReferenceCluster {
       }
       nodes.removeAll { $0.id == id }
       extras.attributes[id] = nil
+      hosting.hosts[id] = nil
     case .upsertShard(let shard):
       try check(shard)
       let old = shards.first { $0.key == shard.key }
       if let table = table(shard.key.table), table.routing != .modulo || old == nil {
         throw Refusals.shardsOfTable(table.key)
       }
+      try checkRecorded(shard.key)
       replace(shard) { placement in
         let kept = old?.placements.first { $0.node == placement.node && $0.role == placement.role }
         return kept?.leaseEpoch ?? epoch
@@ -275,6 +286,7 @@ extension ReferenceCluster {
       shards.removeAll { $0.key == key }
     case .updatePlacement(let key, let placements, let expected):
       let old = try shard(key)
+      try checkRecorded(key)
       let shard = ShardDescriptor(key: key, placements: placements)
       try check(shard)
       if let expected, topology(expected) != topology(old.placements) {
@@ -311,6 +323,7 @@ extension ReferenceCluster {
     _ key: ShardKey, to node: NodeID, _ epoch: PlacementEpoch
   ) throws(ClusterError) {
     let old = try shard(key)
+    try checkRecorded(key)
     let voters = old.placements.filter { $0.role != .learner }
     let live = voters.filter { isLive($0.node) }.count
     if live * 2 <= voters.count {
@@ -349,7 +362,7 @@ extension ReferenceCluster {
     shards.sort { $0.key < $1.key }
   }
 
-  private func topology(_ placements: [ShardPlacement]) -> [String] {
+  func topology(_ placements: [ShardPlacement]) -> [String] {
     placements.map { "\($0.shard) \($0.node) \($0.role)" }.sorted()
   }
 
