@@ -1,0 +1,39 @@
+import AionModel
+import AionRPC
+import AionWire
+import Testing
+
+@Suite("Requests to the leader, and their answers")
+struct ElectorWireTests {
+  private static let key = ShardKey(database: 1, relation: 2, shard: 3)
+  private static let comparison = RestoreComparison(
+    .unconfirmed,
+    findings: [
+      .missingNode("a"), .unknownShard(key), .split(key, at: [8]), .notHeld(key),
+      .changed(key, now: .init(["a", "d"], at: 9), inBackup: .init(["b"], at: 4)),
+    ], omitted: 2)
+
+  @Test(
+    "An answer is read as it was written, and as lines by release 0.3.0",
+    arguments: [ElectorAnswer.restore(comparison), .view(status: 404, html: "<p>"), .lines([])])
+  func answers(_ answer: ElectorAnswer) throws {
+    #expect(try ElectorAnswer(decoding: answer.encoded()) == answer)
+    let released = ForecastPage(notes: answer.asLines).encoded()
+    #expect(ElectorAnswer.lines(answer.asLines).encoded() == released)
+    #expect(try ElectorAnswer(decoding: released).asView?.status == answer.asView?.status)
+  }
+
+  @Test("A request is found by its number, also behind a field of a later release")
+  func numbers() {
+    let released: [UInt8] = [15 << 3 | 2, 0]
+    let later: [UInt8] = [0xF8, 0x01, 7]
+    for (payload, expected) in [(released, false), (later + ElectorRequest.survey.encoded(), true)]
+    {
+      guard case .elector(.survey, expected)? = FurtherRequest(payload) else {
+        Issue.record("\(payload) is not understood")
+        continue
+      }
+    }
+    #expect(FurtherRequest(later) == nil && FurtherRequest([15 << 3 | 2, 9]) == nil)
+  }
+}
