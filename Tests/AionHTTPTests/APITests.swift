@@ -47,9 +47,11 @@ struct APITests {
     ("PUT /v1/shards/2/16384/shard-1/leader", "{'to':'n2'}", ""),
     ("GET /v1/shards/2/16384/shard-1", nil, "'placements':['n/1:follower','n2:leader']"),
     ("GET /v1/shards/2/16384/shard-1/why", nil, "'reasons':['"),
+    ("GET /v1/shards/2/16384/shard-1/condition", nil, "'shard':'2/16384/shard-1','condition':'"),
+    ("GET /v1/problems?limit=0", nil, "'items':[]"),
     (
       "GET /v1/shards?table=2/16384&node=n2&limit=1", nil,
-      "'end':'8000000000000000'}],'next':'2/16384/shard-0'"
+      "'end':'8000000000000000','isSealed':false}],'next':'2/16384/shard-0'"
     ),
     ("GET /v1/tables/2/16384/route?key=a", nil, "'shard':'2/16384/shard-"),
     ("PUT /v1/shards/1/5/shard-0", "{'placements':['n2:leader']}", ""),

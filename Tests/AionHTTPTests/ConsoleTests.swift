@@ -46,7 +46,7 @@ struct ConsoleTests {
         }
       }
       let views = Set(seen.map { $0.prefix { $0 != "?" } })
-      #expect(views.count == 12, "\(views.sorted())")
+      #expect(views.count == 13, "\(views.sorted())")
       #expect(
         try await web("GET /console/node?name=%3Cb+x").description.contains(
           /^404.*&#60;b x/.dotMatchesNewlines()))

@@ -59,7 +59,7 @@ struct ElectorTests {
     cluster.hosts["a"]?.refresh(key, at: cluster.now)
     try cluster.pass(.seconds(1))
     #expect(cluster.leader == "c")
-    let lines = cluster.watch.elector.explanation(of: key, at: cluster.now)
+    let lines = cluster.why
     #expect(lines.contains("the engine on b declines to lead: b is compacting"), "\(lines)")
   }
 
@@ -69,7 +69,7 @@ struct ElectorTests {
     cluster.hosts["a"] = nil
     cluster.hosts["b"] = nil
     try cluster.pass(.seconds(20))
-    let lines = cluster.watch.elector.explanation(of: key, at: cluster.now)
+    let lines = cluster.why
     #expect(
       cluster.leader == "a" && lines.contains { $0.contains("no report from a, b") }, "\(lines)")
     try cluster.apply(.changeShard(key, to: .survivor))
@@ -104,6 +104,29 @@ struct ElectorTests {
     }
     try cluster.pass(.milliseconds(400))
     #expect(cluster.leader == "c" && cluster.assignment(on: "b")?.wish == nil)
+  }
+
+  @Test("A wish for a leader that has died ends, so that the shard can be repaired")
+  func hopelessWish() throws {
+    let cluster = try HostedCluster(.reported)
+    let wanted = (["a", "b", "c"] as [NodeID]).map {
+      ShardPlacement(shard: 0, node: $0, role: $0 == "c" ? .leader : .follower)
+    }
+    try cluster.apply(.changeShard(key, to: .placements(wanted)))
+    cluster.hosts["c"] = nil
+    try cluster.pass(.seconds(5))
+    #expect(cluster.state.shardChanges().isEmpty)
+  }
+
+  @Test("The planners hand no shard to a voter that has lost its disk")
+  func hopelessPlan() async throws {
+    let cluster = try HostedCluster(shards: 9)
+    cluster.lagging = ["b"]
+    try cluster.start("b", withEmptyDisk: true)
+    try cluster.pass(.seconds(1))
+    try await cluster.plane.maintain()
+    let goals = cluster.state.shardChanges().map(\.summary)
+    #expect(!goals.isEmpty && goals.allSatisfy { $0.contains("c:leader") }, "\(goals)")
   }
 
   @Test("A reported table without hosts follows the primary of the highest timeline")
@@ -150,7 +173,7 @@ struct ElectorTests {
     }
     cluster.hosts["b"]?.refresh(key, at: cluster.now)
     try cluster.pass(.seconds(2))
-    let lines = cluster.watch.elector.explanation(of: key, at: cluster.now)
+    let lines = cluster.why
     #expect(cluster.entries.count == (count == 3 ? 1 : 0))
     #expect(count == 3 ? cluster.leader == "b" : "\(lines)".contains("at most 64 replicas"))
   }

@@ -94,7 +94,8 @@ extension Sheet {
     "endpoint": "rpcEndpoint", "expires": "validUntil", "free": "freeSpace", "left": "replicasLeft",
     "limit": "connectionLimit", "live": "isLive", "login": "canLogin", "matched": "match",
     "password": "hasPassword", "prefer": "leasePreferences", "require": "requiredAttributes",
-    "spread": "spreadAttributes", "superuser": "isSuperuser", "ttl": "timeToLive",
+    "sealed": "isSealed", "spread": "spreadAttributes", "superuser": "isSuperuser",
+    "ttl": "timeToLive",
     "votes": "isVoter",
   ]
 

@@ -101,7 +101,8 @@ struct History: ParsableCommand {
 
   private func objects(in data: DataDirectory) throws -> [CatalogObject] {
     switch kind {
-    case .shard: return ShardSubject(name)?.keys(in: data).map { .shard($0) } ?? []
+    case .shard:
+      return ShardSubject(name)?.keys(in: data).flatMap { [.shard($0), .leadership($0)] } ?? []
     case .table: return TableSubject(name)?.keys(in: data).map { .table($0) } ?? []
     case .node: return [.attributes(try NodeID(name)), .node(try NodeID(name))]
     case .named(let type): return [.named(type, name)]

@@ -60,6 +60,8 @@ final class HostedCluster {
   var now: ContinuousClock.Instant { plane.now }
   var watch: ClusterWatch { plane.look() }
   var leader: NodeID? { state.shard(Self.key)?.leader?.node }
+  var survey: ShardSurvey { ShardSurvey(of: state, by: watch) }
+  var why: [String] { state.shard(Self.key).map(survey.lines) ?? [] }
   func assignment(on node: NodeID) -> ShardAssignment? { assigned[node]?[Self.key] }
 
   func apply(_ commands: Command...) throws {

@@ -124,14 +124,13 @@ final class WatchedCluster {
   var health: ShardHealth {
     leader.look()
     var totals = ReplicationTotals(policy: rules.policy)
-    totals.update(to: state, lost: watch.lostNodes)
-    var survey = ShardSurvey(of: state, by: watch)
-    return survey.health(with: totals)
+    totals.update(to: state, by: watch)
+    return ShardSurvey(of: state, by: watch).count(from: totals).health
   }
 
   var problems: [String] {
     leader.look()
-    var survey = ShardSurvey(of: state, by: watch)
+    let survey = ShardSurvey(of: state, by: watch)
     return survey.problems(among: Array(state.shards())).flatMap(\.problems)
   }
 }

@@ -66,6 +66,7 @@ struct AnswersTests {
   /// The tables that the transcript does not know.
   private static let laterTables = [
     "named_tables", "ranges", "policies", "policy_attachments", "node_attributes", "metadata",
+    "sealed_shards",
   ]
 
   private static func isOfLaterTable(_ row: String) -> Bool {

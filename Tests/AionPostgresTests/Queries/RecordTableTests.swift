@@ -151,6 +151,24 @@ struct RecordTableTests {
         == ["0"])
   }
 
+  @Test("A sealed shard is listed for those that may see it")
+  func seals() throws {
+    let key = ShardKey(database: 3, relation: 7, shard: 0)
+    let time = try #require(TimeToLive(.seconds(9)))
+    let request = CreateTableRequest(
+      name: "granted", database: key.database, id: key.table.relation)
+    let creation: [Command] = [
+      .registerNode("h", rpcEndpoint: "h:1", agent: 1, timeToLive: time),
+      .registerHost(HostIdentity(node: "h", agent: 1, disk: 1, leadership: .granted)),
+      .createTable(request, placements: [[ShardPlacement(shard: 0, node: "h", role: .leader)]]),
+    ]
+    try source.apply(CommandBatch(creation))
+    #expect(try root.rows("TABLE sealed_shards").isEmpty)
+    try source.apply(CommandBatch(.changeShard(key, to: .survivor)))
+    #expect(try root.rows("TABLE sealed_shards") == ["3|7|0|26"])
+    #expect(try anna.rows("TABLE sealed_shards").isEmpty)
+  }
+
   @Test("DROP DATABASE waits for undecided transactions, and the client gets the SQLSTATE")
   func dropDatabase() async throws {
     try source.apply(CommandBatch(.beginTxn(.singleShard(ShardKey(table: Self.orders, shard: 2)))))

@@ -12,6 +12,7 @@ package enum KnownQueries {
     AttributeQuery.self,
     MetadataQuery.self,
     LeadershipQuery.self,
+    SealQuery.self,
   ]
 
   /// The queries that `aionctl` and SQL show.

@@ -86,6 +86,20 @@ package struct LeadershipQuery: RecordQuery {
   }
 }
 
+/// The records of all shards that are sealed.
+package struct SealQuery: RecordQuery {
+  package typealias Record = ShardLeadership
+  package static let name = "seals"
+
+  package init() {}
+  package init(_ question: MessageFields) throws(WireError) {}
+  package func encode(into writer: inout WireWriter) {}
+
+  package func answer(from state: ClusterSnapshot) throws(ClusterError) -> [ShardLeadership] {
+    state.shardChanges().filter { $0.seal != nil }
+  }
+}
+
 extension CommandProposer {
   /// The table with this key; nil if there is none, or if its shards have no table record.
   public func table(_ key: TableKey) async throws(ClusterError) -> TableDescriptor? {

@@ -53,13 +53,15 @@ extension ShardLeadership {
 
   package var title: String { "leadership of shard \(key)" }
 
-  package var words: String {
+  package var words: String { "\(title): \(summary)" }
+
+  package var summary: String {
     let parts: [String?] = [
       stage.description, goal.map { "on the way to \($0)" }, term > 0 ? "term \(term)" : nil,
       origin.map { "split from \($0.shard) at \($0.position)" }, sibling.map { "waits for \($0)" },
       home.map { "returns to \($0)" },
     ]
-    return "\(title): " + parts.compactMap(\.self).joined(separator: ", ").shown
+    return parts.compactMap(\.self).joined(separator: ", ").shown
   }
 
   package var properties: JSONFields {

@@ -110,6 +110,9 @@ extension ClusterSnapshot {
       && shard.replica(on: shard.leader.node).map(Placing.init(of:)) == shard.grant.leaderPlacing
   }
 
+  /// Whether the shard waits for a failover. Its placements still name its last leader.
+  package func isSealed(_ key: ShardKey) -> Bool { leadershipRecords[key]?.record.seal != nil }
+
   /// The changes in progress, in the order of their shards.
   package func shardChanges() -> [ShardLeadership] {
     leadershipRecords.elements.map(\.value.record).filter(\.isBusy)

@@ -31,9 +31,11 @@ extension Elector {
     // A judgement holds a copy of the elector, so a change beside it would copy all of `shards`.
     var failures: [(shard: ShardKey, node: NodeID)] = []
     var steps: [ProposedStep] = []
+    var unasked: Set<NodeID> = []
     var settled: [ShardKey] = []
     while commands.count + steps.count < Self.stepLimit, let key = unjudged.popFirst() {
       guard let judge = judge(of: key, at: now) else { continue }
+      if isReview, judge.needsProbe { unasked.insert(judge.leader.node) }
       func step(_ action: ShardStep.Action) -> ShardStep {
         ShardStep(action, of: key, at: judge.shard.record.revision)
       }
@@ -53,6 +55,7 @@ extension Elector {
     for (key, node) in failures { shards[key]?.failure = (node, now) }
     for key in settled { shards[key] = nil }
     for proposed in steps { shards[proposed.step.shard]?.proposed = proposed }
+    if !unasked.isEmpty { probe(unasked.sorted(), at: now) }
     var batch = CommandBatch(commands + steps.map { .advanceShard($0.step) })
     let reasons = steps.lazy.compactMap { own in
       own.positions.map { "\(own.step.shard): positions: \($0)" }
@@ -65,23 +68,6 @@ extension Elector {
     guard let shard = state.hostedShard(key) else { return nil }
     let tracked = shards[key] ?? TrackedShard(revision: shard.record.revision, at: now)
     return ShardJudgement(shard: shard, tracked: tracked, elector: self, now: now)
-  }
-
-  /// What a hosted shard waits for, and what its engines have said, in words.
-  package func explanation(of key: ShardKey, at now: Instant) -> [String] {
-    guard let judge = judge(of: key, at: now) else { return [] }
-    if state.awaitsConfirmation { return [Refusals.unconfirmed(()).message] }
-    var lines = judge.shard.record.isBusy ? [judge.shard.record.words] : []
-    var choice = LeaderRanking(state, settings: settings)
-    if case .wait(let cause) = judge.verdict(choosing: &choice) {
-      lines.append("it waits \(cause)")
-    }
-    for last in judge.tracked.reports.sorted(by: { $0.node < $1.node }) {
-      guard let problem = last.report.problem else { continue }
-      let verb = last.report.position == nil ? "has failed" : "declines to lead"
-      lines.append("the engine on \(last.node) \(verb): \(problem)")
-    }
-    return lines
   }
 
   /// The last reported position of a replica; nil for a shard at rest.

@@ -10,6 +10,7 @@ extension Elector {
   ) {
     let node = request.node
     let end = arrival + request.heartbeat.timeToLive.duration
+    let state = state
     var tracked = nodes.removeValue(forKey: node) ?? TrackedNode(floor: state.applied)
     tracked.formerLeaseEnd = tracked.leaseEnd(before: registration)
     var process =
@@ -36,8 +37,9 @@ extension Elector {
         continue
       }
       shards[shard.key, default: TrackedShard(revision: shard.record.revision, at: now)].add(
-        TrackedShard.LastReport(node: node, process: registration, report: report),
+        TrackedShard.LastReport(node: node, process: registration, report: report, since: now),
         isLeader: node == shard.leader.node, at: now)
+      shards[shard.key]?.follow(shard, in: state, at: now)
       dirty.insert(shard.key)
     }
   }

@@ -48,6 +48,13 @@ package struct Elector: Sendable {
     return woken.sorted()
   }
 
+  /// A copy for reading, which judges a newer state by the reports so far.
+  package func viewing(_ newer: ClusterSnapshot) -> Elector {
+    var copy = self
+    copy.state = newer
+    return copy
+  }
+
   package func hasHost(_ node: NodeID) -> Bool { state.hostProcess(of: node) != nil }
 
   /// When `takeSteps` may have something; nil in a cluster without hosts.
@@ -91,6 +98,7 @@ extension Elector {
         nodes[placement.node]?.shards.remove(key)
       }
       place(key, at: now)
+      if before == nil { awaitClaim(to: key, at: now) }
     }
     for key in stepped { place(key, at: now) }
     for (before, after) in new.differences(of: TableDescriptor.self, since: old) {
@@ -98,7 +106,10 @@ extension Elector {
       guard let after, after.leadership != .recorded,
         before == nil && after.routing == .modulo || new.awaitsConfirmation
       else { continue }
-      for (key, _) in new.run(of: after.key) { place(key, at: now) }
+      for (key, _) in new.run(of: after.key) {
+        place(key, at: now)
+        awaitClaim(to: key, at: now)
+      }
     }
     followNodes(since: old, at: now)
   }
@@ -111,6 +122,7 @@ extension Elector {
           nodes[placement.node, default: fresh].shards.insert(key)
         }
         consider(key, at: now)
+        if table.leadership == .reported { awaitClaim(to: key, at: now) }
       }
     }
   }
@@ -125,7 +137,9 @@ extension Elector {
       if old.hostProcess(of: node) != state.hostProcess(of: node) {
         nodes[node]?.floor = state.applied
         nodes[node]?.changed = [:]
+        for key in keys { awaitClaim(to: key, by: node, at: now) }
       }
+      if old.host(of: node)?.disk != state.host(of: node)?.disk { nodes[node]?.diskSeen = now }
       let concernsPeers =
         old.node(node)?.rpcEndpoint != state.node(node)?.rpcEndpoint
         || old.host(of: node)?.diskSince != state.host(of: node)?.diskSince
@@ -164,6 +178,20 @@ extension Elector {
     if shards[key]?.stage.revision != revision { shards[key]?.stage = (revision, now) }
     shards[key]?.follow(shard, in: state, at: now)
     dirty.insert(key)
+  }
+
+  /// A reported shard counts as leaderless until the process on its leader's node says that it
+  /// leads.
+  ///
+  /// - Parameter node: Only if that is the leader.
+  private mutating func awaitClaim(to key: ShardKey, by node: NodeID? = nil, at now: Instant) {
+    guard state.leadership(of: key.table) == .reported, let shard = state.hostedShard(key),
+      node ?? shard.leader.node == shard.leader.node, state.host(of: shard.leader.node) != nil
+    else { return }
+    var tracked = shards[key] ?? TrackedShard(revision: shard.record.revision, at: now)
+    tracked.leaderlessSince = tracked.leaderlessSince ?? now
+    tracked.follow(shard, in: state, at: now)
+    shards[key] = tracked
   }
 
   func needsTracking(_ shard: HostedShard) -> Bool {

@@ -61,6 +61,10 @@ extension ShardJudgement {
       let step = ShardStep.Action.elected(node, voters: voters, term: election.term)
       return state.allows(step, of: shard) ? .step(step) : .wait(.validElection(node))
     }
+    // Planners leave a shard with a wish alone, so a hopeless wish would hold up its repair.
+    if let node = neededForWish.first(where: isAbsent) {
+      return .step(.cancel(reason: "\(node) is down, or its engine has failed"))
+    }
     switch shard.record.goal {
     case nil:
       guard let (node, returns) = successor(&choice) else { return returnOfLeader }
@@ -69,6 +73,20 @@ extension ShardJudgement {
       return .wait(.engine)
     case .some: return .step(.cancel(reason: "its engine has not followed the wish"))
     }
+  }
+
+  /// The wished leader, and the nodes that are to become voters.
+  private var neededForWish: [NodeID] {
+    guard case .placements(let wanted)? = shard.record.goal else { return [] }
+    let voters = shard.voters.map(\.node)
+    return wanted.filter { $0.role == .leader || $0.role.isVoting && !voters.contains($0.node) }
+      .map(\.node)
+  }
+
+  private func isAbsent(_ node: NodeID) -> Bool {
+    guard state.host(of: leader.node) != nil else { return !state.isLive(node) }
+    return !elector.hasHost(node)
+      || problems.contains { $0.node == node && $0.report.position == nil }
   }
 
   /// The voter that takes over from a leader whose node is about to stop.

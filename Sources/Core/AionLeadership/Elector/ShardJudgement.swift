@@ -28,7 +28,7 @@ struct ShardJudgement {
       case .majority(let silent, let lost):
         "for a majority of its voters" + (silent.isEmpty ? "" : "; no report from \(silent.names)")
           + (lost.isEmpty ? "" : "; another disk in \(lost.names)")
-          + ". aionctl shards recover --force goes on without them, and may lose writes"
+
       case .catchingUp(let nodes): "for \(nodes.names) to catch up"
       case .lease(let node): "for the lease of \(node) to end"
       case .willingLeader: "for a replica that is far enough, is live and does not decline"
@@ -56,6 +56,8 @@ struct ShardJudgement {
     static let learner = Duration.seconds(900)
     /// The time for which a leader whose engine has failed is chosen only if no other can be.
     static let failure = Duration.seconds(10)
+    /// A hand-over, a split or an election by the engine, before it counts as an outage.
+    static let pause = Duration.seconds(3)
   }
 
   let shard: HostedShard
@@ -125,8 +127,23 @@ struct ShardJudgement {
 
   /// Whether there is something to remember about an engine.
   var hasProblems: Bool {
-    tracked.failure.map { now - $0.time < Limit.failure } ?? false
-      || tracked.reports.contains { $0.report.problem != nil && reporter(on: $0.node) != nil }
+    tracked.failure.map { now - $0.time < Limit.failure } ?? false || !problems.isEmpty
+      || tracked.leaderlessSince != nil
+  }
+
+  /// The reports of running processes whose engines have failed or decline to lead, by node.
+  var problems: [TrackedShard.LastReport] {
+    tracked.reports.filter {
+      $0.report.problem != nil && reporter(on: $0.node) != nil && shard.replica(on: $0.node) != nil
+    }.sorted { $0.node < $1.node }
+  }
+
+  /// Whether the leader of a reported shard has not said by itself whether it still leads. Nodes in
+  /// other languages may report only when they are asked.
+  var needsProbe: Bool {
+    guard shard.kind == .reported, let since = tracked.leaderlessSince else { return false }
+    return now - since >= Limit.lastEntries && reporter(on: leader.node) == nil
+      && state.hostProcess(of: leader.node) != nil
   }
 
   /// Why the engine of the granted leader does not lead.
@@ -137,7 +154,7 @@ struct ShardJudgement {
     return last.report.problem.map { "the engine on \(leader.node) does not lead: \($0)" }
   }
 
-  private var leaderLoss: Verdict? {
+  var leaderLoss: Verdict? {
     guard !state.isGranteeRunning(shard) else { return nil }
     guard state.isLive(leader.node) else {
       return .seal(.nodeDown, reason: "its leader \(leader.node) is down")

@@ -15,6 +15,8 @@ struct TrackedNode: Sendable {
   var process: Process?
   /// When the leases end that this leader has given to earlier registrations.
   var formerLeaseEnd: Instant?
+  /// When its present disk was first seen; nil if it had that when this leader began.
+  var diskSeen: Instant?
   /// When the reserved stop was first seen.
   var stop: (since: LogIndex, seen: Instant)?
 

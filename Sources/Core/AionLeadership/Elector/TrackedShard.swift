@@ -9,6 +9,8 @@ struct TrackedShard: Sendable {
     let node: NodeID
     let process: Registration
     let report: ReplicaReport
+    /// When this process first reported a position or, if it reports none, stopped doing so.
+    var since: Instant
   }
 
   private(set) var reports: [LastReport] = []
@@ -32,6 +34,12 @@ struct TrackedShard: Sendable {
   subscript(node: NodeID) -> LastReport? { reports.first { $0.node == node } }
 
   mutating func add(_ last: LastReport, isLeader: Bool, at now: Instant) {
+    var last = last
+    if let before = self[last.node], before.process == last.process,
+      (before.report.position == nil) == (last.report.position == nil)
+    {
+      last.since = before.since
+    }
     reports.removeAll { $0.node == last.node }
     reports.append(last)
     guard isLeader, let position = last.report.position else { return }
@@ -52,6 +60,15 @@ struct TrackedShard: Sendable {
   }
 
   mutating func follow(_ shard: HostedShard, in state: ClusterSnapshot, at now: Instant) {
-    leaderlessSince = shard.record.isWithoutGrant ? leaderlessSince ?? now : nil
+    leaderlessSince = isLeaderless(shard, in: state) ? leaderlessSince ?? now : nil
+  }
+
+  private func isLeaderless(_ shard: HostedShard, in state: ClusterSnapshot) -> Bool {
+    guard shard.kind == .reported else { return shard.record.isWithoutGrant }
+    // The catalog names the last leader that was reported. Only that one's own word shows that it
+    // still leads.
+    guard let last = self[shard.leader.node] else { return leaderlessSince != nil }
+    return last.process != state.hostProcess(of: last.node)
+      || last.report.election.map { $0.term < shard.record.term } ?? true
   }
 }

@@ -1,13 +1,13 @@
-/// The numbers of shards with each kind of problem (Docs/Operating/Nodes.md).
+/// The numbers of shards with each kind of problem (Docs/Operating/Shards.md).
 package struct ShardHealth: Hashable, Sendable, Codable {
   package var total = 0
-  /// The leader's node is down, or the leader may have lost data.
+  /// The shard is sealed, or its leader is down, does not lead, or may have lost data.
   package var withoutLeader = 0
   package var withoutQuorum = 0
-  /// Fewer live voters than the replication factor.
+  /// Fewer working voters than the replication factor.
   package var underReplicated = 0
   package var badlySpread = 0
-  /// A voter is needed, and no node can take it or its learner makes no progress.
+  /// No node can take a needed voter, a learner makes no progress, or plans fail again and again.
   package var stuck = 0
   /// More voters than the replication factor.
   package var overReplicated = 0
@@ -20,16 +20,51 @@ package struct ShardHealth: Hashable, Sendable, Codable {
   /// The causes that an operator should look at, in words.
   package var warnings: [String] = []
 
+  /// Nil where they are unknown: on a member that does not lead, and in releases up to 0.3.0.
+  package var conditions: Conditions?
+
   package init() {}
+
+  package struct Conditions: Hashable, Sendable, Codable {
+    package var unavailable = 0
+    package var degraded = 0
+    package var changing = 0
+    package var sealed = 0
+    package var withLostDisk = 0
+    package var withFailedEngine = 0
+    /// A voter is needed, and maintenance is off or paused.
+    package var waitingForMaintenance = 0
+    /// Among the shards that are unavailable now.
+    package var longestOutageSeconds = 0
+    /// The same among granted shards, whose elections the control plane runs.
+    package var longestGrantedOutageSeconds = 0
+
+    package init() {}
+
+    /// With their names in JSON, in the order of their fields on the wire.
+    package static var all: [(name: String, count: WritableKeyPath<Self, Int>)] {
+      [
+        ("unavailable", \.unavailable), ("degraded", \.degraded), ("changing", \.changing),
+        ("sealed", \.sealed), ("withLostDisk", \.withLostDisk),
+        ("withFailedEngine", \.withFailedEngine),
+        ("waitingForMaintenance", \.waitingForMaintenance),
+        ("longestOutageSeconds", \.longestOutageSeconds),
+        ("longestGrantedOutageSeconds", \.longestGrantedOutageSeconds),
+      ]
+    }
+  }
 }
 
 /// A shard and its problems, in words.
 package struct ShardProblems: Hashable, Sendable {
   package var shard: ShardDescriptor
   package var problems: [String]
+  /// By the worst of them; nil from releases up to 0.3.0.
+  package var condition: ShardCondition?
 
-  package init(_ shard: ShardDescriptor, _ problems: [String]) {
+  package init(_ shard: ShardDescriptor, _ problems: [String], condition: ShardCondition? = nil) {
     self.shard = shard
     self.problems = problems
+    self.condition = condition
   }
 }

@@ -2,22 +2,26 @@ package import AionCatalog
 package import AionModel
 
 extension ClusterWatch {
-  /// The change that maintenance would make to a shard now, or why it would make none, in words. A
-  /// pause of maintenance is ignored.
+  /// The condition of a shard, and the change that maintenance would make to it now or why it would
+  /// make none, in words. The plans ignore a pause of maintenance.
   ///
   /// - Parameters:
-  ///   - state: The catalog of the last call of `look`.
+  ///   - original: The catalog of the last call of `look`.
   ///   - caughtUp: Corrects the learners that are caught up by the reports of their agents.
   /// - Throws: `unknownShard`.
   package func reasons(
-    for key: ShardKey, in state: ClusterSnapshot,
+    for key: ShardKey, in original: ClusterSnapshot,
     caughtUp: (Set<ReplicaCatchupKey>) -> Set<ReplicaCatchupKey> = { $0 }
   ) throws(ClusterError) -> [String] {
-    guard let shard = state.shard(key) else { throw .unknownShard(.key(key)) }
-    let state = try state.withMaintenanceResumed().snapshot
-    var survey = ShardSurvey(of: state, by: self)
-    var reasons = survey.problems(among: [shard]).flatMap(\.problems).map { "problem: \($0)" }
+    guard let shard = original.shard(key) else { throw .unknownShard(.key(key)) }
+
+    var reasons = ShardSurvey(of: original, by: self).lines(about: shard)
+    if let hosted = original.hostedShard(key), hosted.record.isBusy || original.awaitsConfirmation {
+      return reasons
+    }
+    let state = try original.withMaintenanceResumed().snapshot
     var pass = pass(over: key.database, in: state)
+    pass.rehearse(for: original)
     pass.caughtUp = caughtUp(pass.caughtUp)
     let next = pass.change(of: key, in: state)
     if let next {
@@ -31,7 +35,7 @@ extension ClusterWatch {
       reasons.append("it waits for other shards, because of \(limits); then comes \(later)")
       guard later.isTransfer else { return reasons }
     }
-    for group in StoredRules(state).groups(of: [shard], rules.policy) {
+    for group in StoredRules(original).groups(of: [shard], rules.policy) {
       var judge = MoveJudge(group, in: state, options: rules.options, observed: pass.observed)
       reasons += judge.reasons(of: 0, caughtUp: pass.caughtUp)
     }

@@ -7,6 +7,7 @@ import AionModel
 /// So the shards are played in small groups, and a pass sees only those of one group that are still
 /// on a draining node, with the load of all shards.
 struct DrainRehearsal {
+  private let original: ClusterSnapshot
   private var copy: ClusterState
   private let policy: ReplicaPlacementPolicy
   private let options: ReplicationMaintenanceOptions
@@ -26,6 +27,7 @@ struct DrainRehearsal {
   {
     var copy = try state.withMaintenanceResumed()
     for node in nodes { try copy.play(.setNodeDraining(node, to: true)) }
+    original = state
     self.copy = copy
     draining = Set(copy.snapshot.nodes().filter(\.isDraining).map(\.id))
     (policy, options) = (watch.rules.policy, watch.rules.options)
@@ -66,7 +68,7 @@ struct DrainRehearsal {
   /// Why these shards stay as they are.
   func obstacles(of shards: [ShardDescriptor]) -> [ShardKey: String] {
     var obstacles: [ShardKey: String] = [:]
-    for group in StoredRules(state).groups(of: shards, policy) {
+    for group in StoredRules(original).groups(of: shards, policy) {
       let judge = MoveJudge(group, in: state, options: options, observed: observed)
       for (index, shard) in group.shards.enumerated() {
         obstacles[shard.key] =
@@ -85,6 +87,7 @@ struct DrainRehearsal {
     let keys = shards.map(\.key)
     let database = keys[0].database
     var pass = MaintenancePass(over: database, policy: policy, options: options, observed: observed)
+    pass.rehearse(for: original)
     // That step changes no shard that has a replica on a draining node.
     pass.steps.removeAll { $0 == .move }
     for shard in shards {

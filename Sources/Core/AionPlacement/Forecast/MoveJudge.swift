@@ -5,6 +5,8 @@ import AionModel
 struct MoveJudge {
   private var pass: ReplicaPass
   private let candidates: [Int]
+  /// Hosts always report the positions of learners.
+  private let isHosted: Bool
   /// The nodes that the policy needs, and those that there are.
   private let shortage: String
 
@@ -17,6 +19,7 @@ struct MoveJudge {
       group, on: state.nodes(), load: Dictionary(uniqueKeysWithValues: state.replicaCounts()),
       options: options, observed: observed)
     candidates = pass.nodes.ids.indices.filter(pass.nodes.isCandidate)
+    isHosted = group.kind != .recorded
     shortage = pass.nodes.shortage(for: pass.factor)
   }
 
@@ -66,7 +69,7 @@ struct MoveJudge {
     for replica in pass.table[shard] where !unneeded.contains(replica.node) {
       let (node, id) = (replica.node, nodes.ids[replica.node])
       if pass.isPending(replica, in: shard), !caughtUp.contains(pass.key(of: node, in: shard)) {
-        let isReported = [node, tally.leader].allSatisfy(reportsPositions)
+        let isReported = isHosted || [node, tally.leader].allSatisfy(reportsPositions)
         reasons.append(
           "it waits for learner \(id) to catch up"
             + (isReported
@@ -156,6 +159,7 @@ extension NodeTable {
     let kinds: [(name: String, nodes: [Int])] = [
       ("available", registered.filter(isCandidate)),
       ("down", registered.filter { isFit($0) && !isLive[$0] }),
+      ("without a host for it", registered.filter { lacksHost[$0] && !isVacating[$0] }),
       ("draining", registered.filter { isDraining[$0] }),
       ("lacking it", registered.filter { !isDraining[$0] && !satisfiesRequired[$0] }),
     ]

@@ -16,12 +16,13 @@ extension CommandBatch {
     in snapshot: ClusterSnapshot, by settings: ShardingConfiguration
   ) throws(ClusterError) -> CommandBatch {
     guard commands.count <= Limits.commandsPerBatch else { return self }
+    try checkHosts(in: snapshot)
     var length = 0
     _ = placing(in: snapshot) { request, state in
       var sample = request
       sample.shardCount = 1
       sample.splitPoints = []
-      let placements = sample.placements(in: state, by: settings)
+      let placements = sample.placements(ofShards: 1, in: state, by: settings.policy)
       // Each placement has the name of its node, its role, and the headers of three fields.
       let shortest = (state.nodes().lazy.map(\.id.name.utf8.count).min() ?? 0) + 6
       length += request.shardCount(by: settings) * (4 + placements.joined().count * shortest)
@@ -32,7 +33,10 @@ extension CommandBatch {
         .commandBatchLength, asked: length, allowed: Limits.commandBatchLength.bytes)
     }
     return placing(in: snapshot) {
-      .createTable($0, placements: $0.placements(in: $1, by: settings))
+      .createTable(
+        $0,
+        placements: $0.placements(
+          ofShards: $0.shardCount(by: settings), in: $1, by: settings.policy))
     }
   }
 
@@ -68,34 +72,4 @@ extension CreateTableRequest {
     min(statedShardCount ?? settings.defaultShardCount, Limits.shardsPerTable)
   }
 
-  fileprivate func placements(
-    in state: ClusterSnapshot, by settings: ShardingConfiguration
-  ) -> [[ShardPlacement]] {
-    let stored = policy.flatMap(state.policy(named:)) ?? state.policy(of: .database(database))
-    let keys = (0..<UInt32(clamping: shardCount(by: settings))).map {
-      ShardKey(database: database, relation: id ?? state.cluster.lastTableID, shard: ShardID($0))
-    }
-    let rules = settings.policy.overridden(by: stored, in: state)
-    func placements(on nodes: [NodeDescriptor]) -> [[ShardPlacement]] {
-      let plans = try? planInitialPlacements(
-        of: keys, on: nodes, policy: rules,
-        beside: Dictionary(uniqueKeysWithValues: state.replicaCounts()))
-      return plans?.map(\.shard.placements) ?? []
-    }
-    func grants(_ node: NodeID) -> Bool { state.host(of: node)?.leadership == .granted }
-    let voters = placements(on: state.nodes())
-    guard let first = voters.first, first.count < rules.replicationFactor,
-      leadership ?? .granted == .granted, first.allSatisfy({ grants($0.node) })
-    else { return voters }
-    // Nodes that are away get learners, which the elector promotes when their nodes return.
-    var nodes = state.nodes()
-    for place in nodes.indices where nodes[place].isSilent && grants(nodes[place].id) {
-      nodes[place].isLive = true
-    }
-    return zip(voters, placements(on: nodes)).map { voters, complete in
-      let away = complete.filter { !state.isLive($0.node) }.prefix(
-        max(0, rules.replicationFactor - voters.count))
-      return voters + away.map { ShardPlacement(shard: $0.shard, node: $0.node, role: .learner) }
-    }
-  }
 }

@@ -1,3 +1,4 @@
+package import AionCatalog
 import AionModel
 
 /// One maintenance pass over a database, as a value: it names its steps, and plans each for the
@@ -21,6 +22,7 @@ package struct MaintenancePass: Sendable {
   var othersWithLearners: [ShardDescriptor] = []
   /// The stored rules in the state that the pass has seen last.
   var stored = StoredRules()
+  private var realHosts: HostRules?
   /// The settings, which hold where no stored policy does.
   private let policy: ReplicaPlacementPolicy
   private let options: ReplicationMaintenanceOptions
@@ -36,6 +38,9 @@ package struct MaintenancePass: Sendable {
     self.options = options
     self.observed = observed
   }
+
+  /// For a pass on `state.withRecordedLeadership()`, which does not say what hosts a table needs.
+  package mutating func rehearse(for state: ClusterSnapshot) { realHosts = HostRules(state) }
 
   /// The next step that may have something to do; nil at the end of the pass.
   package mutating func nextStep() -> Step? {
@@ -61,6 +66,8 @@ package struct MaintenancePass: Sendable {
 
   /// While maintenance is paused, there are no plans but failovers.
   package mutating func plans(for step: Step, in topology: Topology) -> StepPlans {
+    var topology = topology
+    if let realHosts { topology.rules.hosts = realHosts }
     stored = topology.rules
     guard step == .lead || !stored.isPaused else { return StepPlans(.repairs([])) }
     let shards =

@@ -9,7 +9,7 @@ package struct Topology {
   /// The load of each node by shards of all databases; nil if the control plane does not count it.
   let load: [NodeID: ReplicaCounts]?
   /// Empty if the control plane has no snapshots.
-  private(set) var rules = StoredRules()
+  var rules = StoredRules()
   /// Whether changes are under way that `load` does not show yet.
   private(set) var isLoadMoving = false
   private(set) var epoch = PlacementEpoch.zero

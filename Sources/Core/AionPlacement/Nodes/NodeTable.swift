@@ -18,6 +18,8 @@ struct NodeTable {
   /// Whether all replicas must leave the node: it is being drained, or it is registered and lacks a
   /// required attribute.
   private(set) var isVacating: [Bool] = []
+  /// Of the registered nodes. Such a node keeps its replicas, and takes no new ones.
+  private(set) var lacksHost: [Bool] = []
   /// The index of the first lease preference that the node satisfies; their number if it satisfies
   /// none.
   private(set) var leaseRank: [Int] = []
@@ -50,6 +52,7 @@ struct NodeTable {
       isWithheld[count - 1] = withholds
     }
     registeredCount = ids.count
+    lacksHost = ids.map(observed.withoutHost.contains)
     isVacating = ids.indices.map { isDraining[$0] || !satisfiesRequired[$0] }
     if !observed.nodes.isEmpty { observations = ids.map { observed.nodes[$0] } }
   }
@@ -74,7 +77,7 @@ struct NodeTable {
   func isCandidate(_ node: Int) -> Bool { isLive[node] && isFit(node) }
 
   /// Whether the node is a candidate whenever it is live.
-  func isFit(_ node: Int) -> Bool { isRegistered(node) && !isVacating[node] }
+  func isFit(_ node: Int) -> Bool { isRegistered(node) && !isVacating[node] && !lacksHost[node] }
 
   var isObserved: Bool { !observations.isEmpty }
 

@@ -18,6 +18,10 @@ public struct ClusterObservations: Hashable, Sendable {
   /// Whether too many nodes were silent a moment ago. The last of them may be about to return.
   var followsOutage = false
   var learners = LearnerObservations()
+  /// As `HostedFindings.idleVoters`. The elector would give up a change that needs one of them.
+  var idleVoters: [ShardKey: [NodeID]] = [:]
+  /// The nodes that lack the kind of host which the shards at hand need.
+  var withoutHost: Set<NodeID> = []
 
   public init(
     nodes: [NodeID: NodeObservation] = [:], replaceAfter: Duration = .seconds(300),

@@ -36,6 +36,8 @@ struct ShardPositions {
   let reports: [Report]
   /// The live followers that are allowed to lead, whatever their positions.
   private let followers: [Report]
+  /// The live replicas that work, if some do not; see `ClusterObservations.idleVoters`.
+  private let working: [Int]?
   private let keepsUnreportedLeader: Bool
   private let awaitsReports: Bool
   private let isLeaderLeaving: Bool
@@ -58,7 +60,13 @@ struct ShardPositions {
         ?? (report.position != nil && (log == .common || observed.reportsFollowers))
       return report
     }
-    followers = reports.filter { nodes.mayLead($0.replica, among: replicas) }
+    let working = nodes.observed.idleVoters[key].map { idle in
+      replicas.map(\.node).filter { nodes.isLive[$0] && !idle.contains(nodes.ids[$0]) }
+    }
+    self.working = working
+    followers = reports.filter {
+      nodes.mayLead($0.replica, among: replicas) && working?.contains($0.replica.node) != false
+    }
     keepsUnreportedLeader =
       nodes.observed.keepsUnreportedLeaders
       && reports.allSatisfy { $0.lastKnown == nil }
@@ -68,6 +76,13 @@ struct ShardPositions {
   }
 
   var leader: Report? { reports.first { $0.replica.isLeader } }
+
+  /// The planners check the live quorum themselves. This also leaves out the voters that are idle.
+  private func hasWorkingQuorum(_ replicas: @autoclosure () -> [Replica]) -> Bool {
+    guard let working else { return true }
+    let voters = replicas().filter(\.isVoting)
+    return voters.count { working.contains($0.node) } >= quorum(of: voters.count)
+  }
 
   /// Whether the engine reports the positions of followers. If not, none are compared.
   private var areFollowersReported: Bool {
@@ -107,7 +122,7 @@ extension ShardPositions {
 
   /// The voters that may take over from a leader that works.
   var volunteers: [Replica] {
-    guard !awaitsReports else { return [] }
+    guard !awaitsReports, hasWorkingQuorum(reports.map(\.replica)) else { return [] }
     guard areFollowersReported else {
       let wereReported = reports.contains { $0.replica.role == .follower && $0.wasFollowed }
       return wereReported ? [] : unreportedSuccessors
@@ -149,6 +164,11 @@ extension ShardPositions {
 extension ShardPositions {
   /// Whether the shard can do without the replicas that an edit removes.
   func allows(_ edit: ShardEdit) -> Bool {
+    guard hasWorkingQuorum(reports.map(\.replica)), hasWorkingQuorum(edit.replicas),
+      edit.leader.flatMap({ working?.contains($0) }) != false
+    else {
+      return false
+    }
     let removed = reports.filter { edit.role(of: $0.replica.node) == nil }
     guard !removed.isEmpty else { return true }
     let voters = reports.filter { edit.role(of: $0.replica.node)?.isVoting == true }

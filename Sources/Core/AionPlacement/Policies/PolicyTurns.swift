@@ -19,7 +19,7 @@ struct PolicyTurns {
       let ranked = groups.map { Dictionary(grouping: $0.shards, by: rank) }
       groups = Set(ranked.flatMap(\.keys)).sorted().flatMap { level in
         zip(groups, ranked).compactMap { group, own in
-          own[level].map { PolicyGroup(stored: group.stored, rules: group.rules, shards: $0) }
+          own[level].map(group.limited)
         }
       }
     }

@@ -7,9 +7,12 @@ struct StoredRules: Sendable {
   /// Has only those records, so that it keeps no others in memory.
   private var records = ClusterSnapshot()
 
+  var hosts = HostRules()
+
   init() {}
 
   init(_ state: ClusterSnapshot) {
+    hosts = HostRules(state)
     records.nodeAttributeRecords = state.nodeAttributeRecords
     records.clusterRecords = state.clusterRecords
     guard !state.policyRecords.isEmpty else { return }
@@ -32,17 +35,24 @@ struct StoredRules: Sendable {
     settings.overridden(by: policy, in: records)
   }
 
-  /// The shards by their policy: first those under the settings, then by the policy's name.
+  /// The shards by their policy and their kind of leadership: first those under the settings, then
+  /// by the policy's name.
   func groups(of shards: [ShardDescriptor], _ settings: ReplicaPlacementPolicy) -> [PolicyGroup] {
-    func group(_ policy: PlacementPolicy?, _ shards: [ShardDescriptor]) -> PolicyGroup {
-      PolicyGroup(stored: policy, rules: rules(under: policy, settings), shards: shards)
+    func group(
+      _ policy: PlacementPolicy?, _ kind: LeadershipKind, _ shards: [ShardDescriptor] = []
+    ) -> PolicyGroup {
+      PolicyGroup(
+        stored: policy, rules: rules(under: policy, settings), kind: kind, hosts: hosts,
+        shards: shards)
     }
-    guard hasPolicies else { return [group(nil, shards)] }
-    var groups: [FoldedName: PolicyGroup] = [:]
+    guard hasPolicies || !hosts.isEmpty else { return [group(nil, .recorded, shards)] }
+    var groups: [PolicyGroup.Key: PolicyGroup] = [:]
     var rest = shards[...]
     while let table = rest.first?.key.table {
-      let (own, policy) = (rest.prefix { $0.key.table == table }, policy(of: table))
-      groups[policy?.key ?? .settings, default: group(policy, [])].shards += own
+      let own = rest.prefix { $0.key.table == table }
+      let policy = policy(of: table)
+      let kind = hosts.kind(of: table)
+      groups[PolicyGroup.Key(policy, kind), default: group(policy, kind)].shards += own
       rest = rest.dropFirst(own.count)
     }
     return groups.sorted { $0.key < $1.key }.map(\.value)
@@ -83,10 +93,32 @@ extension StoredRules {
 
 /// Shards that are under the same rules.
 struct PolicyGroup {
+  struct Key: Hashable, Comparable {
+    let policy: FoldedName
+    let kind: LeadershipKind
+
+    init(_ policy: PlacementPolicy?, _ kind: LeadershipKind) {
+      self.policy = policy?.key ?? .settings
+      self.kind = kind
+    }
+
+    static func < (left: Self, right: Self) -> Bool {
+      (left.policy, left.kind.rawValue) < (right.policy, right.kind.rawValue)
+    }
+  }
+
   /// nil if the settings hold.
   let stored: PlacementPolicy?
   let rules: ReplicaPlacementPolicy
+  let kind: LeadershipKind
+  let hosts: HostRules
   var shards: [ShardDescriptor]
+
+  func limited(to shards: [ShardDescriptor]) -> PolicyGroup {
+    var part = self
+    part.shards = shards
+    return part
+  }
 }
 
 extension FoldedName {
@@ -105,6 +137,8 @@ extension ReplicaPass {
       repair.replicationFactor = nil
       if !goals.isEmpty { goals.insert(.noSurplus) }
     }
+    var observed = observed
+    observed.withoutHost = group.hosts.unable(among: nodes, for: group.kind)
     self.init(
       group.shards, on: nodes, policy: group.rules, load: load, options: repair, observed: observed)
     self.goals = goals

@@ -33,12 +33,14 @@ package indirect enum DrainObstacle: Equatable, Sendable, CustomStringConvertibl
   /// The node leads these shards, and reports no position. With a PostgreSQL primary, maintenance
   /// moves no such leader.
   case leadsUnreported(shards: Int)
+  /// For this time no replica has left, and no learner has advanced.
+  case noProgress(Duration)
 
   /// Whether an operator has chosen it, so that it is no fault.
   package var isManual: Bool {
     switch self {
     case .maintenanceOff, .paused: true
-    case .withoutQuorum, .noNodeLeft, .noAgent, .leadsUnreported: false
+    case .withoutQuorum, .noNodeLeft, .noAgent, .leadsUnreported, .noProgress: false
     }
   }
 
@@ -62,6 +64,9 @@ package indirect enum DrainObstacle: Equatable, Sendable, CustomStringConvertibl
     case .leadsUnreported(let shards):
       "it leads \(shards) of its shards; promote a standby of PostgreSQL, and say so with aionctl "
         + "shards lead"
+    case .noProgress(let time):
+      "it has made no progress for \(time.components.seconds) s; aionctl shards list --node NODE "
+        + "lists its shards, and aionctl shards why says what each waits for"
     }
   }
 }
@@ -74,23 +79,26 @@ extension ReplicationTotals {
   ///   - needsAgents: Whether only agents report which learners have caught up. A PostgreSQL
   ///     primary may do so, too.
   ///   - withoutPositions: The nodes whose agents report no position.
+  ///   - stalled: As `ClusterWatch.stalledDrains`.
   package func drains(
     in snapshot: ClusterSnapshot, configuration: ShardingConfiguration, maintains: Bool,
-    needsAgents: Bool = true, withoutPositions: Set<NodeID> = []
+    needsAgents: Bool = true, withoutPositions: Set<NodeID> = [], stalled: [NodeID: Duration] = [:]
   ) -> [DrainStatus] {
     let nodes = snapshot.nodes()
     let draining = nodes.filter { $0.isDraining && snapshot.placementCount(on: $0.id) > 0 }
     guard !draining.isEmpty else { return [] }
     let groups = byPolicy.values.map { totals in
       let takers = ReplicaTakers(
-        nodes, policy: totals.rules, needsAgents: needsAgents, withoutPositions: withoutPositions)
+        nodes, policy: totals.rules, withoutHost: totals.judge.nodes.observed.withoutHost,
+        needsAgents: needsAgents, withoutPositions: withoutPositions)
       return (totals, takers)
     }
     let canMaintain =
       maintains && configuration.isEnabled && configuration.autoRebalance
       && configuration.maxLearnersPerShard > 0 && configuration.maxLearnersPerNode > 0
     return draining.map { node in
-      var obstacle = self.obstacle(to: node.id, groups)
+      var obstacle =
+        self.obstacle(to: node.id, groups) ?? stalled[node.id].map(DrainObstacle.noProgress)
       if !canMaintain { obstacle = .maintenanceOff(other: obstacle) }
       if snapshot.isMaintenancePaused { obstacle = .paused(other: obstacle) }
       return DrainStatus(
@@ -144,12 +152,14 @@ private struct ReplicaTakers {
   }
 
   init(
-    _ nodes: [NodeDescriptor], policy: ReplicaPlacementPolicy, needsAgents: Bool,
+    _ nodes: [NodeDescriptor], policy: ReplicaPlacementPolicy, withoutHost: Set<NodeID>,
+    needsAgents: Bool,
     withoutPositions: Set<NodeID>
   ) {
     replicationFactor = policy.replicationFactor
     candidates = nodes.filter { node in
       node.isLive && !node.isDraining && policy.hasRequiredAttributes(node.id)
+        && !withoutHost.contains(node.id)
     }.map(\.id)
     candidateSet = Set(candidates)
     nodesWithoutAgent = Set(nodes.filter { $0.isLive && $0.registration == nil }.map(\.id))

@@ -1,7 +1,7 @@
 import AionCatalog
 package import AionModel
 
-/// The part of `ReplicationTotals` for the shards under one policy.
+/// The part of `ReplicationTotals` for the shards under one policy, of one kind of leadership.
 struct PolicyTotals: Sendable {
   /// nil for the settings.
   let policy: PlacementPolicy?
@@ -13,17 +13,20 @@ struct PolicyTotals: Sendable {
   private(set) var shardsByDrainingNode: [NodeID: [ReplicaNodes: Int]] = [:]
   /// The number of voters on nodes that lack a required attribute; may have zeros.
   private(set) var misplacedVoters: [NodeID: Int] = [:]
-  private(set) var compliance = PolicyCompliance()
+  var compliance = PolicyCompliance()
 
-  init(_ policy: PlacementPolicy?, rules: ReplicaPlacementPolicy, _ facts: ShardJudge.Facts) {
+  init(
+    _ policy: PlacementPolicy?, rules: ReplicaPlacementPolicy, _ facts: ShardJudge.Facts,
+    withoutHost: Set<NodeID>
+  ) {
     self.policy = policy
-    judge = ShardJudge(facts, policy: rules)
+    judge = ShardJudge(facts, policy: rules, withoutHost: withoutHost)
     for node in facts.nodes where node.isDraining { shardsByDrainingNode[node.id] = [:] }
   }
 
   var rules: ReplicaPlacementPolicy { judge.nodes.policy }
 
-  mutating func count(_ replicas: ReplicaNodes, by change: Int) -> ShardJudge.Findings {
+  mutating func count(_ replicas: ReplicaNodes, by change: Int) -> ShardFindings {
     let findings = judge.findings(of: replicas)
     let count = shardsByNodes[replicas, default: 0] + change
     shardsByNodes[replicas] = count == 0 ? nil : count
@@ -37,10 +40,7 @@ struct PolicyTotals: Sendable {
         misplacedVoters[node, default: 0] += change
       }
     }
-    compliance.shards += change
-    if let wait = PolicyCompliance.Wait(findings, voters: rules.replicationFactor) {
-      compliance.counts[wait.rawValue] += change
-    }
+    compliance.count(findings, by: change)
     return findings
   }
 }
@@ -49,12 +49,17 @@ struct PolicyTotals: Sendable {
 package struct PolicyCompliance: Equatable, Sendable {
   /// The first thing that a shard needs in order to comply.
   enum Wait: Int, CaseIterable {
-    case quorum, node, downVoter, newVoter, removal, spread, place, leader
+    case quorum, election, node, downVoter, newVoter, removal, spread, place, leader
   }
 
   package fileprivate(set) var shards = 0
   /// By the raw value of `Wait`.
   fileprivate var counts = Wait.allCases.map { _ in 0 }
+
+  mutating func count(_ findings: ShardFindings, by change: Int) {
+    shards += change
+    if let wait = Wait(findings) { counts[wait.rawValue] += change }
+  }
 
   package var complying: Int { shards - counts.reduce(0, +) }
 
@@ -66,12 +71,15 @@ package struct PolicyCompliance: Equatable, Sendable {
 
 extension PolicyCompliance.Wait {
   /// nil if the shard complies.
-  fileprivate init?(_ findings: ShardJudge.Findings, voters: Int) {
+  fileprivate init?(_ findings: ShardFindings) {
+    let voters = findings.wantedVoters
     let tally = findings.tally
     if !tally.hasLiveQuorum {
       self = .quorum
     } else if tally.liveVoters < voters || tally.downVoters + tally.misplacedVoters > 0 {
       self = findings.lacksNode ? .node : tally.downVoters > 0 ? .downVoter : .newVoter
+    } else if !tally.isLeaderLive {
+      self = .election
     } else if tally.voters > voters {
       self = .removal
     } else if findings.isNarrow {
@@ -86,6 +94,7 @@ extension PolicyCompliance.Wait {
   fileprivate var words: String {
     switch self {
     case .quorum: "a quorum"
+    case .election: "a leader"
     case .node: "a node that can take a voter"
     case .downVoter: "a voter that is down"
     case .newVoter: "a new voter"
@@ -100,6 +109,11 @@ extension PolicyCompliance.Wait {
 extension ReplicationTotals {
   /// - Parameter policy: nil for the shards under the settings.
   package func compliance(with policy: PlacementPolicy?) -> PolicyCompliance {
-    byPolicy[policy?.key ?? .settings]?.compliance ?? PolicyCompliance()
+    var sum = PolicyCompliance()
+    for (key, totals) in byPolicy where key.policy == policy?.key ?? .settings {
+      sum.shards += totals.compliance.shards
+      sum.counts = zip(sum.counts, totals.compliance.counts).map(+)
+    }
+    return sum
   }
 }

@@ -90,18 +90,6 @@ public struct ShardReplicationStatus: Hashable, Sendable, Codable {
   }
 }
 
-extension ShardReplicationStatus {
-  /// The status of these shards, each by its own policy, in the order of their keys.
-  package static func all(
-    of shards: [ShardDescriptor], in snapshot: ClusterSnapshot, settings: ReplicaPlacementPolicy
-  ) -> [ShardReplicationStatus] {
-    StoredRules(snapshot).groups(of: shards, settings).flatMap {
-      ReplicationStatusSnapshot(of: $0.shards, on: snapshot.nodes(), policy: $0.rules).shards
-    }
-    .sorted { $0.shard < $1.shard }
-  }
-}
-
 /// The replicas of one node.
 public struct NodeReplicationStatus: Hashable, Sendable, Codable {
   public let node: NodeID

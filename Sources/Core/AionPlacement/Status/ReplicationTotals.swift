@@ -14,10 +14,10 @@ package struct ReplicationTotals: Sendable {
 
   private let settings: ReplicaPlacementPolicy
   private var stored = StoredRules()
-  private var facts = ShardJudge.Facts([], lost: [])
+  private var facts = ShardJudge.Facts([], lost: [], isHalted: false)
   private var counted = ShardVersion()
   /// Those of policies that have or had shards.
-  private(set) var byPolicy: [FoldedName: PolicyTotals] = [:]
+  private(set) var byPolicy: [PolicyGroup.Key: PolicyTotals] = [:]
 
   /// Shards by how many of their voters are live.
   package struct ShardTotals: Equatable, Sendable {
@@ -27,28 +27,38 @@ package struct ReplicationTotals: Sendable {
     package fileprivate(set) var withoutAllVotersLive = 0
     package fileprivate(set) var withDownVoters = 0
     package fileprivate(set) var withMisplacedVoters = 0
-    package fileprivate(set) var withLeaderDown = 0
+    package fileprivate(set) var withoutLeader = 0
     package fileprivate(set) var overReplicated = 0
     package fileprivate(set) var badlySpread = 0
-    /// Shards that need a voter, which no node can take.
-    package fileprivate(set) var withoutNode = 0
+    package fileprivate(set) var stuck = 0
+    fileprivate(set) var conditions = ShardHealth.Conditions()
 
     package init() {}
 
     fileprivate mutating func count(
-      _ findings: ShardJudge.Findings, by change: Int, _ replicationFactor: Int
+      _ findings: ShardFindings, by change: Int
     ) {
       let tally = findings.tally
       all += change
-      if tally.hasLiveQuorum { withLiveQuorum += change }
-      if tally.voters < replicationFactor { underReplicated += change }
-      if tally.liveVoters < replicationFactor { withoutAllVotersLive += change }
+      if !findings.has(.noQuorum) { withLiveQuorum += change }
+      if tally.voters < findings.wantedVoters { underReplicated += change }
+      if findings.has(.underReplicated) { withoutAllVotersLive += change }
       if tally.downVoters > 0 { withDownVoters += change }
       if tally.misplacedVoters > 0 { withMisplacedVoters += change }
-      if !tally.isLeaderLive { withLeaderDown += change }
-      if tally.voters > replicationFactor { overReplicated += change }
-      if findings.isBadlySpread { badlySpread += change }
-      if findings.lacksNode { withoutNode += change }
+      if findings.has(.noLeader) { withoutLeader += change }
+      if findings.has(.overReplicated) { overReplicated += change }
+      if findings.has(.badlySpread) { badlySpread += change }
+      if findings.has(.stuck) { stuck += change }
+      if findings.has(.sealed) { conditions.sealed += change }
+      if findings.has(.lostDisk) { conditions.withLostDisk += change }
+      if findings.has(.failedEngine) { conditions.withFailedEngine += change }
+      if findings.has(.maintenanceOff) { conditions.waitingForMaintenance += change }
+      switch findings.worstCause?.state {
+      case .unavailable: conditions.unavailable += change
+      case .degraded: conditions.degraded += change
+      case .changing: conditions.changing += change
+      case .serving, nil: break
+      }
     }
   }
 
@@ -57,44 +67,66 @@ package struct ReplicationTotals: Sendable {
 
   /// Counts the changes since the last update. After a change of policies it counts all shards.
   ///
-  /// - Parameter lost: The silent nodes whose replicas are to be replaced.
-  package mutating func update(to snapshot: ClusterSnapshot, lost: Set<NodeID> = []) {
-    let (nodes, before, now) = (snapshot.nodes(), stored, StoredRules(snapshot))
-    if now.differsInPolicies(from: before) { self = Self(policy: settings) }
+  /// - Parameter watch: Knows which nodes are lost, and whether maintenance is on.
+  package mutating func update(to snapshot: ClusterSnapshot, by watch: ClusterWatch? = nil) {
+    let before = stored
+    let now = StoredRules(snapshot)
+    if now.differsInPolicies(from: before) || now.hosts.differsInKinds(from: before.hosts) {
+      self = Self(policy: settings)
+    }
     stored = now
-    let newest = ShardJudge.Facts(nodes, lost: lost)
-    if newest != facts || now.differsInAttributes(from: before) {
+    let newest =
+      watch?.facts(in: snapshot) ?? ShardJudge.Facts(snapshot.nodes(), lost: [], isHalted: false)
+    if newest != facts || now.differsInAttributes(from: before)
+      || now.hosts.differsInHosts(from: before.hosts)
+    {
       facts = newest
-      let former = byPolicy.values
+      let former = byPolicy
       (shards, byPolicy) = (ShardTotals(), [:])
       (shardsWithLearners, learnerReplicas) = (0, 0)
-      for totals in former {
+      for (key, totals) in former {
         for (replicas, number) in totals.shardsByNodes {
-          count(replicas, by: number, under: totals.policy)
+          count(replicas, by: number, under: totals.policy, key.kind)
         }
       }
     }
     snapshot.forEachShardChanged(since: counted) { old, new in
       guard old != new else { return }
       if let old {
-        count(ReplicaNodes(old.placements), by: -1, under: before.policy(of: old.key.table))
+        count(
+          ReplicaNodes(old.placements), by: -1, under: before.policy(of: old.key.table),
+          before.hosts.kind(of: old.key.table))
       }
       if let new {
-        count(ReplicaNodes(new.placements), by: 1, under: now.policy(of: new.key.table))
+        count(
+          ReplicaNodes(new.placements), by: 1, under: now.policy(of: new.key.table),
+          now.hosts.kind(of: new.key.table))
       }
     }
     counted = snapshot.shardVersion
   }
 
+  /// Counts a shard by all that is known about it, in place of what its nodes show. Such totals
+  /// cannot be updated any more.
+  mutating func correct(_ plain: ShardFindings, to known: ShardFindings, in group: PolicyGroup.Key)
+  {
+    for (findings, change) in [(plain, -1), (known, 1)] {
+      shards.count(findings, by: change)
+      byPolicy[group]?.compliance.count(findings, by: change)
+    }
+  }
+
   private mutating func count(
-    _ replicas: ReplicaNodes, by change: Int, under policy: PlacementPolicy?
+    _ replicas: ReplicaNodes, by change: Int, under policy: PlacementPolicy?, _ kind: LeadershipKind
   ) {
     let (stored, settings, facts) = (stored, settings, facts)
     let findings = byPolicy[
-      policy?.key ?? .settings,
-      default: PolicyTotals(policy, rules: stored.rules(under: policy, settings), facts)
+      PolicyGroup.Key(policy, kind),
+      default: PolicyTotals(
+        policy, rules: stored.rules(under: policy, settings), facts,
+        withoutHost: stored.hosts.unable(among: facts.nodes, for: kind))
     ].count(replicas, by: change)
-    shards.count(findings, by: change, policy?.voters ?? settings.replicationFactor)
+    shards.count(findings, by: change)
     let learners = replicas.learners.count
     if learners > 0 { shardsWithLearners += change }
     learnerReplicas += learners * change

@@ -2,25 +2,17 @@ import AionModel
 
 /// Finds the problems of a shard that follow from the nodes of its replicas alone.
 struct ShardJudge {
-  struct Findings {
-    var tally = ShardTally()
-    /// Whether the nodes that are registered or have attributes, live or not, allow a wider spread.
-    var isBadlySpread = false
-    /// Whether a voter is needed, and all nodes that could take one have a replica.
-    var lacksNode = false
-    /// Whether two voters have the same value of a spread attribute.
-    var isNarrow = false
-    /// Whether a live voter satisfies a more important lease preference than the leader.
-    var prefersOtherLeader = false
-  }
 
   /// The facts about the nodes. A judge with equal facts gives equal findings.
   struct Facts: Equatable {
     var nodes: [NodeDescriptor]
     var lost: Set<NodeID>
+    /// Whether maintenance is off or paused.
+    var isHalted: Bool
 
     /// - Parameter lost: The silent nodes whose replicas are to be replaced.
-    init(_ nodes: [NodeDescriptor], lost: Set<NodeID>) {
+    init(_ nodes: [NodeDescriptor], lost: Set<NodeID>, isHalted: Bool) {
+      self.isHalted = isHalted
       self.nodes = nodes.map {
         NodeDescriptor(id: $0.id, rpcEndpoint: "", isLive: $0.isLive, isDraining: $0.isDraining)
       }
@@ -32,12 +24,16 @@ struct ShardJudge {
   private(set) var nodes: NodeTable
   private let isLost: [Bool]
   private let candidateCount: Int
+  private let isHalted: Bool
   /// The registered nodes, and those that only the policy names.
   private let places: NodeTable
   private var chooser: NodeChooser
 
-  init(_ facts: Facts, policy: ReplicaPlacementPolicy) {
-    let nodes = NodeTable(facts.nodes, policy: policy)
+  init(_ facts: Facts, policy: ReplicaPlacementPolicy, withoutHost: Set<NodeID>) {
+    var observed = ClusterObservations()
+    observed.withoutHost = withoutHost
+    isHalted = facts.isHalted
+    let nodes = NodeTable(facts.nodes, policy: policy, observed: observed)
     self.nodes = nodes
     isLost = nodes.ids.map(facts.lost.contains)
     candidateCount = nodes.ids.indices.count(where: nodes.isCandidate)
@@ -45,13 +41,15 @@ struct ShardJudge {
     let places = NodeTable(
       policy.spreadAttributes.isEmpty ? [] : facts.nodes + named, policy: policy)
     self.places = places
-    let fit = places.ids.indices.filter { places.satisfiesRequired[$0] }
+    let fit = places.ids.indices.filter {
+      places.satisfiesRequired[$0] && !withoutHost.contains(places.ids[$0])
+    }
     chooser = NodeChooser(fit, of: places.count, spread: places.spread)
     for node in fit { chooser.offer(node, load: 0) }
   }
 
-  mutating func findings(of replicas: ReplicaNodes) -> Findings {
-    var findings = Findings()
+  mutating func findings(of replicas: ReplicaNodes) -> ShardFindings {
+    var findings = ShardFindings(wantedVoters: nodes.policy.replicationFactor)
     var (staying, onCandidates) = (0, 0)
     func count(_ id: NodeID, as role: ReplicaRole) {
       let node = nodes.numberAddingUnregistered(id)
@@ -72,15 +70,15 @@ struct ShardJudge {
       count(id, as: place == 0 ? .leader : .follower)
     }
     for id in replicas.learners { count(id, as: .learner) }
-    findings.lacksNode =
-      staying < nodes.policy.replicationFactor && onCandidates == candidateCount
-      && findings.tally.hasLiveQuorum
+    let needsVoter = staying < findings.wantedVoters && findings.tally.hasLiveQuorum
+    findings.lacksNode = needsVoter && onCandidates == candidateCount
+    findings.awaitsMaintenance = needsVoter && !findings.lacksNode && isHalted
     if places.count > 0 { judgeSpread(of: replicas.voters, &findings) }
     return findings
   }
 
   /// The spread is bad if another node would be further from the other voters than a follower is.
-  private mutating func judgeSpread(of ids: [NodeID], _ findings: inout Findings) {
+  private mutating func judgeSpread(of ids: [NodeID], _ findings: inout ShardFindings) {
     let voters = ids.compactMap { places.number(of: $0) }
     for node in voters { chooser.occupy(node) }
     defer { for node in voters { chooser.vacate(node) } }

@@ -1,17 +1,20 @@
 package import AionCatalog
+import AionLeadership
 package import AionModel
 
-/// The problems of shards, from the catalog and from the observations of the leader of the control
-/// plane.
+/// The conditions of shards, from the catalog and from the observations of the leader of the
+/// control plane. Status, metrics, HTTP and the console all read them here.
 package struct ShardSurvey {
-  private let state: ClusterSnapshot
-  private let watch: ClusterWatch
+  let state: ClusterSnapshot
+  let watch: ClusterWatch
+  let elector: Elector
+  let stalls: [ReplicaCatchupKey: ClusterWatch.Stall]
   private let observed: ClusterObservations
-  private let stalls: [ReplicaCatchupKey: ClusterWatch.Stall]
   private let facts: ShardJudge.Facts
 
-  /// The most stalled learners that `warnings` names.
+  /// The most stuck shards that `warnings` names.
   private static let namedLimit = 5
+
   static let pauseNotice =
     "maintenance is paused, and only failover goes on; run aionctl maintenance resume"
 
@@ -19,39 +22,130 @@ package struct ShardSurvey {
   package init(of state: ClusterSnapshot, by watch: ClusterWatch) {
     self.state = state
     self.watch = watch
+    elector = watch.elector.viewing(state)
     observed = watch.observations(in: state)
     stalls = watch.stalls(in: state)
-    facts = ShardJudge.Facts(state.nodes(), lost: watch.lostNodes)
+    facts = watch.facts(in: state)
   }
 
-  /// The problems of one shard that only the leader of the control plane can know.
-  private struct Observed {
-    var isLeaderSuspect = false
-    var suspects: [String] = []
-    var unneeded: [NodeID] = []
-    var stalled: [String] = []
+  /// The conditions of these shards, in the order of their keys.
+  package func conditions(of shards: [ShardDescriptor]) -> [ShardProblems] {
+    reports(on: shards) { _ in true }
   }
 
-  /// The counts. Beside `totals`, it looks only at shards with learners or suspect replicas.
-  package mutating func health(with totals: ReplicationTotals) -> ShardHealth {
-    let shards = totals.shards
+  /// Those of these shards that have problems, or that have this cause.
+  package func problems(
+    among shards: [ShardDescriptor], with cause: ShardCondition.Cause? = nil
+  ) -> [ShardProblems] {
+    reports(on: shards) { cause.map($0.has) ?? ($0.worstCause != nil) }
+      .filter { cause != nil || !$0.problems.isEmpty }
+  }
+
+  /// For `aionctl shards why`; none if all is well.
+  package func lines(about shard: ShardDescriptor) -> [String] {
+    var lines: [String] = []
+    examine([shard]) { examined in
+      let all = causes(of: examined)
+      lines = all.map { "\($0.cause == .change ? "change" : "problem"): \($0.text)" }
+      let worst = condition(of: examined, among: all)
+      if worst.state != .serving { lines.insert("it is \(worst)", at: 0) }
+      if let advice = worst.advice, advice != Self.question(about: shard.key) {
+        lines.append("what to do: \(advice)")
+      }
+    }
+    return lines + elector.objections(to: shard.key, at: watch.lastLook)
+  }
+
+  /// The status of these shards, each by its own policy, in the order of their keys.
+  package func statuses(of shards: [ShardDescriptor]) -> [ShardReplicationStatus] {
+    var all: [ShardReplicationStatus] = []
+    examine(shards) { examined in
+      let tally = examined.known.tally
+      let isShort = tally.voters < examined.known.wantedVoters
+      all.append(
+        ShardReplicationStatus(shard: examined.shard, tally: tally, isUnderReplicated: isShort))
+    }
+    return all.sorted { $0.shard < $1.shard }
+  }
+
+  private func reports(
+    on shards: [ShardDescriptor], where isWanted: (ShardFindings) -> Bool
+  ) -> [ShardProblems] {
+    var reports: [ShardProblems] = []
+    examine(shards) { examined in
+      guard isWanted(examined.known) else { return }
+      let all = causes(of: examined)
+      let problems = all.filter { $0.cause != .change }.map(\.text)
+      reports.append(
+        ShardProblems(examined.shard, problems, condition: condition(of: examined, among: all)))
+    }
+    return reports.sorted { $0.shard.key < $1.shard.key }
+  }
+
+  private func examine(_ shards: [ShardDescriptor], _ body: (ExaminedShard) -> Void) {
+    let load = Dictionary(uniqueKeysWithValues: state.replicaCounts())
+    // On another member than the leader, a lost disk shows only in the records of each shard.
+    let unusual = watch.hasLooked ? elector.unusualShards : nil
+    for group in StoredRules(state).groups(of: shards, watch.rules.policy) {
+      var pass = ReplicaPass(
+        group, on: state.nodes(), load: load, options: watch.rules.options, observed: observed)
+      var judge = ShardJudge(
+        facts, policy: group.rules, withoutHost: pass.nodes.observed.withoutHost)
+      let key = PolicyGroup.Key(group.stored, group.kind)
+      for (index, shard) in pass.table.shards.enumerated() {
+        var examined = ExaminedShard(
+          shard, in: key, judge.findings(of: ReplicaNodes(shard.placements)))
+        if unusual?.contains(shard.key) ?? true { observeHosts(of: &examined) }
+        observePositions(of: &examined, at: index, in: pass)
+        observeMaintenance(of: &examined, at: index, in: &pass)
+        body(examined)
+      }
+    }
+  }
+}
+
+// MARK: - Counting
+
+extension ShardSurvey {
+  /// The counts. It looks only at the shards about which more is known than `plain` has counted.
+  ///
+  /// - Parameter plain: Updated to the same state, by the same watch.
+  package func count(
+    from plain: ReplicationTotals
+  ) -> (health: ShardHealth, totals: ReplicationTotals) {
+    var totals = plain
     var health = ShardHealth()
+    var outages = longestOutages(in: plain)
+    var stuck: [String] = []
+    examine(watchedShards()) { examined in
+      totals.correct(examined.plain, to: examined.known, in: examined.group)
+      for each in examined.observed {
+        if each.cause == .suspectReplica { health.suspectReplicas += 1 }
+        if each.cause == .unneededLearner { health.unneededLearners += 1 }
+        guard each.cause == .stuck, stuck.count < Self.namedLimit else { continue }
+        stuck.append("\(examined.shard.key): \(each.text.trimmingPrefix("stuck: "))")
+      }
+      guard examined.known.worstCause?.state == .unavailable else { return }
+      let time = condition(of: examined, among: causes(of: examined)).seconds ?? 0
+      outages[examined.group.kind] = max(outages[examined.group.kind] ?? 0, time)
+    }
+    let shards = totals.shards
     health.total = shards.all
-    health.withoutLeader = shards.withLeaderDown
+    health.withoutLeader = shards.withoutLeader
     health.withoutQuorum = shards.all - shards.withLiveQuorum
     health.underReplicated = shards.withoutAllVotersLive
     health.badlySpread = shards.badlySpread
-    health.stuck = shards.withoutNode
+    health.stuck = shards.stuck
     health.overReplicated = shards.overReplicated
-    var stalled: [String] = []
-    survey(watchedShards()) { shard, found, judge in
-      if found.isLeaderSuspect { health.withoutLeader += 1 }
-      health.suspectReplicas += found.suspects.count
-      health.unneededLearners += found.unneeded.count
-      guard !found.stalled.isEmpty else { return }
-      if !judge.findings(of: ReplicaNodes(shard.placements)).lacksNode { health.stuck += 1 }
-      stalled += found.stalled.map { "\(shard.key): \($0)" }
-    }
+    health.conditions = watch.hasLooked ? shards.conditions : nil
+    health.conditions?.longestOutageSeconds = outages.values.max() ?? 0
+    health.conditions?.longestGrantedOutageSeconds = outages[.granted] ?? 0
+    addWarnings(to: &health)
+    health.warnings += stuck
+    return (health, totals)
+  }
+
+  private func addWarnings(to health: inout ShardHealth) {
     let nodes = state.nodes()
     if nodes.areManySilent {
       health.withheldNodes = nodes.count(where: \.isSilent)
@@ -59,101 +153,58 @@ package struct ShardSurvey {
         "\(health.withheldNodes) of \(nodes.count) nodes are silent, so none of their replicas is "
           + "replaced; bring them back, or mark those that are lost: aionctl nodes mark NODE down")
     }
-    if state.isMaintenancePaused {
-      health.warnings.append(Self.pauseNotice)
+    if state.isMaintenancePaused { health.warnings.append(Self.pauseNotice) }
+    if let off = watch.rules.maintenanceOff, health.conditions?.waitingForMaintenance ?? 0 > 0 {
+      health.warnings.append(
+        "repairs wait because \(off) is off; turn it on, or run "
+          + "aionctl maintenance DATABASE --apply"
+      )
     }
-    health.warnings += stalled.prefix(Self.namedLimit)
-    return health
+    if let failure = watch.stalled.passFailure {
+      health.warnings.append("the last maintenance pass has failed: \(failure.message)")
+    }
   }
 
-  /// Those of these shards that have problems.
-  package mutating func problems(among shards: [ShardDescriptor]) -> [ShardProblems] {
-    var all: [ShardProblems] = []
-    survey(shards) { shard, found, judge in
-      let problems =
-        words(for: shard, isLeaderSuspect: found.isLeaderSuspect, by: &judge) + found.suspects
-        + found.stalled.map { "stuck: \($0)" }
-        + found.unneeded.map { "learner \($0) is not needed" }
-      if !problems.isEmpty { all.append(ShardProblems(shard, problems)) }
+  /// In seconds, of the shards that are unavailable because nodes are down.
+  private func longestOutages(in plain: ReplicationTotals) -> [LeadershipKind: Int] {
+    guard plain.shards.conditions.unavailable > 0 else { return [:] }
+    let down = watch.presences.compactMapValues { downtime(of: $0.node.id) }
+    var outages: [LeadershipKind: Int] = [:]
+    for (key, totals) in plain.byPolicy {
+      for replicas in totals.shardsByNodes.keys {
+        let times = replicas.voters.compactMap { down[$0] }
+        guard !times.isEmpty else { continue }
+        let time = max(
+          down[replicas.voters[0]] ?? .zero,
+          timeWithoutQuorum(of: replicas.voters.count, absentFor: times) ?? .zero)
+        outages[key.kind] = max(outages[key.kind] ?? 0, Int(time.components.seconds))
+      }
     }
-    return all.sorted { $0.shard.key < $1.shard.key }
+    return outages
   }
 
-  private func words(
-    for shard: ShardDescriptor, isLeaderSuspect: Bool, by judge: inout ShardJudge
-  ) -> [String] {
-    let findings = judge.findings(of: ReplicaNodes(shard.placements))
-    let (tally, factor) = (findings.tally, judge.nodes.policy.replicationFactor)
-    var words: [String] = []
-    if !tally.isLeaderLive || isLeaderSuspect { words.append("no leader") }
-    if !tally.hasLiveQuorum { words.append("no quorum") }
-    if tally.liveVoters < factor {
-      words.append("under-replicated: \(tally.liveVoters) of \(factor) voters live")
-    }
-    if tally.voters > factor {
-      words.append("over-replicated: \(tally.voters) of \(factor) voters")
-    }
-    if findings.isBadlySpread { words.append("badly spread") }
-    if findings.lacksNode { words.append("stuck: no node can take another voter") }
-    return words
-  }
-
-  /// The shards that have learners, or replicas that may be suspect.
   private func watchedShards() -> [ShardDescriptor] {
-    var keys = Set(watch.learners.byNode.values.flatMap(\.keys))
+    var keys = elector.unusualShards
+    keys.formUnion(watch.learners.byNode.values.flatMap(\.keys) + watch.stalled.stuckShards)
     var fallen: Set<NodeID> = []
     for (id, node) in observed.nodes {
       keys.formUnion(node.fallenFrom.shards.keys)
       for case .own(let shard) in node.gaps.keys { keys.insert(shard) }
       if node.fallenFrom.applied != nil || node.gaps[.common] != nil { fallen.insert(id) }
     }
-    guard !fallen.isEmpty else { return keys.compactMap { state.shard($0) } }
+    guard !fallen.isEmpty else { return keys.sorted().compactMap { state.shard($0) } }
     return state.shards().filter { shard in
       keys.contains(shard.key) || shard.placements.contains { fallen.contains($0.node) }
     }
   }
+}
 
-  /// Calls `body` for each shard, with a judge by the shard's policy.
-  private func survey(
-    _ shards: [ShardDescriptor], _ body: (ShardDescriptor, Observed, inout ShardJudge) -> Void
-  ) {
-    let load = Dictionary(uniqueKeysWithValues: state.replicaCounts())
-    for group in StoredRules(state).groups(of: shards, watch.rules.policy) {
-      var judge = ShardJudge(facts, policy: group.rules)
-      var pass = ReplicaPass(
-        group, on: state.nodes(), load: load, options: watch.rules.options, observed: observed)
-      for (index, shard) in pass.table.shards.enumerated() {
-        body(shard, observe(index, in: &pass), &judge)
-      }
+extension [ShardProblems] {
+  /// By their causes, and then the oldest first.
+  package var worstFirst: [ShardProblems] {
+    func rank(_ entry: ShardProblems) -> (UInt8, Int) {
+      (entry.condition?.cause?.rawValue ?? .max, -(entry.condition?.seconds ?? 0))
     }
-  }
-
-  private func observe(_ shard: Int, in pass: inout ReplicaPass) -> Observed {
-    var found = Observed()
-    let ids = pass.nodes.ids
-    if pass.table[shard].contains(where: { pass.nodes.mayBeSuspect($0.node) }) {
-      let positions = pass.table.positions(of: shard)
-      found.isLeaderSuspect = positions.isLeaderSuspect
-      found.suspects = positions.reports.compactMap { report in
-        guard report.isSuspect || (report.replica.isLeader && found.isLeaderSuspect) else {
-          return nil
-        }
-        return report.fall.map { "\(ids[report.replica.node]) may have lost data: \($0)" }
-      }
-    }
-    let unneeded = pass.unneededLearners(of: shard)
-    found.unneeded = unneeded.map { ids[$0] }
-    for learner in pass.table[shard] where !learner.isVoting && !unneeded.contains(learner.node) {
-      guard let stall = stalls[pass.key(of: learner.node, in: shard)] else { continue }
-      let cause =
-        stall.isReported
-        ? ""
-        : "; it or its leader reports no position: once it has the data, run aionctl "
-          + "maintenance DATABASE --apply --caught-up \(ids[learner.node])"
-      let seconds = stall.duration.components.seconds
-      found.stalled.append(
-        "learner \(ids[learner.node]) has made no progress for \(seconds) s\(cause)")
-    }
-    return found
+    return sorted { rank($0) < rank($1) }
   }
 }

@@ -87,7 +87,9 @@ package struct Supervisor: Sendable {
     case .finished(let id, .leadersLeft(let count)): finishStop(id, leadersLeft: count)
     case .finished(let id, .survey(let survey)): continueRestore(id, with: survey)
     case .planned(let outcomes, let pass): watch.note(outcomes, by: pass, in: state)
-    case .passesEnded: arePassesRunning = false
+    case .passesEnded(let failure):
+      arePassesRunning = false
+      watch.stalled.endPasses(failure: failure, in: state)
     case .vouch(let nodes, let database): watch.vouch(for: nodes, in: database)
     }
     for node in watch.elector.takeWoken() { release(node) }
@@ -155,6 +157,9 @@ package struct Supervisor: Sendable {
 
   private mutating func reportElections() {
     var events = watch.elector.takeEvents()
+    for event in events where event.kind == .gaveUp {
+      watch.noteSetback(of: event.shard, event.reason, in: state)
+    }
     while let kind = events.first?.kind {
       output.events.append(.shards(kind, events.filter { $0.kind == kind }))
       events.removeAll { $0.kind == kind }

@@ -19,9 +19,11 @@ extension ClusterWatch {
   ///
   /// - Parameter state: The catalog of the last call of `look`.
   package func pass(over database: DatabaseID, in state: ClusterSnapshot) -> MaintenancePass {
+    var observed = observations(in: state)
+    observed.idleVoters = elector.idleVoters(in: database, at: lastLook)
     var pass = MaintenancePass(
       over: database, policy: rules.policy, options: rules.options,
-      observed: observations(in: state))
+      observed: observed)
     pass.observedIn = (state.placementEpoch, state.nodes())
     pass.stored = StoredRules(state)
     let shards = learners.shards(in: state)
@@ -42,9 +44,16 @@ extension ClusterWatch {
     return staged
   }
 
-  /// The silent nodes that have been down for so long that their replicas are to be replaced.
-  package var lostNodes: Set<NodeID> {
-    Set(presences.filter { $0.value.node.isSilent && $0.value.isMature }.keys)
+  func facts(in state: ClusterSnapshot) -> ShardJudge.Facts {
+    let lost = presences.filter { $0.value.node.isSilent && $0.value.isMature }.keys
+    return ShardJudge.Facts(state.nodes(), lost: Set(lost), isHalted: isHalted(in: state))
+  }
+
+  /// The drains that have made no progress for longer than a pass and the settling of a node
+  /// explain.
+  package var stalledDrains: [NodeID: Duration] {
+    let limit = rules.stuckAfter + rules.settlingTime + (rules.passInterval ?? .zero)
+    return stalled.drains.mapValues { lookedAt - $0.since }.filter { $0.value >= limit }
   }
 
   /// The nodes whose agents report no position.

@@ -24,6 +24,9 @@ package struct ClusterWatch: Sendable {
   let rules: MaintenanceRules
   private(set) var presences: [NodeID: Presence] = [:]
   private(set) var learners = LearnerTable()
+  var stalled = StalledWork()
+  /// False on a member that does not lead.
+  private(set) var hasLooked = false
   /// Until when the replicas of silent nodes stay after many nodes were silent.
   private(set) var outageEnd: Duration?
   /// The agents that have said goodbye.
@@ -60,6 +63,7 @@ package struct ClusterWatch: Sendable {
 
   /// The time of the last call of `look`.
   var lookedAt: Duration { clock.time }
+  var lastLook: Instant { clock.lastLook }
 
   mutating func makePassDue() { isPassDue = true }
 
@@ -100,6 +104,24 @@ extension ClusterWatch {
 
     let caughtUp = learners.note(elector.learners(at: now), in: state, at: clock.time)
     if caughtUp || exchange(&elector.hasNewsForPlanners, with: false) { isPassDue = true }
+    followDrains(of: nodes.filter(\.isDraining).map(\.id), in: state)
+    hasLooked = true
+  }
+
+  /// A large shard takes long to copy, so a learner that advances is progress, too.
+  private mutating func followDrains(of nodes: [NodeID], in state: ClusterSnapshot) {
+    var copying: Set<NodeID> = []
+    for (node, own) in learners.byNode where !nodes.isEmpty && state.isLive(node) {
+      for (key, learner) in own where learner.stalled == .zero && learner.caughtUpAt == nil {
+        copying.formUnion(state.shard(key)?.placements.map(\.node) ?? [])
+      }
+    }
+    let isHalted = isHalted(in: state)
+    stalled.followDrains(of: nodes, in: state, at: clock.time) { isHalted || copying.contains($0) }
+  }
+
+  func isHalted(in state: ClusterSnapshot) -> Bool {
+    rules.maintenanceOff != nil || state.isMaintenancePaused
   }
 
   /// The nodes to mark down, as `LivenessTable.takeSilent` finds them.
@@ -255,6 +277,9 @@ extension ClusterWatch {
     _ outcomes: [ShardChangeOutcome], by pass: MaintenancePass, in state: ClusterSnapshot
   ) {
     followShards(in: state)
+    for outcome in outcomes where !outcome.isApplied {
+      noteSetback(of: outcome.change.shard, "\(outcome.change) -> \(outcome.status)", in: state)
+    }
     let before = pass.observed.learners
     for change in outcomes.filter(\.isApplied).map(\.change) {
       func key(_ node: NodeID) -> ReplicaCatchupKey {
@@ -268,8 +293,10 @@ extension ClusterWatch {
       }
       guard let plan = change.plan as? ReplicaRepairPlan else { continue }
       switch plan.reason.cause {
-      // A repair may allow the next one. Moves that can wait keep the pace of the passes.
-      case .missingVoter, .downVoter, .drainingVoter, .drainingLearner: isPassDue = true
+      // A repair may allow the next one. Moves that can wait, and plans that keep failing, keep the
+      // pace of the passes.
+      case .missingVoter, .downVoter, .drainingVoter, .drainingLearner:
+        if state.shard(change.shard).flatMap(stalled.setbacks(of:)) == nil { isPassDue = true }
       case .unevenLoad, .narrowSpread: break
       }
       guard case .stageLearner(let choice, let cause, let dropped) = plan.reason else { continue }
@@ -277,6 +304,12 @@ extension ClusterWatch {
       if let dropped, cause.node == dropped, !before.staged.contains(key(dropped)) { continue }
       learners.noteStaged(key(choice.node))
     }
+  }
+
+  /// Without maintenance no plan is repeated, so none is stuck.
+  mutating func noteSetback(of key: ShardKey, _ text: String, in state: ClusterSnapshot) {
+    guard !isHalted(in: state), let shard = state.shard(key) else { return }
+    stalled.noteSetback(of: shard, text, at: clock.time)
   }
 
   /// Takes an operator's word that the replicas of a database on these nodes are caught up.

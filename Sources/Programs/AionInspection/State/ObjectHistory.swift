@@ -14,6 +14,8 @@ package enum CatalogObject: Sendable {
   /// The attributes of a node, and the policy of a database, have records of their own.
   case attributes(NodeID)
   case attachment(DatabaseID)
+  /// The seals and steps of a shard. It must follow its `shard` in the list of objects.
+  case leadership(ShardKey)
 
   fileprivate func record(in state: ClusterSnapshot) -> (any StateRecord)? {
     func record<Record: NamedRecord>(_: Record.Type, _ name: String) -> (any StateRecord)? {
@@ -24,6 +26,7 @@ package enum CatalogObject: Sendable {
     case .database(let id): state.database(id)
     case .node(let id): state.node(id)
     case .shard(let key): state.shard(key)
+    case .leadership(let key): state.leadershipRecords[key]?.record
     case .table(let key): state.table(key)
     case .named(let type, let name): record(type, name)
     case .attributes(let id): state.nodeAttributeRecords[id]?.record
@@ -38,7 +41,8 @@ package enum CatalogObject: Sendable {
     case .node(let id): command.concerns(id)
     case .shard(let key): command.concerns(key, outcome: outcome)
     case .table(let key): command.concerns(key, outcome: outcome)
-    // The history of the node or the database has the refusals.
+    // The history of the shard, the node or the database has the refusals.
+    case .leadership(let key): outcome != nil && command.concerns(key, outcome: outcome)
     case .attributes(let id): outcome != nil && command.concerns(id)
     case .attachment(let id): outcome != nil && command.subjects.changedDatabase == id
     }
@@ -48,7 +52,7 @@ package enum CatalogObject: Sendable {
 extension CatalogObject {
   fileprivate var owningDatabase: DatabaseID? {
     switch self {
-    case .shard(let key): key.database
+    case .shard(let key), .leadership(let key): key.database
     case .table(let key): key.database
     case .database, .node, .named, .attributes, .attachment: nil
     }
@@ -56,8 +60,10 @@ extension CatalogObject {
 
   /// The cause of a batch. A batch that concerns many shards may have one for each.
   fileprivate func cause(in batch: CommandBatch) -> String? {
-    guard case .shard(let key) = self else { return batch.origin?.cause }
-    return batch.origin?.cause(of: key)
+    switch self {
+    case .shard(let key), .leadership(let key): batch.origin?.cause(of: key)
+    case .database, .node, .table, .named, .attributes, .attachment: batch.origin?.cause
+    }
   }
 }
 
@@ -155,6 +161,7 @@ package struct ObjectHistory {
     leadingTo state: ClusterSnapshot, _ body: (ObjectEvent) -> Void
   ) {
     databases.learn(from: batch, outcome)
+    var lastShown: Int?
     for (place, object) in objects.enumerated() {
       let now = outcome.hasChanges ? object.record(in: state) : records[place]
       let commands = batch.commands.enumerated()
@@ -163,6 +170,10 @@ package struct ObjectHistory {
       if case .failure(let error) = outcome, !commands.isEmpty { refusal = error }
       let change = RecordChange(before: records[place], after: now)
       guard change.isChange || refusal != nil else { continue }
+      records[place] = now
+      // A grant changes both records of its shard, and is one event.
+      if case .leadership = object, lastShown == place - 1 { continue }
+      lastShown = place
       body(
         ObjectEvent(
           index: entry.index, time: entry.proposedAt, change: change,
@@ -170,7 +181,6 @@ package struct ObjectHistory {
           session: batch.stamp?.session, author: batch.origin?.author,
           cause: object.cause(in: batch), refusal: refusal,
           database: database(of: object, in: state)))
-      records[place] = now
     }
   }
 

@@ -7,6 +7,7 @@ struct Resolve: AsyncParsableCommand {
     commandName: "resolve",
     abstract: "Show the leaders to which reads of a table, or the write of a key, must go.",
     discussion: """
+      SEALED appears if a shard waits for a failover; LEADER is then its last leader.
       Without --certificate, --key means the same as --row-key.
       """)
 
@@ -31,7 +32,8 @@ struct Resolve: AsyncParsableCommand {
         sheet.add(
           .text("\(leader.shard)"), .text("\(leader.node)"), .number(leader.leaseEpoch.rawValue))
       }
-      return sheet
+      let keys = leaders.map { ShardKey(table: table, shard: $0.shard) }
+      return try await sheet.showingSeals(of: keys, on: plane)
     }
   }
 }

@@ -10,9 +10,11 @@ extension Shards {
       commandName: "list",
       abstract: "List the shards of all databases, of one, or of a table.",
       discussion: """
-        With --problems, lists only shards that have no leader or no quorum, have too few or too \
-        many voters, are badly spread or stuck, or have a replica that may have lost data or a \
-        learner that they do not need.
+        SEALED appears if a shard waits for a failover; LEADER is then its last leader.
+
+        With --problems, lists only shards that are unavailable or degraded, have too many voters, \
+        or have a learner that they do not need. CONDITION says since when the leader of the \
+        control plane has seen that, and ADVICE what to do.
 
         With --orphans, lists only shards whose database does not exist, or that have a replica on \
         a node that is not registered. MISSING names the database and the nodes.
@@ -53,7 +55,8 @@ extension Shards {
           StandardError.print(
             "aionctl: warning: database \(id) does not exist; aionctl databases lists the ids")
         }
-        return Shards.sheet(of: shards.filter(scope.contains))
+        let shown = shards.filter(scope.contains)
+        return try await Shards.sheet(of: shown).showingSeals(of: shown.map(\.key), on: plane)
       }
     }
 
@@ -95,12 +98,21 @@ extension Shards {
       let request = ShardHealthRequest(listsShards: true, database: scope.database)
       let isTable = connection.printing.format == .table
       var sheet = Sheet("shard", "leader", "replicas", "problems")
-      for entry in try await plane.shardHealth(request).shards where scope.contains(entry.shard) {
+      let entries = try await plane.shardHealth(request).shards.filter { scope.contains($0.shard) }
+      for entry in entries {
         sheet.add(
           .text("\(entry.shard.key)"), Sheet.Cell(entry.shard.leader?.node),
           .list(entry.shard.placements.words),
           isTable ? .text(entry.problems.joined(separator: "; ")) : .list(entry.problems))
       }
+      func add(_ column: String, _ cell: (ShardCondition) -> Sheet.Cell) {
+        sheet.add(column: column, entries.map { $0.condition.map(cell) ?? Sheet.Cell.none })
+      }
+      add("condition") { .text(isTable ? $0.description : $0.state.rawValue) }
+      add("advice") { Sheet.Cell($0.advice) }
+      guard !isTable else { return sheet }
+      add("cause") { Sheet.Cell($0.cause.map { "\($0)" }) }
+      add("seconds") { $0.seconds.map { .number(UInt64($0)) } ?? Sheet.Cell.none }
       return sheet
     }
 

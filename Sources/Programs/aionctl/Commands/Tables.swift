@@ -54,15 +54,15 @@ struct Tables: AsyncParsableCommand {
         let shards = try await plane.shards(of: table.key)
         // The ranges number the shards from 0. A split between the two reads adds one.
         let ranges = table.ranges.filter { $0.shard.rawValue < shards.count }
-        var sheet = Shards.sheet(
-          of: ranges.isEmpty ? shards : ranges.map { shards[Int($0.shard.rawValue)] })
+        let ordered = ranges.isEmpty ? shards : ranges.map { shards[Int($0.shard.rawValue)] }
+        var sheet = Shards.sheet(of: ordered)
         func cells(_ value: (ShardRange) -> [UInt8]?) -> [Sheet.Cell] {
           guard !ranges.isEmpty else { return shards.map { _ in .none } }
           return ranges.map { Sheet.Cell(value($0).map(table.routing.text(of:))) }
         }
         sheet.add(column: "start", cells { $0.start.isEmpty ? nil : $0.start })
         sheet.add(column: "end", cells(\.end))
-        return sheet
+        return try await sheet.showingSeals(of: ordered.map(\.key), on: plane)
       }
     }
   }

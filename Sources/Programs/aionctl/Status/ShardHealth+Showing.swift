@@ -4,13 +4,19 @@ extension ShardHealth {
   /// Whether some shard takes no writes.
   var hasUnavailableShards: Bool { withoutLeader > 0 || withoutQuorum > 0 }
 
-  /// The counts on one line. The last three are left out while they are 0.
+  /// Whether a granted shard has taken no writes for longer than a failover takes.
+  var hasLastingOutage: Bool { conditions?.longestGrantedOutageSeconds ?? 0 >= 15 }
+
+  /// The counts on one line. All but the first five are left out while they are 0.
   var summary: String {
     let counts = [
       "\(withoutLeader) without a leader", "\(withoutQuorum) without a quorum",
       "\(underReplicated) under-replicated", "\(badlySpread) badly spread", "\(stuck) stuck",
     ]
+    let known = conditions ?? Conditions()
     let others = [
+      (known.sealed, "sealed"), (known.withLostDisk, "with a lost disk"),
+      (known.withFailedEngine, "with a failed engine"),
       (overReplicated, "over-replicated"),
       (unneededLearners, unneededLearners == 1 ? "unneeded learner" : "unneeded learners"),
       (suspectReplicas, suspectReplicas == 1 ? "suspect replica" : "suspect replicas"),
@@ -21,6 +27,13 @@ extension ShardHealth {
       + (isWell && others.isEmpty ? "" : " (aionctl shards list --problems)")
   }
 
+  /// Nil while all shards take writes.
+  var outage: String? {
+    guard let known = conditions, known.unavailable > 0 else { return nil }
+    let subject = known.unavailable == 1 ? "1 shard has" : "\(known.unavailable) shards have"
+    return "\(subject) been unavailable for up to \(known.longestOutageSeconds) s"
+  }
+
   /// The counts under the keys that `/status` has.
   var cell: Sheet.Cell {
     let counts = [
@@ -29,6 +42,11 @@ extension ShardHealth {
       ("overReplicated", overReplicated), ("unneededLearners", unneededLearners),
       ("suspectReplicas", suspectReplicas), ("withheldNodes", withheldNodes),
     ]
-    return .object(counts.sorted(by: <).map { ($0, .number(UInt64($1))) })
+    func cells(_ counts: [(String, Int)]) -> [(String, Sheet.Cell)] {
+      counts.sorted(by: <).map { ($0, .number(UInt64($1))) }
+    }
+    let known = conditions.map { known in Conditions.all.map { ($0.name, known[keyPath: $0.count]) }
+    }
+    return .object(cells(counts) + (known.map { [("conditions", .object(cells($0)))] } ?? []))
   }
 }

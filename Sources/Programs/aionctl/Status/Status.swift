@@ -29,12 +29,12 @@ struct Status: AsyncParsableCommand {
       of each object have everything that is no problem of that server itself.
 
       Exit codes with --check: 0 no problem; 2 no server was reached; 3 the group takes writes, \
-      and PROBLEM says what is wrong; 4 the group takes no writes. Without --check: 0 if any \
-      server was reached.
+      and PROBLEM says what is wrong, or a granted shard has been unavailable for 15 s; 4 the \
+      group takes no writes. Without --check: 0 if any server was reached.
       """)
 
   @Flag(help: "Report problems by the exit code.") var check = false
-  @Flag(help: "With --check, also end with 3 if a shard has no leader or no quorum.")
+  @Flag(help: "With --check, also end with 3 as soon as any shard is unavailable.")
   var shards = false
   @OptionGroup var connection: Connection
 
@@ -58,7 +58,9 @@ struct Status: AsyncParsableCommand {
     }
     guard check else { return }
     if report.verdict != .well { throw ExitCode(report.verdict.rawValue) }
-    if shards, report.shards?.hasUnavailableShards != false {
+    if shards
+      ? report.shards?.hasUnavailableShards != false : report.shards?.hasLastingOutage == true
+    {
       throw ExitCode(GroupReport.Verdict.impaired.rawValue)
     }
   }
@@ -91,7 +93,8 @@ struct Status: AsyncParsableCommand {
     let own = report.servers.compactMap(\.status).flatMap { status in
       status.warnings.map { "\(status.replica.name): \($0)" }
     }
-    let notes = (counts + warnings + own).map(\.shown)
+    let outage = report.shards?.outage.map { [$0] } ?? []
+    let notes = (counts + outage + warnings + own).map(\.shown)
     StandardOutput.print(
       ([sheet.table] + (notes.isEmpty ? [] : [""] + notes)).joined(separator: "\n"))
   }

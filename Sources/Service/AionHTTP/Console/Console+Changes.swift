@@ -33,7 +33,8 @@ extension Console {
 
   func changes() async throws -> Content {
     let (node, table, shard, text) = (
-      try take("node", .node), try take("table", .table), try take("shard", .shard), target["text"]
+      try take("node", .node), try self.table(named: "table"), try self.shard(named: "shard"),
+      target["text"]
     )
     let (changes, older) = try await recentChanges(
       before: try take("before", .id) ?? state.applied.next
@@ -56,11 +57,9 @@ extension Console {
       } ?? true
     }
     let filters = [
-      ("text", "Who, why or what"), ("node", "Node"), ("table", "Table id"), ("shard", "Shard id"),
+      ("text", "Who, why or what"), ("node", "Node"), ("table", "Table"), ("shard", "Shard"),
     ]
-    let inputs = filters.map {
-      "<label>\($1) <input name=\"\($0)\" value=\"\(target[$0] ?? "")\"></label>" as HTML
-    }
+    let inputs = filters.map(input)
     let kept = filters.compactMap { name, _ in
       target[name].map { "&amp;\(name)=\(query: $0)" as HTML }
     }
@@ -83,7 +82,7 @@ extension Console {
         shard.map(change.commands(concerning:))
         ?? change.batch.commands.filter { $0.kind != "applyOnce" }
       let key = commands.first?.subjects.changedShard
-      let words: HTML = "\(commands.first?.description.cut(to: ByteCount(200)) ?? "")"
+      let words: HTML = "\(withNames(commands.first?.description ?? "").cut(to: ByteCount(200)))"
       let what: HTML =
         key.map { shard == nil ? "<a href=\"/console/shard?id=\($0)\">\(words)</a>" : words }
         ?? words

@@ -5,7 +5,7 @@ import AionPlacement
 import AionRPC
 
 extension Console {
-  static func kind(of change: ShardLeadership) -> (condition: Condition, word: String) {
+  private static func kind(of change: ShardLeadership) -> (condition: Condition, word: String) {
     if case .sealed = change.stage { return (.bad, "failover") }
     if change.origin != nil { return (.busy, "split") }
     if case .split? = change.goal { return (.busy, "split") }
@@ -18,12 +18,13 @@ extension Console {
     let changes = state.shardChanges().map { (Self.kind(of: $0), $0) }.sorted {
       $0.0.condition < $1.0.condition
     }
-    let steps = changes.prefix(50).map { kind, change -> [HTML] in
-      let lines = watch.elector.explanation(of: change.key, at: .now)
-      return [
-        link(change.key), kind.condition.badge(kind.word),
-        "\((lines.isEmpty ? [change.words] : lines).joined(separator: "; "))",
-      ]
+    let shown = changes.prefix(50)
+    let conditions = ShardSurvey(of: state, by: watch).conditions(
+      of: shown.compactMap { state.shard($0.1.key) })
+    let steps = shown.map { kind, change -> [HTML] in
+      let own = conditions.first { $0.shard.key == change.key }?.condition ?? ShardCondition()
+      let wait = watch.elector.findings(about: change.key, at: .now)?.conditions.first?.text
+      return [link(change.key), Condition(own.state).badge(kind.word), "\(wait ?? change.summary)"]
     }
     let learning = watch.shardsWithLearners.compactMap(state.shard)
     let learners = judged(Array(learning.prefix(30))).map { shard, condition, text -> [HTML] in

@@ -106,7 +106,9 @@ extension Console {
       )
     }
     let forecast = try await source.forecast(.drain([id]))
-    let stuck = forecast.shards.compactMap { shard in shard.obstacle.map { "\(shard.key): \($0)" } }
+    let stuck = forecast.shards.compactMap { shard in
+      shard.obstacle.map { withNames("\(shard.key): \($0)") }
+    }
     let takers = forecast.nodes.filter { $0.after > $0.before }.sorted {
       $0.after - $0.before > $1.after - $1.before
     }

@@ -102,20 +102,25 @@ extension Console {
   }
 
   private func findings(of health: ShardHealth) -> [Finding] {
-    let counts: [(Condition, Int, String)] = [
-      (.bad, health.withoutQuorum, "without a live majority"),
-      (.bad, health.withoutLeader, "without a live leader"),
-      (.warn, health.stuck, "that no node can repair"),
-      (.warn, health.underReplicated, "with too few live voters"),
-      (.warn, health.suspectReplicas, "with a replica that may have lost data"),
-      (.warn, health.badlySpread, "that are badly spread"),
+    let known = health.conditions ?? ShardHealth.Conditions()
+    let counts: [(cause: ShardCondition.Cause, count: Int)] = [
+      (.sealed, known.sealed), (.noQuorum, health.withoutQuorum), (.noLeader, health.withoutLeader),
+      (.stuck, health.stuck), (.maintenanceOff, known.waitingForMaintenance),
+      (.lostDisk, known.withLostDisk), (.failedEngine, known.withFailedEngine),
+      (.suspectReplica, health.suspectReplicas), (.underReplicated, health.underReplicated),
+      (.badlySpread, health.badlySpread),
     ]
-    return counts.filter { $0.1 > 0 }.map {
-      Finding(
-        condition: $0, text: "Shards \($2): <b>\($1)</b>", command: "aionctl shards list --problems"
-      )
+    var found = counts.filter { $0.count > 0 }.map { cause, count in
+      let start: HTML = "<a href=\"/console/problems?cause=\(String(describing: cause))\">"
+      return Finding(
+        condition: Condition(cause.state),
+        text: "\(start)Shards \(cause.heading): <b>\(count)</b></a>",
+        command: "aionctl shards list --problems")
     }
-      + health.warnings.map { Finding(condition: .warn, text: "\($0)") }
+    if health.conditions == nil {
+      found.append(Finding(condition: .warn, text: "Only the leader knows all problems of shards."))
+    }
+    return found + health.warnings.map { Finding(condition: .warn, text: "\(withNames($0))") }
   }
 
   private func table(of answering: [ServiceStatus]) -> HTML {

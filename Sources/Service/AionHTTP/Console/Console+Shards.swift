@@ -1,32 +1,9 @@
 import AionCatalog
-import AionLeadership
 import AionModel
 import AionPlacement
 import AionRPC
 
 extension Console {
-  /// The shards with their conditions, the worst first.
-  func judged(
-    _ shards: [ShardDescriptor]
-  ) -> [(shard: ShardDescriptor, condition: Condition, text: String)] {
-    var survey = ShardSurvey(of: state, by: watch)
-    let problems = Dictionary(survey.problems(among: shards).map { ($0.shard.key, $0.problems) }) {
-      $1
-    }
-    return shards.map { shard in
-      let change = state.leadershipRecords[shard.key].flatMap {
-        $0.record.isBusy ? Self.kind(of: $0.record) : nil
-      }
-      if let change, change.condition == .bad { return (shard, .bad, change.word) }
-      guard let problem = problems[shard.key]?.first else {
-        return (shard, change?.condition ?? .good, change?.word ?? "well")
-      }
-      let isServed =
-        shard.leader.map { state.isLive($0.node) } == true
-        && shard.voters.count { state.isLive($0.node) } * 2 > shard.voters.count
-      return (shard, isServed ? .warn : .bad, problem)
-    }.sorted { $0.condition < $1.condition }
-  }
 
   func databases() throws -> Content {
     let all = state.databaseRecords.after(try take("after", Form<DatabaseID>.id))
@@ -103,7 +80,8 @@ extension Console {
     ])
     let form: HTML =
       """
-      <form action="/console/shard"><label>Go to <input name="id" value="\(key)/shard-0"></label>\
+      <form action="/console/shard"><label>Go to <input name="id" value="\(name(of: key))/0">\
+      </label>\
       <button>Show</button></form>
       """
     let table = HTML.table(
@@ -154,7 +132,7 @@ extension Console {
         conditions[worst] ?? .good, start(first), start(end) - start(first)
       )
       let label =
-        (condition == .good ? "" : condition == .busy ? "→" : condition == .bad ? "✕" : "!")
+        (condition == .good ? "" : condition == .busy ? "→" : condition == .bad ? "✕" : "⚠")
         + (width > 4 ? "\(worst.rawValue)" : "")
       let text: HTML =
         label.isEmpty ? "" : "<text x=\"\(percent(left + width / 2))\" y=\"27\">\(label)</text>"
@@ -192,7 +170,8 @@ extension Console {
       }
       let why: HTML =
         origin.map {
-          "\($0.batch.origin?.cause(of: key) ?? $0.commands(concerning: key)[0].description)"
+          let cause = $0.batch.origin?.cause(of: key)
+          return "\(withNames(cause ?? $0.commands(concerning: key)[0].description))"
         } ?? "no recent change names it"
       return [
         .link(placement.node), "\(placement.role)", badge(of: placement.node),
@@ -202,7 +181,8 @@ extension Console {
     let isAsked = target["plan"] != nil
     let reasons =
       isAsked
-      ? try await source.forecast(.shard(key)).notes : watch.elector.explanation(of: key, at: .now)
+      ? try await source.forecast(.shard(key)).notes
+      : ShardSurvey(of: state, by: watch).lines(about: shard)
     let ask: HTML =
       isAsked
       ? ""

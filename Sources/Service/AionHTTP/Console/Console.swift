@@ -64,8 +64,9 @@ package struct Console {
     case "/console/node": try await node(need("name", .node))
     case "/console/databases": try databases()
     case "/console/database": try database(need("id", .id))
-    case "/console/table": try table(need("id", .table))
-    case "/console/shard": try await shard(need("id", .shard))
+    case "/console/table": try table(table(named: "id") ?? need("id", .table))
+    case "/console/shard": try await shard(shard(named: "id") ?? need("id", .shard))
+    case "/console/problems": try problems()
     case "/console/moving": moving()
     case "/console/changes": try await changes()
     default: throw Problem.missing("such view")
@@ -83,7 +84,8 @@ package struct Console {
   private static let tabs = [
     ("", "Overview", ["", "/"]), ("/nodes", "Nodes", ["/nodes", "/node"]),
     ("/databases", "Databases", ["/databases", "/database", "/table", "/shard"]),
-    ("/moving", "Moving now", ["/moving"]), ("/changes", "Changes", ["/changes"]),
+    ("/problems", "Problems", ["/problems"]), ("/moving", "Moving now", ["/moving"]),
+    ("/changes", "Changes", ["/changes"]),
   ]
 
   private func framed(_ content: Content) -> HTML {
@@ -116,33 +118,5 @@ package struct Console {
       from member \(status.replica.name) · release \(status.release)</footer>
       </main></body></html>
       """
-  }
-}
-
-// MARK: - Links
-
-extension Console {
-  func name(of key: TableKey) -> String {
-    let database = state.database(key.database)?.name ?? "\(key.database)"
-    guard let table = state.table(key) else { return "\(database)/\(key.relation)" }
-    return "\(database).\(table.schema == "public" ? table.name : table.qualifiedName)"
-  }
-
-  func link(_ key: TableKey) -> HTML { "<a href=\"/console/table?id=\(key)\">\(name(of: key))</a>" }
-
-  func link(_ key: ShardKey, isShort: Bool = false) -> HTML {
-    """
-    <a href="/console/shard?id=\(key)">\(isShort ? "" : name(of: key.table) + " ")\(key.shard)</a>
-    """
-  }
-}
-
-extension String {
-  /// As one word of a shell command.
-  var forShell: String {
-    let isPlain =
-      !hasPrefix("-")
-      && allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "-._/".contains($0)) }
-    return isPlain ? self : "'" + replacing("'", with: #"'\''"#) + "'"
   }
 }

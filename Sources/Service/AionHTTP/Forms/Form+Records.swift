@@ -97,6 +97,9 @@ extension Form<Found<ShardDescriptor>> {
     Property(maybe: "end", .hexadecimal, "The lowest one above; none for the last range.") {
       $0.range?.end
     }
+    Property("isSealed", .flag, "It has no leader, and waits for a failover.") {
+      $0.state.isSealed($0.record.key)
+    }
     Property(maybe: "change", .text, "The change in progress, for people.") {
       $0.state.hostedShard($0.record.key).flatMap { $0.record.isBusy ? $0.record.words : nil }
     }

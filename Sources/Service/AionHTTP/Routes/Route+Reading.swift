@@ -90,7 +90,7 @@ extension Route {
   }
 
   static let reads: [Route] =
-    catalog + placement + [
+    catalog + placement + conditions + [
       Route(.GET, "/status", "getStatus", "The status of this member.", answer: .status) { _ in
         { await $0.source.status() }
       }
@@ -209,7 +209,10 @@ extension Route {
       let (table, key, freshness) = (
         try fields.need("table", .table), try fields.need("key", .bytes), try fields.freshness()
       )
-      return { try await $0.state(freshness).route(of: table, key: key) }
+      return { call in
+        let state = try await call.state(freshness)
+        return Found(record: try state.route(of: table, key: key), state: state)
+      }
     },
     list("/policies", "Policies", .text, .policy) { _ in
       { state, after in
@@ -222,12 +225,17 @@ extension Route {
   ]
 }
 
-extension Form<ShardRoute> {
+extension Form<Found<ShardRoute>> {
   fileprivate static let route = shape("Route") {
-    Property("shard", .shard) { $0.shard }
-    Property("leader", .node, "It may have lost the shard since, and then refuses.") { $0.node }
-    Property("rpcEndpoint", .text) { $0.address }
-    Property("epoch", .id) { $0.epoch }
+    Property("shard", .shard) { $0.record.shard }
+    Property("leader", .node, "It may have lost the shard since, and then refuses.") {
+      $0.record.node
+    }
+    Property("rpcEndpoint", .text) { $0.record.address }
+    Property("epoch", .id) { $0.record.epoch }
+    Property("isSealed", .flag, "The shard waits for a failover.") {
+      $0.state.isSealed($0.record.shard)
+    }
   }
 }
 

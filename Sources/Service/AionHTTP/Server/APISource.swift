@@ -25,6 +25,9 @@ package protocol APISource: Sendable {
     _ request: ForecastRequest, for client: ClientIdentity
   ) async throws(ClusterError) -> [String]
 
+  func health(
+    _ request: ShardHealthRequest, for client: ClientIdentity
+  ) async throws(ClusterError) -> ShardHealthPage
   /// A view of the console: the leader's if there is one, else this member's.
   ///
   /// - Parameter limit: How long the leader may take.

@@ -11,6 +11,10 @@ package struct ShardHealthRequest: Hashable, Sendable {
   package var listsShards: Bool
   /// The database to list; nil: all. The counts are always those of all databases.
   package var database: DatabaseID?
+  /// Lists this shard alone, also if all is well with it.
+  package var shard: ShardKey?
+  /// Lists only so many, the worst first.
+  package var worst: Int?
 
   package init(listsShards: Bool = false, database: DatabaseID? = nil) {
     self.listsShards = listsShards
@@ -26,6 +30,8 @@ extension ShardHealthRequest: WireMessage {
     writer.message(Self.number) {
       $0.bool(1, listsShards)
       if let database { $0.alwaysVarint(2, UInt64(database.rawValue)) }
+      if let shard { $0.message(3) { shard.encode(into: &$0) } }
+      if let worst { $0.alwaysVarint(4, UInt64(clamping: worst)) }
     }
   }
 
@@ -37,6 +43,8 @@ extension ShardHealthRequest: WireMessage {
     self.init(
       listsShards: try fields.number(1) != 0,
       database: try fields.has(2) ? DatabaseID(try fields.number32(2)) : nil)
+    if try fields.has(3) { shard = try fields.shard(3) }
+    if try fields.has(4) { worst = try fields.count(4) }
   }
 }
 
@@ -59,6 +67,7 @@ extension ShardHealthPage: WireMessage {
       writer.message(2) { nested in
         nested.message(1) { entry.shard.encode(into: &$0) }
         for problem in entry.problems { nested.string(2, problem) }
+        if let condition = entry.condition { nested.message(3) { condition.encode(into: &$0) } }
       }
     }
   }
@@ -72,8 +81,14 @@ extension ShardHealthPage: WireMessage {
       case 2:
         let entry = try reader.message(field)
         guard var shard = try MessageFields(entry).messages(1).last else { throw entry.missing(1) }
+        var condition: ShardCondition?
+        if let fields = try MessageFields(entry).message(3) {
+          condition = try ShardCondition(fields)
+        }
         shards.append(
-          ShardProblems(try ShardDescriptor(from: &shard, names: &names), try entry.strings(2)))
+          ShardProblems(
+            try ShardDescriptor(from: &shard, names: &names), try entry.strings(2),
+            condition: condition))
       default: try reader.skip(field)
       }
     }
@@ -94,6 +109,12 @@ extension ShardHealth {
       writer.varint(number, UInt64(clamping: self[keyPath: count]))
     }
     for warning in warnings { writer.string(11, warning) }
+    guard let conditions else { return }
+    writer.message(12) { fields in
+      for (number, each) in zip((1 as UInt32)..., Conditions.all) {
+        fields.varint(number, UInt64(clamping: conditions[keyPath: each.count]))
+      }
+    }
   }
 
   fileprivate init(_ message: WireReader) throws(WireError) {
@@ -102,5 +123,32 @@ extension ShardHealth {
       self[keyPath: count] = Int(clamping: try MessageFields(message).number(number))
     }
     warnings = try message.strings(11)
+    guard let fields = try MessageFields(message).message(12) else { return }
+    conditions = Conditions()
+    for (number, each) in zip((1 as UInt32)..., Conditions.all) {
+      conditions?[keyPath: each.count] = try fields.count(number)
+    }
+  }
+}
+
+extension ShardCondition {
+  private static let causes = Dictionary(uniqueKeysWithValues: Cause.allCases.map { ("\($0)", $0) })
+
+  fileprivate func encode(into writer: inout WireWriter) {
+    writer.string(1, state.rawValue)
+    if let cause { writer.string(2, "\(cause)") }
+    writer.string(3, text)
+    if let seconds { writer.alwaysVarint(4, UInt64(seconds)) }
+    if let advice { writer.string(5, advice) }
+  }
+
+  fileprivate init?(_ fields: MessageFields) throws(WireError) {
+    guard let known = State(rawValue: try fields.text(1)) else { return nil }
+    self.init()
+    state = known
+    cause = Self.causes[try fields.text(2)]
+    text = try fields.text(3)
+    if try fields.has(4) { duration = .seconds(try fields.number32(4)) }
+    advice = try fields.texts(5).last
   }
 }

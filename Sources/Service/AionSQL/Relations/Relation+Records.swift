@@ -4,7 +4,22 @@ import AionModel
 // The records of feature level 2, as tables. They are in no publication.
 
 extension Relation {
-  static let records = [namedTables, ranges, policies, attachments, attributes, metadata]
+  static let records = [namedTables, ranges, policies, attachments, attributes, metadata, seals]
+
+  /// Not a column of `shards`, whose subscribers would stop at a column that they lack.
+  private static let seals = Relation(
+    .tables, "sealed_shards",
+    [
+      Column(name: "database_id", type: .int8), Column(name: "table_id", type: .int8),
+      Column(name: "shard", type: .int8),
+      Column(name: "sealed_at", type: .int8, summary: "The log index of the seal."),
+    ], keyLength: 3, summary: "Shards that have no leader, and wait for a failover.",
+    rows: .listed { context in
+      context.state.shardChanges().compactMap { record in
+        guard let seal = record.seal, context.isVisible(record.key.database) else { return nil }
+        return (0..<3).map(record.key.value) + [SQLValue(seal.rawValue)]
+      }
+    })
 
   /// Not `tables`: names are unique across schemas, and `information_schema` has that one.
   private static let namedTables = Relation(

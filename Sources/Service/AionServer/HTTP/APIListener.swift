@@ -113,6 +113,17 @@
       }
     }
 
+    func health(
+      _ request: ShardHealthRequest, for client: ClientIdentity
+    ) async throws(ClusterError) -> ShardHealthPage {
+      try await atLeader(request, for: client) { () throws(ClusterError) in
+        try await shardHealth(request)
+      } read: { _, payloads in
+        let pages = try payloads.map { try ShardHealthPage(decoding: $0) }
+        return ShardHealthPage(health: pages.first?.health, shards: pages.flatMap(\.shards))
+      }
+    }
+
     func view(
       _ target: String, within limit: Duration, for client: ClientIdentity
     ) async -> ConsoleView {
@@ -178,7 +189,7 @@
     }
 
     func health(of state: ClusterSnapshot, by watch: ClusterWatch) -> ShardHealth {
-      switchboard.replication.health(of: state, by: watch)
+      switchboard.replication.count(state, by: watch).health
     }
 
     func attributes(of node: NodeID, in state: ClusterSnapshot) -> [NodeAttributeConstraint] {

@@ -84,6 +84,7 @@ extension NodeWatch {
     let (watch, state) = try current(under: leading)
     var pass = watch.vouching(for: vouched, in: database).pass(over: database, in: state)
     pass.dropsLearners = request.dropsLearners
+    if request.isDryRun { pass.rehearse(for: state) }
     if request.onlyRemoves { pass.steps = [.remove] }
     guard standbys != nil || !vouched.isEmpty else { return (pass, state) }
     let (shards, nodes) = (state.shards(in: database), state.nodes())

@@ -82,7 +82,8 @@ extension MetricsPage {
         shards.withoutAllVotersLive
       ),
       (
-        "shards_with_down_voters", "Shards with at least one voter on a node that is down.",
+        "shards_with_down_voters",
+        "Shards with a voter that is down, has failed or has lost its disk.",
         shards.withDownVoters
       ),
       (
@@ -99,14 +100,14 @@ extension MetricsPage {
   mutating func add(_ health: ShardHealth) {
     let totals: [(String, String, Int)] = [
       (
-        "shards_without_leader", "Shards whose leader is down or may have lost data.",
+        "shards_without_leader", "Shards that are sealed, or whose leader is down or suspect.",
         health.withoutLeader
       ),
       (
         "badly_spread_shards", "Shards whose voters could be further apart.", health.badlySpread
       ),
       (
-        "stuck_shards", "Shards that need a voter, without a node or with a stalled learner.",
+        "stuck_shards", "Shards without a node for a voter, or whose learner or plans fail.",
         health.stuck
       ),
       (
@@ -124,6 +125,38 @@ extension MetricsPage {
       ),
     ]
     for (name, help, value) in totals { page.single(Self.replication + name, .gauge, help, value) }
+  }
+
+  /// Only the leader has samples: a zero on another member would look healthy.
+  mutating func addConditions(_ health: ShardHealth) {
+    page.family("aion_shards", .gauge, "Shards by their condition; leader only.")
+    if let known = health.conditions {
+      let others = [known.unavailable, known.degraded, known.changing]
+      for (state, count) in zip(
+        ShardCondition.State.allCases, others + [health.total - others.reduce(0, +)])
+      {
+        page.sample("aion_shards", [("condition", state.rawValue)], count)
+      }
+    }
+    let gauges: [(String, String, KeyPath<ShardHealth.Conditions, Int>)] = [
+      ("sealed", "Granted shards that wait for a failover", \.sealed),
+      ("with_lost_disk", "Shards with a voter that has lost its disk", \.withLostDisk),
+      ("with_failed_engine", "Shards with a replica whose engine has failed", \.withFailedEngine),
+      (
+        "waiting_for_maintenance", "Shards that need a voter while maintenance is off or paused",
+        \.waitingForMaintenance
+      ),
+      (
+        "longest_outage_seconds", "Longest time for which a shard is unavailable now",
+        \.longestOutageSeconds
+      ),
+    ]
+    for (name, help, count) in gauges {
+      page.family("aion_shards_\(name)", .gauge, "\(help); leader only.")
+      if let known = health.conditions {
+        page.sample("aion_shards_\(name)", [], known[keyPath: count])
+      }
+    }
   }
 
   mutating func addReplication(of nodes: ArraySlice<NodeReplicationStatus>) {

@@ -29,8 +29,10 @@ struct MetricsPage {
       "Open client sessions; a session makes each write apply exactly once.",
       snapshot.sessionCount)
     addRecords(of: snapshot)
-    addReplication(replication.totals(of: snapshot))
-    add(replication.health(of: snapshot))
+    let counts = replication.count(snapshot)
+    addReplication(counts.totals)
+    add(counts.health)
+    addConditions(counts.health)
     addReplication(of: NodeReplicationStatus.all(in: snapshot).prefix(Self.sampleLimit))
     addReplication(of: replication.shards(of: snapshot, atMost: Self.sampleLimit))
     add(replication.misplacedVoters(in: snapshot).prefix(Self.sampleLimit))

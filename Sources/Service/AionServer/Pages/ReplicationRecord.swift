@@ -16,42 +16,49 @@ final class ReplicationRecord: Sendable {
     counted = Mutex(ReplicationTotals(policy: sharding.policy))
   }
 
-  func totals(of snapshot: ClusterSnapshot) -> ReplicationTotals {
-    let lost = watch.latest.lostNodes
-    return counted.withLock { counted in
-      counted.update(to: snapshot, lost: lost)
+  /// By the nodes of the replicas alone.
+  private func totals(of snapshot: ClusterSnapshot, by observer: ClusterWatch) -> ReplicationTotals
+  {
+    counted.withLock { counted in
+      counted.update(to: snapshot, by: observer)
       return counted
     }
   }
 
   /// - Parameter observer: The watch that has looked at this state; nil: the latest one.
-  func health(of snapshot: ClusterSnapshot, by observer: ClusterWatch? = nil) -> ShardHealth {
-    var survey = ShardSurvey(of: snapshot, by: observer ?? watch.latest)
-    var health = survey.health(with: totals(of: snapshot))
+  func count(
+    _ snapshot: ClusterSnapshot, by observer: ClusterWatch? = nil
+  ) -> (health: ShardHealth, totals: ReplicationTotals) {
+    let observer = observer ?? watch.latest
+    var counts = ShardSurvey(of: snapshot, by: observer).count(
+      from: totals(of: snapshot, by: observer))
     if let problem = watch.standbys?.problem {
-      health.warnings.append("PostgreSQL: \(problem)")
+      counts.health.warnings.append("PostgreSQL: \(problem)")
     }
-    return health
+    return counts
   }
 
   /// The status of the first `limit` shards.
   func shards(of snapshot: ClusterSnapshot, atMost limit: Int) -> [ShardReplicationStatus] {
-    ShardReplicationStatus.all(
-      of: Array(snapshot.shards().prefix(limit)), in: snapshot, settings: sharding.policy)
+    ShardSurvey(of: snapshot, by: watch.latest).statuses(of: Array(snapshot.shards().prefix(limit)))
   }
 
   /// The nodes that have voters although they lack a required attribute.
   func misplacedVoters(in snapshot: ClusterSnapshot) -> [MisplacedVoters] {
-    MisplacedVoters.all(in: snapshot, policy: sharding.policy) { totals(of: snapshot) }
+    MisplacedVoters.all(in: snapshot, policy: sharding.policy) {
+      totals(of: snapshot, by: watch.latest)
+    }
   }
 
   /// The nodes that are being drained and are not empty.
   func drains(in snapshot: ClusterSnapshot) -> [DrainStatus] {
     // Count the shards only if a node is being drained.
     guard snapshot.nodes().contains(where: \.isDraining) else { return [] }
-    return totals(of: snapshot)
+    let observer = watch.latest
+    return totals(of: snapshot, by: observer)
       .drains(
         in: snapshot, configuration: sharding, maintains: watch.maintenanceOff == nil,
-        needsAgents: watch.standbys == nil, withoutPositions: watch.latest.nodesWithoutPositions)
+        needsAgents: watch.standbys == nil, withoutPositions: observer.nodesWithoutPositions,
+        stalled: observer.stalledDrains)
   }
 }

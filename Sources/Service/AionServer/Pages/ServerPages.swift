@@ -14,7 +14,7 @@ struct ServerPages: Sendable {
     // The first count goes through all shards. It runs in advance, so that no request has to wait
     // for it.
     Task { [replication = switchboard.replication] in
-      if let plane = switchboard.plane { _ = replication.totals(of: plane.snapshot()) }
+      if let plane = switchboard.plane { _ = replication.count(plane.snapshot()) }
     }
   }
 

@@ -95,7 +95,7 @@ package struct StatusPage: Codable, Equatable {
     reloadFailure = reloads.value.failure
     members = status.membership.members.map { Member($0, own) }
     agents = Agent.all(of: state.nodes(), table)
-    shards = replication.health(of: state)
+    shards = replication.count(state).health
     drains = replication.drains(in: state).map { drain in
       Drain(
         node: drain.node.name, replicasLeft: drain.replicasLeft,

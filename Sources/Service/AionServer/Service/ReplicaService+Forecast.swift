@@ -1,5 +1,4 @@
 import AionCatalog
-import AionLeadership
 import AionModel
 import AionPlacement
 import AionRPC
@@ -12,14 +11,15 @@ extension ReplicaService {
     switch request {
     case .drain(let nodes): return try forecast(draining: nodes, in: state, by: watch)
     case .shard(let key):
-      let hosted = watch.elector.explanation(of: key, at: .now)
-      if state.hostedShard(key)?.record.isBusy == true { return ForecastPage(notes: hosted) }
+
       let reasons = try watch.reasons(for: key, in: state) { reported in
         switchboard.watch.standbys?
           .caughtUp(adding: reported, among: state.shards(in: key.database), on: state.nodes())
           ?? reported
       }
-      return ForecastPage(notes: hosted + halts(in: state) + reasons)
+      // A change in progress goes on without maintenance.
+      let isBusy = state.hostedShard(key)?.record.isBusy == true
+      return ForecastPage(notes: (isBusy ? [] : halts(in: state)) + reasons)
     }
   }
 

@@ -23,7 +23,7 @@ extension ReplicaService {
     let unnamed = PlacementPolicy(
       name: "", voters: settings.replicationFactor, requiredAttributes: settings.requiredAttributes,
       spreadAttributes: settings.spreadAttributes, leasePreferences: settings.leasePreferences)
-    let totals = switchboard.replication.totals(of: state)
+    let totals = switchboard.replication.count(state).totals
     return ([nil] + state.policies()).map { (policy: PlacementPolicy?) in
       var report = PolicyReport(policy ?? unnamed, in: state, settings: settings)
       let compliance = totals.compliance(with: policy)

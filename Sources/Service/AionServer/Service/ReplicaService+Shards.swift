@@ -39,13 +39,18 @@ extension ReplicaService: ShardService {
   func shardHealth(_ request: ShardHealthRequest) async throws(ClusterError) -> ShardHealthPage {
     let leading = try switchboard.leading()
     // Like a status, the counts wait for no other member.
-    if request.listsShards { try await leading.confirm() }
+    if request.listsShards || request.shard != nil { try await leading.confirm() }
     let (watch, state) = try switchboard.watch.current(under: leading)
-    var page = ShardHealthPage(health: switchboard.replication.health(of: state, by: watch))
-    guard request.listsShards else { return page }
-    var survey = ShardSurvey(of: state, by: watch)
-    page.shards = survey.problems(
-      among: request.database.map { state.shards(in: $0) } ?? Array(state.shards()))
+    var page = ShardHealthPage(health: switchboard.replication.count(state, by: watch).health)
+    let survey = ShardSurvey(of: state, by: watch)
+    if let key = request.shard {
+      guard let shard = state.shard(key) else { throw .unknownShard(.key(key)) }
+      page.shards = survey.conditions(of: [shard])
+    } else if request.listsShards {
+      page.shards = survey.problems(
+        among: request.database.map { state.shards(in: $0) } ?? Array(state.shards()))
+      if let limit = request.worst { page.shards = Array(page.shards.worstFirst.prefix(limit)) }
+    }
     return page
   }
 }

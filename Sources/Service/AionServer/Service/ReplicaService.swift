@@ -23,7 +23,7 @@ struct ReplicaService: ControlPlaneService {
   func propose(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
     guard let plane = switchboard.planeForWrites else { throw .nobodyLeads }
     do throws(ClusterError) {
-      try batch.refuseExpiryOfHosts(by: plane)
+      try batch.checkForHosts(by: plane)
       return try await batch.hasUnplacedTables ? createTables(of: batch) : plane.propose(batch)
     } catch {
       throw error == .closed ? .nobodyLeads : error
@@ -34,7 +34,7 @@ struct ReplicaService: ControlPlaneService {
     _ batch: CommandBatch, done: @escaping @Sendable (Result<Applied, ClusterError>) -> Void
   ) -> Bool {
     guard let plane = switchboard.planeForWrites, !batch.hasUnplacedTables,
-      (try? batch.refuseExpiryOfHosts(by: plane)) != nil
+      (try? batch.checkForHosts(by: plane)) != nil
     else { return false }
     plane.propose(batch) { outcome in
       done(outcome.mapError { $0 == .closed ? .nobodyLeads : $0 })
@@ -219,9 +219,11 @@ extension ClusterError {
 }
 
 extension CommandBatch {
-  /// The elector takes the expiry of a host as proof that its leases are over. Only the leader's
-  /// own measurement of the silence proves that.
-  fileprivate func refuseExpiryOfHosts(by plane: ReplicatedControlPlane) throws(ClusterError) {
+  /// The rules about hosts that came after their commands were released.
+  fileprivate func checkForHosts(by plane: ReplicatedControlPlane) throws(ClusterError) {
+    try checkHosts(in: plane.snapshot())
+    // The elector takes the expiry of a host as proof that its leases are over. Only the leader's
+    // own measurement of the silence proves that.
     for case .expireNode(let node, _) in commands where plane.snapshot().host(of: node) != nil {
       throw Refusals.invalidArgument(
         "node \(node) has a host that may still hold leases; use markNode")

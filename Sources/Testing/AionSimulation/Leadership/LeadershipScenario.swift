@@ -6,11 +6,21 @@ package struct LeadershipScenario: Sendable {
     case crash, pause, partition, isolation, lostDisk, secondProcess, engineFailure, stranding
     case leaderChange, outage, restore
     case drain, mark, transfer, place, split, stop
+    case create, drop, policy, join, leave, hostlessNode
+
+    /// Whether it changes which tables and nodes there are, or what they need.
+    var isWide: Bool { [.create, .drop, .policy, .join, .leave, .hostlessNode].contains(self) }
   }
 
   let seed: UInt64
-  /// With recorded leadership, the nodes obey the placements that the planners write.
+  /// With recorded leadership, the nodes obey the placements that the planners write. With
+  /// reported leadership, each shard is a Raft group.
   let leadership: LeadershipKind
+  /// A wide run has many tables, changing nodes, and a standstill with faults that last. The others
+  /// spend all their faults on a few shards, and so find more races.
+  let isWide: Bool
+  /// Whether maintenance is on before the healing.
+  let maintains: Bool
   let nodes: Int
   let voters: Int
   let shards: Int
@@ -28,7 +38,8 @@ package struct LeadershipScenario: Sendable {
   let isReckless: Bool
   let keptEntries: UInt64
   let duration = Span.seconds(10)
-  let timeToLive = Span.seconds(1)
+  /// Each process takes one of these, in seconds.
+  let timesToLive: [Int]
 
   package init(seed: UInt64, leadership: LeadershipKind = .granted) {
     var random = SplitMix64(seed: seed, concern: 46)
@@ -36,12 +47,16 @@ package struct LeadershipScenario: Sendable {
     voters = random.one(of: [3, 3, 3, 5])
     nodes = voters + random.number(in: 1...2)
     shards = random.number(in: 1...2)
-    var chosen = Fault.allCases.flatMap { fault in
+    let isWide = leadership == .reported || leadership == .granted && seed.isMultiple(of: 2)
+    self.isWide = isWide
+    var chosen = Fault.allCases.filter { isWide || !$0.isWide }.flatMap { fault in
       Array(repeating: fault, count: random.one(of: [0, 0, 1, 1, 4]))
     }
-    // After a restore, the catalog cannot tell which disks may be lost.
+    // After a restore, the catalog cannot tell which disks may be lost, and knows no newer table or
+    // node.
     let restores = leadership == .granted && random.happens(.percent(12))
-    chosen.removeAll { restores ? $0 == .lostDisk || $0 == .secondProcess : $0 == .restore }
+    let unknowable: [Fault] = [.lostDisk, .secondProcess, .create, .drop, .join, .leave]
+    chosen.removeAll { restores ? unknowable.contains($0) : $0 == .restore }
     faults = chosen + [restores ? .restore : .crash]
     faultInterval = .milliseconds(random.one(of: [80, 250, 600]))
     lateness = Odds(perMillion: random.one(of: [0, 5_000, 30_000, 100_000]))
@@ -50,6 +65,8 @@ package struct LeadershipScenario: Sendable {
     keptEntries = random.one(of: [2, 16, 1_024])
     aim = Odds(perMillion: random.one(of: [0, 100_000, 400_000]))
     peerLag = .milliseconds(random.one(of: [0, 0, 10, 30]))
+    maintains = !isWide || random.happens(.percent(70))
+    timesToLive = isWide ? [1, 1, 2, 3] : [1]
   }
 }
 

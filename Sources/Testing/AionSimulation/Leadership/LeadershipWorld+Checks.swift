@@ -1,7 +1,6 @@
 import AionCatalog
 import AionLeadership
 import AionModel
-import AionPlacement
 import StoreEngine
 
 extension LeadershipWorld {
@@ -19,7 +18,8 @@ extension LeadershipWorld {
   func checkLog(of process: StoreProcess, leading assignment: ShardAssignment) {
     guard !wasForced, var copy = process.store.copy(of: assignment.shard) else { return }
     copy.apply(through: copy.last.offset)
-    for key in keys where assignment.range.contains(Array(key.utf8), by: assignment.routing) {
+    for key in keys(of: assignment.shard.table)
+    where assignment.range.contains(Array(key.utf8), by: assignment.routing) {
       let needed = acknowledged[key]?.filter { $0.key < assignment.epoch }.values.max() ?? 0
       guard case let own = copy.rows[key].flatMap({ Int64($0) }) ?? 0, own < needed else {
         continue
@@ -35,11 +35,12 @@ extension LeadershipWorld {
   func checkVoters(of key: ShardKey) {
     let catalog = state.snapshot
     guard !wasForced, !catalog.awaitsConfirmation, let shard = catalog.hostedShard(key),
+      shard.kind == .granted,
       let range = catalog.table(key.table)?.ranges.range(of: key.shard)
     else { return }
     // After a restore, all holders report.
     if case .sealed(_, .holders) = shard.record.stage { return }
-    let rows = keys.filter { range.contains(Array($0.utf8), by: .hash) }
+    let rows = keys(of: key.table).filter { range.contains(Array($0.utf8), by: .hash) }
     var reports: [(position: ReplicaPosition, isWhole: Bool)] = []
     for voter in shard.voters where shard.present.contains(voter) {
       guard let disk = disks[voter.node], disk.id == catalog.host(of: voter.node)?.disk,
@@ -89,7 +90,8 @@ extension LeadershipWorld {
   /// Runs before an engine drops a copy.
   func checkDrop(of key: ShardKey, by process: StoreProcess) {
     guard let replica = process.assigned[key]?.replica, !state.snapshot.awaitsConfirmation,
-      backup != nil, state.snapshot.hostedShard(key)?.voters.contains(replica) == true
+      scenario.leadership == .granted, backup != nil,
+      state.snapshot.hostedShard(key)?.voters.contains(replica) == true
     else { return }
     fail("a lost replica: \(process.address) drops \(key), and is a voter")
   }
@@ -97,18 +99,20 @@ extension LeadershipWorld {
   /// What is not yet as it should be after the faults.
   var unrest: String? {
     if state.snapshot.awaitsConfirmation { return "the restore is not confirmed" }
-    guard scenario.leadership == .granted else { return nil }
+    guard scenario.leadership != .recorded else { return nil }
     for key in shards.map(\.key) {
       guard let shard = state.snapshot.hostedShard(key) else { continue }
+      let wanted = state.snapshot.policy(of: .table(key.table))?.voters ?? scenario.voters
+      let isLed =
+        shard.kind == .granted ? state.snapshot.isGranteeRunning(shard) : agreesWithItsGroup(shard)
       guard
         shard.record.isBusy || shard.record.home != nil || shard.present != shard.voters
-          || shard.voters.count < scenario.voters || !state.snapshot.isGranteeRunning(shard)
+          || shard.voters.count < wanted || !isLed
+          || shard.voters.contains(where: { leaving.contains($0.node) })
       else { continue }
-      let reasons = leader.map {
-        $0.look().elector.explanation(of: key, at: instant(drift: 0))
-      }
-      return "\(key) has the voters \(shard.voters) of \(shard.present): \(reasons ?? [])"
+      return
+        "\(key) is \(shard.record.summary), with the voters \(shard.voters) of \(shard.present)"
     }
-    return nil
+    return leaving.min().map { "\($0) has not left" }
   }
 }

@@ -6,7 +6,7 @@ import AionPlacement
 extension LeadershipWorld {
   func injectFaults() {
     after(random.span(around: scenario.faultInterval)) { [self] in
-      guard !isHealing else { return }
+      guard phase == .faults else { return }
       let (fault, shard) = (random.one(of: scenario.faults), random.one(of: shards))
       // Leaders are hit more often than their share.
       let node =
@@ -20,9 +20,9 @@ extension LeadershipWorld {
 
   /// The moments after a step are short, and faults at random times would seldom meet them.
   func strike(_ key: ShardKey) {
-    guard !isHealing, random.happens(scenario.aim) else { return }
+    guard phase == .faults, random.happens(scenario.aim) else { return }
     after(random.span(around: .milliseconds(random.one(of: [0, 2, 40, 100])))) { [self] in
-      guard !isHealing, let shard = state.snapshot.shard(key) else { return }
+      guard phase == .faults, let shard = state.snapshot.shard(key) else { return }
       let node = random.one(of: [shard.leader, random.one(of: shard.placements)])?.node ?? names[0]
       let fault = random.one(of: [
         LeadershipScenario.Fault.crash, .isolation, .isolation, .engineFailure,
@@ -78,6 +78,12 @@ extension LeadershipWorld {
     case .mark: toggle(for: span) { .markNode(node, live: !$0) }
     case .transfer, .place, .split: change(shard, by: fault)
     case .stop: stop(node, for: span)
+    case .create: createTable()
+    case .drop: dropTable(shard.key.table)
+    case .policy: changePolicy(of: shard.key.table)
+    case .join: if names.count < 8 { join() }
+    case .leave: takeOut(node)
+    case .hostlessNode: addHostlessNode()
     }
   }
 
@@ -86,13 +92,13 @@ extension LeadershipWorld {
     if !isOneWay { cuts[[other, one]] = now + span }
   }
 
-  private func restart(_ node: NodeID, after span: Span) {
+  func restart(_ node: NodeID, after span: Span) {
     if let process = processes.last(where: { $0.node == node }) { kill(process) }
     after(span) { [self] in start(node) }
   }
 
   /// Whether most voters of a shard, and of the next ones, have the disks that they were placed on.
-  private func hasMajority(_ key: ShardKey, without lost: NodeID? = nil) -> Bool {
+  func hasMajority(_ key: ShardKey, without lost: NodeID? = nil) -> Bool {
     guard let shard = state.snapshot.hostedShard(key) else { return true }
     func isIntact(_ voter: ShardReplica) -> Bool {
       voter.node != lost && shard.present.contains(voter)
@@ -118,11 +124,11 @@ extension LeadershipWorld {
   private func change(_ shard: ShardDescriptor, by fault: LeadershipScenario.Fault) {
     let (key, target) = (shard.key, random.one(of: shard.voters).node)
     let wanted = placements(of: key.shard)
-    guard scenario.leadership == .granted else {
+    guard scenario.leadership != .recorded else {
       if fault == .transfer { propose(CommandBatch(.transferLeadership(key, to: target))) }
       return
     }
-    guard fault != .split || shards.count < 5 else { return }
+    guard fault != .split || shards.count < (scenario.isWide ? 9 : 5) else { return }
     let goal: ShardGoal =
       fault == .transfer ? .leader(target) : fault == .place ? .placements(wanted) : .split(at: nil)
     propose(CommandBatch(.changeShard(key, to: goal)))
@@ -130,7 +136,7 @@ extension LeadershipWorld {
 
   /// Restarts a node as `aionctl nodes stop-ok` allows it, or after its host has handed over.
   private func stop(_ node: NodeID, for span: Span) {
-    guard let asked = leader, scenario.leadership == .granted else { return }
+    guard let asked = leader, scenario.leadership != .recorded else { return }
     let finish = { [self] in
       after(.milliseconds(150)) { [self] in
         guard let process = processes.last(where: { $0.node == node }), process.pausedUntil <= now
@@ -173,34 +179,4 @@ extension LeadershipWorld {
     }
   }
 
-  /// Ends all faults. An operator uses force where a majority of the disks is lost.
-  func heal() {
-    isHealing = true
-    note("healing", "")
-    every(.seconds(1)) { [self] in
-      electLeader()
-      // Other processes have registered twice since, so the node is refused until its disk is
-      // empty.
-      for node in names where !state.snapshot.awaitsConfirmation {
-        guard let host = state.snapshot.host(of: node), let disk = disks[node],
-          !disk.records.isEmpty, ![host.disk, host.formerDisk].contains(disk.id)
-        else { continue }
-        disks[node] = nil
-      }
-      for process in processes where disks[process.node] !== process.disk { kill(process) }
-      for node in names { start(node) }
-      for node in state.snapshot.nodes() {
-        if node.isDraining { propose(CommandBatch(.setNodeDraining(node.id, to: false))) }
-        if node.isHeldDown { propose(CommandBatch(.markNode(node.id, live: true))) }
-      }
-      guard now > .start + scenario.duration + .seconds(15), !state.snapshot.awaitsConfirmation
-      else { return true }
-      for shard in shards where !hasMajority(shard.key) {
-        wasForced = true
-        note("force", "\(shard.key)")
-        propose(CommandBatch(.changeShard(shard.key, to: .survivor)))
-      }
-      return true
-    }
-  }
 }

@@ -8,6 +8,8 @@ final class StoreDisk {
   var records: [DiskRecord] = []
   /// What the records amount to, while no process runs on it.
   var store: StoreNode?
+  /// With reported leadership, in place of the records.
+  var groups: [ShardKey: RaftCopy] = [:]
 
   init(_ id: DiskID) { self.id = id }
 }
@@ -41,10 +43,12 @@ final class StoreProcess {
 extension LeadershipWorld {
   /// Starts a process on the node's disk, unless one runs there.
   func start(_ node: NodeID) {
+    guard !stopped.contains(node) else { return }
     let disk = disks[node] ?? StoreDisk(DiskID(random.next() | 1))
     disks[node] = disk
+    owners[disk.id] = node
     guard !processes.contains(where: { $0.disk === disk }),
-      let timeToLive = TimeToLive(.microseconds(scenario.timeToLive.microseconds))
+      let timeToLive = TimeToLive(.seconds(random.one(of: scenario.timesToLive)))
     else { return }
     // A node mostly keeps its address, so that old messages reach its next process.
     let isTaken = processes.contains { $0.address == node.name }
@@ -53,12 +57,15 @@ extension LeadershipWorld {
     let heartbeat = Heartbeat(
       node: node, rpcEndpoint: address, agent: AgentID(random.next()), timeToLive: timeToLive)
     let process = StoreProcess(
-      HostRequest(heartbeat, disk: disk.id, leadership: .granted), disk: disk, drift: drift(),
+      HostRequest(heartbeat, disk: disk.id, leadership: scenario.leadership), disk: disk,
+      drift: drift(),
       keptEntries: scenario.keptEntries)
     processes.append(process)
     note("start", address)
+    for (_, copy) in disk.groups.sorted(by: { $0.key < $1.key }) { restart(copy) }
     every(.milliseconds(50)) { [self] in
       if process.pausedUntil <= now { act(process, onHost: false) { process.store.tick() } }
+      if scenario.leadership == .reported { tickGroups(of: process) }
       return process.isRunning
     }
     if scenario.leadership == .recorded { obeyCatalog(process, by: heartbeat) }
@@ -80,7 +87,7 @@ extension LeadershipWorld {
     }
     input()
     flush(process)
-    if onHost, scenario.leadership == .granted { drive(process) }
+    if onHost, scenario.leadership != .recorded { drive(process) }
   }
 
   func leaseEpoch(of shard: ShardKey, in process: StoreProcess) -> PlacementEpoch? {
@@ -96,6 +103,10 @@ extension LeadershipWorld {
     done: @escaping (RowReply, PlacementEpoch) -> Void
   ) {
     act(process, onHost: false) { [self] in
+      guard !broken.contains(process.node) else { return }
+      guard scenario.leadership != .reported else {
+        return write(operation.key, toGroupOf: shard, on: process, done: done)
+      }
       requests += 1
       process.waiting[requests] = (shard, done)
       let lease = leaseEpoch(of: shard, in: process)
@@ -106,7 +117,7 @@ extension LeadershipWorld {
   private func flush(_ process: StoreProcess) {
     let effects = process.store.takeEffects()
     process.disk.records += effects.records
-    for (address, message) in effects.messages {
+    for (address, message) in effects.messages where !broken.contains(process.node) {
       send(from: process.node.name, to: message.to.node.name, mayRepeat: true) { [self] in
         guard let peer = processes.first(where: { $0.address == address }) else { return }
         act(peer, onHost: false) { peer.store.receive(message) }
@@ -136,9 +147,12 @@ extension LeadershipWorld {
   }
 
   private func perform(_ call: EngineCall, on process: StoreProcess) {
-    let trouble = process.trouble.flatMap { $0.until > now && !isHealing ? $0 : nil }
+    let trouble = process.trouble.flatMap { $0.until > now && phase == .faults ? $0 : nil }
     var outcome = EngineCall.Outcome.failed("the disk is full")
-    if trouble?.throws != true {
+    let works = trouble?.throws != true && !broken.contains(process.node)
+    if works, scenario.leadership == .reported {
+      outcome = .done(performInGroup(call, on: process))
+    } else if works {
       switch call {
       case .assign(let assignment): assign(assignment, on: process)
       case .status: break

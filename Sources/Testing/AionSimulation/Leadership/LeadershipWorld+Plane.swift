@@ -9,7 +9,12 @@ extension LeadershipWorld {
     let before = state.snapshot.digest
     let outcome = state.apply(batch, at: state.snapshot.applied.next)
     leader?.state = state.snapshot
-    guard state.snapshot.digest != before else { return outcome }
+    lastEntry = now
+    guard state.snapshot.digest != before else {
+      note("entry without effect", "\(batch): \(outcome)")
+      return outcome
+    }
+    if scenario.leadership == .reported { noteFounders() }
     for command in batch.commands {
       var kind = command.kind
       if case .advanceShard(let step) = command {
@@ -54,6 +59,7 @@ extension LeadershipWorld {
     rules.replaceAfter = .seconds(2)
     rules.settlingTime = .milliseconds(500)
     rules.passInterval = .seconds(1)
+    if !scenario.maintains, phase != .healing { rules.maintenanceOff = "maintenance" }
     return rules
   }
 
@@ -74,7 +80,7 @@ extension LeadershipWorld {
     guard let leader else { return }
     let watch = leader.look()
     var pass = watch.pass(over: .default, in: state.snapshot)
-    pass.dropsLearners = isHealing
+    pass.dropsLearners = phase == .healing
     if watch.databasesToMaintain(in: state.snapshot).isEmpty { pass.steps = [] }
     proceed(pass, as: leader)
   }

@@ -7,6 +7,13 @@ import StoreEngine
 /// planners and catalog (Docs/Internals/Simulation.md). The control plane's log is one state that
 /// entries reach late or never; `World` tests the Raft group below it.
 package final class LeadershipWorld {
+  enum Phase {
+    case faults
+    /// The network works, no new fault comes, and some faults last.
+    case standstill
+    case healing
+  }
+
   let scenario: LeadershipScenario
   var random: SplitMix64
   private(set) var now = Moment.start
@@ -22,15 +29,29 @@ package final class LeadershipWorld {
   /// The entries of the leader that are not committed yet, in order.
   var proposed: [(batch: CommandBatch, done: (BatchOutcome) -> Void)] = []
   var term: UInt64 = 0
-  var table: TableKey?
-  let names: [NodeID]
+  /// The nodes with hosts.
+  var names: [NodeID]
+  /// The nodes that an operator is taking out of the cluster.
+  var leaving: Set<NodeID> = []
+  /// The nodes whose processes do not start.
+  var stopped: Set<NodeID> = []
+  /// The nodes whose engines throw, and exchange no messages.
+  var broken: Set<NodeID> = []
+  /// The node of every disk that there has been.
+  var owners: [DiskID: NodeID] = [:]
+  /// The disks on which each reported shard was founded.
+  var founders: [ShardKey: [DiskID]] = [:]
+  /// For the names of new nodes and tables.
+  var lastName = 10
   /// The disk that the next process of each node gets.
   var disks: [NodeID: StoreDisk] = [:]
   /// The processes that run.
   var processes: [StoreProcess] = []
   /// The links that lose everything, with the end of that. The control plane has the name "".
   var cuts: [[String]: Moment] = [:]
-  var isHealing = false
+  var phase = Phase.faults
+  /// When the log got its last entry.
+  var lastEntry = Moment.start
 
   var history = CounterHistory()
   /// For each row, the highest value that a leader of each epoch has acknowledged.
@@ -40,7 +61,9 @@ package final class LeadershipWorld {
   var requests: UInt64 = 0
   /// The rows that were written since all is well again.
   var writtenAtEnd: Set<String> = []
-  let keys = ["a", "b", "c", "d"]
+  /// When each row last took a write, or else was first tried.
+  var lastWrites: [String: Moment] = [:]
+  var isDone = false
 
   package init(_ scenario: LeadershipScenario, listener: ((String) -> Void)? = nil) {
     (self.scenario, self.listener) = (scenario, listener)
@@ -52,13 +75,15 @@ package final class LeadershipWorld {
     apply(CommandBatch([.raiseFeatureLevel(to: .newest), .bootstrapDefault(owner: "aion")]))
     electLeader()
     for name in names { start(name) }
-    every(.milliseconds(20)) { [self] in !createTable() }
-    let end = Moment.start + scenario.duration + .seconds(90)
+    every(.milliseconds(20)) { [self] in !begin() }
+    let end = Moment.start + scenario.duration + .seconds(scenario.isWide ? 240 : 90)
     while violation == nil, !isDone, now < end, let (time, event) = events.next() {
       now = time
       event()
     }
-    if !isDone { fail("liveness: \(unrest ?? "some row takes no write")") }
+    if !isDone {
+      fail("liveness: \(unrest ?? "some row takes no write, or the log does not come to rest")")
+    }
     // The events and the waiting requests refer to the world.
     leader.take()?.end()
     events = EventQueue()
@@ -67,21 +92,18 @@ package final class LeadershipWorld {
     return LeadershipReport(violation: violation, duration: now - .start, counts: counts)
   }
 
-  private var isDone: Bool { writtenAtEnd.count == keys.count }
-
-  private func createTable() -> Bool {
+  private func begin() -> Bool {
     guard state.snapshot.liveNodes().count == names.count else { return false }
     let placements = (0..<scenario.shards).map { self.placements(of: ShardID(UInt32($0))) }
     let request = CreateTableRequest(name: "rows", database: .default)
-    guard
-      case .success(let applied) = apply(
-        CommandBatch(.createTable(request, placements: placements))),
-      case .createdTable(let key)? = applied.outcomes.first
-    else { return false }
-    (table, backup) = (key, state.snapshot)
+    guard case .success = apply(CommandBatch(.createTable(request, placements: placements))) else {
+      return false
+    }
+    if scenario.isWide { for _ in 0..<2 { apply(creationOfTable(scenario.leadership)) } }
+    backup = state.snapshot
     for _ in 0..<3 { ask(as: StoreClient(state.snapshot)) }
     injectFaults()
-    after(scenario.duration) { [self] in heal() }
+    after(scenario.duration, scenario.isWide ? standStill : heal)
     return true
   }
 
@@ -115,19 +137,21 @@ package final class LeadershipWorld {
   func drift() -> Int { random.one(of: [-4_900, 0, 4_900]) }
 
   func delay() -> Span {
-    !isHealing && random.happens(scenario.lateness)
+    phase == .faults && random.happens(scenario.lateness)
       ? random.span(around: .milliseconds(random.one(of: [10, 100, 700])))
       : .microseconds(100 + random.below(1_500))
   }
 
   func send(from: String, to: String, mayRepeat: Bool = false, _ arrival: @escaping () -> Void) {
-    if !isHealing, cuts[[from, to]].map({ $0 > now }) == true || random.happens(scenario.loss) {
+    if phase == .faults,
+      cuts[[from, to]].map({ $0 > now }) == true || random.happens(scenario.loss)
+    {
       return
     }
-    let isBetweenNodes = !isHealing && !from.isEmpty && !to.isEmpty
+    let isBetweenNodes = phase == .faults && !from.isEmpty && !to.isEmpty
     let lag = isBetweenNodes ? random.span(around: scenario.peerLag).microseconds : 0
     after(.microseconds(delay().microseconds + lag), arrival)
-    if mayRepeat, !isHealing, random.happens(scenario.loss) { after(delay() * 20, arrival) }
+    if mayRepeat, phase == .faults, random.happens(scenario.loss) { after(delay() * 20, arrival) }
   }
 
   func note(_ kind: String, _ detail: @autoclosure () -> String) {
@@ -136,44 +160,4 @@ package final class LeadershipWorld {
   }
 
   func fail(_ text: String) { violation = violation ?? "\(text), at \(now)" }
-}
-
-// MARK: - Clients
-
-/// A client with a copy of the catalog, which it renews only when a request fails.
-final class StoreClient {
-  var catalog: ClusterSnapshot
-
-  init(_ catalog: ClusterSnapshot) { self.catalog = catalog }
-}
-
-extension LeadershipWorld {
-  fileprivate func ask(as client: StoreClient) {
-    let (key, isWrite) = (random.one(of: keys), random.happens(.percent(60)))
-    guard let table, let route = try? client.catalog.route(of: table, key: Array(key.utf8)) else {
-      return fail("row \(key) has no route")
-    }
-    let (ticket, isAtEnd) = (history.begin(key, isWrite: isWrite), isHealing && unrest == nil)
-    var isOpen = true
-    let next = { [self] (hasFailed: Bool) in
-      guard exchange(&isOpen, with: false) else { return }
-      if hasFailed, leader != nil { client.catalog = state.snapshot }
-      after(random.span(around: .milliseconds(25))) { [self] in ask(as: client) }
-    }
-    after(.milliseconds(200)) { next(true) }
-    after(delay()) { [self] in
-      guard let process = processes.first(where: { $0.address == route.address }) else { return }
-      submit(isWrite ? .add(key, 1) : .get(key), to: route.shard, on: process) {
-        [self] reply, epoch in
-        if let problem = history.end(ticket, with: reply), !wasForced { fail(problem) }
-        guard case .value(let text) = reply else { return next(true) }
-        counts[isWrite ? "write" : "read", default: 0] += 1
-        let value = text.flatMap { Int64($0) } ?? 0
-        acknowledged[key, default: [:]][epoch] = max(value, acknowledged[key]?[epoch] ?? 0)
-        if isWrite { checkFormerLeaders(of: route.shard, before: epoch, have: value, at: key) }
-        if isWrite, isAtEnd { writtenAtEnd.insert(key) }
-        next(false)
-      }
-    }
-  }
 }

@@ -135,7 +135,7 @@ extension MaintenanceWorld {
   func failToHeal(_ disorder: String) {
     fail("healing", disorder)
     guard let leader else { return }
-    var survey = ShardSurvey(of: state.snapshot, by: leader.runtime.look())
+    let survey = ShardSurvey(of: state.snapshot, by: leader.runtime.look())
     for entry in survey.problems(among: Array(state.snapshot.shards())) {
       note("problem", "\(entry.shard.key) \(entry.shard.placements.words): \(entry.problems)")
     }

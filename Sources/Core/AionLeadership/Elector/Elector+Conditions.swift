@@ -1,0 +1,132 @@
+import AionCatalog
+package import AionModel
+
+/// What is known about a hosted shard beyond which of its nodes are live.
+package struct HostedFindings: Sendable {
+  package var conditions: [ShardCondition] = []
+  /// The voters on live nodes that cannot acknowledge a write: each has lost its disk, its engine
+  /// has failed, or its node runs no host.
+  package var idleVoters: [(node: NodeID, duration: Duration?)] = []
+  /// The voters that have returned with another disk.
+  package var lostDisks: [NodeID] = []
+  /// Whether too few voters have their disks for a majority, so that waiting does not help.
+  package var needsForce = false
+}
+
+extension Elector {
+  /// The shards for which `findings` may have something.
+  package var unusualShards: Set<ShardKey> {
+    var keys = Set(shards.keys)
+    // A member that does not lead tracks nothing.
+    if nodes.isEmpty { keys.formUnion(state.shardChanges().lazy.map(\.key)) }
+    for (id, node) in nodes where state.isLive(id) && state.host(of: id) != nil && !hasHost(id) {
+      keys.formUnion(node.shards)
+    }
+    guard state.awaitsConfirmation else { return keys }
+    for table in state.tables() where table.leadership == .granted {
+      keys.formUnion(state.run(of: table.key).lazy.map(\.key))
+    }
+    return keys
+  }
+
+  /// Nil for a shard whose leadership is recorded.
+  package func findings(about key: ShardKey, at now: Instant) -> HostedFindings? {
+    judge(of: key, at: now)?.findings
+  }
+
+  /// As `HostedFindings.idleVoters`, for the shards that have any and have a leader.
+  package func idleVoters(in database: DatabaseID, at now: Instant) -> [ShardKey: [NodeID]] {
+    var idle: [ShardKey: [NodeID]] = [:]
+    for key in unusualShards where key.database == database && !state.awaitsConfirmation {
+      guard let judge = judge(of: key, at: now), !judge.shard.record.isWithoutGrant else {
+        continue
+      }
+      let nodes = judge.findings.idleVoters.map(\.node)
+      if !nodes.isEmpty { idle[key] = nodes }
+    }
+    return idle
+  }
+
+  /// The engines that decline to lead, in words. That alone is no problem.
+  package func objections(to key: ShardKey, at now: Instant) -> [String] {
+    (judge(of: key, at: now)?.problems ?? []).filter { $0.report.position != nil }.map {
+      "the engine on \($0.node) declines to lead: \($0.report.problem ?? "")"
+    }
+  }
+}
+
+extension ShardJudgement {
+  fileprivate var findings: HostedFindings {
+    var found = HostedFindings()
+    found.lostDisks = shard.lostVoters.map(\.node)
+    found.needsForce = !shard.isMajority(shard.present.contains)
+    // Such a seal ends without a majority.
+    if case .sealed(_, let rule) = shard.record.stage, rule != .majority {
+      found.needsForce = false
+    }
+    found.conditions = [leadership].compactMap(\.self)
+    var durations: [NodeID: Duration] = [:]
+    for node in found.lostDisks {
+      durations[node] = now - (elector.nodes[node]?.diskSeen ?? elector.start)
+      found.conditions.append(
+        ShardCondition(
+          .lostDisk, "\(node) has lost its disk", for: durations[node],
+          advice: "wait: the new disk votes once it has caught up"))
+    }
+    for last in problems where last.report.position == nil {
+      durations[last.node] = durations[last.node] ?? now - last.since
+      found.conditions.append(
+        ShardCondition(
+          .failedEngine, "the engine on \(last.node) has failed: \(last.report.problem ?? "")",
+          for: now - last.since, advice: "mend \(last.node), or: aionctl nodes drain \(last.node)"))
+    }
+    for node in shard.voters.map(\.node) where state.isLive(node) {
+      let lacksHost = state.host(of: node) != nil && !elector.hasHost(node)
+      if durations[node] != nil || lacksHost { found.idleVoters.append((node, durations[node])) }
+    }
+    return found
+  }
+
+  /// Nil if the leader serves, and no change is in progress.
+  private var leadership: ShardCondition? {
+    // Until the confirmation, the catalog records no election of a reported shard either.
+    if state.awaitsConfirmation, shard.kind == .granted || tracked.leaderlessSince != nil {
+      return ShardCondition(
+        .unconfirmedRestore, "the control plane was restored, and that is not confirmed",
+        for: now - elector.start, advice: "aionctl shards confirm")
+    }
+    // The new shard of a split serves only once its first entry is acknowledged.
+    let pause = tracked.leaderlessSince.map { now - $0 } ?? shard.record.origin.map { _ in age }
+    if shard.record.seal != nil { return ShardCondition(.sealed, progress, for: pause) }
+    if shard.kind == .granted, case .seal(_, let reason)? = leaderLoss {
+      return ShardCondition(.noLeader, reason, for: age)
+    }
+    if shard.kind == .reported, let wait, case .validElection = wait {
+      return ShardCondition(.noLeader, "it waits \(wait)", for: pause)
+    }
+    guard let pause else {
+      return shard.record.isBusy ? ShardCondition(.change, progress, for: age) : nil
+    }
+    guard shard.kind == .reported else {
+      return ShardCondition(pause < Limit.pause ? .change : .noLeader, progress, for: pause)
+    }
+    // A registered host that has not found this leader of the control plane yet does so, or
+    // expires.
+    let isOnItsWay = elector.hasHost(leader.node) && elector.nodes[leader.node]?.process == nil
+    let isKnown = pause >= Limit.pause && !isOnItsWay
+    return ShardCondition(
+      isKnown ? .noLeader : .change, "no replica reports that it leads", for: pause,
+      advice: isKnown ? "look at the engines on \(shard.voters.map(\.node).names)" : nil)
+  }
+
+  /// The stage of the change, and what it waits for.
+  private var progress: String { shard.record.summary + (wait.map { "; it waits \($0)" } ?? "") }
+
+  /// Nil also on a member that does not lead, which has no reports.
+  private var wait: Cause? {
+    var choice = LeaderRanking(state, settings: elector.settings)
+    guard elector.shards[shard.key] != nil, case .wait(let cause) = verdict(choosing: &choice)
+    else { return nil }
+    return cause
+  }
+}

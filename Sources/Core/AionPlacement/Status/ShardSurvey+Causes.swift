@@ -1,0 +1,173 @@
+import AionCatalog
+import AionLeadership
+import AionModel
+
+/// All that is known about one shard.
+struct ExaminedShard {
+  let shard: ShardDescriptor
+  let group: PolicyGroup.Key
+  /// By the nodes of its replicas alone.
+  let plain: ShardFindings
+  fileprivate(set) var known: ShardFindings
+  /// The causes that `plain` lacks.
+  private(set) var observed: [ShardCondition] = []
+  fileprivate var hosted: HostedFindings?
+
+  init(_ shard: ShardDescriptor, in group: PolicyGroup.Key, _ plain: ShardFindings) {
+    self.shard = shard
+    self.group = group
+    self.plain = plain
+    known = plain
+  }
+
+  fileprivate mutating func add(_ condition: ShardCondition) {
+    observed.append(condition)
+    if let cause = condition.cause { known.observe(cause) }
+  }
+}
+
+// MARK: - Observations
+
+extension ShardSurvey {
+  func observeHosts(of examined: inout ExaminedShard) {
+    guard let found = elector.findings(about: examined.shard.key, at: watch.lastLook) else {
+      return
+    }
+    examined.hosted = found
+    examined.known.tally.liveVoters -= found.idleVoters.count
+    for condition in found.conditions { examined.add(condition) }
+  }
+
+  func observePositions(of examined: inout ExaminedShard, at index: Int, in pass: ReplicaPass) {
+    guard pass.table[index].contains(where: { pass.nodes.mayBeSuspect($0.node) }) else { return }
+    let positions = pass.table.positions(of: index)
+    if positions.isLeaderSuspect { examined.known.observe(.noLeader) }
+    for report in positions.reports
+    where report.isSuspect || (report.replica.isLeader && positions.isLeaderSuspect) {
+      guard let fall = report.fall else { continue }
+      let node = pass.nodes.ids[report.replica.node]
+      examined.add(ShardCondition(.suspectReplica, "\(node) may have lost data: \(fall)"))
+    }
+  }
+
+  func observeMaintenance(
+    of examined: inout ExaminedShard, at index: Int, in pass: inout ReplicaPass
+  ) {
+    if let setbacks = watch.stalled.setbacks(of: examined.shard) {
+      let text = "stuck: \(setbacks.count) plans in a row have failed; the last: \(setbacks.last)"
+      examined.add(ShardCondition(.stuck, text, for: watch.lookedAt - setbacks.since))
+    }
+    guard examined.plain.tally.learners > 0 else { return }
+    let unneeded = pass.unneededLearners(of: index)
+    for learner in pass.table[index] where !learner.isVoting && !unneeded.contains(learner.node) {
+      let node = pass.nodes.ids[learner.node]
+      guard let stall = stalls[pass.key(of: learner.node, in: index)] else {
+        examined.add(ShardCondition(.change, "learner \(node) is to become a voter"))
+        continue
+      }
+      let cause =
+        stall.isReported
+        ? ""
+        : "; it or its leader reports no position: once it has the data, run aionctl "
+          + "maintenance DATABASE --apply --caught-up \(node)"
+      let seconds = stall.duration.components.seconds
+      let text = "stuck: learner \(node) has made no progress for \(seconds) s\(cause)"
+      examined.add(ShardCondition(.stuck, text, for: stall.duration))
+    }
+    // The planners do not know the goal of a change that an operator has asked for.
+    for learner in unneeded where state.hostedShard(examined.shard.key)?.record.goal == nil {
+      examined.add(
+        ShardCondition(.unneededLearner, "learner \(pass.nodes.ids[learner]) is not needed"))
+    }
+  }
+}
+
+// MARK: - Words
+
+extension ShardSurvey {
+  /// The worst of the causes, with what to do.
+  func condition(of examined: ExaminedShard, among causes: [ShardCondition]) -> ShardCondition {
+    guard let cause = examined.known.worstCause,
+      var worst = causes.last(where: { $0.cause == cause })
+    else { return ShardCondition() }
+    // A seal may be only the last chapter of an outage.
+    worst.duration = causes.filter { $0.state == worst.state }.compactMap(\.duration).max()
+    worst.advice = worst.advice ?? advice(for: cause, of: examined)
+    return worst
+  }
+
+  func causes(of examined: ExaminedShard) -> [ShardCondition] {
+    let known = examined.known
+    guard known.worstCause != nil else { return [] }
+    let tally = known.tally
+    let times = absentVoters(of: examined).compactMap(\.duration)
+    var causes: [ShardCondition] = []
+    func add(
+      _ cause: ShardCondition.Cause, _ text: @autoclosure () -> String, for time: Duration? = nil
+    ) {
+      if known.has(cause) { causes.append(ShardCondition(cause, text(), for: time)) }
+    }
+    add(.noLeader, "no leader", for: examined.shard.leader.flatMap { downtime(of: $0.node) })
+    add(.noQuorum, "no quorum", for: timeWithoutQuorum(of: tally.voters, absentFor: times))
+    let wanted = known.wantedVoters
+    add(
+      .underReplicated, "under-replicated: \(tally.liveVoters) of \(wanted) voters live",
+      for: times.max())
+    add(.overReplicated, "over-replicated: \(tally.voters) of \(wanted) voters")
+    add(.badlySpread, "badly spread")
+    if known.lacksNode { add(.stuck, "stuck: no node can take another voter") }
+    add(
+      .maintenanceOff,
+      "not repaired: "
+        + (watch.rules.maintenanceOff.map { "\($0) is off" } ?? "maintenance is paused"))
+    return causes + examined.observed
+  }
+
+  private func advice(for cause: ShardCondition.Cause, of examined: ExaminedShard) -> String? {
+    let key = examined.shard.key
+    let lost = examined.hosted?.lostDisks ?? []
+    let absent = absentVoters(of: examined).map(\.node).filter { !lost.contains($0) }
+    let force = "accept that writes may be lost: aionctl shards recover \(key) --force"
+    switch cause {
+    case .sealed, .noQuorum, .noLeader:
+      if examined.hosted?.needsForce == true {
+        // Force chooses among the replicas that answer, and those may all be empty.
+        return absent.isEmpty ? force : "first bring back \(absent.names); then \(force)"
+      }
+      guard !absent.isEmpty else { break }
+      let mayForce = examined.group.kind == .granted && examined.known.has(.noQuorum)
+      return "bring back \(absent.names)"
+        + (mayForce ? ", or \(force)" : "")
+    case .stuck where examined.known.lacksNode: return "start another node that can take the shard"
+    case .maintenanceOff:
+      guard let setting = watch.rules.maintenanceOff, !state.isMaintenancePaused else {
+        return "aionctl maintenance resume"
+      }
+      return "turn \(setting) on, or: aionctl maintenance \(key.database) --apply"
+    case .underReplicated where !absent.isEmpty: return "bring back \(absent.names)"
+    case .unneededLearner: return "aionctl maintenance \(key.database) --drop-learners"
+    case .change: return nil
+    case .unconfirmedRestore, .stuck, .lostDisk, .failedEngine, .suspectReplica, .underReplicated,
+      .badlySpread, .overReplicated:
+      break
+    }
+    return Self.question(about: key)
+  }
+
+  static func question(about key: ShardKey) -> String { "aionctl shards why \(key)" }
+
+  private func absentVoters(of examined: ExaminedShard) -> [(node: NodeID, duration: Duration?)] {
+    let down = examined.shard.voters.map(\.node).filter { !state.isLive($0) }
+    return down.map { ($0, downtime(of: $0)) } + (examined.hosted?.idleVoters ?? [])
+  }
+
+  /// Nil for a live node.
+  func downtime(of node: NodeID) -> Duration? {
+    watch.presences[node].flatMap { $0.node.isLive ? nil : watch.lookedAt - $0.since }
+  }
+
+  /// The time since the absence that has cost the majority.
+  func timeWithoutQuorum(of voters: Int, absentFor times: [Duration]) -> Duration? {
+    times.sorted(by: >).dropFirst(voters - quorum(of: voters)).first
+  }
+}

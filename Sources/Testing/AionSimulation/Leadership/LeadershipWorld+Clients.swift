@@ -1,0 +1,72 @@
+import AionCatalog
+import AionLeadership
+import AionModel
+import StoreEngine
+
+/// A client with a copy of the catalog, which it renews only when a request fails.
+final class StoreClient {
+  var catalog: ClusterSnapshot
+  init(_ catalog: ClusterSnapshot) { self.catalog = catalog }
+}
+
+extension LeadershipWorld {
+  typealias Row = (table: TableKey, key: String)
+
+  /// No two tables have a key in common.
+  func keys(of table: TableKey) -> [String] {
+    scenario.isWide ? ["a", "b", "c"].map { "\($0)\(table.relation)" } : ["a", "b", "c", "d"]
+  }
+
+  func rows(in catalog: ClusterSnapshot) -> [Row] {
+    catalog.tables().flatMap { table in keys(of: table.key).map { (table.key, $0) } }
+  }
+
+  var areAllRowsWritten: Bool {
+    rows(in: state.snapshot).allSatisfy { writtenAtEnd.contains($0.key) }
+  }
+
+  /// Sends one request after another. In a wide run, `watchStatus` takes over after the faults.
+  func ask(as client: StoreClient) {
+    guard phase == .faults || !scenario.isWide else { return }
+    var isOpen = true
+    let next = { [self] (hasFailed: Bool) in
+      guard exchange(&isOpen, with: false) else { return }
+      if hasFailed, leader != nil { client.catalog = state.snapshot }
+      if phase == .healing, !scenario.isWide { isDone = areAllRowsWritten }
+      after(random.span(around: .milliseconds(25))) { [self] in ask(as: client) }
+    }
+    after(.milliseconds(200)) { next(true) }
+    let isWrite = random.happens(.percent(60)) || scenario.leadership == .reported
+    request(random.one(of: rows(in: client.catalog)), isWrite: isWrite, by: client.catalog, next)
+  }
+
+  func request(
+    _ row: Row, isWrite: Bool, by catalog: ClusterSnapshot,
+    _ answered: @escaping (_ hasFailed: Bool) -> Void = { _ in }
+  ) {
+    let key = row.key
+    guard let route = try? catalog.route(of: row.table, key: Array(key.utf8)) else {
+      return fail("row \(key) has no route")
+    }
+    let ticket = history.begin(key, isWrite: isWrite)
+    let isAtEnd = phase == .healing && unrest == nil
+    lastWrites[key] = lastWrites[key] ?? now
+    after(delay()) { [self] in
+      guard let process = processes.first(where: { $0.address == route.address }) else { return }
+      submit(isWrite ? .add(key, 1) : .get(key), to: route.shard, on: process) {
+        [self] reply, epoch in
+        if let problem = history.end(ticket, with: reply), !wasForced { fail(problem) }
+        guard case .value(let text) = reply else { return answered(true) }
+        counts[isWrite ? "write" : "read", default: 0] += 1
+        let value = text.flatMap { Int64($0) } ?? 0
+        acknowledged[key, default: [:]][epoch] = max(value, acknowledged[key]?[epoch] ?? 0)
+        if isWrite {
+          checkFormerLeaders(of: route.shard, before: epoch, have: value, at: key)
+          lastWrites[key] = now
+          if isAtEnd { writtenAtEnd.insert(key) }
+        }
+        answered(false)
+      }
+    }
+  }
+}

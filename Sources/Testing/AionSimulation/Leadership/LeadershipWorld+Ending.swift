@@ -1,0 +1,159 @@
+import AionCatalog
+import AionLeadership
+import AionModel
+import AionPlacement
+
+// MARK: - The standstill
+
+extension LeadershipWorld {
+  private enum LastingFault: CaseIterable { case death, lostDisk, brokenEngine, mark, drain }
+
+  /// Longer than any time limit after which the control plane tries again.
+  private static let quietTime = Span.seconds(12)
+
+  /// How long a shard may refuse writes before it must be listed.
+  private var grace: Span { .seconds((scenario.timesToLive.max() ?? 0) + 15) }
+
+  private var isQuiet: Bool { now - lastEntry >= Self.quietTime }
+
+  /// Some faults begin, and last until the log has come to rest. It must: while nothing changes,
+  /// the numbers of grants, copies and entries are bounded.
+  func standStill() {
+    phase = .standstill
+    electLeader()
+    let odds = Odds.percent(random.one(of: [0, 25, 50]))
+    for node in names where random.happens(odds) {
+      inject(random.one(of: LastingFault.allCases), on: node)
+    }
+    watchStatus()
+    let start = now
+    every(.seconds(1)) { [self] in
+      if now - start > .seconds(120) { fail("unbounded work: the log grows while nothing changes") }
+      guard isQuiet, now > start + grace + .seconds(4) else { return true }
+      heal()
+      return false
+    }
+  }
+
+  private func inject(_ fault: LastingFault, on node: NodeID) {
+    guard fault != .lostDisk || !scenario.faults.contains(.restore) else { return }
+    note("lasting fault: \(fault)", "\(node)")
+    switch fault {
+    case .death: stop(node)
+    case .lostDisk:
+      disks[node] = nil
+      restart(node, after: .milliseconds(100))
+    case .brokenEngine:
+      broken.insert(node)
+      for process in processes where process.node == node {
+        act(process) { [self] in
+          let time = instant(drift: process.drift)
+          for key in process.assigned.keys.sorted() { process.host.refresh(key, at: time) }
+        }
+      }
+    case .mark: propose(CommandBatch(.markNode(node, live: false)))
+    case .drain: propose(CommandBatch(.setNodeDraining(node, to: true)))
+    }
+  }
+
+  /// Writes every row once a second, and compares what happens with what the status says.
+  private func watchStatus() {
+    var totals = ReplicationTotals(policy: rules.policy)
+    var lastListed: [ShardKey: Moment] = [:]
+    every(.seconds(1)) { [self] in
+      guard let watch = leader?.look() else { return true }
+      let catalog = state.snapshot
+      let survey = ShardSurvey(of: catalog, by: watch)
+      let listed = survey.conditions(of: shards)
+      totals.update(to: catalog, by: watch)
+      checkCounts(survey.count(from: totals).health, against: listed)
+      for entry in listed {
+        guard let condition = entry.condition, let cause = condition.cause else { continue }
+        note("listed: \(cause)", "\(entry.shard.key) is \(condition): \(condition.text)")
+        if condition.state == .unavailable { lastListed[entry.shard.key] = now }
+      }
+      for row in rows(in: catalog) {
+        request(row, isWrite: true, by: catalog)
+        guard now - (lastWrites[row.key] ?? now) > grace,
+          let shard = try? catalog.route(of: row.table, key: Array(row.key.utf8)).shard
+        else { continue }
+        counts["long outage", default: 0] += 1
+        // A shard that has just got a leader needs time for its first write.
+        if now - (lastListed[shard] ?? .start) > .seconds(4) {
+          fail("a hidden outage: \(shard) refuses writes, and is not listed as unavailable")
+        }
+      }
+      guard phase == .healing, isQuiet, unrest == nil, areAllRowsWritten else { return true }
+      if let entry = listed.first(where: { $0.condition?.state != .serving }) {
+        fail("a false alarm: \(entry.shard.key) has healed, and is listed: \(entry.problems)")
+      }
+      isDone = true
+      return false
+    }
+  }
+
+  /// The counts follow the changes, and the list looks at every shard.
+  private func checkCounts(_ health: ShardHealth, against listed: [ShardProblems]) {
+    let counted = health.conditions.map { [$0.unavailable, $0.degraded, $0.changing] } ?? []
+    let found = [ShardCondition.State.unavailable, .degraded, .changing].map { state in
+      listed.count { $0.condition?.state == state }
+    }
+    if counted != found { fail("two truths: the status counts \(counted), and lists \(found)") }
+  }
+}
+
+// MARK: - Healing
+
+extension LeadershipWorld {
+  /// Ends all faults, and turns maintenance on.
+  func heal() {
+    phase = .healing
+    note("healing", "")
+    stopped.subtract(names)
+    broken = []
+    lastEntry = now
+    if !scenario.maintains { depose() }
+    let start = now
+    every(.seconds(1)) { [self] in
+      electLeader()
+      bringNodesBack()
+      if now > start + .seconds(15), !state.snapshot.awaitsConfirmation { acceptLosses() }
+      return true
+    }
+  }
+
+  private func bringNodesBack() {
+    // Other processes have registered twice since, so the node is refused until its disk is empty.
+    for node in names where !state.snapshot.awaitsConfirmation {
+      guard let host = state.snapshot.host(of: node), let disk = disks[node],
+        !disk.records.isEmpty, ![host.disk, host.formerDisk].contains(disk.id)
+      else { continue }
+      disks[node] = nil
+    }
+    for process in processes where disks[process.node] !== process.disk { kill(process) }
+    for node in names { start(node) }
+    for node in state.snapshot.nodes() {
+      if node.isDraining, !leaving.contains(node.id) {
+        propose(CommandBatch(.setNodeDraining(node.id, to: false)))
+      }
+      if node.isHeldDown != stopped.contains(node.id) {
+        propose(CommandBatch(.markNode(node.id, live: node.isHeldDown)))
+      }
+    }
+  }
+
+  /// An operator uses force where a majority of the disks is lost, and drops a table that force
+  /// cannot help.
+  private func acceptLosses() {
+    for shard in shards {
+      let isReported = scenario.leadership == .reported
+      guard isReported ? isGroupLost(shard.key) : !hasMajority(shard.key) else { continue }
+      wasForced = true
+      note("force", "\(shard.key)")
+      let hasSurvivor = !isReported && shard.placements.contains { names.contains($0.node) }
+      propose(
+        CommandBatch(
+          hasSurvivor ? .changeShard(shard.key, to: .survivor) : .dropTable(shard.key.table)))
+    }
+  }
+}
