@@ -133,3 +133,30 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $value }} shards have fewer voters than they should."
+
+      - alert: AiondShardsUnavailable
+        expr: max(aion_shards_longest_outage_seconds) > 30
+        labels: { severity: critical }
+        annotations:
+          summary: "A shard has taken no writes for {{ $value }} s: aionctl shards list --problems."
+
+      - alert: AiondShardsUnwatched
+        expr: absent(aion_shards)
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "No leader reports the conditions of shards."
+
+      - alert: AiondShardsFailOverOften
+        expr: >
+          count_over_time((sum by (cause) (increase(aion_shard_seals_total[2m])) > 0)[30m:2m]) > 5
+        labels: { severity: warning }
+        annotations:
+          summary: "Shards keep losing their leaders: {{ $labels.cause }}."
+
+      - alert: AiondRepairsWait
+        expr: max(aion_shards_waiting_for_maintenance) > 0
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $value }} shards need a voter, and maintenance is off or paused."
