@@ -53,6 +53,7 @@ struct Cluster: AsyncParsableCommand {
     do {
       let rig = try ClusterRig(
         program: program, folder: folder, founders: nodes, heartbeat: .milliseconds(heartbeat),
+        settings: ["AIONDB_SHARDING_ENABLED": "true"],
         certificates: tls ? try DevelopmentCertificates(in: "\(folder)/certs") : nil,
         hostility: hostile ? [.network, .system] : [], hasAPI: true)
       RigInterruption.close(rig)

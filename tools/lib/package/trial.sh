@@ -42,6 +42,7 @@ install_package() {
   [[ $(in_debian dpkg-query -W -f='${Installed-Size}' aiond) -le $((50 * 1024)) ]]
   [[ $(in_debian systemctl is-active aiond) == inactive ]]
   [[ $(in_debian stat -c '%U %a' /var/lib/aiond) == "aiond 700" ]]
+  in_debian aiond --config /etc/aiond/aiond.json --print-config | grep 'enabled.*true'
   in_debian test -e /usr/share/man/man8/aiond.8.gz
   in_debian bash -n /usr/share/bash-completion/completions/aionctl
 }
