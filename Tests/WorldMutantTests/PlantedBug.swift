@@ -22,7 +22,8 @@ struct PlantedBug: CustomTestStringConvertible, Sendable {
 extension PlantedBug {
   /// `SeedCountTests` counts the longest run of seeds, among the first 300, that does not find the
   /// mutant. `seeds` is 1.5 times that number, at most 300, because every change of the product or
-  /// of the simulator changes all runs. For the family `moving` the first 80 seeds were counted.
+  /// of the simulator changes all runs. For the family `moving` the first 80 seeds were counted,
+  /// and for `lasting` and `reporting` the first 100.
   static let all: [PlantedBug] = [
     // Raft
     PlantedBug(.grantsTwoVotes, .electing, seeds: 3),
@@ -89,6 +90,12 @@ extension PlantedBug {
     PlantedBug(.writesWhileItFeeds, .granting, seeds: 78),
     PlantedBug(.countsOldVotersOnly, .granting, seeds: 165),
     PlantedBug(.countsNextVotersOnly, .granting, seeds: 357),
+    // Conditions, and plans for hosted shards
+    PlantedBug(.countsLiveNodesOnly, .lasting, seeds: 9),
+    PlantedBug(.plansForHostlessNodes, .lasting, seeds: 15),
+    PlantedBug(.plansWithIdleVoters, .lasting, seeds: 57),
+    PlantedBug(.acceptsAnyHost, .lasting, seeds: 45),
+    PlantedBug(.trustsTheLastElection, .reporting, seeds: 10),
     // Placement. The order of a set differs from process to process.
     PlantedBug(.plansInSetOrder, .hoarding, seeds: 40),
     // Maintenance

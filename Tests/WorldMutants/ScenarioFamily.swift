@@ -25,12 +25,22 @@ package enum ScenarioFamily: String, Sendable, CaseIterable {
   case maintaining
   /// A sharded store runs under granted leadership (`LeadershipWorld`).
   case granting
+  /// The same with many tables, changing nodes, and faults that last.
+  case lasting
+  /// The same with a Raft group for each shard.
+  case reporting
 
   /// Runs one seed, with a mutant or without, and returns the violated safety property.
   package func violation(seed: UInt64, mutant: Mutant?) -> String? {
     Mutant.$current.withValue(mutant) {
       if self == .granting {
-        return LeadershipWorld(LeadershipScenario(seed: seed)).run().violation
+        // The odd seeds are those with few shards and many races.
+        return LeadershipWorld(LeadershipScenario(seed: 2 * seed - 1)).run().violation
+      }
+      if self == .lasting || self == .reporting {
+        let scenario = LeadershipScenario(
+          seed: 2 * seed, leadership: self == .lasting ? .granted : .reported)
+        return LeadershipWorld(scenario).run().violation
       }
       return self == .maintaining
         ? MaintenanceWorld(MaintenanceScenario(seed: seed)).run().violation
@@ -98,7 +108,7 @@ package enum ScenarioFamily: String, Sendable, CaseIterable {
       scenario.upkeep = true
       set(.frequent, .membership, .crash)
       set(.rare, .wipe, .partition, .crashOfAll)
-    case .maintaining, .granting: break
+    case .maintaining, .granting, .lasting, .reporting: break
     }
     return scenario
   }

@@ -5,10 +5,15 @@ import Testing
 
 @Suite("A sharded store under faults")
 struct LeadershipWorldTests {
+  private static let wide = [
+    "dropTable", "attachPolicy", "removeNode", "upsertNode", "answer of a deposed leader",
+    "long outage", "listed: noQuorum", "listed: failedEngine", "listed: maintenanceOff",
+  ]
+
   @Test("With granted leadership no write is lost, and the runs take every step")
   func granted() {
     var counts: [String: Int] = [:]
-    for seed in 1...UInt64(TestRun.count(full: 500, quick: 15)) {
+    for seed in 1...UInt64(TestRun.count(full: 500, quick: 30)) {
       let report = LeadershipWorld(LeadershipScenario(seed: seed)).run()
       #expect(report.violation == nil, "tools/aionsim shards --seed \(seed)")
       counts.merge(report.counts, uniquingKeysWith: +)
@@ -17,7 +22,24 @@ struct LeadershipWorldTests {
       "seal", "grant", "revoke", "beginVoters", "commitVoters", "divide", "finishSplit", "cancel",
       "recover",
     ]
+    for kind in Self.wide + ["table refused", "listed: sealed", "listed: lostDisk"]
+    where TestRun.isFull {
+      #expect(counts[kind, default: 0] > 0, "\(kind)")
+    }
     for kind in steps.map({ "step \($0)" }) + ["write", "read", "drop", "reserveStop"] {
+      #expect(counts[kind, default: 0] > 0, "\(kind)")
+    }
+  }
+
+  @Test("With a Raft group for each shard, the catalog and the status follow the groups")
+  func reported() {
+    var counts: [String: Int] = [:]
+    for seed in 1...UInt64(TestRun.count(full: 60, quick: 3)) {
+      let report = LeadershipWorld(LeadershipScenario(seed: seed, leadership: .reported)).run()
+      #expect(report.violation == nil, "tools/aionsim shards --reported --seed \(seed)")
+      counts.merge(report.counts, uniquingKeysWith: +)
+    }
+    for kind in ["step elected", "write"] + (TestRun.isFull ? Self.wide : []) {
       #expect(counts[kind, default: 0] > 0, "\(kind)")
     }
   }
@@ -31,11 +53,11 @@ struct LeadershipWorldTests {
     #expect(isLost)
   }
 
-  @Test("A seed gives the same run again")
-  func repeatable() {
+  @Test("A seed gives the same run again", arguments: [LeadershipKind.granted, .reported])
+  func repeatable(_ kind: LeadershipKind) {
     func lines() -> [String] {
       var lines: [String] = []
-      _ = LeadershipWorld(LeadershipScenario(seed: 7)) { lines.append($0) }.run()
+      _ = LeadershipWorld(LeadershipScenario(seed: 8, leadership: kind)) { lines.append($0) }.run()
       return lines
     }
     #expect(lines() == lines())
