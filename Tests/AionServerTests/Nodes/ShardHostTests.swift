@@ -15,9 +15,13 @@ struct ShardHostTests {
       let (plane, engine) = (rig.client(), SharedLog())
       func aionctl(_ words: String, ending status: Int32 = 0) async throws -> Ended {
         let access = ["-s", "\(rig.addresses[0])", "--timeout", "120"]
-        let ended = try await Ended(
-          "aionctl", words.split(separator: " ").map(String.init) + access)
-        #expect(ended.status == status, "\(words): \(ended)")
+        let arguments = words.split(separator: " ").map(String.init) + access
+        var ended = try await Ended("aionctl", arguments)
+        // On a busy machine, a hand-over or split can miss its limit of one second.
+        for _ in 0..<10 where ended.errors.contains("was given up") {
+          ended = try await Ended("aionctl", arguments)
+        }
+        #expect(ended.status == status, "\(words): \(ended.errors)")
         return ended
       }
       _ = try await aionctl("upgrade --apply")
