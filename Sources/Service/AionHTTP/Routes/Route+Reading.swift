@@ -36,7 +36,8 @@ extension Route {
   ) -> Route {
     Route(.GET, "\(path)/{\(key.0)}", "get\(name)", "Read a \(name.lowercased()).", answer: form) {
       fields in
-      let (wanted, freshness) = (try fields.need(key.0, key.1), try fields.freshness())
+      let wanted = try fields.need(key.0, key.1)
+      let freshness = try fields.freshness()
       return { call in
         let state = try await call.state(freshness)
         guard let record = find(state, wanted) else {
@@ -66,22 +67,25 @@ extension Route {
     }
     return Route(.GET, path, "list\(name)", "List the \(name.lowercased()).", answer: page) {
       fields in
-      let (candidates, after) = (
-        try scan(fields), try fields.take("after", key, "The next of the page before.")
-      )
+      let candidates = try scan(fields)
+      let after = try fields.take("after", key, "The next of the page before.")
       let limit =
         try fields.take("limit", .count(1...APILimits.longestPage), "100 by default.") ?? 100
       let freshness = try fields.freshness()
       return { call in
         let state = try await call.state(freshness)
         var page = ListPage<Found<Record>>(items: [], index: state.applied)
-        var (last, seen, length) = (Key?.none, 0, 0)
+        var last = Key?.none
+        var seen = 0
+        var length = 0
         for (own, record) in try candidates(state, after) {
           guard page.items.count < limit, seen < 100_000, length < 4 << 20 else {
             page.next = last.flatMap(key.text)
             break
           }
-          (last, seen, length) = (own, seen + 1, length + (record.map(weight) ?? 0))
+          last = own
+          seen = seen + 1
+          length = length + (record.map(weight) ?? 0)
           if let record { page.items.append(Found(record: record, state: state)) }
         }
         return page
@@ -117,10 +121,8 @@ extension Route {
     one("/roles", "Role", ("name", .text), .role) { $0.role(named: $1) },
     list("/tables", "Tables", .table, .tableRecord, weight: { $0.definition.count }) { fields in
       let database: DatabaseID? = try fields.take("database", .id)
-      let (name, schema) = (
-        try fields.take("name", .text, "Needs database."),
-        try fields.take("schema", .text, "With name, public by default.")
-      )
+      let name = try fields.take("name", .text, "Needs database.")
+      let schema = try fields.take("schema", .text, "With name, public by default.")
       return { state, after in
         guard let name else {
           return state.tableRecords.after(after).lazy.map { key, table in
@@ -139,7 +141,8 @@ extension Route {
     },
     one("/tables", "Table", ("table", .table), .tableRecord) { $0.table($1) },
     list("/metadata", "Metadata", .bytes, .entry, weight: { $0.value.count }) { fields in
-      let (database, prefix) = (try fields.database(), try fields.take("prefix", .bytes) ?? [])
+      let database = try fields.database()
+      let prefix = try fields.take("prefix", .bytes) ?? []
       return { state, after in
         let tree = state.metadataRecords
         let first = tree.rank(of: MetadataKey(database: database, bytes: prefix))
@@ -153,9 +156,9 @@ extension Route {
       .GET, "/metadata/{key}", "getMetadata", "Read an entry of the engine's metadata.",
       answer: .entry
     ) { fields in
-      let (key, database, freshness) = (
-        try fields.need("key", .bytes), try fields.database(), try fields.freshness()
-      )
+      let key = try fields.need("key", .bytes)
+      let database = try fields.database()
+      let freshness = try fields.freshness()
       return { call in
         let state = try await call.state(freshness)
         guard let entry = state.metadata(key, in: database) else {
@@ -184,10 +187,8 @@ extension Route {
     },
     one("/nodes", "Node", ("node", .node), .nodeRecord) { $0.node($1) },
     list("/shards", "Shards", .shard, .shardRecord) { fields in
-      let (table, node) = (
-        try fields.take("table", .table),
-        try fields.take("node", .node, "Only those with a replica there.")
-      )
+      let table = try fields.take("table", .table)
+      let node = try fields.take("node", .node, "Only those with a replica there.")
       return { state, after in
         state.shards(of: table, after: after).lazy.map { shard in
           (shard.key, node.map { shard.placement(on: $0) != nil } ?? true ? shard : nil)
@@ -206,9 +207,9 @@ extension Route {
       .GET, "/tables/{table}/route", "routeKey", "The shard of a row, and its last leader.",
       answer: .route
     ) { fields in
-      let (table, key, freshness) = (
-        try fields.need("table", .table), try fields.need("key", .bytes), try fields.freshness()
-      )
+      let table = try fields.need("table", .table)
+      let key = try fields.need("key", .bytes)
+      let freshness = try fields.freshness()
       return { call in
         let state = try await call.state(freshness)
         return Found(record: try state.route(of: table, key: key), state: state)

@@ -26,8 +26,12 @@ struct Route: Sendable {
     answer: Form<Answer>,
     _ prepare: @escaping @Sendable (Fields) throws -> Handler<Answer>
   ) {
-    (self.method, self.path, self.name, self.summary) = (method, "/v1" + path, name, summary)
-    (role, self.answer) = (method == .GET ? .reader : .writer, answer.schema)
+    self.method = method
+    self.path = "/v1" + path
+    self.name = name
+    self.summary = summary
+    role = method == .GET ? .reader : .writer
+    self.answer = answer.schema
     pieces = self.path.split(omittingEmptySubsequences: false) { "{}".contains($0) }.map(
       String.init)
     self.prepare = { fields in
@@ -55,7 +59,8 @@ struct Route: Sendable {
   /// The value of the parameter, still encoded; nil if the path is another one.
   private func match(_ other: String) -> Substring? {
     guard pieces.count == 3 else { return other == path ? "" : nil }
-    let (start, end) = (pieces[0].utf8, pieces[2].utf8)
+    let start = pieces[0].utf8
+    let end = pieces[2].utf8
     guard other.utf8.count > start.count + end.count, other.utf8.starts(with: start),
       other.utf8.reversed().starts(with: end.reversed())
     else { return nil }
