@@ -27,11 +27,25 @@ struct HostKindTests {
     arguments: [LeadershipKind.granted, .reported])
   func drain(_ kind: LeadershipKind) async throws {
     let cluster = try HostedCluster(kind)
+    if kind == .reported { try cluster.elect("a") }
     try cluster.apply(gateway, .setNodeDraining("c", to: true))
     let forecast = try DrainForecast(draining: ["c"], in: cluster.state, by: cluster.watch)
     #expect(forecast.shards.map(\.to) == [["d"]])
     #expect(try !cluster.watch.reasons(for: key, in: cluster.state).joined().contains("cache"))
     try await cluster.plane.maintain()
+    #expect(cluster.state.shard(key)?.learners.map(\.node) == ["d"])
+  }
+
+  @Test("Nothing is planned for a reported shard while no replica says that it leads")
+  func leaderless() async throws {
+    let cluster = try HostedCluster(.reported)
+    try cluster.elect("a")
+    try cluster.apply(.setNodeDraining("c", to: true))
+    try await cluster.plane.maintain()
+    try cluster.elect(nil)
+    try cluster.apply(.markNode("d", live: false))
+    try cluster.pass(.seconds(1))
+    #expect(try await cluster.plane.maintain { $0.dropsLearners = true } == [])
     #expect(cluster.state.shard(key)?.learners.map(\.node) == ["d"])
   }
 

@@ -149,6 +149,17 @@ final class HostedCluster {
 // MARK: - The engines
 
 extension HostedCluster {
+  /// With reported leadership: this node says that it leads, and no other does.
+  func elect(_ leader: NodeID?, voters: [NodeID] = ["a", "b", "c"]) throws {
+    engine = { node, outcome in
+      guard node == leader, case .done(var status?) = outcome else { return }
+      status.election = ShardElection(term: 1, voters: voters)
+      outcome = .done(status)
+    }
+    for node in hosts.keys { hosts[node]?.refresh(Self.key, at: now) }
+    try pass(.milliseconds(200))
+  }
+
   /// Appends entries at a leader.
   func write(_ count: UInt64, to key: ShardKey, on node: NodeID) {
     guard let own = assigned[node]?[key], own.duty == .lead else { return }

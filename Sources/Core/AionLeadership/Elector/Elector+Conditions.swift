@@ -35,13 +35,18 @@ extension Elector {
   }
 
   /// As `HostedFindings.idleVoters`, for the shards that have any and have a leader.
+  ///
+  /// All voters of a reported shard are idle while no replica says that it leads. Its engine may
+  /// have promoted a learner since the last report, so no plan is safe.
   package func idleVoters(in database: DatabaseID, at now: Instant) -> [ShardKey: [NodeID]] {
     var idle: [ShardKey: [NodeID]] = [:]
     for key in unusualShards where key.database == database && !state.awaitsConfirmation {
       guard let judge = judge(of: key, at: now), !judge.shard.record.isWithoutGrant else {
         continue
       }
-      let nodes = judge.findings.idleVoters.map(\.node)
+      let isLeaderless = judge.tracked.leaderlessSince != nil
+      let nodes =
+        isLeaderless ? judge.shard.voters.map(\.node) : judge.findings.idleVoters.map(\.node)
       if !nodes.isEmpty { idle[key] = nodes }
     }
     return idle

@@ -127,8 +127,7 @@ struct HostedReplica: Sendable {
       shard: assignment.shard, revision: assignment.revision,
       placing: Placing(of: assignment.replica))
     new.position = status.position
-    // An entry of an earlier epoch can be overwritten even if a majority has it (Raft
-    // new.isConfirmed =5.4.2).
+    // An entry of an earlier epoch can be overwritten even on a majority (Raft §5.4.2).
     new.isConfirmed =
       assignment.duty == .lead && status.acknowledged >= written
       && written.epoch == assignment.epoch
