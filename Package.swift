@@ -356,7 +356,8 @@ let tests: [Target] = [
     dependencies: [
       "AionModel", "AionRaft", "AionCatalog", "AionLog", "AionNode", "AionCluster",
       "AionRPC", "AionServer", "ClusterRig", "StockTools", "aiond", "aionctl", "cluster", "chaos",
-      "AionPasswords", "AionPlacement", "sharded-store", "ServerSupport", lifecycle, logging,
+      "AionPasswords", "AionPlacement", "sharded-store", "AionLeadership", "StoreRig",
+      "StoreEngine", "StoreService", "ServerSupport", lifecycle, logging,
       nioCore, nioPosix, nioSSL,
     ]),
   .testTarget(name: "CrashTests", dependencies: ["AionCluster", "CrashRig", "crash"]),

@@ -15,6 +15,7 @@ import sys
 import time
 import urllib.error
 import urllib.request
+import zlib
 from pathlib import Path
 from typing import Any
 
@@ -38,14 +39,23 @@ def name_of(replica: Json) -> str:
     return f"{replica['node']}#{replica['placing']}"
 
 
+def checksum(value: object) -> int:
+    return zlib.crc32(json.dumps(value).encode())
+
+
 class Replica:
     """One copy of a shard, and what its leader knows of the others."""
 
-    def __init__(self, node: "Node", path: Path) -> None:
-        self.node, self.path = node, path
+    def __init__(self, node: "Node", shard: str, entry: Json | None = None) -> None:
+        self.node, self.path = node, node.folder / f"{shard.replace('/', '_')}.copy"
         self.position, self.rows = [0, 0], dict[str, str]()  # epoch and offset of the last write
-        if path.exists():
-            self.position, self.rows = json.loads(path.read_text())
+        self.entry: Json = entry or {"state": "new", "version": "0"}  # in the inventory
+        self.loss: str | None = None
+        self.lost_placing = 0  # of the first assignment since the loss
+        if self.path.exists():
+            self.load()
+        elif entry:
+            self.loss = "doubtful" if entry["state"] == "new" else "missing"
         self.assignment: Json | None = None
         self.epoch = 0  # the highest that it has been told, or has followed
         self.is_leading = False
@@ -54,6 +64,34 @@ class Replica:
         self.written = 0  # the round of the last write
         self.answered: dict[str, int] = {}
         self.news = asyncio.Event()
+
+    def load(self) -> None:
+        """(7): a damaged copy is never taken for an older one."""
+        try:
+            position, rows, *sums = json.loads(self.path.read_text())
+            if self.entry["state"] != "lost" and sums in ([], [checksum([position, rows])]):
+                self.position, self.rows, self.entry["state"] = position, rows, "filled"
+                return
+        except (ValueError, TypeError):
+            pass
+        self.loss = "damaged"
+
+    def store(self) -> None:
+        save(self.path, [self.position, self.rows, checksum([self.position, self.rows])])
+        if self.entry["state"] == "new":
+            self.entry["state"] = "filled"
+            self.node.save_inventory()
+
+    def belongs_to(self, assignment: Json | None) -> bool:
+        if assignment is None:
+            return False
+        if "table" in self.entry:
+            return bool(self.entry["table"] == [assignment["tableCreated"], assignment["start"]])
+        return not 0 < self.position[0] < int(assignment["tableCreated"])
+
+    def park(self) -> None:
+        self.assignment, self.is_leading = None, False
+        self.send()
 
     def assign(self, new: Json) -> None:
         old, self.assignment = self.assignment or {}, new
@@ -69,7 +107,7 @@ class Replica:
 
     def write(self) -> None:
         self.position = [self.epoch, self.position[1] + 1]
-        save(self.path, [self.position, self.rows])
+        self.store()
         self.round += 1
         self.written = self.round
 
@@ -98,7 +136,7 @@ class Replica:
             # A new leader's copy replaces any tail. A late message takes nothing back.
             if self.position[0] != self.epoch or self.position < message["copy"][0]:
                 self.position, self.rows = message["copy"]
-                save(self.path, message["copy"])
+                self.store()
             self.post(message["from"], {"round": message["round"]})
         else:
             sender = name_of(message["from"])
@@ -145,13 +183,20 @@ class Replica:
         return {"epoch": str(self.position[0]), "offset": str(self.position[1])}
 
     def report(self, own: Json) -> Json:
-        return {
-            "shard": own["shard"],
-            "revision": own["revision"],
-            "placing": own["replica"]["placing"],
-            "position": self.place(),
-            "isConfirmed": own["duty"] == "lead" and self.is_confirmed(self.needed),
-        }
+        head = {key: own[key] for key in ("shard", "revision")}
+        head["placing"] = own["replica"]["placing"]
+        if not self.belongs_to(own):
+            return head | {"problem": "an orphan is in the way"}
+        if self.loss:
+            return head | {"problem": f"its copy is {self.loss}", "loss": self.loss}
+        is_confirmed = own["duty"] == "lead" and self.is_confirmed(self.needed)
+        return head | {"position": self.place(), "isConfirmed": is_confirmed}
+
+    def listed(self, shard: str) -> Json:
+        known = {"facts": self.entry.get("facts"), "version": self.entry["version"]}
+        start = self.entry.get("table", [0, ""])[1]
+        place = {"position": self.place(), "isLost": bool(self.loss)}
+        return known | place | {"shard": shard, "start": start}
 
 
 class Node:
@@ -159,14 +204,40 @@ class Node:
 
     def __init__(self, options: argparse.Namespace) -> None:
         self.options, self.folder = options, Path(options.directory)
-        self.replicas = {
-            path.stem.replace("_", "/"): Replica(self, path) for path in self.folder.glob("*.copy")
-        }
         if not (self.folder / "disk").exists():
             save(self.folder / "disk", str(random.randrange(1, 2**64)))
+        self.saved: Json = {"mark": None, "entries": {}}
+        if (self.folder / "inventory").exists():
+            self.saved = json.loads((self.folder / "inventory").read_text())
+        elif (self.folder / "has-inventory").exists():
+            sys.exit(f"{self.folder}/inventory is missing; start with an empty directory")
+        self.mark: str | None = self.saved["mark"]
+        entries = {path.stem.replace("_", "/"): None for path in self.folder.glob("*.copy")}
+        entries |= json.loads(json.dumps(self.saved["entries"]))
+        self.replicas = {shard: Replica(self, shard, entry) for shard, entry in entries.items()}
+        self.wanted: dict[str, Json] = {}
         self.lease_end = 0.0
         self.is_cut_off = self.is_leaving = False
         self.links: dict[str, asyncio.Task[tuple[asyncio.StreamReader, asyncio.StreamWriter]]] = {}
+
+    def save_inventory(self) -> None:
+        entries = {shard: dict(one.entry) for shard, one in self.replicas.items()}
+        if (inventory := {"mark": self.mark, "entries": entries}) != self.saved:
+            save(self.folder / "inventory", inventory)
+            (self.folder / "has-inventory").touch()
+            self.saved = inventory
+
+    def orphans(self) -> list[str]:
+        return [s for s, one in self.replicas.items() if not one.belongs_to(self.wanted.get(s))]
+
+    def copies(self, answer: Json) -> Json:
+        """The part of a request that is about the inventory."""
+        orphans = self.orphans()
+        seen = [max(one.position[0], int(one.entry["version"])) for one in self.replicas.values()]
+        summary = {"mark": self.mark, "highest": str(max([0, *seen])), "unassigned": len(orphans)}
+        listed = self.replicas if answer["awaitsConfirmation"] else orphans or None
+        stored = None if listed is None else [self.replicas[s].listed(s) for s in listed]
+        return {"inventory": summary, "stored": stored, "splits": False}
 
     def call(self, request: Json) -> Json | None:
         """One call of the control plane. After a failure the next one goes to another member."""
@@ -195,22 +266,19 @@ class Node:
         }
         answer: Json = {"probed": [], "awaitsConfirmation": False}
         for sequence in range(1, sys.maxsize):
-            assigned = [(one, one.assignment) for one in self.replicas.values() if one.assignment]
+            assigned = [(self.replicas[shard], own) for shard, own in self.wanted.items()]
             reports = [
-                one.report(own) for one, own in assigned if own["isWatched"] or answer["probed"]
+                one.report(own)
+                for one, own in assigned
+                if own["isWatched"] or answer["probed"] or not one.assignment
             ]
             leads = any(own["duty"] != "follow" and own["voters"][1:] for _, own in assigned)
             if self.is_leaving and not leads:
                 self.lease_end, request["isGoodbye"] = 0, True
             request |= {"sequence": str(sequence), "reports": reports, "isLeaving": self.is_leaving}
             request["wait"] = not (reports or self.is_leaving)
-            stored = [
-                {"shard": shard, "position": one.place(), "start": ""}
-                for shard, one in self.replicas.items()
-            ]
             sent = time.clock_gettime(time.CLOCK_BOOTTIME)
-            more = {"stored": stored} if answer["awaitsConfirmation"] else {}
-            new = await asyncio.to_thread(self.call, request | more)
+            new = await asyncio.to_thread(self.call, request | self.copies(answer))
             if "isGoodbye" in request:
                 return
             if new and new["standing"] not in ("live", "heldDown"):
@@ -218,7 +286,7 @@ class Node:
             if new and new["standing"] == "live":
                 answer = new
                 request |= {"registration": new["registration"], "round": new["round"]}
-                if int(new["version"]) > int(request["version"]):
+                if int(new["version"]) >= max(int(request["version"]), 1):
                     self.take(new)
                     request |= {"version": new["version"], "bringsReplicas": False}
             if new:  # only after the assignments, which may revoke a grant
@@ -226,21 +294,47 @@ class Node:
             await asyncio.sleep(0.01 if new and new["standing"] == "live" else 0.05)
 
     def take(self, answer: Json) -> None:
-        wanted = {assignment["shard"]: assignment for assignment in answer["assignments"]}
-        for shard, replica in list(self.replicas.items()):
-            if shard in wanted:
-                is_gone = 0 < replica.position[0] < int(wanted[shard]["tableCreated"])
-            else:
-                is_gone = answer["isComplete"] or shard in answer["removed"]
-            if is_gone:
-                replica.is_leading = False
-                replica.send()
+        self.mark = answer.get("mark", self.mark)
+        orphans = set(self.orphans())
+        evidence = {shard for shard in answer["removed"] if shard not in orphans}
+        for one in answer["deletions"]:
+            shard = one["shard"]
+            if shard in orphans and self.replicas[shard].entry["version"] == one["version"]:
+                evidence.add(shard)
+        for shard in list(self.wanted) if answer["isComplete"] else answer["removed"]:
+            self.wanted.pop(shard, None)
+        self.wanted |= {assignment["shard"]: assignment for assignment in answer["assignments"]}
+        for shard in self.orphans():
+            self.replicas[shard].park()
+            if shard in evidence or self.mark is None:
                 self.replicas.pop(shard).path.unlink(missing_ok=True)
-        for shard, assignment in wanted.items():
-            if shard not in self.replicas:
-                path = self.folder / f"{shard.replace('/', '_')}.copy"
-                self.replicas[shard] = Replica(self, path)
-            self.replicas[shard].assign(assignment)
+        ready = [own for own in self.wanted.values() if self.prepare(own, answer["version"])]
+        self.save_inventory()
+        for own in ready:
+            if own != self.replicas[own["shard"]].assignment:
+                self.replicas[own["shard"]].assign(own)
+
+    def prepare(self, own: Json, version: str) -> bool:
+        """Updates the inventory's entry, and says whether the copy may serve."""
+        shard, placing = own["shard"], int(own["replica"]["placing"])
+        one = self.replicas.get(shard) or Replica(self, shard)
+        if not one.belongs_to(own):
+            return False
+        is_learner = own["replica"] not in own["voters"] + own["nextVoters"]
+        is_renewed = is_learner and 0 < one.lost_placing < placing
+        if is_renewed or one.loss == "doubtful" and self.mark is None:
+            one.path.unlink(missing_ok=True)
+            one = Replica(self, shard)
+        self.replicas[shard] = one
+        if one.entry.get("facts") != own["facts"]:
+            table = [own["tableCreated"], own["start"]]
+            one.entry |= {"facts": own["facts"], "version": version, "table": table}
+        if own["isSuspect"] and not one.loss:
+            one.loss, one.entry["state"] = "damaged", "lost"
+        if one.loss:
+            one.lost_placing = one.lost_placing or placing
+            one.park()
+        return not one.loss
 
     def post(self, address: str, message: Json) -> None:
         """Sends a message to another node if there is a connection, and else makes one."""
@@ -295,6 +389,8 @@ class Node:
             await asyncio.sleep(0.05)
             for replica in self.replicas.values():
                 replica.send()
+        server.close()
+        await asyncio.sleep(0.05)  # connections that were just accepted get their tasks
         await hosting
 
 

@@ -29,7 +29,11 @@ struct ConsoleTests {
       let web = try WebClient(servers[1])
       var (open, seen) = (["/console"], Set(["/console"]))
       while let target = open.popLast() {
-        let page = try await web.ok("GET \(target)").raw
+        // On a busy machine the leader can miss its three seconds.
+        let page = try await keepLooking(for: "the leader's view") { () -> WebClient.Answer? in
+          let answer = try await web.ok("GET \(target)")
+          return answer.raw.text.contains("No leader answers") ? nil : answer
+        }.raw
         guard page.headers["content-type"]?.hasPrefix("text/html") == true else { continue }
         #expect(page.headers["content-security-policy"]?.hasPrefix("default-src 'none'") == true)
         #expect(

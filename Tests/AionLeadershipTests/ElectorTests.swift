@@ -157,7 +157,8 @@ struct ElectorTests {
       node: "a", rpcEndpoint: "a:1", agent: 2, timeToLive: try #require(TimeToLive(.seconds(4))))
     let copy = StoredReplica(shard: key, position: .zero, start: [])
     cluster.hosts["a"] = HostCore(
-      HostRequest(heartbeat, disk: 9, leadership: .granted), holding: [copy])
+      HostRequest(heartbeat, disk: 9, leadership: .granted), holding: [copy], inventory: Inventory()
+    )
     #expect(throws: Refusals.foreignDisk("a")) { try cluster.pass(.seconds(1)) }
   }
 

@@ -110,7 +110,7 @@ struct BackupTests {
       try await fill(rig)
       _ = try await aionctl(rig, "snapshot", "save", old)
       _ = try await aionctl(rig, "shards", "place", "precious/1/8", "b:leader")
-      _ = try await aionctl(rig, "databases", "drop", "precious", "--yes")
+      _ = try await aionctl(rig, "databases", "drop", "precious", "--yes", "--purge")
       let told = try await aionctl(
         rig, "databases", "restore", "precious", "--from", old, "--dry-run")
       let hint = try #require(told.errors.firstMatch(of: /s older than the drop .* --at (\d+)/))

@@ -5,6 +5,7 @@ import AionServer
 import ClusterRig
 import Foundation
 import ServerSupport
+import StoreRig
 import TestSupport
 import Testing
 
@@ -70,6 +71,38 @@ struct UpgradeTests {
       }
       try await write()
     }
+  }
+
+  @Test(
+    "A store under load is upgraded in turn, and then notices a lost copy",
+    arguments: EarlierRelease.all.filter { $0.level >= 2 }, [false, true])
+  func store(of release: EarlierRelease, nodesFirst: Bool) async throws {
+    let aiond = try #require(ProgramPath.find("aiond"))
+    let folder = try LoopbackMembers()
+    defer { folder.remove() }
+    let rig = try ClusterRig(
+      program: release.program, folder: "\(folder.folder)/rig", founders: 3,
+      settings: StoreCluster.settings, hasAPI: true)
+    defer { rig.close() }
+    let store = try await StoreCluster(
+      rig, store: release.store, folder: rig.folder, nodes: 4, shards: 4, timeToLive: 3)
+    defer { store.close() }
+    store.upgrade(to: try #require(ProgramPath.find("sharded-store")))
+    let trial = StoreTrial(store: store)
+    let outcome = try await trial.underLoad {
+      for node in store.names.prefix(nodesFirst ? 4 : 0) { try await store.restart(node) }
+      for member in rig.numbers {
+        try rig.stop(member)
+        try rig.start(member, running: aiond)
+        try await rig.wait("everyone is ready") { $0.count == 3 && $0.values.allSatisfy(\.isReady) }
+        try await trial.handOver(store.shards[0].key)
+      }
+      _ = try await store.plane.propose(.raiseFeatureLevel(to: .newest))
+      try await trial.dropByMistake()
+      for node in store.names.prefix(nodesFirst ? 0 : 4) { try await store.restart(node) }
+      try await trial.loseCopies()
+    }
+    #expect("\(outcome)".contains(/^[1-9]\d+ writes acknowledged/))
   }
 
   @Test(
@@ -169,6 +202,8 @@ struct EarlierRelease: CustomTestStringConvertible {
   /// The level of a group that this release founds.
   var foundingLevel: FeatureLevel { level < 2 ? .first : level }
   var aionctl: String { program.dropLast("aiond".count) + "aionctl" }
+
+  var store: String { program.dropLast("aiond".count) + "sharded-store" }
 
   /// From lines `LEVEL PATH` in the environment.
   static let all: [EarlierRelease] =

@@ -26,7 +26,7 @@ package final class InstantLeader {
     self.log = log
     now = start
     wake = start
-    supervisor = Supervisor(.init(rules), seed: seed, from: start)
+    supervisor = Supervisor(.init(rules), seed: seed, from: start, wallTime: .epoch)
   }
 
   /// The observations at this moment.

@@ -23,7 +23,8 @@ extension PlantedBug {
   /// `SeedCountTests` counts the longest run of seeds, among the first 300, that does not find the
   /// mutant. `seeds` is 1.5 times that number, at most 300, because every change of the product or
   /// of the simulator changes all runs. For the family `moving` the first 80 seeds were counted,
-  /// and for `lasting` and `reporting` the first 100.
+  /// and for `lasting` and `reporting` the first 100. For `losing` and `restoring` the number is a
+  /// limit, and not a count.
   static let all: [PlantedBug] = [
     // Raft
     PlantedBug(.grantsTwoVotes, .electing, seeds: 3),
@@ -80,16 +81,32 @@ extension PlantedBug {
     PlantedBug(.changesVotersAtOnce, .granting, seeds: 160),
     PlantedBug(.splitsWithoutMajority, .granting, seeds: 225),
     PlantedBug(.releasesASplitAtOnce, .granting, seeds: 49),
-    PlantedBug(.trustsARestore, .granting, seeds: 148),
+    PlantedBug(.trustsARestore, .restoring, seeds: 148),
     PlantedBug(.leasesFromTheAnswer, .granting, seeds: 82),
     PlantedBug(.leasesBeforeAssignments, .granting, seeds: 63),
     PlantedBug(.takesOlderAssignments, .granting, seeds: 19),
     PlantedBug(.followsOlderLeaders, .granting, seeds: 162),
     PlantedBug(.servesBeforeItsFirstEntry, .granting, seeds: 16),
     PlantedBug(.readsWithoutLease, .granting, seeds: 100),
-    PlantedBug(.writesWhileItFeeds, .granting, seeds: 78),
+    PlantedBug(.writesWhileItFeeds, .granting, seeds: 155),
     PlantedBug(.countsOldVotersOnly, .granting, seeds: 165),
-    PlantedBug(.countsNextVotersOnly, .granting, seeds: 357),
+    PlantedBug(.countsNextVotersOnly, .granting, seeds: 475),
+    // Copies, drops and restores
+    PlantedBug(.countsALostCopy, .losing, seeds: 150),
+    PlantedBug(.refillsAsAVoter, .losing, seeds: 150),
+    PlantedBug(.renewsNoPlacing, .losing, seeds: 150),
+    PlantedBug(.sharesAPlacing, .losing, seeds: 150),
+    PlantedBug(.deletesWhatIsKept, .losing, seeds: 150),
+    PlantedBug(.forcesTheEmptyCopy, .losing, seeds: 150),
+    PlantedBug(.reusesAnIDAtOnce, .lasting, seeds: 150),
+    PlantedBug(.forgetsAPurgeEarly, .lasting, seeds: 150),
+    PlantedBug(.deletesWithoutEvidence, .restoring, seeds: 150),
+    PlantedBug(.parksNoOrphans, .restoring, seeds: 150),
+    PlantedBug(.overlooksAnOldCatalog, .restoring, seeds: 150),
+    PlantedBug(.adoptsWithoutWaiting, .restoring, seeds: 150),
+    PlantedBug(.widensAShard, .restoring, seeds: 150),
+    PlantedBug(.trustsTheVotersOfTheBackup, .restoring, seeds: 150),
+    PlantedBug(.adoptsNoTables, .restoring, seeds: 150),
     // Conditions, and plans for hosted shards
     PlantedBug(.countsLiveNodesOnly, .lasting, seeds: 9),
     PlantedBug(.plansForHostlessNodes, .lasting, seeds: 15),

@@ -29,17 +29,22 @@ package enum ScenarioFamily: String, Sendable, CaseIterable {
   case lasting
   /// The same with a Raft group for each shard.
   case reporting
+  /// A few granted shards whose copies vanish, and whose disks go and return.
+  case losing
+  /// The control plane of a sharded store goes back in time.
+  case restoring
 
   /// Runs one seed, with a mutant or without, and returns the violated safety property.
   package func violation(seed: UInt64, mutant: Mutant?) -> String? {
     Mutant.$current.withValue(mutant) {
-      if self == .granting {
-        // The odd seeds are those with few shards and many races.
-        return LeadershipWorld(LeadershipScenario(seed: 2 * seed - 1)).run().violation
-      }
-      if self == .lasting || self == .reporting {
+      // The remainder of a seed chooses the faults, and even seeds have many tables.
+      let remainders: [Self: UInt64] = [
+        .granting: 1, .lasting: 0, .reporting: 0, .losing: 3,
+        .restoring: seed.isMultiple(of: 4) ? 4 : 5,
+      ]
+      if let remainder = remainders[self] {
         let scenario = LeadershipScenario(
-          seed: 2 * seed, leadership: self == .lasting ? .granted : .reported)
+          seed: 6 * seed + remainder, leadership: self == .reporting ? .reported : .granted)
         return LeadershipWorld(scenario).run().violation
       }
       return self == .maintaining
@@ -108,7 +113,7 @@ package enum ScenarioFamily: String, Sendable, CaseIterable {
       scenario.upkeep = true
       set(.frequent, .membership, .crash)
       set(.rare, .wipe, .partition, .crashOfAll)
-    case .maintaining, .granting, .lasting, .reporting: break
+    case .maintaining, .granting, .lasting, .reporting, .losing, .restoring: break
     }
     return scenario
   }

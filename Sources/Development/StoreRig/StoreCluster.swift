@@ -16,14 +16,14 @@ package final class StoreCluster {
   package private(set) var table = TableKey(database: .default, relation: 0)
   /// Says what runs, and how to look at it.
   package private(set) var introduction = ""
-  private let launcher: Launcher
+  private var launcher: Launcher
   private var processes: [NodeID: Launcher.Running] = [:]
 
   /// Starts the processes of nodes.
   private struct Launcher {
     typealias Running = (process: Process, input: FileHandle)
 
-    let program: String
+    var program: String
     let folder: String
     let options: (NodeID) -> [String]
 
@@ -47,12 +47,14 @@ package final class StoreCluster {
 
   /// - Parameters:
   ///   - rig: Its members are started here. nil: the nodes carry the control plane.
+  ///   - store: The `sharded-store` of an earlier release.
   ///   - nodeProgram: Runs as each node, on the HTTP interface; by default `sharded-store node`.
   package init(
-    _ rig: ClusterRig?, nodeProgram: String? = nil, folder: String, nodes: Int, shards: Int,
+    _ rig: ClusterRig?, nodeProgram: String? = nil, store: String? = nil, folder: String,
+    nodes: Int, shards: Int,
     timeToLive: Int
   ) async throws {
-    guard let program = nodeProgram ?? ProgramPath.find("sharded-store") else {
+    guard let program = nodeProgram ?? store ?? ProgramPath.find("sharded-store") else {
       throw StoreFailure("sharded-store is not built beside this program")
     }
     let isForeign = nodeProgram != nil
@@ -75,7 +77,7 @@ package final class StoreCluster {
     plane = RemoteControlPlane(rig?.client ?? .init(addresses: members, name: "store")).within(
       .seconds(60))
     catalog = try await CachedControlPlane.start(plane)
-    try await wait("the group to reach its feature level") { $0.featureLevel == .newest }
+    try await wait("the group to reach its feature level") { $0.featureLevel >= 2 }
     for name in names { try start(name) }
     try await wait("the nodes to register") { $0.liveNodes().count == nodes }
     for (place, name) in names.enumerated() {
@@ -120,18 +122,46 @@ package final class StoreCluster {
     if wiping { try FileManager.default.removeItem(atPath: "\(launcher.folder)/store-\(node)") }
   }
 
+  /// Deletes the rows of a node that does not run, and leaves it its disk's number and inventory.
+  func deleteCopies(of node: NodeID) throws {
+    let directory = "\(launcher.folder)/store-\(node)"
+    for name in try FileManager.default.contentsOfDirectory(atPath: directory)
+    where name == "journal" || name.hasSuffix(".copy") {
+      try FileManager.default.removeItem(atPath: "\(directory)/\(name)")
+    }
+  }
+
+  /// The nodes run this program from their next start on.
+  package func upgrade(to program: String) { launcher.program = program }
+
+  /// Waits until every shard has a leader, and all its replicas vote.
+  package func waitUntilWhole() async throws {
+    try await catalog.synchronize()
+    try await wait("all shards to be whole") { state in
+      !state.awaitsConfirmation && state.table(table) != nil
+        && state.shards().allSatisfy {
+          state.hostedShard($0.key).map {
+            !$0.record.isBusy && $0.lostVoters.isEmpty && $0.suspects.isEmpty
+              && state.isGranteeRunning($0)
+          } == true
+        }
+    }
+  }
+
   func setCutOff(_ node: NodeID, _ isCutOff: Bool) {
     try? processes[node]?.input.write(contentsOf: Data((isCutOff ? "cut\n" : "join\n").utf8))
+  }
+
+  func stop(_ node: NodeID) async throws {
+    try await retry { try await plane.reserveStop(of: [node]) }
+    try processes[node]?.input.close()
+    try await untilEnded(node)
   }
 
   /// Restarts a node so that no client notices; starts one that does not run.
   package func restart(_ node: NodeID) async throws {
     let before = catalog.snapshot().node(node)?.registration
-    if isRunning(node) {
-      try await retry { try await plane.reserveStop(of: [node]) }
-      try processes[node]?.input.close()
-      try await untilEnded(node)
-    }
+    if isRunning(node) { try await stop(node) }
     try start(node)
     try await wait("\(node) to register") { $0.node(node)?.registration != before }
   }

@@ -65,6 +65,8 @@ package struct StoreTrial {
 
   package func demonstrate() async throws {
     let (plane, key, names) = (store.plane, store.shards[0].key, store.names)
+    let backup = CatalogBackup(
+      try await plane.snapshot(), savedAt: .now, cluster: try await plane.status().cluster)
     try await step("hand \(key.shard) over") { try await handOver(key) }
     if !store.isForeign {
       try await step("split it") {
@@ -90,10 +92,53 @@ package struct StoreTrial {
     try await step("restart all nodes in turn") {
       for node in names { try await store.restart(node) }
     }
+    try await loseCopies()
+    try await dropByMistake()
     // Three nodes have no room for the replicas of one of them.
-    guard names.count > 3 else { return }
-    try await step("drain \(names[0])") { try await store.drain(names[0]) }
-    try await withoutControlPlane(for: .seconds(store.timeToLive + 1))
+    if names.count > 3 {
+      try await step("drain \(names[0])") { try await store.drain(names[0]) }
+      try await withoutControlPlane(for: .seconds(store.timeToLive + 1))
+    }
+    try await restore(backup)
+  }
+
+  package func dropByMistake() async throws {
+    try await step("drop the table, and bring it back") {
+      try await store.plane.dropKeeping(
+        .table(store.table), until: WallTime.now.later(by: .seconds(3_600)))
+      try await store.plane.undrop(.table(store.table))
+      try await store.waitUntilWhole()
+    }
+  }
+
+  /// One voter lags, one loses its rows, and those two start first.
+  package func loseCopies() async throws {
+    try await store.waitUntilWhole()
+    guard case let voters = store.shards[0].voters.map(\.node), voters.count > 2 else { return }
+    try await step("delete the copies of \(voters[0]) while \(voters[2]) lags") {
+      try await store.stop(voters[2])
+      try await Task.sleep(for: .milliseconds(500))
+      for node in voters[...1] { try await store.kill(node) }
+      try store.deleteCopies(of: voters[0])
+      // Nodes that carry the control plane can register only together.
+      try store.start(voters[2])
+      try await store.restart(voters[0])
+      try await Task.sleep(for: .seconds(store.timeToLive + 1))
+      try await store.restart(voters[1])
+      try await store.waitUntilWhole()
+    }
+  }
+
+  private func restore(_ backup: CatalogBackup) async throws {
+    guard let rig = store.rig else { return }
+    try await store.waitUntilWhole()
+    try await step("restore the control plane from the backup of the beginning") {
+      try Data(backup.encoded()).write(to: URL(fileURLWithPath: "\(rig.folder)/backup"))
+      try rig.restore(from: "\(rig.folder)/backup")
+      try await store.wait("the restored group") { $0.awaitsConfirmation }
+      _ = try await store.plane.ask(elector: .confirm(force: false))
+      try await store.waitUntilWhole()
+    }
   }
 
   package func handOver(_ key: ShardKey) async throws {

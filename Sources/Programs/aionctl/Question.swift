@@ -1,4 +1,7 @@
+import AionCatalog
+import AionModel
 import AionOutput
+import AionRPC
 import ArgumentParser
 
 #if canImport(Glibc)
@@ -41,6 +44,18 @@ enum Question {
     }
     guard answers[0] == answers[1] else { throw ValidationError("the two passwords differ") }
     return answers[0]
+  }
+}
+
+extension RemoteControlPlane {
+  /// Says what else the command would do. With `asks`, a person must then confirm it.
+  func caution(_ command: Command, asks: Bool) async throws {
+    guard let query = CautionQuery(command), case let lines = try await ask(query), !lines.isEmpty
+    else { return }
+    for line in lines { StandardError.print("aionctl: warning: \(line.shown)") }
+    guard asks, Question.isPossible, !Question.ask("Go on?") else { return }
+    StandardError.print("aionctl: nothing was changed")
+    throw ExitCode(1)
   }
 }
 

@@ -113,6 +113,7 @@ struct DaemonConfiguration {
     var nodes = NodeSettings()
     nodes.minimumTimeToLive = reading.read(DaemonSettings.minimumTTL)
     nodes.maximumTimeToLive = reading.read(DaemonSettings.maximumTTL)
+    nodes.keepDropped = reading.read(DaemonSettings.keepDropped)
     if nodes.minimumTimeToLive > nodes.maximumTimeToLive {
       reading.refuse(
         DaemonSettings.minimumTTL,

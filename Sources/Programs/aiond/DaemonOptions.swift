@@ -75,6 +75,7 @@ struct AccessOptions: SettingOptions {
 struct ShardingOptions: SettingOptions {
   @Option(DaemonSettings.minimumTTL) var minimumTTL: GivenSetting?
   @Option(DaemonSettings.maximumTTL) var maximumTTL: GivenSetting?
+  @Option(DaemonSettings.keepDropped) var keepDropped: GivenSetting?
   @Option(DaemonSettings.maintenanceInterval) var maintenanceInterval: GivenSetting?
   @Option(DaemonSettings.postgresPrimary) var postgresPrimary: GivenSetting?
   @Option(DaemonSettings.postgresStandbyLag) var postgresStandbyLag: GivenSetting?

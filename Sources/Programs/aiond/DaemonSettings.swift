@@ -178,6 +178,10 @@ enum DaemonSettings {
     name("nodes.maximum_ttl"), .duration(.milliseconds(100) ... .seconds(30 * 86_400)),
     standard: server.nodes.maximumTimeToLive,
     help: "The longest time to live that a node may register with.")
+  static let keepDropped = Setting(
+    name("nodes.keep_dropped"), .duration(.seconds(1) ... .seconds(365 * 86_400)),
+    standard: server.nodes.keepDropped,
+    help: "How long a table or database that aionctl or SQL has dropped can be brought back.")
   static let maintenanceInterval = Setting(
     name("maintenance.interval"), .optional(.duration(.milliseconds(100) ... .seconds(86_400))),
     standard: server.maintenanceInterval,

@@ -87,10 +87,10 @@ struct FeatureLevelTests {
 
   @Test("A new command needs a level that no release has and that this one knows")
   func newCommands() {
-    // Release 0.2.0 has level 1, and the commands up to field 31.
-    let unreleased = Command.kinds.filter { $0.field > 31 }.map(\.name)
+    // Release 0.3.0 has level 2, and the commands up to field 52.
+    let unreleased = Command.kinds.filter { $0.field > 52 }.map(\.name)
     for command in CommandRow.commands where unreleased.contains(command.kind) {
-      #expect(command.levels.needed >= 2, "give \(command.kind) the levels `.since(2)`")
+      #expect(command.levels.needed >= 3, "give \(command.kind) the levels `.since(3)`")
     }
     let highest = CommandBatch(CommandRow.commands).levels.known
     #expect(

@@ -150,6 +150,15 @@ extension CommandRow {
         .beginVoters([ShardReplica(node: "a", placing: 4)]),
         "begin to change the voters of \(key) to a#4", "a"
       )
+      .step(.suspect("a"), "distrust the copy of \(key) on a", "a")
+      .step(.renew("a"), "refill the copy of \(key) on a", "a")
+      .step(.reopen(doubtful: ["a"]), "count the doubtful copies of \(key) on a as empty", "a")
+      .step(
+        .regroup("a", process: 4, voters: ["a"], floor: ReplicaPosition(epoch: 4, offset: 8)),
+        "grant \(key) to a at 4:8, with the voters a", "a"
+      )
+      .step(.settle, "trust the voters of \(key)")
+      .step(.dropLearners, "remove the learners that \(key) does not need")
       .step(.commitVoters, "complete the change of voters of \(key)")
       .step(.divide(at: ReplicaPosition(epoch: 4, offset: 8)), "divide \(key) at position 4:8")
       .step(.finishSplit, "complete the split that made \(key)")
@@ -181,11 +190,11 @@ extension CommandRow {
     unused.sample(.confirmRestore, "confirm the restore", #"{"kind":"confirmRestore"}"#),
   ]
 
-  private static let unused = CommandRow(weight: 0) { _ in .confirmRestore }
+  static let unused = CommandRow(weight: 0) { _ in .confirmRestore }
 
   private func step(_ action: ShardStep.Action, _ words: String, _ node: String? = nil) -> Self {
     let name = "\(action)".prefix { $0 != "(" }
-    let leader = ["grant", "elected"].contains(name) ? #","leader":"a""# : ""
+    let leader = ["grant", "elected", "regroup"].contains(name) ? #","leader":"a""# : ""
     return sample(
       .advanceShard(ShardStep(action, of: Self.key, at: 9)), words,
       #"{"kind":"advanceShard","shard":"\#(Self.key)","step":"\#(words)","#

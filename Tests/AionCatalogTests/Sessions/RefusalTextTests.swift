@@ -115,6 +115,14 @@ struct RefusalTextTests {
         + "each write", before: [.raiseFeatureLevel(to: 2)],
       then: [.applyOnce(key: [1], fingerprint: 1)],
       refused: .applyOnce(key: [1], fingerprint: 2)),
+    sample(
+      "notKept", "ZA022", .undrop(.database(2)),
+      "database 2 is not among the kept ones; aionctl tables dropped lists those",
+      after: .raiseFeatureLevel(to: 3)),
+    hosted(
+      "cannotRebuild", "ZA023", .rebuildCopy(.orders(0), on: "b"),
+      "the copy of shard 2/16384/shard-0 cannot be rebuilt: b keeps no inventory; upgrade it, or "
+        + "drain it", after: .raiseFeatureLevel(to: 3)),
   ]
 
   private static let hosts = Machine.shop + ["a", "b", "c"].flatMap { Command.host($0) }

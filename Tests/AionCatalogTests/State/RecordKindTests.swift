@@ -33,7 +33,7 @@ struct RecordKindTests {
 
   @Test(
     "A client that lacks the level of a kind gets the state without it, and finds its digest",
-    arguments: [0, 1] as [FeatureLevel])
+    arguments: [0, 1, 2] as [FeatureLevel])
   func laterKind(level: FeatureLevel) throws {
     let old = state.readable(at: level)
     var decoder = SnapshotDecoder()
@@ -45,7 +45,9 @@ struct RecordKindTests {
       let count = records.count(in: state)
       #expect(count > 0 && records.count(in: received) == (records.kind.level > level ? 0 : count))
     }
-    #expect(Array(received.shards()) == state.shards().filter { !state.hasRanges($0.key.table) })
+    #expect(
+      Array(received.shards())
+        == state.shards().filter { level > 1 || !state.hasRanges($0.key.table) })
     #expect(old.recordCounts().allSatisfy { $0.kind.level <= level })
   }
 

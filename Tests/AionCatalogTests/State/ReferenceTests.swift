@@ -54,8 +54,8 @@ struct ReferenceTests {
     var missing = Set(Command.kinds.map(\.name) + RefusalTextTests.samples.map(\.sqlState))
     var steps: Set<String> = []
     missing.formUnion(TableRouting.allCases.map(\.description))
-    for seed in 0..<8 as Range<UInt64> {
-      try CommandGenerator.hostedRun(seed: seed) { _ in
+    for seed in 0..<24 as Range<UInt64> {
+      try CommandGenerator.hostedRun(seed: seed, level: seed < 8 ? 2 : 3) { _ in
       } apply: { batch, outcome, _ in
         if case .failure(let error) = outcome { missing.remove(error.sqlState) }
         guard case .success(let applied) = outcome, applied.hasChanges else { return }
@@ -76,7 +76,7 @@ struct ReferenceTests {
       }
     }
     #expect(missing.isEmpty)
-    #expect(steps.count == 11, "\(steps.sorted())")
+    #expect(steps.count == 17, "\(steps.sorted())")
   }
 
   /// A table whose name, policy, or route of a row is another one in the reference.
@@ -116,6 +116,7 @@ struct ReferenceTests {
       && hasSameSessions(snapshot, reference)
       && snapshot.tables().map(ReferenceTable.init) == reference.tables
       && ReferenceHosting(snapshot) == reference.hosting
+      && Set(snapshot.keptObjects().compactMap(\.target)) == Set(reference.drops.keys)
       && ReferenceExtras(snapshot) == reference.extras
       && snapshot.cluster.lastTableID.rawValue == reference.lastTable
   }

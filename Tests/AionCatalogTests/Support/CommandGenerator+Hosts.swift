@@ -6,13 +6,14 @@ import AionModel
 extension CommandGenerator {
   /// Calls `apply` for each batch of a run with hosts, and `restore` where the state is restored.
   static func hostedRun(
-    seed: UInt64, restore: (ClusterSnapshot) -> Void,
+    seed: UInt64, level: FeatureLevel = 2, restore: (ClusterSnapshot) -> Void,
     apply: (CommandBatch, BatchOutcome, ClusterSnapshot) throws -> Void
   ) throws {
     var generator = CommandGenerator(seed: seed)
     var state = ClusterState()
     let hosts = hostNames.flatMap { Command.host($0) }
-    var batch = CommandBatch([.raiseFeatureLevel(to: 2), .bootstrapDefault(owner: "ada")] + hosts)
+    var batch = CommandBatch(
+      [.raiseFeatureLevel(to: level), .bootstrapDefault(owner: "ada")] + hosts)
     for turn in 0..<600 {
       let outcome = state.apply(batch, at: state.snapshot.applied.next)
       try apply(batch, outcome, state.snapshot)
@@ -44,8 +45,12 @@ extension CommandGenerator {
     let node = nodeID()
     let agent = AgentID(UInt64(1 + small(2)))
     let kind: LeadershipKind = oneIn(8) ? .reported : .granted
-    let host = HostIdentity(node: node, agent: agent, disk: oneIn(4) ? 2 : 1, leadership: kind)
+    var host = HostIdentity(node: node, agent: agent, disk: oneIn(4) ? 2 : 1, leadership: kind)
     let time: TimeToLive = oneIn(2) ? .seconds(3) : .seconds(9)
+    if state.keepsCopies {
+      host.traits = oneIn(4) ? nil : HostTraits(hasInventory: true, splits: !oneIn(9))
+      if oneIn(4) { return [commandOnCopies(of: key, in: state)] }
+    }
     switch small(40) {
     case 0...2:
       return [
@@ -77,6 +82,27 @@ extension CommandGenerator {
       let revision = oneIn(12) ? shard.record.revision.next : shard.record.revision
       return [.advanceShard(ShardStep(action(for: shard, in: state), of: key, at: revision))]
     }
+  }
+
+  private mutating func commandOnCopies(of key: ShardKey, in state: ClusterSnapshot) -> Command {
+    let node = one(of: state.shard(key)?.placements ?? [])?.node ?? "a"
+    let kept = one(of: state.keptObjects())?.target ?? .table(key.table)
+    var adoption = ShardAdoption(voters: someNodes(), surveyed: state.applied)
+    adoption.lost = [node]
+    let actions: [ShardStep.Action] = [
+      .suspect(node), .renew(node), .reopen(doubtful: [node]), .settle, .dropLearners,
+      .regroup(node, process: state.hostProcess(of: node) ?? 1, voters: someNodes(), floor: .zero),
+    ]
+    let revision = state.hostedShard(key)?.record.revision ?? 1
+    let all: [Command] =
+      actions.map { .advanceShard(ShardStep($0, of: key, at: revision)) } + [
+        .dropKeeping(.table(key.table)), oneIn(4) ? .purge(kept) : .undrop(kept),
+        .rebuildCopy(key, on: node, force: oneIn(2)), Command(.adoptShard(key, adoption)),
+        Command(
+          state.awaitsConfirmation
+            ? .withhold(isBehindHosts: false) : .forgetPurges(through: state.applied)),
+      ]
+    return all[small(all.count)]
   }
 
   /// Any action, or the one that is likely to be next.

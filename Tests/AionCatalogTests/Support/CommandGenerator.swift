@@ -15,7 +15,7 @@ struct CommandGenerator {
     var generator = CommandGenerator(seed: seed)
     let kinds = ClusterSnapshot.recordKinds
     while generator.batches < 5_000,
-      kinds.dropLast(3).contains(where: { $0.count(in: generator.state.snapshot) == 0 })
+      kinds.dropLast(5).contains(where: { $0.count(in: generator.state.snapshot) == 0 })
         || generator.batches < 600
     {
       _ = generator.batch()
@@ -25,7 +25,13 @@ struct CommandGenerator {
     let table = TableKey(database: state.snapshot.databases()[0].id, relation: 99)
     let request = CreateTableRequest(name: "hosted", database: table.database, id: table.relation)
     let commands =
-      [.applyOnce(key: [1], fingerprint: 1)] + Command.host("h") + [
+      [.applyOnce(key: [1], fingerprint: 1), .raiseFeatureLevel(to: .newest)] + Command.host("h")
+      + [
+        .createTable(request, placements: [[.leader("h")]]), .dropTable(table),
+        .createTable(
+          CreateTableRequest(name: "kept", database: table.database, id: 98),
+          placements: [[.leader("h")]]),
+        .dropKeeping(.table(TableKey(database: table.database, relation: 98)), until: .epoch),
         .createTable(request, placements: [[.leader("h")]]),
         .changeShard(ShardKey(table: table, shard: 0), to: .survivor),
       ]

@@ -13,6 +13,7 @@ struct ReferenceExtras: Equatable {
   var starts: [TxnID: TxnStart] = [:]
   var isPaused = false
   var awaitsConfirmation = false
+  var barred: Set<NodeID> = []
 }
 
 extension ReferenceExtras {
@@ -28,6 +29,7 @@ extension ReferenceExtras {
     }
     metadata = snapshot.metadataRecords.elements.map(\.value.record.entry)
     for (txn, _) in snapshot.txnStarts.elements { starts[txn] = snapshot.start(of: txn) }
+    barred = Set(snapshot.cluster.barredNodes)
     isPaused = snapshot.isMaintenancePaused
     awaitsConfirmation = snapshot.awaitsConfirmation
   }

@@ -105,6 +105,7 @@ extension ReferenceCluster {
       draft.addLearners(holders)
       draft.seal(holders.isEmpty ? .majority : .holders(holders))
       draft.aim(at: old.placements)
+    case .suspect, .renew, .reopen, .regroup, .settle, .dropLearners: return false
     }
     store(draft)
     return true
@@ -135,6 +136,8 @@ extension ReferenceCluster {
       return kind(of: draft.key) == .reported && voters.contains(node)
         && (term > draft.change.term || term == draft.change.term && node == draft.leader)
     case .recover: return kind(of: draft.key) == .granted && extras.awaitsConfirmation
+    // Hosted runs with the reference stay at feature level 2.
+    case .suspect, .renew, .reopen, .regroup, .settle, .dropLearners: return false
     }
   }
 

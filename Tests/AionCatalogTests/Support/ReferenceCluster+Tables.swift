@@ -106,7 +106,7 @@ extension ReferenceCluster {
     while request.id == nil {
       lastTable += 1
       key.relation = RelationID(lastTable)
-      if !hasShards { break }
+      if !hasShards, drops[.table(key)] == nil { break }
     }
     if table(key) != nil || hasShards && request.routing != .modulo {
       throw Refusals.tableExists("\(key)")
@@ -122,6 +122,7 @@ extension ReferenceCluster {
     }
     table.leadership = try leadership(for: request, on: placements.joined().map(\.node).sorted())
     tables.append(table)
+    drops[.table(key)] = nil
     tables.sort { $0.key < $1.key }
     extras.attached[.table(key)] = policy
     return .createdTable(key)
@@ -280,7 +281,7 @@ extension ReferenceCluster {
     return place
   }
 
-  private func table(
+  func table(
     named name: String, _ schema: String, in database: DatabaseID
   ) -> ReferenceTable? {
     tables.first {

@@ -46,6 +46,9 @@ extension ReferenceCluster {
       return .opened(SessionID(lastSession))
     case .closeSession(let id): sessions.removeAll { $0.id == id }
     case .raiseFeatureLevel(let level): if level > featureLevel { featureLevel = level }
+    case .dropKeeping, .undrop, .purge, .barNode:
+      if featureLevel < 3 { throw .needsFeatureLevel(3, current: featureLevel) }
+      try applyToDrops(command, at: index)
     default:
       if featureLevel < 2 { throw .needsFeatureLevel(2, current: featureLevel) }
       return try applyToTables(command, at: index)

@@ -27,6 +27,7 @@ struct ReferenceCluster {
   var tables: [ReferenceTable] = []
   var extras = ReferenceExtras()
   var hosting = ReferenceHosting()
+  var drops: [DropTarget: ReferenceDrop] = [:]
   var keyed: [[UInt8]: (fingerprint: UInt64, applied: Applied)] = [:]
 
   mutating func apply(_ batch: CommandBatch, at index: UInt64) -> BatchOutcome {
@@ -94,7 +95,11 @@ struct ReferenceCluster {
         catalogVersion = CatalogVersion(index)
         hasChanges = true
       }
-      if featureLevel != step.featureLevel || extras != step.extras { hasChanges = true }
+      if featureLevel != step.featureLevel || extras != step.extras
+        || drops.count != step.drops.count
+      {
+        hasChanges = true
+      }
       if txns != step.txns || sessions.count != sessionCount
         || lastSession != step.lastSession
       {
@@ -130,6 +135,7 @@ struct ReferenceCluster {
       let place = try place(of: id)
       if id == 1 { throw .protectedDatabase(id, .drop) }
       databases.remove(at: place)
+      drops = drops.filter { $0.key.database != id }
       shards.removeAll { $0.key.database == id }
       for table in tables where table.key.database == id { remove(table.key) }
       extras.attached[.database(id)] = nil
@@ -200,6 +206,7 @@ struct ReferenceCluster {
     if let taken = databases.first(where: { $0.id == database.id }) {
       throw .databaseExists(name: taken.name)
     }
+    try checkNotKept(database.id)
     if let problem = problem(with: database.name) {
       throw .invalidName(.database, database.name, problem)
     }
@@ -238,6 +245,7 @@ extension ReferenceCluster {
     switch command {
     case .upsertNode(var node):
       if node.rpcEndpoint.isEmpty { throw .invalidName(.endpoint, "", .empty) }
+      extras.barred.remove(node.id)
       let old = nodes.first { $0.id == node.id }
       if let old { node.isDraining = old.isDraining }
       node.registration = node.isLive ? old?.registration : nil
@@ -305,7 +313,7 @@ extension ReferenceCluster {
   ) throws(ClusterError) {
     if endpoint.isEmpty { throw .invalidName(.endpoint, "", .empty) }
     let old = nodes.first { $0.id == id }
-    if old == nil, renewing != nil { throw .unknownNode(id) }
+    if old == nil, renewing != nil || extras.barred.contains(id) { throw .unknownNode(id) }
     // Without an agent.
     if let old, !old.isLive, old.registration == nil { return }
     if let renewing, let known = old?.registration, known.agent != agent, known.epoch > renewing {

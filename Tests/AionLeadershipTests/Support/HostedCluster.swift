@@ -23,7 +23,12 @@ final class HostedCluster {
   private(set) var assigned: [NodeID: [ShardKey: ShardAssignment]] = [:]
   let rules: MaintenanceRules
   private let kind: LeadershipKind
-  private var disks: [NodeID: DiskID] = [:]
+  var disks: [NodeID: DiskID] = [:]
+  var inventories: [NodeID: Inventory] = [:]
+  /// The nodes whose inventories cannot be written.
+  var full: Set<NodeID> = []
+  /// Changes what a host sends.
+  var onRequest: (inout HostRequest) -> Void = { _ in }
   private var agents: [NodeID: AgentID] = [:]
   private var open: [NodeID: Set<UInt64>] = [:]
   private var refusal: ClusterError?
@@ -33,7 +38,7 @@ final class HostedCluster {
 
   /// The hosts a to d with a time to live of 4 s, and shards on the first three.
   init(
-    shards: UInt32 = 1, _ kind: LeadershipKind = .granted,
+    shards: UInt32 = 1, _ kind: LeadershipKind = .granted, level: FeatureLevel = .newest,
     _ configure: (inout MaintenanceRules) -> Void = { _ in }
   ) throws {
     var rules = ShardingConfiguration().rules
@@ -42,7 +47,7 @@ final class HostedCluster {
     self.kind = kind
     plane = InstantLeader(rules, on: InMemoryControlPlane().log)
     changeLeader()
-    try apply(.raiseFeatureLevel(to: .newest), .bootstrapDefault(owner: "ada"))
+    try apply(.raiseFeatureLevel(to: level), .bootstrapDefault(owner: "ada"))
     for node in ["a", "b", "c", "d"] as [NodeID] { try start(node) }
     try pass(.seconds(1))
     let roles: [(NodeID, ReplicaRole)] = [("a", .leader), ("b", .follower), ("c", .follower)]
@@ -74,13 +79,15 @@ final class HostedCluster {
     if isEmpty {
       disks[node, default: 1].rawValue += 1
       copies[node] = nil
+      inventories[node] = nil
     }
     agents[node, default: 0].rawValue += 1
     let heartbeat = Heartbeat(
       node: node, rpcEndpoint: "\(node):1", agent: agents[node] ?? 0,
       timeToLive: try #require(TimeToLive(.seconds(4))))
     let hello = HostRequest(heartbeat, disk: disks[node] ?? 1, leadership: kind)
-    hosts[node] = HostCore(hello, holding: stored(on: node))
+    hosts[node] = HostCore(
+      hello, holding: stored(on: node), inventory: inventories[node] ?? Inventory())
     assigned[node] = nil
   }
 
@@ -125,13 +132,18 @@ final class HostedCluster {
 
   private func run(_ node: NodeID) {
     if hosts[node]?.needsStoredReplicas == true { hosts[node]?.note(stored: stored(on: node)) }
+    if let change = hosts[node]?.takeSave(at: now) {
+      if !full.contains(node) { inventories[node, default: Inventory()].apply(change) }
+      hosts[node]?.finishSave(failure: full.contains(node) ? "the disk is full" : nil, at: now)
+    }
     for call in hosts[node]?.takeCalls(at: now) ?? [] {
       var outcome = EngineCall.Outcome.done(perform(call, on: node))
       engine(node, &outcome)
       onCall(node, call)
       hosts[node]?.finish(call.shard, outcome, at: now)
     }
-    for request in hosts[node]?.takeRequests(at: now) ?? [] {
+    for var request in hosts[node]?.takeRequests(at: now) ?? [] {
+      onRequest(&request)
       let process = agents[node]
       open[node, default: []].insert(request.sequence)
       plane.ask(.host(request)) { [unowned self] reply in

@@ -14,8 +14,8 @@ final class TranscriptPlayer {
   /// An assignment that reads like the last one of its replica is left out.
   private var shown: [NodeID: [ShardKey: String]] = [:]
 
-  init() throws {
-    cluster = try HostedCluster()
+  init(level: FeatureLevel) throws {
+    cluster = try HostedCluster(level: level)
     cluster.onEntry = { [unowned self] batch in
       let cause = batch.origin?.cause(of: key).map { " (\($0))" } ?? ""
       lines += batch.commands.map { "entry \(cluster.state.applied): \($0)\(cause)" }
@@ -57,6 +57,10 @@ final class TranscriptPlayer {
         ShardPlacement(shard: 0, node: $0, role: $0 == nodes[0] ? .leader : .follower)
       }
       try cluster.apply(.changeShard(key, to: .placements(wanted)))
+    case "lose": cluster.copies[nodes[0]]?[key] = nil
+    case "rebuild": try cluster.apply(.rebuildCopy(key, on: nodes[0]))
+    case "drop": try cluster.apply(.dropKeeping(.table(key.table)))
+    case "undrop": try cluster.apply(.undrop(.table(key.table)))
     case "split": try cluster.apply(.changeShard(key, to: .split(at: nil)))
     case "force": try cluster.apply(.changeShard(key, to: .survivor))
     case "backup": backup = cluster.state

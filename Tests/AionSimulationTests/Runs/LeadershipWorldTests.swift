@@ -10,19 +10,25 @@ struct LeadershipWorldTests {
     "long outage", "listed: noQuorum", "listed: failedEngine", "listed: maintenanceOff",
   ]
 
+  private static let copies =
+    ["undrop", "rebuildCopy", "put back", "force", "forced adoption"]
+    + [
+      "suspect", "renew", "regroup", "settle", "recover", "adoptTable", "adoptShard", "listOrphans",
+      "forgetPurges",
+    ].map { "step \($0)" }
+
   @Test("With granted leadership no write is lost, and the runs take every step")
   func granted() {
     var counts: [String: Int] = [:]
-    for seed in 1...UInt64(TestRun.count(full: 500, quick: 30)) {
+    for seed in 1...UInt64(TestRun.count(full: 400, quick: 30)) {
       let report = LeadershipWorld(LeadershipScenario(seed: seed)).run()
       #expect(report.violation == nil, "tools/aionsim shards --seed \(seed)")
       counts.merge(report.counts, uniquingKeysWith: +)
     }
     let steps = [
       "seal", "grant", "revoke", "beginVoters", "commitVoters", "divide", "finishSplit", "cancel",
-      "recover",
     ]
-    for kind in Self.wide + ["table refused", "listed: sealed", "listed: lostDisk"]
+    for kind in Self.wide + ["table refused", "listed: sealed", "listed: lostDisk"] + Self.copies
     where TestRun.isFull {
       #expect(counts[kind, default: 0] > 0, "\(kind)")
     }

@@ -28,11 +28,12 @@ extension ClusterSnapshot {
     for shard in shards() where leadership(of: shard.key.table) != .granted {
       state.put(shard.stamped(with: PlacementEpoch(start)))
     }
-    if !hostRecords.isEmpty {
-      var cluster = cluster
-      cluster.awaitsConfirmation = true
-      state.put(cluster)
-    }
+    var restored = cluster
+    restored.awaitsConfirmation = cluster.awaitsConfirmation || !hostRecords.isEmpty
+    restored.restored = .zero
+    restored.isBehindHosts = false
+    if restored != cluster { state.put(restored) }
+    state.keepDropsUntilPurged()
     state.continueTableIDs(from: start)
     var founded = state.snapshot
     founded.applied = start
@@ -108,7 +109,7 @@ extension ClusterState {
 
 extension LogIndex {
   /// A clock gives such indexes from 2004 on. No log reaches them by counting.
-  fileprivate var isOfRestoredLog: Bool { (1 << 50..<1 << 62).contains(rawValue) }
+  package var isOfRestoredLog: Bool { (1 << 50..<1 << 62).contains(rawValue) }
 
   /// The second since 1970 at which a restored log begins with this index.
   fileprivate var second: Int64 { Int64(rawValue >> 20) }

@@ -3,6 +3,7 @@ package import AionModel
 extension DatabaseRestoration {
   /// The batches to propose, in order.
   package var batches: [CommandBatch] {
+    guard !undoesDrop else { return [CommandBatch(contents)] }
     let nodes = Set(shards.flatMap { $0.placements.map(\.node) }).count
     let runs = contents.runs(
       within: ByteCount(Limits.commandBatchLength.bytes / 2),

@@ -5,7 +5,8 @@ public import AionModel
 ///
 /// Only the catalog's records come back, of the database and of all that belongs to it, such as its
 /// tables, shards and metadata, and the policies that they name and the group lacks. The rows are
-/// on the nodes, or in a backup of the engine.
+/// on the nodes, or in a backup of the engine. If the group still keeps the dropped database, the
+/// plan undoes the drop instead.
 public struct DatabaseRestoration: Sendable {
   /// The differences between the restored database and the one in the backup.
   public struct Options: Sendable {
@@ -47,6 +48,10 @@ public struct DatabaseRestoration: Sendable {
   /// The shards that the substitute leads. They begin with the data that the substitute has: none,
   /// unless it was a learner.
   public let emptied: [ShardKey]
+  /// Whether the database comes back as it was dropped, with its rows, and not as in the backup.
+  public let undoesDrop: Bool
+  /// The tables that begin without rows, because hosts delete the copies of a purged table.
+  public let emptyTables: [String]
   /// The commands that write the records of the database, of all kinds.
   let contents: [Command]
   /// The catalog version for which the plan was made.
@@ -76,6 +81,27 @@ public struct DatabaseRestoration: Sendable {
     let isOwn = options.cluster != nil && options.cluster == backup.cluster
     let keepsID = !options.takesNewID && Self.isUnused(oldID, isOwn: isOwn, in: current)
     database.id = keepsID ? oldID : try current.nextDatabaseID()
+    let kept = keepsID ? current.kept(.database(oldID)) : nil
+    undoesDrop = kept != nil
+    version = current.catalogVersion
+    hasNextID = database.id == (try? current.nextDatabaseID())
+    let owner = database.owner
+    let isMissing = backup.snapshot.role(named: owner) != nil && current.role(named: owner) == nil
+    missingOwner = isMissing ? owner : nil
+    if let kept, var dropped = kept.database {
+      dropped.name = database.name
+      self.database = dropped
+      self.shards = current.keptRecords(of: .database(oldID)).filter { $0.dropped == kept.dropped }
+        .compactMap(\.shard)
+      self.contents = [.undrop(.database(oldID), as: dropped.name)]
+      leftOut = [:]
+      emptied = []
+      emptyTables = []
+      return
+    }
+    emptyTables = backup.snapshot.tables(in: oldID).filter {
+      $0.leadership != .recorded && !backup.snapshot.hostRecords.isEmpty
+    }.map(\.qualifiedName)
     var filter = PlacementFilter(current, substitute: options.substitute)
     var (contents, shards) = ([Command](), [ShardDescriptor]())
     for records in ClusterSnapshot.recordKinds {
@@ -92,13 +118,9 @@ public struct DatabaseRestoration: Sendable {
       lost.table.database = oldID
       throw .withoutVoters(lost, count: filter.lost.count, nodes: filter.leftOut.keys.sorted())
     }
-    (leftOut, emptied) = (filter.leftOut, filter.emptied)
-    let owner = database.owner
-    let isMissing = backup.snapshot.role(named: owner) != nil && current.role(named: owner) == nil
-    missingOwner = isMissing ? owner : nil
+    leftOut = filter.leftOut
+    emptied = filter.emptied
     self.database = database
-    version = current.catalogVersion
-    hasNextID = database.id == (try? current.nextDatabaseID())
   }
 
   /// Whether no other database has ever had the id. Nodes find their rows by it.

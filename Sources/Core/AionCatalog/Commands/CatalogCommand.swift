@@ -13,7 +13,7 @@ protocol CatalogCommand: Sendable {
   /// Its field in `aion.v1.Command` (Docs/schema/aion/v1/command.proto).
   static var field: UInt32 { get }
 
-  /// `.since(2)` for a new command. Below that level it is refused before `apply` is called.
+  /// `.since(3)` for a new command. Below that level it is refused before `apply` is called.
   var levels: CommandLevels { get }
   /// The objects that it concerns.
   var subjects: CommandSubjects { get }

@@ -140,6 +140,22 @@ public enum Command: Hashable, Sendable {
   /// As the first command, makes its batch apply once. A later batch with this key changes nothing:
   /// it gets the first one's outcome, or is refused if it has another fingerprint.
   case applyOnce(key: [UInt8], fingerprint: UInt64)
+
+  // The commands below need feature level 3.
+
+  /// Drops a table or a database, and keeps it for `undrop`. A server fills in a nil time.
+  indirect case dropKeeping(DropTarget, until: WallTime? = nil)
+  /// Brings back a kept table or database, under its own name or this one.
+  indirect case undrop(DropTarget, as: String? = nil)
+  /// Ends the keeping of a table or database.
+  case purge(DropTarget)
+  /// Erases a node's copy of a granted shard once a majority does without it, and fills it again.
+  /// With `force` no majority is needed, and writes may be lost.
+  indirect case rebuildCopy(ShardKey, on: NodeID, force: Bool = false)
+  /// Removes a node, if it exists. No process can register it until `upsertNode` adds it again.
+  case barNode(NodeID)
+  /// Brings the catalog in line with the copies of the hosts; does nothing if it is outdated.
+  indirect case reconcile(Reconciliation)
 }
 
 extension Command {
@@ -237,6 +253,15 @@ extension Command {
     case .confirmRestore: try Visitor.visit(ConfirmRestore(), &target)
     case .applyOnce(let key, let fingerprint):
       try Visitor.visit(ApplyOnce(key: key, fingerprint: fingerprint), &target)
+    case .dropKeeping(let object, let until):
+      try Visitor.visit(DropKeeping(target: object, until: until), &target)
+    case .undrop(let object, let name):
+      try Visitor.visit(Undrop(target: object, name: name), &target)
+    case .purge(let object): try Visitor.visit(Purge(target: object), &target)
+    case .rebuildCopy(let key, let node, let force):
+      try Visitor.visit(RebuildCopy(key: key, node: node, isForced: force), &target)
+    case .barNode(let id): try Visitor.visit(BarNode(id: id), &target)
+    case .reconcile(let step): try Visitor.visit(Reconcile(step: step), &target)
     }
   }
 
@@ -255,6 +280,7 @@ extension Command {
     SetNodeAttributes.decoder, SetMaintenancePaused.decoder, PutMetadata.decoder,
     DeleteMetadata.decoder, DropIdleDatabase.decoder, DropUnusedRole.decoder, StartTxn.decoder,
     ChangeShard.decoder, RegisterHost.decoder, AdvanceShard.decoder, ReserveStop.decoder,
-    ConfirmRestore.decoder, ApplyOnce.decoder,
+    ConfirmRestore.decoder, ApplyOnce.decoder, DropKeeping.decoder, Undrop.decoder, Purge.decoder,
+    RebuildCopy.decoder, BarNode.decoder, Reconcile.decoder,
   ]
 }

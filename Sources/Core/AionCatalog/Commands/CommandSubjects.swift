@@ -22,6 +22,8 @@ package struct CommandSubjects {
   var replicas: ReplicaChange?
   /// Whether it changes only records of which releases before feature level 2 are not told.
   var movesNoVersion = false
+  /// A dropped table or database that the command brings back or purges, with all its shards.
+  var kept: DropTarget?
 
   /// What a command does to the replicas of shards.
   enum ReplicaChange {
@@ -78,6 +80,10 @@ package struct CommandSubjects {
     }
   }
 
+  fileprivate func isKept(_ table: TableKey) -> Bool {
+    kept == .table(table) || kept == .database(table.database)
+  }
+
   /// The table that the command names, or that its outcome names.
   func table(after outcome: CommandOutcome?) -> TableKey? {
     if case .createdTable(let key)? = outcome { key } else { table }
@@ -117,7 +123,7 @@ extension Command {
     case .created(let shards):
       subjects.table(after: outcome) == shard.table && shard.shard.rawValue < shards.count
     case .split(let key): key == shard || outcome == .split(shard)
-    case nil: subjects.shards.contains(shard)
+    case nil: subjects.shards.contains(shard) || subjects.isKept(shard.table)
     }
   }
 
@@ -129,7 +135,8 @@ extension Command {
     case .removedTable(let key): key == table
     case .removedDatabase(let id): id == table.database
     case .created, nil:
-      subjects.table(after: outcome) == table || subjects.shards.contains { $0.table == table }
+      subjects.table(after: outcome) == table || subjects.isKept(table)
+        || subjects.shards.contains { $0.table == table }
     }
   }
 

@@ -122,6 +122,10 @@ package struct MessageFields {
     }
   }
 
+  func record<Record: StateRecord>(_ number: UInt32) throws(WireError) -> Record? {
+    try (records(number) as [Record]).last
+  }
+
   package func placements(_ number: UInt32, of shard: ShardID) throws(WireError) -> [ShardPlacement]
   {
     var names = NodeNames()

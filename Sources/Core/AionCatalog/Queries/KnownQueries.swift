@@ -13,6 +13,9 @@ package enum KnownQueries {
     MetadataQuery.self,
     LeadershipQuery.self,
     SealQuery.self,
+    KeptQuery.self,
+    HostQuery.self,
+    CautionQuery.self,
   ]
 
   /// The queries that `aionctl` and SQL show.

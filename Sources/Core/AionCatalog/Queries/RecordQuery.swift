@@ -100,6 +100,34 @@ package struct SealQuery: RecordQuery {
   }
 }
 
+/// The dropped databases and tables that can be brought back.
+package struct KeptQuery: RecordQuery {
+  package typealias Record = KeptRecord
+  package static let name = "kept records"
+
+  package init() {}
+  package init(_ question: MessageFields) throws(WireError) {}
+  package func encode(into writer: inout WireWriter) {}
+
+  package func answer(from state: ClusterSnapshot) throws(ClusterError) -> [KeptRecord] {
+    state.keptObjects()
+  }
+}
+
+/// The hosts of all nodes.
+package struct HostQuery: RecordQuery {
+  package typealias Record = HostRecord
+  package static let name = "host records"
+
+  package init() {}
+  package init(_ question: MessageFields) throws(WireError) {}
+  package func encode(into writer: inout WireWriter) {}
+
+  package func answer(from state: ClusterSnapshot) throws(ClusterError) -> [HostRecord] {
+    state.hostRecords.elements.map(\.value.record)
+  }
+}
+
 extension CommandProposer {
   /// The table with this key; nil if there is none, or if its shards have no table record.
   public func table(_ key: TableKey) async throws(ClusterError) -> TableDescriptor? {

@@ -12,6 +12,12 @@ package struct ClusterRecord: StateRecord {
   package var isMaintenancePaused = false
   /// Whether the group was restored with hosts, and no operator has confirmed that yet.
   package var awaitsConfirmation = false
+  /// The entry that has withheld all hosted shards after the last restore; zero before it.
+  package var restored = LogIndex.zero
+  /// Whether a host has named a version beyond the log, and that is not confirmed.
+  package var isBehindHosts = false
+  /// The names under which no process may register, ascending.
+  package var barredNodes: [NodeID] = []
 }
 
 extension ClusterRecord {
@@ -25,6 +31,9 @@ extension ClusterRecord {
     writer.varint(1, lastTableID.rawValue)
     writer.bool(2, isMaintenancePaused)
     writer.bool(3, awaitsConfirmation)
+    writer.varint(4, restored.rawValue)
+    writer.bool(5, isBehindHosts)
+    writer.nodes(6, barredNodes)
   }
 
   package init(from reader: inout WireReader, names: inout NodeNames) throws(WireError) {
@@ -32,7 +41,8 @@ extension ClusterRecord {
     self.init(
       lastTableID: RelationID(try message.number(1)),
       isMaintenancePaused: try message.number(2) != 0,
-      awaitsConfirmation: try message.number(3) != 0)
+      awaitsConfirmation: try message.number(3) != 0, restored: LogIndex(try message.number(4)),
+      isBehindHosts: try message.number(5) != 0, barredNodes: try message.nodes(6))
     // No restore comes near this, and counting on from here cannot overflow.
     guard lastTableID < RelationID(1 << 63) else { throw reader.missing(1) }
   }
@@ -42,18 +52,24 @@ extension ClusterRecord {
   package var words: String {
     "cluster: last table id \(lastTableID)" + (isMaintenancePaused ? ", maintenance paused" : "")
       + (awaitsConfirmation ? ", restore not confirmed" : "")
+      + (barredNodes.isEmpty ? "" : ", keeps out \(barredNodes.listed)")
   }
 
   package var properties: JSONFields {
     [
       "lastTableID": .identity(lastTableID), "isMaintenancePaused": .flag(isMaintenancePaused),
       "awaitsConfirmation": .flag(awaitsConfirmation),
+      "restored": restored > .zero ? .identity(restored) : nil,
+      "isBehindHosts": isBehindHosts ? .flag(true) : nil,
+      "barredNodes": barredNodes.isEmpty ? nil : .texts(barredNodes),
     ]
   }
 }
 
 extension ClusterSnapshot {
   package var cluster: ClusterRecord { clusterRecords[.cluster]?.record ?? ClusterRecord() }
+
+  package var keepsCopies: Bool { featureLevel >= .keepsCopies }
 
   /// Whether maintenance is paused. Failover goes on meanwhile.
   public var isMaintenancePaused: Bool { cluster.isMaintenancePaused }

@@ -29,6 +29,7 @@ extension ShardLeadership {
     if let sibling { writer.alwaysVarint(12, UInt64(sibling.rawValue)) }
     if let home { writer.string(13, home.name) }
     writer.varint(14, term)
+    guards.encode(into: &writer)
   }
 
   package init(from reader: inout WireReader, names: inout NodeNames) throws(WireError) {
@@ -49,6 +50,7 @@ extension ShardLeadership {
     sibling = try message.optional32(12).map { ShardID($0) }
     home = try message.nodes(13).last
     term = try message.number(14)
+    guards = try CopyGuards(message)
   }
 
   package var title: String { "leadership of shard \(key)" }
@@ -61,7 +63,7 @@ extension ShardLeadership {
       origin.map { "split from \($0.shard) at \($0.position)" }, sibling.map { "waits for \($0)" },
       home.map { "returns to \($0)" },
     ]
-    return parts.compactMap(\.self).joined(separator: ", ").shown
+    return (parts + guards.words).compactMap(\.self).joined(separator: ", ").shown
   }
 
   package var properties: JSONFields {
@@ -69,6 +71,7 @@ extension ShardLeadership {
       "shard": .described(key), "revision": .identity(revision), "stage": .described(stage),
       "goal": .described(goal), "origin": .identity(origin?.shard), "sibling": .identity(sibling),
       "home": .described(home), "term": .unsigned(term),
+      "guards": guards == .init() ? nil : .texts(guards.words.compactMap(\.self)),
     ]
   }
 }

@@ -16,6 +16,7 @@ package struct ShardLeadership: StateRecord {
   package var home: NodeID?
   /// The highest term that an engine which elects has reported.
   package var term: UInt64 = 0
+  package var guards = CopyGuards()
 
   package enum Stage: Hashable, Sendable {
     case serving
@@ -37,9 +38,11 @@ package struct ShardLeadership: StateRecord {
   }
 
   /// Whether a change is in progress.
-  package var isBusy: Bool { stage != .serving || goal != nil || origin != nil }
+  package var isBusy: Bool {
+    stage != .serving || goal != nil || origin != nil || guards.floor != nil
+  }
 
-  var isEmpty: Bool { !isBusy && home == nil && term == 0 }
+  var isEmpty: Bool { !isBusy && home == nil && term == 0 && guards == .init() }
 
   /// The epoch of the seal; nil if the shard is not sealed.
   package var seal: GrantEpoch? { if case .sealed(let epoch, _) = stage { epoch } else { nil } }
@@ -68,10 +71,18 @@ package struct HostedShard: Sendable {
   package var key: ShardKey { shard.key }
   /// The last grant, also while the shard is sealed.
   package var grant: GrantEpoch { GrantEpoch(at: leader.leaseEpoch) }
-  /// The voters whose nodes have returned with another disk.
+  /// The replicas that are erased and refilled, once a majority does without them.
+  package var suspects: [ShardReplica] { record.guards.suspects.filter(present.contains) }
+  /// The voters that have lost their copies, or their disks.
   package var lostVoters: [ShardReplica] { voters.filter { !present.contains($0) } }
   /// The new disk of a voter is one, too.
   package var learners: [ShardReplica] { present.filter { !voters.contains($0) } }
+
+  /// The learners for which the goal has no place.
+  package var unwantedLearners: [NodeID] {
+    guard case .placements(let wanted)? = record.goal else { return [] }
+    return learners.map(\.node).filter { node in !wanted.contains { $0.node == node } }
+  }
 
   package func replica(on node: NodeID) -> ShardReplica? { present.first { $0.node == node } }
 
@@ -89,16 +100,25 @@ extension ClusterSnapshot {
   /// Nil for a shard that is unknown, or whose leadership is recorded.
   package func hostedShard(_ key: ShardKey) -> HostedShard? {
     let kind = leadership(of: key.table)
-    guard kind != .recorded, let shard = shard(key), let leader = shard.leader else { return nil }
+    guard kind != .recorded, let shard = shard(key) else { return nil }
+    return hosted(shard, kind, leadershipRecords[key]?.record)
+  }
+
+  func hosted(
+    _ shard: ShardDescriptor, _ kind: LeadershipKind, _ record: ShardLeadership?
+  ) -> HostedShard? {
+    guard let leader = shard.leader else { return nil }
+    let record = record ?? ShardLeadership(key: shard.key, revision: leader.leaseEpoch.index)
     let present = shard.placements.map {
       // An engine that elects has its own rules for a lost disk.
       let since = kind == .granted ? hostRecords.read($0.node) { $0.record.diskSince } : nil
-      return ShardReplica(node: $0.node, placing: max($0.leaseEpoch, since ?? .zero))
+      return ShardReplica(
+        node: $0.node,
+        placing: max($0.leaseEpoch, since ?? .zero, record.guards.renewal(on: $0.node)))
     }
     return HostedShard(
       shard: shard, kind: kind,
-      record: leadershipRecords[key]?.record
-        ?? ShardLeadership(key: key, revision: leader.leaseEpoch.index),
+      record: record,
       leader: leader,
       voters: shard.voters.map { ShardReplica(node: $0.node, placing: $0.leaseEpoch) },
       present: present)
@@ -112,6 +132,12 @@ extension ClusterSnapshot {
 
   /// Whether the shard waits for a failover. Its placements still name its last leader.
   package func isSealed(_ key: ShardKey) -> Bool { leadershipRecords[key]?.record.seal != nil }
+
+  /// The shards that wait to be adopted after a restore, ascending.
+  package func withheldShards() -> [ShardKey] {
+    cluster.restored == .zero
+      ? [] : leadershipRecords.elements.filter(\.value.record.guards.isWithheld).map(\.key)
+  }
 
   /// The changes in progress, in the order of their shards.
   package func shardChanges() -> [ShardLeadership] {

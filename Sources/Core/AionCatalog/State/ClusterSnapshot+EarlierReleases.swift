@@ -11,12 +11,33 @@ extension ClusterSnapshot {
     var state = ClusterState(self)
     if level < TableDescriptor.kind.level { state.hideTablesOfRanges() }
     for records in Self.recordKinds where records.kind.level > level { state.removeAll(records) }
+    if level < .keepsCopies { state.hideFieldsOfLevel3() }
     state.snapshot.featureLevel = level
     return state.snapshot
   }
 }
 
 extension ClusterState {
+  fileprivate mutating func hideFieldsOfLevel3() {
+    for (_, stored) in snapshot.leadershipRecords.elements where stored.record.guards != .init() {
+      var record = stored.record
+      record.guards = .init()
+      put(record)
+    }
+    for (_, stored) in snapshot.hostRecords.elements {
+      var host = stored.record
+      host.details = .init()
+      put(host)
+    }
+    for (_, stored) in snapshot.clusterRecords.elements {
+      var cluster = stored.record
+      cluster.restored = .zero
+      cluster.isBehindHosts = false
+      cluster.barredNodes = []
+      put(cluster)
+    }
+  }
+
   fileprivate mutating func hideTablesOfRanges() {
     for (key, table) in snapshot.tableRecords.elements where table.record.routing != .modulo {
       remove(snapshot.run(of: key))
@@ -54,7 +75,10 @@ extension Change {
   /// - Parameter state: One that includes the change.
   package func delivery(knowing level: FeatureLevel, in state: ClusterSnapshot) -> Delivery {
     guard level < TableDescriptor.kind.level, state.featureLevel >= TableDescriptor.kind.level
-    else { return batch.levels.known > level ? .state : .change }
+    else {
+      let mayDiffer = level < .keepsCopies && index <= state.lastLaterRule
+      return batch.levels.known > level || mayDiffer ? .state : .change
+    }
     // The client would carry out a command that only the record of a table forbids.
     if case .failure = outcome { return .nothing }
     let subjects = batch.commands.map(\.subjects)

@@ -41,6 +41,8 @@ public struct ClusterSnapshot: Sendable {
   package var hostRecords = RecordTree<NodeID, HostRecord>()
   package var leadershipRecords = RecordTree<ShardKey, ShardLeadership>()
   package var keyedWrites = RecordTree<MetadataKey, KeyedWrite>()
+  package var keptRecords = RecordTree<KeptRecord.Key, KeptRecord>()
+  package var purgeRecords = RecordTree<TableIdentity, PurgeRecord>()
 
   /// The kind of each tree above, in the order of the field numbers.
   package static let recordKinds: [any StateRecord.Type] = [
@@ -48,6 +50,7 @@ public struct ClusterSnapshot: Sendable {
     TxnRecord.self, SessionRecord.self, SessionReply.self, TableDescriptor.self,
     PlacementPolicy.self, PolicyAttachment.self, NodeAttributes.self, MetadataRecord.self,
     TxnStart.self, ClusterRecord.self, HostRecord.self, ShardLeadership.self, KeyedWrite.self,
+    KeptRecord.self, PurgeRecord.self,
   ]
 
   // Derived from the records above, and never encoded.
@@ -66,6 +69,9 @@ public struct ClusterSnapshot: Sendable {
 
   /// Nil until a `ClusterState` applies changes to this state.
   var shardRemovals: ShardRemovals?
+  /// The last entry in which a command of feature level 2 has followed a rule of level 3. A client
+  /// that knows only level 2 would replay it with another result.
+  var lastLaterRule = LogIndex.zero
 
   /// The state of a new, empty cluster.
   public init() {}

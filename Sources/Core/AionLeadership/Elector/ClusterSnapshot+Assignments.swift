@@ -3,14 +3,31 @@ import AionModel
 
 extension HostedShard {
   /// Whether the hosts report the positions of its replicas.
-  var isWatched: Bool { record.isBusy || present != voters }
+  var isWatched: Bool { record.isBusy || present != voters || !suspects.isEmpty }
 }
 
 extension ClusterSnapshot {
-  /// Nil if the node has no replica of the shard.
+  /// A hosted shard, also of a table that is dropped and kept.
+  func assignedShard(_ key: ShardKey) -> HostedShard? { hostedShard(key) ?? keptShard(key) }
+
+  func assignedTable(_ key: TableKey) -> TableDescriptor? { table(key) ?? kept(.table(key))?.table }
+
+  private func label(of table: TableDescriptor) -> TableLabel {
+    let database = database(table.key.database) ?? kept(.database(table.key.database))?.database
+    var label = TableLabel()
+    label.database = database?.name ?? ""
+    label.owner = database?.owner ?? ""
+    label.schema = table.schema
+    label.name = table.name
+    label.restored = cluster.restored
+    label.isKept = kept(.table(table.key)) != nil
+    return label
+  }
+
+  /// Nil if the node has no replica of the shard, or the shard is withheld.
   func assignment(of key: ShardKey, on node: NodeID) -> ShardAssignment? {
-    guard let shard = hostedShard(key), let replica = shard.replica(on: node),
-      let table = table(key.table)
+    guard let shard = assignedShard(key), !shard.record.guards.isWithheld,
+      let replica = shard.replica(on: node), let table = assignedTable(key.table)
     else { return nil }
     let leads = node == shard.leader.node && (shard.kind == .reported || isGranteeRunning(shard))
     var assignment = ShardAssignment(
@@ -34,7 +51,10 @@ extension ClusterSnapshot {
     assignment.origin = shard.record.origin
     assignment.wish = shard.kind == .reported ? shard.record.goal : nil
     assignment.revision = shard.record.revision
-    assignment.isWatched = shard.isWatched
+    assignment.label = label(of: table)
+    assignment.isSuspect = shard.suspects.contains(replica)
+    if case .split(let point)? = shard.record.goal { assignment.plannedSplit = point }
+    assignment.isWatched = shard.isWatched && !assignment.label.isKept
     assignment.isUrgent = shard.record.isBusy
     assignment.tableCreated = table.created
     return assignment

@@ -7,7 +7,7 @@ package struct HostedFindings: Sendable {
   /// The voters on live nodes that cannot acknowledge a write: each has lost its disk, its engine
   /// has failed, or its node runs no host.
   package var idleVoters: [(node: NodeID, duration: Duration?)] = []
-  /// The voters that have returned with another disk.
+  /// The voters that have lost their copies, or their disks.
   package var lostDisks: [NodeID] = []
   /// Whether too few voters have their disks for a majority, so that waiting does not help.
   package var needsForce = false
@@ -20,7 +20,7 @@ extension Elector {
     // A member that does not lead tracks nothing.
     if nodes.isEmpty { keys.formUnion(state.shardChanges().lazy.map(\.key)) }
     for (id, node) in nodes where state.isLive(id) && state.host(of: id) != nil && !hasHost(id) {
-      keys.formUnion(node.shards)
+      keys.formUnion(node.shards.filter { state.shard($0) != nil })
     }
     guard state.awaitsConfirmation else { return keys }
     for table in state.tables() where table.leadership == .granted {
@@ -63,22 +63,27 @@ extension Elector {
 extension ShardJudgement {
   fileprivate var findings: HostedFindings {
     var found = HostedFindings()
-    found.lostDisks = shard.lostVoters.map(\.node)
-    found.needsForce = !shard.isMajority(shard.present.contains)
+    guard !shard.record.guards.isWithheld else {
+      found.conditions = [leadership].compactMap(\.self)
+      return found
+    }
+    found.lostDisks = lostVoters.map(\.node)
+    found.needsForce = !shard.isMajority {
+      shard.present.contains($0) && loss(of: $0) ?? .doubtful == .doubtful
+    }
     // Such a seal ends without a majority.
     if case .sealed(_, let rule) = shard.record.stage, rule != .majority {
       found.needsForce = false
     }
+    if shard.record.guards.floor != nil, case .floor? = wait { found.needsForce = true }
     found.conditions = [leadership].compactMap(\.self)
     var durations: [NodeID: Duration] = [:]
     for node in found.lostDisks {
-      durations[node] = now - (elector.nodes[node]?.diskSeen ?? elector.start)
-      found.conditions.append(
-        ShardCondition(
-          .lostDisk, "\(node) has lost its disk", for: durations[node],
-          advice: "wait: the new disk votes once it has caught up"))
+      let condition = lostCopy(on: node)
+      durations[node] = condition.duration
+      found.conditions.append(condition)
     }
-    for last in problems where last.report.position == nil {
+    for last in problems where last.report.position == nil && last.report.loss == nil {
       durations[last.node] = durations[last.node] ?? now - last.since
       found.conditions.append(
         ShardCondition(
@@ -92,8 +97,36 @@ extension ShardJudgement {
     return found
   }
 
+  private func lostCopy(on node: NodeID) -> ShardCondition {
+    let present = shard.replica(on: node)
+    if let present, loss(of: present) != nil, let last = tracked[node] {
+      return ShardCondition(
+        .lostDisk, "\(node) does not count: \(last.report.problem ?? "")", for: now - last.since,
+        advice: state.keepsCopies ? "wait: it is filled again" : "aionctl upgrade --apply")
+    }
+    guard present?.placing == state.host(of: node)?.diskSince else {
+      return ShardCondition(
+        .lostDisk, "\(node) has lost its copy", for: age,
+        advice: "wait: the new copy votes once it has caught up")
+    }
+    return ShardCondition(
+      .lostDisk, "\(node) has lost its disk",
+      for: now - (elector.nodes[node]?.diskSeen ?? elector.start),
+      advice: "wait: the new disk votes once it has caught up")
+  }
+
   /// Nil if the leader serves, and no change is in progress.
   private var leadership: ShardCondition? {
+    if state.cluster.isBehindHosts {
+      return ShardCondition(
+        .unconfirmedRestore, "a host has seen a later version than the control plane's log has",
+        for: now - elector.start, advice: "start aiond on its newest directory, or with --restore")
+    }
+    if shard.record.guards.isWithheld, !state.awaitsConfirmation {
+      return ShardCondition(
+        .unconfirmedRestore, "since the restore it waits for the nodes that may hold it", for: age,
+        advice: "aionctl shards confirm")
+    }
     // Until the confirmation, the catalog records no election of a reported shard either.
     if state.awaitsConfirmation, shard.kind == .granted || tracked.leaderlessSince != nil {
       return ShardCondition(

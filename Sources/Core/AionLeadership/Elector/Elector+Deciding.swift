@@ -23,7 +23,7 @@ extension Elector {
     let isReview = now >= nextReview
     if isReview {
       nextReview = now + Self.reviewInterval
-      commands = reviewStops(at: now)
+      commands = reviewStops(at: now) + upkeepCommands(at: now)
       dirty.formUnion(shards.keys)
     }
     var choice = LeaderRanking(state, settings: settings)
@@ -35,6 +35,7 @@ extension Elector {
     var settled: [ShardKey] = []
     while commands.count + steps.count < Self.stepLimit, let key = unjudged.popFirst() {
       guard let judge = judge(of: key, at: now) else { continue }
+      if judge.shard.record.guards.isWithheld { hasWithheldShards = true }
       if isReview, judge.needsProbe { unasked.insert(judge.leader.node) }
       func step(_ action: ShardStep.Action) -> ShardStep {
         ShardStep(action, of: key, at: judge.shard.record.revision)

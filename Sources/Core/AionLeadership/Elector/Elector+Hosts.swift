@@ -1,5 +1,5 @@
 package import AionCatalog
-public import AionModel
+package import AionModel
 
 extension Elector {
   /// Notes a request that is answered with a lease, and its reports.
@@ -29,7 +29,7 @@ extension Elector {
       process.isLeaving = true
       nextReview = now
     }
-    process.stored = request.stored ?? process.stored
+    noteCopies(of: request, in: &process)
     tracked.process = process
     nodes[node] = tracked
     for report in request.reports where isNewest {
@@ -47,7 +47,7 @@ extension Elector {
   /// Whether the answer would tell the host something new.
   package func hasNews(for request: HostRequest) -> Bool {
     guard let tracked = nodes[request.node], request.round == round else { return true }
-    guard !state.awaitsConfirmation else { return false }
+    guard !state.awaitsConfirmation, !state.needsList(of: request.node) else { return false }
     return tracked.process?.known ?? .zero < tracked.floor || !tracked.changed.isEmpty
   }
 
@@ -57,7 +57,7 @@ extension Elector {
     guard case .live = heartbeat.standing, let tracked = nodes[request.node] else { return answer }
     answer.round = round
     answer.probed = probed
-    answer.awaitsConfirmation = state.awaitsConfirmation
+    answer.awaitsConfirmation = state.awaitsConfirmation || state.needsList(of: request.node)
     guard !answer.awaitsConfirmation else { return answer }
     // Another process may have registered while the request waited. Its grants are not for this
     // one.
@@ -67,32 +67,21 @@ extension Elector {
     else { return answer }
     answer.version = state.applied
     answer.since = process.known < tracked.floor ? nil : process.known
-    for key in answer.since == nil ? tracked.shards.sorted() : tracked.changed.keys.sorted() {
-      if let assignment = state.assignment(of: key, on: request.node) {
+    if state.keepsCopies { answer.mark = ClusterMark(cluster: cluster, longestLease: longestLease) }
+    let parked = state.parkedOrphans(on: request.node)
+    for key in answer.since == nil
+      ? tracked.shards.union(parked.keys).sorted() : tracked.changed.keys.sorted()
+    {
+      if let assignment = state.assignment(of: key, on: request.node) ?? parked[key] {
         answer.assignments.append(assignment)
-      } else {
+      } else if !tracked.shards.contains(key) {
         answer.removed.append(key)
       }
     }
+    for copy in process.traits.hasInventory ? process.stored ?? [] : []
+    where state.standing(of: copy, on: request.node) == .garbage {
+      answer.deletions[copy.shard] = copy.version
+    }
     return answer
-  }
-}
-
-extension Refusals {
-  /// The engine's directory has copies of shards, and the catalog does not know it for this node.
-  public static let foreignDisk = NamedRefusal("ZA019") { (node: NodeID) in
-    "the directory of node \(node) has replicas that this cluster does not know for it; check the "
-      + "node's name and the control plane's address, or start with an empty directory"
-  }
-}
-
-extension HostRequest {
-  /// A host drops each copy for which it has no assignment. So a catalog that is not its own must
-  /// never give it any.
-  package func checkDisk(in state: ClusterSnapshot) throws(ClusterError) {
-    let host = state.host(of: node)
-    guard
-      !bringsReplicas || state.awaitsConfirmation || [host?.disk, host?.formerDisk].contains(disk)
-    else { throw Refusals.foreignDisk(node) }
   }
 }

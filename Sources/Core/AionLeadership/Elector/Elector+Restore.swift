@@ -3,6 +3,15 @@ package import AionModel
 
 /// What the hosts hold, compared with a catalog that was restored.
 package struct RestoreSurvey: Sendable {
+  package enum Scope: Sendable {
+    /// Only the shards that are withheld. An unknown table may have been purged, so only an
+    /// operator adopts it.
+    case withheld
+    case all
+    /// Without the nodes that are silent.
+    case forced
+  }
+
   /// The nodes with hosts that have not told their copies.
   package var missing: [NodeID] = []
   /// The copies of shards that the catalog does not have. Confirming drops them.
@@ -24,13 +33,16 @@ extension Elector {
     state.hostRecords.elements.allSatisfy { now >= start + $0.value.record.longestLease.duration }
   }
 
-  package func restoreSurvey() -> RestoreSurvey {
+  package func restoreSurvey(_ scope: RestoreSurvey.Scope) -> RestoreSurvey {
+    state.keepsCopies ? AdoptionPlanner(self, scope).survey() : surveyWithoutAdoption()
+  }
+
+  /// Below feature level 3, which has no commands for adopting.
+  private func surveyWithoutAdoption() -> RestoreSurvey {
     var survey = RestoreSurvey()
-    var copies: [ShardKey: [(node: NodeID, copy: StoredReplica)]] = [:]
+    var copies: [ShardKey: [(node: NodeID, copy: HeldCopy)]] = [:]
     for (node, _) in state.hostRecords.elements {
-      guard let process = nodes[node]?.process, let stored = process.stored,
-        state.hostProcess(of: node) == process.registration
-      else {
+      guard let stored = listedCopies(on: node) else {
         survey.missing.append(node)
         continue
       }
@@ -68,11 +80,7 @@ extension Elector {
         if let found = shard.difference(from: held) { survey.differences.append(found) }
       }
     }
-    survey.batches =
-      stride(from: 0, to: steps.count, by: 4_096).map {
-        CommandBatch(Array(steps[$0...].prefix(4_096)))
-      }
-      + [CommandBatch(.confirmRestore)]
+    survey.batches = steps.inBatches + [CommandBatch(.confirmRestore)]
     return survey
   }
 }
@@ -88,13 +96,20 @@ extension ClusterSnapshot {
 }
 
 extension HostedShard {
-  fileprivate func difference(
-    from held: [(node: NodeID, copy: StoredReplica)]
+  func difference(
+    from held: [(node: NodeID, copy: HeldCopy)]
   ) -> RestoreComparison.Finding? {
     guard let newest = held.map(\.copy.position.epoch).max() else { return .notHeld(key) }
     guard newest > leader.leaseEpoch || held.map(\.node) != present.map(\.node) else { return nil }
     return .changed(
       key, now: .init(held.map(\.node), at: newest),
       inBackup: .init(present.map(\.node), at: leader.leaseEpoch))
+  }
+}
+
+extension [Command] {
+  /// For commands that need not apply together.
+  package var inBatches: [CommandBatch] {
+    stride(from: 0, to: count, by: 4_096).map { CommandBatch(Array(self[$0...].prefix(4_096))) }
   }
 }

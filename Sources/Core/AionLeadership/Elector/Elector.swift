@@ -21,6 +21,15 @@ package struct Elector: Sendable {
   /// The nodes whose stop is being checked, and until when their shards report.
   var probeEnds: [NodeID: Instant] = [:]
   var round: UInt64
+  /// A list of copies from before this round may have only the orphans.
+  var listRound: UInt64
+  /// As `ClusterSnapshot.longestLease`.
+  private(set) var longestLease: TimeToLive?
+  var upkeep: CopyUpkeep
+  /// The identity of this group, if it has one.
+  package var cluster: ClusterID?
+  /// Whether a withheld shard was seen since this was last cleared.
+  package var hasWithheldShards = false
   /// The nodes with news since `takeWoken`.
   var woken: Set<NodeID> = []
   var events: [ShardEvent] = []
@@ -40,6 +49,8 @@ package struct Elector: Sendable {
     nextReview = start
     var generator = SplitMix64(seed: term)
     round = generator.next() >> 1
+    listRound = round
+    upkeep = CopyUpkeep(next: start)
   }
 
   /// The nodes whose waiting requests should be answered, ascending.
@@ -75,7 +86,8 @@ extension Elector {
     let old = state
     state = new
     guard old.applied > .zero else { return begin(at: now) }
-    if old.awaitsConfirmation != new.awaitsConfirmation { woken.formUnion(nodes.keys) }
+    followRestore(since: old)
+    followKeptShards(since: old, at: now)
     guard old.placementEpoch != new.placementEpoch || old.catalogVersion != new.catalogVersion
     else { return }
     let stepped = new.differences(of: ShardLeadership.self, since: old).compactMap {
@@ -111,11 +123,56 @@ extension Elector {
         awaitClaim(to: key, at: now)
       }
     }
+    followNames(since: old, at: now)
     followNodes(since: old, at: now)
+  }
+
+  private mutating func followRestore(since old: ClusterSnapshot) {
+    guard
+      old.awaitsConfirmation != state.awaitsConfirmation
+        || old.cluster.restored != state.cluster.restored
+    else { return }
+    woken.formUnion(nodes.keys)
+    for node in nodes.keys { nodes[node]?.floor = state.applied }
+    guard !old.awaitsConfirmation else { return }
+    round += 1
+    listRound = round
+    for node in nodes.keys { nodes[node]?.process?.stored = nil }
+  }
+
+  private mutating func followKeptShards(since old: ClusterSnapshot, at now: Instant) {
+    guard !old.keptRecords.isEmpty || !state.keptRecords.isEmpty else { return }
+    for (before, after) in state.differences(of: KeptRecord.self, since: old) {
+      guard let key = (after ?? before)?.shard?.key else { continue }
+      for replica in old.keptShard(key)?.present ?? [] {
+        touch(key, on: replica.node)
+        nodes[replica.node]?.shards.remove(key)
+      }
+      place(key, at: now)
+    }
+  }
+
+  /// The inventories have the names.
+  private mutating func followNames(since old: ClusterSnapshot, at now: Instant) {
+    guard old.catalogVersion != state.catalogVersion else { return }
+    var tables: [TableDescriptor] = []
+    for case (let before?, let after?) in state.differences(of: TableDescriptor.self, since: old)
+    where before.qualifiedName != after.qualifiedName { tables.append(after) }
+    for case (let before?, let after?) in state.differences(of: DatabaseDescriptor.self, since: old)
+    where before.name != after.name || before.owner != after.owner {
+      tables += state.tables(in: after.id)
+    }
+    for table in tables where table.leadership != .recorded {
+      for (key, _) in state.run(of: table.key) { place(key, at: now) }
+    }
   }
 
   private mutating func begin(at now: Instant) {
     let fresh = TrackedNode(floor: state.applied)
+    longestLease = state.longestLease
+    for shard in state.keptShards() {
+      for replica in shard.present { nodes[replica.node, default: fresh].shards.insert(shard.key) }
+    }
     for table in state.tables() where table.leadership != .recorded {
       for (key, row) in state.run(of: table.key) {
         for placement in row.shard(key).placements {
@@ -130,6 +187,7 @@ extension Elector {
   private mutating func followNodes(since old: ClusterSnapshot, at now: Instant) {
     let described = state.differences(of: NodeDescriptor.self, since: old).map { ($1 ?? $0)?.id }
     let hosts = state.differences(of: HostRecord.self, since: old).map { ($1 ?? $0)?.key }
+    if !hosts.isEmpty { longestLease = state.longestLease }
     for node in Set((described + hosts).compactMap(\.self)) {
       woken.insert(node)
       if old.host(of: node)?.stop != state.host(of: node)?.stop { hasNewsForPlanners = true }
@@ -138,6 +196,9 @@ extension Elector {
         nodes[node]?.floor = state.applied
         nodes[node]?.changed = [:]
         for key in keys { awaitClaim(to: key, by: node, at: now) }
+      }
+      if old.host(of: node)?.details.listed != state.host(of: node)?.details.listed {
+        nodes[node]?.floor = state.applied
       }
       if old.host(of: node)?.disk != state.host(of: node)?.disk { nodes[node]?.diskSeen = now }
       let concernsPeers =
@@ -151,11 +212,9 @@ extension Elector {
 
   /// Tells the nodes of a shard that its assignments have changed.
   private mutating func place(_ key: ShardKey, at now: Instant) {
-    guard state.leadership(of: key.table) != .recorded, let shard = state.shard(key) else {
-      shards[key] = nil
-      return
-    }
-    for placement in shard.placements {
+    let live = state.leadership(of: key.table) == .recorded ? nil : state.shard(key)
+    if live == nil { shards[key] = nil }
+    for placement in (live ?? state.keptShard(key)?.shard)?.placements ?? [] {
       touch(key, on: placement.node)
       nodes[placement.node]?.shards.insert(key)
     }

@@ -27,6 +27,14 @@ package struct RestoreComparison: Hashable, Sendable {
     case split(ShardKey, at: [UInt8])
     case notHeld(ShardKey)
     case changed(ShardKey, now: Holders, inBackup: Holders)
+    /// It is not granted until these nodes bring their copies; none if no node is known to have
+    /// one.
+    case waiting(ShardKey, for: [NodeID])
+    /// It cannot be adopted, and its copies are kept.
+    case orphan(ShardKey)
+    case newTable(TableKey, name: String)
+    /// It is dropped in the backup, and was brought back since.
+    case undropped(TableKey)
   }
 
   private static let findingLimit = 1_000
@@ -60,7 +68,18 @@ extension RestoreComparison.Finding {
     switch self {
     case .missingNode(let node):
       "node \(node) has not told its replicas; it may have the newest writes"
-    case .unknownShard(let key): "shard \(key) is not in the backup; confirming drops its replicas"
+    case .unknownShard(let key):
+      "shard \(key) is not in the backup; confirming drops its replicas, unless you run "
+        + "aionctl upgrade --apply first"
+    case .waiting(let key, []):
+      "shard \(key) waits, because no node has a copy; start more nodes, drop its table, or force"
+    case .waiting(let key, let nodes):
+      "shard \(key) waits for the copies of \(nodes.names); force may lose writes"
+    case .orphan(let key): "shard \(key) cannot be adopted; its copies are kept as orphans"
+    case .newTable(let key, let name):
+      "table \(key) is newer than the backup, and is adopted as \(name), without its definition, "
+        + "policy and metadata"
+    case .undropped(let key): "table \(key) was brought back since the backup, and is so again"
     case .split(let key, let start): "shard \(key) was split off at 0x\(start.hexadecimal)"
     case .notHeld(let key): "shard \(key) is held by no node"
     case .changed(let key, let now, let backup):

@@ -22,8 +22,19 @@ extension ShardJudgement {
       guard let node = choice.best(of: nodes, for: shard.key.table, isLeaving: elector.isLeaving),
         let process = reporter(on: node)
       else { return .wait(.willingLeader) }
-      return .step(.grant(node, process: process, alone: alone))
+      guard alone, shard.record.guards.floor != nil, let floor = replicas.compactMap(position).max()
+      else { return .step(.grant(node, process: process, alone: alone)) }
+      return .step(.regroup(node, process: process, voters: newVoters(under: node), floor: floor))
     }
+  }
+
+  /// The voters that have answered, and other replicas in place of those that have not. They may
+  /// lack writes, so the leader's position becomes the floor of the next failover.
+  private func newVoters(under leader: NodeID) -> [NodeID] {
+    let ready = shard.present.filter { position(of: $0) != nil && $0.node != leader }.map(\.node)
+    let voters = shard.voters.map(\.node)
+    let ranked = [leader] + ready.filter(voters.contains) + ready.filter { !voters.contains($0) }
+    return ranked.prefix(voters.count).sorted()
   }
 
   /// A replica that has reported for the seal refuses the old leader, so its position is final.
@@ -42,7 +53,9 @@ extension ShardJudgement {
   private func candidates(by rule: ShardLeadership.SealRule) -> Candidates {
     let positions = shard.voters.compactMap(position).sorted()
     let majority = shard.voters.count / 2 + 1
-    let silent = shard.present.filter { position(of: $0) == nil }.map(\.node)
+    let silent = shard.present.filter { position(of: $0) == nil && loss(of: $0) == nil }.map(\.node)
+    let awaited = age < Limit.survivors ? silent.filter { state.hostProcess(of: $0) != nil } : []
+    let floor = shard.record.guards.floor
     let highest = shard.present.compactMap(position).max()
     let furthest = shard.present.filter { position(of: $0) == highest }
     switch rule {
@@ -50,24 +63,42 @@ extension ShardJudgement {
       // The voters of a backup may be out of date, so their majority proves nothing. The furthest
       // of all copies has every acknowledged write.
       let missing = holders.filter(silent.contains)
-      return missing.isEmpty ? .replicas(furthest, alone: true) : .unknown(.reports(missing))
-    case .survivor where positions.count < majority:
+      guard missing.isEmpty else { return .unknown(.reports(missing)) }
+      guard let highest, highest >= floor ?? .zero else { return .unknown(.floor(floor ?? .zero)) }
+      return .replicas(furthest, alone: true)
+    case .survivor where !awaited.isEmpty && !shard.learners.isEmpty:
+      return .unknown(.reports(awaited))
+    // After a restore, a learner may be far ahead of all voters.
+    case .survivor
+    where positions.count < majority || floor != nil || highest?.epoch != positions.last?.epoch:
       // Not safe: an operator has accepted that writes may be lost.
-      let missing = silent.filter { state.hostProcess(of: $0) != nil }
-      guard highest != nil, missing.isEmpty || age >= Limit.survivors else {
-        return .unknown(.reports(missing.isEmpty ? silent : missing))
+      guard highest != nil, awaited.isEmpty else {
+        return .unknown(.reports(awaited.isEmpty ? silent : awaited))
       }
       return .replicas(furthest, alone: true)
     case .majority, .survivor:
       guard positions.count >= majority else {
         let intact = shard.voters.filter(shard.present.contains).map(\.node)
         return .unknown(
-          .majority(silent: intact.filter(silent.contains), lost: shard.lostVoters.map(\.node)))
+          .majority(silent: intact.filter(silent.contains), lost: lostVoters.map(\.node)))
       }
       // An acknowledged write is on a majority, and two majorities share a voter. So a voter that
       // is as far as each voter of some majority has the write. If three voters report 40, 41 and
       // 42, the one at 41 may lead, too: entry 42 is on one voter, and was never acknowledged.
-      let needed = positions[majority - 1]
+      var needed = positions[majority - 1]
+      // A node without an inventory reports a lost copy as an empty one.
+      if shard.voters.contains(where: {
+        position(of: $0) == .zero && elector.process(of: $0.node)?.traits.hasInventory != true
+      }) {
+        guard !shard.voters.contains(where: { awaited.contains($0.node) }) else {
+          return .unknown(.reports(awaited))
+        }
+        needed = positions[positions.count - 1]
+      }
+      if let floor {
+        guard positions.contains(where: { $0 >= floor }) else { return .unknown(.floor(floor)) }
+        needed = max(needed, floor)
+      }
       return .replicas(
         shard.voters.filter { position(of: $0).map { $0 >= needed } == true }, alone: false)
     }
@@ -80,9 +111,13 @@ extension ShardJudgement {
   private func isOldLeaseOver(
     sealedAt epoch: GrantEpoch, _ rule: ShardLeadership.SealRule
   ) -> Bool {
+    // That lease was given before the seal: by a replaced group, or for a table that was dropped.
+    if let foreign = shard.record.guards.foreignLease { return age >= foreign.duration }
     // After a restore, any node may hold a lease from the old group. That group has stopped before
     // this leader began.
-    if case .holders = rule { return elector.hasOutlastedAllLeases(at: now) }
+    if case .holders = rule, shard.record.guards.floor == nil {
+      return elector.hasOutlastedAllLeases(at: now)
+    }
     // Only hosts get leases, and a node with a replica keeps the record of its host.
     guard let longest = state.host(of: leader.node)?.longestLease.duration else { return true }
     // Each answer since the seal includes the seal, and a host takes that before it extends its

@@ -16,6 +16,9 @@ extension ShardJudgement {
       guard (try? state.splitPoint(of: shard.key, asked: point)) != nil else {
         return .step(.cancel(reason: "its table has too many shards"))
       }
+      if let splitRefusal { return .step(.cancel(reason: splitRefusal)) }
+      let unheard = shard.present.filter { report(of: $0) == nil && elector.hasHost($0.node) }
+      if !unheard.isEmpty, age < Limit.lastEntries { return .wait(.reports(unheard.map(\.node))) }
       return shard.isMajority(isCaughtUp)
         ? .step(.revoke(for: leader.node, returns: false))
         : wait(for: shard.voters.filter { !isCaughtUp($0) }.map(\.node), atMost: Limit.voter)
@@ -24,6 +27,18 @@ extension ShardJudgement {
       guard !returned.isEmpty, shard.isMajority(isCaughtUp) else { return returnOfLeader }
       return .step(.beginVoters((shard.voters + returned).sorted { $0.node < $1.node }))
     }
+  }
+
+  var splitRefusal: String? {
+    for replica in shard.present {
+      if elector.process(of: replica.node)?.traits.splits == false {
+        return "the engine on \(replica.node) does not split"
+      }
+      if let reason = report(of: replica)?.splitRefusal {
+        return "the engine on \(replica.node) refuses the split: \(reason)"
+      }
+    }
+    return nil
   }
 
   /// The caught-up learners that were placed with their table while their nodes were away, as far
@@ -60,6 +75,12 @@ extension ShardJudgement {
       // A step that does nothing would be proposed again at every review.
       let step = ShardStep.Action.elected(node, voters: voters, term: election.term)
       return state.allows(step, of: shard) ? .step(step) : .wait(.validElection(node))
+    }
+    // The leader knows the wish, and has not promoted them.
+    if state.keepsCopies, !shard.unwantedLearners.isEmpty,
+      report(of: leader)?.election?.term == shard.record.term
+    {
+      return .step(.dropLearners)
     }
     // Planners leave a shard with a wish alone, so a hopeless wish would hold up its repair.
     if let node = neededForWish.first(where: isAbsent) {

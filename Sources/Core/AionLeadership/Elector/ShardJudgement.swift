@@ -21,19 +21,23 @@ struct ShardJudgement {
     case sibling(ShardID)
     case engine
     case validElection(NodeID)
+    case adoption
+    case floor(ReplicaPosition)
 
     var description: String {
       switch self {
       case .reports(let nodes): "for the reports of \(nodes.names)"
       case .majority(let silent, let lost):
         "for a majority of its voters" + (silent.isEmpty ? "" : "; no report from \(silent.names)")
-          + (lost.isEmpty ? "" : "; another disk in \(lost.names)")
+          + (lost.isEmpty ? "" : "; no copy on \(lost.names)")
 
       case .catchingUp(let nodes): "for \(nodes.names) to catch up"
       case .lease(let node): "for the lease of \(node) to end"
       case .willingLeader: "for a replica that is far enough, is live and does not decline"
       case .confirmation(let node): "for \(node) to have an entry acknowledged"
       case .sibling(let shard): "until a majority has the first entry of \(shard)"
+      case .adoption: "for the nodes that may hold it"
+      case .floor(let position): "for the copy that was at \(position)"
       case .engine: "for its engine to elect"
       case .validElection(let node):
         "for \(node) to report at most \(Limits.placementsPerShard) replicas, learners included"
@@ -75,7 +79,9 @@ struct ShardJudgement {
   }
 
   func verdict(choosing choice: inout LeaderRanking) -> Verdict {
+    if shard.record.guards.isWithheld { return .wait(.adoption) }
     guard shard.kind == .granted else { return reported(&choice) }
+    if let repair { return .step(repair) }
     // The narrowed shard's next entry deletes the rows that have moved. Until a majority has the
     // sibling's first entry, those rows may be needed to derive the sibling again.
     if let sibling = shard.record.sibling { return .wait(.sibling(sibling)) }
@@ -93,6 +99,9 @@ struct ShardJudgement {
       return age < Limit.bothMajorities
         ? .wait(.confirmation(leader.node))
         : .step(.cancel(reason: "no entry was acknowledged by both majorities in time"))
+    case .serving where shard.record.guards.floor != nil:
+      return report(of: leader)?.isConfirmed == true
+        ? .step(.settle) : .wait(.confirmation(leader.node))
     case .serving where shard.record.origin != nil:
       return report(of: leader)?.isConfirmed == true
         ? .step(.finishSplit) : .wait(.confirmation(leader.node))
@@ -116,6 +125,7 @@ struct ShardJudgement {
 
   func isCaughtUp(_ replica: ShardReplica) -> Bool {
     guard reporter(on: replica.node) != nil, let position = report(of: replica)?.position,
+      !shard.suspects.contains(replica),
       report(of: leader)?.position != nil, let target = tracked.catchUpTarget(at: now)
     else { return false }
     return position >= target
@@ -141,7 +151,9 @@ struct ShardJudgement {
   /// Whether the leader of a reported shard has not said by itself whether it still leads. Nodes in
   /// other languages may report only when they are asked.
   var needsProbe: Bool {
-    guard shard.kind == .reported, let since = tracked.leaderlessSince else { return false }
+    guard shard.kind == .reported, !shard.record.guards.isWithheld,
+      let since = tracked.leaderlessSince
+    else { return false }
     return now - since >= Limit.lastEntries && reporter(on: leader.node) == nil
       && state.hostProcess(of: leader.node) != nil
   }
@@ -161,7 +173,7 @@ struct ShardJudgement {
     }
     return shard.present.contains(leader)
       ? .seal(.newProcess, reason: "its leader \(leader.node) has another process")
-      : .seal(.newDisk, reason: "its leader \(leader.node) has another disk")
+      : .seal(.newDisk, reason: "its leader \(leader.node) has lost its copy")
   }
 }
 
@@ -180,6 +192,7 @@ extension ShardJudgement {
     }
     func hasAll(_ voter: ShardReplica) -> Bool { report(of: voter)?.position == last }
     if target == leader.node {
+      if splitRefusal != nil { return .step(.grant(leader.node, process: own, alone: false)) }
       if age < Limit.oldLeader, shard.isMajority(hasAll) { return .step(.divide(at: last)) }
     } else if let voter = shard.voters.first(where: { $0.node == target }), hasAll(voter),
       shard.present.contains(voter), isWilling(target), let process = reporter(on: target)

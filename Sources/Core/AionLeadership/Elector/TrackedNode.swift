@@ -5,7 +5,7 @@ import AionModel
 struct TrackedNode: Sendable {
   typealias Instant = Elector.Instant
 
-  /// The hosted shards with a replica on the node.
+  /// The hosted shards with a replica on the node, kept and withheld ones included.
   var shards: Set<ShardKey> = []
   /// When each assignment has changed that the host is not known to have.
   var changed: [ShardKey: LogIndex] = [:]
@@ -28,7 +28,11 @@ struct TrackedNode: Sendable {
     /// Of the newest request with reports.
     var sequence: UInt64 = 0
     var isLeaving = false
-    var stored: [StoredReplica]?
+    var stored: [HeldCopy]?
+    var traits = HostTraits()
+    var longestLease: TimeToLive?
+    /// It has deleted the copies of all tables that were purged through this version.
+    var tidied = LogIndex.zero
   }
 
   /// When the leases end that this leader has given to any other registration than this one.

@@ -39,6 +39,8 @@ public struct ShardAssignment: Hashable, Sendable {
   public var origin: ShardOrigin?
   /// With reported leadership: the leader or the replicas that the control plane would like.
   public var wish: ShardGoal?
+  /// Where the shard is about to be split, unless `ShardStatus.splitRefusal` forbids it.
+  public var plannedSplit: [UInt8]?
 
   /// Reports name it.
   package var revision = LogIndex.zero
@@ -48,6 +50,9 @@ public struct ShardAssignment: Hashable, Sendable {
   package var isUrgent = false
   /// As `TableDescriptor.created`.
   package var tableCreated = LogIndex.zero
+  package var label = TableLabel()
+  /// Whether the copy is to be rebuilt.
+  package var isSuspect = false
 
   /// An assignment without learners or a change in progress, as tests of an engine need one.
   public init(
@@ -63,4 +68,19 @@ public struct ShardAssignment: Hashable, Sendable {
     self.leader = leader
     self.voters = voters
   }
+}
+
+extension ShardAssignment {
+  /// Has an engine keep its copy, and do nothing with it. No leader counts the placing zero.
+  static func parking(
+    _ shard: ShardKey, on node: NodeID, routing: TableRouting, range: ShardRange,
+    at epoch: PlacementEpoch
+  ) -> ShardAssignment {
+    ShardAssignment(
+      shard: shard, routing: routing, range: range,
+      replica: ShardReplica(node: node, placing: .zero), duty: .follow, epoch: epoch, leader: nil,
+      voters: [])
+  }
+
+  var isVoter: Bool { voters.contains(replica) || nextVoters.contains(replica) }
 }

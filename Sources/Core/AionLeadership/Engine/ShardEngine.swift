@@ -6,14 +6,16 @@ public import AionModel
 /// Calls for different shards overlap; those for one shard do not. If a call throws, its error is
 /// shown by `aionctl shards why`, the shard gets another leader, and the call is repeated.
 public protocol ShardEngine: Sendable {
-  /// The copies on this node's disk.
+  /// The copies on this node's disk. One that is damaged is left out, or says so in its status; it
+  /// is never listed as a shorter log.
   func replicas() async throws -> [StoredReplica]
 
   /// Creates the replica if there is none, and puts the assignment in force. Returns without
   /// waiting for other nodes, once all entries that the replica has written or taken are on disk.
   func assign(_ assignment: ShardAssignment) async throws -> ShardStatus
 
-  /// Called often, but only while the control plane waits for the replica.
+  /// Called often, but only while the control plane waits for the replica, and until a new copy has
+  /// its first entry.
   func status(of shard: ShardKey) async throws -> ShardStatus
 
   /// Stops the replica and deletes its copy. There may be none.
@@ -30,6 +32,11 @@ public struct ShardStatus: Hashable, Sendable, Codable {
   public var objection: String?
   /// With reported leadership: set while this replica leads.
   public var election: ShardElection?
+  /// With granted leadership: why the copy cannot be trusted, such as a failed checksum. It counts
+  /// no more, and is dropped and filled again once a majority does without it.
+  public var damage: String?
+  /// Why the engine cannot carry out `ShardAssignment.plannedSplit`. The shard then stays whole.
+  public var splitRefusal: String?
 
   public init(
     position: ReplicaPosition, acknowledged: ReplicaPosition = .zero, objection: String? = nil,

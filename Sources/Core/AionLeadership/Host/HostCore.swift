@@ -15,7 +15,16 @@ package struct HostCore: Sendable {
   private var replicas: [ShardKey: HostedReplica] = [:]
   private var agenda = Agenda()
   private var unsent: Set<ShardKey> = []
-  private var stored: (replicas: [StoredReplica], isSent: Bool)?
+  private var stored: (replicas: [HeldCopy], isSent: Bool)?
+  private var orphans: Set<ShardKey> = []
+  private var condemned: Set<ShardKey> = []
+  private var unsaved: Set<ShardKey> = []
+  private var savedMark: ClusterMark?
+  private var saving: Inventory.Change?
+  /// After a save has failed: when to try again.
+  private var nextSave: Instant?
+  /// The last request from before the host has heard of a restore. The old group may answer it.
+  private var lastToOldGroup: UInt64 = 0
   private var probed: [NodeID] = []
   private var inFlight: [(request: HostRequest, sent: Instant)] = []
   /// After a request has failed: when to send the next one.
@@ -25,14 +34,26 @@ package struct HostCore: Sendable {
 
   private var timeToLive: Duration { template.heartbeat.timeToLive.duration }
 
+  private var isGranted: Bool { template.leadership == .granted }
+  private var mark: ClusterMark? { template.inventory?.mark }
+
   /// - Parameter request: Names the node, its process and its disk.
-  package init(_ request: HostRequest, holding copies: [StoredReplica]) {
+  package init(_ request: HostRequest, holding copies: [StoredReplica], inventory: Inventory) {
     template = request
-    template.bringsReplicas = !copies.isEmpty
-    for copy in copies {
-      replicas[copy.shard, default: HostedReplica()].epoch =
-        request.leadership == .granted ? copy.position.epoch : .zero
+    savedMark = inventory.mark
+    var summary = HostRequest.InventorySummary()
+    summary.mark = inventory.mark
+    let positions = Dictionary(copies.map { ($0.shard, $0.position) }) { $1 }
+    for key in Set(positions.keys).union(inventory.entries.keys) {
+      var replica = HostedReplica(isGranted: isGranted)
+      replica.saved = inventory.entries[key]
+      replica.copy = LocalCopy(replica.saved, at: positions[key], isGranted: isGranted)
+      replicas[key] = replica
+      let epoch = isGranted ? positions[key]?.epoch.index : nil
+      summary.highest = max(summary.highest, replica.saved?.version ?? .zero, epoch ?? .zero)
     }
+    template.inventory = summary
+    template.bringsReplicas = !replicas.isEmpty
   }
 
   /// The epoch whose leader may read from its own copy of the shard; nil without a lease.
@@ -41,7 +62,7 @@ package struct HostCore: Sendable {
   /// ends the lease even while the engine hangs, as `HostRequest.known` promises.
   package func leaseEpoch(of shard: ShardKey, at now: Instant) -> PlacementEpoch? {
     guard let wanted = replicas[shard]?.wanted, wanted.duty == .lead,
-      template.leadership == .granted, !hasEnded, lease.validFor(at: now) > .zero
+      replicas[shard]?.copy?.loss == nil, isGranted, !hasEnded, lease.validFor(at: now) > .zero
     else { return nil }
     return wanted.epoch
   }
@@ -70,8 +91,10 @@ package struct HostCore: Sendable {
   /// When `takeRequests` or `takeCalls` may have something again without another input.
   package var nextWake: Instant? {
     guard !hasEnded, lease.standing?.isFinal != true else { return nil }
-    return [agenda.next, inFlight.allSatisfy(\.request.waits) ? retry : nil].compactMap(\.self)
-      .min()
+    return [agenda.next, nextSave, inFlight.allSatisfy(\.request.waits) ? retry : nil].compactMap(
+      \.self
+    )
+    .min()
   }
 }
 
@@ -105,6 +128,8 @@ extension HostCore {
   private mutating func nextRequest() -> HostRequest {
     template.sequence += 1
     template.known = version
+    let unassigned = orphans.count + condemned.count
+    template.inventory?.unassigned = unassigned
     template.heartbeat.registration = lease.registration
     return template
   }
@@ -119,7 +144,12 @@ extension HostCore {
 
   /// Takes the assignments first, and only then extends the lease: they may revoke a grant.
   package mutating func handle(_ answer: HostAnswer, request sequence: UInt64, at now: Instant) {
+    // A late answer of the old group would change the facts that the host has listed.
+    guard sequence > lastToOldGroup || answer.version == .zero else {
+      return fail(request: sequence, at: now)
+    }
     guard let (request, sent) = takeInFlight(sequence) else { return }
+    if answer.awaitsConfirmation, !awaitsConfirmation { lastToOldGroup = template.sequence }
     guard case .live = answer.heartbeat.standing else {
       lease.handle(answer.heartbeat, sent: sent)
       unsent.formUnion(request.reports.lazy.map(\.shard))
@@ -131,6 +161,7 @@ extension HostCore {
     // Answers can overtake each other. An older one could bring back a revoked grant, and changes
     // since a version that the host lacks could omit a seal.
     if answer.version > version, answer.since ?? .zero <= version { take(answer, at: now) }
+    if answer.version == version { delete(answer.deletions, at: now) }
     lease.handle(answer.heartbeat, sent: sent)
     // Without assignments the answer vouches for no grant.
     if answer.version == .zero { lease.relinquish() }
@@ -158,17 +189,48 @@ extension HostCore {
   private mutating func take(_ answer: HostAnswer, at now: Instant) {
     version = answer.version
     template.bringsReplicas = false
-    let removed =
+    if let new = answer.mark { template.inventory?.mark = new }
+    let removed = Set(answer.removed)
+    let omitted =
       answer.since == nil
-      ? Array(Set(replicas.keys).subtracting(answer.assignments.lazy.map(\.shard))) : answer.removed
-    for key in removed where replicas[key] != nil {
+      ? Set(replicas.keys).subtracting(answer.assignments.lazy.map(\.shard)) : []
+    for key in removed.union(omitted) {
+      guard let replica = replicas[key] else { continue }
+      // The end of an assignment is evidence. That a catalog does not list a copy is none.
+      if mark == nil || removed.contains(key) && !replica.isOrphan {
+        replicas[key]?.copy?.condemn()
+      }
       replicas[key]?.want(nil, at: now)
-      agenda.set(key, to: now, now: now)
+      review(key, at: now)
     }
+    let fresh = HostedReplica(isGranted: isGranted)
     for assignment in answer.assignments {
-      replicas[assignment.shard, default: HostedReplica()].want(assignment, at: now)
-      agenda.set(assignment.shard, to: now, now: now)
+      replicas[assignment.shard, default: fresh].want(assignment, at: now)
+      review(assignment.shard, at: now)
     }
+  }
+
+  private mutating func delete(_ listed: [ShardKey: LogIndex], at now: Instant) {
+    for (key, version) in listed
+    where orphans.contains(key) && replicas[key]?.copy?.entry.version == version {
+      replicas[key]?.copy?.condemn()
+      replicas[key]?.refresh(at: now)
+      review(key, at: now)
+    }
+  }
+
+  /// Follows every change of a replica.
+  private mutating func review(_ key: ShardKey, at now: Instant) {
+    guard var replica = replicas.removeValue(forKey: key) else { return }
+    if replica.review(in: version, hasEvidence: mark != nil) { unsent.insert(key) }
+    if replica.copy?.entry != replica.saved { unsaved.insert(key) }
+    if replica.isOrphan != orphans.contains(key) {
+      orphans.formSymmetricDifference([key])
+      stored = nil
+    }
+    if replica.copy?.fate ?? .kept == .kept { condemned.remove(key) } else { condemned.insert(key) }
+    if !replica.isGone { replicas[key] = replica }
+    agenda.set(key, to: replica.due ?? replica.waitingSince, now: now)
   }
 
   private func isProbed(_ replica: HostedReplica) -> Bool {
@@ -179,35 +241,48 @@ extension HostCore {
 // MARK: - The engine
 
 extension HostCore {
-  private static let silence = "the engine does not answer"
+  private static let silence = "the engine or its disk does not answer"
   /// With more replicas that are not at rest, none is asked for its status in haste.
   private static let busyThreshold = 64
 
   package mutating func takeCalls(at now: Instant) -> [EngineCall] {
     var calls: [EngineCall] = []
     for key in hasEnded ? [] : agenda.take(at: now) {
-      if let call = replicas[key]?.beginCall(for: key, at: now) { calls.append(call) }
-      var next = replicas[key]?.due
-      if let since = replicas[key]?.running?.since {
+      if replicas[key]?.awaitsDerivation == true { inheritLoss(of: key, at: now) }
+      guard var replica = replicas.removeValue(forKey: key) else { continue }
+      if let call = replica.beginCall(for: key, on: template.node, at: now) { calls.append(call) }
+      var next = replica.due
+      if let since = replica.waitingSince {
         next = now < since + timeToLive ? since + timeToLive : nil
-        if next == nil, replicas[key]?.report?.problem != Self.silence {
-          replicas[key]?.fail(Self.silence)
+        if next == nil, replica.report?.problem != Self.silence {
+          replica.fail(Self.silence)
           unsent.insert(key)
         }
       }
+      replicas[key] = replica
       agenda.set(key, to: next, now: now)
     }
     return calls
   }
 
+  /// A split has counted on this node to derive the new shard. If it cannot, its empty copy must
+  /// not count either.
+  private mutating func inheritLoss(of key: ShardKey, at now: Instant) {
+    guard let origin = replicas[key]?.wanted?.origin,
+      replicas[ShardKey(table: key.table, shard: origin.shard)]?.copy?.loss != nil
+    else { return }
+    replicas[key]?.copy?.lose("the copy that it is split from is lost")
+    review(key, at: now)
+  }
+
   package mutating func finish(_ shard: ShardKey, _ outcome: EngineCall.Outcome, at now: Instant) {
-    guard var replica = replicas[shard] else { return }
+    guard var replica = replicas.removeValue(forKey: shard) else { return }
     let isBusy = agenda.count > Self.busyThreshold
     if replica.finish(outcome, at: now, isProbed: isProbed(replica), isBusy: isBusy) {
       unsent.insert(shard)
     }
-    replicas[shard] = replica.isGone ? nil : replica
-    agenda.set(shard, to: replica.due, now: now)
+    replicas[shard] = replica
+    review(shard, at: now)
   }
 
   /// The engine says that the status of a replica has changed.
@@ -218,9 +293,52 @@ extension HostCore {
   }
 
   /// Whether the control plane needs the engine's list of copies.
-  package var needsStoredReplicas: Bool { awaitsConfirmation && stored == nil }
+  package var needsStoredReplicas: Bool {
+    (awaitsConfirmation || !orphans.isEmpty) && stored == nil
+  }
 
-  package mutating func note(stored replicas: [StoredReplica]) { stored = (replicas, false) }
+  package mutating func note(stored copies: [StoredReplica]) {
+    let found = Dictionary(copies.map { ($0.shard, $0) }) { $1 }
+    let keys = awaitsConfirmation ? Set(replicas.keys).subtracting(condemned) : orphans
+    stored = (keys.sorted().compactMap { replicas[$0]?.copy?.listed(as: $0, found[$0]) }, false)
+  }
+}
+
+// MARK: - The inventory
+
+extension HostCore {
+  /// The next change to sync; one at a time, so that many shards share the next one.
+  package mutating func takeSave(at now: Instant) -> Inventory.Change? {
+    guard saving == nil, !hasEnded, nextSave ?? now <= now else { return nil }
+    nextSave = nil
+    guard !unsaved.isEmpty || mark != savedMark else { return nil }
+    var change = Inventory.Change(mark: mark)
+    change.entries = unsaved.sorted().map { ($0, replicas[$0]?.copy?.entry) }
+    unsaved = []
+    // Until the sync has ended, the disk may have either entry.
+    for (key, entry) in change.entries where replicas[key]?.saved?.facts != entry?.facts {
+      replicas[key]?.saved?.facts = nil
+    }
+    saving = change
+    return change
+  }
+
+  package mutating func finishSave(failure: String?, at now: Instant) {
+    guard let change = saving.take() else { return }
+    if failure == nil { savedMark = change.mark } else { nextSave = now + .milliseconds(500) }
+    let fresh = HostedReplica(isGranted: isGranted)
+    for (key, entry) in change.entries {
+      let waits = replicas[key]?.needsSave == true
+      if failure == nil {
+        replicas[key, default: fresh].saved = entry
+        if waits { replicas[key]?.refresh(at: now) }
+      } else if let failure, waits {
+        replicas[key]?.fail(failure)
+        unsent.insert(key)
+      }
+      review(key, at: now)
+    }
+  }
 }
 
 // MARK: - Invariants

@@ -19,8 +19,22 @@ package struct HostRequest: Hashable, Sendable {
   /// Whether the engine had copies when the process started, and no catalog has accepted them yet.
   package var bringsReplicas = false
   package var reports: [ReplicaReport] = []
-  /// All copies on the disk, while a restore is not confirmed.
-  package var stored: [StoredReplica]?
+  /// The copies without an assignment; all copies while a restore is not confirmed.
+  package var stored: [HeldCopy]?
+  /// Nil from a host of release 0.3.0.
+  package var inventory: InventorySummary?
+  /// Whether the engine can split a shard; nil if the host does not say.
+  package var splits: Bool?
+
+  package struct InventorySummary: Hashable, Sendable {
+    package var mark: ClusterMark?
+    /// The highest version or granted epoch on the disk when the process started.
+    package var highest = LogIndex.zero
+    /// The copies without an assignment, including those that are being deleted.
+    package var unassigned = 0
+
+    package init() {}
+  }
 
   /// The most reports in one request.
   package static let reportLimit = 8_192
@@ -33,6 +47,8 @@ package struct HostRequest: Hashable, Sendable {
 
   package var node: NodeID { heartbeat.node }
   package var longestWait: Duration { waits ? heartbeat.timeToLive.duration / 4 : .zero }
+
+  package var traits: HostTraits { HostTraits(hasInventory: inventory != nil, splits: splits) }
 
   package var identity: HostIdentity {
     HostIdentity(node: node, agent: heartbeat.agent, disk: disk, leadership: leadership)
@@ -52,12 +68,24 @@ package struct ReplicaReport: Hashable, Sendable {
   /// Why the engine has failed, or declines to lead.
   package var problem: String?
   package var election: ShardElection?
+  package var loss: CopyLoss?
+  package var splitRefusal: String?
 
   package init(shard: ShardKey, revision: LogIndex, placing: Placing) {
     self.shard = shard
     self.revision = revision
     self.placing = placing
   }
+}
+
+/// Why a replica does not count.
+package enum CopyLoss: UInt8, CaseIterable, Sendable {
+  /// The copy had entries, and is gone.
+  case missing = 1
+  /// The copy is there, and cannot be trusted.
+  case damaged = 2
+  /// The copy is not there, and may never have been.
+  case doubtful = 3
 }
 
 package struct HostAnswer: Hashable, Sendable {
@@ -74,6 +102,10 @@ package struct HostAnswer: Hashable, Sendable {
   /// The host reports the positions of the shards that it shares with these nodes.
   package var probed: [NodeID] = []
   package var awaitsConfirmation = false
+  /// The listed copies that may be deleted, each with `HeldCopy.version`.
+  package var deletions: [ShardKey: LogIndex] = [:]
+  /// From feature level 3 on, with assignments.
+  package var mark: ClusterMark?
 
   package init(_ heartbeat: HeartbeatAnswer) { self.heartbeat = heartbeat }
 }

@@ -13,7 +13,10 @@ public struct FeatureLevel: Identity {
   /// The level that every release knows. Every log begins with it.
   public static let first: FeatureLevel = 0
   /// The highest level that this release knows.
-  public static let newest: FeatureLevel = 2
+  public static let newest: FeatureLevel = 3
+
+  /// From this level on, copies are deleted only on evidence (Docs/Operating/Copies.md).
+  package static let keepsCopies: FeatureLevel = 3
 
   /// The features that the level adds, for people; nil for a level that this release does not know.
   public var summary: String? {
@@ -21,6 +24,7 @@ public struct FeatureLevel: Identity {
     case 0: "everything that release 0.1.0 does"
     case 1: "single shards can be removed, and databases restored under the ids that they had"
     case 2: "tables by name, stored policies and attributes of nodes, and the engine's metadata"
+    case 3: "drops can be undone, lost copies are noticed, and a restore keeps newer tables"
     default: nil
     }
   }

@@ -51,3 +51,12 @@ private func padded(_ number: Int, to width: Int) -> String {
   let digits = String(number)
   return String(repeating: "0", count: max(0, width - digits.count)) + digits
 }
+
+extension WallTime {
+  /// In whole seconds, and by a hundred years at most.
+  package func later(by time: Duration) -> WallTime {
+    let seconds = min(max(time.components.seconds, 0), 100 * 365 * 86_400)
+    return WallTime(
+      nanosecondsSince1970: (nanosecondsSince1970 / 1_000_000_000 + seconds) * 1_000_000_000)
+  }
+}

@@ -38,6 +38,8 @@ package struct ShardHealth: Hashable, Sendable, Codable {
     package var longestOutageSeconds = 0
     /// The same among granted shards, whose elections the control plane runs.
     package var longestGrantedOutageSeconds = 0
+    /// Copies, not shards.
+    package var orphans = 0
 
     package init() {}
 
@@ -49,7 +51,7 @@ package struct ShardHealth: Hashable, Sendable, Codable {
         ("withFailedEngine", \.withFailedEngine),
         ("waitingForMaintenance", \.waitingForMaintenance),
         ("longestOutageSeconds", \.longestOutageSeconds),
-        ("longestGrantedOutageSeconds", \.longestGrantedOutageSeconds),
+        ("longestGrantedOutageSeconds", \.longestGrantedOutageSeconds), ("orphans", \.orphans),
       ]
     }
   }

@@ -51,9 +51,18 @@ struct HostRules: Sendable {
 
 extension CommandBatch {
   /// Refuses replicas of a reported table on hosts with granted leadership, whose engines never
-  /// elect. The state machine cannot refuse them, because released logs may have such entries.
+  /// elect, and another address for a running host. The state machine cannot refuse them, because
+  /// released logs may have such entries.
   package func checkHosts(in current: @autoclosure () -> ClusterSnapshot) throws(ClusterError) {
     for command in commands {
+      // Clients and peers would call an address at which the host does not listen.
+      if case .upsertNode(let node) = command, node.isLive, case let state = current(),
+        state.hostProcess(of: node.id) != nil, let address = state.node(node.id)?.rpcEndpoint,
+        address != node.rpcEndpoint
+      {
+        throw Refusals.invalidArgument(
+          "node \(node.id) runs a host at \(address); restart that with the new address")
+      }
       for node in command.newReportedReplicas(in: current)
       where current().host(of: node)?.leadership == .granted {
         throw Refusals.invalidArgument(

@@ -160,6 +160,12 @@ extension ShardSurvey {
           + "aionctl maintenance DATABASE --apply"
       )
     }
+    if case let count = elector.orphans().count, count > 0 {
+      health.conditions?.orphans = count
+      health.warnings.append(
+        "the hosts keep \(count) copies that no shard needs; see aionctl shards orphans")
+    }
+    if state.cluster.isBehindHosts { health.warnings.append(Refusals.behindHosts(()).message) }
     if let failure = watch.stalled.passFailure {
       health.warnings.append("the last maintenance pass has failed: \(failure.message)")
     }

@@ -38,6 +38,8 @@ extension Supervisor {
     guard let admission = admissions.removeValue(forKey: id) else { return }
     let heartbeat = admission.heartbeat
     switch outcome {
+    case .success(let applied) where applied.index == state.cluster.restored:
+      output.events.append(.wentBack(heartbeat.node))
     case .success(let applied) where applied.hasChanges && heartbeat.isGoodbye:
       output.events.append(.departed(heartbeat.node))
       watch.makePassDue()

@@ -46,6 +46,8 @@ extension Supervisor {
     case surveyRestore
     /// `force`: although nodes are missing, or copies would be dropped.
     case confirmRestore(force: Bool, by: ChangeOrigin?)
+    /// Lists the orphans of a table, or of all.
+    case orphans(of: TableKey?, purge: Bool, by: ChangeOrigin?)
   }
 
   package enum Answer: Sendable {
@@ -53,6 +55,7 @@ extension Supervisor {
     case host(HostAnswer)
     case stopReserved
     case restore(RestoreComparison)
+    case orphans([Orphan])
   }
 
   /// The time and the catalog when a request arrived.
@@ -67,6 +70,8 @@ extension Supervisor {
     case watchedAgain(NodeID)
     /// A heartbeat of a node that is marked down, superseded or removed.
     case hopelessHeartbeat
+    /// The host of this node has shown that the catalog went back in time.
+    case wentBack(NodeID)
     /// All events of one kind that one input has shown; at least one.
     case shards(ShardEvent.Kind, [ShardEvent])
     /// A proposal for which no client waits has failed.
@@ -89,7 +94,7 @@ extension Supervisor {
     package func run() -> Input { .finished(request, work()) }
   }
 
-  /// The caller chooses a new one for each request.
+  /// The caller chooses a new one, above zero, for each request.
   package struct RequestID: Identity {
     package var rawValue: UInt64
     package init(rawValue: UInt64) { self.rawValue = rawValue }

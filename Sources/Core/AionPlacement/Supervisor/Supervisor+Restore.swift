@@ -3,11 +3,11 @@ import AionLeadership
 import AionModel
 
 extension Supervisor {
-  /// A confirmation takes two rounds if the first has to repeat splits. Each round is a survey,
-  /// and then its entries, one after the other.
+  /// Below feature level 3, a confirmation takes two rounds if the first has to repeat splits. Each
+  /// round is a survey, and then its entries, one after the other.
   struct PendingRestore: Sendable {
     let confirms: Bool
-    var isForced = false
+    var scope = RestoreSurvey.Scope.all
     var origin: ChangeOrigin?
     var roundsLeft = 2
     /// Of the first survey.
@@ -16,7 +16,10 @@ extension Supervisor {
   }
 
   mutating func beginRestore(_ id: RequestID, _ restore: PendingRestore) {
-    guard state.awaitsConfirmation else {
+    guard !state.cluster.isBehindHosts || restore.scope == .forced else {
+      return answer(id, .failure(Refusals.behindHosts(())))
+    }
+    guard state.awaitsConfirmation || state.cluster.restored > .zero else {
       return answer(id, .success(.restore(RestoreComparison(.notRestored))))
     }
     advanceRestore(id, restore)
@@ -24,9 +27,18 @@ extension Supervisor {
 
   mutating func continueRestore(_ id: RequestID, with survey: RestoreSurvey) {
     guard var restore = restores[id] else { return }
+    guard !survey.batches.isEmpty else {
+      var report = survey.report
+      report.stage = report.findings.isEmpty ? .notRestored : .confirmed
+      return answer(id, .success(.restore(report)))
+    }
     guard restore.confirms else { return answer(id, .success(.restore(survey.report))) }
     // In each round: a node that has restarted since the first may have the newest copy.
-    guard restore.isForced || survey.missing.isEmpty && survey.unknown.isEmpty else {
+    // From feature level 3 on, only the shards that need such a node wait for it.
+    guard
+      restore.scope == .forced || state.keepsCopies
+        || survey.missing.isEmpty && survey.unknown.isEmpty
+    else {
       let refusal = Refusals.invalidArgument(
         "the restore is not confirmed: \(survey.missing.count) nodes are missing, and "
           + "\(survey.unknown.count) unknown shards would be dropped; see aionctl shards confirm")
@@ -45,7 +57,7 @@ extension Supervisor {
 
   private mutating func advanceRestore(_ id: RequestID, _ restore: PendingRestore) {
     var restore = restore
-    if !state.awaitsConfirmation, var report = restore.report {
+    if !state.awaitsConfirmation, restore.batches.isEmpty, var report = restore.report {
       report.stage = .confirmed
       return answer(id, .success(.restore(report)))
     }
@@ -55,7 +67,10 @@ extension Supervisor {
     } else {
       guard restore.roundsLeft > 0 else { return answer(id, .failure(Refusals.unconfirmed(()))) }
       restore.roundsLeft -= 1
-      let job = Job(request: id) { [elector = watch.elector] in .survey(elector.restoreSurvey()) }
+      let job = Job(request: id) {
+        [elector = watch.elector.viewing(state), scope = restore.scope] in
+        .survey(elector.restoreSurvey(scope))
+      }
       output.jobs.append(job)
     }
     restores[id] = restore

@@ -1,6 +1,6 @@
 package import AionCatalog
 import AionLeadership
-import AionModel
+package import AionModel
 
 /// The supervision of nodes and shards by one leader of the control plane: it answers heartbeats,
 /// marks silent nodes down, runs elections, reserves stops, confirms a restore, and asks for
@@ -17,6 +17,7 @@ package struct Supervisor: Sendable {
     /// The limits for a node that registers.
     package var minimumTimeToLive = Duration.seconds(1)
     package var maximumTimeToLive = Duration.seconds(3_600)
+    package var cluster: ClusterID?
 
     package init(_ rules: MaintenanceRules) { self.rules = rules }
   }
@@ -27,6 +28,7 @@ package struct Supervisor: Sendable {
     case expiry(SilentNode)
     case lostRegistration(NodeID)
     case request(RequestID)
+    case purge
   }
 
   /// The pause after steps have failed, so that a full disk does not make the leader spin.
@@ -44,6 +46,10 @@ package struct Supervisor: Sendable {
   var held = HeldRequests()
   var stops: [RequestID: PendingStop] = [:]
   var restores: [RequestID: PendingRestore] = [:]
+  var purges: [RequestID: [Orphan]] = [:]
+  /// The wall time at an instant; nil if kept tables never expire.
+  let calendar: (time: WallTime, at: Instant)?
+  var nextUpkeep: Instant
   private var proposals: [ProposalID: (purpose: Purpose, batch: CommandBatch)] = [:]
   private var lastProposal: ProposalID = 0
   /// The earliest time for the next steps of shards; nil while steps are being proposed. One entry
@@ -56,10 +62,13 @@ package struct Supervisor: Sendable {
   /// - Parameters:
   ///   - seed: Differs for each leadership, also of a restored group.
   ///   - start: When the leadership began, or later.
-  package init(_ settings: Settings, seed: UInt64, from start: Instant) {
+  package init(_ settings: Settings, seed: UInt64, from start: Instant, wallTime: WallTime? = nil) {
     self.settings = settings
+    calendar = wallTime.map { ($0, start) }
+    nextUpkeep = start
     watch = ClusterWatch(
       settings.rules, from: start, longestLook: settings.lookInterval * 4, term: seed)
+    watch.elector.cluster = settings.cluster
     now = start
     output = Output(wake: start)
     stepsAllowed = start
@@ -101,6 +110,7 @@ package struct Supervisor: Sendable {
   /// Only a tick judges shards, so a request takes time for its own reports alone.
   private mutating func tick() {
     if nextLook <= now { checkNodes() }
+    if nextUpkeep <= now { keepUp() }
     if let due = nextSteps, due <= now, let steps = watch.elector.takeSteps(at: now) {
       stepsAllowed = nil
       propose(steps, for: .steps)
@@ -129,7 +139,10 @@ package struct Supervisor: Sendable {
     case .stop(let nodes, let limit, let origin): beginStop(id, of: nodes, for: limit, by: origin)
     case .surveyRestore: beginRestore(id, PendingRestore(confirms: false))
     case .confirmRestore(let force, let origin):
-      beginRestore(id, PendingRestore(confirms: true, isForced: force, origin: origin))
+      beginRestore(
+        id, PendingRestore(confirms: true, scope: force ? .forced : .all, origin: origin))
+    case .orphans(let table, let purges, let origin):
+      listOrphans(id, of: table, purging: purges, by: origin)
     }
   }
 
@@ -140,6 +153,7 @@ package struct Supervisor: Sendable {
       continueAdmission(request, after: outcome)
       continueStop(request, after: outcome)
       continueRestore(request, after: outcome)
+      if let orphans = purges[request] { answer(request, outcome.map { _ in .orphans(orphans) }) }
       return
     case (.steps, .success): stepsAllowed = now
     case (.steps, .failure): stepsAllowed = now + Self.retryInterval
@@ -150,7 +164,7 @@ package struct Supervisor: Sendable {
       // If the expiry may still be applied, the node gets no lease until it registers again.
       if !error.leavesChangeOpen { watch.settle(silent) }
     case (.lostRegistration(let node), .success): output.events.append(.watchedAgain(node))
-    case (.lostRegistration, .failure): break
+    case (.lostRegistration, .failure), (.purge, _): break
     }
     if case .failure(let error) = outcome { output.events.append(.failed(batch, error)) }
   }
@@ -195,7 +209,7 @@ package struct Supervisor: Sendable {
 
   mutating func answer(_ id: RequestID, _ answer: Result<Answer, ClusterError>) {
     forget(id)
-    output.answers.append((id, answer))
+    if id != Self.ownRequest { output.answers.append((id, answer)) }
   }
 
   private mutating func forget(_ id: RequestID) {
@@ -203,6 +217,7 @@ package struct Supervisor: Sendable {
     held.remove(id)
     stops[id] = nil
     restores[id] = nil
+    purges[id] = nil
   }
 
   /// Takes time for all shards, so only tests and simulators call it.

@@ -6,7 +6,7 @@ extension ClusterWatch {
 
   /// As `respond(to:arrival:in:)` for a heartbeat.
   ///
-  /// - Throws: `Refusals.foreignDisk`, `Refusals.needsFeatureLevel`.
+  /// - Throws: `Refusals.foreignDisk`, `Refusals.behindHosts`, `Refusals.needsFeatureLevel`.
   mutating func respond(
     to request: HostRequest, arrival: (time: Instant, state: ClusterSnapshot),
     in state: ClusterSnapshot, now: Instant
@@ -14,11 +14,16 @@ extension ClusterWatch {
     guard state.featureLevel >= HostRecord.kind.level else {
       throw .needsFeatureLevel(HostRecord.kind.level, current: state.featureLevel)
     }
-    try request.checkDisk(in: state)
+    if let warning = request.warning(to: state, of: elector.cluster) { return .propose([warning]) }
+    try request.checkDisk(in: state, of: elector.cluster)
     var heartbeat = request.heartbeat
     // The node may have joined after the backup was made.
-    if state.awaitsConfirmation, state.node(request.node) == nil { heartbeat.registration = nil }
-    let introduction = Command.registerHost(request.identity)
+    let isOfOldGroup =
+      request.inventory != nil && request.known > .zero && request.known < state.cluster.restored
+    if state.awaitsConfirmation || isOfOldGroup, state.node(request.node) == nil {
+      heartbeat.registration = nil
+    }
+    var introduction: Command { request.introduction(in: state) }
     switch respond(to: heartbeat, arrival: arrival, in: state) {
     case .retry: return .retry
     case .propose(let commands):
@@ -29,7 +34,9 @@ extension ClusterWatch {
       else {
         return .answer(answer)
       }
-      guard state.hostProcess(of: request.node) == registration else {
+      guard state.hostProcess(of: request.node) == registration,
+        !state.keepsCopies || state.host(of: request.node)?.details.traits == request.traits
+      else {
         return .propose([introduction])
       }
 

@@ -205,6 +205,7 @@ extension ClusterWatch {
           standing, registration: registration, isDraining: node?.isDraining ?? false,
           catalogVersion: state.catalogVersion, placementEpoch: state.placementEpoch))
     }
+    if node == nil, state.cluster.barredNodes.contains(heartbeat.node) { return answer(.removed) }
     // A heartbeat that its own goodbye has overtaken must not bring the node back.
     if !heartbeat.isGoodbye, departed[heartbeat.node] == heartbeat.agent {
       return answer(.departed)

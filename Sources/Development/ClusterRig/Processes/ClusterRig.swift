@@ -22,6 +22,7 @@ public final class ClusterRig: Sendable {
   private let settings: [String: String]
   private let state = Mutex(State())
   private let founders: Int
+  private let isRestored = Atomic(false)
   private let certificates: DevelopmentCertificates?
   /// The admin certificate of this process.
   private let clientFiles: TLSFiles?
@@ -137,9 +138,23 @@ extension ClusterRig {
 
   /// The same with another program, such as an earlier release.
   public func start(_ number: Int, running program: String) throws(RigFailure) {
+    try start(number, running: program, as: isFounder(number) ? founding : joining(number))
+  }
+
+  /// Ends all members, and founds a new group on a backup.
+  public func restore(from backup: String) throws(RigFailure) {
+    for number in numbers {
+      try kill(number)
+      try wipe(number)
+    }
+    isRestored.store(true, ordering: .relaxed)
+    try start(numbers[0], running: program, as: ["--restore", backup])
+    for number in numbers.dropFirst() { try start(number) }
+  }
+
+  private func start(_ number: Int, running program: String, as role: [String]) throws(RigFailure) {
     let node = try node(number)
-    var arguments = ["--heartbeat", "\(heartbeat.milliseconds)ms"] + options
-    arguments += isFounder(number) ? founding : joining(number)
+    let arguments = ["--heartbeat", "\(heartbeat.milliseconds)ms"] + options + role
     do { try node.start(program, arguments) } catch {
       throw .system("cannot start \(program): \(error)")
     }
@@ -151,12 +166,14 @@ extension ClusterRig {
   /// A lone founder with an empty directory would found a second group. So once there are other
   /// members, it is started to join them.
   func isFounder(_ number: Int) -> Bool {
-    number <= founders && (founders > 1 || !running.contains { $0 != number })
+    if isRestored.load(ordering: .relaxed) { return !running.contains { $0 != number } }
+    return number <= founders && (founders > 1 || !running.contains { $0 != number })
   }
 
   private var founding: [String] {
     let members = state.withLock { $0.founding.joined(separator: ",") }
-    return founders > 1 ? ["--initial-cluster", members] : []
+    return founders > 1 && !isRestored.load(ordering: .relaxed)
+      ? ["--initial-cluster", members] : []
   }
 
   private func joining(_ number: Int) -> [String] {

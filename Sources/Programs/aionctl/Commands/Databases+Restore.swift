@@ -15,6 +15,8 @@ extension Databases {
         rows are on the nodes, or in a backup of the database engine. Roles and everything else \
         stay as they are.
 
+        While the dropped database is still kept, this undoes the drop instead, with all rows.
+
         Nodes find their rows by the database's id. So the database keeps its old id unless \
         another database may have had it. In the cluster that the backup is of, it always keeps \
         the id once it was dropped there. Keeping the id needs feature level 1 (aionctl upgrade).
@@ -73,7 +75,9 @@ extension Databases {
             message: "\(error.message); or restore the database under a new id with --new-id")
         }
       }
-      for remark in remarks + plan.remarks { StandardError.print("aionctl: \(remark)") }
+      for remark in (plan.undoesDrop ? [] : remarks) + plan.remarks {
+        StandardError.print("aionctl: \(remark)")
+      }
       var sheet = Sheet("id", "name", "owner", "shards", "replicas")
       sheet.add(
         .number(UInt64(plan.database.id.rawValue)), .text(plan.database.name),
@@ -99,7 +103,10 @@ extension Databases {
             return
           }
           let drops: [Command] = [.dropDatabase(id), .dropIdleDatabase(id)]
-          if change.batch.commands.contains(where: { drops.contains($0) }) {
+          let isKept = change.batch.commands.contains {
+            if case .dropKeeping(.database(id), _) = $0 { true } else { false }
+          }
+          if isKept || change.batch.commands.contains(where: { drops.contains($0) }) {
             drop = (change, !hasChanged)
           }
           hasChanged = true
@@ -142,6 +149,15 @@ extension DatabaseRestoration {
   /// Warnings about everything that differs from the backup.
   fileprivate var remarks: [String] {
     var remarks: [String] = []
+    if undoesDrop {
+      remarks.append(
+        "the database is still kept, so it comes back as it was dropped, with its rows")
+    }
+    if let first = emptyTables.first {
+      let others = emptyTables.count > 1 ? " (and \(emptyTables.count - 1) more)" : ""
+      remarks.append(
+        "warning: table \(first.shown)\(others) comes back without rows: a backup has none")
+    }
     if database.id != oldID {
       remarks.append(
         "the database has a new id, \(database.id): nodes know what they have of it under \(oldID)")

@@ -8,7 +8,9 @@ struct Databases: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "databases",
     abstract: "Show and change databases.",
-    subcommands: [List.self, Create.self, Rename.self, Drop.self, Restore.self],
+    subcommands: [
+      List.self, Create.self, Rename.self, Drop.self, Undrop.self, Purge.self, Restore.self,
+    ],
     defaultSubcommand: List.self)
 
   typealias List = ListingCommand<DatabaseListing>
@@ -57,11 +59,13 @@ struct Databases: AsyncParsableCommand {
       abstract: "Drop a database with its tables, shards and metadata.",
       discussion: """
         Asks first if the database is not empty and the command was typed at a terminal. From \
-        feature level 2 on, an undecided transaction forbids it.
+        feature level 2 on, an undecided transaction forbids it. From level 3 on, the database is \
+        kept for nodes.keep_dropped, and aionctl databases undrop brings it back.
         """)
 
     @Argument(help: "Its name.") var name: String
     @Flag(name: .shortAndLong, help: "Do not ask.") var yes = false
+    @Flag(help: "Do not keep it: the nodes delete its rows at once.") var purge = false
     @OptionGroup var connection: Connection
 
     func run() async throws {
@@ -72,6 +76,9 @@ struct Databases: AsyncParsableCommand {
         {
           try Question.confirmDrop(
             of: "database \(name.shown) with \(contents.joined(separator: ", "))")
+        }
+        if !purge, try await plane.supports(.keepsCopies) {
+          return try await plane.dropKeeping(.database(id))
         }
         try await plane.propose(.dropIdleDatabase(id), orBelowItsLevel: .dropDatabase(id))
       }

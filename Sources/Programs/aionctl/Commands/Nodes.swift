@@ -26,6 +26,9 @@ struct Nodes: AsyncParsableCommand {
         are left, and what keeps them from moving away. When none is left, the node can be removed.
 
         ATTRIBUTES are those in the catalog; the setting node_attributes may add others.
+
+        HOST appears if a node runs one: inventory, or basic for a host that cannot tell a lost \
+        copy from an empty one, as in release 0.3.0.
         """)
 
     @OptionGroup var connection: Connection
@@ -49,6 +52,12 @@ struct Nodes: AsyncParsableCommand {
         let attributes = Dictionary(records.map { ($0.key, $0.attributes) }) { $1 }
         sheet.add(
           column: "attributes", nodes.map { .list((attributes[$0.id] ?? []).map(\.description)) })
+        let hosts =
+          status?.featureLevel ?? .first >= .keepsCopies ? try await plane.ask(HostQuery()) : []
+        let kinds = Dictionary(
+          hosts.map { ($0.key, $0.details.traits.hasInventory ? "inventory" : "basic") }
+        ) { $1 }
+        if !hosts.isEmpty { sheet.add(column: "host", nodes.map { Sheet.Cell(kinds[$0.id]) }) }
         return sheet
       }
     }
@@ -153,9 +162,16 @@ struct Nodes: AsyncParsableCommand {
       abstract: "Remove a node that has no replicas.")
 
     @Argument(help: "Its name.", transform: { try NodeID($0) }) var node: NodeID
+    @Flag(help: "Refuse its processes, until aionctl nodes add names it again.") var keepOut = false
     @OptionGroup var connection: Connection
 
-    func run() async throws { try await connection.run { try await $0.removeNode(node) } }
+    func run() async throws {
+      let command: Command = keepOut ? .barNode(node) : .removeNode(node)
+      try await connection.run { plane in
+        try await plane.caution(command, asks: false)
+        _ = try await plane.propose(command)
+      }
+    }
   }
 }
 

@@ -78,13 +78,17 @@ struct Policies: AsyncParsableCommand {
       transform: { try NodeAttributeConstraint(argument: $0) })
     var prefer: [NodeAttributeConstraint] = []
     @Flag(help: "Store it even if the live nodes cannot satisfy it.") var accept = false
+    @Flag(name: .shortAndLong, help: "Do not ask.") var yes = false
     @OptionGroup var connection: Connection
 
     func run() async throws {
       let policy = PlacementPolicy(
         name: name, voters: voters, requiredAttributes: require, spreadAttributes: spread,
         leasePreferences: prefer)
-      try await connection.run { try await $0.setPolicy(policy, accepting: accept) }
+      try await connection.run { plane in
+        try await plane.caution(.setPolicy(policy), asks: !yes)
+        try await plane.setPolicy(policy, accepting: accept)
+      }
     }
   }
 
@@ -130,6 +134,7 @@ struct Policies: AsyncParsableCommand {
   struct Target: ParsableArguments {
     @Argument(help: "A database, shop, or a table, shop.orders.") var object: String?
     @Flag(help: "The whole cluster.") var cluster = false
+    @Flag(name: .shortAndLong, help: "Do not ask.") var yes = false
 
     func validate() throws {
       guard cluster == (object == nil) else {
@@ -138,7 +143,9 @@ struct Policies: AsyncParsableCommand {
     }
 
     func attach(_ policy: String?, on plane: RemoteControlPlane) async throws {
-      try await plane.attachPolicy(policy, to: try await resolved(on: plane))
+      let target = try await resolved(on: plane)
+      try await plane.caution(.attachPolicy(policy, to: target), asks: !yes)
+      try await plane.attachPolicy(policy, to: target)
       try? await plane.leadersStatus().warnIfNothingMoves()
     }
 

@@ -1,4 +1,5 @@
 import AionCatalog
+import AionLeadership
 import AionModel
 import AionOutput
 import AionRPC
@@ -8,43 +9,74 @@ extension Shards {
   struct Recover: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
       commandName: "recover",
-      abstract: "Let a granted shard go on without a majority of its voters.",
+      abstract: "Let granted shards go on without a majority of their voters.",
       discussion: """
         The furthest replica that answers becomes the only voter; maintenance then adds others. \
         Acknowledged writes that only the missing voters have are lost. If a majority answers \
         after all, this is an ordinary failover. Without --force it only shows what the shard \
         waits for, and ends with 1.
+
+        For a table or a database it takes all their sealed shards. WRITES says for each whether \
+        writes may be lost. After a restore, the live holders stay voters.
         """)
 
-    @Argument(help: ShardName.help) var shard: ShardName
+    @Argument(help: "A shard, shop.orders/7; a table, shop.orders; or a database, shop.") var shard:
+      String
     @Flag(help: "Accept that writes may be lost.") var force = false
     @OptionGroup var connection: Connection
 
     func run() async throws {
       try await connection.show { plane in
-        let key = try await plane.key(of: shard)
-        func find() async throws -> [ShardDescriptor] {
-          try await plane.shards(of: key.table).filter { $0.key == key }
+        let before = try await plane.snapshot()
+        let keys = try await keys(in: before, on: plane)
+        func sheet(in state: ClusterSnapshot) -> Sheet {
+          let shards = keys.compactMap(state.shard)
+          var sheet = Shards.sheet(of: shards)
+          sheet.add(
+            column: "writes", shards.map { before.mayLoseWrites($0.key) ? "may be lost" : "safe" })
+          return sheet
         }
-        guard force else {
-          for note in try await plane.forecast(.shard(key)).notes {
+        guard force || keys.isEmpty else {
+          for note in keys.count == 1 ? try await plane.forecast(.shard(keys[0])).notes : [] {
             StandardError.print(note.shown)
           }
+          connection.printing.print(sheet(in: before))
           StandardError.print("aionctl: nothing was changed; --force may lose acknowledged writes")
           throw ExitCode(1)
         }
-        let before = try await find().flatMap(\.voters).map(\.node)
-        try await plane.complete(.survivor, of: key)
-        let after = try await find()
-        if case let voters = after.flatMap(\.voters), voters.count == 1, before.count > 1 {
-          let others = before.filter { $0 != voters[0].node }.map(\.name).joined(separator: ", ")
-          StandardError.print(
-            "aionctl: warning: writes that \(others.shown) had, "
-              + "and \(voters[0].node) did not, are lost"
-          )
+        for batch in keys.map({ Command.changeShard($0, to: .survivor) }).inBatches {
+          _ = try await plane.propose(batch)
         }
-        return Shards.sheet(of: after)
+        for key in keys { try await plane.waitUntilAtRest(key) }
+        let after = try await plane.snapshot()
+        for key in keys { warn(from: before.shard(key), to: after.shard(key)) }
+        return sheet(in: after)
       }
+    }
+
+    private func keys(
+      in state: ClusterSnapshot, on plane: RemoteControlPlane
+    ) async throws -> [ShardKey] {
+      if let one = ShardName(argument: shard) { return [try await plane.key(of: one)] }
+      // A narrowed shard goes on once its sibling does.
+      let sealed = state.shardChanges().filter {
+        $0.seal != nil && ($0.sibling == nil || $0.guards.isWithheld)
+      }.map(\.key)
+      if let name = TableName(argument: shard) {
+        let table = try await plane.key(of: name)
+        return sealed.filter { $0.table == table }
+      }
+      let database = try await plane.id(of: DatabaseReference(argument: shard))
+      return sealed.filter { $0.database == database }
+    }
+
+    private func warn(from old: ShardDescriptor?, to new: ShardDescriptor?) {
+      guard let old, let new, old.voters.count > 1, new.voters.count == 1,
+        let leader = new.leader?.node
+      else { return }
+      let others = old.voters.map(\.node).filter { $0 != leader }.names
+      StandardError.print(
+        "aionctl: warning: writes that \(others.shown) had, and \(leader) did not, are lost")
     }
   }
 
@@ -54,12 +86,13 @@ extension Shards {
       abstract: "After a restore, compare the catalog with the hosts, and let it grant again.",
       discussion: """
         Shows the nodes that are missing, and the shards that are held elsewhere or at newer \
-        epochs than in the backup. --apply repeats the splits since the backup, seals each shard \
-        on all its holders, and grants it to the furthest.
+        epochs than in the backup. --apply adopts the tables, splits and moves since the backup. \
+        Each shard is granted once the nodes that may hold it have answered. Run it again for the \
+        tables of nodes that come late.
         """)
 
     @Flag(help: "Confirm the restore.") var apply = false
-    @Flag(help: "Also if nodes are missing, or unknown shards are dropped. Writes may be lost.")
+    @Flag(help: "Do not wait for nodes that are down. Writes may be lost.")
     var force = false
     @OptionGroup var connection: Connection
 
@@ -134,5 +167,18 @@ extension RemoteControlPlane {
   func leadership(of table: TableKey) async throws(ClusterError) -> LeadershipKind {
     guard try await supports(TableDescriptor.kind.level) else { return .recorded }
     return try await self.table(table)?.leadership ?? .recorded
+  }
+}
+
+extension ClusterSnapshot {
+  /// Whether force would have to do without a majority of intact voters.
+  fileprivate func mayLoseWrites(_ key: ShardKey) -> Bool {
+    guard let shard = hostedShard(key) else { return false }
+    if case .sealed(_, .holders) = shard.record.stage { return true }
+    return shard.record.guards.isWithheld || shard.record.guards.floor != nil
+      || !shard.isMajority {
+        shard.present.contains($0) && !shard.suspects.contains($0)
+          && hostProcess(of: $0.node) != nil
+      }
   }
 }

@@ -10,7 +10,7 @@ struct Shards: AsyncParsableCommand {
     abstract: "Show and change shards and their replicas.",
     subcommands: [
       List.self, Show.self, Why.self, Place.self, Lead.self, Split.self, Remove.self, Recover.self,
-      Confirm.self,
+      Confirm.self, Rebuild.self, Orphans.self,
     ],
     defaultSubcommand: List.self)
 
@@ -73,6 +73,7 @@ struct Shards: AsyncParsableCommand {
       help: "Its replicas, node:leader, node:follower or node:learner.",
       transform: { try PlacementName($0) })
     var replicas: [PlacementName]
+    @Flag(name: .shortAndLong, help: "Do not ask.") var yes = false
     @OptionGroup var connection: Connection
 
     func run() async throws {
@@ -85,8 +86,10 @@ struct Shards: AsyncParsableCommand {
           throw ClusterError.unknownDatabase(.id(key.database))
         }
         guard try await plane.leadership(of: key.table) == .recorded else {
+          try await plane.caution(.changeShard(key, to: .placements(placements)), asks: !yes)
           return try await plane.complete(.placements(placements), of: key)
         }
+        try await plane.caution(.updatePlacement(key, to: placements), asks: !yes)
         let (nodes, before) = (try await plane.nodes(), try await plane.shards(of: key.table))
         if try await plane.supports(TableDescriptor.kind.level),
           try await plane.table(key.table) != nil,

@@ -15,7 +15,7 @@ struct Tables: AsyncParsableCommand {
       """,
     subcommands: [
       List.self, Show.self, Create.self, Adopt.self, Rename.self, Definition.self, Alter.self,
-      Drop.self,
+      Drop.self, Dropped.self, Undrop.self, Purge.self,
     ], defaultSubcommand: List.self)
 
   struct List: AsyncParsableCommand {
@@ -202,10 +202,14 @@ struct Tables: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
       commandName: "drop",
       abstract: "Drop a table with its shards.",
-      discussion: "Asks first; a script needs --yes. An undecided transaction forbids it.")
+      discussion: """
+        Asks first; a script needs --yes. An undecided transaction forbids it. From feature level \
+        3 on, the table is kept for nodes.keep_dropped, and aionctl tables undrop brings it back.
+        """)
 
     @Argument(help: TableName.help) var table: TableName
     @Flag(name: .shortAndLong, help: "Do not ask.") var yes = false
+    @Flag(help: "Do not keep it: the nodes delete its rows at once.") var purge = false
     @OptionGroup var connection: Connection
 
     func run() async throws {
@@ -214,7 +218,8 @@ struct Tables: AsyncParsableCommand {
         let count = try await plane.shards(of: table.key).count
         let subject = "\(table.title) with \(counted(count, "shard"))"
         try Question.confirmDrop(of: subject, isConfirmed: yes)
-        try await plane.dropTable(table.key)
+        let keeps = purge ? false : try await plane.supports(.keepsCopies)
+        _ = try await plane.propose(keeps ? .dropKeeping(.table(table.key)) : .dropTable(table.key))
         StandardError.print("aionctl: dropped \(subject)")
       }
     }
@@ -242,11 +247,13 @@ extension Shards {
         let point = try at.map((table?.routing ?? .modulo).value(of:))
         var sibling: ShardKey?
         if table?.leadership == .granted {
+          try await plane.caution(.changeShard(key, to: .split(at: point)), asks: false)
           try await plane.complete(.split(at: point), of: key)
           let ranges = try await plane.table(key.table)?.ranges.map(\.shard) ?? []
           sibling = ranges.drop { $0 != key.shard }.dropFirst().first
             .map { ShardKey(table: key.table, shard: $0) }
         } else {
+          try await plane.caution(.splitShard(key, at: point), asks: false)
           sibling = try await plane.splitShard(key, at: point)
         }
         let shards = try await plane.shards(of: key.table)
@@ -259,6 +266,7 @@ extension Shards {
 extension RemoteControlPlane {
   fileprivate func sheet(creating request: CreateTableRequest) async throws -> Sheet {
     try request.check()
+    try await caution(.createTable(request), asks: true)
     guard case .createdTable(let key)? = try await propose(.createTable(request)).outcomes.first
     else { throw ClusterError.outcomeUnknown }
     return try await sheet(of: TableListing(key))

@@ -9,6 +9,7 @@ extension RestoreComparison {
     rows.append(["kind": .text("\(stage)")])
     let columns = [
       "kind", "node", "shard", "start", "holders", "epoch", "backupHolders", "backupEpoch", "count",
+      "table", "name", "nodes",
     ]
     for column in columns { sheet.add(column: column, rows.map { $0[column] ?? Sheet.Cell.none }) }
   }
@@ -21,6 +22,12 @@ extension RestoreComparison.Finding {
     case .unknownShard(let key): ["kind": "unknownShard", "shard": .text("\(key)")]
     case .split(let key, let start):
       ["kind": "split", "shard": .text("\(key)"), "start": .text(start.hexadecimal)]
+    case .waiting(let key, let nodes):
+      ["kind": "waiting", "shard": .text("\(key)"), "nodes": .list(nodes.map(\.name))]
+    case .orphan(let key): ["kind": "orphan", "shard": .text("\(key)")]
+    case .newTable(let key, let name):
+      ["kind": "newTable", "table": .text("\(key)"), "name": .text(name)]
+    case .undropped(let key): ["kind": "undropped", "table": .text("\(key)")]
     case .notHeld(let key): ["kind": "notHeld", "shard": .text("\(key)")]
     case .changed(let key, let now, let backup):
       [

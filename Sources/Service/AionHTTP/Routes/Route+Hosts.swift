@@ -19,7 +19,9 @@ extension Route {
       try call.requireRight(for: [request.node])
       guard request.disk != 0 else { throw Problem.invalid("\"disk\" must be above zero") }
       var held = request
-      (held.waits, held.reports, held.stored) = (true, [], nil)
+      held.waits = true
+      held.reports = []
+      held.stored = nil
       // The leader takes no reports from a request that waits.
       if !waits || !request.reports.isEmpty || request.stored != nil {
         let answer = try await call.source.send(request, for: call.client)
@@ -37,9 +39,8 @@ extension Route {
     .POST, "/nodes/{node}/stop", "reserveStop",
     "Reserve a stop of a node with a host, as aionctl nodes stop-ok does.", answer: .reasons
   ) { fields in
-    let (node, limit) = (
-      try fields.need("node", .node), try fields.need("forMilliseconds", .timeToLive)
-    )
+    let node = try fields.need("node", .node)
+    let limit = try fields.need("forMilliseconds", .timeToLive)
     return { call in
       try call.requireRight(for: [node])
       return try await call.source.send(.stop([node], for: limit), for: call.client).asLines
@@ -68,7 +69,10 @@ extension Fields {
       try take("bringsReplicas", .flag, "It has copies, and has had no assignments yet.") ?? false
     request.reports = try take("reports", .list(of: .report)) ?? []
     request.stored = try take(
-      "stored", .list(of: .stored), "All its copies, while the answer has awaitsConfirmation.")
+      "stored", .list(of: .stored),
+      "Its orphans; all copies while the answer has awaitsConfirmation.")
+    request.inventory = try take("inventory", .inventory, "From a node that keeps one.")
+    request.splits = try take("splits", .flag, "Whether its engine can split a shard.")
     guard request.reports.count <= HostRequest.reportLimit else {
       throw Problem(400, "54000", "a call may have \(HostRequest.reportLimit) reports")
     }
@@ -77,7 +81,7 @@ extension Fields {
 }
 
 extension Form<ReplicaPosition> {
-  fileprivate static let position: Self = {
+  static let position: Self = {
     var form = object("Position") {
       ReplicaPosition(epoch: try $0.need("epoch", .id), offset: try $0.need("offset", .long))
     }
@@ -110,15 +114,60 @@ extension Form<ReplicaReport> {
       .cut(to: ByteCount(256))
     report.election = try fields.take(
       "election", election, "With reported leadership, while it leads.")
+    report.loss = try fields.take(
+      "loss", .choice(CopyLoss.allCases), "With a problem, and without a position.")
+    report.splitRefusal = try fields.take("splitRefusal", .text, "Why it refuses plannedSplit.")?
+      .cut(to: ByteCount(256))
+    if report.loss != nil {
+      report.position = nil
+      report.problem = report.problem ?? "its copy is lost"
+    }
     return report
   }
 }
 
-extension Form<StoredReplica> {
-  fileprivate static let stored = object("StoredReplica") {
-    StoredReplica(
-      shard: try $0.need("shard", .shard), position: try $0.need("position", .position),
-      start: try $0.need("start", .hexadecimal))
+extension Form where Value: WireMessage {
+  /// Bytes that a node stores and sends back, and need not understand.
+  fileprivate static func opaque(sample: Value) -> Self {
+    string("as an answer has given it", pattern: "^([0-9a-fA-F]{2})*$", sample: sample) { text in
+      [UInt8](hexadecimal: text).flatMap { try? Value(decoding: $0) }
+    } write: {
+      $0.encoded().hexadecimal
+    }
+  }
+}
+
+extension Form<CopyFacts> {
+  fileprivate static let facts = opaque(
+    sample: CopyFacts(routing: .hash, range: ShardRange(shard: 0, start: [], end: nil)))
+}
+
+extension Form<ClusterMark> {
+  fileprivate static let mark = opaque(sample: ClusterMark())
+}
+
+extension Form<HostRequest.InventorySummary> {
+  fileprivate static let inventory = object("Inventory") { fields in
+    var summary = HostRequest.InventorySummary()
+    summary.mark = try fields.take(
+      "mark", .mark, "The last one; empty for copies from before its first call.")
+    summary.highest = try fields.need("highest", .id, "Of the versions and epochs on its disk.")
+    summary.unassigned = try fields.need("unassigned", .count, "Its copies without an assignment.")
+    return summary
+  }
+}
+
+extension Form<HeldCopy> {
+  fileprivate static let stored = object("StoredReplica") { fields in
+    var copy = HeldCopy(
+      shard: try fields.need("shard", .shard), position: try fields.need("position", .position),
+      start: try fields.need("start", .hexadecimal))
+    copy.facts = try fields.take("facts", .facts, "From its inventory.")
+    copy.version =
+      try fields.take("version", .id, "Of the answer that has brought the facts.") ?? .zero
+    copy.isLost = try fields.take("isLost", .flag) ?? false
+    if copy.isLost { copy.position = .zero }
+    return copy
   }
 }
 
@@ -156,10 +205,20 @@ extension Form<ShardAssignment> {
       $0.tableCreated
     }
     Property("isWatched", .flag, "The control plane waits for its reports.") { $0.isWatched }
+    Property("facts", .facts, "To be on disk before the assignment is put in force.") {
+      CopyFacts($0)
+    }
+    Property("isSuspect", .flag, "The copy counts as damaged from now on.") { $0.isSuspect }
+    Property(maybe: "plannedSplit", .hexadecimal) { $0.plannedSplit }
   }
 }
 
 extension Form<HostAnswer> {
+  private static let deletion = Form<(key: ShardKey, value: LogIndex)>.shape("Deletion") {
+    Property("shard", .shard) { $0.key }
+    Property("version", .id, "As in stored.") { $0.value }
+  }
+
   fileprivate static let hostAnswer = shape("HostAnswer") {
     Property(
       "standing", .choice(["live", "heldDown", "departed", "superseded", "removed"]),
@@ -181,7 +240,7 @@ extension Form<HostAnswer> {
       return Int(time * 0.99 / .milliseconds(1))
     }
     Property("version", .id, "Take the assignments only if it is above the node's.") { $0.version }
-    Property("isComplete", .flag, "The node is to drop each copy without an assignment here.") {
+    Property("isComplete", .flag, "The node has no other assignments than these.") {
       $0.version > .zero && $0.since == nil
     }
     Property("assignments", .list(of: .assignment), "Those that have changed.") { $0.assignments }
@@ -191,5 +250,9 @@ extension Form<HostAnswer> {
       $0.probed
     }
     Property("awaitsConfirmation", .flag) { $0.awaitsConfirmation }
+    Property(maybe: "mark", .mark, "For the inventory; from feature level 3 on.") { $0.mark }
+    Property("deletions", .list(of: deletion), "The orphans to drop.") {
+      $0.deletions.sorted { $0.key < $1.key }
+    }
   }
 }

@@ -19,18 +19,19 @@ struct Route: Sendable {
   var takesIdempotencyKey = false
   private let pieces: [String]
 
-  static let all: [Route] = reads + Write.all.map(\.route) + [batch, host, reserveStop, changes]
+  static let all: [Route] =
+    reads + copies + Write.all.map(\.route) + [batch, host, reserveStop, changes]
 
   init<Answer>(
     _ method: HTTPMethod, _ path: String, _ name: String, _ summary: String,
-    answer: Form<Answer>,
+    answer: Form<Answer>, role: ClientRole? = nil,
     _ prepare: @escaping @Sendable (Fields) throws -> Handler<Answer>
   ) {
     self.method = method
     self.path = "/v1" + path
     self.name = name
     self.summary = summary
-    role = method == .GET ? .reader : .writer
+    self.role = role ?? (method == .GET ? .reader : .writer)
     self.answer = answer.schema
     pieces = self.path.split(omittingEmptySubsequences: false) { "{}".contains($0) }.map(
       String.init)

@@ -5,6 +5,11 @@ import NIOHTTP1
 
 extension Fields {
   fileprivate func id() throws -> DatabaseID { try need("database", .id) }
+  fileprivate func keeps() throws -> Bool {
+    try take("keep", .flag, "Keep it for nodes.keep_dropped, so that the drop can be undone.")
+      == true
+  }
+
   fileprivate func limit(_ name: String) throws -> UInt32? {
     try take(name, .count, "Without it: no limit.").map { UInt32($0) }
   }
@@ -37,7 +42,10 @@ extension Write {
     Write(
       "dropDatabase", .DELETE, "/databases/{database}",
       "Drop a database without an undecided transaction, and all that it has.",
-      command: { .dropIdleDatabase(try $0.id()) }),
+      command: { fields in
+        let id = try fields.id()
+        return try fields.keeps() ? .dropKeeping(.database(id)) : .dropIdleDatabase(id)
+      }),
     Write(
       "renameDatabase", .PUT, "/databases/{database}/name", "Rename a database.",
       command: { .renameDatabase(try $0.id(), to: try $0.need("to", .text)) }),
@@ -130,7 +138,10 @@ extension Write {
       }),
     Write(
       "dropTable", .DELETE, "/tables/{table}", "Drop a table with its shards.",
-      command: { .dropTable(try $0.need("table", .table)) }),
+      command: { fields in
+        let table = try fields.need("table", .table)
+        return try fields.keeps() ? .dropKeeping(.table(table)) : .dropTable(table)
+      }),
   ]
 
   static let transactions: [Write] = [

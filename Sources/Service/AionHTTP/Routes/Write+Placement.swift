@@ -36,7 +36,12 @@ extension Write {
       }),
     Write(
       "removeNode", .DELETE, "/nodes/{node}", "Remove a node without replicas.",
-      command: { .removeNode(try $0.node()) }),
+      command: { fields in
+        let node = try fields.node()
+        let isBarred = try fields.take(
+          "keepOut", .flag, "Refuse its processes until it is added again.")
+        return isBarred == true ? .barNode(node) : .removeNode(node)
+      }),
   ]
 
   static let shards: [Write] = [

@@ -15,7 +15,7 @@ struct Write: Sendable {
   private let summary: String
   private let read: @Sendable (Fields) throws -> Draft
 
-  static let all: [Write] = databases + nodes + tables + shards + policies + transactions
+  static let all: [Write] = databases + nodes + tables + shards + policies + transactions + copies
 
   init(
     _ kind: String, _ method: HTTPMethod, _ path: String, _ summary: String,
@@ -84,12 +84,26 @@ extension Route {
         var drafted = DraftBatch(batch)
         for draft in drafts { try await draft(call, &drafted) }
         try call.requireRight(for: Operation.propose(drafted.batch).nodes)
+        let cautions = try await call.cautions(about: drafted.batch)
         var applied = try await drafted.propose(in: call)
+        applied.warnings += cautions
         if call.once != nil { applied.outcomes.removeFirst() }
         return applied
       }
     }
     route.takesIdempotencyKey = true
     return route
+  }
+}
+
+extension Call {
+  /// Of the first commands that can have any: each may look at all shards.
+  fileprivate func cautions(about batch: CommandBatch) async throws -> [String] {
+    let queries = batch.commands.compactMap { CautionQuery($0) }.prefix(4)
+    guard !queries.isEmpty else { return [] }
+    let state = try await state()
+    return await withTaskExecutorPreference(BulkExecutor.shared) {
+      queries.flatMap { $0.answer(from: state) }
+    }
   }
 }

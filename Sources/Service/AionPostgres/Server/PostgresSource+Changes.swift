@@ -38,8 +38,13 @@ extension PostgresSource {
     do throws(ClusterError) {
       var batch = CommandBatch(commands, expecting: state.catalogVersion)
       batch.origin = origin
-      _ = try await propose(batch)
-      return .changed
+      let applied = try await propose(batch)
+      // Scripts create and drop empty databases, and expect PostgreSQL's answers.
+      guard case .dropKeeping(let target, _) = commands[0],
+        !ShardDescriptor.run(in: target.database, of: state).isEmpty,
+        let note = applied.warnings.first
+      else { return .changed }
+      return .changedWithWarning(PostgresError("01000", note))
     } catch {
       if case .preconditionFailed = error { return nil }
       return .failed(PostgresError(error))

@@ -24,6 +24,7 @@ package struct Session: Sendable {
   /// The result of `Work`.
   package enum Outcome: Hashable, Sendable {
     case changed
+    case changedWithWarning(PostgresError)
     case opened(QueryCursor)
     case rows(RowPart)
     case answered(Answer)
@@ -166,6 +167,8 @@ package struct Session: Sendable {
     self.current = nil
     switch (current, outcome) {
     case (_, .failed(let error)): return failed(error)
+    case (.change(let change), .changedWithWarning(let note)):
+      return (warning(note) + [.commandComplete(change.tag)]).map(Action.send) + proceed()
     case (.change(let change), _): return [.send(.commandComplete(change.tag))] + proceed()
     case (.reading(let reading), .opened(let cursor)): return opened(cursor, reading)
     case (.reading(let reading), .rows(let part)): return received(part, reading)

@@ -1,3 +1,4 @@
+import AionLeadership
 import AionModel
 
 #if canImport(Glibc)
@@ -9,9 +10,13 @@ import AionModel
 #endif
 
 /// The file in an engine's directory that has the number of its disk, in decimal digits. Its lock
-/// keeps a second process out of the directory.
+/// keeps a second process out of the directory. A tab after the number, which release 0.3.0
+/// ignores, says that the disk has an inventory.
 final class DiskMark: Sendable {
   let id: DiskID
+  private let directory: String
+  private let isNew: Bool
+  private let hadInventory: Bool
   private let descriptor: Int32
 
   /// Creates the file if there is none.
@@ -43,7 +48,27 @@ final class DiskMark: Sendable {
     guard let number = UInt64(text), number > 0 else {
       throw failure("is damaged; start the node with an empty directory")
     }
-    (id, self.descriptor) = (DiskID(number), descriptor)
+    id = DiskID(number)
+    self.descriptor = descriptor
+    self.directory = directory
+    isNew = count == 0
+    hadInventory = bytes.contains(UInt8(ascii: "\t"))
+  }
+
+  /// Creates the inventory if the disk has never had one.
+  func inventory(of node: NodeID, hasCopies: Bool) throws(ClusterError) -> InventoryFile {
+    var file = try InventoryFile(in: directory, of: node)
+    guard !hadInventory else {
+      guard file.exists else { throw file.damage("is missing") }
+      return file
+    }
+    try file.save(.init(mark: file.inventory.mark ?? (isNew && hasCopies ? ClusterMark() : nil)))
+    guard write(descriptor, "\t", 1) == 1, fsync(descriptor) == 0 else {
+      let reason = String(cString: strerror(errno))
+      throw .other(
+        sqlState: "58030", message: "\(directory.shown)/aion-disk cannot be written: \(reason)")
+    }
+    return file
   }
 
   func unlock() { flock(descriptor, LOCK_UN) }

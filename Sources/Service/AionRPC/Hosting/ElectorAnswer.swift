@@ -9,14 +9,19 @@ package import AionWire
 package enum ElectorAnswer: Hashable, Sendable {
   case restore(RestoreComparison)
   case view(status: Int, html: String)
+  /// The first `orphanLimit` of them, and their number.
+  case orphans([Orphan], total: Int)
   /// None for a reserved stop. Release 0.3.0 sends and expects every answer as lines.
   case lines([String])
+
+  package static let orphanLimit = 10_000
 
   package var asLines: [String] {
     switch self {
     case .restore(let report): report.lines
     case .view(let status, let html): ["\(status)", html]
     case .lines(let lines): lines
+    case .orphans(let orphans, _): orphans.map { "\($0.copy.shard) on \($0.node)" }
     }
   }
 
@@ -25,7 +30,7 @@ package enum ElectorAnswer: Hashable, Sendable {
     switch self {
     case .view(let status, let html): (status, html)
     case .lines(let lines) where lines.count == 2: Int(lines[0]).map { ($0, lines[1]) }
-    case .lines, .restore: nil
+    case .lines, .restore, .orphans: nil
     }
   }
 }
@@ -38,6 +43,16 @@ extension ElectorAnswer: WireMessage {
       writer.message(5) { fields in
         fields.varint(1, UInt64(clamping: status))
         fields.string(2, html)
+      }
+    case .orphans(let orphans, let total):
+      writer.message(7) { list in
+        for orphan in orphans {
+          list.message(1) { fields in
+            fields.string(1, orphan.node.name)
+            fields.message(2) { orphan.copy.encode(into: &$0) }
+          }
+        }
+        list.varint(2, UInt64(clamping: total))
       }
     case .restore(let report):
       writer.message(6) { fields in
@@ -52,6 +67,11 @@ extension ElectorAnswer: WireMessage {
     let answer = try MessageFields(consuming: &reader)
     if let view = try answer.message(5) {
       self = .view(status: try view.count(1), html: try view.text(2))
+    } else if let list = try answer.message(7) {
+      let orphans = try list.messages(1).map { each throws(WireError) in
+        Orphan(try HeldCopy(MessageFields(each).required(2)), on: try MessageFields(each).node(1))
+      }
+      self = .orphans(orphans, total: try list.count(2))
     } else if let report = try answer.message(6) {
       var findings: [RestoreComparison.Finding] = []
       var omitted = Int(try report.number32(3))
@@ -91,6 +111,14 @@ extension RestoreComparison.Finding {
       writer.varint(4, now.epoch.rawValue)
       writer.nodes(5, backup.nodes)
       writer.varint(6, backup.epoch.rawValue)
+    case .waiting(let key, let nodes):
+      head(6, key)
+      writer.nodes(3, nodes)
+    case .orphan(let key): head(7, key)
+    case .newTable(let table, let name):
+      head(8, ShardKey(table: table, shard: 0))
+      writer.string(8, name)
+    case .undropped(let table): head(9, ShardKey(table: table, shard: 0))
     }
   }
 
@@ -105,6 +133,10 @@ extension RestoreComparison.Finding {
     case 3: self = .split(try fields.shard(2), at: try fields.bytes(7))
     case 4: self = .notHeld(try fields.shard(2))
     case 5: self = .changed(try fields.shard(2), now: try holders(3), inBackup: try holders(5))
+    case 6: self = .waiting(try fields.shard(2), for: try fields.nodes(3))
+    case 7: self = .orphan(try fields.shard(2))
+    case 8: self = .newTable(try fields.shard(2).table, name: try fields.text(8))
+    case 9: self = .undropped(try fields.shard(2).table)
     default: return nil
     }
   }

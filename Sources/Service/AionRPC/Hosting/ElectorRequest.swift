@@ -24,6 +24,8 @@ package enum ElectorRequest: Hashable, Sendable, GroupRequest {
   case confirm(force: Bool)
   /// The view of the console at this path and query. The answer is its status and its HTML.
   case view(String)
+  /// Lists the orphans of a table, or of all.
+  case orphans(of: TableKey?, purge: Bool)
 
   package var mayBeRepeated: Bool { true }
   package var isShort: Bool { false }
@@ -40,6 +42,9 @@ package enum ElectorRequest: Hashable, Sendable, GroupRequest {
       case .survey: break
       case .confirm(let force): fields.alwaysVarint(3, force ? 1 : 0)
       case .view(let target): fields.string(4, target)
+      case .orphans(let table, let purges):
+        fields.alwaysVarint(6, purges ? 1 : 0)
+        if let table { fields.message(7) { table.encode(into: &$0) } }
       }
       fields.bool(5, true)
     }
@@ -55,6 +60,10 @@ package enum ElectorRequest: Hashable, Sendable, GroupRequest {
     let fields = try MessageFields(reader).required(Self.number)
     if let limit = try fields.timeToLive(2) {
       self = .stop(try fields.nodes(1), for: limit)
+    } else if try fields.has(6) {
+      self = .orphans(
+        of: try fields.message(7).map { key throws(WireError) in try TableKey(key) },
+        purge: try fields.number(6) != 0)
     } else if try fields.has(4) {
       self = .view(try fields.text(4))
     } else {

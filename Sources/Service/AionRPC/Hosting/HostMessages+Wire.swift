@@ -24,16 +24,13 @@ extension HostRequest: GroupRequest {
       fields.bool(8, isLeaving)
       fields.bool(9, bringsReplicas)
       for report in reports { fields.message(10) { report.encode(into: &$0) } }
-      guard let stored else { return }
-      fields.message(11) { list in
-        for copy in stored {
-          list.message(1) {
-            copy.shard.encode(into: &$0)
-            $0.position(4, copy.position)
-            $0.bytes(5, copy.start)
-          }
+      if let stored {
+        fields.message(11) { list in
+          for copy in stored { list.message(1) { copy.encode(into: &$0) } }
         }
       }
+      fields.message(12, of: inventory)
+      if let splits { fields.alwaysVarint(13, splits ? 1 : 0) }
     }
   }
 
@@ -45,16 +42,18 @@ extension HostRequest: GroupRequest {
       try Heartbeat(from: &heartbeat), disk: DiskID(try fields.number(2)),
       leadership: try fields.enumerated(3))
     guard leadership != .recorded, disk != 0 else { throw reader.missing(3) }
-    (sequence, known) = (try fields.number(4), LogIndex(try fields.number(5)))
-    (round, waits) = (try fields.number(6), try fields.number(7) != 0)
-    (isLeaving, bringsReplicas) = (try fields.number(8) != 0, try fields.number(9) != 0)
+    sequence = try fields.number(4)
+    known = LogIndex(try fields.number(5))
+    round = try fields.number(6)
+    waits = try fields.number(7) != 0
+    isLeaving = try fields.number(8) != 0
+    bringsReplicas = try fields.number(9) != 0
     for each in try fields.messages(10) { reports.append(try ReplicaReport(MessageFields(each))) }
     stored = try fields.message(11)?.messages(1).map { each throws(WireError) in
-      let copy = MessageFields(each)
-      return StoredReplica(
-        shard: try ShardKey(copy), position: try copy.position(4) ?? .zero, start: try copy.bytes(5)
-      )
+      try HeldCopy(MessageFields(each))
     }
+    inventory = try fields.decoded(12)
+    splits = try fields.has(13) ? try fields.number(13) != 0 : nil
   }
 }
 
@@ -66,17 +65,23 @@ extension ReplicaReport {
     writer.position(6, position)
     writer.bool(7, isConfirmed)
     if let problem { writer.alwaysString(8, problem) }
-    guard let election else { return }
-    writer.varint(9, election.term)
-    writer.nodes(10, election.voters)
+    if let election {
+      writer.varint(9, election.term)
+      writer.nodes(10, election.voters)
+    }
+    if let loss { writer.varint(11, UInt32(loss.rawValue)) }
+    if let splitRefusal { writer.alwaysString(12, splitRefusal) }
   }
 
   fileprivate init(_ fields: MessageFields) throws(WireError) {
     self.init(
       shard: try ShardKey(fields), revision: LogIndex(try fields.number(4)),
       placing: Placing(try fields.number(5)))
-    (position, isConfirmed) = (try fields.position(6), try fields.number(7) != 0)
+    position = try fields.position(6)
+    isConfirmed = try fields.number(7) != 0
     problem = try fields.texts(8).last?.cut(to: ByteCount(512))
+    loss = try fields.has(11) ? try fields.enumerated(11) as CopyLoss : nil
+    splitRefusal = try fields.texts(12).last?.cut(to: ByteCount(512))
     guard try fields.has(9) else { return }
     election = ShardElection(term: try fields.number(9), voters: try fields.nodes(10))
   }
@@ -85,18 +90,27 @@ extension ReplicaReport {
 extension HostAnswer {
   /// The items before the answer, which has the heartbeat's. The first one begins them anew.
   var pages: [[UInt8]] {
-    var (pages, writer) = ([[UInt8]](), WireWriter())
+    var pages = [[UInt8]]()
+    var writer = WireWriter()
     writer.alwaysVarint(1, version.rawValue)
     if let since { writer.alwaysVarint(2, since.rawValue) }
     writer.varint(3, round)
     writer.nodes(4, probed)
     writer.bool(5, awaitsConfirmation)
+    writer.message(8, of: mark)
     for assignment in assignments {
       writer.message(6) { assignment.encode(into: &$0) }
       if writer.count > 1 << 18 { pages.append(writer.take()) }
     }
     for key in removed {
       writer.message(7) { key.encode(into: &$0) }
+      if writer.count > 1 << 18 { pages.append(writer.take()) }
+    }
+    for (key, version) in deletions.sorted(by: { $0.key < $1.key }) {
+      writer.message(9) { fields in
+        key.encode(into: &fields)
+        fields.varint(4, version.rawValue)
+      }
       if writer.count > 1 << 18 { pages.append(writer.take()) }
     }
     return writer.count > 0 ? pages + [writer.take()] : pages
@@ -109,10 +123,15 @@ extension HostAnswer {
         self = HostAnswer(heartbeat)
         version = LogIndex(try fields.number(1))
         since = try fields.has(2) ? LogIndex(try fields.number(2)) : nil
-        (round, probed) = (try fields.number(3), try fields.nodes(4))
+        round = try fields.number(3)
+        probed = try fields.nodes(4)
         awaitsConfirmation = try fields.number(5) != 0
+        mark = try fields.decoded(8)
       }
       for each in try fields.messages(6) { assignments.append(try .init(MessageFields(each))) }
+      for each in try fields.messages(9).map({ MessageFields($0) }) {
+        deletions[try ShardKey(each)] = LogIndex(try each.number(4))
+      }
       for each in try fields.messages(7) { removed.append(try ShardKey(MessageFields(each))) }
     }
   }
@@ -143,6 +162,9 @@ extension ShardAssignment {
     writer.bool(18, isWatched)
     writer.bool(19, isUrgent)
     writer.varint(20, tableCreated.rawValue)
+    writer.message(21, of: label)
+    writer.bool(22, isSuspect)
+    writer.bytes(23, plannedSplit ?? [])
   }
 
   fileprivate init(_ fields: MessageFields) throws(WireError) {
@@ -156,12 +178,19 @@ extension ShardAssignment {
       replica: try fields.replicas(7)[0], duty: try fields.enumerated(8),
       epoch: PlacementEpoch(try fields.number(9)), leader: try fields.nodes(10).last,
       voters: try fields.replicas(11))
-    (nextVoters, learners) = (try fields.replicas(12), try fields.replicas(13))
+    nextVoters = try fields.replicas(12)
+    learners = try fields.replicas(13)
     for each in try fields.messages(14) {
       addresses[try MessageFields(each).node(1)] = try MessageFields(each).text(2)
     }
-    (origin, wish) = (try fields.origin(15), try fields.goal(16, of: key))
-    (revision, tableCreated) = (LogIndex(try fields.number(17)), LogIndex(try fields.number(20)))
-    (isWatched, isUrgent) = (try fields.number(18) != 0, try fields.number(19) != 0)
+    origin = try fields.origin(15)
+    wish = try fields.goal(16, of: key)
+    revision = LogIndex(try fields.number(17))
+    tableCreated = LogIndex(try fields.number(20))
+    isWatched = try fields.number(18) != 0
+    isUrgent = try fields.number(19) != 0
+    label = try fields.decoded(21) ?? label
+    isSuspect = try fields.number(22) != 0
+    plannedSplit = try fields.has(23) ? try fields.bytes(23) : nil
   }
 }

@@ -27,6 +27,15 @@ extension RemoteControlPlane {
     try await timed { () async throws(ClusterError) in
       let before = try await self.table(shard.table)?.ranges.range(of: shard.shard)
       try await self.changeShard(shard, to: goal)
+      try await self.waitUntilAtRest(shard)
+      guard try await self.isReached(goal, by: shard, whoseRangeWas: before) else {
+        throw Refusals.changeIncomplete((shard, "was given up"))
+      }
+    }
+  }
+
+  package func waitUntilAtRest(_ shard: ShardKey) async throws(ClusterError) {
+    try await timed { () async throws(ClusterError) in
       var pause = Duration.milliseconds(2)
       while let record = try await self.ask(LeadershipQuery(of: shard)).first, record.isBusy {
         guard CallDeadline.left(at: self.link.time(), else: .zero) > pause + .milliseconds(250)
@@ -35,9 +44,6 @@ extension RemoteControlPlane {
         }
         guard (try? await Task.sleep(for: pause)) != nil else { throw .cancelled }
         pause = min(pause * 2, .milliseconds(200))
-      }
-      guard try await self.isReached(goal, by: shard, whoseRangeWas: before) else {
-        throw Refusals.changeIncomplete((shard, "was given up"))
       }
     }
   }

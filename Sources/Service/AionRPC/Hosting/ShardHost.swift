@@ -2,6 +2,7 @@ import AionCatalog
 public import AionLeadership
 public import AionModel
 import AionPlacement
+import NIOPosix
 import Synchronization
 
 /// Runs a node's part of its shards' elections, inside the engine's process.
@@ -21,8 +22,8 @@ public final class ShardHost: Sendable {
     public var node: NodeID
     /// Where other nodes and clients reach it.
     public var address: String
-    /// An existing directory on the disk that has the engine's copies. The host keeps the file
-    /// `aion-disk` there, which must be lost if the copies are.
+    /// An existing directory on the disk that has the engine's copies. The host keeps the files
+    /// `aion-disk` and `aion-inventory` there.
     public var directory: String
     /// Granted, or reported for an engine that elects.
     public var leadership = LeadershipKind.granted
@@ -30,6 +31,8 @@ public final class ShardHost: Sendable {
     public var timeToLive = Duration.seconds(10)
     /// Attributes of the node, such as its zone. They replace stored ones with the same keys.
     public var attributes: [NodeAttributeConstraint] = []
+    /// Whether the engine can split a shard. If not, splits of its shards are refused.
+    public var splits = true
 
     public init(node: NodeID, address: String, directory: String) {
       self.node = node
@@ -42,30 +45,34 @@ public final class ShardHost: Sendable {
   private let engine: any ShardEngine
   private let plane: RemoteControlPlane
   private let disk: DiskMark
+  private let inventory: Mutex<InventoryFile>
   private let core: Mutex<HostCore>
   private let inputs = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
   /// Ends after the last call of the engine.
   private let running = Mutex<Task<Void, Never>?>(nil)
   /// Opens with the result of `untilEnded`.
   private let ending = Latch<NodeStanding?>()
+  private let isListing = Atomic(false)
   private let refusal = Mutex<ClusterError?>(nil)
 
   private init(
     _ configuration: Configuration, _ engine: any ShardEngine, _ plane: RemoteControlPlane,
-    _ disk: DiskMark, _ core: HostCore
+    _ disk: DiskMark, _ inventory: InventoryFile, _ core: HostCore
   ) {
     self.configuration = configuration
     self.engine = engine
     self.plane = plane
     self.disk = disk
+    self.inventory = Mutex(inventory)
     self.core = Mutex(core)
   }
 
   /// Registers the node, and returns once it has its assignments. The host runs until `stop`.
   ///
   /// - Throws: `unreachable` when no leader answers in the time of a call of `plane`;
-  ///   `Refusals.foreignDisk`, `Refusals.needsFeatureLevel`; code 58030 for the directory, or if
-  ///   the engine cannot list its copies; code 22023 for a time to live that is not allowed.
+  ///   `Refusals.foreignDisk`, `Refusals.behindHosts`, `Refusals.needsFeatureLevel`; code 58030 for
+  ///   the directory, or if the engine cannot list its copies; code 22023 for a time to live that
+  ///   is not allowed.
   public static func start(
     _ configuration: Configuration, engine: any ShardEngine, on plane: RemoteControlPlane
   ) async throws(ClusterError) -> ShardHost {
@@ -84,15 +91,17 @@ public final class ShardHost: Sendable {
     do { copies = try await engine.replicas() } catch {
       throw .other(sqlState: "58030", message: "the engine cannot list its replicas: \(error)")
     }
-    var core = HostCore(
-      HostRequest(heartbeat, disk: disk.id, leadership: configuration.leadership), holding: copies)
+    let file = try disk.inventory(of: configuration.node, hasCopies: !copies.isEmpty)
+    var hello = HostRequest(heartbeat, disk: disk.id, leadership: configuration.leadership)
+    hello.splits = configuration.splits
+    var core = HostCore(hello, holding: copies, inventory: file.inventory)
     for request in core.takeRequests(at: .now) {
       core.handle(try await plane.send(request), request: request.sequence, at: .now)
     }
     if !configuration.attributes.isEmpty {
       try await plane.setOwnAttributes(of: configuration.node, to: configuration.attributes)
     }
-    let host = ShardHost(configuration, engine, plane, disk, core)
+    let host = ShardHost(configuration, engine, plane, disk, file, core)
     host.running.withLock { $0 = Task { await host.work() } }
     plane.link.nodes.add(host)
     return host
@@ -176,23 +185,26 @@ extension ShardHost {
       inputs.continuation.yield()
       for await _ in inputs.stream {
         let now = ContinuousClock.now
-        let (requests, calls, wake, needsList, standing) = core.withLock { core in
-          (
-            core.takeRequests(at: now), core.takeCalls(at: now), core.nextWake,
-            core.needsStoredReplicas, core.lease.standing
-          )
-        }
+        let calls = core.withLock { $0.takeCalls(at: now) }
+        let requests = core.withLock { $0.takeRequests(at: now) }
+        let save = core.withLock { $0.takeSave(at: now) }
+        let standing = core.withLock { $0.lease.standing }
+        let needsList = core.withLock { $0.needsStoredReplicas }
         if standing?.isFinal == true {
           ending.open(standing)
           break
         }
         for request in requests { group.addTask { await self.send(request) } }
         for call in calls { group.addTask { await self.perform(call) } }
+        if let save { group.addTask { await self.save(save) } }
         if needsList, now - listed >= .milliseconds(200) {
           listed = now
           group.addTask { await self.listReplicas() }
         }
-        guard let wake, alarm.map({ wake < $0 || $0 <= now }) ?? true else { continue }
+        let times = [core.withLock { $0.nextWake }, needsList ? listed + .milliseconds(200) : nil]
+        guard let wake = times.compactMap(\.self).min(),
+          alarm.map({ wake < $0 || $0 <= now }) ?? true
+        else { continue }
         alarm = wake
         group.addTask {
           try? await Task.sleep(until: wake)
@@ -229,7 +241,21 @@ extension ShardHost {
     change { $0.finish(call.shard, outcome, at: .now) }
   }
 
+  private func save(_ entries: Inventory.Change) async {
+    var failure: String?
+    do {
+      try await NIOThreadPool.singleton.runIfActive {
+        try self.inventory.withLock { try $0.save(entries) }
+      }
+    } catch {
+      failure = "\(error)"
+    }
+    change { $0.finishSave(failure: failure, at: .now) }
+  }
+
   private func listReplicas() async {
+    guard !isListing.exchange(true, ordering: .acquiring) else { return }
+    defer { isListing.store(false, ordering: .releasing) }
     guard let copies = try? await engine.replicas() else { return }
     change { $0.note(stored: copies) }
   }

@@ -46,9 +46,11 @@ package enum FurtherRequest: Sendable {
   var neededRole: ClientRole {
     switch self {
     case .maintain(let request): request.neededRole
-    case .policies, .health, .query, .forecast, .elector(.survey, _), .elector(.view, _): .reader
+    case .policies, .health, .query, .forecast, .elector(.survey, _), .elector(.view, _),
+      .elector(.orphans(_, false), _):
+      .reader
     case .host, .elector(.stop, _): .writer
-    case .elector(.confirm, _): .admin
+    case .elector(.confirm, _), .elector(.orphans(_, true), _): .admin
     }
   }
 

@@ -279,6 +279,7 @@ extension Command {
     if case .registerHost = self { return true }
     if case .reserveStop(_, _?, _) = self { return true }
     if case .confirmRestore = self { return true }
+    if case .reconcile = self { return true }
     return false
   }
 }

@@ -15,6 +15,8 @@ struct Leading {
     self.switchboard = switchboard
   }
 
+  var cluster: ClusterID { switchboard.cluster }
+
   var isOver: Bool {
     let leadership = switchboard.leadership
     return leadership.role != .leader || leadership.term != term

@@ -3,6 +3,8 @@ public struct NodeSettings: Sendable {
   /// The allowed range of a node's time to live when it registers.
   public var minimumTimeToLive = Duration.seconds(1)
   public var maximumTimeToLive = Duration.seconds(3_600)
+  /// How long the nodes keep the rows after a `dropKeeping` that names no time.
+  public var keepDropped = Duration.seconds(86_400)
 
   public init() {}
 

@@ -21,6 +21,10 @@ extension NodeWatch {
       logger.warning("node is silent and was marked down", metadata: ["node": "\(node)"])
     case .watchedAgain(let node):
       logger.info("node was marked live and its agent is silent", metadata: ["node": "\(node)"])
+    case .wentBack(let node):
+      logger.error(
+        "the catalog is older than a host; see aionctl shards confirm",
+        metadata: ["node": "\(node)"])
     case .hopelessHeartbeat: meters.hopelessHeartbeats.add()
     case .shards(let kind, let events):
       meters.count(events)

@@ -16,6 +16,7 @@ final class NodeWatch: Sendable {
   /// Nil if there is no PostgreSQL primary to ask.
   let standbys: (any StandbySource)?
   let logger: Logger
+  let keepDropped: Duration
   /// When a failed proposal was last logged.
   let lastFailure = Mutex<ContinuousClock.Instant?>(nil)
   private let settings: Supervisor.Settings
@@ -39,6 +40,7 @@ final class NodeWatch: Sendable {
       ].first { !$0.0 }?.1
     self.settings = settings
     self.logger = logger
+    keepDropped = configuration.nodes.keepDropped
   }
 
   /// As `MaintenanceRules.maintenanceOff`.
@@ -61,16 +63,19 @@ final class NodeWatch: Sendable {
         return known
       }
       state.runtime?.end()
-      state.runtime = SupervisorRuntime(newSupervisor, under: leading, of: self)
+      state.runtime = SupervisorRuntime(
+        newSupervisor(of: leading.cluster), under: leading, of: self)
       return state.runtime
     }
     guard let runtime else { throw .notLeader(leader: nil, address: nil) }
     return runtime
   }
 
-  private var newSupervisor: Supervisor {
+  private func newSupervisor(of cluster: ClusterID?) -> Supervisor {
+    var settings = settings
+    settings.cluster = cluster
     // A restored group counts its terms anew, so the term cannot tell the leaderships apart.
-    Supervisor(settings, seed: .random(in: 0...UInt64.max), from: .now)
+    return Supervisor(settings, seed: .random(in: 0...UInt64.max), from: .now, wallTime: .now)
   }
 
   /// A copy of the watch, and the catalog that it has just looked at. Work on a million shards must
@@ -83,7 +88,9 @@ final class NodeWatch: Sendable {
   }
 
   /// The watch as of its last look; an empty one while this process is not the leader.
-  var latest: ClusterWatch { state.withLock { $0.runtime }?.read { $0 } ?? newSupervisor.watch }
+  var latest: ClusterWatch {
+    state.withLock { $0.runtime }?.read { $0 } ?? newSupervisor(of: nil).watch
+  }
 
   /// The current table; nil while this process is not the leader.
   var table: LivenessTable? { state.withLock { $0.runtime }?.read { $0.table } }

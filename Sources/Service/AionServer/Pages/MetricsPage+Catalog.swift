@@ -140,7 +140,8 @@ extension MetricsPage {
     }
     let gauges: [(String, String, KeyPath<ShardHealth.Conditions, Int>)] = [
       ("sealed", "Granted shards that wait for a failover", \.sealed),
-      ("with_lost_disk", "Shards with a voter that has lost its disk", \.withLostDisk),
+      ("with_lost_disk", "Shards with a voter that has lost its disk or copy", \.withLostDisk),
+      ("orphan_copies", "Copies that hosts keep without an assignment", \.orphans),
       ("with_failed_engine", "Shards with a replica whose engine has failed", \.withFailedEngine),
       (
         "waiting_for_maintenance", "Shards that need a voter while maintenance is off or paused",

@@ -13,7 +13,7 @@ extension ReplicaService: HostService {
     let runtime = try switchboard.watch.runtime(of: switchboard.leading())
     switch request {
     case .heartbeat, .host: switchboard.watch.meters.heartbeats.add()
-    case .stop, .surveyRestore, .confirmRestore: break
+    case .stop, .surveyRestore, .confirmRestore, .orphans: break
     }
     return try await runtime.ask(request)
   }
@@ -34,10 +34,14 @@ extension ReplicaService: HostService {
     case .stop(let nodes, let limit): asked = .stop(nodes, for: limit, by: origin)
     case .survey: asked = .surveyRestore
     case .confirm(let force): asked = .confirmRestore(force: force, by: origin)
+    case .orphans(let table, let purge): asked = .orphans(of: table, purge: purge, by: origin)
     case .view(let target): return try await leadersView(target)
     }
-    guard case .restore(let report) = try await supervise(asked) else { return .lines([]) }
-    return .restore(report)
+    return switch try await supervise(asked) {
+    case .restore(let report): .restore(report)
+    case .orphans(let all): .orphans(Array(all.prefix(ElectorAnswer.orphanLimit)), total: all.count)
+    case .heartbeat, .host, .stopReserved: .lines([])
+    }
   }
 
   private func leadersView(_ target: String) async throws(ClusterError) -> ElectorAnswer {

@@ -25,6 +25,22 @@ extension ReplicaService {
     }
   }
 
+  /// The end of the keeping is by the clock of the group, which also purges. A client's may be
+  /// wrong.
+  func dropKeeping(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
+    let until = WallTime.now.later(by: switchboard.watch.keepDropped)
+    var timed = batch
+    var notes: [String] = []
+    for case (let place, .dropKeeping(let target, nil)) in batch.commands.enumerated() {
+      timed.commands[place] = .dropKeeping(target, until: until)
+      let undo = target.table.map { "tables undrop \($0)" } ?? "databases undrop \(target.database)"
+      notes.append("\(target) is kept until \(until); aionctl \(undo) brings it back")
+    }
+    var applied = try await propose(timed)
+    applied.warnings += notes.prefix(100)
+    return applied
+  }
+
   /// How the table falls short of the request; nil if it does not.
   private func flaw(
     of table: TableDescriptor, asked request: CreateTableRequest, in state: ClusterSnapshot
@@ -45,5 +61,11 @@ extension ReplicaService {
       : "start more nodes" + (switchboard.watch.maintenanceOff.map { ", and set \($0)" } ?? "")
     return
       "has \(shard.voters.count) of \(wanted) voters, because too few nodes are live; \(remedy)"
+  }
+}
+
+extension CommandBatch {
+  var hasUntimedDrops: Bool {
+    commands.contains { if case .dropKeeping(_, nil) = $0 { true } else { false } }
   }
 }

@@ -24,6 +24,7 @@ struct ReplicaService: ControlPlaneService {
     guard let plane = switchboard.planeForWrites else { throw .nobodyLeads }
     do throws(ClusterError) {
       try batch.checkForHosts(by: plane)
+      if batch.hasUntimedDrops { return try await dropKeeping(batch) }
       return try await batch.hasUnplacedTables ? createTables(of: batch) : plane.propose(batch)
     } catch {
       throw error == .closed ? .nobodyLeads : error
@@ -33,7 +34,7 @@ struct ReplicaService: ControlPlaneService {
   func propose(
     _ batch: CommandBatch, done: @escaping @Sendable (Result<Applied, ClusterError>) -> Void
   ) -> Bool {
-    guard let plane = switchboard.planeForWrites, !batch.hasUnplacedTables,
+    guard let plane = switchboard.planeForWrites, !batch.hasUnplacedTables, !batch.hasUntimedDrops,
       (try? batch.checkForHosts(by: plane)) != nil
     else { return false }
     plane.propose(batch) { outcome in

@@ -4,12 +4,19 @@ package import AionModel
 package struct LeadershipScenario: Sendable {
   enum Fault: String, CaseIterable, Sendable {
     case crash, pause, partition, isolation, lostDisk, secondProcess, engineFailure, stranding
-    case leaderChange, outage, restore
+    case lostCopy, damage, rebuild, absentDisk, mistakenDrop
+    case leaderChange, outage, restore, putBack
     case drain, mark, transfer, place, split, stop
     case create, drop, policy, join, leave, hostlessNode
 
     /// Whether it changes which tables and nodes there are, or what they need.
     var isWide: Bool { [.create, .drop, .policy, .join, .leave, .hostlessNode].contains(self) }
+  }
+
+  /// Faults that stop a shard for seconds hide the races of its elections. So the seeds take turns,
+  /// two at a time.
+  enum Focus: UInt64, Sendable {
+    case elections, copies, restores
   }
 
   let seed: UInt64
@@ -36,6 +43,9 @@ package struct LeadershipScenario: Sendable {
   let peerLag: Span
   /// Whether disks may be lost until a shard has no majority.
   let isReckless: Bool
+  /// How many hosts begin as those of release 0.3.0.
+  let formerHosts: Odds
+  let level: FeatureLevel
   let keptEntries: UInt64
   let duration = Span.seconds(10)
   /// Each process takes one of these, in seconds.
@@ -52,11 +62,27 @@ package struct LeadershipScenario: Sendable {
     var chosen = Fault.allCases.filter { isWide || !$0.isWide }.flatMap { fault in
       Array(repeating: fault, count: random.one(of: [0, 0, 1, 1, 4]))
     }
-    // After a restore, the catalog cannot tell which disks may be lost, and knows no newer table or
-    // node.
-    let restores = leadership == .granted && random.happens(.percent(12))
-    let unknowable: [Fault] = [.lostDisk, .secondProcess, .create, .drop, .join, .leave]
-    chosen.removeAll { restores ? unknowable.contains($0) : $0 == .restore }
+    let focus = leadership == .recorded ? .elections : Focus(rawValue: seed / 2 % 3)
+    let restores = focus == .restores
+    let hasFormerHosts = focus != .elections && random.happens(.percent(25))
+    if focus == .copies { chosen += [.lostCopy, .lostCopy, .absentDisk] }
+    if restores { chosen += [.restore, .place, .split] }
+    formerHosts = .percent(hasFormerHosts ? random.one(of: [50, 100]) : 0)
+    var excluded: [Fault] = restores ? [] : [.restore, .putBack]
+    // Without inventories, a restored catalog cannot tell which disks and nodes it has missed.
+    if restores, hasFormerHosts {
+      excluded = [
+        .lostDisk, .secondProcess, .absentDisk, .lostCopy, .damage, .rebuild, .join, .leave,
+        .putBack,
+      ]
+    }
+    level = hasFormerHosts && leadership == .granted && random.happens(.percent(35)) ? 2 : .newest
+    if restores, level == 2 { excluded += [.create, .drop] }
+    if leadership != .granted || focus == .elections {
+      excluded += [.lostCopy, .damage, .rebuild, .absentDisk]
+    }
+    if focus == .elections { excluded.append(.mistakenDrop) }
+    chosen.removeAll(where: excluded.contains)
     faults = chosen + [restores ? .restore : .crash]
     faultInterval = .milliseconds(random.one(of: [80, 250, 600]))
     lateness = Odds(perMillion: random.one(of: [0, 5_000, 30_000, 100_000]))

@@ -1,6 +1,7 @@
 import AionCatalog
 import AionLeadership
 import AionModel
+import AionPlacement
 import StoreEngine
 
 extension LeadershipWorld {
@@ -16,12 +17,20 @@ extension LeadershipWorld {
 
   /// Runs when an engine has become a leader.
   func checkLog(of process: StoreProcess, leading assignment: ShardAssignment) {
-    guard !wasForced, var copy = process.store.copy(of: assignment.shard) else { return }
+    let table = assignment.shard.table
+    guard !excused.contains(table), var copy = process.store.copy(of: assignment.shard) else {
+      return
+    }
     copy.apply(through: copy.last.offset)
     for key in keys(of: assignment.shard.table)
     where assignment.range.contains(Array(key.utf8), by: assignment.routing) {
       let needed = acknowledged[key]?.filter { $0.key < assignment.epoch }.values.max() ?? 0
       guard case let own = copy.rows[key].flatMap({ Int64($0) }) ?? 0, own < needed else {
+        continue
+      }
+      if endangered.contains(table), !hasBetterCopy(than: copy, of: assignment, row: key) {
+        excused.insert(table)
+        note("excused loss", "row \(key)")
         continue
       }
       fail(
@@ -30,12 +39,31 @@ extension LeadershipWorld {
     }
   }
 
+  private func store(on disk: StoreDisk) -> StoreNode? {
+    processes.first { $0.disk === disk }?.store ?? disk.store
+  }
+
+  /// Whether an intact replica is further than the new leader was, and has more of the row.
+  private func hasBetterCopy(
+    than own: ShardCopy, of assignment: ShardAssignment, row: String
+  ) -> Bool {
+    let before = own.position(at: own.last.offset - 1) ?? own.base
+    return assignment.addresses.keys.contains { node in
+      guard let disk = disks[node], !disk.hasLost(assignment.shard),
+        var other = store(on: disk)?.copy(of: assignment.shard), other.last > before
+      else { return false }
+      other.apply(through: other.last.offset)
+      return other.rows[row].flatMap { Int64($0) } ?? 0 > own.rows[row].flatMap { Int64($0) } ?? 0
+    }
+  }
+
   /// Runs after each step: whichever majority of the voters reported now, its furthest copy would
   /// have every acknowledged write.
   func checkVoters(of key: ShardKey) {
     let catalog = state.snapshot
-    guard !wasForced, !catalog.awaitsConfirmation, let shard = catalog.hostedShard(key),
-      shard.kind == .granted,
+    guard !endangered.contains(key.table), !excused.contains(key.table), !isPutBack,
+      !catalog.awaitsConfirmation, let shard = catalog.hostedShard(key),
+      shard.kind == .granted, !shard.record.guards.isWithheld,
       let range = catalog.table(key.table)?.ranges.range(of: key.shard)
     else { return }
     // After a restore, all holders report.
@@ -44,8 +72,13 @@ extension LeadershipWorld {
     var reports: [(position: ReplicaPosition, isWhole: Bool)] = []
     for voter in shard.voters where shard.present.contains(voter) {
       guard let disk = disks[voter.node], disk.id == catalog.host(of: voter.node)?.disk,
-        let store = processes.first(where: { $0.disk === disk })?.store ?? disk.store
+        !disk.hasLost(key), let store = store(on: disk)
       else { continue }
+      if let origin = shard.record.origin,
+        disk.everVanished.contains(ShardKey(table: key.table, shard: origin.shard))
+      {
+        continue
+      }
       let parent = shard.record.origin.flatMap { origin in
         store.copy(of: ShardKey(table: key.table, shard: origin.shard)).flatMap {
           $0.last == origin.position ? $0 : nil
@@ -59,7 +92,8 @@ extension LeadershipWorld {
       reports.append((copy.last, isWhole))
     }
     let electable = reports.sorted { $0.position < $1.position }.dropFirst(shard.voters.count / 2)
-    guard !electable.allSatisfy(\.isWhole) else { return }
+    guard !electable.allSatisfy({ $0.isWhole || $0.position < shard.record.guards.floor ?? .zero })
+    else { return }
     fail("a write at risk: a failover of \(key) could choose a copy without it, of \(reports)")
   }
 
@@ -68,7 +102,7 @@ extension LeadershipWorld {
   func checkFormerLeaders(
     of shard: ShardKey, before epoch: PlacementEpoch, have value: Int64, at key: String
   ) {
-    for process in processes where !wasForced {
+    for process in processes where !excused.contains(shard.table) {
       guard let own = process.assigned[shard], own.duty == .lead, own.epoch < epoch else {
         continue
       }
@@ -89,8 +123,18 @@ extension LeadershipWorld {
 
   /// Runs before an engine drops a copy.
   func checkDrop(of key: ShardKey, by process: StoreProcess) {
+    guard scenario.leadership == .granted, !excused.contains(key.table),
+      !endangered.contains(key.table)
+    else { return }
+    let holders = allDisks.filter {
+      $0.everVanished.contains(key) || store(on: $0)?.copy(of: key)?.last ?? .zero > .zero
+    }
+    if holders.map(\.id) == [process.disk.id], !process.disk.everVanished.contains(key) {
+      fail("the last copy: \(process.address) drops \(key)")
+    }
     guard let replica = process.assigned[key]?.replica, !state.snapshot.awaitsConfirmation,
-      scenario.leadership == .granted, backup != nil,
+      !isPutBack, state.snapshot.hostedShard(key)?.record.guards.isWithheld == false,
+      !process.disk.hasLost(key),
       state.snapshot.hostedShard(key)?.voters.contains(replica) == true
     else { return }
     fail("a lost replica: \(process.address) drops \(key), and is a voter")
@@ -98,7 +142,7 @@ extension LeadershipWorld {
 
   /// What is not yet as it should be after the faults.
   var unrest: String? {
-    if state.snapshot.awaitsConfirmation { return "the restore is not confirmed" }
+    if state.snapshot.awaitsConfirmation || isPutBack { return "the restore is not confirmed" }
     guard scenario.leadership != .recorded else { return nil }
     for key in shards.map(\.key) {
       guard let shard = state.snapshot.hostedShard(key) else { continue }
@@ -107,12 +151,26 @@ extension LeadershipWorld {
         shard.kind == .granted ? state.snapshot.isGranteeRunning(shard) : agreesWithItsGroup(shard)
       guard
         shard.record.isBusy || shard.record.home != nil || shard.present != shard.voters
+          || !shard.suspects.isEmpty
           || shard.voters.count < wanted || !isLed
           || shard.voters.contains(where: { leaving.contains($0.node) })
       else { continue }
       return
         "\(key) is \(shard.record.summary), with the voters \(shard.voters) of \(shard.present)"
     }
+    for (node, disk) in disks.sorted(by: { $0.key < $1.key }) {
+      let unknown = (disk.inventory?.entries ?? [:]).filter {
+        $1.facts != nil && state.snapshot.table($0.table) == nil && !excused.contains($0.table)
+      }
+      if let key = unknown.keys.min() { return "\(node) has \(key), and its table is gone" }
+    }
+    let mayHaveOrphans =
+      scenario.formerHosts.perMillion > 0
+      || scenario.faults.contains { [.restore, .absentDisk, .secondProcess].contains($0) }
+    if !mayHaveOrphans, let orphan = leader?.supervisor.watch.elector.orphans().first {
+      return "\(orphan.node) keeps \(orphan.copy.shard) without need"
+    }
+    if !state.snapshot.purgeRecords.isEmpty { return "a purge is not forgotten" }
     return leaving.min().map { "\($0) has not left" }
   }
 }

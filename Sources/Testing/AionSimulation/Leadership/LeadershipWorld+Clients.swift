@@ -32,12 +32,13 @@ extension LeadershipWorld {
     let next = { [self] (hasFailed: Bool) in
       guard exchange(&isOpen, with: false) else { return }
       if hasFailed, leader != nil { client.catalog = state.snapshot }
-      if phase == .healing, !scenario.isWide { isDone = areAllRowsWritten }
+      if phase == .healing, !scenario.isWide { isDone = areAllRowsWritten && unrest == nil }
       after(random.span(around: .milliseconds(25))) { [self] in ask(as: client) }
     }
     after(.milliseconds(200)) { next(true) }
+    guard case let rows = rows(in: client.catalog), !rows.isEmpty else { return }
     let isWrite = random.happens(.percent(60)) || scenario.leadership == .reported
-    request(random.one(of: rows(in: client.catalog)), isWrite: isWrite, by: client.catalog, next)
+    request(random.one(of: rows), isWrite: isWrite, by: client.catalog, next)
   }
 
   func request(
@@ -55,7 +56,9 @@ extension LeadershipWorld {
       guard let process = processes.first(where: { $0.address == route.address }) else { return }
       submit(isWrite ? .add(key, 1) : .get(key), to: route.shard, on: process) {
         [self] reply, epoch in
-        if let problem = history.end(ticket, with: reply), !wasForced { fail(problem) }
+        if let problem = history.end(ticket, with: reply), !excused.contains(row.table) {
+          fail(problem)
+        }
         guard case .value(let text) = reply else { return answered(true) }
         counts[isWrite ? "write" : "read", default: 0] += 1
         let value = text.flatMap { Int64($0) } ?? 0

@@ -36,7 +36,10 @@ extension LeadershipWorld {
   }
 
   private func inject(_ fault: LastingFault, on node: NodeID) {
-    guard fault != .lostDisk || !scenario.faults.contains(.restore) else { return }
+    guard
+      fault != .lostDisk || !scenario.faults.contains(.restore)
+        || scenario.formerHosts.perMillion == 0
+    else { return }
     note("lasting fault: \(fault)", "\(node)")
     switch fault {
     case .death: stop(node)
@@ -72,6 +75,9 @@ extension LeadershipWorld {
         note("listed: \(cause)", "\(entry.shard.key) is \(condition): \(condition.text)")
         if condition.state == .unavailable { lastListed[entry.shard.key] = now }
       }
+      // A table that is dropped has no outage.
+      let present = Set(rows(in: catalog).map(\.key))
+      lastWrites = lastWrites.filter { present.contains($0.key) }
       for row in rows(in: catalog) {
         request(row, isWrite: true, by: catalog)
         guard now - (lastWrites[row.key] ?? now) > grace,
@@ -113,11 +119,16 @@ extension LeadershipWorld {
     broken = []
     lastEntry = now
     if !scenario.maintains { depose() }
-    let start = now
+    var lastForce = now + .seconds(3)
     every(.seconds(1)) { [self] in
       electLeader()
+      guard !isPutBack else { return true }
       bringNodesBack()
-      if now > start + .seconds(15), !state.snapshot.awaitsConfirmation { acceptLosses() }
+      mendCatalog()
+      if now > lastForce + .seconds(12), !state.snapshot.awaitsConfirmation {
+        lastForce = now
+        acceptLosses()
+      }
       return true
     }
   }
@@ -125,8 +136,9 @@ extension LeadershipWorld {
   private func bringNodesBack() {
     // Other processes have registered twice since, so the node is refused until its disk is empty.
     for node in names where !state.snapshot.awaitsConfirmation {
-      guard let host = state.snapshot.host(of: node), let disk = disks[node],
-        !disk.records.isEmpty, ![host.disk, host.formerDisk].contains(disk.id)
+      let host = state.snapshot.host(of: node)
+      guard let disk = disks[node], disk.inventory?.mark == nil, disk.store != nil,
+        ![host?.disk, host?.formerDisk].contains(disk.id)
       else { continue }
       disks[node] = nil
     }
@@ -145,12 +157,31 @@ extension LeadershipWorld {
   /// An operator uses force where a majority of the disks is lost, and drops a table that force
   /// cannot help.
   private func acceptLosses() {
+    for table in state.snapshot.tables() {
+      leader?.ask(.orphans(of: table.key, purge: true, by: nil)) { _ in }
+    }
     for shard in shards {
       let isReported = scenario.leadership == .reported
-      guard isReported ? isGroupLost(shard.key) : !hasMajority(shard.key) else { continue }
-      wasForced = true
-      note("force", "\(shard.key)")
-      let hasSurvivor = !isReported && shard.placements.contains { names.contains($0.node) }
+      guard let record = state.snapshot.hostedShard(shard.key)?.record,
+        record.sibling == nil || record.guards.isWithheld
+      else { continue }
+      let lacksFloor = record.guards.floor != nil && record.seal != nil
+      guard
+        record.guards.isWithheld || lacksFloor
+          || (isReported ? isGroupLost(shard.key) : !hasMajority(shard.key))
+      else { continue }
+      endangered.insert(shard.key.table)
+      note(
+        record.guards.isWithheld ? "forced adoption" : lacksFloor ? "forced floor" : "force",
+        "\(shard.key)")
+      // A Raft group cannot begin again without its founders.
+      let isAdoptable =
+        !isReported
+        || !excused.contains(shard.key.table)
+          && disks.values.contains { $0.groups[shard.key]?.start != nil }
+      let hasSurvivor =
+        record.guards.isWithheld && isAdoptable
+        || !isReported && shard.placements.contains { names.contains($0.node) }
       propose(
         CommandBatch(
           hasSurvivor ? .changeShard(shard.key, to: .survivor) : .dropTable(shard.key.table)))

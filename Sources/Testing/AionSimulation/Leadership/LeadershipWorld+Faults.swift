@@ -7,6 +7,7 @@ extension LeadershipWorld {
   func injectFaults() {
     after(random.span(around: scenario.faultInterval)) { [self] in
       guard phase == .faults else { return }
+      guard !shards.isEmpty, !isPutBack else { return injectFaults() }
       let (fault, shard) = (random.one(of: scenario.faults), random.one(of: shards))
       // Leaders are hit more often than their share.
       let node =
@@ -22,7 +23,7 @@ extension LeadershipWorld {
   func strike(_ key: ShardKey) {
     guard phase == .faults, random.happens(scenario.aim) else { return }
     after(random.span(around: .milliseconds(random.one(of: [0, 2, 40, 100])))) { [self] in
-      guard phase == .faults, let shard = state.snapshot.shard(key) else { return }
+      guard phase == .faults, !isPutBack, let shard = state.snapshot.shard(key) else { return }
       let node = random.one(of: [shard.leader, random.one(of: shard.placements)])?.node ?? names[0]
       let fault = random.one(of: [
         LeadershipScenario.Fault.crash, .isolation, .isolation, .engineFailure,
@@ -73,7 +74,13 @@ extension LeadershipWorld {
     case .leaderChange, .outage:
       depose()
       after(fault == .outage ? span * 2 : delay()) { [self] in electLeader() }
-    case .restore: restore(after: span)
+    case .restore:
+      if !state.snapshot.awaitsConfirmation { restore(random.one(of: backups).state, after: span) }
+    case .putBack: putBack()
+    case .lostCopy, .damage: spoil(shard.key, on: node, vanishes: fault == .lostCopy, for: span)
+    case .rebuild: propose(CommandBatch(.rebuildCopy(shard.key, on: node)))
+    case .absentDisk: unmountDisk(of: node, for: span)
+    case .mistakenDrop: dropByMistake(shard.key.table, for: span)
     case .drain: toggle(for: span * 3) { .setNodeDraining(node, to: $0) }
     case .mark: toggle(for: span) { .markNode(node, live: !$0) }
     case .transfer, .place, .split: change(shard, by: fault)
@@ -97,19 +104,22 @@ extension LeadershipWorld {
     after(span) { [self] in start(node) }
   }
 
-  /// Whether most voters of a shard, and of the next ones, have the disks that they were placed on.
+  /// Whether most voters of a shard, and of the next ones, still have their copies.
   func hasMajority(_ key: ShardKey, without lost: NodeID? = nil) -> Bool {
     guard let shard = state.snapshot.hostedShard(key) else { return true }
     func isIntact(_ voter: ShardReplica) -> Bool {
       voter.node != lost && shard.present.contains(voter)
         && state.snapshot.host(of: voter.node)?.disk == disks[voter.node]?.id
+        && disks[voter.node]?.hasLost(key) == false
     }
     if case .changingVoters(let next) = shard.record.stage, lost != nil,
       next.count(where: isIntact) <= next.count / 2
     {
       return false
     }
-    return shard.isMajority(isIntact)
+    // Doubtful copies count only if no voter is lost.
+    return shard.voters.allSatisfy(isIntact)
+      || shard.isMajority { isIntact($0) && !shard.suspects.contains($0) }
   }
 }
 
@@ -155,28 +165,6 @@ extension LeadershipWorld {
     }
     guard let limit = TimeToLive(.seconds(5)) else { return }
     asked.ask(.stop([node], for: limit, by: nil)) { if case .success = $0 { finish() } }
-  }
-
-  /// Saves a backup, or replaces the control plane by its last one.
-  private func restore(after span: Span) {
-    guard !state.snapshot.awaitsConfirmation else { return }
-    guard let saved = backup, random.happens(.percent(40)) else { return backup = state.snapshot }
-    let second = Int64(1_800_000_000 + 10 * term)
-    guard
-      let restored = try? saved.refounded(
-        at: WallTime(nanosecondsSince1970: second * 1_000_000_000), savedAt: nil)
-    else { return fail("the backup cannot be restored") }
-    // The old group is stopped before the new one is founded.
-    leader?.end()
-    depose()
-    state = ClusterState(restored)
-    note("restore", "of \(saved.applied)")
-    after(span) { [self] in electLeader() }
-    every(.milliseconds(200)) { [self] in
-      guard state.snapshot.awaitsConfirmation else { return false }
-      leader?.ask(.confirmRestore(force: false, by: nil)) { _ in }
-      return true
-    }
   }
 
 }

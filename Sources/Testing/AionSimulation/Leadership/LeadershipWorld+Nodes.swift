@@ -3,53 +3,18 @@ import AionLeadership
 import AionModel
 import StoreEngine
 
-final class StoreDisk {
-  let id: DiskID
-  var records: [DiskRecord] = []
-  /// What the records amount to, while no process runs on it.
-  var store: StoreNode?
-  /// With reported leadership, in place of the records.
-  var groups: [ShardKey: RaftCopy] = [:]
-
-  init(_ id: DiskID) { self.id = id }
-}
-
-/// One run of a node: a host and its engine.
-final class StoreProcess {
-  let node: NodeID
-  let address: String
-  let disk: StoreDisk
-  let drift: Int
-  var host: HostCore
-  var store: StoreNode
-  var isRunning = true
-  var pausedUntil = Moment.start
-  var wake: Moment?
-  /// Until then its engine throws, or declines to lead.
-  var trouble: (until: Moment, throws: Bool)?
-  var assigned: [ShardKey: ShardAssignment] = [:]
-  var waiting: [UInt64: (shard: ShardKey, done: (RowReply, PlacementEpoch) -> Void)] = [:]
-  /// With recorded leadership, in place of the host.
-  var agent = (lease: AgentLease(), version: LogIndex.zero)
-
-  init(_ hello: HostRequest, disk: StoreDisk, drift: Int, keptEntries: UInt64) {
-    (node, address) = (hello.node, hello.heartbeat.rpcEndpoint)
-    (self.disk, self.drift) = (disk, drift)
-    store = StoreNode(records: disk.records, keptEntries: keptEntries)
-    host = HostCore(hello, holding: store.storedReplicas())
-  }
-}
-
 extension LeadershipWorld {
   /// Starts a process on the node's disk, unless one runs there.
   func start(_ node: NodeID) {
     guard !stopped.contains(node) else { return }
-    let disk = disks[node] ?? StoreDisk(DiskID(random.next() | 1))
-    disks[node] = disk
-    owners[disk.id] = node
+    guard !isPutBack else { return after(.milliseconds(100)) { [self] in start(node) } }
+    let disk = disks[node] ?? newDisk(for: node)
     guard !processes.contains(where: { $0.disk === disk }),
       let timeToLive = TimeToLive(.seconds(random.one(of: scenario.timesToLive)))
     else { return }
+    if disk.inventory == nil, disk.store != nil, random.happens(.percent(20)) {
+      disk.inventory = Inventory()
+    }
     // A node mostly keeps its address, so that old messages reach its next process.
     let isTaken = processes.contains { $0.address == node.name }
     let address =
@@ -70,6 +35,15 @@ extension LeadershipWorld {
     }
     if scenario.leadership == .recorded { obeyCatalog(process, by: heartbeat) }
     act(process) {}
+  }
+
+  private func newDisk(for node: NodeID) -> StoreDisk {
+    let disk = StoreDisk(DiskID(random.next() | 1))
+    if !random.happens(scenario.formerHosts) { disk.inventory = Inventory() }
+    disks[node] = disk
+    owners[disk.id] = node
+    allDisks.append(disk)
+    return disk
   }
 
   func kill(_ process: StoreProcess) {
@@ -133,17 +107,31 @@ extension LeadershipWorld {
   private func drive(_ process: StoreProcess) {
     let time = instant(drift: process.drift)
     if process.host.needsStoredReplicas {
-      process.host.note(stored: process.store.storedReplicas())
+      process.host.note(stored: process.store.storedReplicas() + process.disk.storedGroups)
     }
     for call in process.host.takeCalls(at: time) {
       after(delay()) { [self] in act(process) { [self] in perform(call, on: process) } }
     }
+    if let change = process.host.takeSave(at: time) { save(change, of: process) }
     for request in process.host.takeRequests(at: time) { transmit(request, of: process) }
     guard let next = process.host.nextWake else { return }
     let wake = now + .microseconds(max(Int((next - time) / .microseconds(1)), 0) + 50)
     guard process.wake.map({ wake < $0 || $0 <= now }) ?? true else { return }
     process.wake = wake
     after(wake - now) { [self] in if process.wake == wake { act(process) {} } }
+  }
+
+  private func save(_ change: Inventory.Change, of process: StoreProcess) {
+    after(delay()) { [self] in
+      let fails = process.trouble.map { $0.throws && $0.until > now && phase == .faults } ?? false
+      if process.isRunning, !fails { process.disk.inventory?.apply(change) }
+      after(delay()) { [self] in
+        act(process) { [self] in
+          process.host.finishSave(
+            failure: fails ? "the disk is full" : nil, at: instant(drift: process.drift))
+        }
+      }
+    }
   }
 
   private func perform(_ call: EngineCall, on process: StoreProcess) {
@@ -161,10 +149,12 @@ extension LeadershipWorld {
         note("drop", "\(shard) on \(process.address)")
         process.store.drop(shard)
         process.assigned[shard] = nil
+        process.disk.spoiled[shard] = nil
       }
       flush(process)
       var status = process.store.status(of: call.shard)
       status.objection = trouble.map { _ in "it is warming up" }
+      if process.disk.spoiled[call.shard] == .damaged { status.damage = "a checksum has failed" }
       outcome = .done(status)
     }
     after(delay()) { [self, outcome] in
@@ -188,6 +178,7 @@ extension LeadershipWorld {
   }
 
   private func transmit(_ request: HostRequest, of process: StoreProcess) {
+    let request = process.disk.inventory == nil ? request.ofFormerHost : request
     let (name, sequence) = (process.node.name, request.sequence)
     after(.milliseconds(request.waits ? 900 : 600)) { [self] in
       act(process) { [self] in
@@ -205,7 +196,8 @@ extension LeadershipWorld {
 
   private func handle(_ answer: HostAnswer?, to sequence: UInt64, in process: StoreProcess) {
     let time = instant(drift: process.drift)
-    guard let answer else { return process.host.fail(request: sequence, at: time) }
+    guard var answer else { return process.host.fail(request: sequence, at: time) }
+    if process.disk.inventory == nil { process.disk.adapt(forFormerHost: &answer) }
     process.host.handle(answer, request: sequence, at: time)
     process.host.checkInvariants()
     checkLeases(of: process)

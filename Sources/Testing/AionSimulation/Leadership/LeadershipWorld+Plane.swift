@@ -15,11 +15,18 @@ extension LeadershipWorld {
       return outcome
     }
     if scenario.leadership == .reported { noteFounders() }
+    if !backups.isEmpty, !isPutBack, random.happens(.percent(10)) {
+      backups.append((state.snapshot, cluster))
+    }
     for command in batch.commands {
       var kind = command.kind
       if case .advanceShard(let step) = command {
         kind = "step " + "\(step.action)".prefix { $0 != "(" }
       }
+      if case .reconcile(let step) = command {
+        kind = "step " + "\(step.action)".prefix { $0 != "(" }
+      }
+      if case .dropTable(let table) = command { excused.insert(table) }
       note(kind, "\(state.snapshot.applied): \(command)")
       guard case .advanceShard(let step) = command else { continue }
       checkVoters(of: step.shard)
@@ -41,6 +48,7 @@ extension LeadershipWorld {
   func electLeader() {
     guard leader == nil else { return }
     var settings = Supervisor.Settings(rules)
+    settings.cluster = cluster
     settings.lookInterval = .milliseconds(100)
     let drift = drift()
     let surroundings = SimulatedLeader.Surroundings(

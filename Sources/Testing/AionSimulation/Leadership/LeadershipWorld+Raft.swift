@@ -14,7 +14,23 @@ final class RaftCopy {
   /// As the host was last told.
   var election: ShardElection?
 
+  /// Nil once it is dropped.
+  var start: [UInt8]?
+
   init(_ core: RaftCore) { self.core = core }
+
+  var position: ReplicaPosition {
+    ReplicaPosition(
+      epoch: .init(core.lastPosition.term.rawValue), offset: core.lastPosition.index.rawValue)
+  }
+}
+
+extension StoreDisk {
+  var storedGroups: [StoredReplica] {
+    groups.compactMap { key, copy in
+      copy.start.map { StoredReplica(shard: key, position: copy.position, start: $0) }
+    }
+  }
 }
 
 extension LeadershipWorld {
@@ -32,14 +48,14 @@ extension LeadershipWorld {
     case .drop:
       note("drop", "\(key) on \(process.address)")
       process.assigned[key] = nil
+      process.disk.groups[key]?.start = nil
       if let copy = process.disk.groups[key] { restart(copy) }
       return nil
     }
     process.disk.groups[key] = process.disk.groups[key] ?? newCopy(of: key, on: process.disk)
     return process.disk.groups[key].map { copy in
-      let last = copy.core.lastPosition
-      let position = ReplicaPosition(epoch: .init(last.term.rawValue), offset: last.index.rawValue)
-      return ShardStatus(position: position, election: copy.election)
+      copy.start = process.assigned[key]?.range.start
+      return ShardStatus(position: copy.position, election: copy.election)
     }
   }
 
@@ -87,7 +103,9 @@ extension LeadershipWorld {
     done: @escaping (RowReply, PlacementEpoch) -> Void
   ) {
     run(key, on: process) { copy in
-      guard (try? copy.core.propose([.command(Array(row.utf8))])) != nil else {
+      guard process.assigned[key]?.range.contains(Array(row.utf8), by: .hash) == true,
+        (try? copy.core.propose([.command(Array(row.utf8))])) != nil
+      else {
         return done(.notLeader, .zero)
       }
       copy.waiting[copy.core.lastPosition] = done

@@ -31,9 +31,15 @@ extension LeadershipWorld {
     }
   }
 
-  /// The first table stays, so that faults always find a shard.
+  /// The first table stays, so that faults always find a shard. Some ids are used again at once.
   func dropTable(_ table: TableKey) {
-    if table != shards[0].key.table { propose(CommandBatch(.dropTable(table))) }
+    guard table != shards[0].key.table else { return }
+    propose(CommandBatch(.dropTable(table)))
+    guard scenario.leadership == .granted, state.snapshot.keepsCopies, random.happens(.percent(40))
+    else { return }
+    lastName += 1
+    let again = CreateTableRequest(name: "t\(lastName)", database: .default, id: table.relation)
+    propose(CommandBatch(.createTable(again, placements: [placements(of: 0)])))
   }
 
   func changePolicy(of table: TableKey) {
@@ -67,6 +73,7 @@ extension LeadershipWorld {
       scrap(node)
     }
     every(.milliseconds(500)) { [self] in
+      guard !state.snapshot.awaitsConfirmation, !isPutBack else { return true }
       guard let known = state.snapshot.node(node) else {
         scrap(node)
         leaving.remove(node)

@@ -24,7 +24,11 @@ package final class LeadershipWorld {
   var counts: [String: Int] = [:]
 
   var state = ClusterState()
-  var backup: ClusterSnapshot?
+  var cluster = ClusterID(1)
+  /// States of earlier moments, also of the groups that were replaced.
+  var backups: [(state: ClusterSnapshot, cluster: ClusterID)] = []
+  /// From the start on an old directory until the restore that mends it.
+  var isPutBack = false
   var leader: SimulatedLeader?
   /// The entries of the leader that are not committed yet, in order.
   var proposed: [(batch: CommandBatch, done: (BatchOutcome) -> Void)] = []
@@ -45,6 +49,8 @@ package final class LeadershipWorld {
   var lastName = 10
   /// The disk that the next process of each node gets.
   var disks: [NodeID: StoreDisk] = [:]
+  /// Also those that are lost, or not mounted.
+  var allDisks: [StoreDisk] = []
   /// The processes that run.
   var processes: [StoreProcess] = []
   /// The links that lose everything, with the end of that. The control plane has the name "".
@@ -56,8 +62,10 @@ package final class LeadershipWorld {
   var history = CounterHistory()
   /// For each row, the highest value that a leader of each epoch has acknowledged.
   var acknowledged: [String: [PlacementEpoch: Int64]] = [:]
-  /// Once an operator has used force, writes may be lost.
-  var wasForced = false
+  /// The tables that may lose the writes of which no intact copy is left.
+  var endangered: Set<TableKey> = []
+  /// The tables that have lost writes for such a reason, or were purged.
+  var excused: Set<TableKey> = []
   var requests: UInt64 = 0
   /// The rows that were written since all is well again.
   var writtenAtEnd: Set<String> = []
@@ -72,7 +80,8 @@ package final class LeadershipWorld {
   }
 
   package func run() -> LeadershipReport {
-    apply(CommandBatch([.raiseFeatureLevel(to: .newest), .bootstrapDefault(owner: "aion")]))
+    apply(CommandBatch([.raiseFeatureLevel(to: scenario.level), .bootstrapDefault(owner: "aion")]))
+    if scenario.formerHosts.perMillion == 0 { backups = [(state.snapshot, cluster)] }
     electLeader()
     for name in names { start(name) }
     every(.milliseconds(20)) { [self] in !begin() }
@@ -100,7 +109,7 @@ package final class LeadershipWorld {
       return false
     }
     if scenario.isWide { for _ in 0..<2 { apply(creationOfTable(scenario.leadership)) } }
-    backup = state.snapshot
+    backups.append((state.snapshot, cluster))
     for _ in 0..<3 { ask(as: StoreClient(state.snapshot)) }
     injectFaults()
     after(scenario.duration, scenario.isWide ? standStill : heal)

@@ -20,10 +20,19 @@ struct DropDatabase: CatalogCommand {
   }
 
   func apply(to state: inout ClusterState) throws(ClusterError) -> CommandOutcome {
-    guard !id.isCluster else { throw .protectedDatabase(id, .drop) }
-    let database = try state.requireDatabase(id)
-    guard !id.isDefault else { throw .protectedDatabase(id, .drop) }
+    let database = try state.requireDroppable(id)
+    for table in state.snapshot.tables(in: id) { state.notePurge(of: table) }
+    state.purgeKept(.database(id))
     state.remove(database)
     return .done
+  }
+}
+
+extension ClusterState {
+  func requireDroppable(_ id: DatabaseID) throws(ClusterError) -> DatabaseDescriptor {
+    guard !id.isCluster else { throw .protectedDatabase(id, .drop) }
+    let database = try requireDatabase(id)
+    guard !id.isDefault else { throw .protectedDatabase(id, .drop) }
+    return database
   }
 }

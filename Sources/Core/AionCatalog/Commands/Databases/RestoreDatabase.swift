@@ -33,6 +33,10 @@ struct RestoreDatabase: CatalogCommand {
     if let holder = state.snapshot.database(database.id) {
       throw .databaseExists(name: holder.name)
     }
+    guard state.snapshot.kept(.database(database.id)) == nil else {
+      throw Refusals.invalidArgument(
+        "database \(database.id) is still kept with its rows; use aionctl databases undrop")
+    }
     try NameRule.database.check(database.name)
     try state.requireFree(database.name, except: nil)
     try CreateDatabaseRequest(like: database).checkOwnerAndLocale()

@@ -9,7 +9,7 @@ struct AdvanceShard: CatalogCommand {
   static let field: UInt32 = 49
   let step: ShardStep
 
-  var levels: CommandLevels { .since(2) }
+  var levels: CommandLevels { .since(step.action.level) }
   var subjects: CommandSubjects { .init(nodes: step.nodes, replicas: .stepped(step.shard)) }
 
   var fields: JSONFields {
@@ -42,7 +42,7 @@ extension ClusterSnapshot {
 
   fileprivate func change(of shard: HostedShard, by action: ShardStep.Action) -> ShardSteps? {
     var change = ShardSteps(shard, in: self)
-    guard change.take(action),
+    guard !shard.record.guards.isWithheld, change.take(action),
       (try? ShardDescriptor(key: shard.key, placements: change.placements).checkPlacements()) != nil
     else { return nil }
     return change
@@ -53,6 +53,8 @@ extension ClusterState {
   fileprivate mutating func take(_ step: ShardStep) {
     guard let shard = snapshot.hostedShard(step.shard), shard.record.revision == step.revision
     else { return }
+    // Also if the guards forbid the step: a client without them would take it.
+    if shard.record.guards != .init() { snapshot.lastLaterRule = index }
     guard var change = snapshot.change(of: shard, by: step.action) else { return }
     if case .divide(let position) = step.action {
       guard case .split(let point)? = shard.record.goal,
@@ -69,7 +71,7 @@ extension ClusterState {
     store(release.record, release.placements, after: narrowed)
   }
 
-  /// The sibling is granted to the leader. Its followers keep their placings, and so a lost disk
+  /// The sibling is granted to the leader. Its followers keep their placings, and so a lost copy
   /// stays lost.
   private mutating func divide(
     _ shard: HostedShard, at point: [UInt8], after position: ReplicaPosition
@@ -82,7 +84,10 @@ extension ClusterState {
     }
     put(ShardDescriptor(key: sibling, sorted: voters))
     let origin = ShardOrigin(shard: shard.key.shard, position: position)
-    put(ShardLeadership(key: sibling, revision: index, origin: origin))
+    var record = ShardLeadership(key: sibling, revision: index, origin: origin)
+    record.guards.renewals = shard.record.guards.renewals
+    record.guards.prune(by: ShardDescriptor(key: sibling, sorted: voters))
+    put(record)
     return sibling.shard
   }
 }
@@ -144,6 +149,21 @@ private struct ShardSteps {
       return !shard.record.isWithoutGrant
     case .elected(let node, let voters, let term):
       return shard.kind == .reported && elect(node, among: voters, in: term)
+    case .suspect(let node):
+      guard let replica = shard.replica(on: node) else { return false }
+      record.guards.suspect(replica)
+      return isGranted
+    case .renew(let node):
+      record.guards.renew(ShardReplica(node: node, placing: epoch))
+      return isGranted
+    case .reopen(let doubtful): return isGranted && reopen(without: doubtful)
+    case .regroup(let node, let process, let voters, let floor):
+      record.guards.floor = floor
+      return isGranted && state.hostProcess(of: node) == process && regroup(on: voters, under: node)
+    case .settle: return isGranted && record.stage == .serving && record.guards.floor.take() != nil
+    case .dropLearners:
+      placements.removeAll { shard.unwantedLearners.contains($0.node) }
+      return shard.kind == .reported
     case .recover(let holders):
       recover(on: holders)
       return shard.kind == .granted && state.awaitsConfirmation
@@ -162,6 +182,7 @@ private struct ShardSteps {
     guard record.isWithoutGrant, record.sibling == nil, let replica = shard.replica(on: node),
       alone || shard.voters.contains(replica)
     else { return false }
+    record.guards.foreignLease = nil
     // The target of a hand-over, or a split, has lost its turn.
     if case .revoked = record.stage, node == shard.leader.node { record.goal = nil }
     record.stage = .serving
@@ -172,6 +193,24 @@ private struct ShardSteps {
       } else if placements[place].role.isVoting {
         placements[place].role = alone ? .learner : .follower
       }
+    }
+    return true
+  }
+
+  private mutating func reopen(without doubtful: [NodeID]) -> Bool {
+    guard let seal = record.seal else { return false }
+    for node in doubtful { record.guards.renew(ShardReplica(node: node, placing: epoch)) }
+    record.stage = .sealed(seal, .holders(shard.voters.map(\.node)))
+    record.guards.floor = record.guards.floor ?? .zero
+    return true
+  }
+
+  private mutating func regroup(on voters: [NodeID], under leader: NodeID) -> Bool {
+    guard record.seal != nil, grant(to: leader, alone: true) else { return false }
+    for (place, replica) in shard.present.enumerated()
+    where replica.node != leader && voters.contains(replica.node) {
+      placements[place].role = .follower
+      placements[place].leaseEpoch = replica.placing
     }
     return true
   }

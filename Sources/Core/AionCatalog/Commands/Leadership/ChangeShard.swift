@@ -63,6 +63,12 @@ struct ChangeShard: CatalogCommand {
     if shard.kind == .granted, state.snapshot.awaitsConfirmation { throw Refusals.unconfirmed(()) }
     var record = shard.record
     var placements = current.placements
+    if goal == .survivor, record.guards.isWithheld {
+      // The leader of the control plane then adopts it from the nodes that answer.
+      record.goal = goal
+      state.store(record, placements, after: shard)
+      return .done
+    }
     let mayBegin = goal == .survivor || record.stage == .serving && record.origin == nil
     guard mayBegin, record.sibling == nil else { throw Refusals.shardBusy((key, record.words)) }
     record.goal = goal
@@ -78,6 +84,7 @@ struct ChangeShard: CatalogCommand {
       record.goal = .placements(wanted.stamped(with: .zero).placements)
     case .split(let point):
       guard shard.kind == .granted else { throw Refusals.otherLeadership((key, shard.kind)) }
+      try state.requireSplitting(current)
       record.goal = .split(at: try state.snapshot.splitPoint(of: key, asked: point))
     case .survivor:
       guard shard.kind == .granted else { throw Refusals.otherLeadership((key, shard.kind)) }
@@ -91,12 +98,19 @@ struct ChangeShard: CatalogCommand {
 
 extension ClusterState {
   /// The voters of the shard, and as learners all other replicas that it is to have.
-  fileprivate func learners(
+  fileprivate mutating func learners(
     of shard: HostedShard, toward wanted: ShardDescriptor
   ) throws(ClusterError) -> [ShardPlacement] {
     try wanted.checkPlacements()
     var placements = shard.shard.placements.filter {
       $0.role.isVoting || wanted.placement(on: $0.node) != nil
+    }
+    // The engine may have promoted a learner. It stays until the engine's leader has answered.
+    if snapshot.keepsCopies, shard.kind == .reported, snapshot.host(of: shard.leader.node) != nil,
+      placements != shard.shard.placements
+    {
+      placements = shard.shard.placements
+      snapshot.lastLaterRule = index
     }
     for new in wanted.placements where shard.replica(on: new.node) == nil {
       if shard.kind == .granted { try requireHost(on: new.node) }
@@ -115,6 +129,8 @@ extension ClusterState {
     var record = record
     let shard = ShardDescriptor(key: old.key, placements: placements)
     if shard != old.shard { put(shard) }
+    if old.record.guards != .init() { snapshot.lastLaterRule = index }
+    record.guards.prune(by: shard)
     if record.stage == .serving {
       if record.goal?.isReached(by: shard) == true { record.goal = nil }
       if record.home == shard.leader?.node { record.home = nil }
@@ -122,6 +138,21 @@ extension ClusterState {
     guard record != old.record else { return }
     record.revision = index
     if record.isEmpty { remove(record) } else { put(record) }
+  }
+
+  /// Only records of feature level 3 make this refuse.
+  func requireSplitting(_ shard: ShardDescriptor) throws(ClusterError) {
+    guard snapshot.keepsCopies, snapshot.leadership(of: shard.key.table) != .recorded else {
+      return
+    }
+    for node in shard.placements.map(\.node)
+    where snapshot.host(of: node)?.details.traits.splits == false {
+      throw Refusals.cannotSplit((shard.key, "the engine on \(node) does not split"))
+    }
+    // The number of the new shard may be that of one which a silent node holds.
+    if let other = snapshot.withheldShards().first(where: { $0.table == shard.key.table }) {
+      throw Refusals.cannotSplit((shard.key, "\(other) is not adopted since the restore"))
+    }
   }
 
   func requireHost(on node: NodeID) throws(ClusterError) {

@@ -30,6 +30,7 @@ struct ConfirmRestore: CatalogCommand {
       }
     }
     cluster.awaitsConfirmation = false
+    cluster.isBehindHosts = false
     state.put(cluster)
     return .done
   }

@@ -8,6 +8,8 @@ public struct HostIdentity: Hashable, Sendable {
   package var agent: AgentID
   package var disk: DiskID
   package var leadership: LeadershipKind
+  /// Needs feature level 3. Only with it does a disk that returns take its placings back.
+  package var traits: HostTraits?
 
   package init(node: NodeID, agent: AgentID, disk: DiskID, leadership: LeadershipKind) {
     self.node = node
@@ -22,7 +24,7 @@ struct RegisterHost: CatalogCommand {
   static let field: UInt32 = 47
   let host: HostIdentity
 
-  var levels: CommandLevels { .since(2) }
+  var levels: CommandLevels { .since(host.traits == nil ? 2 : .keepsCopies) }
   var subjects: CommandSubjects { .init(registeredNode: host.node) }
 
   var fields: JSONFields {
@@ -42,13 +44,15 @@ struct RegisterHost: CatalogCommand {
     writer.varint(2, host.agent.rawValue)
     writer.varint(3, host.disk.rawValue)
     writer.varint(4, UInt32(host.leadership.rawValue))
+    if let traits = host.traits { writer.message(5) { traits.encode(from: 1, into: &$0) } }
   }
 
   static func read(_ message: MessageFields, names: inout NodeNames) throws(WireError) -> Command {
-    .registerHost(
-      HostIdentity(
-        node: try message.node(1, names: &names), agent: AgentID(try message.number(2)),
-        disk: DiskID(try message.number(3)), leadership: try message.enumerated(4)))
+    var host = HostIdentity(
+      node: try message.node(1, names: &names), agent: AgentID(try message.number(2)),
+      disk: DiskID(try message.number(3)), leadership: try message.enumerated(4))
+    if let traits = try message.message(5) { host.traits = try HostTraits(from: 1, of: traits) }
+    return .registerHost(host)
   }
 
   func apply(to state: inout ClusterState) throws(ClusterError) -> CommandOutcome {
@@ -64,10 +68,17 @@ struct RegisterHost: CatalogCommand {
         key: host.node, agent: host.agent, leadership: host.leadership, disk: host.disk,
         diskSince: index, formerDisk: 0, longestLease: registration.timeToLive)
     if new.disk != host.disk {
+      let formerSince = new.details.formerDiskSince
+      let returns = host.traits != nil && host.disk == new.formerDisk && formerSince > .zero
+      if returns { state.retireReplicas(on: host.node, placedSince: new.diskSince) }
+      new.details = .init(traits: new.details.traits)
+      if !returns, state.snapshot.keepsCopies { new.details.formerDiskSince = new.diskSince }
       new.formerDisk = new.disk
       new.disk = host.disk
-      new.diskSince = index
+      new.diskSince = returns ? formerSince : index
     }
+    new.details.traits = host.traits ?? new.details.traits
+    if new.details.traits.hasInventory { new.details.orphans = [] }
     if new.agent != host.agent { new.stop = nil }
     new.agent = host.agent
     new.leadership = host.leadership
@@ -78,5 +89,31 @@ struct RegisterHost: CatalogCommand {
     }
     if new != old { state.put(new) }
     return .done
+  }
+}
+
+extension ClusterState {
+  /// A disk returns, and takes its own placings back. It must share none with the disk that has
+  /// stood in, because the answers of that one were about another copy.
+  fileprivate mutating func retireReplicas(on node: NodeID, placedSince interim: PlacementEpoch) {
+    let next = ShardReplica(node: node, placing: PlacementEpoch(index))
+    func retired(_ shard: HostedShard) -> ShardLeadership? {
+      guard shard.kind == .granted, let own = shard.shard.placement(on: node) else { return nil }
+      var record = shard.record
+      if max(own.leaseEpoch, record.guards.renewal(on: node)) >= interim {
+        record.guards.renew(next)
+      }
+      if case .changingVoters(let voters) = record.stage,
+        voters.contains(where: { $0.node == node && !shard.voters.contains($0) })
+      {
+        record.stage = .serving
+      }
+      return record == shard.record ? nil : record
+    }
+    for own in snapshot.shards() where own.placement(on: node) != nil {
+      guard let shard = snapshot.hostedShard(own.key), let record = retired(shard) else { continue }
+      store(record, own.placements, after: shard)
+    }
+    changeKeptShards(by: retired)
   }
 }

@@ -31,6 +31,21 @@ public struct ShardStep: Hashable, Sendable, CustomStringConvertible {
     case elected(NodeID, voters: [NodeID], term: UInt64)
     /// Seals the shard on the nodes that hold it after a restore.
     case recover(holders: [NodeID])
+
+    // The actions below need feature level 3.
+
+    /// Marks a copy as damaged or doubtful.
+    case suspect(NodeID)
+    /// Gives a node that has lost its copy a new placing, as a learner.
+    case renew(NodeID)
+    /// Renews these voters of a sealed shard, and waits for the reports of all voters.
+    case reopen(doubtful: [NodeID])
+    /// A grant that also chooses the voters. `floor` is the position of the new leader.
+    case regroup(NodeID, process: Registration, voters: [NodeID], floor: ReplicaPosition)
+    /// A majority has an entry of the leader, so the floor is not needed any more.
+    case settle
+    /// Removes the learners of a reported shard for which its wish has no place.
+    case dropLearners
   }
 
   package init(_ action: Action, of shard: ShardKey, at revision: LogIndex) {
@@ -54,16 +69,27 @@ public struct ShardStep: Hashable, Sendable, CustomStringConvertible {
     case .elected(let node, let voters, let term):
       "\(shard) has elected \(node) in term \(term), with the voters \(voters.listed)"
     case .recover(let holders): "seal \(shard) after a restore, held by \(holders.listed)"
+    case .suspect(let node): "distrust the copy of \(shard) on \(node)"
+    case .renew(let node): "refill the copy of \(shard) on \(node)"
+    case .reopen(let nodes): "count the doubtful copies of \(shard) on \(nodes.listed) as empty"
+    case .regroup(let node, _, let voters, let floor):
+      "grant \(shard) to \(node) at \(floor), with the voters \(voters.listed)"
+    case .settle: "trust the voters of \(shard)"
+    case .dropLearners: "remove the learners that \(shard) does not need"
     }
   }
 
   /// The nodes that the step names.
   var nodes: [NodeID] {
     switch action {
-    case .grant(let node, _, _), .revoke(let node, _), .aim(let node, _): [node]
+    case .grant(let node, _, _), .revoke(let node, _), .aim(let node, _), .suspect(let node),
+      .renew(let node):
+      [node]
     case .beginVoters(let next): next.map(\.node)
-    case .elected(_, let nodes, _), .recover(let nodes): nodes
-    case .seal, .commitVoters, .divide, .finishSplit, .cancel: []
+    case .elected(_, let nodes, _), .recover(let nodes), .reopen(let nodes),
+      .regroup(_, _, let nodes, _):
+      nodes
+    case .seal, .commitVoters, .divide, .finishSplit, .cancel, .settle, .dropLearners: []
     }
   }
 }
@@ -102,6 +128,17 @@ extension ShardStep {
     case .recover(let holders):
       head(11)
       writer.nodes(12, holders)
+    case .suspect(let node): head(12, node)
+    case .renew(let node): head(13, node)
+    case .reopen(let nodes):
+      head(14)
+      writer.nodes(12, nodes)
+    case .regroup(let node, let process, let voters, let floor):
+      head(15, node, false, process.rawValue)
+      writer.position(11, floor)
+      writer.nodes(12, voters)
+    case .settle: head(16)
+    case .dropLearners: head(17)
     }
   }
 
@@ -121,6 +158,15 @@ extension ShardStep {
       case 9: .cancel(reason: try message.text(9))
       case 10: .elected(try message.node(6), voters: try message.nodes(12), term: number)
       case 11: .recover(holders: try message.nodes(12))
+      case 12: .suspect(try message.node(6))
+      case 13: .renew(try message.node(6))
+      case 14: .reopen(doubtful: try message.nodes(12))
+      case 15:
+        .regroup(
+          try message.node(6), process: Registration(number), voters: try message.nodes(12),
+          floor: try message.position(11) ?? .zero)
+      case 16: .settle
+      case 17: .dropLearners
       default: throw message.reader.missing(5)
       }
     self.init(action, of: try ShardKey(message), at: LogIndex(try message.number(4)))
@@ -142,14 +188,29 @@ extension ShardStep.Action {
     case .cancel: "cancel"
     case .elected: "elected"
     case .recover: "recover"
+    case .suspect: "suspect"
+    case .renew: "renew"
+    case .reopen: "reopen"
+    case .regroup: "regroup"
+    case .settle: "settle"
+    case .dropLearners: "dropLearners"
+    }
+  }
+
+  package var level: FeatureLevel {
+    switch self {
+    case .seal, .grant, .revoke, .beginVoters, .commitVoters, .divide, .finishSplit, .aim, .cancel,
+      .elected, .recover:
+      2
+    case .suspect, .renew, .reopen, .regroup, .settle, .dropLearners: .keepsCopies
     }
   }
 
   var newLeader: NodeID? {
     switch self {
-    case .grant(let node, _, _), .elected(let node, _, _): node
+    case .grant(let node, _, _), .elected(let node, _, _), .regroup(let node, _, _, _): node
     case .seal, .revoke, .beginVoters, .commitVoters, .divide, .finishSplit, .aim, .cancel,
-      .recover:
+      .recover, .suspect, .renew, .reopen, .settle, .dropLearners:
       nil
     }
   }

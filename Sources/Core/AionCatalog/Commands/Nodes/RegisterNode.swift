@@ -50,7 +50,7 @@ struct RegisterNode: CatalogCommand {
     if let current = state.snapshot.node(id) {
       guard !current.isHeldDown, mayReplace(current.registration) else { return .done }
       node.isDraining = current.isDraining
-    } else if renewing != nil {
+    } else if renewing != nil || state.snapshot.cluster.barredNodes.contains(id) {
       throw .unknownNode(id)
     }
     state.put(node)

@@ -38,6 +38,7 @@ struct UpsertNode: CatalogCommand {
       if current.hasSameBytes(as: node) { return .done }
     } else {
       node.registration = nil
+      state.setBarred(node.id, false)
     }
     state.put(node)
     return .done

@@ -98,7 +98,9 @@ struct CreateTable: CatalogCommand {
       request.routing == .modulo ? (TableRanges(), []) : try rangesAndShards(of: key, in: state)
     let leadership = try leadership(in: state)
 
+    state.purgeKept(.table(key))
     for shard in shards { state.put(shard.stamped(with: PlacementEpoch(state.index))) }
+    if leadership == .granted { state.awaitLeases(before: shards) }
     var table = TableDescriptor(
       key: key, schema: request.schema, name: request.name, routing: request.routing,
       ranges: ranges, policy: policy, leadership: leadership, version: state.index,
@@ -131,10 +133,17 @@ struct CreateTable: CatalogCommand {
       database: request.database, relation: request.id ?? state.cluster.lastTableID)
     guard request.id != nil else {
       // Every table has shards.
-      repeat { key.relation.rawValue += 1 } while !state.run(of: key).isEmpty
+      repeat {
+        key.relation.rawValue += 1
+      } while !state.run(of: key).isEmpty || state.kept(.table(key)) != nil
       return key
     }
     guard state.table(key) == nil else { throw Refusals.tableExists("\(key)") }
+    // A host without an inventory would delete its orphans for the new table.
+    for (node, host) in state.hostRecords.elements
+    where host.record.details.orphans.contains(where: { $0.shard.table == key }) {
+      throw invalid("has the id of orphans on \(node); see aionctl shards orphans")
+    }
     if request.routing == .modulo {
       guard placements.isEmpty else { throw invalid("keeps its shards, and takes no placements") }
       guard !state.run(of: key).isEmpty else { throw .tableWithoutShards(key) }
@@ -174,6 +183,22 @@ struct CreateTable: CatalogCommand {
 
   private func invalid(_ problem: String) -> ClusterError {
     Refusals.invalidArgument("table \(title) \(problem)")
+  }
+}
+
+extension ClusterState {
+  /// A leader of a purged table with this id may still answer reads. So the shards begin sealed.
+  fileprivate mutating func awaitLeases(before shards: [ShardDescriptor]) {
+    guard let table = shards.first?.key.table,
+      let lease = snapshot.purges(of: table).compactMap(\.lease).max()
+    else { return }
+    for shard in shards {
+      put(
+        ShardLeadership(
+          key: shard.key, revision: index, stage: .sealed(GrantEpoch(index.rawValue), .majority),
+          guards: CopyGuards(foreignLease: lease)))
+    }
+    snapshot.lastLaterRule = index
   }
 }
 

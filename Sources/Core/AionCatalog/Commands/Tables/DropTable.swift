@@ -22,6 +22,7 @@ struct DropTable: CatalogCommand {
   func apply(to state: inout ClusterState) throws(ClusterError) -> CommandOutcome {
     let table = try state.requireTable(key)
     try state.requireDecidedTransactions { $0.table == key }
+    state.notePurge(of: table)
     state.remove(state.snapshot.run(of: key))
     state.remove(table)
     return .done

@@ -35,6 +35,7 @@ struct SplitShard: CatalogCommand {
     guard !isGranted || state.snapshot.awaitsConfirmation else {
       throw Refusals.otherLeadership((key, .granted))
     }
+    try state.requireSplitting(shard)
     let sibling = state.addRange(
       to: key, from: try state.snapshot.splitPoint(of: key, asked: point))
     // The new epoch outdates the routes and plans for the old range.

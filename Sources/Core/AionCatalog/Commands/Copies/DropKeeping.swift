@@ -1,0 +1,106 @@
+public import AionModel
+import AionText
+import AionWire
+
+struct DropKeeping: CatalogCommand {
+  static let kind = "dropKeeping"
+  static let field: UInt32 = 53
+
+  let target: DropTarget
+  let until: WallTime?
+
+  var levels: CommandLevels { .since(.keepsCopies) }
+  var subjects: CommandSubjects {
+    .init(replicas: target.table.map { .removedTable($0) } ?? .removedDatabase(target.database))
+  }
+  var fields: JSONFields {
+    [
+      "database": .identity(target.database), "table": .described(target.table),
+      "until": .described(until),
+    ]
+  }
+
+  func write(to words: inout Words) {
+    words.add("drop \(target), and keep it" + (until.map { " until \($0)" } ?? ""))
+  }
+
+  func encode(into writer: inout WireWriter) {
+    target.encode(into: &writer)
+    if let until { writer.alwaysSint(3, until.nanosecondsSince1970) }
+  }
+
+  static func read(_ message: MessageFields, names: inout NodeNames) throws(WireError) -> Command {
+    .dropKeeping(
+      try DropTarget(message),
+      until: try message.signed(3).map(WallTime.init(nanosecondsSince1970:)))
+  }
+
+  func apply(to state: inout ClusterState) throws(ClusterError) -> CommandOutcome {
+    switch target {
+    case .table(let key):
+      let table = try state.requireTable(key)
+      try state.requireDecidedTransactions { $0.table == key }
+      state.put(KeptRecord(content: .table(table), dropped: state.index, until: until))
+      state.keep(state.snapshot.run(of: key))
+      state.remove(state.snapshot.run(of: key))
+      state.remove(table)
+    case .database(let id):
+      let database = try state.requireDroppable(id)
+      try state.requireDecidedTransactions { $0.database == id }
+      state.keep(database, until: until)
+      state.remove(database)
+    }
+    return .done
+  }
+}
+
+extension ClusterState {
+  fileprivate mutating func keep(_ database: DatabaseDescriptor, until: WallTime?) {
+    let id = database.id
+    // Shards without a table record may have taken the id of a kept table.
+    for table in snapshot.keptObjects().compactMap(\.table)
+    where table.key.database == id && !snapshot.run(of: table.key).isEmpty {
+      purgeKept(.table(table.key))
+    }
+    let policy = snapshot.attachedPolicy(of: .database(id))
+    put(KeptRecord(content: .database(database, policy: policy), dropped: index, until: until))
+    for table in snapshot.tables(in: id) { put(KeptRecord(content: .table(table), dropped: index)) }
+    for (_, stored) in MetadataRecord.run(in: id, of: snapshot) {
+      put(KeptRecord(content: .metadata(stored.record), dropped: index))
+    }
+    keep(ShardDescriptor.run(in: id, of: snapshot))
+  }
+}
+
+extension DropTarget {
+  package var table: TableKey? { if case .table(let key) = self { key } else { nil } }
+
+  package var database: DatabaseID {
+    switch self {
+    case .table(let key): key.database
+    case .database(let id): id
+    }
+  }
+
+  func encode(into writer: inout WireWriter) {
+    writer.varint(1, database.rawValue)
+    if let table { writer.alwaysVarint(2, table.relation.rawValue) }
+  }
+
+  init(_ message: MessageFields) throws(WireError) {
+    let key = try TableKey(message)
+    self = try message.has(2) ? .table(key) : .database(key.database)
+  }
+}
+
+extension CommandProposer {
+  /// Drops a table or a database, and keeps its records and rows for `undrop`. Its name is free at
+  /// once. Needs feature level 3.
+  ///
+  /// - Parameter until: When the leader purges it. For nil a server takes its setting
+  /// `nodes.keep_dropped`. Without a server only `purge` ends the keeping.
+  /// - Throws: As `dropTable` and `dropIdleDatabase`.
+  public func dropKeeping(_ target: DropTarget, until: WallTime? = nil) async throws(ClusterError) {
+    _ = try await propose(.dropKeeping(target, until: until))
+  }
+}

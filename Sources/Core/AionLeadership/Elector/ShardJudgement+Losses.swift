@@ -1,0 +1,63 @@
+import AionCatalog
+import AionModel
+
+extension ShardJudgement {
+  /// A loss holds for its placing, whatever has happened to the shard since.
+  func loss(of replica: ShardReplica) -> CopyLoss? {
+    guard let report = tracked[replica.node]?.report, report.loss != nil,
+      report.placing == Placing(of: replica), reporter(on: replica.node) != nil
+    else { return nil }
+    return report.loss
+  }
+
+  /// Also those whose losses the catalog does not have yet.
+  var lostVoters: [ShardReplica] {
+    shard.voters.filter { !shard.present.contains($0) || loss(of: $0) != nil }
+  }
+
+  /// The next step for the copies that are lost. Their hosts report no position, so safety does not
+  /// wait for it.
+  var repair: ShardStep.Action? {
+    guard state.keepsCopies else { return nil }
+    for replica in shard.present {
+      let isSuspect = shard.suspects.contains(replica)
+      switch loss(of: replica) {
+      case .missing: return .renew(replica.node)
+      case .doubtful where !shard.voters.contains(replica): return .renew(replica.node)
+      case .damaged, .doubtful:
+        // The mark makes the other replicas report.
+        guard isSuspect else { return .suspect(replica.node) }
+        if doesWithout(replica) || isLastResort { return .renew(replica.node) }
+      case nil:
+        if isSuspect, elector.process(of: replica.node)?.traits.hasInventory == false {
+          return .renew(replica.node)
+        }
+      }
+    }
+    return reopening
+  }
+
+  /// Whether a majority of the others has all that the leader wrote before the copy stopped.
+  private func doesWithout(_ replica: ShardReplica) -> Bool {
+    guard shard.record.stage == .serving, report(of: leader)?.isConfirmed == true,
+      let since = tracked[replica.node]?.since
+    else { return false }
+    return now - since >= Limit.lastEntries && shard.isMajority(isCaughtUp)
+  }
+
+  /// Whether force has found no copy at all, so that the shard can only begin empty.
+  private var isLastResort: Bool {
+    guard case .sealed(_, .survivor) = shard.record.stage else { return false }
+    return age >= Limit.survivors && shard.present.allSatisfy { position(of: $0) == nil }
+  }
+
+  /// Nodes that crash while a table is created leave doubtful copies, and that must not need force.
+  /// Once every voter has answered, the furthest has all that any copy has.
+  private var reopening: ShardStep.Action? {
+    guard case .sealed(_, let rule) = shard.record.stage, rule != .survivor,
+      !shard.isMajority({ position(of: $0) != nil })
+    else { return nil }
+    let rest = shard.voters.filter { position(of: $0) == nil }
+    return rest.allSatisfy { loss(of: $0) == .doubtful } ? .reopen(doubtful: rest.map(\.node)) : nil
+  }
+}

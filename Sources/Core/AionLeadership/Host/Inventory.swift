@@ -1,0 +1,116 @@
+package import AionModel
+
+/// What a host knows about the copies on its disk, apart from the engine
+/// (Docs/Operating/Copies.md). By it the host notices a lost copy, and a restored catalog learns
+/// what it lacks.
+package struct Inventory: Hashable, Sendable {
+  package struct Entry: Hashable, Sendable {
+    /// Nil for a copy that has had no assignment since the disk has an inventory.
+    package var facts: CopyFacts?
+    /// The version of the assignments that have brought the facts.
+    package var version = LogIndex.zero
+    package var state: State
+
+    package init(_ state: State) { self.state = state }
+  }
+
+  package enum State: UInt8, Sendable {
+    /// Never seen above position zero. It may not have been created.
+    case new = 1
+    case filled = 2
+    case lost = 3
+  }
+
+  /// The part that one sync writes.
+  package struct Change: Sendable {
+    package var mark: ClusterMark?
+    /// A nil entry is removed.
+    package var entries: [(shard: ShardKey, entry: Entry?)] = []
+
+    package init(mark: ClusterMark?) { self.mark = mark }
+  }
+
+  /// Once it has one, the host deletes copies only on evidence.
+  package var mark: ClusterMark?
+  package var entries: [ShardKey: Entry] = [:]
+
+  package init() {}
+
+  package mutating func apply(_ change: Change) {
+    mark = change.mark
+    for (shard, entry) in change.entries { entries[shard] = entry }
+  }
+}
+
+/// What a group of feature level 3 has its hosts remember for the group that may replace it.
+package struct ClusterMark: Hashable, Sendable {
+  /// Nil for a disk whose copies are older than its first host.
+  package var cluster: ClusterID?
+  package var longestLease: TimeToLive?
+
+  package init(cluster: ClusterID? = nil, longestLease: TimeToLive? = nil) {
+    self.cluster = cluster
+    self.longestLease = longestLease
+  }
+}
+
+/// The facts about a table that only an inventory needs.
+package struct TableLabel: Hashable, Sendable {
+  package var database = ""
+  package var owner = ""
+  package var schema = ""
+  package var name = ""
+  /// As `ClusterRecord.restored`.
+  package var restored = LogIndex.zero
+  /// Whether the table is dropped, and kept.
+  package var isKept = false
+
+  package init() {}
+}
+
+/// The part of an assignment that is on disk before the engine gets it. A failover changes none of
+/// it.
+package struct CopyFacts: Hashable, Sendable {
+  package var label = TableLabel()
+  package var tableCreated = LogIndex.zero
+  package var routing: TableRouting
+  package var range: ShardRange
+  package var voters: [NodeID] = []
+  package var nextVoters: [NodeID] = []
+  /// False also for a node among the voters whose copy is being filled again.
+  package var isVoter = false
+  package var origin: ShardOrigin?
+
+  package init(routing: TableRouting, range: ShardRange) {
+    self.routing = routing
+    self.range = range
+  }
+
+  package init(_ assignment: ShardAssignment) {
+    self.init(routing: assignment.routing, range: assignment.range)
+    label = assignment.label
+    tableCreated = assignment.tableCreated
+    voters = assignment.voters.map(\.node)
+    nextVoters = assignment.nextVoters.map(\.node)
+    isVoter = assignment.isVoter
+    origin = assignment.origin
+  }
+}
+
+/// A copy, as a host lists it for the control plane.
+package struct HeldCopy: Hashable, Sendable {
+  package var shard: ShardKey
+  /// Zero if it is lost.
+  package var position: ReplicaPosition
+  package var start: [UInt8]
+  /// As in `Inventory.Entry`.
+  package var facts: CopyFacts?
+  package var version = LogIndex.zero
+  package var isLost = false
+
+  package init(shard: ShardKey, position: ReplicaPosition, start: [UInt8]) {
+    self.shard = shard
+    self.position = position
+    self.start = start
+  }
+}

@@ -1,0 +1,39 @@
+import AionCatalog
+import AionLeadership
+import AionModel
+
+extension Supervisor {
+  /// For the adoptions that no client has asked for.
+  static let ownRequest: RequestID = 0
+
+  /// Adopts the withheld shards whose nodes have come, and purges what was kept long enough.
+  mutating func keepUp() {
+    nextUpkeep = now + .seconds(1)
+    guard !state.awaitsConfirmation else { return }
+    if restores.isEmpty, exchange(&watch.elector.hasWithheldShards, with: false) {
+      beginRestore(Self.ownRequest, PendingRestore(confirms: true, scope: .withheld))
+    }
+    // The hosts first get the time to show that this catalog is an old copy.
+    guard !state.keptRecords.isEmpty, let calendar,
+      now - calendar.at >= state.longestLease?.duration ?? .zero
+    else { return }
+    let time = calendar.time.later(by: now - calendar.at)
+    let expired = state.keptObjects().compactMap { kept -> Command? in
+      guard let target = kept.target, let until = kept.until, until <= time else { return nil }
+      return Command(.expire(target, dropped: kept.dropped))
+    }
+    if let batch = expired.inBatches.first { propose(batch, for: .purge) }
+  }
+
+  mutating func listOrphans(
+    _ id: RequestID, of table: TableKey?, purging: Bool, by origin: ChangeOrigin?
+  ) {
+    guard !state.awaitsConfirmation else { return answer(id, .failure(Refusals.unconfirmed(()))) }
+    let orphans = watch.elector.orphans().filter { table ?? $0.table.table == $0.table.table }
+    guard purging, !orphans.isEmpty else { return answer(id, .success(.orphans(orphans))) }
+    var batch = CommandBatch(Set(orphans.map(\.table)).sorted().map { Command(.purgeOrphans($0)) })
+    batch.origin = origin
+    purges[id] = orphans
+    propose(batch, for: .request(id))
+  }
+}

@@ -1,0 +1,133 @@
+import AionCatalog
+import AionModel
+import AionOutput
+import AionRPC
+import ArgumentParser
+
+extension Tables {
+  struct Dropped: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "dropped",
+      abstract: "List the dropped tables and databases that can be brought back.",
+      discussion:
+        "DROPPED is the log index of the drop. Without UNTIL it is kept until you purge it.")
+
+    @OptionGroup var connection: Connection
+
+    func run() async throws {
+      try await connection.show { plane in
+        let all = try await plane.ask(KeptQuery())
+        let databases = try await plane.databases() + all.compactMap(\.database)
+        let names = Dictionary(databases.map { ($0.id, $0.name) }) { $1 }
+        let ends = Dictionary(all.filter { $0.database != nil }.map { ($0.key.database, $0.until) })
+        { $1 }
+        var sheet = Sheet("id", "database", "table", "dropped", "until")
+        for kept in all {
+          let id = kept.key.database
+          sheet.add(
+            .text(kept.table.map { "\($0.key)" } ?? "\(id)"), Sheet.Cell(names[id]),
+            Sheet.Cell(kept.table?.qualifiedName), .number(kept.dropped.rawValue),
+            Sheet.Cell((kept.until ?? ends[id] ?? nil)?.description))
+        }
+        return sheet
+      }
+    }
+  }
+
+  struct Undrop: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "undrop", abstract: "Bring back a dropped table with its rows.",
+      discussion: "A name means the last table that had it. Its shards serve after a time to live.")
+
+    @Argument(help: TableName.help) var table: TableName
+    @Option(name: .customLong("as"), help: "Another name, if its own is taken.") var newName:
+      String?
+    @OptionGroup var connection: Connection
+
+    func run() async throws {
+      try await connection.run { try await $0.undrop($0.kept(table), as: newName) }
+    }
+  }
+
+  struct Purge: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "purge", abstract: "Delete the rows of a dropped table now.",
+      discussion: "Asks first; a script needs --yes.")
+
+    @Argument(help: TableName.help) var table: TableName
+    @Flag(name: .shortAndLong, help: "Do not ask.") var yes = false
+    @OptionGroup var connection: Connection
+
+    func run() async throws {
+      try await connection.run { try await $0.purge($0.kept(table), isConfirmed: yes) }
+    }
+  }
+}
+
+extension Databases {
+  struct Undrop: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "undrop", abstract: "Bring back a dropped database with its rows.",
+      discussion:
+        "A name means the last database that had it. Its shards serve after a time to live.")
+
+    @Argument(help: "Its name or id.") var database: String
+    @Option(name: .customLong("as"), help: "Another name, if its own is taken.") var newName:
+      String?
+    @OptionGroup var connection: Connection
+
+    func run() async throws {
+      try await connection.run { try await $0.undrop($0.kept(database), as: newName) }
+    }
+  }
+
+  struct Purge: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "purge", abstract: "Delete the rows of a dropped database now.",
+      discussion: "Asks first; a script needs --yes.")
+
+    @Argument(help: "Its name or id.") var database: String
+    @Flag(name: .shortAndLong, help: "Do not ask.") var yes = false
+    @OptionGroup var connection: Connection
+
+    func run() async throws {
+      try await connection.run { try await $0.purge($0.kept(database), isConfirmed: yes) }
+    }
+  }
+}
+
+extension RemoteControlPlane {
+  fileprivate func kept(_ table: TableName) async throws -> DropTarget {
+    let database = try await id(of: table.database)
+    switch table.relation {
+    case .id(let relation): return .table(TableKey(database: database, relation: relation))
+    case .named(let name, let schema):
+      return try await lastKept("table \(schema).\(name)") { kept in
+        kept.key.database == database && kept.table?.name.asciiLowercased == name.asciiLowercased
+          && kept.table?.schema.asciiLowercased == schema.asciiLowercased
+      }
+    }
+  }
+
+  fileprivate func kept(_ database: String) async throws -> DropTarget {
+    try await lastKept("database \(database)") {
+      $0.database?.name.asciiLowercased == database.asciiLowercased
+        || $0.database?.id.description == database
+    }
+  }
+
+  private func lastKept(
+    _ subject: String, where fits: (KeptRecord) -> Bool
+  ) async throws -> DropTarget {
+    guard
+      let target = try await ask(KeptQuery()).filter(fits).max(by: { $0.dropped < $1.dropped })?
+        .target
+    else { throw Refusals.notKept(subject.shown) }
+    return target
+  }
+
+  fileprivate func purge(_ target: DropTarget, isConfirmed: Bool) async throws {
+    try Question.confirmDrop(of: "the rows of \(target) for ever", isConfirmed: isConfirmed)
+    try await purge(target)
+  }
+}

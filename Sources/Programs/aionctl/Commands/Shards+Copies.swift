@@ -1,0 +1,81 @@
+import AionCatalog
+import AionLeadership
+import AionModel
+import AionOutput
+import AionRPC
+import ArgumentParser
+
+extension Shards {
+  struct Rebuild: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "rebuild",
+      abstract: "Replace a damaged copy of a granted shard.",
+      discussion: """
+        The copy stops counting at once. It is erased once a majority of the voters does without \
+        it, and is then filled from the leader. aionctl shards why shows the progress.
+        """)
+
+    @Argument(help: ShardName.help) var shard: ShardName
+    @Argument(help: "The node of the copy.", transform: { try NodeID($0) }) var node: NodeID
+    @Flag(help: "Also if the other voters are no majority. Writes may be lost.") var force = false
+    @OptionGroup var connection: Connection
+
+    func run() async throws {
+      try await connection.run { plane in
+        let key = try await plane.key(of: shard)
+        _ = try await plane.propose(.rebuildCopy(key, on: node, force: force))
+        StandardError.print("aionctl: the rebuild has begun; see aionctl shards why \(key)")
+      }
+    }
+  }
+
+  struct Orphans: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "orphans",
+      abstract: "List the copies that hosts keep without an assignment, or purge them.",
+      discussion: """
+        An orphan may have the only copy of its rows. After a restore, try aionctl shards confirm \
+        first: it adopts tables. Only live nodes are listed; a purge also reaches the others.
+        """)
+
+    @Argument(help: "A table, as database/id. (default: all)") var table: TableName?
+    @Flag(help: "Have the hosts delete them. Asks first; a script needs --yes.") var purge = false
+    @Flag(name: .shortAndLong, help: "Do not ask.") var yes = false
+    @OptionGroup var connection: Connection
+
+    func run() async throws {
+      try await connection.show { plane in
+        let key = try await key(on: plane)
+        var sheet = Sheet("shard", "node", "name", "position")
+        // Under a leader of release 0.3.0 there are none.
+        guard
+          case .orphans(let orphans, let total) = try await plane.ask(
+            elector: .orphans(of: key, purge: false))
+        else { return sheet }
+        if total > orphans.count {
+          StandardError.print("aionctl: these are the first \(orphans.count) of \(total)")
+        }
+        let tables = purge ? Set(orphans.map(\.table.table)).sorted() : []
+        try Question.confirmDrop(
+          of: "the orphans of \(counted(tables.count, "table")) for ever",
+          isConfirmed: yes || tables.isEmpty)
+        for table in tables { _ = try await plane.ask(elector: .orphans(of: table, purge: true)) }
+        for orphan in orphans {
+          sheet.add(
+            .text("\(orphan.copy.shard)"), .text(orphan.node.name), Sheet.Cell(orphan.tableName),
+            .text("\(orphan.copy.position)"))
+        }
+        return sheet
+      }
+    }
+
+    /// The catalog may not have the database either.
+    private func key(on plane: RemoteControlPlane) async throws -> TableKey? {
+      guard let table else { return nil }
+      guard case .id(let database) = table.database, case .id(let relation) = table.relation else {
+        return try await plane.key(of: table)
+      }
+      return TableKey(database: database, relation: relation)
+    }
+  }
+}

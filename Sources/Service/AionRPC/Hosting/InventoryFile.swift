@@ -1,0 +1,138 @@
+package import AionLeadership
+package import AionModel
+import NIOCore
+
+#if canImport(Glibc)
+  import Glibc
+#elseif canImport(Musl)
+  import Musl
+#else
+  import Darwin
+#endif
+
+/// The file `aion-inventory`: a frame with the whole inventory, and one for each change since. A
+/// frame is its length, the CRC-32C of that length, the CRC-32C of its message, and the message.
+package struct InventoryFile: Sendable {
+  package private(set) var inventory = Inventory()
+  package private(set) var exists = false
+  private let directory: String
+  private let node: NodeID
+  /// The bytes that may be appended before the file is written anew. Zero while its end may be
+  /// torn.
+  private var room = 0
+
+  private var path: String { "\(directory)/aion-inventory" }
+
+  /// Reads the file, if there is one. The caller has locked the directory.
+  package init(in directory: String, of node: NodeID) throws(ClusterError) {
+    self.directory = directory
+    self.node = node
+    guard var rest = try contents() else { return }
+    var owner = node
+    while let frame = try nextFrame(of: &rest) {
+      exists = true
+      owner = frame.node
+      inventory.apply(frame.change)
+    }
+    guard exists else { throw damage("is damaged") }
+    guard owner == node || inventory.entries.isEmpty else {
+      throw failure(
+        "is of node \(owner); start it under that name, or give \(node) its own directory")
+    }
+  }
+
+  /// Returns once the change is on disk.
+  package mutating func save(_ change: Inventory.Change) throws(ClusterError) {
+    inventory.apply(change)
+    let added = frame(of: change)
+    let left = exchange(&room, with: 0) - added.count
+    if left >= 0, access(path, F_OK) == 0 {
+      try write(added, to: path, flags: O_APPEND)
+      room = left
+      return
+    }
+    var all = Inventory.Change(mark: inventory.mark)
+    all.entries = inventory.entries.sorted { $0.key < $1.key }.map { ($0, $1) }
+    let whole = frame(of: all)
+    try write(whole, to: path + ".new", flags: O_CREAT | O_TRUNC)
+    let folder = open(directory, O_RDONLY | O_CLOEXEC)
+    defer { close(folder) }
+    guard rename(path + ".new", path) == 0, fsync(folder) == 0 else { throw failure(to: "written") }
+    room = whole.count + 1 << 16
+  }
+
+  /// Without it, a lost copy could pass for an empty one.
+  func damage(_ problem: String) -> ClusterError {
+    failure(
+      "\(problem); delete it and aion-disk. The node then keeps its copies, which count again "
+        + "once they have caught up")
+  }
+
+  private func frame(of change: Inventory.Change) -> [UInt8] {
+    let message = InventoryFrame(node: node, change: change).encoded()
+    var head = ByteBuffer(integer: UInt32(message.count))
+    head.writeInteger(head.withUnsafeReadableBytes(checksum))
+    head.writeInteger(message.withUnsafeBytes(checksum))
+    return Array(buffer: head) + message
+  }
+
+  /// Nil at the end. A crash can tear the last frame, which no call of the engine has relied on.
+  private func nextFrame(of rest: inout ByteBuffer) throws(ClusterError) -> InventoryFrame? {
+    guard !rest.readableBytesView.allSatisfy({ $0 == 0 }),
+      let (length, headSum, sum) = rest.readMultipleIntegers(as: (UInt32, UInt32, UInt32).self)
+    else { return nil }
+    guard ByteBuffer(integer: length).withUnsafeReadableBytes(checksum) == headSum else {
+      throw damage("is damaged")
+    }
+    guard let message = rest.readBytes(length: Int(length)) else { return nil }
+    let isWhole = message.withUnsafeBytes(checksum) == sum
+    if !isWhole, rest.readableBytes == 0 { return nil }
+    guard isWhole, let frame = try? InventoryFrame(decoding: message) else {
+      throw damage("is damaged")
+    }
+    return frame
+  }
+
+  private func contents() throws(ClusterError) -> ByteBuffer? {
+    let descriptor = open(path, O_RDONLY | O_CLOEXEC)
+    guard descriptor >= 0 else {
+      if errno == ENOENT { return nil }
+      throw failure(to: "opened")
+    }
+    defer { close(descriptor) }
+    var all = ByteBuffer()
+    var part = [UInt8](repeating: 0, count: 1 << 16)
+    while case let count = read(descriptor, &part, part.count), count != 0 {
+      guard count > 0 else { throw failure(to: "read") }
+      all.writeBytes(part[..<count])
+    }
+    return all
+  }
+
+  private func write(_ bytes: [UInt8], to path: String, flags: Int32) throws(ClusterError) {
+    let descriptor = open(path, flags | O_WRONLY | O_CLOEXEC, 0o644)
+    guard descriptor >= 0 else { throw failure(to: "opened") }
+    defer { close(descriptor) }
+    guard writeAll(bytes[...], to: descriptor), fsync(descriptor) == 0 else {
+      throw failure(to: "written")
+    }
+  }
+
+  private func failure(to action: String) -> ClusterError {
+    failure("cannot be \(action): \(String(cString: strerror(errno)))")
+  }
+
+  private func failure(_ problem: String) -> ClusterError {
+    .other(sqlState: "58030", message: "\(path.shown) \(problem)")
+  }
+}
+
+private func writeAll(_ bytes: ArraySlice<UInt8>, to descriptor: Int32) -> Bool {
+  var rest = bytes
+  while !rest.isEmpty {
+    let count = rest.withUnsafeBytes { write(descriptor, $0.baseAddress, $0.count) }
+    guard count > 0 else { return false }
+    rest.removeFirst(count)
+  }
+  return true
+}

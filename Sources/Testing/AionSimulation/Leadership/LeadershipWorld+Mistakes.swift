@@ -1,0 +1,107 @@
+import AionCatalog
+import AionLeadership
+import AionModel
+import AionPlacement
+import StoreEngine
+
+// Copies vanish, tables are dropped by mistake, and the catalog goes back in time.
+extension LeadershipWorld {
+  /// The copy is gone after a restart, or its engine finds it damaged.
+  func spoil(_ key: ShardKey, on node: NodeID, vanishes: Bool, for span: Span) {
+    guard let disk = disks[node], disk.inventory?.entries[key] != nil, disk.inventory?.mark != nil,
+      let process = processes.last(where: { $0.node == node }), process.disk === disk,
+      scenario.isReckless || hasMajority(key, without: node)
+    else { return }
+    disk.spoiled[key] = vanishes ? .missing : .damaged
+    // If no sync has shown that it had entries, it is only doubtful.
+    if vanishes, disk.inventory?.entries[key]?.state == .new { endangered.insert(key.table) }
+    guard vanishes else {
+      return act(process) { [self] in process.host.refresh(key, at: instant(drift: process.drift)) }
+    }
+    restart(node, after: span)
+    disk.records.append(.drop(key))
+    disk.store?.drop(key)
+    disk.everVanished.insert(key)
+  }
+
+  /// The node starts without its volume, and later with it again.
+  func unmountDisk(of node: NodeID, for span: Span) {
+    guard let disk = disks.removeValue(forKey: node) else { return }
+    restart(node, after: delay())
+    after(min(span * 2, .seconds(3))) { [self] in
+      guard names.contains(node) else { return }
+      disks[node] = disk
+      restart(node, after: delay())
+    }
+  }
+
+  func dropByMistake(_ table: TableKey, for span: Span) {
+    guard random.happens(.percent(40)) else { return }
+    propose(CommandBatch(.dropKeeping(.table(table))))
+    after(span) { [self] in propose(CommandBatch(.undrop(.table(table)))) }
+  }
+
+  /// Replaces the control plane by a group that is founded on a backup.
+  func restore(_ saved: ClusterSnapshot, after span: Span) {
+    // The old group is stopped before the new one is founded.
+    leader?.end()
+    depose()
+    term += 1
+    let second = Int64(1_800_000_000 + 10 * term)
+    guard
+      let restored = try? saved.refounded(
+        at: WallTime(nanosecondsSince1970: second * 1_000_000_000), savedAt: nil)
+    else { return fail("the backup cannot be restored") }
+    state = ClusterState(restored)
+    cluster = ClusterID(1).restored(random: term)
+    note("restore", "of \(saved.applied)")
+    after(span) { [self] in electLeader() }
+    every(.milliseconds(200)) { [self, group = cluster] in
+      guard cluster == group else { return false }
+      leader?.ask(.confirmRestore(force: false, by: nil)) { _ in }
+      return state.snapshot.awaitsConfirmation || shards.isEmpty && phase == .faults
+    }
+  }
+
+  /// Starts the control plane on an old copy of its directory. It can tell only while its log is
+  /// behind the hosts, so the copy is well behind all of them.
+  func putBack() {
+    let saved = random.one(of: backups)
+    let limit = LogIndex(saved.state.applied.rawValue + 12)
+    guard saved.cluster == cluster, !state.snapshot.awaitsConfirmation,
+      processes.count == names.count, leaving.isEmpty,
+      processes.allSatisfy({
+        disks[$0.node] === $0.disk && $0.host.version > limit && $0.pausedUntil <= now
+      })
+    else { return }
+    leader?.end()
+    depose()
+    state = ClusterState(saved.state)
+    isPutBack = true
+    cuts = [:]
+    note("put back", "to \(saved.state.applied)")
+    electLeader()
+    after(.seconds(2)) { [self] in
+      guard state.snapshot.cluster.isBehindHosts else {
+        return fail("an old catalog: it serves hosts that are ahead of its log")
+      }
+      isPutBack = false
+      restore(state.snapshot, after: delay())
+    }
+  }
+
+  /// The operator brings back all tables, and removes the nodes that a restore has brought back.
+  func mendCatalog() {
+    let catalog = state.snapshot
+    if catalog.cluster.restored > .zero {
+      leader?.ask(.confirmRestore(force: false, by: nil)) { _ in }
+    }
+    for table in catalog.keptObjects().compactMap(\.table) {
+      propose(CommandBatch(.undrop(.table(table.key))))
+    }
+    for node in catalog.nodes().map(\.id)
+    where stopped.contains(node) && catalog.placementCount(on: node) == 0 {
+      propose(CommandBatch(.removeNode(node)))
+    }
+  }
+}

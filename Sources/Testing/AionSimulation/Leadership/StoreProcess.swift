@@ -1,0 +1,74 @@
+import AionLeadership
+import AionModel
+import StoreEngine
+
+final class StoreDisk {
+  let id: DiskID
+  var records: [DiskRecord] = []
+  /// What the records amount to, while no process runs on it.
+  var store: StoreNode?
+  /// With reported leadership, in place of the records.
+  var groups: [ShardKey: RaftCopy] = [:]
+
+  /// Nil while its host is of release 0.3.0.
+  var inventory: Inventory?
+  /// The copies that have vanished or are damaged, until the host has them dropped.
+  var spoiled: [ShardKey: CopyLoss] = [:]
+  var everVanished: Set<ShardKey> = []
+  private var tablesCreated: [ShardKey: LogIndex] = [:]
+
+  init(_ id: DiskID) { self.id = id }
+
+  /// A host of release 0.3.0 keeps a copy for any assignment whose table is not newer.
+  func adapt(forFormerHost answer: inout HostAnswer) {
+    answer.mark = nil
+    for (place, own) in answer.assignments.enumerated() {
+      if own.tableCreated > .zero { tablesCreated[own.shard] = own.tableCreated }
+      answer.assignments[place].tableCreated = tablesCreated[own.shard] ?? .zero
+    }
+  }
+
+  func hasLost(_ key: ShardKey) -> Bool {
+    spoiled[key] != nil || inventory?.entries[key]?.state == .lost
+  }
+}
+
+/// One run of a node: a host and its engine.
+final class StoreProcess {
+  let node: NodeID
+  let address: String
+  let disk: StoreDisk
+  let drift: Int
+  var host: HostCore
+  var store: StoreNode
+  var isRunning = true
+  var pausedUntil = Moment.start
+  var wake: Moment?
+  /// Until then its engine throws, or declines to lead.
+  var trouble: (until: Moment, throws: Bool)?
+  var assigned: [ShardKey: ShardAssignment] = [:]
+  var waiting: [UInt64: (shard: ShardKey, done: (RowReply, PlacementEpoch) -> Void)] = [:]
+  /// With recorded leadership, in place of the host.
+  var agent = (lease: AgentLease(), version: LogIndex.zero)
+
+  init(_ hello: HostRequest, disk: StoreDisk, drift: Int, keptEntries: UInt64) {
+    (node, address) = (hello.node, hello.heartbeat.rpcEndpoint)
+    (self.disk, self.drift) = (disk, drift)
+    store = StoreNode(records: disk.records, keptEntries: keptEntries)
+    host = HostCore(
+      hello, holding: store.storedReplicas() + disk.storedGroups,
+      inventory: disk.inventory ?? Inventory())
+  }
+}
+
+extension HostRequest {
+  /// Without a mark and a stored inventory, the shipped host behaves as that of release 0.3.0.
+  var ofFormerHost: HostRequest {
+    var request = self
+    request.inventory = nil
+    request.stored = stored?.map {
+      HeldCopy(shard: $0.shard, position: $0.position, start: $0.start)
+    }
+    return request
+  }
+}

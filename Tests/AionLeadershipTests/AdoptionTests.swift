@@ -1,0 +1,127 @@
+import AionCatalog
+import AionLeadership
+import AionModel
+import AionPlacement
+import SupervisorSupport
+import Testing
+
+extension HostedCluster {
+  @discardableResult
+  fileprivate func restore(_ backup: ClusterSnapshot, force: Bool = false) throws -> String {
+    changeLeader(
+      restoring: try backup.refounded(
+        at: WallTime.epoch.later(by: .seconds(1_800_000_000)), savedAt: nil))
+    try pass(.seconds(5))
+    let answer = try ask(.confirmRestore(force: force, by: nil))
+    try pass(.seconds(6))
+    return if case .restore(let report) = answer { report.lines.joined() } else { "" }
+  }
+}
+
+@Suite("A catalog that went back in time")
+struct AdoptionTests {
+  private let key = HostedCluster.key
+
+  @Test("A newer database and its table are adopted, while another shard waits for a dead node")
+  func newer() throws {
+    let cluster = try HostedCluster()
+    let backup = cluster.state
+    let new = ShardKey(database: 2, relation: 16_385, shard: 0)
+    try cluster.apply(
+      .createDatabase(CreateDatabaseRequest(name: "shop", owner: "bo"), createdAt: .epoch),
+      .createTable(
+        CreateTableRequest(name: "u", database: 2),
+        placements: [HostedCluster.placements(["b", "c", "d"])]))
+    try cluster.pass(.seconds(1))
+    try cluster.apply(.renameTable(new.table, to: "orders"), .changeShard(new, to: .split(at: nil)))
+    try cluster.pass(.seconds(1))
+    cluster.write(20, to: new, on: "b")
+    let table = cluster.state.table(new.table)
+    cluster.hosts["a"] = nil
+    let report = try cluster.restore(backup)
+    #expect(
+      report.contains("adopted as shop.public.orders")
+        && report.contains("waits for the copies of a"))
+    #expect(
+      cluster.served(new) ?? 0 > 20 && cluster.served() == nil
+        && cluster.state.database(2)?.owner == "bo")
+    #expect(cluster.state.table(new.table)?.ranges == table?.ranges && table?.ranges.count == 2)
+  }
+
+  @Test("Voters without their entries prove nothing: the shard may have moved on")
+  func movedAway() throws {
+    let cluster = try HostedCluster()
+    let backup = cluster.state
+    cluster.hosts["c"] = nil
+    try cluster.start("e")
+    try cluster.pass(.seconds(1))
+    try cluster.place(on: "a", "e")
+    try cluster.place(on: "e")
+    cluster.write(20, to: key, on: "e")
+    cluster.hosts["e"] = nil
+    try cluster.start("c")
+    try cluster.restore(backup)
+    #expect(cluster.served() == nil && cluster.holders() == ["c", "e"])
+    try cluster.start("e")
+    try cluster.pass(.seconds(7))
+    #expect(cluster.served() ?? 0 > 20 && cluster.voters == ["e"])
+  }
+
+  @Test("Force keeps the live holders as voters, and a late node keeps its copy as an orphan")
+  func forced() throws {
+    let cluster = try HostedCluster()
+    let backup = cluster.state
+    cluster.write(20, to: key, on: "a")
+    cluster.hosts["a"] = nil
+    try cluster.restore(backup, force: true)
+    #expect(cluster.served() == 22 && cluster.voters == ["b", "c"])
+    try cluster.start("a")
+    try cluster.pass(.seconds(5))
+    #expect(cluster.watch.elector.orphans().map(\.node) == ["a"])
+  }
+
+  @Test("Voters that force has chosen elect no copy that is behind their first leader")
+  func floor() throws {
+    let cluster = try HostedCluster()
+    let backup = cluster.state
+    cluster.write(20, to: key, on: "a")
+    cluster.lagging = ["b", "c"]
+    for node in cluster.lagging { try cluster.start(node, withEmptyDisk: true) }
+    try cluster.restore(backup, force: true)
+    #expect(cluster.leader == "a" && cluster.voters == ["a", "b", "c"])
+    cluster.hosts["a"] = nil
+    try cluster.pass(.seconds(15))
+    #expect(cluster.why.joined().contains("for the copy that was at 6:21"))
+  }
+
+  @Test("A drop in the backup stays, unless it was undone since", arguments: [false, true])
+  func dropped(wasUndone: Bool) throws {
+    let cluster = try HostedCluster()
+    cluster.write(20, to: key, on: "a")
+    try cluster.apply(.dropKeeping(.table(key.table)))
+    let backup = cluster.state
+    try cluster.pass(.seconds(1))
+    if wasUndone { try cluster.apply(.undrop(.table(key.table))) }
+    try cluster.pass(.seconds(1))
+    try cluster.restore(backup)
+    if !wasUndone { try cluster.apply(.undrop(.table(key.table))) }
+    try cluster.pass(.seconds(7))
+    #expect(cluster.served() == 22)
+  }
+
+  @Test("A group that is behind its hosts grants nothing, until it is restored")
+  func putBack() throws {
+    let cluster = try HostedCluster()
+    let old = cluster.state
+    try cluster.place(on: "d", "b", "c")
+    cluster.changeLeader(restoring: old)
+    #expect(throws: Refusals.behindHosts(())) { try cluster.pass(.seconds(1)) }
+    #expect(throws: Refusals.behindHosts(())) {
+      try cluster.ask(.confirmRestore(force: false, by: nil))
+    }
+    #expect(cluster.why.joined().contains("--restore"))
+    for node in cluster.hosts.keys { try cluster.start(node) }
+    try cluster.restore(cluster.state)
+    #expect(cluster.served() != nil && cluster.voters == ["b", "c", "d"])
+  }
+}

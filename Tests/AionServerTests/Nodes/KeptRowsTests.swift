@@ -1,0 +1,174 @@
+import AionCatalog
+import AionLeadership
+import AionModel
+import AionRPC
+import ClusterRig
+import Foundation
+import ServerSupport
+import StoreEngine
+import StoreRig
+import StoreService
+import TestSupport
+import Testing
+
+@Suite("Rows outlast the mistakes of operators", .serialized, .timeLimit(.minutes(10)))
+struct KeptRowsTests {
+  /// A member, and three nodes with one row.
+  private struct Shop {
+    let rig: ClusterRig
+    let store: StoreCluster
+
+    /// Both outputs.
+    @discardableResult
+    func aionctl(_ words: String, ending status: Int32 = 0) async throws -> String {
+      let ended = try await Ended(
+        "aionctl",
+        words.split(separator: " ").map(String.init) + rig.clientOptions + ["--timeout", "120"])
+      #expect(ended.status == status, "\(words): \(ended.errors)")
+      return ended.output + ended.errors
+    }
+
+    func row() async throws -> String? {
+      try await store.waitUntilWhole()
+      return try await store.client().perform(.get("k"), within: .seconds(120))
+    }
+  }
+
+  private func withShop(_ body: (Shop) async throws -> Void) async throws {
+    let folder = try LoopbackMembers()
+    defer { folder.remove() }
+    let rig = try ClusterRig(
+      program: try #require(ProgramPath.find("aiond")), folder: "\(folder.folder)/rig", founders: 1,
+      hasAPI: true)
+    defer { rig.close() }
+    let store = try await StoreCluster(rig, folder: rig.folder, nodes: 3, shards: 1, timeToLive: 3)
+    defer { store.close() }
+    try await keepLooking(for: "a write") {
+      (try? await store.client().perform(.put("k", "v"))) == "v"
+    }
+    try await body(Shop(rig: rig, store: store))
+  }
+
+  @Test("Drops are undone, also by a restore of the database, unless they purge", .processGroup)
+  func drops() async throws {
+    try await withShop { shop in
+      let restore = "databases restore store --from \(shop.rig.folder)/backup"
+      try await shop.aionctl("snapshot save \(shop.rig.folder)/backup")
+      #expect(try await shop.aionctl("tables drop store.rows --yes").contains("is kept until"))
+      #expect(try await shop.aionctl("tables dropped").contains("public.rows"))
+      for words in [
+        "tables undrop store.ROWS", "databases drop store", "databases undrop store",
+        "databases drop store",
+      ] { try await shop.aionctl(words) }
+      #expect(try await shop.aionctl(restore).contains("with its rows"))
+      #expect(try await shop.row() == "v")
+      try await shop.aionctl("databases drop store --purge")
+      try await shop.aionctl("databases undrop store", ending: 1)
+      #expect(try await shop.aionctl(restore + " --dry-run").contains("without rows"))
+    }
+  }
+
+  @Test("After a restore a shard waits for a dead holder, until it is forced", .processGroup)
+  func restore() async throws {
+    try await withShop { shop in
+      try await shop.aionctl("snapshot save \(shop.rig.folder)/backup")
+      try await keepLooking(for: "all copies") {
+        (try? await shop.store.plane.reserveStop(of: ["n3"])) != nil
+      }
+      try await shop.store.kill("n3")
+      try shop.rig.restore(from: "\(shop.rig.folder)/backup")
+      try await keepLooking(for: "the hosts") {
+        try await shop.aionctl("shards confirm").contains("the copies of n3;")
+      }
+      #expect(try await shop.aionctl("shards confirm --apply").contains("is confirmed"))
+      #expect(try await shop.aionctl("shards recover store", ending: 1).contains("may be lost"))
+      try await shop.aionctl("shards recover store.rows --force")
+      try await keepLooking(for: "the restored cache") {
+        shop.store.catalog.snapshot().cluster.restored > .zero
+      }
+      #expect(try await shop.row() == "v")
+      try await shop.store.restart("n3")
+      try await keepLooking(for: "the orphan") {
+        try await shop.aionctl("shards orphans").contains("store.public.rows")
+      }
+      try await shop.aionctl("shards orphans --purge", ending: 1)
+      #expect(try await shop.aionctl("nodes").contains("inventory"))
+      try await shop.aionctl("shards rebuild store.rows/0 n1", ending: 1)
+    }
+  }
+
+  @Test("A running host keeps its address, and none starts without the inventory that it had")
+  func address() async throws {
+    try await ClusterRig.run(founders: 1) { rig in
+      let plane = rig.client()
+      _ = try await plane.propose(.raiseFeatureLevel(to: .newest))
+      var settings = ShardHost.Configuration(node: "a", address: "a:1", directory: rig.folder)
+      settings.timeToLive = .seconds(600)
+      let host = try await ShardHost.start(settings, engine: SharedLog(), on: plane)
+      let added = try await Ended("aionctl", ["nodes", "add", "a", "b:2"] + rig.clientOptions)
+      #expect(added.status == 1 && added.errors.contains("runs a host at a:1"))
+      await host.stop(within: .seconds(120))
+      try FileManager.default.removeItem(atPath: "\(rig.folder)/aion-inventory")
+      let refusal = await #expect(throws: ClusterError.self) {
+        try await ShardHost.start(settings, engine: SharedLog(), on: plane)
+      }
+      #expect(refusal?.message.contains("aion-inventory is missing") == true)
+    }
+  }
+
+  @Test("The store refuses a journal that is cut, or changed at its end", .processGroup)
+  func journal() async throws {
+    try await withShop { shop in
+      let node = try #require(shop.store.shards[0].leader?.node)
+      try await shop.store.kill(node)
+      let directory = "\(shop.rig.folder)/store-\(node)"
+      let file = URL(fileURLWithPath: "\(directory)/journal")
+      let length = try Data(contentsOf: file.appendingPathExtension("length")).reduce(0) {
+        $0 << 8 | Int($1)
+      }
+      let whole = try Data(contentsOf: file).prefix(length)
+      for damaged in [Data(), whole.dropLast(), whole.dropLast() + [~whole[length - 1]]] {
+        try damaged.write(to: file)
+        let refusal = await #expect(throws: ClusterError.self) {
+          try await StoreServer.start(
+            .init(node: node, address: "127.0.0.1:0", directory: directory), on: shop.store.plane)
+        }
+        #expect(refusal?.sqlState == "XX001")
+      }
+    }
+  }
+
+  @Test("A changed or cut inventory is refused, or lacks only its last frame")
+  func inventory() throws {
+    let folder = try LoopbackMembers()
+    defer { folder.remove() }
+    try FileManager.default.createDirectory(
+      atPath: folder.folder, withIntermediateDirectories: true)
+    func read(as node: NodeID = "a") throws -> InventoryFile {
+      try InventoryFile(in: folder.folder, of: node)
+    }
+    var file = try read()
+    var states: [Inventory] = []
+    for number in 0..<3 as Range<UInt32> {
+      var entry = Inventory.Entry(.filled)
+      entry.facts = CopyFacts(
+        routing: .key, range: ShardRange(shard: ShardID(number), start: [1], end: [2]))
+      var change = Inventory.Change(mark: ClusterMark(cluster: 7))
+      change.entries = [(ShardKey(database: 1, relation: 2, shard: ShardID(number)), entry)]
+      try file.save(change)
+      states.append(file.inventory)
+    }
+    #expect(try read().inventory == states[2])
+    #expect(throws: ClusterError.self) { try read(as: "b") }
+    let path = URL(fileURLWithPath: "\(folder.folder)/aion-inventory")
+    let whole = try Data(contentsOf: path)
+    for place in whole.indices {
+      var changed = whole
+      changed[place] ^= 1
+      try changed.write(to: path)
+      #expect([nil, states[1]].contains(try? read().inventory), "byte \(place)")
+    }
+    try whole.dropLast().write(to: path)
+    #expect(try read().inventory == states[1])
+  }
+}
