@@ -113,7 +113,7 @@ struct UpgradeTests {
       try await rig.client().putMetadata([1], value: [2])
       let file = try rig.directory(of: 1) + ".backup"
       let saved = try await Ended(release.aionctl, ["snapshot", "save", file] + rig.clientOptions)
-      guard release.level >= 2 else {
+      guard release.level == .newest else {
         #expect(saved.status == 1 && saved.errors.contains("would leave out"), "\(saved.errors)")
         return
       }
