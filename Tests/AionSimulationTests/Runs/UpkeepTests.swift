@@ -31,7 +31,7 @@ struct UpkeepTests {
       "gets the address of member", "older copy of its directory", "joins as member",
       "is not taken in yet", "in place by rsync", "in place by cp",
     ]
-    for seed in 1...20 as ClosedRange<UInt64> where !missing.isEmpty {
+    for seed in 1...100 as ClosedRange<UInt64> where !missing.isEmpty {
       var scenario = Scenario(seed: seed, isLite: true)
       (scenario.replicas, scenario.clients, scenario.duration) = (3, 2, .seconds(40))
       scenario.upkeep = true
