@@ -17,8 +17,9 @@ build_released() {
       fail "commit $commit is not in this clone; fetch the whole history and retry."
     : >"$released_sources/commit-$commit"
   fi
-  quietly swift_build --package-path "$released_sources" -c release -debug-info-format none "$@" >&2 ||
-    fail "the build failed (above)."
+  # Not optimized: the checks are about what a release does, and optimizing is most of a build.
+  quietly swift_build --package-path "$released_sources" -c release -debug-info-format none \
+    -Xswiftc -Onone -Xcc -O0 "$@" >&2 || fail "the build failed (above)."
 }
 
 # released_program NAME [COMMIT]: builds it, unless it is there, and prints its path. By default the oldest.
