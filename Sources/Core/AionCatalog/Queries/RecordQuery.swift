@@ -18,6 +18,16 @@ extension RecordQuery {
   }
 }
 
+/// One without arguments.
+package protocol RecordList: RecordQuery {
+  init()
+}
+
+extension RecordList {
+  package init(_ question: MessageFields) throws(WireError) { self.init() }
+  package func encode(into writer: inout WireWriter) {}
+}
+
 package enum TableQuery: RecordQuery {
   package typealias Record = TableDescriptor
   package static let name = "table records"
@@ -58,13 +68,11 @@ package enum TableQuery: RecordQuery {
   }
 }
 
-package struct PolicyQuery: RecordQuery {
+package struct PolicyQuery: RecordList {
   package typealias Record = PlacementPolicy
   package static let name = "policy records"
 
   package init() {}
-  package init(_ question: MessageFields) throws(WireError) {}
-  package func encode(into writer: inout WireWriter) {}
 
   package func answer(from state: ClusterSnapshot) throws(ClusterError) -> [PlacementPolicy] {
     state.policies()
@@ -87,13 +95,11 @@ package struct LeadershipQuery: RecordQuery {
 }
 
 /// The records of all shards that are sealed.
-package struct SealQuery: RecordQuery {
+package struct SealQuery: RecordList {
   package typealias Record = ShardLeadership
   package static let name = "seals"
 
   package init() {}
-  package init(_ question: MessageFields) throws(WireError) {}
-  package func encode(into writer: inout WireWriter) {}
 
   package func answer(from state: ClusterSnapshot) throws(ClusterError) -> [ShardLeadership] {
     state.shardChanges().filter { $0.seal != nil }
@@ -101,13 +107,11 @@ package struct SealQuery: RecordQuery {
 }
 
 /// The dropped databases and tables that can be brought back.
-package struct KeptQuery: RecordQuery {
+package struct KeptQuery: RecordList {
   package typealias Record = KeptRecord
   package static let name = "kept records"
 
   package init() {}
-  package init(_ question: MessageFields) throws(WireError) {}
-  package func encode(into writer: inout WireWriter) {}
 
   package func answer(from state: ClusterSnapshot) throws(ClusterError) -> [KeptRecord] {
     state.keptObjects()
@@ -115,13 +119,11 @@ package struct KeptQuery: RecordQuery {
 }
 
 /// The hosts of all nodes.
-package struct HostQuery: RecordQuery {
+package struct HostQuery: RecordList {
   package typealias Record = HostRecord
   package static let name = "host records"
 
   package init() {}
-  package init(_ question: MessageFields) throws(WireError) {}
-  package func encode(into writer: inout WireWriter) {}
 
   package func answer(from state: ClusterSnapshot) throws(ClusterError) -> [HostRecord] {
     state.hostRecords.elements.map(\.value.record)
