@@ -23,8 +23,8 @@ extension PlantedBug {
   /// `SeedCountTests` counts the longest run of seeds, among the first 300, that does not find the
   /// mutant. `seeds` is 1.5 times that number, at most 300, because every change of the product or
   /// of the simulator changes all runs. For the family `moving` the first 80 seeds were counted,
-  /// and for `lasting` and `reporting` the first 100. For `losing` and `restoring` the number is a
-  /// limit, and not a count.
+  /// and for `lasting` and `reporting` the first 100. For copies, drops and restores the number is
+  /// a limit, and not a count.
   static let all: [PlantedBug] = [
     // Raft
     PlantedBug(.grantsTwoVotes, .electing, seeds: 3),
@@ -107,6 +107,14 @@ extension PlantedBug {
     PlantedBug(.widensAShard, .restoring, seeds: 150),
     PlantedBug(.trustsTheVotersOfTheBackup, .restoring, seeds: 150),
     PlantedBug(.adoptsNoTables, .restoring, seeds: 150),
+    PlantedBug(.countsADoubtfulCopy, .losing, seeds: 150),
+    PlantedBug(.derivesFromALostCopy, .losing, seeds: 150),
+    PlantedBug(.trustsAnEmptyCopy, .losing, seeds: 150),
+    PlantedBug(.splitsAgainstTheHost, .losing, seeds: 150),
+    PlantedBug(.splitsAgainstTheEngine, .losing, seeds: 150),
+    PlantedBug(.ignoresTheFloor, .restoring, seeds: 150),
+    PlantedBug(.ignoresLeasesOfTheOldGroup, .restoring, seeds: 150),
+    PlantedBug(.dropsLearnersUnasked, .reporting, seeds: 100),
     // Conditions, and plans for hosted shards
     PlantedBug(.countsLiveNodesOnly, .lasting, seeds: 9),
     PlantedBug(.plansForHostlessNodes, .lasting, seeds: 15),

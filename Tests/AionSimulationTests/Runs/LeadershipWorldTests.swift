@@ -11,7 +11,10 @@ struct LeadershipWorldTests {
   ]
 
   private static let copies =
-    ["undrop", "rebuildCopy", "put back", "force", "forced adoption"]
+    [
+      "undrop", "rebuildCopy", "put back", "force", "forced adoption", "hasty force",
+      "restoreDatabase", "loss while others lag", "loss during a split",
+    ]
     + [
       "suspect", "renew", "regroup", "settle", "recover", "adoptTable", "adoptShard", "listOrphans",
       "forgetPurges",

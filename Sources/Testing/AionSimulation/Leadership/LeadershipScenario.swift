@@ -19,6 +19,14 @@ package struct LeadershipScenario: Sendable {
     case elections, copies, restores
   }
 
+  /// A sequence that random faults seldom produce. It runs before them, on a calm cluster.
+  enum Opening: Sendable {
+    case lossOfANewCopy, lossWhileOthersLag, lossDuringSplit, forceWithoutLeader
+  }
+
+  /// How an engine that cannot split says so.
+  enum SplitRefusal: Sendable { case byHost, byEngine }
+
   let seed: UInt64
   /// With recorded leadership, the nodes obey the placements that the planners write. With
   /// reported leadership, each shard is a Raft group.
@@ -50,10 +58,19 @@ package struct LeadershipScenario: Sendable {
   let duration = Span.seconds(10)
   /// Each process takes one of these, in seconds.
   let timesToLive: [Int]
+  /// Whether the tables are in a database that can be dropped, and that a backup may lack.
+  let hasOwnDatabase: Bool
+  let opening: Opening?
+  /// The faults that may follow a step of a shard.
+  let aimedFaults: [Fault]
+  let splitRefusal: SplitRefusal?
+  /// Whether the operator forces a restore at once, although a silent node still runs.
+  let forcesInHaste: Bool
 
   package init(seed: UInt64, leadership: LeadershipKind = .granted) {
     var random = SplitMix64(seed: seed, concern: 46)
-    (self.seed, self.leadership) = (seed, leadership)
+    self.seed = seed
+    self.leadership = leadership
     voters = random.one(of: [3, 3, 3, 5])
     nodes = voters + random.number(in: 1...2)
     shards = random.number(in: 1...2)
@@ -65,7 +82,7 @@ package struct LeadershipScenario: Sendable {
     let focus = leadership == .recorded ? .elections : Focus(rawValue: seed / 2 % 3)
     let restores = focus == .restores
     let hasFormerHosts = focus != .elections && random.happens(.percent(25))
-    if focus == .copies { chosen += [.lostCopy, .lostCopy, .absentDisk] }
+    if focus == .copies { chosen += [.lostCopy, .lostCopy, .absentDisk, .split] }
     if restores { chosen += [.restore, .place, .split] }
     formerHosts = .percent(hasFormerHosts ? random.one(of: [50, 100]) : 0)
     var excluded: [Fault] = restores ? [] : [.restore, .putBack]
@@ -93,6 +110,23 @@ package struct LeadershipScenario: Sendable {
     peerLag = .milliseconds(random.one(of: [0, 0, 10, 30]))
     maintains = !isWide || random.happens(.percent(70))
     timesToLive = isWide ? [1, 1, 2, 3] : [1]
+    let losesCopies = leadership == .granted && focus == .copies
+    hasOwnDatabase = focus != .elections && random.happens(.percent(50))
+    let openings: [Opening?] =
+      if isWide || focus == .elections { [nil] } else if hasFormerHosts {
+        [restores ? nil : .lossWhileOthersLag]
+      } else if restores { [.forceWithoutLeader, nil, nil, nil, nil] } else {
+        [.lossWhileOthersLag, .lossDuringSplit, .lossDuringSplit, .lossOfANewCopy, nil]
+      }
+    opening = random.one(of: openings)
+    aimedFaults =
+      [.crash, .isolation, .isolation, .engineFailure] + (losesCopies ? [.lostCopy, .damage] : [])
+    splitRefusal =
+      losesCopies && !hasFormerHosts
+        && random.happens(.percent(opening == .lossDuringSplit ? 50 : 10))
+      ? random.one(of: [.byHost, .byEngine]) : nil
+    forcesInHaste =
+      leadership == .granted && restores && !hasFormerHosts && random.happens(.percent(15))
   }
 }
 

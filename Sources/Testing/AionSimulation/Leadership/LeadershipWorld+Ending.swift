@@ -62,7 +62,7 @@ extension LeadershipWorld {
   /// Writes every row once a second, and compares what happens with what the status says.
   private func watchStatus() {
     var totals = ReplicationTotals(policy: rules.policy)
-    var lastListed: [ShardKey: Moment] = [:]
+    var lastListed: [String: Moment] = [:]
     every(.seconds(1)) { [self] in
       guard let watch = leader?.look() else { return true }
       let catalog = state.snapshot
@@ -73,19 +73,21 @@ extension LeadershipWorld {
       for entry in listed {
         guard let condition = entry.condition, let cause = condition.cause else { continue }
         note("listed: \(cause)", "\(entry.shard.key) is \(condition): \(condition.text)")
-        if condition.state == .unavailable { lastListed[entry.shard.key] = now }
       }
+      let unavailable = listed.filter { $0.condition?.state == .unavailable }.map(\.shard.key)
       // A table that is dropped has no outage.
       let present = Set(rows(in: catalog).map(\.key))
       lastWrites = lastWrites.filter { present.contains($0.key) }
       for row in rows(in: catalog) {
         request(row, isWrite: true, by: catalog)
-        guard now - (lastWrites[row.key] ?? now) > grace,
-          let shard = try? catalog.route(of: row.table, key: Array(row.key.utf8)).shard
-        else { continue }
+        guard let shard = try? catalog.route(of: row.table, key: Array(row.key.utf8)).shard else {
+          continue
+        }
+        if unavailable.contains(shard) { lastListed[row.key] = now }
+        guard now - (lastWrites[row.key] ?? now) > grace else { continue }
         counts["long outage", default: 0] += 1
         // A shard that has just got a leader needs time for its first write.
-        if now - (lastListed[shard] ?? .start) > .seconds(4) {
+        if now - (lastListed[row.key] ?? .start) > .seconds(4) {
           fail("a hidden outage: \(shard) refuses writes, and is not listed as unavailable")
         }
       }

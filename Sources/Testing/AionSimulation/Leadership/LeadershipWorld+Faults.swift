@@ -8,7 +8,8 @@ extension LeadershipWorld {
     after(random.span(around: scenario.faultInterval)) { [self] in
       guard phase == .faults else { return }
       guard !shards.isEmpty, !isPutBack else { return injectFaults() }
-      let (fault, shard) = (random.one(of: scenario.faults), random.one(of: shards))
+      let fault = random.one(of: scenario.faults)
+      let shard = random.one(of: shards)
       // Leaders are hit more often than their share.
       let node =
         random.happens(.percent(40)) ? shard.leader?.node ?? names[0] : random.one(of: names)
@@ -25,9 +26,7 @@ extension LeadershipWorld {
     after(random.span(around: .milliseconds(random.one(of: [0, 2, 40, 100])))) { [self] in
       guard phase == .faults, !isPutBack, let shard = state.snapshot.shard(key) else { return }
       let node = random.one(of: [shard.leader, random.one(of: shard.placements)])?.node ?? names[0]
-      let fault = random.one(of: [
-        LeadershipScenario.Fault.crash, .isolation, .isolation, .engineFailure,
-      ])
+      let fault = random.one(of: scenario.aimedFaults)
       let span = random.span(around: .milliseconds(random.one(of: [50, 300])))
       note("fault: \(fault.rawValue)", "\(node), \(key), \(span)")
       inject(fault, on: node, shard, for: span)
@@ -43,9 +42,8 @@ extension LeadershipWorld {
     case .pause: process?.pausedUntil = now + span
     case .partition:
       let all = [""] + names.map(\.name)
-      let (side, isOneWay) = (
-        all.filter { _ in random.happens(.percent(40)) }, random.happens(.percent(30))
-      )
+      let side = all.filter { _ in random.happens(.percent(40)) }
+      let isOneWay = random.happens(.percent(30))
       for one in side {
         for other in all where !side.contains(other) { cut(one, other, span, isOneWay) }
       }
@@ -75,7 +73,9 @@ extension LeadershipWorld {
       depose()
       after(fault == .outage ? span * 2 : delay()) { [self] in electLeader() }
     case .restore:
-      if !state.snapshot.awaitsConfirmation { restore(random.one(of: backups).state, after: span) }
+      guard !state.snapshot.awaitsConfirmation else { return }
+      guard !scenario.forcesInHaste else { return restoreInHaste(without: node) }
+      restore(random.one(of: backups).state, after: span)
     case .putBack: putBack()
     case .lostCopy, .damage: spoil(shard.key, on: node, vanishes: fault == .lostCopy, for: span)
     case .rebuild: propose(CommandBatch(.rebuildCopy(shard.key, on: node)))
@@ -94,7 +94,7 @@ extension LeadershipWorld {
     }
   }
 
-  private func cut(_ one: String, _ other: String, _ span: Span, _ isOneWay: Bool) {
+  func cut(_ one: String, _ other: String, _ span: Span, _ isOneWay: Bool) {
     cuts[[one, other]] = now + span
     if !isOneWay { cuts[[other, one]] = now + span }
   }
@@ -132,7 +132,8 @@ extension LeadershipWorld {
   }
 
   private func change(_ shard: ShardDescriptor, by fault: LeadershipScenario.Fault) {
-    let (key, target) = (shard.key, random.one(of: shard.voters).node)
+    let key = shard.key
+    let target = random.one(of: shard.voters).node
     let wanted = placements(of: key.shard)
     guard scenario.leadership != .recorded else {
       if fault == .transfer { propose(CommandBatch(.transferLeadership(key, to: target))) }
@@ -166,5 +167,4 @@ extension LeadershipWorld {
     guard let limit = TimeToLive(.seconds(5)) else { return }
     asked.ask(.stop([node], for: limit, by: nil)) { if case .success = $0 { finish() } }
   }
-
 }

@@ -19,9 +19,7 @@ extension LeadershipWorld {
       return act(process) { [self] in process.host.refresh(key, at: instant(drift: process.drift)) }
     }
     restart(node, after: span)
-    disk.records.append(.drop(key))
-    disk.store?.drop(key)
-    disk.everVanished.insert(key)
+    disk.lose(key, assignedAs: process.assigned[key]?.replica)
   }
 
   /// The node starts without its volume, and later with it again.
@@ -37,8 +35,28 @@ extension LeadershipWorld {
 
   func dropByMistake(_ table: TableKey, for span: Span) {
     guard random.happens(.percent(40)) else { return }
-    propose(CommandBatch(.dropKeeping(.table(table))))
-    after(span) { [self] in propose(CommandBatch(.undrop(.table(table)))) }
+    let target: DropTarget =
+      scenario.hasOwnDatabase && random.happens(.percent(50)) ? .database(database) : .table(table)
+    propose(CommandBatch(.dropKeeping(target)))
+    after(span) { [self] in propose(CommandBatch(.undrop(target))) }
+  }
+
+  /// The operator takes a node for dead that only cannot reach the new group. Its leases must end
+  /// before others begin. Writes may be lost only if there are other faults, too.
+  func restoreInHaste(without node: NodeID) {
+    cut("", node.name, .seconds(1), false)
+    restore(random.one(of: backups).state, after: delay())
+    after(.milliseconds(150)) { [self] in
+      propose(CommandBatch(.markNode(node, live: false))) { [self] _ in
+        note("hasty force", "without \(node)")
+        if phase != .opening {
+          let held = allDisks.compactMap(\.inventory).flatMap(\.entries.keys)
+          excused.formUnion((held + shards.map(\.key)).map(\.table))
+        }
+        leader?.ask(.confirmRestore(force: true, by: nil)) { _ in }
+        after(.seconds(1)) { [self] in propose(CommandBatch(.markNode(node, live: true))) }
+      }
+    }
   }
 
   /// Replaces the control plane by a group that is founded on a backup.
@@ -95,6 +113,9 @@ extension LeadershipWorld {
     let catalog = state.snapshot
     if catalog.cluster.restored > .zero {
       leader?.ask(.confirmRestore(force: false, by: nil)) { _ in }
+    }
+    if catalog.kept(.database(database)) != nil {
+      propose(CommandBatch(.undrop(.database(database))))
     }
     for table in catalog.keptObjects().compactMap(\.table) {
       propose(CommandBatch(.undrop(.table(table.key))))

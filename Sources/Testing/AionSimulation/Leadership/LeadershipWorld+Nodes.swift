@@ -12,7 +12,7 @@ extension LeadershipWorld {
     guard !processes.contains(where: { $0.disk === disk }),
       let timeToLive = TimeToLive(.seconds(random.one(of: scenario.timesToLive)))
     else { return }
-    if disk.inventory == nil, disk.store != nil, random.happens(.percent(20)) {
+    if disk.inventory == nil, disk.store != nil, phase != .opening, random.happens(.percent(20)) {
       disk.inventory = Inventory()
     }
     // A node mostly keeps its address, so that old messages reach its next process.
@@ -21,10 +21,9 @@ extension LeadershipWorld {
       isTaken || random.happens(.percent(20)) ? "\(node):\(random.below(9_999))" : node.name
     let heartbeat = Heartbeat(
       node: node, rpcEndpoint: address, agent: AgentID(random.next()), timeToLive: timeToLive)
-    let process = StoreProcess(
-      HostRequest(heartbeat, disk: disk.id, leadership: scenario.leadership), disk: disk,
-      drift: drift(),
-      keptEntries: scenario.keptEntries)
+    var hello = HostRequest(heartbeat, disk: disk.id, leadership: scenario.leadership)
+    if scenario.splitRefusal == .byHost { hello.splits = false }
+    let process = StoreProcess(hello, disk: disk, drift: drift(), keptEntries: scenario.keptEntries)
     processes.append(process)
     note("start", address)
     for (_, copy) in disk.groups.sorted(by: { $0.key < $1.key }) { restart(copy) }
@@ -155,6 +154,7 @@ extension LeadershipWorld {
       var status = process.store.status(of: call.shard)
       status.objection = trouble.map { _ in "it is warming up" }
       if process.disk.spoiled[call.shard] == .damaged { status.damage = "a checksum has failed" }
+      if scenario.splitRefusal == .byEngine { status.splitRefusal = "it has one file" }
       outcome = .done(status)
     }
     after(delay()) { [self, outcome] in
@@ -171,6 +171,7 @@ extension LeadershipWorld {
       "assignment",
       "\(process.address) is to \(assignment.duty) \(assignment.shard) at \(assignment.epoch) as "
         + "\(assignment.replica), from \(process.store.status(of: assignment.shard).position)")
+    checkPromises(of: process, under: assignment)
     if assignment.origin != nil { checkVoters(of: assignment.shard) }
     if assignment.duty == .lead, before?.epoch != assignment.epoch {
       checkLog(of: process, leading: assignment)
@@ -179,7 +180,8 @@ extension LeadershipWorld {
 
   private func transmit(_ request: HostRequest, of process: StoreProcess) {
     let request = process.disk.inventory == nil ? request.ofFormerHost : request
-    let (name, sequence) = (process.node.name, request.sequence)
+    let name = process.node.name
+    let sequence = request.sequence
     after(.milliseconds(request.waits ? 900 : 600)) { [self] in
       act(process) { [self] in
         process.host.fail(request: sequence, at: instant(drift: process.drift))

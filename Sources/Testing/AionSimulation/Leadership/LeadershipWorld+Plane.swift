@@ -6,11 +6,11 @@ import AionPlacement
 extension LeadershipWorld {
   @discardableResult
   func apply(_ batch: CommandBatch) -> BatchOutcome {
-    let before = state.snapshot.digest
+    let before = state.snapshot
     let outcome = state.apply(batch, at: state.snapshot.applied.next)
     leader?.state = state.snapshot
     lastEntry = now
-    guard state.snapshot.digest != before else {
+    guard state.snapshot.digest != before.digest else {
       note("entry without effect", "\(batch): \(outcome)")
       return outcome
     }
@@ -29,8 +29,8 @@ extension LeadershipWorld {
       if case .dropTable(let table) = command { excused.insert(table) }
       note(kind, "\(state.snapshot.applied): \(command)")
       guard case .advanceShard(let step) = command else { continue }
-      checkVoters(of: step.shard)
-      strike(step.shard)
+      check(step, after: before)
+      if phase == .opening { loseCopy(dividedBy: step) } else { strike(step.shard) }
     }
     return outcome
   }
@@ -87,7 +87,7 @@ extension LeadershipWorld {
   private func runPass() {
     guard let leader else { return }
     let watch = leader.look()
-    var pass = watch.pass(over: .default, in: state.snapshot)
+    var pass = watch.pass(over: database, in: state.snapshot)
     pass.dropsLearners = phase == .healing
     if watch.databasesToMaintain(in: state.snapshot).isEmpty { pass.steps = [] }
     proceed(pass, as: leader)
@@ -97,7 +97,7 @@ extension LeadershipWorld {
     var pass = pass
     let snapshot = state.snapshot
     while let step = pass.nextStep() {
-      let changes = pass.plans(for: step, in: Topology(of: .default, in: snapshot)).changes
+      let changes = pass.plans(for: step, in: Topology(of: database, in: snapshot)).changes
       guard !changes.isEmpty else { continue }
       let commands = changes.map {
         snapshot.command(placing: $0.shard, on: $0.placements, expecting: $0.expected)

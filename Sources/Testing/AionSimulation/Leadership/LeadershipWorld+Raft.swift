@@ -212,6 +212,18 @@ extension LeadershipWorld {
       == ShardElection(term: shard.record.term, voters: shard.voters.map(\.node))
   }
 
+  /// Runs when learners leave the catalog, and so lose their copies.
+  func checkEngineIsDone(with learners: [NodeID], of shard: HostedShard) {
+    for process in processes
+    where process.disk.groups[shard.key]?.election?.term == shard.record.term {
+      guard case .placements(let wished)? = process.assigned[shard.key]?.wish,
+        let node = wished.first(where: { $0.role.isVoting && learners.contains($0.node) })?.node
+      else { continue }
+      fail(
+        "a lost replica: \(node) drops \(shard.key), and \(process.address) may still promote it")
+    }
+  }
+
   /// Whether the group has no leader, and lost disks may be the cause.
   func isGroupLost(_ key: ShardKey) -> Bool {
     let copies = disks.values.compactMap { $0.groups[key] }

@@ -9,7 +9,7 @@ extension LeadershipWorld {
     let policy = somePolicy()
     lastName += 1
     let request = CreateTableRequest(
-      name: "t\(lastName)", database: .default, policy: policy.name, leadership: kind)
+      name: "t\(lastName)", database: database, policy: policy.name, leadership: kind)
     var future = ClusterState(state.snapshot)
     future.apply(CommandBatch(.setPolicy(policy)), at: future.snapshot.applied.next)
     let placements = request.placements(
@@ -38,7 +38,7 @@ extension LeadershipWorld {
     guard scenario.leadership == .granted, state.snapshot.keepsCopies, random.happens(.percent(40))
     else { return }
     lastName += 1
-    let again = CreateTableRequest(name: "t\(lastName)", database: .default, id: table.relation)
+    let again = CreateTableRequest(name: "t\(lastName)", database: database, id: table.relation)
     propose(CommandBatch(.createTable(again, placements: [placements(of: 0)])))
   }
 

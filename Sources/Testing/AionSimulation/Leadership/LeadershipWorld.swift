@@ -8,6 +8,8 @@ import StoreEngine
 /// entries reach late or never; `World` tests the Raft group below it.
 package final class LeadershipWorld {
   enum Phase {
+    /// Only the faults of the scenario's opening happen.
+    case opening
     case faults
     /// The network works, no new fault comes, and some faults last.
     case standstill
@@ -25,6 +27,8 @@ package final class LeadershipWorld {
 
   var state = ClusterState()
   var cluster = ClusterID(1)
+  /// It has all the tables.
+  var database = DatabaseID.default
   /// States of earlier moments, also of the groups that were replaced.
   var backups: [(state: ClusterSnapshot, cluster: ClusterID)] = []
   /// From the start on an old directory until the restore that mends it.
@@ -43,6 +47,8 @@ package final class LeadershipWorld {
   var broken: Set<NodeID> = []
   /// The node of every disk that there has been.
   var owners: [DiskID: NodeID] = [:]
+  /// The disk that has served under each placing.
+  var placedDisks: [ShardKey: [ShardReplica: DiskID]] = [:]
   /// The disks on which each reported shard was founded.
   var founders: [ShardKey: [DiskID]] = [:]
   /// For the names of new nodes and tables.
@@ -74,7 +80,8 @@ package final class LeadershipWorld {
   var isDone = false
 
   package init(_ scenario: LeadershipScenario, listener: ((String) -> Void)? = nil) {
-    (self.scenario, self.listener) = (scenario, listener)
+    self.scenario = scenario
+    self.listener = listener
     random = SplitMix64(seed: scenario.seed, concern: 47)
     names = (1...scenario.nodes).compactMap { try? NodeID("n\($0)") }
   }
@@ -82,6 +89,7 @@ package final class LeadershipWorld {
   package func run() -> LeadershipReport {
     apply(CommandBatch([.raiseFeatureLevel(to: scenario.level), .bootstrapDefault(owner: "aion")]))
     if scenario.formerHosts.perMillion == 0 { backups = [(state.snapshot, cluster)] }
+    if scenario.opening != nil { phase = .opening }
     electLeader()
     for name in names { start(name) }
     every(.milliseconds(20)) { [self] in !begin() }
@@ -103,17 +111,28 @@ package final class LeadershipWorld {
 
   private func begin() -> Bool {
     guard state.snapshot.liveNodes().count == names.count else { return false }
+    if scenario.hasOwnDatabase {
+      let request = CreateDatabaseRequest(name: "shop", owner: "aion")
+      apply(CommandBatch(.createDatabase(request, createdAt: WallTime(nanosecondsSince1970: 1))))
+      guard let created = state.snapshot.database(named: "shop") else { return false }
+      database = created.id
+    }
     let placements = (0..<scenario.shards).map { self.placements(of: ShardID(UInt32($0))) }
-    let request = CreateTableRequest(name: "rows", database: .default)
+    let request = CreateTableRequest(name: "rows", database: database)
     guard case .success = apply(CommandBatch(.createTable(request, placements: placements))) else {
       return false
     }
     if scenario.isWide { for _ in 0..<2 { apply(creationOfTable(scenario.leadership)) } }
     backups.append((state.snapshot, cluster))
     for _ in 0..<3 { ask(as: StoreClient(state.snapshot)) }
+    open()
+    return true
+  }
+
+  func beginFaults() {
+    phase = .faults
     injectFaults()
     after(scenario.duration, scenario.isWide ? standStill : heal)
-    return true
   }
 
   /// Random voters, the first of which leads.
@@ -152,11 +171,8 @@ package final class LeadershipWorld {
   }
 
   func send(from: String, to: String, mayRepeat: Bool = false, _ arrival: @escaping () -> Void) {
-    if phase == .faults,
-      cuts[[from, to]].map({ $0 > now }) == true || random.happens(scenario.loss)
-    {
-      return
-    }
+    let isCut = [.opening, .faults].contains(phase) && cuts[[from, to]] ?? now > now
+    if isCut || phase == .faults && random.happens(scenario.loss) { return }
     let isBetweenNodes = phase == .faults && !from.isEmpty && !to.isEmpty
     let lag = isBetweenNodes ? random.span(around: scenario.peerLag).microseconds : 0
     after(.microseconds(delay().microseconds + lag), arrival)

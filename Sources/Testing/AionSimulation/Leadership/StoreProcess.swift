@@ -15,6 +15,8 @@ final class StoreDisk {
   /// The copies that have vanished or are damaged, until the host has them dropped.
   var spoiled: [ShardKey: CopyLoss] = [:]
   var everVanished: Set<ShardKey> = []
+  /// The replicas that had entries when their copies vanished.
+  private(set) var forgetful: [ShardKey: (replica: ShardReplica, position: ReplicaPosition)] = [:]
   private var tablesCreated: [ShardKey: LogIndex] = [:]
 
   init(_ id: DiskID) { self.id = id }
@@ -26,6 +28,16 @@ final class StoreDisk {
       if own.tableCreated > .zero { tablesCreated[own.shard] = own.tableCreated }
       answer.assignments[place].tableCreated = tablesCreated[own.shard] ?? .zero
     }
+  }
+
+  /// Deletes a copy while no process runs.
+  func lose(_ key: ShardKey, assignedAs replica: ShardReplica?) {
+    if let replica, let position = store?.copy(of: key)?.last, position > .zero {
+      forgetful[key] = (replica, position)
+    }
+    records.append(.drop(key))
+    store?.drop(key)
+    everVanished.insert(key)
   }
 
   func hasLost(_ key: ShardKey) -> Bool {
@@ -52,8 +64,10 @@ final class StoreProcess {
   var agent = (lease: AgentLease(), version: LogIndex.zero)
 
   init(_ hello: HostRequest, disk: StoreDisk, drift: Int, keptEntries: UInt64) {
-    (node, address) = (hello.node, hello.heartbeat.rpcEndpoint)
-    (self.disk, self.drift) = (disk, drift)
+    node = hello.node
+    address = hello.heartbeat.rpcEndpoint
+    self.disk = disk
+    self.drift = drift
     store = StoreNode(records: disk.records, keptEntries: keptEntries)
     host = HostCore(
       hello, holding: store.storedReplicas() + disk.storedGroups,

@@ -1,0 +1,73 @@
+import AionCatalog
+import AionLeadership
+import AionModel
+
+extension LeadershipWorld {
+  /// Plays the scenario's opening, and then begins the random faults.
+  func open() {
+    switch scenario.opening {
+    case .lossOfANewCopy: loseNewCopy()
+    case .lossWhileOthersLag: loseCopyWhileOthersLag()
+    case .lossDuringSplit:
+      after(.milliseconds(300)) { [self] in
+        propose(CommandBatch(.changeShard(shards[0].key, to: .split(at: nil))))
+      }
+      after(.milliseconds(500), beginFaults)
+    case .forceWithoutLeader:
+      after(.milliseconds(300)) { [self] in
+        restoreInHaste(without: shards[0].leader?.node ?? names[0])
+      }
+      after(.seconds(2), beginFaults)
+    case nil: beginFaults()
+    }
+  }
+
+  /// A follower has its first entry, and its inventory may not say so yet.
+  private func loseNewCopy() {
+    let shard = shards[0]
+    let node = shard.voters.first { $0.role != .leader }?.node ?? names[0]
+    every(.milliseconds(5)) { [self] in
+      let process = processes.first { $0.node == node }
+      guard process?.store.copy(of: shard.key)?.last ?? .zero > .zero else { return true }
+      spoil(shard.key, on: node, vanishes: true, for: delay())
+      beginFaults()
+      return false
+    }
+  }
+
+  /// A bare majority takes writes. Then one of these copies vanishes, and the others answer late.
+  /// The empty copy and those that lag are a majority, too.
+  private func loseCopyWhileOthersLag() {
+    let shard = shards[0]
+    let followers = shard.voters.filter { $0.role != .leader }.map(\.node)
+    let lagging = followers.suffix(shard.voters.count / 2)
+    let late = shard.voters.map(\.node).filter { $0 != followers[0] && !lagging.contains($0) }
+    guard let process = processes.first(where: { $0.node == followers[0] }),
+      process.disk.inventory == nil || state.snapshot.keepsCopies
+    else { return beginFaults() }
+    after(.milliseconds(200)) { [self] in
+      for node in lagging { restart(node, after: .milliseconds(310)) }
+    }
+    after(.milliseconds(500)) { [self] in
+      note("loss while others lag", "\(process.node), \(shard.key)")
+      for node in late + [process.node] { restart(node, after: .milliseconds(10)) }
+      broken = Set(late)
+      process.disk.spoiled[shard.key] = .missing
+      // A host without an inventory cannot know, and goes on under its placing.
+      process.disk.lose(shard.key, assignedAs: nil)
+    }
+    after(.milliseconds(1_900)) { [self] in broken = [] }
+    after(.seconds(3)) { [self] in
+      if process.disk.inventory == nil { process.disk.spoiled = [:] }
+      beginFaults()
+    }
+  }
+
+  /// The copy vanishes before its node has heard that the shard is divided.
+  func loseCopy(dividedBy step: ShardStep) {
+    guard case .divide = step.action, let shard = state.snapshot.shard(step.shard) else { return }
+    let node = random.one(of: shard.voters).node
+    note("loss during a split", "\(node), \(shard.key)")
+    spoil(shard.key, on: node, vanishes: true, for: delay())
+  }
+}
