@@ -57,7 +57,7 @@ extension LeadershipWorld {
     }
   }
 
-  /// Runs after each assignment. A replica that was counted for entries must not go on without them.
+  /// Runs after each assignment. A voter must not go on without the entries that it had.
   func checkPromises(of process: StoreProcess, under assignment: ShardAssignment) {
     let key = assignment.shard
     guard assignment.replica.placing > .zero else { return }
