@@ -46,7 +46,7 @@ final class DiskMark: Sendable {
       else { throw failure("cannot be written: \(reason)") }
     }
     guard let number = UInt64(text), number > 0 else {
-      throw failure("is damaged; start the node with an empty directory")
+      throw failure("is damaged; delete it. The node then counts as one with a new disk")
     }
     id = DiskID(number)
     self.descriptor = descriptor
