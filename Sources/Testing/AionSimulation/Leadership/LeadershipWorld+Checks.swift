@@ -193,6 +193,16 @@ extension LeadershipWorld {
     fail("a lost replica: \(process.address) drops \(key), and is a voter")
   }
 
+  /// A known limit (Docs/Operating/Copies.md): without an inventory, or below feature level 3, a
+  /// restore does not learn of a copy that the engine creates after its host has listed them.
+  func excuseIfUnlisted(_ key: ShardKey, on process: StoreProcess) {
+    guard process.host.awaitsConfirmation, process.store.copy(of: key) == nil,
+      process.disk.inventory == nil || !state.snapshot.keepsCopies
+    else { return }
+    note("unlisted copy", "\(key) on \(process.address)")
+    excused.insert(key.table)
+  }
+
   private func hasAcknowledgedWrites(_ key: ShardKey, on process: StoreProcess) -> Bool {
     guard var copy = process.store.copy(of: key) else { return false }
     copy.apply(through: copy.last.offset)

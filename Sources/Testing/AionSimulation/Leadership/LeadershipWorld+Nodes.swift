@@ -165,6 +165,7 @@ extension LeadershipWorld {
   }
 
   private func assign(_ assignment: ShardAssignment, on process: StoreProcess) {
+    excuseIfUnlisted(assignment.shard, on: process)
     process.store.assign(assignment)
     let before = process.assigned.updateValue(assignment, forKey: assignment.shard)
     note(
