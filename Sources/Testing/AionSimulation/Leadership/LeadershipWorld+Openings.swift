@@ -1,6 +1,7 @@
 import AionCatalog
 import AionLeadership
 import AionModel
+import StoreEngine
 
 extension LeadershipWorld {
   /// Plays the scenario's opening, and then begins the random faults.
