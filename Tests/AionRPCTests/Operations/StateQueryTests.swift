@@ -35,7 +35,9 @@ struct StateQueryTests {
     for file in try FileManager.default.subpathsOfDirectory(atPath: sources)
     where file.contains("/AionCatalog/") && file.hasSuffix(".swift") {
       declared += try String(contentsOfFile: "\(sources)/\(file)", encoding: .utf8)
-        .matches(of: #/(?:struct|enum|extension) (\w+):[\w, ]* (?:\w+Query|CatalogListing)\b/#)
+        .matches(
+          of: #/(?:struct|enum|extension) (\w+):[\w, ]* (?:\w+Query|CatalogListing|RecordList)\b/#
+        )
         .map { String($0.1) }
     }
     #expect(declared.sorted() == KnownQueries.all.map { "\($0)" }.sorted())
