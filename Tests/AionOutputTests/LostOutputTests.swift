@@ -20,7 +20,7 @@ struct LostOutputTests {
     ("crash", ["--rounds", "1", "--tasks", "1"]),
     ("raft-explore", ["randomly", "--steps", "10", "--trace"]),
     ("raft-transcript", ["\(fixtures)/raft/lost_leader.txt"]),
-    ("sharded-store", []),
+    ("sharded-store", ["--ttl", "30"]),
     ("two-nodes", []),
   ]
 
@@ -57,13 +57,48 @@ struct LostOutputTests {
 
   @Test("What a program has started and written is gone then", arguments: LostStream.allCases)
   func nothingStays(output: LostStream) throws {
-    let folder = FileManager.default.temporaryDirectory.appending(path: "aion-\(UUID())")
-    try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: false)
+    let folder = try newFolder()
     defer { try? FileManager.default.removeItem(at: folder) }
     let outcome = try Program.run(
       "cluster", ["--nodes", "1"], losing: output, input: "status\n",
       environment: ["TMPDIR": folder.path])
     #expect(outcome.exitCode == (output == .abandoned ? 141 : 74), "\(outcome.errors)")
     #expect(try FileManager.default.contentsOfDirectory(atPath: folder.path) == [])
+  }
+
+  @Test("No node of the store outlives it, and writes after its last line")
+  func noLateWords() throws {
+    let folder = try newFolder()
+    defer { try? FileManager.default.removeItem(at: folder) }
+    let node = folder.appending(path: "node").path
+    let script = """
+      #!/bin/sh
+      setpriv --pdeathsig KILL '\(Checkout.file("Docs/Examples/node.py").path)' "$@" 2>/dev/null
+      echo outlived >&2
+      """
+    try #require(
+      FileManager.default.createFile(
+        atPath: node, contents: Data(script.utf8), attributes: [.posixPermissions: 0o755]))
+    let outcome = try Program.run(
+      "sharded-store", ["--node-program", node, "--nodes", "3", "--ttl", "30"], losing: .abandoned,
+      environment: ["TMPDIR": folder.path])
+    #expect(outcome.exitCode == 141 && outcome.errors.isEmpty, "\(outcome.errors)")
+  }
+
+  @Test("The store keeps its files if it has failed, and only then", arguments: [false, true])
+  func storeFiles(fails: Bool) throws {
+    let folder = try newFolder()
+    defer { try? FileManager.default.removeItem(at: folder) }
+    let outcome = try Program.run(
+      "sharded-store", fails ? ["--node-program", "/nowhere"] : ["--embedded", "--ttl", "30"],
+      losing: .abandoned, environment: ["TMPDIR": folder.path])
+    #expect(outcome.exitCode == (fails ? 1 : 141), "\(outcome.errors)")
+    #expect(try FileManager.default.contentsOfDirectory(atPath: folder.path).isEmpty != fails)
+  }
+
+  private func newFolder() throws -> URL {
+    let folder = FileManager.default.temporaryDirectory.appending(path: "aion-\(UUID())")
+    try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: false)
+    return folder
   }
 }

@@ -37,7 +37,10 @@ package final class StoreCluster {
         options(node) + ["--name", node.name, "--directory", directory]
         + (address.map { ["--listen", $0] } ?? [])
       process.standardInput = input
-      try process.run()
+      do { try process.run() } catch {
+        throw StoreFailure("\(program) cannot be started: \(error.localizedDescription)")
+      }
+      RigInterruption.kill(process)
       return (process, input.fileHandleForWriting)
     }
   }

@@ -6,6 +6,7 @@ import ClusterRig
 import Foundation
 import StoreRig
 import StoreService
+import Synchronization
 
 /// A small database whose shards are led by grants (Docs/Building/ShardedStore.md).
 @main
@@ -71,14 +72,17 @@ struct RunCommand: AsyncParsableCommand {
       : ClusterRig(
         program: aiond, folder: folder, founders: 3, settings: StoreCluster.settings,
         hasAPI: true)
-    if let rig { RigInterruption.close(rig) }
-    do { try await run(on: rig, in: folder) } catch {
+    let hasFailed = Atomic(false)
+    RigInterruption.onExit {
       rig?.close(keepingFiles: true)
+      if !hasFailed.load(ordering: .relaxed) { try? FileManager.default.removeItem(atPath: folder) }
+    }
+    defer { rig?.close(keepingFiles: true) }
+    do { try await run(on: rig, in: folder) } catch {
+      hasFailed.store(true, ordering: .relaxed)
       StandardError.print("sharded-store: the data and the logs are kept in \(folder)")
       throw error
     }
-    rig?.close()
-    try? FileManager.default.removeItem(atPath: folder)
   }
 
   private func run(on rig: ClusterRig?, in folder: String) async throws {

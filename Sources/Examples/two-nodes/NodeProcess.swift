@@ -1,4 +1,5 @@
 import AionRPC
+import ClusterRig
 import Foundation
 
 /// A child process that runs `two-nodes node`.
@@ -13,6 +14,7 @@ final class NodeProcess {
     process.arguments = ["node", "--name", node.name, "--server", "\(server)"]
     process.standardInput = input
     try process.run()
+    RigInterruption.kill(process)
   }
 
   var identifier: Int32 { process.processIdentifier }
