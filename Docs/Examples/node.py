@@ -265,6 +265,7 @@ class Node:
             "version": "0",
         }
         answer: Json = {"probed": [], "awaitsConfirmation": False}
+        patience = 0.0
         for sequence in range(1, sys.maxsize):
             assigned = [(self.replicas[shard], own) for shard, own in self.wanted.items()]
             reports = [
@@ -273,7 +274,9 @@ class Node:
                 if own["isWatched"] or answer["probed"] or not one.assignment
             ]
             leads = any(own["duty"] != "follow" and own["voters"][1:] for _, own in assigned)
-            if self.is_leaving and not leads:
+            if not self.is_leaving:
+                patience = time.monotonic() + self.options.ttl  # the control plane may be away
+            elif not leads or time.monotonic() > patience:
                 self.lease_end, request["isGoodbye"] = 0, True
             request |= {"sequence": str(sequence), "reports": reports, "isLeaving": self.is_leaving}
             request["wait"] = not (reports or self.is_leaving)
