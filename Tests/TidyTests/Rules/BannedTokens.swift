@@ -67,7 +67,8 @@ struct BannedToken {
         instead: "it stops the process when writing fails; use StandardOutput or StandardError"),
       BannedToken(
         clues: ["sleep"],
-        pattern: #/\bTask\.sleep\b|\bThread\.sleep\b|\bu?sleep\(/#, place: .tests,
+        // A clock that is driven by hand declares such a function.
+        pattern: #/\bTask\.sleep\b|\bThread\.sleep\b|\bu?sleep\((?!until \w+:)/#, place: .tests,
         instead: "wait for the event itself, or drive the clock by hand"),
       BannedToken(
         clues: ["@test"],

@@ -33,11 +33,16 @@ final class SupervisorRuntime: Sendable {
     ticks.continuation.yield()
     state.withLock { state in
       state.loops = [
-        Task.detached { for await _ in self.ticks.stream { self.step(.tick) } },
+        Task.detached {
+          for await _ in self.ticks.stream {
+            await ContinuousClock().rest(after: { self.step(.tick) })
+          }
+        },
         Task.detached { await self.followCatalog() },
         Task.detached {
           for await _ in self.passes.stream {
             self.step(.passesEnded(failure: await owner.maintainAll(under: leading)))
+            await Task.yield()
           }
         },
       ]
