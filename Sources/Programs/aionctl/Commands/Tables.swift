@@ -217,8 +217,11 @@ struct Tables: AsyncParsableCommand {
         let table = try await plane.record(of: table)
         let count = try await plane.shards(of: table.key).count
         let subject = "\(table.title) with \(counted(count, "shard"))"
-        try Question.confirmDrop(of: subject, isConfirmed: yes)
         let keeps = purge ? false : try await plane.supports(.keepsCopies)
+        let database = try await plane.database(table.key.database)?.name ?? ""
+        let rows =
+          table.leadership == .recorded ? "" : keeps ? ", and its rows" : ", and its rows for ever"
+        try Question.confirmDrop(of: "\(subject) in \(database.shown)\(rows)", isConfirmed: yes)
         _ = try await plane.propose(keeps ? .dropKeeping(.table(table.key)) : .dropTable(table.key))
         StandardError.print("aionctl: dropped \(subject)")
       }
