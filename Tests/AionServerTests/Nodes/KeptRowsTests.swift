@@ -113,6 +113,11 @@ struct KeptRowsTests {
         try await ShardHost.start(settings, engine: SharedLog(), on: plane)
       }
       #expect(refusal?.message.contains("aion-inventory is missing") == true)
+      try Data("?".utf8).write(to: URL(fileURLWithPath: "\(rig.folder)/aion-disk"))
+      let damage = await #expect(throws: ClusterError.self) {
+        try await ShardHost.start(settings, engine: SharedLog(), on: plane)
+      }
+      #expect(damage?.message.contains("aion-disk is damaged; delete it") == true)
     }
   }
 
