@@ -94,6 +94,35 @@ struct AdoptionTests {
     #expect(cluster.why.joined().contains("for the copy that was at 6:21"))
   }
 
+  @Test(
+    "Below level 3, a copy that is still to be derived is either found or never created",
+    arguments: [false, true])
+  func lateCopy(onFormerHosts: Bool) throws {
+    let cluster = try HostedCluster(level: 2)
+    let sibling = ShardKey(table: key.table, shard: 1)
+    let backup = try cluster.state.refounded(
+      at: WallTime.epoch.later(by: .seconds(1_800_000_000)), savedAt: nil)
+    if onFormerHosts {
+      for node in cluster.hosts.keys { cluster.hosts[node]?.keepsItsListTrue = false }
+      cluster.onRequest = { $0.inventory = nil }
+    }
+    // A new copy waits until the inventory has it.
+    cluster.full = ["a", "b", "c"]
+    try cluster.apply(.changeShard(key, to: .split(at: nil)))
+    for _ in 0..<100 where cluster.state.shard(sibling) == nil {
+      try cluster.pass(.milliseconds(20))
+    }
+    try #require(cluster.hosts["a"]?.leaseEpoch(of: sibling, at: cluster.now) != nil)
+    cluster.changeLeader(restoring: backup)
+    try cluster.pass(.seconds(1))
+    cluster.full = []
+    try cluster.pass(.seconds(1))
+    #expect((cluster.copies["a"]?[sibling] != nil) == onFormerHosts)
+    _ = try cluster.ask(.confirmRestore(force: false, by: nil))
+    try cluster.pass(.seconds(7))
+    #expect(cluster.served() != nil && (cluster.served(sibling) != nil) == onFormerHosts)
+  }
+
   @Test("A drop in the backup stays, unless it was undone since", arguments: [false, true])
   func dropped(wasUndone: Bool) throws {
     let cluster = try HostedCluster()

@@ -30,6 +30,7 @@ extension Elector {
       nextReview = now
     }
     noteCopies(of: request, in: &process)
+    askForNewList(ifOutdatedBy: request, of: &process)
     tracked.process = process
     nodes[node] = tracked
     for report in request.reports where isNewest {

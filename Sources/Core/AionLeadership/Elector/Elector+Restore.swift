@@ -33,6 +33,24 @@ extension Elector {
     state.hostRecords.elements.allSatisfy { now >= start + $0.value.record.longestLease.duration }
   }
 
+  /// A host of release 0.3.0 lists its copies once in a round, and goes on creating those that the
+  /// old group has assigned. Its report about such a copy begins another round, once.
+  mutating func askForNewList(
+    ifOutdatedBy request: HostRequest, of process: inout TrackedNode.Process
+  ) {
+    guard state.awaitsConfirmation, request.inventory == nil, let stored = process.stored else {
+      return
+    }
+    var new = Set(request.reports.lazy.filter { $0.position ?? .zero > .zero }.map(\.shard))
+    guard !new.isEmpty else { return }
+    new.subtract(stored.lazy.filter { $0.position > .zero }.map(\.shard))
+    guard !new.isSubset(of: process.relisted) else { return }
+    process.relisted.formUnion(new)
+    process.stored = nil
+    round += 1
+    woken.insert(request.node)
+  }
+
   package func restoreSurvey(_ scope: RestoreSurvey.Scope) -> RestoreSurvey {
     state.keepsCopies ? AdoptionPlanner(self, scope).survey() : surveyWithoutAdoption()
   }

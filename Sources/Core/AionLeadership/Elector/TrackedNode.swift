@@ -29,6 +29,8 @@ struct TrackedNode: Sendable {
     var sequence: UInt64 = 0
     var isLeaving = false
     var stored: [HeldCopy]?
+    /// The copies for whose sake it was asked for another list.
+    var relisted: Set<ShardKey> = []
     var traits = HostTraits()
     var longestLease: TimeToLive?
     /// It has deleted the copies of all tables that were purged through this version.

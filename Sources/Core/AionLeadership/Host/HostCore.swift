@@ -11,6 +11,9 @@ package struct HostCore: Sendable {
   /// The version of the assignments; zero before the first ones.
   package private(set) var version = LogIndex.zero
   package private(set) var awaitsConfirmation = false
+  /// Whether no copy is created behind the list for a restore. A host of release 0.3.0 lacks this
+  /// rule, so the simulator turns it off for those.
+  package var keepsItsListTrue = true
   private var template: HostRequest
   private var replicas: [ShardKey: HostedReplica] = [:]
   private var agenda = Agenda()
@@ -248,6 +251,10 @@ extension HostCore {
   package mutating func takeCalls(at now: Instant) -> [EngineCall] {
     var calls: [EngineCall] = []
     for key in hasEnded ? [] : agenda.take(at: now) {
+      if isFrozen, replicas[key]?.awaitsCreation == true {
+        agenda.set(key, to: now + .milliseconds(100), now: now)
+        continue
+      }
       if replicas[key]?.awaitsDerivation == true { inheritLoss(of: key, at: now) }
       guard var replica = replicas.removeValue(forKey: key) else { continue }
       if let call = replica.beginCall(for: key, on: template.node, at: now) { calls.append(call) }
@@ -295,7 +302,11 @@ extension HostCore {
   /// Whether the control plane needs the engine's list of copies.
   package var needsStoredReplicas: Bool {
     (awaitsConfirmation || !orphans.isEmpty) && stored == nil
+      && !(isFrozen && replicas.values.contains(where: \.isBeingCreated))
   }
+
+  /// A restore would overlook a copy that the engine creates for the old group after the list.
+  private var isFrozen: Bool { awaitsConfirmation && keepsItsListTrue }
 
   package mutating func note(stored copies: [StoredReplica]) {
     let found = Dictionary(copies.map { ($0.shard, $0) }) { $1 }

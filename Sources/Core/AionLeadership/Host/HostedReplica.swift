@@ -53,6 +53,10 @@ struct HostedReplica: Sendable {
   var awaitsDerivation: Bool {
     wanted?.origin != nil && wanted?.isVoter == true && copy?.exists == false
   }
+  /// Whether the next call may give the copy its first entries.
+  var awaitsCreation: Bool { isNew && isUsable && running == nil && wanted != applied?.assignment }
+  var isBeingCreated: Bool { if case .assign? = running { isNew } else { false } }
+  private var isNew: Bool { isGranted && copy?.entry.state == .new }
   /// Whether nothing is left of it.
   var isGone: Bool { wanted == nil && copy == nil && saved == nil && running == nil }
 
@@ -153,7 +157,7 @@ struct HostedReplica: Sendable {
     if isWatched || isRefreshing || report?.problem != nil || !isUsable {
       let isHurried = wanted?.isUrgent == true && !isBusy
       callAgain(after: isHurried ? Self.shortPauses : Self.usualPauses, at: now)
-    } else if isGranted, copy?.entry.state == .new {
+    } else if isNew {
       callAgain(after: Self.slowPauses, at: now)
     }
     // The control plane ignores reports while a shard is dropped or withheld.

@@ -256,7 +256,10 @@ extension ShardHost {
   private func listReplicas() async {
     guard !isListing.exchange(true, ordering: .acquiring) else { return }
     defer { isListing.store(false, ordering: .releasing) }
-    guard let copies = try? await engine.replicas() else { return }
-    change { $0.note(stored: copies) }
+    let isForRestore = core.withLock { $0.awaitsConfirmation }
+    guard core.withLock({ $0.needsStoredReplicas }), let copies = try? await engine.replicas()
+    else { return }
+    // A list that was begun before a restore may lack a new copy.
+    change { if $0.awaitsConfirmation == isForRestore { $0.note(stored: copies) } }
   }
 }
