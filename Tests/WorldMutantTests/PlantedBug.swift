@@ -113,6 +113,9 @@ extension PlantedBug {
     PlantedBug(.splitsAgainstTheHost, .losing, seeds: 150),
     PlantedBug(.splitsAgainstTheEngine, .losing, seeds: 150),
     PlantedBug(.ignoresTheFloor, .restoring, seeds: 150),
+    PlantedBug(.electsBelowTheFloor, .restoring, seeds: 200),
+    PlantedBug(.listsBeforeCreating, .restoring, seeds: 60),
+    PlantedBug(.trustsTheFirstList, .restoring, seeds: 150),
     PlantedBug(.ignoresLeasesOfTheOldGroup, .restoring, seeds: 150),
     PlantedBug(.dropsLearnersUnasked, .reporting, seeds: 100),
     // Conditions, and plans for hosted shards

@@ -15,13 +15,25 @@ package struct LeadershipScenario: Sendable {
 
   /// Faults that stop a shard for seconds hide the races of its elections. So the seeds take turns,
   /// two at a time.
-  enum Focus: UInt64, Sendable {
+  enum Focus: CaseIterable, Sendable {
     case elections, copies, restores
+
+    /// A run that is not wide takes one of these.
+    func openings(withFormerHosts hasFormerHosts: Bool, at level: FeatureLevel) -> [Opening?] {
+      switch (self, hasFormerHosts) {
+      case (.elections, _): [nil]
+      case (.copies, true): [.lossWhileOthersLag]
+      case (.copies, false):
+        [.lossWhileOthersLag, .lossDuringSplit, .lossDuringSplit, .lossOfANewCopy, nil]
+      case (.restores, true): [level == 2 ? .restoreDuringSplit : nil]
+      case (.restores, false): [.forceWithoutLeader, nil, nil, nil, nil]
+      }
+    }
   }
 
   /// A sequence that random faults seldom produce. It runs before them, on a calm cluster.
   enum Opening: Sendable {
-    case lossOfANewCopy, lossWhileOthersLag, lossDuringSplit, forceWithoutLeader
+    case lossOfANewCopy, lossWhileOthersLag, lossDuringSplit, restoreDuringSplit, forceWithoutLeader
   }
 
   /// How an engine that cannot split says so.
@@ -79,7 +91,7 @@ package struct LeadershipScenario: Sendable {
     var chosen = Fault.allCases.filter { isWide || !$0.isWide }.flatMap { fault in
       Array(repeating: fault, count: random.one(of: [0, 0, 1, 1, 4]))
     }
-    let focus = leadership == .recorded ? .elections : Focus(rawValue: seed / 2 % 3)
+    let focus = leadership == .recorded ? .elections : Focus.allCases[Int(seed / 2 % 3)]
     let restores = focus == .restores
     let hasFormerHosts = focus != .elections && random.happens(.percent(25))
     if focus == .copies { chosen += [.lostCopy, .lostCopy, .absentDisk, .split] }
@@ -112,13 +124,8 @@ package struct LeadershipScenario: Sendable {
     timesToLive = isWide ? [1, 1, 2, 3] : [1]
     let losesCopies = leadership == .granted && focus == .copies
     hasOwnDatabase = focus != .elections && random.happens(.percent(50))
-    let openings: [Opening?] =
-      if isWide || focus == .elections { [nil] } else if hasFormerHosts {
-        [restores ? nil : .lossWhileOthersLag]
-      } else if restores { [.forceWithoutLeader, nil, nil, nil, nil] } else {
-        [.lossWhileOthersLag, .lossDuringSplit, .lossDuringSplit, .lossOfANewCopy, nil]
-      }
-    opening = random.one(of: openings)
+    opening = random.one(
+      of: isWide ? [nil] : focus.openings(withFormerHosts: hasFormerHosts, at: level))
     aimedFaults =
       [.crash, .isolation, .isolation, .engineFailure] + (losesCopies ? [.lostCopy, .damage] : [])
     splitRefusal =

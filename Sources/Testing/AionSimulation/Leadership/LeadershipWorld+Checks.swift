@@ -39,7 +39,7 @@ extension LeadershipWorld {
     }
   }
 
-  private func store(on disk: StoreDisk) -> StoreNode? {
+  func store(on disk: StoreDisk) -> StoreNode? {
     processes.first { $0.disk === disk }?.store ?? disk.store
   }
 
@@ -57,29 +57,6 @@ extension LeadershipWorld {
     }
   }
 
-  /// Runs after each assignment. A voter must not go on without the entries that it had.
-  func checkPromises(of process: StoreProcess, under assignment: ShardAssignment) {
-    let key = assignment.shard
-    guard assignment.replica.placing > .zero else { return }
-    let earlier = placedDisks[key, default: [:]].updateValue(
-      process.disk.id, forKey: assignment.replica)
-    if let earlier, earlier != process.disk.id {
-      fail("a shared placing: two disks have \(key) as \(assignment.replica)")
-    }
-    guard assignment.voters.contains(assignment.replica) else { return }
-    if process.disk.forgetful[key]?.replica == assignment.replica {
-      fail(
-        "an empty voter: \(process.address) has lost \(key), and goes on as \(assignment.replica)")
-    }
-    guard let origin = assignment.origin,
-      case let parent = ShardKey(table: key.table, shard: origin.shard),
-      process.disk.hasLost(parent), process.disk.forgetful[parent]?.position == origin.position,
-      !process.disk.everVanished.contains(key),
-      process.store.status(of: key).position < origin.position
-    else { return }
-    fail("an empty voter: \(process.address) has lost \(parent), and counts for its sibling")
-  }
-
   func check(_ step: ShardStep, after before: ClusterSnapshot) {
     checkVoters(of: step.shard)
     guard let old = before.hostedShard(step.shard),
@@ -90,18 +67,8 @@ extension LeadershipWorld {
       fail("unreachable rows: \(step.shard) is divided, and its engine cannot split")
     }
     if case .regroup = step.action { checkNewVoters(of: new) }
+    if case .grant = step.action { checkFloor(of: old, against: new.leader.node) }
     if case .dropLearners = step.action { checkEngineIsDone(with: old.unwantedLearners, of: old) }
-  }
-
-  /// Force has saved the leader's rows. The next failover must not lose them.
-  private func checkNewVoters(of shard: HostedShard) {
-    func position(on node: NodeID) -> ReplicaPosition {
-      disks[node].flatMap(store)?.copy(of: shard.key)?.last ?? .zero
-    }
-    guard position(on: shard.leader.node) > .zero, shard.record.guards.floor ?? .zero == .zero,
-      shard.isMajority({ position(on: $0.node) == .zero })
-    else { return }
-    fail("a write at risk: a failover of \(shard.key) could choose an empty copy")
   }
 
   /// Runs after each step: whichever majority of the voters reported now, its furthest copy would
@@ -166,47 +133,6 @@ extension LeadershipWorld {
         )
       }
     }
-  }
-
-  /// Runs before an engine drops a copy.
-  func checkDrop(of key: ShardKey, by process: StoreProcess) {
-    guard scenario.leadership == .granted, !excused.contains(key.table),
-      !endangered.contains(key.table)
-    else { return }
-    let holders = allDisks.filter {
-      $0.everVanished.contains(key) || store(on: $0)?.copy(of: key)?.last ?? .zero > .zero
-    }
-    // A damaged copy may go if the others lack no acknowledged write. So may one that an engine
-    // creates after its host, which has no inventory, has listed its copies.
-    let mayGo =
-      (process.disk.inventory == nil || process.disk.hasLost(key))
-      && !hasAcknowledgedWrites(key, on: process)
-    if holders.map(\.id) == [process.disk.id], !mayGo, !process.disk.everVanished.contains(key) {
-      fail("the last copy: \(process.address) drops \(key)")
-    }
-    guard let replica = process.assigned[key]?.replica, !state.snapshot.awaitsConfirmation,
-      !isPutBack, state.snapshot.hostedShard(key)?.record.guards.isWithheld == false,
-      !process.disk.hasLost(key), let shard = state.snapshot.hostedShard(key),
-      shard.voters.contains(replica),
-      !shard.record.guards.renewals.contains(where: { $0.node == process.node })
-    else { return }
-    fail("a lost replica: \(process.address) drops \(key), and is a voter")
-  }
-
-  /// A known limit (Docs/Operating/Copies.md): without an inventory, or below feature level 3, a
-  /// restore does not learn of a copy that the engine creates after its host has listed them.
-  func excuseIfUnlisted(_ key: ShardKey, on process: StoreProcess) {
-    guard process.host.awaitsConfirmation, process.store.copy(of: key) == nil,
-      process.disk.inventory == nil || !state.snapshot.keepsCopies
-    else { return }
-    note("unlisted copy", "\(key) on \(process.address)")
-    excused.insert(key.table)
-  }
-
-  private func hasAcknowledgedWrites(_ key: ShardKey, on process: StoreProcess) -> Bool {
-    guard var copy = process.store.copy(of: key) else { return false }
-    copy.apply(through: copy.last.offset)
-    return copy.rows.keys.contains { acknowledged[$0]?.values.max() ?? 0 > 0 }
   }
 
   /// What is not yet as it should be after the faults.

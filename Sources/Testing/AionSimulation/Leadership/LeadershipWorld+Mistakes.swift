@@ -71,6 +71,7 @@ extension LeadershipWorld {
         at: WallTime(nanosecondsSince1970: second * 1_000_000_000), savedAt: nil)
     else { return fail("the backup cannot be restored") }
     state = ClusterState(restored)
+    restoredAt = restored.applied
     cluster = ClusterID(1).restored(random: term)
     note("restore", "of \(saved.applied)")
     after(span) { [self] in electLeader() }

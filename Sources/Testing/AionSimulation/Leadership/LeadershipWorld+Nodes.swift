@@ -109,7 +109,8 @@ extension LeadershipWorld {
       process.host.note(stored: process.store.storedReplicas() + process.disk.storedGroups)
     }
     for call in process.host.takeCalls(at: time) {
-      after(delay()) { [self] in act(process) { [self] in perform(call, on: process) } }
+      let span = process.hungUntil > now ? process.hungUntil - now : delay()
+      after(span) { [self] in act(process) { [self] in perform(call, on: process) } }
     }
     if let change = process.host.takeSave(at: time) { save(change, of: process) }
     for request in process.host.takeRequests(at: time) { transmit(request, of: process) }
@@ -165,13 +166,16 @@ extension LeadershipWorld {
   }
 
   private func assign(_ assignment: ShardAssignment, on process: StoreProcess) {
-    excuseIfUnlisted(assignment.shard, on: process)
+    let isNew = process.store.status(of: assignment.shard).position == .zero
     process.store.assign(assignment)
     let before = process.assigned.updateValue(assignment, forKey: assignment.shard)
     note(
       "assignment",
       "\(process.address) is to \(assignment.duty) \(assignment.shard) at \(assignment.epoch) as "
         + "\(assignment.replica), from \(process.store.status(of: assignment.shard).position)")
+    if isNew, process.store.status(of: assignment.shard).position > .zero {
+      noteCreation(of: assignment.shard, on: process)
+    }
     checkPromises(of: process, under: assignment)
     if assignment.origin != nil { checkVoters(of: assignment.shard) }
     if assignment.duty == .lead, before?.epoch != assignment.epoch {

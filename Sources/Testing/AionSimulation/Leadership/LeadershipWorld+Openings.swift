@@ -9,11 +9,11 @@ extension LeadershipWorld {
     switch scenario.opening {
     case .lossOfANewCopy: loseNewCopy()
     case .lossWhileOthersLag: loseCopyWhileOthersLag()
-    case .lossDuringSplit:
+    case .lossDuringSplit, .restoreDuringSplit:
       after(.milliseconds(300)) { [self] in
         propose(CommandBatch(.changeShard(shards[0].key, to: .split(at: nil))))
       }
-      after(.milliseconds(500), beginFaults)
+      after(.milliseconds(scenario.opening == .lossDuringSplit ? 500 : 2_500), beginFaults)
     case .forceWithoutLeader:
       after(.milliseconds(300)) { [self] in
         restoreInHaste(without: shards[0].leader?.node ?? names[0])
@@ -64,9 +64,32 @@ extension LeadershipWorld {
     }
   }
 
+  func continueOpening(after step: ShardStep) {
+    guard let shard = state.snapshot.shard(step.shard) else { return }
+    if case .divide = step.action {
+      if scenario.opening == .lossDuringSplit {
+        loseCopy(of: shard)
+      } else {
+        restore(behind: shard)
+      }
+    }
+  }
+
+  /// Only the leader hears that the shard is divided. Its engine derives the new copy after its
+  /// host has reached a restored group.
+  private func restore(behind shard: ShardDescriptor) {
+    for process in processes {
+      if process.node == shard.leader?.node {
+        process.hungUntil = now + .milliseconds(1_100)
+      } else {
+        restart(process.node, after: .milliseconds(1_150))
+      }
+    }
+    after(.milliseconds(20)) { [self] in restore(backups[0].state, after: delay()) }
+  }
+
   /// The copy vanishes before its node has heard that the shard is divided.
-  func loseCopy(dividedBy step: ShardStep) {
-    guard case .divide = step.action, let shard = state.snapshot.shard(step.shard) else { return }
+  private func loseCopy(of shard: ShardDescriptor) {
     let node = random.one(of: shard.voters).node
     note("loss during a split", "\(node), \(shard.key)")
     spoil(shard.key, on: node, vanishes: true, for: delay())

@@ -27,10 +27,18 @@ extension LeadershipWorld {
         kind = "step " + "\(step.action)".prefix { $0 != "(" }
       }
       if case .dropTable(let table) = command { excused.insert(table) }
+      // A new table with the id of a kept one purges that.
+      if case .createTable(let request, _) = command, let id = request.id,
+        case let table = TableKey(database: request.database, relation: id),
+        before.kept(.table(table)) != nil
+      {
+        excused.insert(table)
+      }
       note(kind, "\(state.snapshot.applied): \(command)")
+      if case .confirmRestore = command { checkLateCopies() }
       guard case .advanceShard(let step) = command else { continue }
       check(step, after: before)
-      if phase == .opening { loseCopy(dividedBy: step) } else { strike(step.shard) }
+      if phase == .opening { continueOpening(after: step) } else { strike(step.shard) }
     }
     return outcome
   }
@@ -114,6 +122,7 @@ extension LeadershipWorld {
   /// - Parameter reply: nil is an error.
   func serve(_ request: HostRequest, reply: @escaping (HostAnswer?) -> Void) {
     guard let server = leader else { return reply(nil) }
+    noteListedCopies(in: request)
     server.ask(.host(request)) { [self, unowned server] result in
       guard case .success(.host(let answer)) = result else { return reply(nil) }
       if server.isDeposed { note("answer of a deposed leader", "to \(request.node)") }

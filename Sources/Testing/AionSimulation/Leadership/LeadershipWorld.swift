@@ -31,6 +31,8 @@ package final class LeadershipWorld {
   var database = DatabaseID.default
   /// States of earlier moments, also of the groups that were replaced.
   var backups: [(state: ClusterSnapshot, cluster: ClusterID)] = []
+  /// Where the log of the last restored group begins.
+  var restoredAt = LogIndex.zero
   /// From the start on an old directory until the restore that mends it.
   var isPutBack = false
   var leader: SimulatedLeader?
@@ -72,6 +74,7 @@ package final class LeadershipWorld {
   var endangered: Set<TableKey> = []
   /// The tables that have lost writes for such a reason, or were purged.
   var excused: Set<TableKey> = []
+  var lateCopies: [LateCopy] = []
   var requests: UInt64 = 0
   /// The rows that were written since all is well again.
   var writtenAtEnd: Set<String> = []

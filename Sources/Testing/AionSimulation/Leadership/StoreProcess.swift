@@ -55,6 +55,8 @@ final class StoreProcess {
   var store: StoreNode
   var isRunning = true
   var pausedUntil = Moment.start
+  /// Until then the calls of its engine wait.
+  var hungUntil = Moment.start
   var wake: Moment?
   /// Until then its engine throws, or declines to lead.
   var trouble: (until: Moment, throws: Bool)?
@@ -72,6 +74,7 @@ final class StoreProcess {
     host = HostCore(
       hello, holding: store.storedReplicas() + disk.storedGroups,
       inventory: disk.inventory ?? Inventory())
+    host.keepsItsListTrue = disk.inventory != nil
   }
 }
 
