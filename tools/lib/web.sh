@@ -30,9 +30,9 @@ check_schema() {
     sleep 0.1
   done
   # A schema cannot say which names and ids exist, so valid requests may be refused. Requests for
-  # changes would wait.
+  # changes would wait. One worker: the parser of Python 3.11 can fail when threads share it.
   (cd "$folder" && schemathesis run "http://${port#api=}/v1/openapi.json" --seed 1 --max-examples 25 \
-    --exclude-checks positive_data_acceptance --exclude-operation-id listChanges --workers 2 \
+    --exclude-checks positive_data_acceptance --exclude-operation-id listChanges \
     --header "Aion-Cluster: $(grep -om1 'cluster=[0-9a-f]*' log | cut -d= -f2)" \
     --suppress-health-check all --no-color "$@")
 }
