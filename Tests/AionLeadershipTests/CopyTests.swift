@@ -52,6 +52,22 @@ struct CopyTests {
     #expect(cluster.served() == 11 && cluster.voters == ["a", "b", "c"])
   }
 
+  @Test("A leader that needs doubtful copies for its majority gets them", arguments: [2, 3])
+  func doubtfulFollowers(voters: Int) throws {
+    let cluster = try HostedCluster()
+    if voters == 2 { try cluster.place(on: "a", "b") }
+    cluster.write(9, to: key, on: "a")
+    let written = try #require(cluster.served())
+    for node in cluster.voters.dropFirst() {
+      cluster.copies[node] = nil
+      cluster.inventories[node]?.entries[key]?.state = .new
+      try cluster.start(node)
+    }
+    try cluster.pass(.seconds(5))
+    #expect(cluster.voters.count == voters && cluster.state.leadershipRecords.isEmpty)
+    #expect(cluster.copies["b"]?[key]?.offset ?? 0 > written)
+  }
+
   @Test("An empty copy on a host without an inventory waits for the other live voters")
   func formerHost() throws {
     let cluster = try HostedCluster()

@@ -51,6 +51,13 @@ extension ShardJudgement {
     return age >= Limit.survivors && shard.present.allSatisfy { position(of: $0) == nil }
   }
 
+  /// Whether the leader can neither write nor replace the doubtful copies. Only an election can
+  /// count them.
+  var isBlockedByDoubt: Bool {
+    guard !shard.suspects.isEmpty, case let lost = lostVoters else { return false }
+    return lost.allSatisfy { loss(of: $0) == .doubtful } && !shard.isMajority { !lost.contains($0) }
+  }
+
   /// Nodes that crash while a table is created leave doubtful copies, and that must not need force.
   /// Once every voter has answered, the furthest has all that any copy has.
   private var reopening: ShardStep.Action? {

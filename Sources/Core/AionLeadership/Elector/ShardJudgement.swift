@@ -89,6 +89,9 @@ struct ShardJudgement {
       return failover(sealedAt: epoch, by: rule, &choice)
     }
     if let leaderLoss { return leaderLoss }
+    if isBlockedByDoubt {
+      return .seal(.newDisk, reason: "its leader has no majority without the doubtful copies")
+    }
     if let leaderProblem { return .seal(.engine, reason: leaderProblem) }
     switch shard.record.stage {
     case .revoked(let target): return handOver(to: target)
