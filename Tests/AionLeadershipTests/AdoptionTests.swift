@@ -123,6 +123,32 @@ struct AdoptionTests {
     #expect(cluster.served() != nil && (cluster.served(sibling) != nil) == onFormerHosts)
   }
 
+  @Test(
+    "A host of 0.3.0 keeps a copy that it has created after its list",
+    arguments: [false, true])
+  func unlistedCopy(isListedInTheEnd: Bool) throws {
+    let cluster = try HostedCluster()
+    var isListed = false
+    cluster.onRequest = { request in
+      request.inventory = nil
+      request.stored = request.stored?.filter { _ in isListed }.map {
+        HeldCopy(shard: $0.shard, position: $0.position, start: $0.start)
+      }
+    }
+    cluster.onAnswer = { $0.mark = nil }
+    cluster.inventories = [:]
+    for node in cluster.hosts.keys { try cluster.start(node) }
+    try cluster.pass(.seconds(6))
+    cluster.write(20, to: key, on: try #require(cluster.leader))
+    cluster.onEntry = { if $0.commands == [.confirmRestore] { isListed = isListedInTheEnd } }
+    try cluster.restore(cluster.state)
+    if !isListedInTheEnd {
+      try cluster.apply(.changeShard(key, to: .survivor))
+      try cluster.pass(.seconds(7))
+    }
+    #expect(cluster.served() ?? 0 > 20)
+  }
+
   @Test("A drop in the backup stays, unless it was undone since", arguments: [false, true])
   func dropped(wasUndone: Bool) throws {
     let cluster = try HostedCluster()

@@ -29,6 +29,8 @@ final class HostedCluster {
   var full: Set<NodeID> = []
   /// Changes what a host sends.
   var onRequest: (inout HostRequest) -> Void = { _ in }
+  /// Changes what a host receives.
+  var onAnswer: (inout HostAnswer) -> Void = { _ in }
   private var agents: [NodeID: AgentID] = [:]
   private var open: [NodeID: Set<UInt64>] = [:]
   private var refusal: ClusterError?
@@ -150,7 +152,8 @@ final class HostedCluster {
         guard agents[node] == process else { return }
         open[node]?.remove(request.sequence)
         if case .failure(let error) = reply { refusal = error }
-        guard case .success(.host(let answer)) = reply else { return }
+        guard case .success(.host(var answer)) = reply else { return }
+        onAnswer(&answer)
         answers.append((node, request.reports.count, answer.assignments.count))
         hosts[node]?.handle(answer, request: request.sequence, at: now)
       }

@@ -89,4 +89,20 @@ extension ClusterSnapshot {
     }
     return parked
   }
+
+  /// Keeps the copy of a withheld shard that such a host has created after its last list.
+  func parkedReplica(of key: ShardKey, on node: NodeID) -> ShardAssignment? {
+    guard host(of: node)?.details.traits.hasInventory == false, let shard = hostedShard(key),
+      shard.kind == .granted, let table = table(key.table),
+      // The replica of an adopted table or split only stands in for the real ones.
+      let replica = shard.replica(on: node), replica.placing.index < cluster.restored
+    else { return nil }
+    let range =
+      table.ranges.range(of: key.shard) ?? ShardRange(shard: key.shard, start: [], end: nil)
+    var assignment = ShardAssignment.parking(
+      key, on: node, routing: table.routing, range: range, at: shard.leader.leaseEpoch)
+    assignment.tableCreated = table.created
+    assignment.origin = shard.record.origin
+    return assignment
+  }
 }

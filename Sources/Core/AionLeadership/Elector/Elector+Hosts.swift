@@ -73,7 +73,9 @@ extension Elector {
     for key in answer.since == nil
       ? tracked.shards.union(parked.keys).sorted() : tracked.changed.keys.sorted()
     {
-      if let assignment = state.assignment(of: key, on: request.node) ?? parked[key] {
+      if let assignment = state.assignment(of: key, on: request.node) ?? parked[key]
+        ?? state.parkedReplica(of: key, on: request.node)
+      {
         answer.assignments.append(assignment)
       } else if !tracked.shards.contains(key) {
         answer.removed.append(key)

@@ -51,6 +51,15 @@ extension Elector {
     woken.insert(request.node)
   }
 
+  /// A host of release 0.3.0 keeps only the copies that get an assignment. It may have created some
+  /// while the restore waited for an operator, so it lists them again after the confirmation.
+  mutating func askForFinalLists() {
+    let asked = nodes.keys.filter(state.needsList)
+    guard !state.awaitsConfirmation, !asked.isEmpty else { return }
+    for node in asked { nodes[node]?.process?.stored = nil }
+    round += 1
+  }
+
   package func restoreSurvey(_ scope: RestoreSurvey.Scope) -> RestoreSurvey {
     state.keepsCopies ? AdoptionPlanner(self, scope).survey() : surveyWithoutAdoption()
   }

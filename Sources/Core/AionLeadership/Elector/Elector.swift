@@ -134,7 +134,7 @@ extension Elector {
     else { return }
     woken.formUnion(nodes.keys)
     for node in nodes.keys { nodes[node]?.floor = state.applied }
-    guard !old.awaitsConfirmation else { return }
+    guard !old.awaitsConfirmation else { return askForFinalLists() }
     round += 1
     listRound = round
     for node in nodes.keys { nodes[node]?.process?.stored = nil }

@@ -29,7 +29,7 @@ struct TrackedNode: Sendable {
     var sequence: UInt64 = 0
     var isLeaving = false
     var stored: [HeldCopy]?
-    /// The copies for whose sake it was asked for another list.
+    /// The copies that its list lacked. It is asked for a new list once for each.
     var relisted: Set<ShardKey> = []
     var traits = HostTraits()
     var longestLease: TimeToLive?
