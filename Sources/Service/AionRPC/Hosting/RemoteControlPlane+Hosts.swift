@@ -29,7 +29,7 @@ extension RemoteControlPlane {
       try await self.changeShard(shard, to: goal)
       try await self.waitUntilAtRest(shard)
       guard try await self.isReached(goal, by: shard, whoseRangeWas: before) else {
-        throw Refusals.changeIncomplete((shard, "was given up"))
+        throw Refusals.changeIncomplete((shard, "was given up, or a later change has undone it"))
       }
     }
   }

@@ -34,6 +34,7 @@ public final class ShardHost: Sendable {
     /// Whether the engine can split a shard. If not, splits of its shards are refused.
     public var splits = true
 
+    /// Creates a configuration with granted leadership and the other defaults.
     public init(node: NodeID, address: String, directory: String) {
       self.node = node
       self.address = address

@@ -1,8 +1,8 @@
 extension Clock<Duration> {
-  /// Does the work, and then leaves its thread and its locks to others for as long as it took.
+  /// Does the work, and then sleeps for as long as it took, so that other tasks get its locks.
   ///
-  /// A loop whose work outlasts its interval never waits, and a `Mutex` is not fair. Heartbeats
-  /// would starve behind the review of many sealed shards, which cannot end without heartbeats.
+  /// A `Mutex` is not fair. Without the sleep, a long review of many sealed shards would keep out
+  /// the heartbeats that those shards wait for.
   package func rest(after work: () -> Void) async {
     let time = measure(work)
     guard time >= .milliseconds(10) else { return await Task.yield() }
