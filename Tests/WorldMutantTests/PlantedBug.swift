@@ -116,6 +116,9 @@ extension PlantedBug {
     PlantedBug(.electsBelowTheFloor, .restoring, seeds: 200),
     PlantedBug(.listsBeforeCreating, .restoring, seeds: 60),
     PlantedBug(.trustsTheFirstList, .restoring, seeds: 150),
+    PlantedBug(.asksForNoFinalList, .restoring, seeds: 150),
+    PlantedBug(.parksOnlyListedCopies, .restoring, seeds: 150),
+    PlantedBug(.doubtsForEver, .losing, seeds: 60),
     PlantedBug(.ignoresLeasesOfTheOldGroup, .restoring, seeds: 150),
     PlantedBug(.dropsLearnersUnasked, .reporting, seeds: 100),
     // Conditions, and plans for hosted shards

@@ -24,8 +24,11 @@ package struct LeadershipScenario: Sendable {
       case (.elections, _): [nil]
       case (.copies, true): [.lossWhileOthersLag]
       case (.copies, false):
-        [.lossWhileOthersLag, .lossDuringSplit, .lossDuringSplit, .lossOfANewCopy, nil]
-      case (.restores, true): [level == 2 ? .restoreDuringSplit : nil]
+        [
+          .lossWhileOthersLag, .lossDuringSplit, .lossDuringSplit, .lossOfANewCopy,
+          .crashDuringCreation,
+        ]
+      case (.restores, true): level == 2 ? [.restoreDuringSplit] : [.restoreDuringCreation, nil]
       case (.restores, false): [.forceWithoutLeader, nil, nil, nil, nil]
       }
     }
@@ -33,7 +36,8 @@ package struct LeadershipScenario: Sendable {
 
   /// A sequence that random faults seldom produce. It runs before them, on a calm cluster.
   enum Opening: Sendable {
-    case lossOfANewCopy, lossWhileOthersLag, lossDuringSplit, restoreDuringSplit, forceWithoutLeader
+    case lossOfANewCopy, lossWhileOthersLag, lossDuringSplit, crashDuringCreation
+    case restoreDuringSplit, restoreDuringCreation, forceWithoutLeader
   }
 
   /// How an engine that cannot split says so.

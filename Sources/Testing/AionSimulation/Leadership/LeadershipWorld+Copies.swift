@@ -122,7 +122,11 @@ extension LeadershipWorld {
     for late in exchange(&lateCopies, with: []) {
       let key = late.shard
       let lacksSplit = state.snapshot.table(key.table) != nil && state.snapshot.shard(key) == nil
-      guard lacksSplit || late.isOnFormerHost && late.isUnlistedLeader else { continue }
+      let isPlaced =
+        state.snapshot.keepsCopies && state.snapshot.shard(key)?.placement(on: late.node) != nil
+      guard lacksSplit || late.isOnFormerHost && late.isUnlistedLeader && !isPlaced else {
+        continue
+      }
       guard late.isOnFormerHost, phase != .opening else {
         return fail("an overlooked copy: the restore is confirmed without \(key)")
       }

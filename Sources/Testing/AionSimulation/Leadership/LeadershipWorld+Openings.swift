@@ -8,6 +8,8 @@ extension LeadershipWorld {
   func open() {
     switch scenario.opening {
     case .lossOfANewCopy: loseNewCopy()
+    case .crashDuringCreation: crashDuringCreation()
+    case .restoreDuringCreation: restoreDuringCreation()
     case .lossWhileOthersLag: loseCopyWhileOthersLag()
     case .lossDuringSplit, .restoreDuringSplit:
       after(.milliseconds(300)) { [self] in
@@ -33,6 +35,42 @@ extension LeadershipWorld {
       spoil(shard.key, on: node, vanishes: true, for: delay())
       beginFaults()
       return false
+    }
+  }
+
+  /// The followers crash when their inventories have the new copies, and their engines do not.
+  private func crashDuringCreation() {
+    leader?.step(.newState)
+    let shard = shards[0]
+    for process in processes where process.node != shard.leader?.node {
+      process.hungUntil = now + .seconds(1)
+      after(.milliseconds(50)) { [self] in restart(process.node, after: delay()) }
+    }
+    after(.milliseconds(500)) { [self] in
+      if state.snapshot.hostedShard(shard.key)?.suspects.isEmpty != true {
+        fail("liveness: the doubtful copies of \(shard.key) block its leader")
+      }
+      beginFaults()
+    }
+  }
+
+  /// The engines create a table's copies after their hosts have reached a restored group: before
+  /// the confirmation, or after it.
+  private func restoreDuringCreation() {
+    leader?.step(.newState)
+    let shard = shards[0]
+    let isInTime = random.happens(.percent(50))
+    for process in processes { process.hungUntil = now + .milliseconds(isInTime ? 150 : 1_000) }
+    after(.milliseconds(20)) { [self] in restore(backups[0].state, after: delay()) }
+    after(.seconds(2)) { [self] in
+      let first = processes.first { $0.node == shard.leader?.node }
+      if first?.store.status(of: shard.key).position == .zero {
+        fail("a lost replica: \(shard.key) is gone from the leader that created it")
+      }
+      if isInTime, state.snapshot.withheldShards().contains(shard.key) {
+        fail("an overlooked copy: \(shard.key) is still withheld")
+      }
+      beginFaults()
     }
   }
 
