@@ -92,6 +92,9 @@ extension LeadershipWorld {
         }
       }
       guard phase == .healing, isQuiet, unrest == nil, areAllRowsWritten else { return true }
+      // An orphan in the way of a replica is rightly listed, until the operator purges it.
+      for orphan in watch.elector.orphans()
+      where catalog.shard(orphan.copy.shard)?.placement(on: orphan.node) != nil { return true }
       if let entry = listed.first(where: { $0.condition?.state != .serving }) {
         fail("a false alarm: \(entry.shard.key) has healed, and is listed: \(entry.problems)")
       }

@@ -1,6 +1,7 @@
 import AionCatalog
 import AionLeadership
 import AionModel
+import AionPlacement
 import StoreEngine
 
 extension LeadershipWorld {
