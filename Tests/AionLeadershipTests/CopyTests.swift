@@ -144,6 +144,19 @@ struct CopyTests {
     #expect(cluster.served() == 11)
   }
 
+  @Test(
+    "A removed node that comes back with a table does not count, even if it is marked live",
+    arguments: [LeadershipKind.granted, .reported])
+  func removedNode(kind: LeadershipKind) throws {
+    let cluster = try HostedCluster(kind) { $0.maintenanceOff = "maintenance" }
+    try cluster.apply(.dropKeeping(.table(key.table)))
+    cluster.hosts["a"] = nil
+    try cluster.pass(.seconds(5))
+    try cluster.apply(.removeNode("a"), .undrop(.table(key.table)), .markNode("a", live: true))
+    try cluster.pass(.seconds(6))
+    #expect(cluster.why.joined().contains("2 of 3 voters live"), "\(cluster.why)")
+  }
+
   @Test("A new copy waits for the inventory, and a failover does not")
   func fullDisk() throws {
     let cluster = try HostedCluster()

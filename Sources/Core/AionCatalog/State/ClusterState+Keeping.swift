@@ -43,7 +43,7 @@ extension ClusterState {
       // A voter on a removed node still counts in the failover. As a node that is marked down, it
       // is then replaced.
       for node in shard.placements.map(\.node) where snapshot.node(node) == nil {
-        var descriptor = NodeDescriptor(id: node, rpcEndpoint: "removed:1")
+        var descriptor = NodeDescriptor(id: node, rpcEndpoint: NodeDescriptor.removedEndpoint)
         descriptor.isLive = false
         put(descriptor)
       }
@@ -98,4 +98,9 @@ extension ClusterState {
       put(kept)
     }
   }
+}
+
+extension NodeDescriptor {
+  /// The address of a removed node that has come back with a table whose drop was undone.
+  package static let removedEndpoint = "removed:1"
 }

@@ -19,14 +19,20 @@ extension Elector {
     var keys = Set(shards.keys)
     // A member that does not lead tracks nothing.
     if nodes.isEmpty { keys.formUnion(state.shardChanges().lazy.map(\.key)) }
-    for (id, node) in nodes where state.isLive(id) && state.host(of: id) != nil && !hasHost(id) {
-      keys.formUnion(node.shards.filter { state.shard($0) != nil })
+    for (id, node) in nodes where state.isLive(id) && !hasHost(id) {
+      keys.formUnion(node.shards.filter { state.shard($0) != nil && needsHost(id, for: $0) })
     }
     guard state.awaitsConfirmation else { return keys }
     for table in state.tables() where table.leadership == .granted {
       keys.formUnion(state.run(of: table.key).lazy.map(\.key))
     }
     return keys
+  }
+
+  /// Whether the node's replica works only while a host runs there. A PostgreSQL standby has none.
+  fileprivate func needsHost(_ node: NodeID, for key: ShardKey) -> Bool {
+    state.host(of: node) != nil || state.node(node)?.rpcEndpoint == NodeDescriptor.removedEndpoint
+      || state.leadership(of: key.table) == .granted && !state.hostRecords.isEmpty
   }
 
   /// Nil for a shard whose leadership is recorded.
@@ -91,7 +97,7 @@ extension ShardJudgement {
           for: now - last.since, advice: "mend \(last.node), or: aionctl nodes drain \(last.node)"))
     }
     for node in shard.voters.map(\.node) where state.isLive(node) {
-      let lacksHost = state.host(of: node) != nil && !elector.hasHost(node)
+      let lacksHost = !elector.hasHost(node) && elector.needsHost(node, for: shard.key)
       if durations[node] != nil || lacksHost { found.idleVoters.append((node, durations[node])) }
     }
     return found
