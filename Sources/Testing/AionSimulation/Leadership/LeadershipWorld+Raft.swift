@@ -224,7 +224,7 @@ extension LeadershipWorld {
     }
   }
 
-  /// Whether the group has no leader, and lost disks may be the cause.
+  /// Whether the group has no leader, and lost disks or a purge before a restore may be the cause.
   func isGroupLost(_ key: ShardKey) -> Bool {
     let copies = disks.values.compactMap { $0.groups[key] }
     let left = disks.values.map(\.id.member)
@@ -232,7 +232,7 @@ extension LeadershipWorld {
     let newest = state.snapshot.shard(key)?.voters.map(\.node) ?? []
     let hasLostDisk = owners.contains { newest.contains($1) && disks[$1]?.id != $0 }
     return copies.allSatisfy { $0.election == nil }
-      && (hasLostDisk
+      && (hasLostDisk || excused.contains(key.table)
         || sets.contains { !$0.isEmpty && $0.count(where: left.contains) <= $0.count / 2 })
   }
 }
