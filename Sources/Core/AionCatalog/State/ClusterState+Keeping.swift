@@ -101,6 +101,6 @@ extension ClusterState {
 }
 
 extension NodeDescriptor {
-  /// The address of a removed node that has come back with a table whose drop was undone.
+  /// A placeholder address. Undoing a drop gives it to each removed node that it brings back.
   package static let removedEndpoint = "removed:1"
 }

@@ -90,7 +90,8 @@ extension ClusterSnapshot {
     return parked
   }
 
-  /// Keeps the copy of a withheld shard that such a host has created after its last list.
+  /// An assignment for a withheld shard on a host without an inventory. The host may have created
+  /// the copy after its last list, and would delete it.
   func parkedReplica(of key: ShardKey, on node: NodeID) -> ShardAssignment? {
     guard host(of: node)?.details.traits.hasInventory == false, let shard = hostedShard(key),
       shard.kind == .granted, let table = table(key.table),
