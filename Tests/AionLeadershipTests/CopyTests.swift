@@ -181,6 +181,18 @@ struct CopyTests {
     #expect(!cluster.holders().contains("c") && cluster.state.purgeRecords.isEmpty)
   }
 
+  @Test("A purge is remembered until the inventories have forgotten its copies")
+  func unsavedPurge() throws {
+    let cluster = try HostedCluster()
+    cluster.full = ["c"]
+    try cluster.apply(.dropTable(key.table))
+    try cluster.pass(.seconds(10))
+    cluster.full = []
+    try cluster.start("c")
+    try cluster.pass(.seconds(5))
+    #expect(cluster.watch.elector.orphans().isEmpty && cluster.state.purgeRecords.isEmpty)
+  }
+
   @Test("A copy that the catalog does not know is kept and counted, until it is purged")
   func orphan() throws {
     let cluster = try HostedCluster()

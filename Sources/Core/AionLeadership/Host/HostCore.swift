@@ -231,7 +231,7 @@ extension HostCore {
       orphans.formSymmetricDifference([key])
       stored = nil
     }
-    if replica.copy?.fate ?? .kept == .kept { condemned.remove(key) } else { condemned.insert(key) }
+    if replica.isCondemned { condemned.insert(key) } else { condemned.remove(key) }
     if !replica.isGone { replicas[key] = replica }
     agenda.set(key, to: replica.due ?? replica.waitingSince, now: now)
   }

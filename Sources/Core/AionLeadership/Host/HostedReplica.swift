@@ -57,6 +57,10 @@ struct HostedReplica: Sendable {
   var awaitsCreation: Bool { isNew && isUsable && running == nil && wanted != applied?.assignment }
   var isBeingCreated: Bool { if case .assign? = running { isNew } else { false } }
   private var isNew: Bool { isGranted && copy?.entry.state == .new }
+  /// True until the inventory has forgotten the copy, too. A restart before that needs the evidence
+  /// again.
+  var isCondemned: Bool { copy.map { $0.fate != .kept } ?? (saved != nil) }
+
   /// Whether nothing is left of it.
   var isGone: Bool { wanted == nil && copy == nil && saved == nil && running == nil }
 
