@@ -153,6 +153,16 @@ struct ConditionTests {
     #expect(try cause { try cluster.start("a") } == .noLeader)
   }
 
+  @Test("A wish for voters without a live majority ends, so that the shard can be repaired")
+  func hopelessWish() throws {
+    let cluster = try HostedCluster(.reported)
+    try cluster.place(on: "a", "b")
+    try #require(cluster.state.hostedShard(key)?.record.goal != nil)
+    cluster.hosts["b"] = nil
+    try cluster.pass(.seconds(6))
+    #expect(cluster.state.hostedShard(key)?.record.goal == nil)
+  }
+
   @Test("A dead leader that was marked live does not look well to a new supervisor")
   func markedLive() throws {
     let cluster = try HostedCluster(.reported)

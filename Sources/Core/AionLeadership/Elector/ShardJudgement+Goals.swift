@@ -96,10 +96,13 @@ extension ShardJudgement {
     }
   }
 
-  /// The wished leader, and the nodes that are to become voters.
+  /// The wished leader, and the nodes that are to become voters. All wished voters are needed if
+  /// too many of them are absent for a majority.
   private var neededForWish: [NodeID] {
     guard case .placements(let wanted)? = shard.record.goal else { return [] }
     let voters = shard.voters.map(\.node)
+    let next = wanted.filter(\.role.isVoting).map(\.node)
+    if next != voters, next.count(where: isAbsent) * 2 >= next.count { return next }
     return wanted.filter { $0.role == .leader || $0.role.isVoting && !voters.contains($0.node) }
       .map(\.node)
   }
