@@ -86,6 +86,8 @@ extension LeadershipWorld {
         if unavailable.contains(shard) { lastListed[row.key] = now }
         guard now - (lastWrites[row.key] ?? now) > grace else { continue }
         counts["long outage", default: 0] += 1
+        // Plans come once a second too, so each of these writes could meet a short hand-over.
+        after(.milliseconds(370)) { [self] in request(row, isWrite: true, by: catalog) }
         // A shard that has just got a leader needs time for its first write.
         if now - (lastListed[row.key] ?? .start) > .seconds(4) {
           fail("a hidden outage: \(shard) refuses writes, and is not listed as unavailable")
