@@ -8,9 +8,8 @@ import Testing
 extension HostedCluster {
   @discardableResult
   fileprivate func restore(_ backup: ClusterSnapshot, force: Bool = false) throws -> String {
-    changeLeader(
-      restoring: try backup.refounded(
-        at: WallTime.epoch.later(by: .seconds(1_800_000_000)), savedAt: nil))
+    let time = WallTime.epoch.later(by: .seconds(1_800_000_000 + entries.count))
+    changeLeader(restoring: try backup.refounded(at: time, savedAt: nil))
     try pass(.seconds(5))
     let answer = try ask(.confirmRestore(force: force, by: nil))
     try pass(.seconds(6))
@@ -92,6 +91,55 @@ struct AdoptionTests {
     cluster.hosts["a"] = nil
     try cluster.pass(.seconds(15))
     #expect(cluster.why.joined().contains("for the copy that was at 6:21"))
+    cluster.copies["a"] = nil
+    try cluster.start("a")
+    try cluster.restore(backup)
+    #expect(
+      cluster.why.joined().contains("for the copy that was at 6:21"), "after a second restore")
+  }
+
+  @Test(
+    "A disk that returns counts only if no other has voted for its node", arguments: [false, true])
+  func returnedDisk(wasReplaced: Bool) throws {
+    let cluster = try HostedCluster()
+    let backup = cluster.state
+    let first = (cluster.disks["b"], cluster.copies["b"], cluster.inventories["b"])
+    cluster.lagging = wasReplaced ? [] : ["b"]
+    try cluster.start("b", withEmptyDisk: true)
+    try cluster.pass(.seconds(3))
+    cluster.lagging = wasReplaced ? ["c"] : ["b"]
+    cluster.write(20, to: key, on: "a")
+    cluster.lagging = []
+    (cluster.disks["b"], cluster.copies["b"], cluster.inventories["b"]) = first
+    cluster.copies["a"] = nil
+    for node in ["a", "b"] as [NodeID] { try cluster.start(node) }
+    try cluster.restore(backup)
+    #expect(cluster.served() == (wasReplaced ? nil : 23))
+  }
+
+  @Test("A reported shard waits for its learners, because the engine may have promoted them")
+  func promotedLearner() throws {
+    let cluster = try HostedCluster(.reported)
+    let backup = cluster.state
+    try cluster.place(on: "a", "b", "c", "d")
+    cluster.hosts["d"] = nil
+    #expect(try cluster.restore(backup).contains("waits for the copies of d"))
+    try cluster.start("d")
+    try cluster.pass(.seconds(3))
+    #expect(cluster.assignment(on: "d") != nil)
+  }
+
+  @Test("An adopted reported shard is unavailable until a replica says that it leads")
+  func unclaimed() throws {
+    let cluster = try HostedCluster(.reported)
+    let backup = cluster.state
+    cluster.hosts["a"] = nil
+    try cluster.restore(backup)
+    try cluster.apply(.dropKeeping(.table(key.table)), .removeNode("a"))
+    try cluster.pass(.seconds(1))
+    try cluster.apply(.undrop(.table(key.table)), .changeShard(key, to: .survivor))
+    try cluster.pass(.seconds(7))
+    #expect(cluster.why.joined().contains("no replica reports that it leads"))
   }
 
   @Test(

@@ -158,6 +158,9 @@ struct KeptRowsTests {
       var entry = Inventory.Entry(.filled)
       entry.facts = CopyFacts(
         routing: .key, range: ShardRange(shard: ShardID(number), start: [1], end: [2]))
+      entry.facts?.quorum.disks = [7, 0, 9]
+      entry.facts?.quorum.floor = ReplicaPosition(epoch: .init(3), offset: 4)
+      entry.facts?.quorum.candidates = ["d"]
       var change = Inventory.Change(mark: ClusterMark(cluster: 7))
       change.entries = [(ShardKey(database: 1, relation: 2, shard: ShardID(number)), entry)]
       try file.save(change)

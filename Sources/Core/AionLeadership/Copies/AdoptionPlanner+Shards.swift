@@ -13,6 +13,8 @@ extension AdoptionPlanner {
     let unknownStarts: Set<[UInt8]>
     /// The newest ones.
     let facts: CopyFacts?
+    /// The voters that run on another disk than the one that has voted.
+    let replaced: [NodeID]
 
     var voters: [NodeID] { facts?.voters ?? shard.voters.map(\.node) }
     var origin: ShardOrigin? { facts.map(\.origin) ?? shard.record.origin }
@@ -34,7 +36,8 @@ extension AdoptionPlanner {
     }
 
     func isIntact(_ node: NodeID) -> Bool {
-      copy(on: node).map { !$0.isLost && $0.facts?.isVoter == true } ?? false
+      guard let copy = copy(on: node), !replaced.contains(node) else { return false }
+      return !copy.isLost && copy.facts?.isVoter == true
     }
 
     /// Whether the catalog lacks a split of it. It would then answer for rows that it does not
@@ -66,9 +69,10 @@ extension AdoptionPlanner {
       let own = (byShard[key] ?? []).filter {
         $0.copy.facts == nil || $0.copy.start == range?.start ?? []
       }
+      let facts = own.newest?.copy.facts
       let evidence = Evidence(
         shard: shard, range: range, held: own, table: all, unknownStarts: unknownStarts,
-        facts: own.newest?.copy.facts)
+        facts: facts, replaced: facts.map(replacedVoters) ?? [])
       let awaited = held[key.shard] ?? awaitedNodes(by: evidence)
       guard awaited == nil || isForced(shard) && mayForce && held[key.shard] == nil,
         var adoption = adoption(by: evidence, isForced: awaited != nil)
@@ -90,6 +94,10 @@ extension AdoptionPlanner {
     return steps
   }
 
+  private func replacedVoters(by facts: CopyFacts) -> [NodeID] {
+    zip(facts.voters, facts.quorum.disks).filter { state.host(of: $0)?.disk != $1 }.map(\.0)
+  }
+
   /// Nil if the evidence rules out a newer copy elsewhere.
   ///
   /// The voters change only through their leader, which stores the next voters first. So if every
@@ -100,7 +108,8 @@ extension AdoptionPlanner {
 
     let named =
       evidence.voters + evidence.held.compactMap(\.copy.facts).flatMap { $0.voters + $0.nextVoters }
-    let silent = Set(named).subtracting(listed).sorted()
+    let candidates = evidence.facts?.quorum.candidates ?? []
+    let silent = Set(named + candidates).subtracting(listed).sorted()
     guard silent.isEmpty else { return silent }
     // The engine's own election finds the newest copy.
     if evidence.shard.kind == .reported, evidence.facts != nil { return nil }
@@ -151,6 +160,10 @@ extension AdoptionPlanner {
     adoption.learners = evidence.held.map(\.node).filter { !adoption.voters.contains($0) }
     adoption.floor =
       evidence.held.filter { counted.contains($0.node) }.map(\.copy.position).max() ?? .zero
+    // The replaced group knew that these voters may lack writes.
+    if !isForced, let floor = evidence.facts?.quorum.floor {
+      adoption.floor = max(adoption.floor, floor)
+    }
     return adoption.voters.isEmpty ? nil : adoption
   }
 }

@@ -24,6 +24,23 @@ extension ClusterSnapshot {
     return label
   }
 
+  private func quorum(of shard: HostedShard, becoming next: [ShardReplica]) -> QuorumFacts {
+    var quorum = QuorumFacts()
+    guard shard.kind == .granted else {
+      quorum.candidates = shard.learners.map(\.node)
+      return quorum
+    }
+    quorum.floor = shard.record.guards.floor
+    quorum.disks = shard.voters.map { old in
+      let voter = next.first { $0.node == old.node } ?? old
+      guard let host = host(of: voter.node) else { return 0 }
+      if shard.present.contains(voter) { return host.disk }
+      // The former disk takes its placing back if it returns.
+      return shard.record.guards.renewals.contains { $0.node == voter.node } ? 0 : host.formerDisk
+    }
+    return quorum
+  }
+
   /// Nil if the node has no replica of the shard, or the shard is withheld.
   func assignment(of key: ShardKey, on node: NodeID) -> ShardAssignment? {
     guard let shard = assignedShard(key), !shard.record.guards.isWithheld,
@@ -52,6 +69,7 @@ extension ClusterSnapshot {
     assignment.wish = shard.kind == .reported ? shard.record.goal : nil
     assignment.revision = shard.record.revision
     assignment.label = label(of: table)
+    assignment.quorum = quorum(of: shard, becoming: assignment.nextVoters)
     assignment.isSuspect = shard.suspects.contains(replica)
     if case .split(let point)? = shard.record.goal { assignment.plannedSplit = point }
     assignment.isWatched = shard.isWatched && !assignment.label.isKept

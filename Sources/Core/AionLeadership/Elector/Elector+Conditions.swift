@@ -30,7 +30,7 @@ extension Elector {
   }
 
   /// Whether the node's replica works only while a host runs there. A PostgreSQL standby has none.
-  fileprivate func needsHost(_ node: NodeID, for key: ShardKey) -> Bool {
+  func needsHost(_ node: NodeID, for key: ShardKey) -> Bool {
     state.host(of: node) != nil || state.node(node)?.rpcEndpoint == NodeDescriptor.removedEndpoint
       || state.leadership(of: key.table) == .granted && !state.hostRecords.isEmpty
   }

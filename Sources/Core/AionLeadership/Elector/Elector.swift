@@ -112,7 +112,11 @@ extension Elector {
       place(key, at: now)
       if before == nil { awaitClaim(to: key, at: now) }
     }
-    for key in stepped { place(key, at: now) }
+    for key in stepped {
+      place(key, at: now)
+      // An adoption only guesses the leader.
+      if old.hostedShard(key)?.record.guards.isWithheld == true { awaitClaim(to: key, at: now) }
+    }
     for (before, after) in new.differences(of: TableDescriptor.self, since: old) {
       // Shards that existed have become a table, or a restored catalog has repeated a split.
       guard let after, after.leadership != .recorded,
@@ -245,7 +249,7 @@ extension Elector {
   /// - Parameter node: Only if that is the leader.
   private mutating func awaitClaim(to key: ShardKey, by node: NodeID? = nil, at now: Instant) {
     guard state.leadership(of: key.table) == .reported, let shard = state.hostedShard(key),
-      node ?? shard.leader.node == shard.leader.node, state.host(of: shard.leader.node) != nil
+      node ?? shard.leader.node == shard.leader.node, needsHost(shard.leader.node, for: key)
     else { return }
     var tracked = shards[key] ?? TrackedShard(revision: shard.record.revision, at: now)
     tracked.leaderlessSince = tracked.leaderlessSince ?? now

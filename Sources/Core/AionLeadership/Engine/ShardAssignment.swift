@@ -51,6 +51,7 @@ public struct ShardAssignment: Hashable, Sendable {
   /// As `TableDescriptor.created`.
   package var tableCreated = LogIndex.zero
   package var label = TableLabel()
+  package var quorum = QuorumFacts()
   /// Whether the copy is to be rebuilt.
   package var isSuspect = false
 

@@ -68,6 +68,19 @@ package struct TableLabel: Hashable, Sendable {
   package init() {}
 }
 
+/// What a restore must know before it trusts a majority of a shard's voters.
+package struct QuorumFacts: Hashable, Sendable {
+  /// The disk that votes for each voter, in their order; zero for a copy that is being refilled.
+  /// Another disk of the node may have a copy, but has missed writes.
+  package var disks: [DiskID] = []
+  /// As `CopyGuards.floor`.
+  package var floor: ReplicaPosition?
+  /// The learners of an engine that elects. It may promote them without a new assignment.
+  package var candidates: [NodeID] = []
+
+  package init() {}
+}
+
 /// The part of an assignment that is on disk before the engine gets it. A failover changes none of
 /// it.
 package struct CopyFacts: Hashable, Sendable {
@@ -80,6 +93,7 @@ package struct CopyFacts: Hashable, Sendable {
   /// False also for a node among the voters whose copy is being filled again.
   package var isVoter = false
   package var origin: ShardOrigin?
+  package var quorum = QuorumFacts()
 
   package init(routing: TableRouting, range: ShardRange) {
     self.routing = routing
@@ -94,6 +108,7 @@ package struct CopyFacts: Hashable, Sendable {
     nextVoters = assignment.nextVoters.map(\.node)
     isVoter = assignment.isVoter
     origin = assignment.origin
+    quorum = assignment.quorum
   }
 }
 

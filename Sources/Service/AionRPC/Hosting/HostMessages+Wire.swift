@@ -165,6 +165,7 @@ extension ShardAssignment {
     writer.message(21, of: label)
     writer.bool(22, isSuspect)
     writer.bytes(23, plannedSplit ?? [])
+    writer.message(24, of: quorum)
   }
 
   fileprivate init(_ fields: MessageFields) throws(WireError) {
@@ -192,5 +193,6 @@ extension ShardAssignment {
     label = try fields.decoded(21) ?? label
     isSuspect = try fields.number(22) != 0
     plannedSplit = try fields.has(23) ? try fields.bytes(23) : nil
+    quorum = try fields.decoded(24) ?? quorum
   }
 }

@@ -55,6 +55,22 @@ extension TableLabel: WireMessage {
   }
 }
 
+extension QuorumFacts: WireMessage {
+  package func encode(into writer: inout WireWriter) {
+    for disk in disks { writer.message(1) { $0.varint(1, disk.rawValue) } }
+    writer.position(2, floor)
+    writer.nodes(3, candidates)
+  }
+
+  package init(from reader: inout WireReader) throws(WireError) {
+    let fields = try MessageFields(consuming: &reader)
+    self.init()
+    for voter in try fields.messages(1) { disks.append(DiskID(try MessageFields(voter).number(1))) }
+    floor = try fields.position(2)
+    candidates = try fields.nodes(3)
+  }
+}
+
 extension CopyFacts: WireMessage {
   package func encode(into writer: inout WireWriter) {
     writer.message(1, of: label)
@@ -67,6 +83,7 @@ extension CopyFacts: WireMessage {
     writer.nodes(8, nextVoters)
     writer.bool(9, isVoter)
     writer.origin(10, origin)
+    writer.message(11, of: quorum)
   }
 
   package init(from reader: inout WireReader) throws(WireError) {
@@ -81,6 +98,7 @@ extension CopyFacts: WireMessage {
     nextVoters = try fields.nodes(8)
     isVoter = try fields.number(9) != 0
     origin = try fields.origin(10)
+    quorum = try fields.decoded(11) ?? quorum
   }
 }
 

@@ -29,7 +29,9 @@ package struct LeadershipScenario: Sendable {
           .crashDuringCreation,
         ]
       case (.restores, true): level == 2 ? [.restoreDuringSplit] : [.restoreDuringCreation, nil]
-      case (.restores, false): [.forceWithoutLeader, nil, nil, nil, nil]
+      case (.restores, false):
+        [.forceWithoutLeader, .forceWithoutLeader, .restoreWithStaleDisk, .restoreAfterForce]
+          + Array(repeating: nil, count: 6)
       }
     }
   }
@@ -38,6 +40,7 @@ package struct LeadershipScenario: Sendable {
   enum Opening: Sendable {
     case lossOfANewCopy, lossWhileOthersLag, lossDuringSplit, crashDuringCreation
     case restoreDuringSplit, restoreDuringCreation, forceWithoutLeader
+    case restoreWithStaleDisk, restoreAfterForce, restoreDuringPromotion
   }
 
   /// How an engine that cannot split says so.
@@ -128,8 +131,11 @@ package struct LeadershipScenario: Sendable {
     timesToLive = isWide ? [1, 1, 2, 3] : [1]
     let losesCopies = leadership == .granted && focus == .copies
     hasOwnDatabase = focus != .elections && random.happens(.percent(50))
+    let wideOpenings: [Opening?] =
+      leadership == .reported && restores && !hasFormerHosts
+      ? [.restoreDuringPromotion, nil] : [nil]
     opening = random.one(
-      of: isWide ? [nil] : focus.openings(withFormerHosts: hasFormerHosts, at: level))
+      of: isWide ? wideOpenings : focus.openings(withFormerHosts: hasFormerHosts, at: level))
     aimedFaults =
       [.crash, .isolation, .isolation, .engineFailure] + (losesCopies ? [.lostCopy, .damage] : [])
     splitRefusal =

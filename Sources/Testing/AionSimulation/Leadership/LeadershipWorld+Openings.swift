@@ -12,6 +12,9 @@ extension LeadershipWorld {
     case .crashDuringCreation: crashDuringCreation()
     case .restoreDuringCreation: restoreDuringCreation()
     case .lossWhileOthersLag: loseCopyWhileOthersLag()
+    case .restoreWithStaleDisk: after(.milliseconds(200), restoreWithStaleDisk)
+    case .restoreAfterForce: after(.milliseconds(200), restoreAfterForce)
+    case .restoreDuringPromotion: after(.seconds(2), restoreDuringPromotion)
     case .lossDuringSplit, .restoreDuringSplit:
       after(.milliseconds(300)) { [self] in
         propose(CommandBatch(.changeShard(shards[0].key, to: .split(at: nil))))
@@ -132,5 +135,80 @@ extension LeadershipWorld {
     let node = random.one(of: shard.voters).node
     note("loss during a split", "\(node), \(shard.key)")
     spoil(shard.key, on: node, vanishes: true, for: delay())
+  }
+}
+
+// MARK: - Voters that a restore must not trust
+
+extension LeadershipWorld {
+  /// Disks that stand in become voters, and take writes while the other followers lag. The first
+  /// disks return during a restore.
+  private func restoreWithStaleDisk() {
+    let shard = shards[0]
+    let followers = shard.voters.filter { $0.role != .leader }.map(\.node)
+    for node in followers.prefix(followers.count / 2) {
+      unmountDisk(of: node, for: .milliseconds(300))
+    }
+    after(.milliseconds(300)) { [self] in
+      for node in followers.suffix(followers.count / 2) { restart(node, after: .milliseconds(300)) }
+    }
+    after(.milliseconds(590)) { [self] in restoreWithoutLeadersCopy(of: shard.key) }
+  }
+
+  /// A forced restore makes empty copies voters. A second restore comes before they are filled.
+  private func restoreAfterForce() {
+    let shard = shards[0]
+    let first = shard.leader?.node ?? names[0]
+    for node in shard.voters.map(\.node) where node != first {
+      cut(first.name, node.name, .seconds(3), false)
+      loseCopy(of: shard.key, on: node)
+    }
+    restore(backups[0].state, after: delay())
+    after(.milliseconds(300)) { [self] in
+      propose(CommandBatch(.changeShard(shard.key, to: .survivor)))
+    }
+    after(.milliseconds(2_500)) { [self] in restoreWithoutLeadersCopy(of: shard.key) }
+  }
+
+  /// The remaining copies lack writes, so the shard must wait until the operator forces.
+  private func restoreWithoutLeadersCopy(of key: ShardKey) {
+    loseCopy(of: key, on: state.snapshot.shard(key)?.leader?.node ?? names[0])
+    restore(backups[0].state, after: .milliseconds(50))
+    after(.milliseconds(1_700)) { [self] in
+      endangered.insert(key.table)
+      propose(CommandBatch(.changeShard(key, to: .survivor)))
+      beginFaults()
+    }
+  }
+
+  private func loseCopy(of key: ShardKey, on node: NodeID) {
+    guard let process = processes.last(where: { $0.node == node }) else { return }
+    restart(node, after: delay())
+    process.disk.spoiled[key] = .missing
+    process.disk.lose(key, assignedAs: process.assigned[key]?.replica)
+  }
+
+  /// An engine promotes a learner while the control plane is away. That node reaches the restored
+  /// group last.
+  private func restoreDuringPromotion() {
+    let shard = shards[0]
+    guard let node = names.first(where: { shard.placement(on: $0) == nil }) else {
+      return beginFaults()
+    }
+    let backup = state.snapshot
+    let new = ShardPlacement(shard: shard.key.shard, node: node, role: .follower)
+    propose(CommandBatch(.changeShard(shard.key, to: .placements(shard.placements + [new]))))
+    after(.milliseconds(15)) { [self] in
+      cut("", node.name, .milliseconds(1_500), false)
+      restore(backup, after: .milliseconds(500))
+    }
+    after(.milliseconds(1_500)) { [self] in
+      if !state.snapshot.awaitsConfirmation, disks[node]?.groups[shard.key]?.start != nil,
+        let adopted = state.snapshot.hostedShard(shard.key), !adopted.record.guards.isWithheld
+      {
+        fail("an overlooked copy: \(shard.key) is adopted without \(node), which may vote")
+      }
+      beginFaults()
+    }
   }
 }
