@@ -87,7 +87,9 @@ public enum NodeStanding: Hashable, Sendable, Codable, CustomStringConvertible {
     case .heldDown: "marked down; mark the node live to let it serve"
     case .superseded(let endpoint):
       "another process registered as this node, at \(endpoint); give one of them another name"
-    case .removed: "removed from the catalog; start the process anew to register again"
+    case .removed:
+      "removed from the catalog; start the process anew to register again. "
+        + "A node that is kept out needs aionctl nodes add first"
     }
   }
 }
