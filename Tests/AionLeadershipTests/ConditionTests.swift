@@ -101,6 +101,19 @@ struct ConditionTests {
     #expect(cluster.condition == ShardCondition())
   }
 
+  @Test("A late request does not bring back a problem that is over")
+  func lateProblem() throws {
+    let cluster = try HostedCluster()
+    var late: HostRequest?
+    cluster.onRequest = { if $0.reports.first?.problem != nil { late = $0 } }
+    try cluster.breakEngines(on: "b")
+    try cluster.breakEngines()
+    cluster.changeLeader()
+    cluster.plane.ask(.host(try #require(late))) { _ in }
+    try cluster.pass(.seconds(2))
+    #expect(cluster.condition == ShardCondition())
+  }
+
   @Test("An outage of a shard at rest is as old as the loss of its majority")
   func downFollowers() throws {
     let cluster = try HostedCluster()

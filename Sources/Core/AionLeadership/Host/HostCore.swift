@@ -179,9 +179,7 @@ extension HostCore {
     for (key, replica) in replicas where replica.wanted != nil {
       let isWatched = replica.wanted?.isWatched == true || isProbed(replica)
       if isWatched { refresh(key, at: now) }
-      if isWatched || replica.report?.problem != nil || replica.report?.election != nil {
-        unsent.insert(key)
-      }
+      if isWatched || replica.isReportedAgain { unsent.insert(key) }
     }
   }
 

@@ -39,7 +39,12 @@ struct HostedReplica: Sendable {
   private var running: EngineCall?
   /// Since when it waits for the engine, or for the inventory.
   private(set) var waitingSince: Instant?
-  private(set) var report: ReplicaReport?
+  private(set) var report: ReplicaReport? {
+    didSet { if report?.problem != nil || report?.election != nil { isReportedAgain = true } }
+  }
+  /// Whether it reports again in each round. That includes a problem or a claim that is over,
+  /// because a late request may have brought it to a new leader of the control plane.
+  private(set) var isReportedAgain = false
   /// When to call the engine next, unless the assignment changes.
   private(set) var due: Instant?
   private var pause = Duration.zero
