@@ -129,6 +129,14 @@ struct AdoptionTests {
     #expect(cluster.assignment(on: "d") != nil)
   }
 
+  @Test("A voter that only the engine knows does not count as live after a restore")
+  func unknownVoter() throws {
+    let cluster = try HostedCluster(.reported)
+    try cluster.restore(cluster.state)
+    try cluster.elect("a", voters: ["a", "b", "x"], term: 100)
+    #expect(cluster.survey.statuses(of: Array(cluster.state.shards())).map(\.liveVoters) == [2])
+  }
+
   @Test("An adopted reported shard is unavailable until a replica says that it leads")
   func unclaimed() throws {
     let cluster = try HostedCluster(.reported)

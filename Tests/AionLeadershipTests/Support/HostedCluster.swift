@@ -165,10 +165,10 @@ final class HostedCluster {
 
 extension HostedCluster {
   /// With reported leadership: this node says that it leads, and no other does.
-  func elect(_ leader: NodeID?, voters: [NodeID] = ["a", "b", "c"]) throws {
+  func elect(_ leader: NodeID?, voters: [NodeID] = ["a", "b", "c"], term: UInt64 = 1) throws {
     engine = { node, outcome in
       guard node == leader, case .done(var status?) = outcome else { return }
-      status.election = ShardElection(term: 1, voters: voters)
+      status.election = ShardElection(term: term, voters: voters)
       outcome = .done(status)
     }
     for node in hosts.keys { hosts[node]?.refresh(Self.key, at: now) }

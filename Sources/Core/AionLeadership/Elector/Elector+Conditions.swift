@@ -31,7 +31,14 @@ extension Elector {
 
   /// Whether the node's replica works only while a host runs there. A PostgreSQL standby has none.
   func needsHost(_ node: NodeID, for key: ShardKey) -> Bool {
-    state.host(of: node) != nil || state.node(node)?.rpcEndpoint == NodeDescriptor.removedEndpoint
+    // An engine may name a voter that a restored catalog has never heard of.
+    if state.cluster.restored > .zero, state.node(node) == nil,
+      let leader = state.shard(key)?.leader, state.host(of: leader.node) != nil
+    {
+      return true
+    }
+    return state.host(of: node) != nil
+      || state.node(node)?.rpcEndpoint == NodeDescriptor.removedEndpoint
       || state.leadership(of: key.table) == .granted && !state.hostRecords.isEmpty
   }
 

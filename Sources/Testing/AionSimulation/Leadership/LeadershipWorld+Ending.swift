@@ -87,7 +87,10 @@ extension LeadershipWorld {
         guard now - (lastWrites[row.key] ?? now) > grace else { continue }
         counts["long outage", default: 0] += 1
         // Plans come once a second too, so each of these writes could meet a short hand-over.
-        after(.milliseconds(370)) { [self] in request(row, isWrite: true, by: catalog) }
+        after(.milliseconds(370)) { [self] in
+          guard state.snapshot.table(row.table) != nil else { return }
+          request(row, isWrite: true, by: state.snapshot)
+        }
         // A shard that has just got a leader needs time for its first write.
         if now - (lastListed[row.key] ?? .start) > .seconds(4) {
           fail("a hidden outage: \(shard) refuses writes, and is not listed as unavailable")
@@ -151,6 +154,11 @@ extension LeadershipWorld {
     }
     for process in processes where disks[process.node] !== process.disk { kill(process) }
     for node in names { start(node) }
+    // An engine has named a voter that is gone, and that the restored catalog lacks.
+    for node in stopped.sorted()
+    where state.snapshot.node(node) == nil && state.snapshot.placementCount(on: node) > 0 {
+      propose(CommandBatch(.upsertNode(NodeDescriptor(id: node, rpcEndpoint: node.name))))
+    }
     for node in state.snapshot.nodes() {
       if node.isDraining, !leaving.contains(node.id) {
         propose(CommandBatch(.setNodeDraining(node.id, to: false)))

@@ -231,8 +231,12 @@ extension LeadershipWorld {
     let sets = copies.flatMap { [$0.core.membership.voters, $0.core.membership.outgoingVoters] }
     let newest = state.snapshot.shard(key)?.voters.map(\.node) ?? []
     let hasLostDisk = owners.contains { newest.contains($1) && disks[$1]?.id != $0 }
+    // Without inventories or entries, force cannot tell which nodes have founded the group.
+    let wasGuessed =
+      scenario.formerHosts.perMillion > 0 && endangered.contains(key.table)
+      && copies.allSatisfy { $0.rows.isEmpty }
     return copies.allSatisfy { $0.election == nil }
-      && (hasLostDisk || excused.contains(key.table)
+      && (hasLostDisk || wasGuessed || excused.contains(key.table)
         || sets.contains { !$0.isEmpty && $0.count(where: left.contains) <= $0.count / 2 })
   }
 }
