@@ -21,6 +21,13 @@ extension LeadershipWorld {
     guard !excused.contains(table), var copy = process.store.copy(of: assignment.shard) else {
       return
     }
+    // A later leader has completed the split, so the origin may have moved on and this copy may be
+    // empty. It never serves: a majority has an entry of the later epoch.
+    if assignment.origin != nil, let shard = state.snapshot.hostedShard(assignment.shard),
+      shard.record.origin == nil, shard.leader.leaseEpoch > assignment.epoch
+    {
+      return
+    }
     copy.apply(through: copy.last.offset)
     for key in keys(of: assignment.shard.table)
     where assignment.range.contains(Array(key.utf8), by: assignment.routing) {
