@@ -216,6 +216,8 @@ class Node:
         entries |= json.loads(json.dumps(self.saved["entries"]))
         self.replicas = {shard: Replica(self, shard, entry) for shard, entry in entries.items()}
         self.wanted: dict[str, Json] = {}
+        self.troubled: set[str] = set()  # the shards that have ever had a problem
+        self.unsettled: set[str] = set()  # those that the control plane may still list
         self.lease_end = 0.0
         self.is_cut_off = self.is_leaving = False
         self.links: dict[str, asyncio.Task[tuple[asyncio.StreamReader, asyncio.StreamWriter]]] = {}
@@ -229,6 +231,17 @@ class Node:
 
     def orphans(self) -> list[str]:
         return [s for s, one in self.replicas.items() if not one.belongs_to(self.wanted.get(s))]
+
+    def reports(self, answer: Json) -> list[Json]:
+        """A problem stays listed until a report without it arrives."""
+        failing = {shard for shard in self.wanted if not self.replicas[shard].assignment}
+        self.troubled |= failing
+        self.unsettled |= failing
+        return [
+            self.replicas[shard].report(own)
+            for shard, own in self.wanted.items()
+            if own["isWatched"] or answer["probed"] or shard in self.unsettled
+        ]
 
     def copies(self, answer: Json) -> Json:
         """The part of a request that is about the inventory."""
@@ -267,13 +280,8 @@ class Node:
         answer: Json = {"probed": [], "awaitsConfirmation": False}
         patience = 0.0
         for sequence in range(1, sys.maxsize):
-            assigned = [(self.replicas[shard], own) for shard, own in self.wanted.items()]
-            reports = [
-                one.report(own)
-                for one, own in assigned
-                if own["isWatched"] or answer["probed"] or not one.assignment
-            ]
-            leads = any(own["duty"] != "follow" and own["voters"][1:] for _, own in assigned)
+            reports = self.reports(answer)
+            leads = any(own["duty"] != "follow" and own["voters"][1:] for own in self.wanted.values())
             if not self.is_leaving:
                 patience = time.monotonic() + self.options.ttl  # the control plane may be away
             elif not leads or time.monotonic() > patience:
@@ -287,6 +295,9 @@ class Node:
             if new and new["standing"] not in ("live", "heldDown"):
                 sys.exit(f"{self.options.name} has ended: {new['standing']}")
             if new and new["standing"] == "live":
+                self.unsettled -= {one["shard"] for one in reports if "problem" not in one}
+                if new["isComplete"] or new["round"] != request.get("round"):
+                    self.unsettled |= self.troubled
                 answer = new
                 request |= {"registration": new["registration"], "round": new["round"]}
                 if int(new["version"]) >= max(int(request["version"]), 1):
