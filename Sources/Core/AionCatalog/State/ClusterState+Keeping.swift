@@ -101,6 +101,6 @@ extension ClusterState {
 }
 
 extension NodeDescriptor {
-  /// A placeholder address. Undoing a drop gives it to each removed node that it brings back.
+  /// The address of a removed node that an undone drop has brought back. No host runs there.
   package static let removedEndpoint = "removed:1"
 }

@@ -14,9 +14,11 @@ public struct ShardAssignment: Hashable, Sendable {
     case follow = 3
   }
 
+  /// The shard that the replica is a copy of.
   public var shard: ShardKey
   /// With `range` it says which rows belong to the shard.
   public var routing: TableRouting
+  /// A split narrows it.
   public var range: ShardRange
   /// The replica on this node. Its answers to the leader name it.
   public var replica: ShardReplica
@@ -26,6 +28,7 @@ public struct ShardAssignment: Hashable, Sendable {
   public var epoch: PlacementEpoch
   /// nil while the shard is sealed.
   public var leader: NodeID?
+  /// A write needs a majority of these. Voters that have lost their copies are among them.
   public var voters: [ShardReplica]
   /// Not empty while the voters change. The leader then needs a majority of these, too, and writes
   /// an entry when it learns of them.
