@@ -39,7 +39,7 @@ package enum ScenarioFamily: String, Sendable, CaseIterable {
     Mutant.$current.withValue(mutant) {
       // The remainder of a seed chooses the faults, and even seeds have many tables.
       let remainders: [Self: UInt64] = [
-        .granting: 1, .lasting: 0, .reporting: 0, .losing: 3,
+        .granting: 1, .lasting: 0, .reporting: seed % 6, .losing: 3,
         .restoring: seed.isMultiple(of: 4) ? 4 : 5,
       ]
       if let remainder = remainders[self] {

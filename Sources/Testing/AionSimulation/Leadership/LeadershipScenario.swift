@@ -21,7 +21,7 @@ package struct LeadershipScenario: Sendable {
     /// A run that is not wide takes one of these.
     func openings(withFormerHosts hasFormerHosts: Bool, at level: FeatureLevel) -> [Opening?] {
       switch (self, hasFormerHosts) {
-      case (.elections, _): [nil]
+      case (.elections, _): [.cutWhileVotersChange] + Array(repeating: nil, count: 5)
       case (.copies, true): [.lossWhileOthersLag]
       case (.copies, false):
         [
@@ -41,6 +41,7 @@ package struct LeadershipScenario: Sendable {
     case lossOfANewCopy, lossWhileOthersLag, lossDuringSplit, crashDuringCreation
     case restoreDuringSplit, restoreDuringCreation, forceWithoutLeader
     case restoreWithStaleDisk, restoreAfterForce, restoreDuringPromotion
+    case cutWhileVotersChange
   }
 
   /// How an engine that cannot split says so.
@@ -135,7 +136,8 @@ package struct LeadershipScenario: Sendable {
       leadership == .reported && restores && !hasFormerHosts
       ? [.restoreDuringPromotion, nil] : [nil]
     opening = random.one(
-      of: isWide ? wideOpenings : focus.openings(withFormerHosts: hasFormerHosts, at: level))
+      of: isWide || leadership == .recorded
+        ? wideOpenings : focus.openings(withFormerHosts: hasFormerHosts, at: level))
     aimedFaults =
       [.crash, .isolation, .isolation, .engineFailure] + (losesCopies ? [.lostCopy, .damage] : [])
     splitRefusal =

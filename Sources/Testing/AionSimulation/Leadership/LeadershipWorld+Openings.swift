@@ -15,6 +15,7 @@ extension LeadershipWorld {
     case .restoreWithStaleDisk: after(.milliseconds(200), restoreWithStaleDisk)
     case .restoreAfterForce: after(.milliseconds(200), restoreAfterForce)
     case .restoreDuringPromotion: after(.seconds(2), restoreDuringPromotion)
+    case .cutWhileVotersChange: after(.milliseconds(200), replaceVoter)
     case .lossDuringSplit, .restoreDuringSplit:
       after(.milliseconds(300)) { [self] in
         propose(CommandBatch(.changeShard(shards[0].key, to: .split(at: nil))))
@@ -108,6 +109,9 @@ extension LeadershipWorld {
 
   func continueOpening(after step: ShardStep) {
     guard let shard = state.snapshot.shard(step.shard) else { return }
+    if case .beginVoters(let next) = step.action, scenario.opening == .cutWhileVotersChange {
+      cutOneMajority(of: shard, becoming: next.map(\.node))
+    }
     if case .divide = step.action {
       if scenario.opening == .lossDuringSplit {
         loseCopy(of: shard)
@@ -115,6 +119,28 @@ extension LeadershipWorld {
         restore(behind: shard)
       }
     }
+  }
+
+  private func replaceVoter() {
+    let shard = shards[0]
+    var wanted = shard.placements
+    guard let spare = names.first(where: { shard.placement(on: $0) == nil }),
+      let place = wanted.firstIndex(where: { $0.role != .leader })
+    else { return beginFaults() }
+    wanted[place] = ShardPlacement(shard: shard.key.shard, node: spare, role: .follower)
+    propose(CommandBatch(.changeShard(shard.key, to: .placements(wanted))))
+    after(.seconds(1), beginFaults)
+  }
+
+  /// The leader reaches a majority of the old voters or of the next ones, but not of both.
+  private func cutOneMajority(of shard: ShardDescriptor, becoming next: [NodeID]) {
+    let first = shard.leader?.node ?? names[0]
+    let old = shard.voters.map(\.node)
+    let staying = old.filter { $0 != first && next.contains($0) }.prefix(old.count / 2)
+    let changing = random.one(of: Set(old).symmetricDifference(next).sorted())
+    for node in staying + [changing] { cut(first.name, node.name, .milliseconds(900), false) }
+    cut(first.name, "", .milliseconds(100), true)
+    after(.milliseconds(100)) { [self] in checkVoters(of: shard.key) }
   }
 
   /// Only the leader hears that the shard is divided. Its engine derives the new copy after its
