@@ -19,16 +19,25 @@ public struct StoreClient: Sendable {
     calls = try await loop.submit { NIOLoopBound(Calls(on: loop), eventLoop: loop) }.get()
   }
 
+  /// - Parameter mayRepeat: Whether a write may take effect twice. A read always may.
   /// - Returns: The row's value after the operation.
   /// - Throws: `OutcomeUnknown`; a `ClusterError` if nothing was done.
   public func perform(
-    _ operation: RowOperation, within limit: Duration = .seconds(30)
+    _ operation: RowOperation, within limit: Duration = .seconds(30), mayRepeat: Bool = false
   ) async throws -> String? {
     let (key, isRead) = (operation.key, operation == .get(operation.key))
     return try await router.withLeader(
-      of: table, key: Array(key.utf8), within: limit, mayRepeat: isRead
+      of: table, key: Array(key.utf8), within: limit, mayRepeat: isRead || mayRepeat
     ) { route in
-      switch try await loop.flatSubmit({ calls.value.send(operation, by: route) }).get() {
+      // The router cancels the wait when the shard gets another leader.
+      let reply = loop.makePromise(of: RowReply.self)
+      loop.execute { calls.value.send(operation, by: route, reply: reply) }
+      let answer = try await withTaskCancellationHandler {
+        try await reply.futureResult.get()
+      } onCancel: {
+        reply.succeed(.unknown)
+      }
+      switch answer {
       case .value(let value): return value
       case .notLeader: throw ShardRouter.NotDone()
       case .unknown: throw OutcomeUnknown()
@@ -59,8 +68,7 @@ private final class Calls {
     }
   }
 
-  func send(_ operation: RowOperation, by route: ShardRoute) -> EventLoopFuture<RowReply> {
-    let reply = loop.makePromise(of: RowReply.self)
+  func send(_ operation: RowOperation, by route: ShardRoute, reply: EventLoopPromise<RowReply>) {
     last += 1
     let id = last
     links?.channel(to: route.address).assumeIsolated().whenComplete { [self] connection in
@@ -73,7 +81,6 @@ private final class Calls {
       waiting[id] = (route.address, reply, timer)
       channel.send(.request(id, route.shard, operation))
     }
-    return reply.futureResult
   }
 
   private func finish(_ id: UInt64, with reply: RowReply) {

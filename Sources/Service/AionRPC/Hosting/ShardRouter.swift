@@ -54,6 +54,7 @@ public struct ShardRouter: Sendable {
   ///   - limit: No call begins after this time. `body` has to limit its own.
   ///   - mayRepeat: Whether the request may take effect twice, as a read may. Otherwise any other
   ///     error than `NotDone` ends the call, because the outcome is unknown.
+  ///     A call that may be repeated is cancelled when its route changes; `body` should then throw.
   /// - Throws: The error of `body`; `unreachable` if nothing was done in time; `cancelled`;
   ///   `tableWithoutShards`.
   nonisolated(nonsending) public func withLeader<Answer>(
@@ -67,7 +68,12 @@ public struct ShardRouter: Sendable {
       let route = try await route(of: table, key: key, until: end)
       var reason = ""
       do {
-        return try await body(route)
+        guard mayRepeat else { return try await body(route) }
+        return try await withCancellation {
+          try await body(route)
+        } when: {
+          await self.waitForState { (try? $0.route(of: table, key: key)) != route }
+        }
       } catch let refusal as NotDone {
         reason = refusal.reason
       } catch {
@@ -97,17 +103,21 @@ public struct ShardRouter: Sendable {
     return try state().route(of: table, key: key)
   }
 
+  /// Returns false if it is cancelled, or no more entries come.
+  private func waitForState(_ isNew: (ClusterSnapshot) -> Bool) async -> Bool {
+    while let known = try? state(), !isNew(known) {
+      guard await waitForEntry(known.applied.next) else { return false }
+    }
+    return true
+  }
+
   private func wait(
     until end: ContinuousClock.Instant, orFor isNew: @escaping @Sendable (ClusterSnapshot) -> Bool
   ) async {
     await withTaskGroup { group in
       group.addTask { try? await Task.sleep(until: end) }
       group.addTask {
-        while let known = try? state(), !isNew(known) {
-          guard await waitForEntry(known.applied.next) else {
-            return try? await Task.sleep(until: end)
-          }
-        }
+        guard await waitForState(isNew) else { return try? await Task.sleep(until: end) }
         return ()
       }
       _ = await group.next()
