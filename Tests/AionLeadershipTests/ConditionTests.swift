@@ -6,7 +6,7 @@ import SupervisorSupport
 import Testing
 
 extension HostedCluster {
-  fileprivate var condition: ShardCondition {
+  var condition: ShardCondition {
     survey.conditions(of: Array(state.shards())).first?.condition ?? ShardCondition()
   }
 
@@ -142,9 +142,9 @@ struct ConditionTests {
   func endlessSplit() throws {
     let cluster = try HostedCluster()
     cluster.write(1, to: key, on: "a")
-    cluster.lagging = ["b", "c"]
+    cluster.lagging = ["a", "b", "c"]
     try cluster.apply(.changeShard(key, to: .split(at: nil)))
-    try cluster.pass(.seconds(5))
+    try cluster.pass(.seconds(15))
     #expect(cluster.counts().health.conditions?.unavailable == 2)
   }
 

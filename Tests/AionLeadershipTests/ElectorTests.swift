@@ -23,7 +23,7 @@ struct ElectorTests {
   }
 
   @Test(
-    "A host with a thousand shards that wait for a majority asks its engine four times a second")
+    "A host with a thousand shards that wait for a majority asks for each once or twice a second")
   func busyHost() throws {
     let cluster = try HostedCluster(shards: 1_000)
     cluster.hosts["a"] = nil
@@ -32,7 +32,7 @@ struct ElectorTests {
     var calls = 0
     cluster.engine = { _, _ in calls += 1 }
     try cluster.pass(.seconds(1))
-    #expect((3_000...4_000).contains(calls))
+    #expect((1_000...2_000).contains(calls))
   }
 
   @Test("Shards at rest are in no request and no answer, and a change reaches only its nodes")

@@ -22,9 +22,8 @@ struct PlantedBug: CustomTestStringConvertible, Sendable {
 extension PlantedBug {
   /// `SeedCountTests` counts the longest run of seeds, among the first 300, that does not find the
   /// mutant. `seeds` is 1.5 times that number, at most 300, because every change of the product or
-  /// of the simulator changes all runs. For the family `moving` the first 80 seeds were counted,
-  /// and for `lasting` and `reporting` the first 100. For copies, drops and restores the number is
-  /// a limit, and not a count.
+  /// of the simulator changes all runs. For the family `moving` the first 80 seeds were counted.
+  /// For the families of the sharded store the number is a limit, and not a count.
   static let all: [PlantedBug] = [
     // Raft
     PlantedBug(.grantsTwoVotes, .electing, seeds: 3),
@@ -82,10 +81,10 @@ extension PlantedBug {
     PlantedBug(.splitsWithoutMajority, .granting, seeds: 225),
     PlantedBug(.releasesASplitAtOnce, .granting, seeds: 49),
     PlantedBug(.trustsARestore, .restoring, seeds: 148),
-    PlantedBug(.leasesFromTheAnswer, .granting, seeds: 82),
+    PlantedBug(.leasesFromTheAnswer, .granting, seeds: 300),
     PlantedBug(.leasesBeforeAssignments, .granting, seeds: 63),
     PlantedBug(.takesOlderAssignments, .granting, seeds: 19),
-    PlantedBug(.followsOlderLeaders, .granting, seeds: 162),
+    PlantedBug(.followsOlderLeaders, .granting, seeds: 400),
     PlantedBug(.servesBeforeItsFirstEntry, .granting, seeds: 16),
     PlantedBug(.readsWithoutLease, .granting, seeds: 100),
     PlantedBug(.writesWhileItFeeds, .granting, seeds: 155),
@@ -101,7 +100,7 @@ extension PlantedBug {
     PlantedBug(.reusesAnIDAtOnce, .lasting, seeds: 150),
     PlantedBug(.forgetsAPurgeEarly, .lasting, seeds: 150),
     PlantedBug(.deletesWithoutEvidence, .restoring, seeds: 150),
-    PlantedBug(.parksNoOrphans, .restoring, seeds: 150),
+    PlantedBug(.parksNoOrphans, .restoring, seeds: 400),
     PlantedBug(.overlooksAnOldCatalog, .restoring, seeds: 150),
     PlantedBug(.adoptsWithoutWaiting, .restoring, seeds: 150),
     PlantedBug(.widensAShard, .restoring, seeds: 150),
@@ -117,9 +116,9 @@ extension PlantedBug {
     PlantedBug(.trustsAStaleDisk, .restoring, seeds: 150),
     PlantedBug(.forgetsTheFloorAtARestore, .restoring, seeds: 150),
     PlantedBug(.overlooksPromotions, .reporting, seeds: 100),
-    PlantedBug(.listsBeforeCreating, .restoring, seeds: 60),
+    PlantedBug(.listsBeforeCreating, .restoring, seeds: 300),
     PlantedBug(.trustsTheFirstList, .restoring, seeds: 150),
-    PlantedBug(.asksForNoFinalList, .restoring, seeds: 150),
+    PlantedBug(.asksForNoFinalList, .restoring, seeds: 300),
     PlantedBug(.parksOnlyListedCopies, .restoring, seeds: 150),
     PlantedBug(.doubtsForEver, .losing, seeds: 60),
     PlantedBug(.ignoresLeasesOfTheOldGroup, .restoring, seeds: 150),
@@ -130,6 +129,17 @@ extension PlantedBug {
     PlantedBug(.plansWithIdleVoters, .lasting, seeds: 57),
     PlantedBug(.acceptsAnyHost, .lasting, seeds: 45),
     PlantedBug(.trustsTheLastElection, .reporting, seeds: 10),
+    // Sick parts
+    PlantedBug(.overlooksStalls, .ailing, seeds: 42),
+    PlantedBug(.asksNoFollowers, .ailing, seeds: 42),
+    PlantedBug(.accusesNobody, .ailing, seeds: 42),
+    PlantedBug(.failsOverForEver, .ailing, seeds: 42),
+    PlantedBug(.believesAnyStatus, .ailing, seeds: 42),
+    PlantedBug(.forgetsFailedLeaders, .ailing, seeds: 42),
+    PlantedBug(.keepsSickVoters, .ailing, seeds: 42),
+    PlantedBug(.rebuildsNothing, .ailing, seeds: 42),
+    PlantedBug(.overlooksRestartLoops, .ailing, seeds: 42),
+    PlantedBug(.feedsNothing, .granting, seeds: 300),
     // Placement. The order of a set differs from process to process.
     PlantedBug(.plansInSetOrder, .hoarding, seeds: 40),
     // Maintenance

@@ -33,18 +33,20 @@ package enum ScenarioFamily: String, Sendable, CaseIterable {
   case losing
   /// The control plane of a sharded store goes back in time.
   case restoring
+  /// Nodes of a sharded store stay alive, and stop working for good.
+  case ailing
 
   /// Runs one seed, with a mutant or without, and returns the violated safety property.
   package func violation(seed: UInt64, mutant: Mutant?) -> String? {
     Mutant.$current.withValue(mutant) {
       // The remainder of a seed chooses the faults, and even seeds have many tables.
-      let remainders: [Self: UInt64] = [
-        .granting: 1, .lasting: 0, .reporting: seed % 6, .losing: 3,
+      let offsets: [Self: UInt64] = [
+        .granting: 1, .lasting: 6 * seed, .ailing: 6 * seed + 6, .reporting: seed % 6, .losing: 3,
         .restoring: seed.isMultiple(of: 4) ? 4 : 5,
       ]
-      if let remainder = remainders[self] {
+      if let offset = offsets[self] {
         let scenario = LeadershipScenario(
-          seed: 6 * seed + remainder, leadership: self == .reporting ? .reported : .granted)
+          seed: 6 * seed + offset, leadership: self == .reporting ? .reported : .granted)
         return LeadershipWorld(scenario).run().violation
       }
       return self == .maintaining
@@ -113,7 +115,7 @@ package enum ScenarioFamily: String, Sendable, CaseIterable {
       scenario.upkeep = true
       set(.frequent, .membership, .crash)
       set(.rare, .wipe, .partition, .crashOfAll)
-    case .maintaining, .granting, .lasting, .reporting, .losing, .restoring: break
+    case .maintaining, .granting, .lasting, .reporting, .losing, .restoring, .ailing: break
     }
     return scenario
   }

@@ -13,6 +13,10 @@ struct StoreLeader: Sendable {
     var answered: UInt64 = 0
     /// The message on its way, and the ticks since.
     var waiting: (number: UInt64, ticks: Int)?
+    /// Whether it has answered an earlier message since, and so is only far away.
+    var isLate = false
+    /// The ticks after which that counts as lost. They double, so that a slow node is not flooded.
+    var patience = 2
   }
 
   let epoch: PlacementEpoch
@@ -32,6 +36,13 @@ struct StoreLeader: Sendable {
     (writes, reads) = (earlier?.writes ?? [:], earlier?.reads ?? [])
   }
 
+  /// How far each follower has this leader's log.
+  var positions: [NodeID: ReplicaPosition] {
+    // A node that has lost its copy is there twice; its new replica comes last.
+    Dictionary(followers.map { ($0.replica.node, ReplicaPosition(epoch: epoch, offset: $0.match)) })
+    { $1 }
+  }
+
   /// Whether `advance` or `tick` may have something to do.
   func isBusy(with copy: ShardCopy) -> Bool {
     !reads.isEmpty || followers.contains { $0.match < copy.last.offset }
@@ -44,6 +55,7 @@ struct StoreLeader: Sendable {
     followers = others.map { replica in
       followers.first { $0.replica == replica } ?? Follower(replica: replica, next: last)
     }
+    for place in followers.indices { followers[place].patience = 2 }
     reads.removeAll { read in
       let stays =
         assignment.duty == .lead
@@ -69,18 +81,29 @@ struct StoreLeader: Sendable {
       message.number > followers[place].answered
     else { return }
     followers[place].answered = message.number
-    if followers[place].waiting?.number ?? 0 <= message.number { followers[place].waiting = nil }
+    followers[place].isLate = true
+    if followers[place].waiting?.number ?? 0 <= message.number {
+      followers[place].waiting = nil
+      followers[place].patience = 2
+    }
     if copy.contains(last) { followers[place].match = max(followers[place].match, last.offset) }
     followers[place].next = [last, applied].first(where: copy.contains)?.offset
   }
 
-  /// A message that has had no answer for two ticks is replaced by a short one.
-  mutating func tick(at last: UInt64) {
+  /// A message that has had no answer for too long is replaced by a short one.
+  ///
+  /// - Returns: Whether there is something to send.
+  mutating func tick(at last: UInt64) -> Bool {
+    var isDue = false
     for place in followers.indices {
       followers[place].waiting?.ticks += 1
-      guard followers[place].waiting?.ticks == 2 else { continue }
-      (followers[place].waiting, followers[place].next) = (nil, last)
+      guard followers[place].waiting?.ticks ?? 0 >= followers[place].patience else { continue }
+      followers[place].waiting = nil
+      if !followers[place].isLate { followers[place].next = last }
+      followers[place].patience = min(followers[place].patience * 2, 16)
+      isDue = true
     }
+    return isDue
   }
 
   /// Acknowledges what a majority has, and sends what the followers lack.
@@ -107,6 +130,7 @@ struct StoreLeader: Sendable {
       else { continue }
       number += 1
       followers[place].waiting = (number, 0)
+      followers[place].isLate = false
       var body = PeerMessage.Body.copy(copy)
       if let after = follower.next.flatMap(copy.position) {
         let entries = Array(copy.entries(after: after.offset))

@@ -103,9 +103,8 @@ public struct StoreNode: Sendable {
   public mutating func tick() {
     for shard in busy {
       guard let last = replicas[shard]?.copy.last.offset else { continue }
-      replicas[shard]?.leading?.tick(at: last)
+      if replicas[shard]?.leading?.tick(at: last) == true { touched.insert(shard) }
     }
-    touched.formUnion(busy)
   }
 
   /// What the inputs since the last call have caused.

@@ -16,7 +16,10 @@ struct StoreReplica: Sendable {
   init(_ copy: ShardCopy) { self.copy = copy }
 
   var status: ShardStatus {
-    ShardStatus(position: copy.last, acknowledged: copy.position(at: copy.applied) ?? .zero)
+    var status = ShardStatus(
+      position: copy.last, acknowledged: copy.position(at: copy.applied) ?? .zero)
+    status.followers = leading?.positions
+    return status
   }
 
   mutating func assign(_ new: ShardAssignment, _ effects: inout StoreEffects) {

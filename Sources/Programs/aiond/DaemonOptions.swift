@@ -95,6 +95,10 @@ struct ShardingOptions: SettingOptions {
   @Option(ShardingSettings.replaceAfter) var replaceAfter: GivenSetting?
   @Option(ShardingSettings.settlingTime) var settlingTime: GivenSetting?
   @Option(ShardingSettings.learnerTimeout) var learnerTimeout: GivenSetting?
+  @Option(ShardingSettings.catchUpLag) var catchUpLag: GivenSetting?
+  @Option(ShardingSettings.catchUpTimeout) var catchUpTimeout: GivenSetting?
+  @Option(ShardingSettings.handOverTimeout) var handOverTimeout: GivenSetting?
+  @Option(ShardingSettings.replaceFailedAfter) var replaceFailedAfter: GivenSetting?
   @Option(ShardingSettings.defaultShardCount) var defaultShardCount: GivenSetting?
 }
 

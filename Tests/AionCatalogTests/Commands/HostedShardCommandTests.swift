@@ -28,6 +28,21 @@ struct HostedShardCommandTests {
     #expect(ShardLeadership.count(in: machine.snapshot) == 0)
   }
 
+  @Test("Feeding is a grant at a new epoch that is revoked at once, and follows only a seal")
+  mutating func feeding() throws {
+    try machine.apply(.raiseFeatureLevel(to: .newest))
+    let process = try #require(machine.snapshot.hostProcess(of: "b"))
+    #expect(try !step(.feed("b", process: process, target: "c")))
+    #expect(try step(.seal(reason: "")))
+    for target in ["b", "d"] as [NodeID] {
+      #expect(try !step(.feed("b", process: process, target: target)))
+    }
+    #expect(try step(.feed("b", process: process, target: "c")))
+    let fed = try shard
+    #expect(fed.leader.node == "b" && fed.leader.leaseEpoch.index == machine.snapshot.applied)
+    #expect(fed.record.stage == .revoked(to: "c"))
+  }
+
   @Test("A table that names no kind is refused on nodes that disagree")
   mutating func mixed() throws {
     try machine.apply(.upsertNode("e"))
@@ -159,6 +174,7 @@ extension CommandRow {
       )
       .step(.settle, "trust the voters of \(key)")
       .step(.dropLearners, "remove the learners that \(key) does not need")
+      .step(.feed("a", process: 4, target: "b"), "have a feed \(key) to b", #"a","b"#)
       .step(.commitVoters, "complete the change of voters of \(key)")
       .step(.divide(at: ReplicaPosition(epoch: 4, offset: 8)), "divide \(key) at position 4:8")
       .step(.finishSplit, "complete the split that made \(key)")
@@ -194,7 +210,7 @@ extension CommandRow {
 
   private func step(_ action: ShardStep.Action, _ words: String, _ node: String? = nil) -> Self {
     let name = "\(action)".prefix { $0 != "(" }
-    let leader = ["grant", "elected", "regroup"].contains(name) ? #","leader":"a""# : ""
+    let leader = ["grant", "elected", "regroup", "feed"].contains(name) ? #","leader":"a""# : ""
     return sample(
       .advanceShard(ShardStep(action, of: Self.key, at: 9)), words,
       #"{"kind":"advanceShard","shard":"\#(Self.key)","step":"\#(words)","#

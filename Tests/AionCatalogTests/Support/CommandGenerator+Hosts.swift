@@ -91,6 +91,7 @@ extension CommandGenerator {
     adoption.lost = [node]
     let actions: [ShardStep.Action] = [
       .suspect(node), .renew(node), .reopen(doubtful: [node]), .settle, .dropLearners,
+      .feed(node, process: 4, target: "a"),
       .regroup(node, process: state.hostProcess(of: node) ?? 1, voters: someNodes(), floor: .zero),
     ]
     let revision = state.hostedShard(key)?.record.revision ?? 1

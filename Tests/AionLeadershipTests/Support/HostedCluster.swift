@@ -14,6 +14,11 @@ final class HostedCluster {
   var copies: [NodeID: [ShardKey: ReplicaPosition]] = [:]
   /// The nodes that get no entries from their leaders.
   var lagging: Set<NodeID> = []
+  /// The nodes whose engines begin no call.
+  var hung: Set<NodeID> = []
+  /// The nodes whose processes are paused.
+  var silent: Set<NodeID> = []
+  private var calls: [NodeID: [EngineCall]] = [:]
   /// Changes what an engine answers.
   var engine: (NodeID, inout EngineCall.Outcome) -> Void = { _, _ in }
   var onEntry: (CommandBatch) -> Void = { _ in }
@@ -91,6 +96,7 @@ final class HostedCluster {
     hosts[node] = HostCore(
       hello, holding: stored(on: node), inventory: inventories[node] ?? Inventory())
     assigned[node] = nil
+    calls[node] = nil
   }
 
   /// Gives the control plane a new leader; with a state, that of a restored group.
@@ -111,7 +117,7 @@ final class HostedCluster {
   func pass(_ time: Duration) throws {
     for _ in 0..<Int(time / .milliseconds(20)) {
       plane.advance(by: .milliseconds(20))
-      for node in hosts.keys.sorted() { run(node) }
+      for node in hosts.keys.sorted() where !silent.contains(node) { run(node) }
       if let error = refusal.take() { throw error }
     }
     plane.supervisor.checkInvariants()
@@ -138,7 +144,8 @@ final class HostedCluster {
       if !full.contains(node) { inventories[node, default: Inventory()].apply(change) }
       hosts[node]?.finishSave(failure: full.contains(node) ? "the disk is full" : nil, at: now)
     }
-    for call in hosts[node]?.takeCalls(at: now) ?? [] {
+    calls[node, default: []] += hosts[node]?.takeCalls(at: now) ?? []
+    for call in hung.contains(node) ? [] : calls.removeValue(forKey: node) ?? [] {
       var outcome = EngineCall.Outcome.done(perform(call, on: node))
       engine(node, &outcome)
       onCall(node, call)

@@ -17,7 +17,7 @@ struct ShardHostTests {
         let access = ["-s", "\(rig.addresses[0])", "--timeout", "120"]
         let arguments = words.split(separator: " ").map(String.init) + access
         var ended = try await Ended("aionctl", arguments)
-        // On a busy machine, a hand-over or split can miss its limit of one second.
+        // On a busy machine, a hand-over or split can miss its time limit.
         for _ in 0..<10 where ended.errors.contains("was given up") {
           ended = try await Ended("aionctl", arguments)
         }
@@ -40,6 +40,10 @@ struct ShardHostTests {
       }
       #expect(try await aionctl("tables create shop.t --shards 1").output.contains("granted"))
       _ = try await aionctl("shards place shop.t/0 b:leader c:follower d:follower")
+      _ = try await aionctl("shards lead shop.t/0 d --force")
+      #expect(
+        try await aionctl("shards why shop.t/0").output.contains("an operator wants d to lead"))
+      _ = try await aionctl("shards lead shop.t/0 a --force", ending: 1)
       _ = try await aionctl("shards lead shop.t/0 c")
       #expect(try await aionctl("shards split shop.t/0").output.contains("shard-1"))
       #expect(try await aionctl("shards why shop.t/0").output.contains("divide"))
@@ -89,6 +93,40 @@ struct ShardHostTests {
         #expect(calls == expected && node == (calls > errors.count ? "a" : nil))
       }
     }
+  }
+
+  @Test("A router cancels a repeatable call when its route changes, on the caller's actor")
+  func cancelsOnNewRoute() async throws {
+    try await ClusterRig.run(founders: 1) { rig in
+      let cache = try await CachedControlPlane.start(rig.client())
+      defer { cache.close() }
+      #expect(try await Self.nodesAsked(by: cache) == ["a", "b"])
+    }
+  }
+
+  /// The first leader loses the shard, and never answers.
+  @MainActor private static func nodesAsked(by cache: CachedControlPlane) async throws -> [NodeID] {
+    let key = ShardKey(database: 1, relation: 7, shard: 0)
+    func lead(_ node: NodeID) async throws {
+      try await cache.upsertShard(
+        ShardDescriptor(key: key, placements: [ShardPlacement(shard: 0, node: node, role: .leader)])
+      )
+    }
+    try await lead("a")
+    var asked: [NodeID] = []
+    try await ShardRouter(cache).withLeader(
+      of: key.table, key: [1], within: .seconds(600), mayRepeat: true
+    ) { route in
+      MainActor.preconditionIsolated()
+      asked.append(route.node)
+      guard route.node == "a" else { return }
+      try await lead("b")
+      let silence = AsyncStream<Void>.makeStream()
+      for await _ in silence.stream {}
+      silence.continuation.finish()
+      throw CancellationError()
+    }
+    return asked
   }
 
   @Test(

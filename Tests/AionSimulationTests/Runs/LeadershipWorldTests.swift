@@ -13,11 +13,12 @@ struct LeadershipWorldTests {
   private static let copies =
     [
       "undrop", "rebuildCopy", "put back", "force", "forced adoption", "hasty force",
-      "restoreDatabase", "loss while others lag", "loss during a split",
+      "restoreDatabase", "loss while others lag", "loss during a split", "listed: stalledLeader",
+      "listed: voterBehind", "listed: unstableNode",
     ]
     + [
       "suspect", "renew", "regroup", "settle", "recover", "adoptTable", "adoptShard", "listOrphans",
-      "forgetPurges",
+      "forgetPurges", "feed",
     ].map { "step \($0)" }
 
   @Test("With granted leadership no write is lost, and the runs take every step")

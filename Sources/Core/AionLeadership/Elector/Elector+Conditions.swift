@@ -5,7 +5,7 @@ package import AionModel
 package struct HostedFindings: Sendable {
   package var conditions: [ShardCondition] = []
   /// The voters on live nodes that cannot acknowledge a write: each has lost its disk, its engine
-  /// has failed, or its node runs no host.
+  /// has failed, it is behind, or its node runs no host.
   package var idleVoters: [(node: NodeID, duration: Duration?)] = []
   /// The voters that have lost their copies, or their disks.
   package var lostDisks: [NodeID] = []
@@ -21,6 +21,9 @@ extension Elector {
     if nodes.isEmpty { keys.formUnion(state.shardChanges().lazy.map(\.key)) }
     for (id, node) in nodes where state.isLive(id) && !hasHost(id) {
       keys.formUnion(node.shards.filter { state.shard($0) != nil && needsHost(id, for: $0) })
+    }
+    for (id, node) in nodes where restartLoopStart(of: id) != nil {
+      keys.formUnion(node.shards.filter { state.shard($0) != nil })
     }
     guard state.awaitsConfirmation else { return keys }
     for table in state.tables() where table.leadership == .granted {
@@ -103,6 +106,10 @@ extension ShardJudgement {
           .failedEngine, "the engine on \(last.node) has failed: \(last.report.problem ?? "")",
           for: now - last.since, advice: "mend \(last.node), or: aionctl nodes drain \(last.node)"))
     }
+    for sick in sickReplicas where durations[sick.node] == nil {
+      if sick.kind == .behind { durations[sick.node] = sick.duration }
+      found.conditions += [sick.condition].compactMap(\.self)
+    }
     for node in shard.voters.map(\.node) where state.isLive(node) {
       let lacksHost = !elector.hasHost(node) && elector.needsHost(node, for: shard.key)
       if durations[node] != nil || lacksHost { found.idleVoters.append((node, durations[node])) }
@@ -152,6 +159,17 @@ extension ShardJudgement {
     if shard.kind == .granted, case .seal(_, let reason)? = leaderLoss {
       return ShardCondition(.noLeader, reason, for: age)
     }
+    if let stall {
+      let advice =
+        hasMajority(without: leader.node)
+        ? "aionctl shards lead \(shard.key) NODE --force"
+        : "look at the disks of \(shard.voters.map(\.node).names), and the network between them"
+      return ShardCondition(.stalledLeader, stall.reason, for: stall.duration, advice: advice)
+    }
+    if timeUnconfirmed >= Limit.pause {
+      return ShardCondition(
+        .stalledLeader, "it waits \(Cause.confirmation(leader.node))", for: timeUnconfirmed)
+    }
     if shard.kind == .reported, let wait, case .validElection = wait {
       return ShardCondition(.noLeader, "it waits \(wait)", for: pause)
     }
@@ -179,5 +197,22 @@ extension ShardJudgement {
     guard elector.shards[shard.key] != nil, case .wait(let cause) = verdict(choosing: &choice)
     else { return nil }
     return cause
+  }
+}
+
+extension SickReplica {
+  /// Nil if the replica's own report says more.
+  fileprivate var condition: ShardCondition? {
+    switch kind {
+    case .failed, .silent: nil
+    case .behind:
+      ShardCondition(
+        .voterBehind, "\(node) is behind, and makes no progress", for: duration,
+        advice: "look at the disk and the network of \(node)")
+    case .restarting:
+      ShardCondition(
+        .unstableNode, "\(node) restarts or falls silent again and again", for: duration,
+        advice: "read the log of \(node), or: aionctl nodes drain \(node)")
+    }
   }
 }

@@ -24,45 +24,73 @@ extension Elector {
     if isReview {
       nextReview = now + Self.reviewInterval
       commands = reviewStops(at: now) + upkeepCommands(at: now)
-      dirty.formUnion(shards.keys)
-    }
-    var choice = LeaderRanking(state, settings: settings)
-    var unjudged = dirty.sorted()[...]
-    // A judgement holds a copy of the elector, so a change beside it would copy all of `shards`.
-    var failures: [(shard: ShardKey, node: NodeID)] = []
-    var steps: [ProposedStep] = []
-    var unasked: Set<NodeID> = []
-    var settled: [ShardKey] = []
-    while commands.count + steps.count < Self.stepLimit, let key = unjudged.popFirst() {
-      guard let judge = judge(of: key, at: now) else { continue }
-      if judge.shard.record.guards.isWithheld { hasWithheldShards = true }
-      if isReview, judge.needsProbe { unasked.insert(judge.leader.node) }
-      func step(_ action: ShardStep.Action) -> ShardStep {
-        ShardStep(action, of: key, at: judge.shard.record.revision)
+      let isThorough = now >= nextHealthReview
+      if isThorough {
+        nextHealthReview = now + .seconds(1)
+        reviewHealth(at: now)
       }
-      switch judge.verdict(choosing: &choice) {
-      case .step(let action):
-        let positions = judge.shard.record.seal == nil ? nil : judge.positions
-        steps.append(ProposedStep(step: step(action), positions: positions))
-      case .seal(let cause, let reason):
-        steps.append(ProposedStep(step: step(.seal(reason: reason)), sealCause: cause))
-        if judge.leaderProblem != nil { failures.append((key, judge.shard.leader.node)) }
-      case .rest where isReview && !needsTracking(judge.shard) && !judge.hasProblems:
-        settled.append(key)
-      case .rest, .wait: break
-      }
+      for (key, tracked) in shards where isThorough || !tracked.isResting { dirty.insert(key) }
     }
-    dirty = Set(unjudged)
-    for (key, node) in failures { shards[key]?.failure = (node, now) }
-    for key in settled { shards[key] = nil }
-    for proposed in steps { shards[proposed.step.shard]?.proposed = proposed }
-    if !unasked.isEmpty { probe(unasked.sorted(), at: now) }
+    dirty.formUnion(
+      window.advance(to: now, limit: rules.handOverTimeout) { [state] in
+        state.hostedShard($0)?.record.isWithoutGrant == true
+      })
+    let steps = judgeDirtyShards(
+      atMost: Self.stepLimit - commands.count, isReview: isReview, at: now)
     var batch = CommandBatch(commands + steps.map { .advanceShard($0.step) })
     let reasons = steps.lazy.compactMap { own in
       own.positions.map { "\(own.step.shard): positions: \($0)" }
     }
     batch.origin = ChangeOrigin(linesForShards: reasons)
     return batch.commands.isEmpty ? nil : batch
+  }
+
+  private mutating func judgeDirtyShards(
+    atMost limit: Int, isReview: Bool, at now: Instant
+  ) -> [ProposedStep] {
+    var choice = LeaderRanking(state, settings: settings)
+    var unjudged = dirty.sorted()[...]
+    // A judgement holds a copy of the elector, so a change beside it would copy all of `shards`.
+    var window = window
+    var steps: [ProposedStep] = []
+    var unasked: Set<NodeID> = []
+    var settled: [ShardKey] = []
+    var queued: [ShardKey] = []
+    var toggled: [ShardKey] = []
+    while steps.count < limit, let key = unjudged.popFirst() {
+      guard let judge = judge(of: key, at: now) else { continue }
+      if judge.shard.record.guards.isWithheld { hasWithheldShards = true }
+      if isReview, let node = judge.nodeToProbe { unasked.insert(node) }
+      func step(_ action: ShardStep.Action) -> ShardStep {
+        ShardStep(action, of: key, at: judge.shard.record.revision)
+      }
+      var isResting = false
+      switch judge.verdict(choosing: &choice) {
+      case .step(.revoke(let target, _))
+      where !window.admit(
+        key, between: [judge.leader.node, target], at: now):
+        queued.append(key)
+      case .step(let action):
+        let positions = judge.shard.record.seal == nil ? nil : judge.positions
+        steps.append(
+          ProposedStep(step: step(action), positions: positions, refutesStall: judge.refutesStall))
+      case .seal(let cause, let reason):
+        steps.append(ProposedStep(step: step(.seal(reason: reason)), sealCause: cause))
+      case .rest where isReview && !needsTracking(judge.shard):
+        if !judge.hasProblems { settled.append(key) }
+        isResting = judge.shard.kind == .granted
+      case .rest, .wait: break
+      }
+      if isResting != judge.tracked.isResting { toggled.append(key) }
+    }
+    dirty = Set(unjudged)
+    self.window = window
+    for key in settled { shards[key] = nil }
+    for key in queued { shards[key]?.lastQueued = now }
+    for key in toggled { shards[key]?.isResting.toggle() }
+    for proposed in steps { shards[proposed.step.shard]?.proposed = proposed }
+    if !unasked.isEmpty { probe(unasked.sorted(), at: now) }
+    return steps
   }
 
   func judge(of key: ShardKey, at now: Instant) -> ShardJudgement? {
@@ -78,8 +106,9 @@ extension Elector {
 
   /// The learners on nodes that run their hosts, of shards whose leaders report.
   package func learners(at now: Instant) -> [HostedLearner] {
-    shards.keys.flatMap { key -> [HostedLearner] in
-      guard let judge = judge(of: key, at: now), judge.tracked.catchUpTarget(at: now) != nil else {
+    shards.flatMap { key, tracked -> [HostedLearner] in
+      guard !tracked.isResting, let judge = judge(of: key, at: now), judge.catchUpTarget != nil
+      else {
         return []
       }
       return judge.shard.learners.filter { state.hostProcess(of: $0.node) != nil }.map {

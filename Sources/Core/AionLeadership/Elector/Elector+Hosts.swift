@@ -13,9 +13,8 @@ extension Elector {
     let state = state
     var tracked = nodes.removeValue(forKey: node) ?? TrackedNode(floor: state.applied)
     tracked.formerLeaseEnd = tracked.leaseEnd(before: registration)
-    var process =
-      tracked.process.flatMap { $0.registration == registration ? $0 : nil }
-      ?? TrackedNode.Process(registration: registration, leaseEnd: end)
+    var process = tracked.process(for: request, as: registration, leaseEnd: end, at: now)
+    process.hasReservedStop = state.host(of: node)?.stop != nil
     process.leaseEnd = max(process.leaseEnd, end)
     // A version of a group that a restore has replaced is below all of this one.
     let hasTaken = request.known > process.known && request.known <= state.applied
@@ -38,8 +37,8 @@ extension Elector {
         continue
       }
       shards[shard.key, default: TrackedShard(revision: shard.record.revision, at: now)].add(
-        TrackedShard.LastReport(node: node, process: registration, report: report, since: now),
-        isLeader: node == shard.leader.node, at: now)
+        TrackedShard.LastReport(report, from: node, as: registration, at: now),
+        isLeader: node == shard.leader.node, lag: rules.catchUpLag, at: now)
       shards[shard.key]?.follow(shard, in: state, at: now)
       dirty.insert(shard.key)
     }

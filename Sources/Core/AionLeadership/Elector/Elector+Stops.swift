@@ -35,10 +35,13 @@ extension Elector {
         return StopObstacle(shard: key, reason: "its replicas are changing")
       }
       guard shard.voters.contains(where: { stopping.contains($0.node) }) else { return nil }
+      let sick = judge.sickReplicas
       func lack(_ voter: ShardReplica) -> String? {
         if stopping.contains(voter.node) { return "is to stop" }
         if isLeaving(voter.node) { return "has a stop reserved" }
         if !state.isLive(voter.node) { return "is down" }
+        if let own = sick.first(where: { $0.node == voter.node }) { return own.kind.rawValue }
+        if voter == judge.leader, judge.stall != nil { return "is stalled" }
         return judge.isCaughtUp(voter) ? nil : "is not known to be caught up"
       }
       guard !shard.isMajority({ lack($0) == nil }) else { return nil }

@@ -37,6 +37,11 @@ package struct Elector: Sendable {
   var nextReview: Instant
   let start: Instant
   let settings: ReplicaPlacementPolicy
+  package var rules = ElectorRules()
+  /// When the health of the nodes, and the shards that rest, are reviewed next.
+  var nextHealthReview: Instant
+  var histories: [ShardKey: LeaderHistory] = [:]
+  var window = HandOverWindow()
   /// Whether the voters or learners of a shard have changed, so that planners may go on.
   package var hasNewsForPlanners = false
 
@@ -47,6 +52,7 @@ package struct Elector: Sendable {
     self.settings = settings
     self.start = start
     nextReview = start
+    nextHealthReview = start
     var generator = SplitMix64(seed: term)
     round = generator.next() >> 1
     listRound = round
@@ -98,6 +104,7 @@ extension Elector {
         let event = event(from: before, to: after, at: now)
       else { continue }
       events.append(event)
+      remember(event, of: before, at: now)
     }
     for (before, after) in new.differences(of: ShardDescriptor.self, since: old) {
       guard let key = (after ?? before)?.key,
@@ -217,7 +224,10 @@ extension Elector {
   /// Tells the nodes of a shard that its assignments have changed.
   private mutating func place(_ key: ShardKey, at now: Instant) {
     let live = state.leadership(of: key.table) == .recorded ? nil : state.shard(key)
-    if live == nil { shards[key] = nil }
+    if live == nil {
+      shards[key] = nil
+      histories[key] = nil
+    }
     for placement in (live ?? state.keptShard(key)?.shard)?.placements ?? [] {
       touch(key, on: placement.node)
       nodes[placement.node]?.shards.insert(key)
@@ -239,6 +249,7 @@ extension Elector {
     let revision = shard.record.revision
     if shards[key] == nil { shards[key] = TrackedShard(revision: revision, at: now) }
     if shards[key]?.stage.revision != revision { shards[key]?.stage = (revision, now) }
+    shards[key]?.isResting = false
     shards[key]?.follow(shard, in: state, at: now)
     dirty.insert(key)
   }

@@ -7,6 +7,8 @@ package enum SealCause: String, CaseIterable, Sendable {
   case newProcess = "new_process"
   case newDisk = "new_disk"
   case engine
+  case stalled
+  case asked
   case handOver = "hand_over"
   case force
   case restore
@@ -37,6 +39,7 @@ struct ProposedStep: Sendable {
   let step: ShardStep
   var sealCause: SealCause?
   var positions: String?
+  var refutesStall = false
 }
 
 extension Elector {

@@ -19,9 +19,14 @@ extension ShardJudgement {
     case .replicas(let replicas, let alone):
       guard isOldLeaseOver(sealedAt: epoch, rule) else { return .wait(.lease(leader.node)) }
       let nodes = preferred(among: replicas)
+      if case let better = awaitedLeaders(before: nodes), !better.isEmpty {
+        return .wait(.reports(better))
+      }
       guard let node = choice.best(of: nodes, for: shard.key.table, isLeaving: elector.isLeaving),
         let process = reporter(on: node)
-      else { return .wait(.willingLeader) }
+      else {
+        return feeding(from: replicas, alone: alone).map(Verdict.step) ?? .wait(.willingLeader)
+      }
       guard alone, shard.record.guards.floor != nil, let floor = replicas.compactMap(position).max()
       else { return .step(.grant(node, process: process, alone: alone)) }
       return .step(.regroup(node, process: process, voters: newVoters(under: node), floor: floor))
@@ -30,7 +35,7 @@ extension ShardJudgement {
 
   /// The voters that have answered, and other replicas in place of those that have not. They may
   /// lack writes, so the leader's position becomes the floor of the next failover.
-  private func newVoters(under leader: NodeID) -> [NodeID] {
+  func newVoters(under leader: NodeID) -> [NodeID] {
     let ready = shard.present.filter { position(of: $0) != nil && $0.node != leader }.map(\.node)
     let voters = shard.voters.map(\.node)
     let ranked = [leader] + ready.filter(voters.contains) + ready.filter { !voters.contains($0) }
@@ -140,15 +145,4 @@ extension ShardJudgement {
     return epoch.isIncluded(in: process.known)
   }
 
-  /// The furthest willing ones. A leader whose engine has just failed comes last.
-  private func preferred(among replicas: [ShardReplica]) -> [NodeID] {
-    var willing = replicas.filter { isWilling($0.node) && shard.present.contains($0) }
-    if let failure = tracked.failure, now - failure.time < Limit.failure,
-      now - failure.time < Limit.lastEntries || willing.contains(where: { $0.node != failure.node })
-    {
-      willing.removeAll { $0.node == failure.node }
-    }
-    let best = willing.compactMap(position).max()
-    return willing.filter { position(of: $0) == best }.map(\.node)
-  }
 }

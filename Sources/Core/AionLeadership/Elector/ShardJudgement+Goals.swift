@@ -18,10 +18,11 @@ extension ShardJudgement {
       }
       if let splitRefusal { return .step(.cancel(reason: splitRefusal)) }
       let unheard = shard.present.filter { report(of: $0) == nil && elector.hasHost($0.node) }
-      if !unheard.isEmpty, age < Limit.lastEntries { return .wait(.reports(unheard.map(\.node))) }
+      if !unheard.isEmpty, age < Limit.report { return .wait(.reports(unheard.map(\.node))) }
       return shard.isMajority(isCaughtUp)
         ? .step(.revoke(for: leader.node, returns: false))
-        : wait(for: shard.voters.filter { !isCaughtUp($0) }.map(\.node), atMost: Limit.voter)
+        : wait(
+          for: shard.voters.filter { !isCaughtUp($0) }.map(\.node), atMost: rules.catchUpTimeout)
     case .survivor, nil:
       let returned = returnedLearners
       guard !returned.isEmpty, shard.isMajority(isCaughtUp) else { return returnOfLeader }
@@ -90,7 +91,7 @@ extension ShardJudgement {
     case nil:
       guard let (node, returns) = successor(&choice) else { return returnOfLeader }
       return .step(.aim(at: node, returns: returns))
-    case .leader? where age < Limit.voter, .placements? where age < Limit.learner:
+    case .leader? where age < rules.catchUpTimeout, .placements? where age < Limit.learner:
       return .wait(.engine)
     case .some: return .step(.cancel(reason: "its engine has not followed the wish"))
     }
@@ -118,7 +119,8 @@ extension ShardJudgement {
     guard elector.isLeaving(leader.node) else { return nil }
     let ready = shard.voters.filter { isCaughtUp($0) && isWilling($0.node) }.map(\.node)
       .filter { !elector.isLeaving($0) }
-    let nodes = shard.record.home.flatMap { ready.contains($0) ? [$0] : nil } ?? ready
+    let nodes =
+      shard.record.home.flatMap { ready.contains($0) ? [$0] : nil } ?? leastDoubted(among: ready)
     return choice.best(of: nodes, for: shard.key.table) { _ in false }
       .map { ($0, state.host(of: leader.node)?.stop != nil) }
   }
@@ -144,7 +146,7 @@ extension ShardJudgement {
     }
     guard let voter = shard.voters.first(where: { $0.node == node }), isCaughtUp(voter),
       isWilling(node), shard.isMajority(isCaughtUp)
-    else { return wait(for: [node], atMost: Limit.voter) }
+    else { return wait(for: [node], atMost: rules.catchUpTimeout) }
     return .step(.revoke(for: node, returns: false))
   }
 
@@ -168,7 +170,7 @@ extension ShardJudgement {
     guard newcomers.isEmpty else { return wait(for: newcomers, atMost: Limit.learner) }
     // Otherwise the shard could take no writes once the change has begun.
     guard late.count * 2 < replicas.count, shard.isMajority(isCaughtUp) else {
-      return wait(for: late, atMost: Limit.voter)
+      return wait(for: late, atMost: rules.catchUpTimeout)
     }
     return .step(.beginVoters(replicas))
   }
@@ -176,7 +178,8 @@ extension ShardJudgement {
   private func wait(for nodes: [NodeID], atMost limit: Duration) -> Verdict {
     let cause = Cause.catchingUp(nodes.isEmpty ? shard.voters.map(\.node) : nodes)
     let isHopeless = !nodes.isEmpty && nodes.allSatisfy { state.hostProcess(of: $0) == nil }
-    return age < limit && !isHopeless
+    let waited = min(age, tracked.lastQueued.map { now - $0 } ?? age)
+    return waited < limit && !isHopeless
       ? .wait(cause) : .step(.cancel(reason: "it has waited \(cause)"))
   }
 }

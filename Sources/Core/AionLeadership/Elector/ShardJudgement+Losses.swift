@@ -34,6 +34,11 @@ extension ShardJudgement {
         }
       }
     }
+    if let node = voterToRebuild, report(of: leader)?.isConfirmed == true,
+      shard.isMajority(isCaughtUp)
+    {
+      return .suspect(node)
+    }
     return reopening
   }
 
@@ -42,7 +47,7 @@ extension ShardJudgement {
     guard shard.record.stage == .serving, report(of: leader)?.isConfirmed == true,
       let since = tracked[replica.node]?.since
     else { return false }
-    return now - since >= Limit.lastEntries && shard.isMajority(isCaughtUp)
+    return now - since >= rules.lastEntries && shard.isMajority(isCaughtUp)
   }
 
   /// Whether force has found no copy at all, so that the shard can only begin empty.

@@ -45,21 +45,16 @@ struct ShardJudgement {
     }
   }
 
-  /// How long each stage may take.
+  /// The times that depend neither on the engine nor on the distance; see `ElectorRules`.
   enum Limit {
-    /// The target of a hand-over, or the majority of a split, while the shard takes no writes.
-    static let lastEntries = Duration.seconds(1)
-    /// The report of the old leader in a hand-over.
-    static let oldLeader = Duration.seconds(2)
-    static let bothMajorities = Duration.seconds(5)
+    /// A host, before it is asked or passed over.
+    static let report = Duration.seconds(1)
+    /// A better leader than those that have answered a seal.
+    static let betterLeader = Duration.seconds(2)
     /// The replicas that can answer, before force passes over them.
     static let survivors = Duration.seconds(5)
-    /// A voter, before a hand-over or split.
-    static let voter = Duration.seconds(10)
     /// A learner, before it votes; also an engine that elects.
     static let learner = Duration.seconds(900)
-    /// The time for which a leader whose engine has failed is chosen only if no other can be.
-    static let failure = Duration.seconds(10)
     /// A hand-over, a split or an election by the engine, before it counts as an outage.
     static let pause = Duration.seconds(3)
   }
@@ -70,6 +65,8 @@ struct ShardJudgement {
   let now: Elector.Instant
 
   var state: ClusterSnapshot { elector.state }
+  var rules: ElectorRules { elector.rules }
+  var catchUpTarget: ReplicaPosition? { tracked.catchUpTarget(lag: rules.catchUpLag, at: now) }
   var leader: ShardReplica {
     ShardReplica(node: shard.leader.node, placing: shard.leader.leaseEpoch)
   }
@@ -92,14 +89,14 @@ struct ShardJudgement {
     if isBlockedByDoubt {
       return .seal(.newDisk, reason: "its leader has no majority without the doubtful copies")
     }
-    if let leaderProblem { return .seal(.engine, reason: leaderProblem) }
+    if let sickLeader { return sickLeader }
     switch shard.record.stage {
     case .revoked(let target): return handOver(to: target)
     case .changingVoters:
       // The confirmed entry is on a majority of the next voters, and with it all earlier writes.
       // Giving up is safe, too: each write meanwhile is also on a majority of the old voters.
       if report(of: leader)?.isConfirmed == true { return .step(.commitVoters) }
-      return age < Limit.bothMajorities
+      return age < rules.bothMajorities
         ? .wait(.confirmation(leader.node))
         : .step(.cancel(reason: "no entry was acknowledged by both majorities in time"))
     case .serving where shard.record.guards.floor != nil:
@@ -129,7 +126,7 @@ struct ShardJudgement {
   func isCaughtUp(_ replica: ShardReplica) -> Bool {
     guard reporter(on: replica.node) != nil, let position = report(of: replica)?.position,
       !shard.suspects.contains(replica),
-      report(of: leader)?.position != nil, let target = tracked.catchUpTarget(at: now)
+      report(of: leader)?.position != nil, let target = catchUpTarget
     else { return false }
     return position >= target
   }
@@ -140,8 +137,9 @@ struct ShardJudgement {
 
   /// Whether there is something to remember about an engine.
   var hasProblems: Bool {
-    tracked.failure.map { now - $0.time < Limit.failure } ?? false || !problems.isEmpty
-      || tracked.leaderlessSince != nil
+    granteeReport?.report.isUnusual == true || !problems.isEmpty
+      || tracked.wishedLeader != nil && age < Limit.survivors
+      || tracked.leaderlessSince != nil || tracked.unconfirmedSince != nil
   }
 
   /// The reports of running processes whose engines have failed or decline to lead, by node.
@@ -151,22 +149,19 @@ struct ShardJudgement {
     }.sorted { $0.node < $1.node }
   }
 
+  /// The node whose shards must report their positions before this one can go on.
+  var nodeToProbe: NodeID? {
+    needsProbe || timeUnconfirmed >= Limit.report ? leader.node : voterToRebuild
+  }
+
   /// Whether the leader of a reported shard has not said by itself whether it still leads. Nodes in
   /// other languages may report only when they are asked.
-  var needsProbe: Bool {
+  private var needsProbe: Bool {
     guard shard.kind == .reported, !shard.record.guards.isWithheld,
       let since = tracked.leaderlessSince
     else { return false }
-    return now - since >= Limit.lastEntries && reporter(on: leader.node) == nil
+    return now - since >= Limit.report && reporter(on: leader.node) == nil
       && state.hostProcess(of: leader.node) != nil
-  }
-
-  /// Why the engine of the granted leader does not lead.
-  var leaderProblem: String? {
-    guard !shard.record.isWithoutGrant, let last = tracked[leader.node],
-      last.report.placing == shard.grant.leaderPlacing, reporter(on: leader.node) != nil
-    else { return nil }
-    return last.report.problem.map { "the engine on \(leader.node) does not lead: \($0)" }
   }
 
   var leaderLoss: Verdict? {
@@ -177,33 +172,5 @@ struct ShardJudgement {
     return shard.present.contains(leader)
       ? .seal(.newProcess, reason: "its leader \(leader.node) has another process")
       : .seal(.newDisk, reason: "its leader \(leader.node) has lost its copy")
-  }
-}
-
-// MARK: - Hand-over and split
-
-extension ShardJudgement {
-  /// The old leader reports for the revoked grant only after it has ended its lease and stopped
-  /// writing. So its position is final, a voter at that position has every write, and there is no
-  /// lease to wait for. A split needs a majority there, so that any failover of the sibling finds a
-  /// voter that can derive it.
-  private func handOver(to target: NodeID) -> Verdict {
-    guard let last = report(of: leader)?.position, let own = reporter(on: leader.node) else {
-      return age < Limit.oldLeader
-        ? .wait(.reports([leader.node]))
-        : .seal(.handOver, reason: "its leader \(leader.node) has not answered the hand-over")
-    }
-    func hasAll(_ voter: ShardReplica) -> Bool { report(of: voter)?.position == last }
-    if target == leader.node {
-      if splitRefusal != nil { return .step(.grant(leader.node, process: own, alone: false)) }
-      if age < Limit.oldLeader, shard.isMajority(hasAll) { return .step(.divide(at: last)) }
-    } else if let voter = shard.voters.first(where: { $0.node == target }), hasAll(voter),
-      shard.present.contains(voter), isWilling(target), let process = reporter(on: target)
-    {
-      return .step(.grant(target, process: process, alone: false))
-    }
-    let late = target == leader.node ? shard.voters.filter { !hasAll($0) }.map(\.node) : [target]
-    return age < Limit.lastEntries
-      ? .wait(.catchingUp(late)) : .step(.grant(leader.node, process: own, alone: false))
   }
 }

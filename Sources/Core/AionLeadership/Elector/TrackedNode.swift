@@ -20,9 +20,17 @@ struct TrackedNode: Sendable {
   /// When the reserved stop was first seen.
   var stop: (since: LogIndex, seen: Instant)?
 
+  var health = NodeHealth()
+
   struct Process: Sendable {
     let registration: Registration
     var leaseEnd: Instant
+    /// When its first request was handled, and its last.
+    let since: Instant
+    var lastHeard: Instant
+    /// Whether it has registered again after it was marked down, without a restart.
+    var hasResumed = false
+    var hasReservedStop = false
     /// The highest version that the host has named.
     var known = LogIndex.zero
     /// Of the newest request with reports.
@@ -35,6 +43,25 @@ struct TrackedNode: Sendable {
     var longestLease: TimeToLive?
     /// It has deleted the copies of all tables that were purged through this version.
     var tidied = LogIndex.zero
+  }
+
+  /// The process that has sent a request. A new one counts as a restart.
+  mutating func process(
+    for request: HostRequest, as registration: Registration, leaseEnd: Instant, at now: Instant
+  ) -> Process {
+    if var known = process {
+      guard known.registration != registration else {
+        known.lastHeard = now
+        return known
+      }
+      health.noteRestart(
+        after: known.lastHeard - known.since, isPlanned: known.isLeaving || known.hasReservedStop,
+        at: now)
+    }
+    var new = Process(registration: registration, leaseEnd: leaseEnd, since: now, lastHeard: now)
+    new.hasResumed =
+      request.heartbeat.registration.map { Registration(at: $0) != registration } ?? false
+    return new
   }
 
   /// When the leases end that this leader has given to any other registration than this one.

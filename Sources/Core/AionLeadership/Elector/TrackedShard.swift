@@ -11,56 +11,96 @@ struct TrackedShard: Sendable {
     let report: ReplicaReport
     /// When this process first reported a position or, if it reports none, stopped doing so.
     var since: Instant
+    /// When it first reported this position for this revision.
+    var reached: Instant
+    var stalledSince: Instant?
+
+    init(_ report: ReplicaReport, from node: NodeID, as process: Registration, at now: Instant) {
+      self.node = node
+      self.process = process
+      self.report = report
+      since = now
+      reached = now
+      stalledSince = report.stall == nil ? nil : now
+    }
   }
 
   private(set) var reports: [LastReport] = []
   /// The revision, and when it was first seen.
   var stage: (revision: LogIndex, seen: Instant)
-  /// Positions that the leader has reported: the newest, and two samples.
+  /// The newest position that the leader has reported, and some before it, the oldest first.
   private var newest: (position: ReplicaPosition, time: Instant)?
-  private var sample: (position: ReplicaPosition, time: Instant)?
-  private var earlier: ReplicaPosition?
+  private var samples: [(position: ReplicaPosition, time: Instant)] = []
   var proposed: ProposedStep?
   /// When the shard was first seen without a leader; nil while it has one.
   var leaderlessSince: Instant?
-  /// The last leader whose engine has failed or declined, and when.
-  var failure: (node: NodeID, time: Instant)?
+  /// Since when the leader says of each voter that it is behind.
+  private(set) var accused: [NodeID: Instant] = [:]
+  /// From the failover of a stalled leader until the next one is known to commit, or to stall.
+  var unconfirmedSince: Instant?
+  /// When it was last ready for a hand-over, and had to wait for its turn.
+  var lastQueued: Instant?
+  /// An operator's choice for the next failover.
+  var wishedLeader: NodeID?
+  /// Whether it is tracked only for its complaints, so that one review a second is enough.
+  var isResting = false {
+    // Its hosts then report no positions, so the known ones become outdated.
+    didSet { if isResting { newest = nil } }
+  }
 
-  /// A replica that is behind by no more than this is nearly caught up.
-  private static let lag = Duration.milliseconds(500)
+  var hasComplaints: Bool {
+    !accused.isEmpty || reports.contains { $0.report.problem != nil || $0.report.stall != nil }
+  }
 
   init(revision: LogIndex, at now: Instant) { stage = (revision, now) }
 
   subscript(node: NodeID) -> LastReport? { reports.first { $0.node == node } }
 
-  mutating func add(_ last: LastReport, isLeader: Bool, at now: Instant) {
+  mutating func add(_ last: LastReport, isLeader: Bool, lag: Duration, at now: Instant) {
     var last = last
-    if let before = self[last.node], before.process == last.process,
-      (before.report.position == nil) == (last.report.position == nil)
-    {
-      last.since = before.since
+    if let before = self[last.node], before.process == last.process {
+      let old = before.report
+      let new = last.report
+      if (old.position == nil) == (new.position == nil) { last.since = before.since }
+      if old.position == new.position, old.revision == new.revision {
+        last.reached = before.reached
+      }
+      if new.stall != nil, old.placing == new.placing {
+        last.stalledSince = before.stalledSince ?? now
+      }
     }
     reports.removeAll { $0.node == last.node }
     reports.append(last)
-    guard isLeader, let position = last.report.position else { return }
-    if newest?.position.epoch != position.epoch {
-      sample = nil
-      earlier = nil
+    guard isLeader else { return }
+    accused = Dictionary(last.report.behind.map { ($0, accused[$0] ?? now) }) { $1 }
+    guard !isResting, let position = last.report.position, newest?.position != position else {
+      return
     }
-    if newest?.position != position { newest = (position, now) }
-    if sample.map({ now - $0.time >= Self.lag / 2 }) ?? true {
-      earlier = sample?.position
-      sample = (position, now)
+    if newest?.position.epoch != position.epoch {
+      samples = []
+    } else if let newest, now - newest.time >= lag {
+      samples = [newest]
+    }
+    newest = (position, now)
+    if samples.last.map({ now - $0.time >= lag / 4 }) ?? true {
+      samples = samples.suffix(4) + [(position, now)]
     }
   }
 
-  /// A position that the leader had a moment ago.
-  func catchUpTarget(at now: Instant) -> ReplicaPosition? {
-    newest.flatMap { now - $0.time >= Self.lag ? $0.position : earlier ?? sample?.position }
+  /// The position that the leader had `lag` ago, or else the first one known.
+  func catchUpTarget(lag: Duration, at now: Instant) -> ReplicaPosition? {
+    guard let newest, now - newest.time < lag else { return newest?.position }
+    return (samples.last { now - $0.time >= lag } ?? samples.first)?.position
   }
 
   mutating func follow(_ shard: HostedShard, in state: ClusterSnapshot, at now: Instant) {
     leaderlessSince = isLeaderless(shard, in: state) ? leaderlessSince ?? now : nil
+    guard !shard.record.isWithoutGrant, let report = self[shard.leader.node]?.report,
+      report.placing == shard.grant.leaderPlacing
+    else { return }
+    if report.isConfirmed || report.stall != nil && report.position != nil {
+      unconfirmedSince = nil
+    }
   }
 
   private func isLeaderless(_ shard: HostedShard, in state: ClusterSnapshot) -> Bool {

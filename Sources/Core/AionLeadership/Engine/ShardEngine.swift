@@ -14,8 +14,8 @@ public protocol ShardEngine: Sendable {
   /// waiting for other nodes, once all entries that the replica has written or taken are on disk.
   func assign(_ assignment: ShardAssignment) async throws -> ShardStatus
 
-  /// Called often, but only while the control plane waits for the replica, and until a new copy has
-  /// its first entry.
+  /// Called about once a second for a leader, less often for a follower, and many times a second
+  /// while the control plane waits for the replica. It should hang if the replica does.
   func status(of shard: ShardKey) async throws -> ShardStatus
 
   /// Stops the replica and deletes its copy. There may be none.
@@ -26,7 +26,8 @@ public protocol ShardEngine: Sendable {
 public struct ShardStatus: Hashable, Sendable, Codable {
   /// The last entry on disk.
   public var position: ReplicaPosition
-  /// Of a leader: the last entry that it has acknowledged, or could.
+  /// Of a leader: the last entry that it has acknowledged, or could. A leader whose
+  /// `acknowledged` stays behind its `position` without advancing is stalled, and is failed over.
   public var acknowledged: ReplicaPosition
   /// Why the replica does not want to lead; nil if it is willing.
   public var objection: String?
@@ -37,6 +38,9 @@ public struct ShardStatus: Hashable, Sendable, Codable {
   public var damage: String?
   /// Why the engine cannot carry out `ShardAssignment.plannedSplit`. The shard then stays whole.
   public var splitRefusal: String?
+  /// Of a leader: how far each other replica has its log, or the copy that it is being sent. A
+  /// voter that makes no progress is then shown, and replaced. Nil if the engine does not say.
+  public var followers: [NodeID: ReplicaPosition]?
 
   public init(
     position: ReplicaPosition, acknowledged: ReplicaPosition = .zero, objection: String? = nil,

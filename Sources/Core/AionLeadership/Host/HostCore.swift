@@ -14,9 +14,14 @@ package struct HostCore: Sendable {
   /// Whether no copy is created behind the list for a restore. A host of release 0.3.0 lacks this
   /// rule, so the simulator turns it off for those.
   package var keepsItsListTrue = true
+  /// As in `ShardHost.Configuration`.
+  package var stallLimit: Duration? = .seconds(3)
+  package var statusLimit: Duration?
   private var template: HostRequest
   private var replicas: [ShardKey: HostedReplica] = [:]
   private var agenda = Agenda()
+  private var rota = StatusRota()
+  private var hasAcknowledgedWrites = false
   private var unsent: Set<ShardKey> = []
   private var stored: (replicas: [HeldCopy], isSent: Bool)?
   private var orphans: Set<ShardKey> = []
@@ -94,10 +99,8 @@ package struct HostCore: Sendable {
   /// When `takeRequests` or `takeCalls` may have something again without another input.
   package var nextWake: Instant? {
     guard !hasEnded, lease.standing?.isFinal != true else { return nil }
-    return [agenda.next, nextSave, inFlight.allSatisfy(\.request.waits) ? retry : nil].compactMap(
-      \.self
-    )
-    .min()
+    let nextRequest = inFlight.allSatisfy(\.request.waits) ? retry : nil
+    return [agenda.next, rota.next, nextSave, nextRequest].compactMap(\.self).min()
   }
 }
 
@@ -202,11 +205,13 @@ extension HostCore {
         replicas[key]?.copy?.condemn()
       }
       replicas[key]?.want(nil, at: now)
+      rota.set(key, to: nil)
       review(key, at: now)
     }
     let fresh = HostedReplica(isGranted: isGranted)
     for assignment in answer.assignments {
       replicas[assignment.shard, default: fresh].want(assignment, at: now)
+      rota.set(assignment.shard, to: assignment.duty)
       review(assignment.shard, at: now)
     }
   }
@@ -242,12 +247,10 @@ extension HostCore {
 // MARK: - The engine
 
 extension HostCore {
-  private static let silence = "the engine or its disk does not answer"
-  /// With more replicas that are not at rest, none is asked for its status in haste.
-  private static let busyThreshold = 64
 
   package mutating func takeCalls(at now: Instant) -> [EngineCall] {
     var calls: [EngineCall] = []
+    for key in rota.take(at: now) where replicas[key]?.isAtRest == true { refresh(key, at: now) }
     for key in hasEnded ? [] : agenda.take(at: now) {
       if isFrozen, replicas[key]?.awaitsCreation == true {
         agenda.set(key, to: now + .milliseconds(100), now: now)
@@ -258,13 +261,16 @@ extension HostCore {
       if let call = replica.beginCall(for: key, on: template.node, at: now) { calls.append(call) }
       var next = replica.due
       if let since = replica.waitingSince {
-        next = now < since + timeToLive ? since + timeToLive : nil
-        if next == nil, replica.report?.problem != Self.silence {
-          replica.fail(Self.silence)
+        let end = since + (replica.isAskedForStatus ? statusLimit ?? timeToLive : timeToLive)
+        next = now < end ? end : nil
+        if next == nil,
+          replica.report?.stall != .silent || replica.report?.revision != replica.wanted?.revision
+        {
+          replica.giveUpWaiting()
           unsent.insert(key)
         }
       }
-      replicas[key] = replica
+      replicas[key] = consume replica
       agenda.set(key, to: next, now: now)
     }
     return calls
@@ -282,12 +288,17 @@ extension HostCore {
 
   package mutating func finish(_ shard: ShardKey, _ outcome: EngineCall.Outcome, at now: Instant) {
     guard var replica = replicas.removeValue(forKey: shard) else { return }
-    let isBusy = agenda.count > Self.busyThreshold
-    if replica.finish(outcome, at: now, isProbed: isProbed(replica), isBusy: isBusy) {
-      unsent.insert(shard)
-    }
-    replicas[shard] = replica
-    review(shard, at: now)
+    if replica.showsAcknowledgedWrites(outcome) { hasAcknowledgedWrites = true }
+    let context = HostedReplica.Context(
+      isProbed: isProbed(replica), waiting: agenda.count,
+      stallLimit: stallLimit, isProven: hasAcknowledgedWrites)
+    let routine = replica.isAskedForStatus && replica.isUsable ? replica.copy?.entry.state : nil
+    if replica.finish(outcome, at: now, context) { unsent.insert(shard) }
+    // Most calls only confirm that all is well, and a review costs more than such a call.
+    let needsReview = routine == nil || routine != replica.copy?.entry.state
+    if !needsReview { agenda.set(shard, to: replica.due, now: now) }
+    replicas[shard] = consume replica
+    if needsReview { review(shard, at: now) }
   }
 
   /// The engine says that the status of a replica has changed.

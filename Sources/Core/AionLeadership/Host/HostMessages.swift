@@ -70,12 +70,34 @@ package struct ReplicaReport: Hashable, Sendable {
   package var election: ShardElection?
   package var loss: CopyLoss?
   package var splitRefusal: String?
+  /// It is no `problem`, because a control plane of release 0.3.0 would fail over without guards.
+  package var stall: Stall?
+  /// From a leader that commits: the voters that make no progress, ascending.
+  package var behind: [NodeID] = []
 
   package init(shard: ShardKey, revision: LogIndex, placing: Placing) {
     self.shard = shard
     self.revision = revision
     self.placing = placing
   }
+
+  /// Whether the control plane needs it although the shard is at rest.
+  var isUnusual: Bool { problem != nil || election != nil || stall != nil || !behind.isEmpty }
+
+  func hasSameHealth(as other: ReplicaReport?) -> Bool {
+    problem == other?.problem && election == other?.election && stall == other?.stall
+      && behind == other?.behind ?? []
+  }
+}
+
+/// How a replica is too slow.
+package enum Stall: UInt8, CaseIterable, Sendable {
+  /// A leader's writes are not acknowledged.
+  case unacknowledged = 1
+  /// So it seems, but the engine has never shown that it keeps `acknowledged` current.
+  case unproven = 2
+  /// A call of the engine does not return.
+  case silent = 3
 }
 
 /// Why a replica does not count.

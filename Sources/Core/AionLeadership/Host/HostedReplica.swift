@@ -40,7 +40,7 @@ struct HostedReplica: Sendable {
   /// Since when it waits for the engine, or for the inventory.
   private(set) var waitingSince: Instant?
   private(set) var report: ReplicaReport? {
-    didSet { if report?.problem != nil || report?.election != nil { isReportedAgain = true } }
+    didSet { if report?.isUnusual == true { isReportedAgain = true } }
   }
   /// Whether it reports again in each round. That includes a problem or a claim that is over,
   /// because a late request may have brought it to a new leader of the control plane.
@@ -49,6 +49,20 @@ struct HostedReplica: Sendable {
   private(set) var due: Instant?
   private var pause = Duration.zero
   private var isRefreshing = false
+  private var progress = LeaderProgress()
+  /// An engine whose `status` throws is not well only because its `assign` returns.
+  private var hasStatusFailed = false
+
+  /// What the host knows beyond this replica when a call returns.
+  struct Context {
+    /// Whether the position is wanted although the shard is at rest.
+    let isProbed: Bool
+    /// The replicas that are not at rest.
+    let waiting: Int
+    let stallLimit: Duration?
+    /// Whether the engine has ever shown an acknowledged write of a client.
+    let isProven: Bool
+  }
 
   init(isGranted: Bool) { self.isGranted = isGranted }
 
@@ -65,6 +79,17 @@ struct HostedReplica: Sendable {
   /// True until the inventory has forgotten the copy, too. A restart before that needs the evidence
   /// again.
   var isCondemned: Bool { copy.map { $0.fate != .kept } ?? (saved != nil) }
+
+  var isAskedForStatus: Bool { if case .status? = running { true } else { false } }
+  var isAtRest: Bool { running == nil && due == nil && applied != nil }
+
+  /// Whether a leader has acknowledged more than it had when it took its assignment.
+  func showsAcknowledgedWrites(_ outcome: EngineCall.Outcome) -> Bool {
+    guard isAskedForStatus, case .done(let status?) = outcome, let (own, written) = applied else {
+      return false
+    }
+    return own.duty == .lead && status.acknowledged > written
+  }
 
   /// Whether nothing is left of it.
   var isGone: Bool { wanted == nil && copy == nil && saved == nil && running == nil }
@@ -130,18 +155,16 @@ struct HostedReplica: Sendable {
     return wanted == applied?.assignment ? .status(shard) : .assign(wanted)
   }
 
-  /// - Parameters:
-  ///   - isProbed: Whether the position is wanted although the shard is at rest.
-  ///   - isBusy: Whether many other replicas wait for the engine.
   /// - Returns: Whether the control plane needs the report.
   mutating func finish(
-    _ outcome: EngineCall.Outcome, at now: Instant, isProbed: Bool, isBusy: Bool
+    _ outcome: EngineCall.Outcome, at now: Instant, _ context: Context
   ) -> Bool {
     guard let call = running.take() else { return false }
     waitingSince = nil
     let before = report
     switch (call, outcome) {
     case (_, .failed(let reason)):
+      if case .status = call { hasStatusFailed = true }
       applied = nil
       fail(reason)
       callAgain(after: Self.slowPauses, at: now)
@@ -158,29 +181,51 @@ struct HostedReplica: Sendable {
       return false
     case (_, .done(nil)): applied = nil
     case (.assign(let assignment), .done(let status?)):
+      if applied?.assignment.epoch != assignment.epoch { progress = LeaderProgress() }
       applied = (assignment, status.position)
-      note(status)
-    case (.status, .done(let status?)): note(status)
+      guard !hasStatusFailed else {
+        due = now
+        return false
+      }
+      note(status, at: now, context)
+    case (.status, .done(let status?)):
+      hasStatusFailed = false
+      note(status, at: now, context)
     }
-    let isWatched = isProbed || wanted?.isWatched == true
+    let isWatched = context.isProbed || wanted?.isWatched == true
     if isWatched || isRefreshing || report?.problem != nil || !isUsable {
-      let isHurried = wanted?.isUrgent == true && !isBusy
-      callAgain(after: isHurried ? Self.shortPauses : Self.usualPauses, at: now)
+      callAgain(
+        after: pauses(among: context.waiting, hasMoved: report?.position != before?.position),
+        at: now)
+    } else if progress.isWaiting {
+      let step = min((context.stallLimit ?? .seconds(3)) / 3, .seconds(1))
+      due = due ?? now + max(step, Self.share * context.waiting)
     } else if isNew {
       callAgain(after: Self.slowPauses, at: now)
     }
     // The control plane ignores reports while a shard is dropped or withheld.
-    if case .assign = call, isWatched || report?.election != nil || report?.problem != nil {
-      return true
-    }
-    return isWatched
-      ? report != before
-      : report?.problem != before?.problem || report?.election != before?.election
+    if case .assign = call, isWatched || isReportedAgain { return true }
+    return isWatched ? report != before : report?.hasSameHealth(as: before) == false
   }
 
   private static let shortPauses = Duration.milliseconds(2)...Duration.milliseconds(50)
   private static let usualPauses = Duration.milliseconds(10)...Duration.milliseconds(250)
   private static let slowPauses = Duration.milliseconds(100)...Duration.seconds(5)
+
+  /// With more replicas that are not at rest, none is asked for its status in haste.
+  private static let busyThreshold = 64
+  /// The replicas whose positions stand still share one call in this time.
+  private static let share = Duration.microseconds(700)
+
+  private func pauses(among waiting: Int, hasMoved: Bool) -> ClosedRange<Duration> {
+    let isUrgent = wanted?.isUrgent == true
+    guard waiting > Self.busyThreshold else {
+      return isUrgent ? Self.shortPauses : Self.usualPauses
+    }
+    let longest = max(Self.usualPauses.upperBound, hasMoved ? .zero : Self.share * waiting)
+    // An assignment is mostly carried out at once, or not for long.
+    return (isUrgent ? min(max(pause * 4, .milliseconds(20)), longest) : longest)...longest
+  }
 
   private mutating func callAgain(after pauses: ClosedRange<Duration>, at now: Instant) {
     pause = min(max(pause * 2, pauses.lowerBound), pauses.upperBound)
@@ -195,9 +240,15 @@ struct HostedReplica: Sendable {
     report?.problem = reason.cut(to: Self.problemLength)
   }
 
+  /// Notes that a call or a sync takes too long.
+  mutating func giveUpWaiting() {
+    fail("the engine or its disk does not answer")
+    report?.stall = .silent
+  }
+
   private static let problemLength = ByteCount(256)
 
-  private mutating func note(_ status: ShardStatus) {
+  private mutating func note(_ status: ShardStatus, at now: Instant, _ context: Context) {
     guard let (assignment, written) = applied else { return }
     var new = ReplicaReport(
       shard: assignment.shard, revision: assignment.revision,
@@ -210,6 +261,14 @@ struct HostedReplica: Sendable {
     new.problem = status.objection?.cut(to: Self.problemLength)
     new.election = status.election
     new.splitRefusal = status.splitRefusal?.cut(to: Self.problemLength)
+    if isGranted, assignment.duty == .lead {
+      progress.note(status, under: assignment, at: now)
+      if progress.isStalled(for: context.stallLimit, at: now) {
+        new.stall = context.isProven ? .unacknowledged : .unproven
+      } else {
+        new.behind = progress.votersBehind(at: now)
+      }
+    }
     report = new
     guard isGranted else { return }
     if let damage = status.damage { copy?.lose(damage) } else { copy?.note(status.position) }

@@ -14,15 +14,17 @@ package struct ShardCondition: Hashable, Sendable, CustomStringConvertible {
 
   /// The worst first. Programs read the names, so those never change.
   package enum Cause: UInt8, CaseIterable, Comparable, Sendable {
-    case unconfirmedRestore, sealed, noQuorum, noLeader
-    case stuck, maintenanceOff, lostDisk, failedEngine, suspectReplica, underReplicated, badlySpread
+    case unconfirmedRestore, sealed, noQuorum, stalledLeader, noLeader
+    case stuck, maintenanceOff, lostDisk, failedEngine, voterBehind, unstableNode
+    case suspectReplica, underReplicated, badlySpread
     case change
     case overReplicated, unneededLearner
 
     package var state: State {
       switch self {
-      case .unconfirmedRestore, .sealed, .noQuorum, .noLeader: .unavailable
-      case .stuck, .maintenanceOff, .lostDisk, .failedEngine, .suspectReplica, .underReplicated,
+      case .unconfirmedRestore, .sealed, .noQuorum, .stalledLeader, .noLeader: .unavailable
+      case .stuck, .maintenanceOff, .lostDisk, .failedEngine, .voterBehind, .unstableNode,
+        .suspectReplica, .underReplicated,
         .badlySpread:
         .degraded
       case .change: .changing

@@ -28,7 +28,7 @@ public struct ConfigurationSource: Sendable {
   }
 
   /// A source that looks up one key at a time. It cannot report misspelled names. It is asked for
-  /// `replace_after`, `settling_time` and `learner_timeout` by their names in a file.
+  /// the times, such as `replace_after`, by their names in a file.
   ///
   /// - Parameter nameOfNewTableKey: The source's names for the keys that concern new tables.
   public init(

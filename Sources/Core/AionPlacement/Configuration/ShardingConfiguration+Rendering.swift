@@ -1,3 +1,4 @@
+import AionLeadership
 import AionModel
 import AionText
 
@@ -27,6 +28,10 @@ extension ShardingConfiguration {
       case .replaceAfter: replaceAfter
       case .settlingTime: settlingTime
       case .learnerTimeout: learnerTimeout
+      case .catchUpLag: elections.catchUpLag
+      case .catchUpTimeout: elections.catchUpTimeout
+      case .handOverTimeout: elections.handOverTimeout
+      case .replaceFailedAfter: elections.replaceFailedAfter
       }
     return ShardingSettings.setting(key).form.written(time)
   }

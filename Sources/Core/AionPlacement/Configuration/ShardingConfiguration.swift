@@ -1,3 +1,4 @@
+import AionLeadership
 public import AionModel
 import AionText
 
@@ -37,6 +38,7 @@ public struct ShardingConfiguration: Hashable, Sendable {
   public private(set) var settlingTime = ShardingSettings.settlingTime.standard
   /// How long a learner may make no progress before a server tries another node.
   package private(set) var learnerTimeout = ShardingSettings.learnerTimeout.standard
+  private(set) var elections = ElectorRules()
   /// The number of shards of a new table (`planNewTable`).
   public private(set) var defaultShardCount = ShardingSettings.defaultShardCount.standard
   private var virtualNodesPerShard = ShardingSettings.virtualNodesPerShard.standard
@@ -67,6 +69,10 @@ public struct ShardingConfiguration: Hashable, Sendable {
     reading.set(\.replaceAfter, ShardingSettings.replaceAfter, in: &self)
     reading.set(\.settlingTime, ShardingSettings.settlingTime, in: &self)
     reading.set(\.learnerTimeout, ShardingSettings.learnerTimeout, in: &self)
+    reading.set(\.elections.catchUpLag, ShardingSettings.catchUpLag, in: &self)
+    reading.set(\.elections.catchUpTimeout, ShardingSettings.catchUpTimeout, in: &self)
+    reading.set(\.elections.handOverTimeout, ShardingSettings.handOverTimeout, in: &self)
+    reading.set(\.elections.replaceFailedAfter, ShardingSettings.replaceFailedAfter, in: &self)
     reading.set(\.defaultShardCount, ShardingSettings.defaultShardCount, in: &self)
     reading.set(\.virtualNodesPerShard, ShardingSettings.virtualNodesPerShard, in: &self)
     reading.checkReplicas(of: self)
@@ -124,6 +130,7 @@ public struct ShardingConfiguration: Hashable, Sendable {
     rules.replaceAfter = replaceAfter
     rules.settlingTime = settlingTime
     rules.learnerTimeout = learnerTimeout
+    rules.elections = elections
     return rules
   }
 }

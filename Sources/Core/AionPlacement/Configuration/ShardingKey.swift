@@ -46,6 +46,10 @@ package enum TimingKey: String, Hashable, Sendable, CaseIterable {
   case replaceAfter = "replace_after"
   case settlingTime = "settling_time"
   case learnerTimeout = "learner_timeout"
+  case catchUpLag = "catch_up_lag"
+  case catchUpTimeout = "catch_up_timeout"
+  case handOverTimeout = "hand_over_timeout"
+  case replaceFailedAfter = "replace_failed_after"
 
   package var fileName: String { ShardingKey.filePrefix + rawValue }
 

@@ -1,3 +1,4 @@
+import AionLeadership
 package import AionModel
 package import AionText
 
@@ -69,6 +70,22 @@ package enum ShardingSettings {
     name(.learnerTimeout), .duration(.seconds(1) ... .seconds(30 * 86_400)),
     standard: rules.learnerTimeout,
     help: "How long a learner may make no progress before another node is tried.")
+  package static let catchUpLag = Setting(
+    name(.catchUpLag), .duration(.milliseconds(100) ... .seconds(60)),
+    standard: rules.elections.catchUpLag,
+    help: "How far a replica may be behind its leader, and still count as caught up.")
+  package static let catchUpTimeout = Setting(
+    name(.catchUpTimeout), .duration(.seconds(1) ... .seconds(3_600)),
+    standard: rules.elections.catchUpTimeout,
+    help: "How long a hand-over, split or change of voters waits for voters to catch up.")
+  package static let handOverTimeout = Setting(
+    name(.handOverTimeout), .duration(.milliseconds(100) ... .seconds(3_600)),
+    standard: rules.elections.handOverTimeout,
+    help: "How long a leader may finish its writes in a hand-over before it is failed over.")
+  package static let replaceFailedAfter = Setting(
+    name(.replaceFailedAfter), .duration(.zero ... .seconds(30 * 86_400)),
+    standard: rules.elections.replaceFailedAfter,
+    help: "How long a replica's engine may fail before the replica is replaced.")
 
   package static let defaultShardCount = Setting(
     name(.defaultShardCount), .number(1...PlacementLimits.shardsPerNewTable), standard: 1,
@@ -102,6 +119,10 @@ package enum ShardingSettings {
     case .replaceAfter: replaceAfter
     case .settlingTime: settlingTime
     case .learnerTimeout: learnerTimeout
+    case .catchUpLag: catchUpLag
+    case .catchUpTimeout: catchUpTimeout
+    case .handOverTimeout: handOverTimeout
+    case .replaceFailedAfter: replaceFailedAfter
     }
   }
 

@@ -13,7 +13,8 @@ extension CommandBatch {
   /// - Throws: `limitExceeded` if the placements cannot fit into one entry. A request of a few
   ///   bytes can ask for millions of shards, so they are counted before they are made.
   package func placingNewTables(
-    in snapshot: ClusterSnapshot, by settings: ShardingConfiguration
+    in snapshot: ClusterSnapshot, by settings: ShardingConfiguration,
+    avoiding unstable: Set<NodeID> = []
   ) throws(ClusterError) -> CommandBatch {
     guard commands.count <= Limits.commandsPerBatch else { return self }
     try checkHosts(in: snapshot)
@@ -36,7 +37,7 @@ extension CommandBatch {
       .createTable(
         $0,
         placements: $0.placements(
-          ofShards: $0.shardCount(by: settings), in: $1, by: settings.policy))
+          ofShards: $0.shardCount(by: settings), in: $1, by: settings.policy, avoiding: unstable))
     }
   }
 

@@ -43,8 +43,8 @@ extension NodeTable {
       || !replicas.contains { $0.isVoting && isRegistered($0.node) && isLive[$0.node] }
   }
 
-  /// The live voter that should lead. Draining and unregistered nodes come last. Of the others, the
-  /// lease preference decides, then the lowest number of leaders.
+  /// The live voter that should lead. Draining, unstable and unregistered nodes come last. Of the
+  /// others, the lease preference decides, then the lowest number of leaders.
   func bestLeader(among replicas: some Sequence<Replica>, leaders: [Int]) -> Int? {
     var best: (rank: Int, load: UInt64, node: Int)?
     for replica in replicas where replica.isVoting && isLive[replica.node] {
@@ -60,7 +60,8 @@ extension NodeTable {
   /// The node's fitness to lead; lower is better.
   func leaderRank(of node: Int) -> Int {
     let ranks = policy.leasePreferences.count + 1
-    return leaseRank[node] + (isRegistered(node) ? 0 : ranks) + (isDraining[node] ? 2 * ranks : 0)
+    return leaseRank[node] + (isRegistered(node) && !isUnstable(node) ? 0 : ranks)
+      + (isDraining[node] ? 2 * ranks : 0)
   }
 
   func leaderChoice(of node: Int, leaders: Int) -> LeaderChoice {

@@ -51,7 +51,7 @@ struct LeadershipBalancer {
 
   /// Whether this pass may hand the shard to the follower on this node.
   func mayMove(_ shard: Int, to node: Int) -> Bool {
-    guard leaderOf[shard] >= 0 else { return false }
+    guard leaderOf[shard] >= 0, !table.nodes.isUnstable(node) else { return false }
     if !table.nodes.isObserved, table.nodes.isRegistered(node) { return true }
     return table.positions(of: shard).volunteers.contains { $0.node == node }
   }

@@ -79,6 +79,10 @@ struct NodeTable {
   /// Whether the node is a candidate whenever it is live.
   func isFit(_ node: Int) -> Bool { isRegistered(node) && !isVacating[node] && !lacksHost[node] }
 
+  func isUnstable(_ node: Int) -> Bool {
+    !observed.unstable.isEmpty && observed.unstable.contains(ids[node])
+  }
+
   var isObserved: Bool { !observations.isEmpty }
 
   func observation(of node: Int) -> NodeObservation? {

@@ -20,6 +20,10 @@ public struct ClusterObservations: Hashable, Sendable {
   var learners = LearnerObservations()
   /// As `HostedFindings.idleVoters`. The elector would give up a change that needs one of them.
   var idleVoters: [ShardKey: [NodeID]] = [:]
+  /// The replicas on live nodes that are to be replaced.
+  var sickReplicas: [ShardKey: [NodeID]] = [:]
+  /// The last choice for leaders and new replicas.
+  var unstable: Set<NodeID> = []
   /// The nodes that lack the kind of host which the shards at hand need.
   var withoutHost: Set<NodeID> = []
 

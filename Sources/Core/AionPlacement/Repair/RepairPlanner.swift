@@ -32,6 +32,7 @@ struct RepairPlanner {
 
   private func needsRepair(_ shard: Int, _ tally: ShardTally) -> Bool {
     tally.voters < pass.factor || (tally.downVoters > 0 && pass.options.replaceDownVoters)
+      || pass.table[shard].contains(where: \.isSick)
       || (isAnyNodeVacating && pass.table[shard].contains { pass.nodes.isVacating[$0.node] })
   }
 

@@ -18,8 +18,8 @@ extension ReplicaPass {
   func leaving(_ shard: Int) -> [RepairCause] {
     let voters = table[shard].filter { $0.isVoting && !stays($0) }
     let inOrder = voters.filter { !$0.isLeader } + voters.filter(\.isLeader)
-    let down = inOrder.filter { !nodes.isLive[$0.node] }
-    let live = inOrder.filter { nodes.isLive[$0.node] }
+    let down = inOrder.filter { !nodes.isLive[$0.node] || $0.isSick }
+    let live = inOrder.filter { nodes.isLive[$0.node] && !$0.isSick }
     return down.map { .downVoter(nodes.ids[$0.node]) }
       + live.map { .drainingVoter(nodes.ids[$0.node]) }
   }

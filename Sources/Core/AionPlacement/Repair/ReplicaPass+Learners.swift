@@ -107,6 +107,6 @@ extension ReplicaPass {
   private func isSound(_ shard: Int, voters: ClosedRange<Int>) -> Bool {
     let tally = table.tally(shard)
     return tally.isWellFormed && voters.contains(tally.voters) && tally.downVoters == 0
-      && !table[shard].contains { table.nodes.isVacating[$0.node] }
+      && !table[shard].contains { table.nodes.isVacating[$0.node] || $0.isSick }
   }
 }

@@ -53,7 +53,8 @@ struct ReplicaPass {
 
   /// Whether the voter is to stay on its node.
   func stays(_ replica: Replica) -> Bool {
-    !(options.replaceDownVoters && nodes.isLost[replica.node]) && !nodes.isVacating[replica.node]
+    !(options.replaceDownVoters && (nodes.isLost[replica.node] || replica.isSick))
+      && !nodes.isVacating[replica.node]
   }
 
   /// The best node without a replica of the shard; nil also if the move must wait, because that
@@ -82,6 +83,8 @@ struct ReplicaPass {
         chooser.vacate(replica.node)
       }
     }
+    // A move that is no repair can wait until the node is stable.
+    if moving != nil, let choice, nodes.isUnstable(choice.node) { return nil }
     return choice.flatMap { $0.conflicts < bound && !isFullOfLearners($0.node) ? $0 : nil }
   }
 
@@ -189,6 +192,8 @@ struct ReplicaPass {
   /// A node that is full of learners stays a candidate, behind all others of the same spread. So
   /// the limit never sends a replica to a node that is closer to the other voters.
   private mutating func offer(_ node: Int) {
-    chooser.offer(node, load: load.replicas[node] + (isFullOfLearners(node) ? 1 << 30 : 0))
+    let handicap =
+      (table.nodes.isUnstable(node) ? 1 << 30 : 0) + (isFullOfLearners(node) ? 1 << 29 : 0)
+    chooser.offer(node, load: load.replicas[node] + handicap)
   }
 }

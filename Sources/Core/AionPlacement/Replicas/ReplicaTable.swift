@@ -19,9 +19,11 @@ struct ReplicaTable {
     ends.reserveCapacity(shards.count)
     replicas.reserveCapacity(shards.count * 3)
     for shard in self.shards {
+      let sick = observed.sickReplicas.isEmpty ? nil : observed.sickReplicas[shard.key]
       for placement in shard.placements {
         let node = table.numberAddingUnregistered(placement.node)
-        replicas.append(Replica(node: node, role: placement.role))
+        replicas.append(
+          Replica(node: node, role: placement.role, isSick: sick?.contains(placement.node) == true))
       }
       ends.append(Int32(replicas.count))
     }
@@ -67,11 +69,14 @@ extension [ShardDescriptor] {
 struct Replica: Hashable {
   private let packed: UInt32
 
-  init(node: Int, role: ReplicaRole) {
-    packed = UInt32(truncatingIfNeeded: node) << 2 | UInt32(role.rawValue)
+  init(node: Int, role: ReplicaRole, isSick: Bool = false) {
+    packed = UInt32(truncatingIfNeeded: node) << 3 | (isSick ? 4 : 0) | UInt32(role.rawValue)
   }
 
-  var node: Int { Int(packed >> 2) }
+  var node: Int { Int(packed >> 3) }
+
+  /// As `ClusterObservations.sickReplicas`.
+  var isSick: Bool { packed & 4 != 0 }
 
   var isLeader: Bool { packed & 3 == UInt32(ReplicaRole.leader.rawValue) }
 

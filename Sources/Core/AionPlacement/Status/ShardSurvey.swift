@@ -153,6 +153,14 @@ extension ShardSurvey {
         "\(health.withheldNodes) of \(nodes.count) nodes are silent, so none of their replicas is "
           + "replaced; bring them back, or mark those that are lost: aionctl nodes mark NODE down")
     }
+    if case let slow = elector.overloadedNodes(at: watch.lastLook), !slow.isEmpty {
+      health.warnings.append(
+        "\(slow.names) all look slow, so nothing is replaced for slowness; check their load")
+    }
+    if case let unstable = elector.unstableNodes(at: watch.lastLook).sorted(), !unstable.isEmpty {
+      health.warnings.append(
+        "unstable, and so the last choice for leaders and new replicas: \(unstable.names)")
+    }
     if state.isMaintenancePaused { health.warnings.append(Self.pauseNotice) }
     if let off = watch.rules.maintenanceOff, health.conditions?.waitingForMaintenance ?? 0 > 0 {
       health.warnings.append(

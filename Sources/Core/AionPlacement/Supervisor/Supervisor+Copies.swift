@@ -33,7 +33,7 @@ extension Supervisor {
     guard purging, !orphans.isEmpty else { return answer(id, .success(.orphans(orphans))) }
     var batch = CommandBatch(Set(orphans.map(\.table)).sorted().map { Command(.purgeOrphans($0)) })
     batch.origin = origin
-    purges[id] = orphans
+    promised[id] = .orphans(orphans)
     propose(batch, for: .request(id))
   }
 }

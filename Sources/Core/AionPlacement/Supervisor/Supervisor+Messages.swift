@@ -43,6 +43,8 @@ extension Supervisor {
     case host(HostRequest)
     /// Reserves a stop, and waits for the leaders to leave the nodes.
     case stop([NodeID], for: TimeToLive, by: ChangeOrigin?)
+    /// Seals a shard, so that this node leads it next if it is far enough.
+    case failOver(ShardKey, to: NodeID, by: ChangeOrigin?)
     case surveyRestore
     /// `force`: although nodes are missing, or copies would be dropped.
     case confirmRestore(force: Bool, by: ChangeOrigin?)
@@ -54,6 +56,7 @@ extension Supervisor {
     case heartbeat(HeartbeatAnswer)
     case host(HostAnswer)
     case stopReserved
+    case sealed
     case restore(RestoreComparison)
     case orphans([Orphan])
   }

@@ -10,11 +10,14 @@ extension Supervisor {
     let origin: ChangeOrigin?
     var isReserved = false
     var deadline: Instant
+    /// Well before a client stops waiting, so that it learns how far the stop has come.
+    let lastDeadline: Instant
+    var leadersLeft = Int.max
     /// Nil while a job or the proposal is under way.
     var nextCheck: Instant?
   }
 
-  /// How long a request waits for the reports, and again for the leaders to move.
+  /// How long a request waits for the reports, and for the next leader to move.
   private static let stopTimeout = Duration.seconds(2)
   private static let stopCheckInterval = Duration.milliseconds(25)
 
@@ -26,7 +29,8 @@ extension Supervisor {
       return answer(id, .failure(error))
     }
     stops[id] = PendingStop(
-      nodes: nodes, limit: limit, origin: origin, deadline: now + Self.stopTimeout, nextCheck: now)
+      nodes: nodes, limit: limit, origin: origin, deadline: now + Self.stopTimeout,
+      lastDeadline: now + Self.stopTimeout * 3, nextCheck: now)
   }
 
   mutating func checkStopIfDue(_ id: RequestID) {
@@ -65,7 +69,10 @@ extension Supervisor {
   }
 
   mutating func finishStop(_ id: RequestID, leadersLeft count: Int) {
-    guard stops[id] != nil else { return }
+    guard var stop = stops[id] else { return }
+    if count < stop.leadersLeft { stop.deadline = min(now + Self.stopTimeout, stop.lastDeadline) }
+    stop.leadersLeft = count
+    stops[id] = stop
     guard count > 0 else { return answer(id, .success(.stopReserved)) }
     checkAgain(id, orRefuse: "it is reserved, but \(count) of the leaders have not moved yet")
   }

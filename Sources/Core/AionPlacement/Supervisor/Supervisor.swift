@@ -46,7 +46,8 @@ package struct Supervisor: Sendable {
   var held = HeldRequests()
   var stops: [RequestID: PendingStop] = [:]
   var restores: [RequestID: PendingRestore] = [:]
-  var purges: [RequestID: [Orphan]] = [:]
+  /// The answers that wait only for a proposal.
+  var promised: [RequestID: Answer] = [:]
   /// The wall time at an instant; nil if kept tables never expire.
   let calendar: (time: WallTime, at: Instant)?
   var nextUpkeep: Instant
@@ -137,12 +138,30 @@ package struct Supervisor: Sendable {
     case .host(let request):
       admit(id, Admission(heartbeat: request.heartbeat, host: request, arrival: arrival))
     case .stop(let nodes, let limit, let origin): beginStop(id, of: nodes, for: limit, by: origin)
+    case .failOver(let key, let node, let origin): failOver(id, of: key, to: node, by: origin)
     case .surveyRestore: beginRestore(id, PendingRestore(confirms: false))
     case .confirmRestore(let force, let origin):
       beginRestore(
         id, PendingRestore(confirms: true, scope: force ? .forced : .all, origin: origin))
     case .orphans(let table, let purges, let origin):
       listOrphans(id, of: table, purging: purges, by: origin)
+    }
+  }
+
+  private mutating func failOver(
+    _ id: RequestID, of key: ShardKey, to node: NodeID, by origin: ChangeOrigin?
+  ) {
+    do throws(ClusterError) {
+      guard state.shard(key) != nil else { throw .unknownShard(.key(key)) }
+      guard let seal = try watch.elector.failOver(key, to: node, at: now) else {
+        return answer(id, .success(.sealed))
+      }
+      var batch = CommandBatch(seal)
+      batch.origin = origin
+      promised[id] = .sealed
+      propose(batch, for: .request(id))
+    } catch {
+      answer(id, .failure(error))
     }
   }
 
@@ -153,7 +172,7 @@ package struct Supervisor: Sendable {
       continueAdmission(request, after: outcome)
       continueStop(request, after: outcome)
       continueRestore(request, after: outcome)
-      if let orphans = purges[request] { answer(request, outcome.map { _ in .orphans(orphans) }) }
+      if let own = promised[request] { answer(request, outcome.map { _ in own }) }
       return
     case (.steps, .success): stepsAllowed = now
     case (.steps, .failure): stepsAllowed = now + Self.retryInterval
@@ -217,7 +236,7 @@ package struct Supervisor: Sendable {
     held.remove(id)
     stops[id] = nil
     restores[id] = nil
-    purges[id] = nil
+    promised[id] = nil
   }
 
   /// Takes time for all shards, so only tests and simulators call it.

@@ -74,6 +74,13 @@ extension ClusterWatch {
       observation.isUnheard = node.isLive && node.registration != nil && reports.newest == nil
       observed.nodes[id] = observation
     }
+    observed.unstable = elector.avoidedNodes(at: lastLook)
+    observed.sickReplicas = sick.replicas
+    for (key, nodes) in sick.replicas {
+      for node in nodes where learners.byNode[node]?[key] != nil {
+        observed.learners.overdue.insert(ReplicaCatchupKey(shard: key, node: node))
+      }
+    }
     observed.learners.staged = stagedLearners
     observed.learners.failed = learners.failed
     for (learner, stall) in stalls(in: state) where stall.isOverdue {

@@ -25,6 +25,8 @@ package struct ClusterWatch: Sendable {
   private(set) var presences: [NodeID: Presence] = [:]
   private(set) var learners = LearnerTable()
   var stalled = StalledWork()
+  /// The sick replicas that are due for replacement, and when to look for them next.
+  private(set) var sick: (replicas: [ShardKey: [NodeID]], nextLook: Duration) = ([:], .zero)
   /// False on a member that does not lead.
   private(set) var hasLooked = false
   /// Until when the replicas of silent nodes stay after many nodes were silent.
@@ -49,6 +51,8 @@ package struct ClusterWatch: Sendable {
     _ rules: MaintenanceRules, from start: Instant, longestLook: Duration, term: UInt64
   ) {
     elector = Elector(term: term, settings: rules.policy, from: start)
+    elector.rules = rules.elections
+    elector.rules.rebuildsFailedCopies = rules.maintenanceOff == nil
     self.rules = rules
     self.longestLook = longestLook
     table = LivenessTable(from: start, longestLook: longestLook)
@@ -105,7 +109,15 @@ extension ClusterWatch {
     let caughtUp = learners.note(elector.learners(at: now), in: state, at: clock.time)
     if caughtUp || exchange(&elector.hasNewsForPlanners, with: false) { isPassDue = true }
     followDrains(of: nodes.filter(\.isDraining).map(\.id), in: state)
+    if clock.time >= sick.nextLook { followSickReplicas(at: now) }
     hasLooked = true
+  }
+
+  private mutating func followSickReplicas(at now: Instant) {
+    let due = elector.replicasToReplace(
+      after: rules.replaceAfter, attempts: { learners.failed[$0]?.count ?? 0 }, at: now)
+    if due != sick.replicas { isPassDue = true }
+    sick = (due, clock.time + .seconds(1))
   }
 
   /// A large shard takes long to copy, so a learner that advances is progress, too.

@@ -1,9 +1,11 @@
+package import AionLeadership
 package import AionModel
 
 /// The settings by which the leader of a control plane maintains shards.
 package struct MaintenanceRules: Sendable {
   package var policy = ReplicaPlacementPolicy()
   package var options = ReplicationMaintenanceOptions()
+  package var elections = ElectorRules()
   package var replaceAfter = ClusterObservations().replaceAfter
   package var settlingTime = ClusterObservations().settlingTime
   /// How long a learner may make no progress before another node is tried. It doubles with each

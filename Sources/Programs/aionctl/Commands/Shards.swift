@@ -112,15 +112,21 @@ struct Shards: AsyncParsableCommand {
   struct Lead: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
       commandName: "lead",
-      abstract: "Make another replica the leader of a shard.")
+      abstract: "Make another replica the leader of a shard.",
+      discussion: """
+        A hand-over needs the help of the present leader. With --force a granted shard is sealed \
+        and failed over instead. No acknowledged write is lost; writes under way may get no answer.
+        """)
 
     @Argument(help: ShardName.help) var shard: ShardName
     @Argument(help: "The node of the replica.", transform: { try NodeID($0) }) var node: NodeID
+    @Flag(help: "Do without the present leader. Needs an admin.") var force = false
     @OptionGroup var connection: Connection
 
     func run() async throws {
       try await connection.run { plane in
         let key = try await plane.key(of: shard)
+        if force { return try await plane.failOver(key, to: node) }
         guard try await plane.leadership(of: key.table) == .recorded else {
           return try await plane.complete(.leader(node), of: key)
         }

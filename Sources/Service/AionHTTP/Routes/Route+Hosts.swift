@@ -118,6 +118,12 @@ extension Form<ReplicaReport> {
       "loss", .choice(CopyLoss.allCases), "With a problem, and without a position.")
     report.splitRefusal = try fields.take("splitRefusal", .text, "Why it refuses plannedSplit.")?
       .cut(to: ByteCount(256))
+    report.stall = try fields.take(
+      "stall", .choice([Stall.unacknowledged, .silent]),
+      "A leader's writes have waited for seconds; or the problem is a call that hangs.")
+    report.behind =
+      try fields.take(
+        "behind", .list(of: .node), "From a leader that commits: voters without progress.") ?? []
     if report.loss != nil {
       report.position = nil
       report.problem = report.problem ?? "its copy is lost"

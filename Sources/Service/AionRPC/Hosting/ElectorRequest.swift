@@ -18,6 +18,8 @@ package protocol HostService: Sendable {
 package enum ElectorRequest: Hashable, Sendable, GroupRequest {
   /// Reserves a stop, and waits for the leaders to leave.
   case stop([NodeID], for: TimeToLive)
+  /// Seals a shard, so that this node leads it next.
+  case failOver(ShardKey, to: NodeID)
   /// Compares a restored catalog with the copies of the hosts.
   case survey
   /// `force`: although nodes are missing, or copies would be dropped.
@@ -39,6 +41,9 @@ package enum ElectorRequest: Hashable, Sendable, GroupRequest {
       case .stop(let nodes, let limit):
         fields.nodes(1, nodes)
         fields.varint(2, limit.milliseconds)
+      case .failOver(let shard, let node):
+        fields.nodes(1, [node])
+        fields.message(8) { shard.encode(into: &$0) }
       case .survey: break
       case .confirm(let force): fields.alwaysVarint(3, force ? 1 : 0)
       case .view(let target): fields.string(4, target)
@@ -60,6 +65,8 @@ package enum ElectorRequest: Hashable, Sendable, GroupRequest {
     let fields = try MessageFields(reader).required(Self.number)
     if let limit = try fields.timeToLive(2) {
       self = .stop(try fields.nodes(1), for: limit)
+    } else if let shard = try fields.message(8) {
+      self = .failOver(try ShardKey(shard), to: try fields.node(1))
     } else if try fields.has(6) {
       self = .orphans(
         of: try fields.message(7).map { key throws(WireError) in try TableKey(key) },

@@ -71,6 +71,8 @@ extension ReplicaReport {
     }
     if let loss { writer.varint(11, UInt32(loss.rawValue)) }
     if let splitRefusal { writer.alwaysString(12, splitRefusal) }
+    if let stall { writer.varint(13, UInt32(stall.rawValue)) }
+    writer.nodes(14, behind)
   }
 
   fileprivate init(_ fields: MessageFields) throws(WireError) {
@@ -82,6 +84,8 @@ extension ReplicaReport {
     problem = try fields.texts(8).last?.cut(to: ByteCount(512))
     loss = try fields.has(11) ? try fields.enumerated(11) as CopyLoss : nil
     splitRefusal = try fields.texts(12).last?.cut(to: ByteCount(512))
+    stall = try fields.has(13) ? try fields.enumerated(13) as Stall : nil
+    behind = try fields.nodes(14)
     guard try fields.has(9) else { return }
     election = ShardElection(term: try fields.number(9), voters: try fields.nodes(10))
   }

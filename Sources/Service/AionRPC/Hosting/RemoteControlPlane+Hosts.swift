@@ -34,6 +34,18 @@ extension RemoteControlPlane {
     }
   }
 
+  /// Takes a granted shard from its leader by a failover. If the node lacks entries, another one
+  /// leads first, and hands over.
+  package func failOver(_ shard: ShardKey, to node: NodeID) async throws(ClusterError) {
+    // A leader of release 0.3.0 takes the request for a survey.
+    guard try await ask(elector: .failOver(shard, to: node)).asLines.isEmpty else {
+      throw Refusals.invalidArgument("the group's leader cannot force a lead; upgrade it")
+    }
+    try await waitUntilAtRest(shard)
+    guard try await leader(of: .key(shard))?.node != node else { return }
+    try await complete(.leader(node), of: shard)
+  }
+
   package func waitUntilAtRest(_ shard: ShardKey) async throws(ClusterError) {
     try await timed { () async throws(ClusterError) in
       var pause = Duration.milliseconds(2)

@@ -33,6 +33,12 @@ public final class ShardHost: Sendable {
     public var attributes: [NodeAttributeConstraint] = []
     /// Whether the engine can split a shard. If not, splits of its shards are refused.
     public var splits = true
+    /// How long a leader's writes may wait with none acknowledged, before it is failed over.
+    /// Nil for an engine that does not keep `ShardStatus.acknowledged` current.
+    public var stallLimit: Duration? = .seconds(3)
+    /// How long `ShardEngine.status` may take before the replica counts as failed; nil for the time
+    /// to live, which also limits the other calls.
+    public var statusLimit: Duration?
 
     /// Creates a configuration with granted leadership and the other defaults.
     public init(node: NodeID, address: String, directory: String) {
@@ -83,6 +89,10 @@ public final class ShardHost: Sendable {
     guard configuration.leadership != .recorded else {
       throw Refusals.invalidArgument("recorded leadership needs no host; start a NodeAgent")
     }
+    for case let limit? in [configuration.stallLimit, configuration.statusLimit]
+    where TimeToLive(limit) == nil {
+      throw Refusals.invalidArgument("a host's limit is 1 ms to 49 days or nil, not \(limit)")
+    }
     try configuration.attributes.check()
     let disk = try DiskMark(in: configuration.directory)
     let heartbeat = Heartbeat(
@@ -96,6 +106,8 @@ public final class ShardHost: Sendable {
     var hello = HostRequest(heartbeat, disk: disk.id, leadership: configuration.leadership)
     hello.splits = configuration.splits
     var core = HostCore(hello, holding: copies, inventory: file.inventory)
+    core.stallLimit = configuration.stallLimit
+    core.statusLimit = configuration.statusLimit
     for request in core.takeRequests(at: .now) {
       core.handle(try await plane.send(request), request: request.sequence, at: .now)
     }

@@ -50,7 +50,7 @@ package enum FurtherRequest: Sendable {
       .elector(.orphans(_, false), _):
       .reader
     case .host, .elector(.stop, _): .writer
-    case .elector(.confirm, _), .elector(.orphans(_, true), _): .admin
+    case .elector(.confirm, _), .elector(.failOver, _), .elector(.orphans(_, true), _): .admin
     }
   }
 

@@ -19,6 +19,7 @@ final class NodeWatch: Sendable {
   let keepDropped: Duration
   /// When a failed proposal was last logged.
   let lastFailure = Mutex<ContinuousClock.Instant?>(nil)
+  let script = Mutex<MemberServer.HostScript?>(nil)
   private let settings: Supervisor.Settings
   private let state = Mutex(State())
 

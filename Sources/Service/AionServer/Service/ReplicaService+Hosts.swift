@@ -1,8 +1,9 @@
 import AionCatalog
-import AionLeadership
+package import AionLeadership
 import AionModel
 import AionPlacement
 import AionRPC
+import Synchronization
 
 #if HTTP
   import AionHTTP
@@ -13,12 +14,13 @@ extension ReplicaService: HostService {
     let runtime = try switchboard.watch.runtime(of: switchboard.leading())
     switch request {
     case .heartbeat, .host: switchboard.watch.meters.heartbeats.add()
-    case .stop, .surveyRestore, .confirmRestore, .orphans: break
+    case .stop, .failOver, .surveyRestore, .confirmRestore, .orphans: break
     }
     return try await runtime.ask(request)
   }
 
   func answer(host request: HostRequest) async throws(ClusterError) -> HostAnswer {
+    if let script = switchboard.watch.script.withLock({ $0 }) { return try await script(request) }
     guard case .host(let answer) = try await supervise(.host(request)) else {
       preconditionFailure("the request of \(request.node) has another kind of answer")
     }
@@ -32,6 +34,7 @@ extension ReplicaService: HostService {
     let asked: Supervisor.Request
     switch request {
     case .stop(let nodes, let limit): asked = .stop(nodes, for: limit, by: origin)
+    case .failOver(let shard, let node): asked = .failOver(shard, to: node, by: origin)
     case .survey: asked = .surveyRestore
     case .confirm(let force): asked = .confirmRestore(force: force, by: origin)
     case .orphans(let table, let purge): asked = .orphans(of: table, purge: purge, by: origin)
@@ -40,7 +43,7 @@ extension ReplicaService: HostService {
     return switch try await supervise(asked) {
     case .restore(let report): .restore(report)
     case .orphans(let all): .orphans(Array(all.prefix(ElectorAnswer.orphanLimit)), total: all.count)
-    case .heartbeat, .host, .stopReserved: .lines([])
+    case .heartbeat, .host, .stopReserved, .sealed: .lines([])
     }
   }
 
@@ -52,5 +55,15 @@ extension ReplicaService: HostService {
     #else
       throw .other(sqlState: "0A000", message: "this member has no console for \(target)")
     #endif
+  }
+}
+
+extension MemberServer {
+  package typealias HostScript = @Sendable (HostRequest) async throws(ClusterError) -> HostAnswer
+
+  /// Answers the hosts in place of the elector, so that the checks of an engine can give it any
+  /// assignment over the real protocols.
+  package func answerHosts(by script: @escaping HostScript) {
+    switchboard.watch.script.withLock { $0 = script }
   }
 }

@@ -1,5 +1,6 @@
 import AionCatalog
 import AionCluster
+import AionLeadership
 import AionModel
 import AionPlacement
 import AionRPC
@@ -11,8 +12,10 @@ extension ReplicaService {
     let leading = try switchboard.leading()
     try await leading.confirm()
     return try await withTaskExecutorPreference(BulkExecutor.shared) { () throws(ClusterError) in
+      let unstable = switchboard.watch.latest.elector.avoidedNodes(at: .now)
       var applied = try await leading.plane.propose(
-        batch.placingNewTables(in: leading.plane.snapshot(), by: switchboard.replication.sharding))
+        batch.placingNewTables(
+          in: leading.plane.snapshot(), by: switchboard.replication.sharding, avoiding: unstable))
       let state = leading.plane.snapshot()
       for case (.createTable(let request, _), .createdTable(let key)) in zip(
         batch.commands, applied.outcomes)

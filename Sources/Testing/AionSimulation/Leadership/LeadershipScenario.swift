@@ -5,6 +5,7 @@ package struct LeadershipScenario: Sendable {
   enum Fault: String, CaseIterable, Sendable {
     case crash, pause, partition, isolation, lostDisk, secondProcess, engineFailure, stranding
     case lostCopy, damage, rebuild, absentDisk, mistakenDrop
+    case hang, objection, forcedLead
     case leaderChange, outage, restore, putBack
     case drain, mark, transfer, place, split, stop
     case create, drop, policy, join, leave, hostlessNode
@@ -17,6 +18,21 @@ package struct LeadershipScenario: Sendable {
   /// two at a time.
   enum Focus: CaseIterable, Sendable {
     case elections, copies, restores
+
+    func excludedFaults(
+      of leadership: LeadershipKind, withFormerHosts hasFormerHosts: Bool, at level: FeatureLevel
+    ) -> [Fault] {
+      let losses: [Fault] = [.lostCopy, .damage, .rebuild, .absentDisk]
+      var excluded: [Fault] = self == .restores ? [] : [.restore, .putBack]
+      // Without inventories, a restored catalog cannot tell which disks and nodes it has missed.
+      if self == .restores, hasFormerHosts {
+        excluded = losses + [.lostDisk, .secondProcess, .join, .leave, .putBack]
+      }
+      if self == .restores, level == 2 { excluded += [.create, .drop] }
+      if leadership != .granted { excluded += losses + [.objection, .forcedLead] }
+      if self == .elections { excluded += losses + [.mistakenDrop] }
+      return excluded
+    }
 
     /// A run that is not wide takes one of these.
     func openings(withFormerHosts hasFormerHosts: Bool, at level: FeatureLevel) -> [Opening?] {
@@ -31,7 +47,7 @@ package struct LeadershipScenario: Sendable {
       case (.restores, true): level == 2 ? [.restoreDuringSplit] : [.restoreDuringCreation, nil]
       case (.restores, false):
         [.forceWithoutLeader, .forceWithoutLeader, .restoreWithStaleDisk, .restoreAfterForce]
-          + Array(repeating: nil, count: 6)
+          + [.restoreWithoutSibling] + Array(repeating: nil, count: 5)
       }
     }
   }
@@ -41,7 +57,17 @@ package struct LeadershipScenario: Sendable {
     case lossOfANewCopy, lossWhileOthersLag, lossDuringSplit, crashDuringCreation
     case restoreDuringSplit, restoreDuringCreation, forceWithoutLeader
     case restoreWithStaleDisk, restoreAfterForce, restoreDuringPromotion
-    case cutWhileVotersChange
+    case restoreWithoutSibling, cutWhileVotersChange
+  }
+
+  /// A fault that never ends, of a node that stays alive.
+  enum Ailment: CaseIterable, Sendable {
+    case cut, lostAnswers, hungDisk, deadlock, brokenEngine, corruptCopy, fullDisk, restartLoop
+    case slowEngine, distance, objection
+    /// These hit all nodes. The last is an engine that does not keep `acknowledged` current.
+    case overload, firewall, staleStatus
+
+    var isCommon: Bool { [.overload, .firewall, .staleStatus].contains(self) }
   }
 
   /// How an engine that cannot split says so.
@@ -86,14 +112,20 @@ package struct LeadershipScenario: Sendable {
   let splitRefusal: SplitRefusal?
   /// Whether the operator forces a restore at once, although a silent node still runs.
   let forcesInHaste: Bool
+  /// One for each sick node: a minority of the voters. A run with these has no other faults.
+  let ailments: [Ailment]
+  /// Whether the limits for sick parts are so short that they pass among the random faults.
+  let isImpatient: Bool
 
   package init(seed: UInt64, leadership: LeadershipKind = .granted) {
     var random = SplitMix64(seed: seed, concern: 46)
     self.seed = seed
     self.leadership = leadership
     voters = random.one(of: [3, 3, 3, 5])
-    nodes = voters + random.number(in: 1...2)
-    shards = random.number(in: 1...2)
+    ailments = leadership == .granted ? Self.ailments(of: seed, among: voters, &random) : []
+    isImpatient = ailments.isEmpty && random.happens(.percent(50))
+    nodes = voters + (ailments == [.corruptCopy] ? 0 : random.number(in: 1...2))
+    shards = ailments.isEmpty ? random.number(in: 1...2) : 4
     let isWide = leadership == .reported || leadership == .granted && seed.isMultiple(of: 2)
     self.isWide = isWide
     var chosen = Fault.allCases.filter { isWide || !$0.isWide }.flatMap { fault in
@@ -105,20 +137,8 @@ package struct LeadershipScenario: Sendable {
     if focus == .copies { chosen += [.lostCopy, .lostCopy, .absentDisk, .split] }
     if restores { chosen += [.restore, .place, .split] }
     formerHosts = .percent(hasFormerHosts ? random.one(of: [50, 100]) : 0)
-    var excluded: [Fault] = restores ? [] : [.restore, .putBack]
-    // Without inventories, a restored catalog cannot tell which disks and nodes it has missed.
-    if restores, hasFormerHosts {
-      excluded = [
-        .lostDisk, .secondProcess, .absentDisk, .lostCopy, .damage, .rebuild, .join, .leave,
-        .putBack,
-      ]
-    }
     level = hasFormerHosts && leadership == .granted && random.happens(.percent(35)) ? 2 : .newest
-    if restores, level == 2 { excluded += [.create, .drop] }
-    if leadership != .granted || focus == .elections {
-      excluded += [.lostCopy, .damage, .rebuild, .absentDisk]
-    }
-    if focus == .elections { excluded.append(.mistakenDrop) }
+    let excluded = focus.excludedFaults(of: leadership, withFormerHosts: hasFormerHosts, at: level)
     chosen.removeAll(where: excluded.contains)
     faults = chosen + [restores ? .restore : .crash]
     faultInterval = .milliseconds(random.one(of: [80, 250, 600]))
@@ -128,8 +148,8 @@ package struct LeadershipScenario: Sendable {
     keptEntries = random.one(of: [2, 16, 1_024])
     aim = Odds(perMillion: random.one(of: [0, 100_000, 400_000]))
     peerLag = .milliseconds(random.one(of: [0, 0, 10, 30]))
-    maintains = !isWide || random.happens(.percent(70))
-    timesToLive = isWide ? [1, 1, 2, 3] : [1]
+    maintains = !isWide || !ailments.isEmpty || random.happens(.percent(70))
+    timesToLive = !ailments.isEmpty ? [3] : isWide ? [1, 1, 2, 3] : [1]
     let losesCopies = leadership == .granted && focus == .copies
     hasOwnDatabase = focus != .elections && random.happens(.percent(50))
     let wideOpenings: [Opening?] =
@@ -146,6 +166,17 @@ package struct LeadershipScenario: Sendable {
       ? random.one(of: [.byHost, .byEngine]) : nil
     forcesInHaste =
       leadership == .granted && restores && !hasFormerHosts && random.happens(.percent(15))
+  }
+
+  /// Every twelfth seed has some, and those seeds take the kinds in turn.
+  private static func ailments(
+    of seed: UInt64, among voters: Int, _ random: inout SplitMix64
+  ) -> [Ailment] {
+    guard seed % 12 == 6 else { return [] }
+    let first = Ailment.allCases[Int(seed / 12 % UInt64(Ailment.allCases.count))]
+    guard voters == 5, !first.isCommon else { return [first] }
+    let other = random.one(of: Ailment.allCases.filter { !$0.isCommon })
+    return [first, random.one(of: [first, other])]
   }
 }
 

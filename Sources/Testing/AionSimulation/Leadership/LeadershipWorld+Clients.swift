@@ -12,9 +12,14 @@ final class StoreClient {
 extension LeadershipWorld {
   typealias Row = (table: TableKey, key: String)
 
+  /// At least one for each of the four shards of a run with ailments.
+  private static let keysOfAllShards = (1...10).map { "k\($0)" }
+
   /// No two tables have a key in common.
   func keys(of table: TableKey) -> [String] {
-    scenario.isWide ? ["a", "b", "c"].map { "\($0)\(table.relation)" } : ["a", "b", "c", "d"]
+    if !scenario.ailments.isEmpty { return Self.keysOfAllShards }
+    return scenario.isWide
+      ? ["a", "b", "c"].map { "\($0)\(table.relation)" } : ["a", "b", "c", "d"]
   }
 
   func rows(in catalog: ClusterSnapshot) -> [Row] {

@@ -60,7 +60,7 @@ extension LeadershipWorld {
   }
 
   /// Writes every row once a second, and compares what happens with what the status says.
-  private func watchStatus() {
+  func watchStatus() {
     var totals = ReplicationTotals(policy: rules.policy)
     var lastListed: [String: Moment] = [:]
     every(.seconds(1)) { [self] in
@@ -92,7 +92,9 @@ extension LeadershipWorld {
           request(row, isWrite: true, by: state.snapshot)
         }
         // A shard that has just got a leader needs time for its first write.
-        if now - (lastListed[row.key] ?? .start) > .seconds(4) {
+        if now - (lastListed[row.key] ?? .start)
+          > .seconds(scenario.ailments == [.overload] ? 12 : 4)
+        {
           fail("a hidden outage: \(shard) refuses writes, and is not listed as unavailable")
         }
       }
@@ -127,6 +129,7 @@ extension LeadershipWorld {
     note("healing", "")
     stopped.subtract(names)
     broken = []
+    ailing = [:]
     lastEntry = now
     if !scenario.maintains { depose() }
     var lastForce = now + .seconds(3)

@@ -60,6 +60,10 @@ extension LeadershipWorld {
       guard let process else { return }
       process.trouble = (now + span, random.happens(.percent(50)))
       act(process) { [self] in process.host.refresh(shard.key, at: instant(drift: process.drift)) }
+    case .hang: process?.hungUntil = now + span
+    case .objection: process?.objectsUntil = now + span * 4
+    case .forcedLead:
+      leader?.ask(.failOver(shard.key, to: random.one(of: shard.voters).node, by: nil)) { _ in }
     case .stranding:
       // A leader collects a tail that no other node has, and then gives up.
       let leader = shard.leader?.node ?? node

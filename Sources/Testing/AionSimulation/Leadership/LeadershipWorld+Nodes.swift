@@ -24,6 +24,10 @@ extension LeadershipWorld {
     var hello = HostRequest(heartbeat, disk: disk.id, leadership: scenario.leadership)
     if scenario.splitRefusal == .byHost { hello.splits = false }
     let process = StoreProcess(hello, disk: disk, drift: drift(), keptEntries: scenario.keptEntries)
+    if scenario.isImpatient, disk.inventory != nil {
+      process.host.stallLimit = .milliseconds(300)
+      process.host.statusLimit = .milliseconds(300)
+    }
     processes.append(process)
     note("start", address)
     for (_, copy) in disk.groups.sorted(by: { $0.key < $1.key }) { restart(copy) }
@@ -76,7 +80,7 @@ extension LeadershipWorld {
     done: @escaping (RowReply, PlacementEpoch) -> Void
   ) {
     act(process, onHost: false) { [self] in
-      guard !broken.contains(process.node) else { return }
+      guard works(shard, on: process) else { return }
       guard scenario.leadership != .reported else {
         return write(operation.key, toGroupOf: shard, on: process, done: done)
       }
@@ -90,9 +94,13 @@ extension LeadershipWorld {
   private func flush(_ process: StoreProcess) {
     let effects = process.store.takeEffects()
     process.disk.records += effects.records
-    for (address, message) in effects.messages where !broken.contains(process.node) {
-      send(from: process.node.name, to: message.to.node.name, mayRepeat: true) { [self] in
-        guard let peer = processes.first(where: { $0.address == address }) else { return }
+    for (address, message) in effects.messages where works(message.shard, on: process) {
+      guard let lag = lag(of: message) else { continue }
+      send(from: process.node.name, to: message.to.node.name, mayRepeat: true, after: lag) {
+        [self] in
+        guard let peer = processes.first(where: { $0.address == address }),
+          ailing.isEmpty || works(message.shard, on: peer)
+        else { return }
         act(peer, onHost: false) { peer.store.receive(message) }
       }
     }
@@ -109,7 +117,7 @@ extension LeadershipWorld {
       process.host.note(stored: process.store.storedReplicas() + process.disk.storedGroups)
     }
     for call in process.host.takeCalls(at: time) {
-      let span = process.hungUntil > now ? process.hungUntil - now : delay()
+      let span = process.hungUntil > now ? process.hungUntil - now : duration(of: call, on: process)
       after(span) { [self] in act(process) { [self] in perform(call, on: process) } }
     }
     if let change = process.host.takeSave(at: time) { save(change, of: process) }
@@ -135,9 +143,13 @@ extension LeadershipWorld {
   }
 
   private func perform(_ call: EngineCall, on process: StoreProcess) {
+    guard !hangs(call.shard, on: process) else {
+      return after(.seconds(1)) { [self] in act(process) { [self] in perform(call, on: process) } }
+    }
     let trouble = process.trouble.flatMap { $0.until > now && phase == .faults ? $0 : nil }
     var outcome = EngineCall.Outcome.failed("the disk is full")
-    let works = trouble?.throws != true && !broken.contains(process.node)
+    let works =
+      trouble?.throws != true && !broken.contains(process.node) && !fails(call, on: process)
     if works, scenario.leadership == .reported {
       outcome = .done(performInGroup(call, on: process))
     } else if works {
@@ -150,12 +162,14 @@ extension LeadershipWorld {
         process.store.drop(shard)
         process.assigned[shard] = nil
         process.disk.spoiled[shard] = nil
+        if ailing[process.node] == .corruptCopy, shard.shard == 0 { ailing[process.node] = nil }
       }
       flush(process)
       var status = process.store.status(of: call.shard)
       status.objection = trouble.map { _ in "it is warming up" }
       if process.disk.spoiled[call.shard] == .damaged { status.damage = "a checksum has failed" }
       if scenario.splitRefusal == .byEngine { status.splitRefusal = "it has one file" }
+      distort(&status, of: call, on: process)
       outcome = .done(status)
     }
     after(delay()) { [self, outcome] in

@@ -15,6 +15,7 @@ extension LeadershipWorld {
     case .restoreWithStaleDisk: after(.milliseconds(200), restoreWithStaleDisk)
     case .restoreAfterForce: after(.milliseconds(200), restoreAfterForce)
     case .restoreDuringPromotion: after(.seconds(2), restoreDuringPromotion)
+    case .restoreWithoutSibling: after(.milliseconds(300), restoreWithoutSibling)
     case .cutWhileVotersChange: after(.milliseconds(200), replaceVoter)
     case .lossDuringSplit, .restoreDuringSplit:
       after(.milliseconds(300)) { [self] in
@@ -112,7 +113,7 @@ extension LeadershipWorld {
     if case .beginVoters(let next) = step.action, scenario.opening == .cutWhileVotersChange {
       cutOneMajority(of: shard, becoming: next.map(\.node))
     }
-    if case .divide = step.action {
+    if case .divide = step.action, scenario.opening != .restoreWithoutSibling {
       if scenario.opening == .lossDuringSplit {
         loseCopy(of: shard)
       } else {
@@ -179,6 +180,31 @@ extension LeadershipWorld {
       for node in followers.suffix(followers.count / 2) { restart(node, after: .milliseconds(300)) }
     }
     after(.milliseconds(590)) { [self] in restoreWithoutLeadersCopy(of: shard.key) }
+  }
+
+  /// The halves of a split move to one node each. The node of the new half misses the restore.
+  private func restoreWithoutSibling() {
+    let key = shards[0].key
+    let backup = state.snapshot
+    let nodes = shards[0].voters.map(\.node)
+    let policy = PlacementPolicy(name: "single", voters: 1)
+    propose(
+      CommandBatch([
+        .setPolicy(policy), .attachPolicy(policy.name, to: .table(key.table)),
+        .changeShard(key, to: .split(at: nil)),
+      ]))
+    after(.milliseconds(200)) { [self] in
+      for shard in shards {
+        let only = ShardPlacement(
+          shard: shard.key.shard, node: nodes[shard.key == key ? 0 : 1], role: .leader)
+        propose(CommandBatch(.changeShard(shard.key, to: .placements([only]))))
+      }
+    }
+    after(.milliseconds(600)) { [self] in
+      cut("", nodes[1].name, .seconds(3), false)
+      restore(backup, after: delay())
+    }
+    after(.seconds(6), beginFaults)
   }
 
   /// A forced restore makes empty copies voters. A second restore comes before they are filled.

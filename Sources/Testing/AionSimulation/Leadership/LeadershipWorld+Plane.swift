@@ -72,9 +72,15 @@ extension LeadershipWorld {
     rules.policy.replicationFactor = scenario.voters
     rules.options.repair.repairMode = .learnerFirst
     rules.options.repair.replaceDownVoters = true
-    rules.replaceAfter = .seconds(2)
+    rules.replaceAfter = .seconds(scenario.ailments.isEmpty ? 2 : 10)
     rules.settlingTime = .milliseconds(500)
     rules.passInterval = .seconds(1)
+    if !scenario.ailments.isEmpty { rules.learnerTimeout = .seconds(30) }
+    if scenario.isImpatient {
+      rules.elections.replaceFailedAfter = .milliseconds(500)
+      rules.elections.catchUpLag = .milliseconds(250)
+      rules.elections.handOverTimeout = .seconds(1)
+    }
     if !scenario.maintains, phase != .healing { rules.maintenanceOff = "maintenance" }
     return rules
   }

@@ -47,6 +47,7 @@ package final class LeadershipWorld {
   var stopped: Set<NodeID> = []
   /// The nodes whose engines throw, and exchange no messages.
   var broken: Set<NodeID> = []
+  var ailing: [NodeID: LeadershipScenario.Ailment] = [:]
   /// The node of every disk that there has been.
   var owners: [DiskID: NodeID] = [:]
   /// The disk that has served under each placing.
@@ -92,11 +93,11 @@ package final class LeadershipWorld {
   package func run() -> LeadershipReport {
     apply(CommandBatch([.raiseFeatureLevel(to: scenario.level), .bootstrapDefault(owner: "aion")]))
     if scenario.formerHosts.perMillion == 0 { backups = [(state.snapshot, cluster)] }
-    if scenario.opening != nil { phase = .opening }
+    if scenario.opening != nil || !scenario.ailments.isEmpty { phase = .opening }
     electLeader()
     for name in names { start(name) }
     every(.milliseconds(20)) { [self] in !begin() }
-    let end = Moment.start + scenario.duration + .seconds(scenario.isWide ? 240 : 90)
+    let end = Moment.start + scenario.duration + .seconds(scenario.isWide ? 400 : 90)
     while violation == nil, !isDone, now < end, let (time, event) = events.next() {
       now = time
       event()
@@ -125,7 +126,9 @@ package final class LeadershipWorld {
     guard case .success = apply(CommandBatch(.createTable(request, placements: placements))) else {
       return false
     }
-    if scenario.isWide { for _ in 0..<2 { apply(creationOfTable(scenario.leadership)) } }
+    if scenario.isWide, scenario.ailments.isEmpty {
+      for _ in 0..<2 { apply(creationOfTable(scenario.leadership)) }
+    }
     backups.append((state.snapshot, cluster))
     for _ in 0..<3 { ask(as: StoreClient(state.snapshot)) }
     open()
@@ -133,6 +136,7 @@ package final class LeadershipWorld {
   }
 
   func beginFaults() {
+    guard scenario.ailments.isEmpty else { return fallIll() }
     phase = .faults
     injectFaults()
     after(scenario.duration, scenario.isWide ? standStill : heal)
@@ -173,12 +177,15 @@ package final class LeadershipWorld {
       : .microseconds(100 + random.below(1_500))
   }
 
-  func send(from: String, to: String, mayRepeat: Bool = false, _ arrival: @escaping () -> Void) {
+  func send(
+    from: String, to: String, mayRepeat: Bool = false, after wait: Span = .zero,
+    _ arrival: @escaping () -> Void
+  ) {
     let isCut = [.opening, .faults].contains(phase) && cuts[[from, to]] ?? now > now
     if isCut || phase == .faults && random.happens(scenario.loss) { return }
     let isBetweenNodes = phase == .faults && !from.isEmpty && !to.isEmpty
     let lag = isBetweenNodes ? random.span(around: scenario.peerLag).microseconds : 0
-    after(.microseconds(delay().microseconds + lag), arrival)
+    after(.microseconds(delay().microseconds + lag + wait.microseconds), arrival)
     if mayRepeat, phase == .faults, random.happens(scenario.loss) { after(delay() * 20, arrival) }
   }
 

@@ -60,6 +60,10 @@ final class StoreProcess {
   var wake: Moment?
   /// Until then its engine throws, or declines to lead.
   var trouble: (until: Moment, throws: Bool)?
+  /// Until then its engine declines to lead, although it works.
+  var objectsUntil = Moment.start
+  /// The position at which each assignment was taken.
+  var taken: [ShardKey: ReplicaPosition] = [:]
   var assigned: [ShardKey: ShardAssignment] = [:]
   var waiting: [UInt64: (shard: ShardKey, done: (RowReply, PlacementEpoch) -> Void)] = [:]
   /// With recorded leadership, in place of the host.
@@ -83,6 +87,10 @@ extension HostRequest {
   var ofFormerHost: HostRequest {
     var request = self
     request.inventory = nil
+    for place in reports.indices {
+      request.reports[place].stall = nil
+      request.reports[place].behind = []
+    }
     request.stored = stored?.map {
       HeldCopy(shard: $0.shard, position: $0.position, start: $0.start)
     }

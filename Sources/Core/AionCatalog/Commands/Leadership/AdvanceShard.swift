@@ -124,6 +124,8 @@ private struct ShardSteps {
       record.stage = .revoked(to: node)
       if returns { record.home = record.home ?? leader }
       return isServing && shard.voters.contains { $0.node == node }
+    case .feed(let node, let process, let target):
+      return isGranted && state.hostProcess(of: node) == process && feed(target, from: node)
     case .beginVoters(let next):
       record.stage = .changingVoters(next)
       return isServing
@@ -195,6 +197,12 @@ private struct ShardSteps {
       }
     }
     return true
+  }
+
+  private mutating func feed(_ target: NodeID, from node: NodeID) -> Bool {
+    guard record.seal != nil, target != node, grant(to: node, alone: false) else { return false }
+    record.stage = .revoked(to: target)
+    return shard.voters.contains { $0.node == target }
   }
 
   private mutating func reopen(without doubtful: [NodeID]) -> Bool {

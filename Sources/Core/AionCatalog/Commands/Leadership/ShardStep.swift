@@ -46,6 +46,8 @@ public struct ShardStep: Hashable, Sendable, CustomStringConvertible {
     case settle
     /// Removes the learners of a reported shard for which its wish has no place.
     case dropLearners
+    /// A grant that is revoked from the start: the node only brings `target` up to date.
+    case feed(NodeID, process: Registration, target: NodeID)
   }
 
   package init(_ action: Action, of shard: ShardKey, at revision: LogIndex) {
@@ -76,6 +78,7 @@ public struct ShardStep: Hashable, Sendable, CustomStringConvertible {
       "grant \(shard) to \(node) at \(floor), with the voters \(voters.listed)"
     case .settle: "trust the voters of \(shard)"
     case .dropLearners: "remove the learners that \(shard) does not need"
+    case .feed(let node, _, let target): "have \(node) feed \(shard) to \(target)"
     }
   }
 
@@ -85,6 +88,7 @@ public struct ShardStep: Hashable, Sendable, CustomStringConvertible {
     case .grant(let node, _, _), .revoke(let node, _), .aim(let node, _), .suspect(let node),
       .renew(let node):
       [node]
+    case .feed(let node, _, let target): [node, target]
     case .beginVoters(let next): next.map(\.node)
     case .elected(_, let nodes, _), .recover(let nodes), .reopen(let nodes),
       .regroup(_, _, let nodes, _):
@@ -139,6 +143,9 @@ extension ShardStep {
       writer.nodes(12, voters)
     case .settle: head(16)
     case .dropLearners: head(17)
+    case .feed(let node, let process, let target):
+      head(18, node, false, process.rawValue)
+      writer.nodes(12, [target])
     }
   }
 
@@ -167,6 +174,8 @@ extension ShardStep {
           floor: try message.position(11) ?? .zero)
       case 16: .settle
       case 17: .dropLearners
+      case 18:
+        .feed(try message.node(6), process: Registration(number), target: try message.node(12))
       default: throw message.reader.missing(5)
       }
     self.init(action, of: try ShardKey(message), at: LogIndex(try message.number(4)))
@@ -194,6 +203,7 @@ extension ShardStep.Action {
     case .regroup: "regroup"
     case .settle: "settle"
     case .dropLearners: "dropLearners"
+    case .feed: "feed"
     }
   }
 
@@ -202,13 +212,15 @@ extension ShardStep.Action {
     case .seal, .grant, .revoke, .beginVoters, .commitVoters, .divide, .finishSplit, .aim, .cancel,
       .elected, .recover:
       2
-    case .suspect, .renew, .reopen, .regroup, .settle, .dropLearners: .keepsCopies
+    case .suspect, .renew, .reopen, .regroup, .settle, .dropLearners, .feed: .keepsCopies
     }
   }
 
   var newLeader: NodeID? {
     switch self {
-    case .grant(let node, _, _), .elected(let node, _, _), .regroup(let node, _, _, _): node
+    case .grant(let node, _, _), .elected(let node, _, _), .regroup(let node, _, _, _),
+      .feed(let node, _, _):
+      node
     case .seal, .revoke, .beginVoters, .commitVoters, .divide, .finishSplit, .aim, .cancel,
       .recover, .suspect, .renew, .reopen, .settle, .dropLearners:
       nil

@@ -1,0 +1,89 @@
+import AionCatalog
+import AionModel
+
+// Which of the replicas that are far enough should lead. Safety depends on none of these choices.
+extension ShardJudgement {
+  /// The voters that have answered the present revision, and do not decline.
+  var willingVoters: [ShardReplica] {
+    shard.voters.filter {
+      position(of: $0) != nil && isWilling($0.node) && shard.present.contains($0)
+    }
+  }
+
+  /// The favourite; else, of the willing ones that have given the least trouble, the furthest.
+  func preferred(among replicas: [ShardReplica]) -> [NodeID] {
+    let willing = replicas.filter { isWilling($0.node) && shard.present.contains($0) }
+    if let favourite, willing.contains(where: { $0.node == favourite }) { return [favourite] }
+    let rested = willing.map(\.node).filter {
+      history?.failures[$0].map { now - $0.time >= $0.pause } ?? true
+    }
+    let trusted = leastDoubted(among: rested)
+    let best = willing.filter { trusted.contains($0.node) }
+    let furthest = best.compactMap(position).max()
+    return best.filter { position(of: $0) == furthest }.map(\.node)
+  }
+
+  /// Nodes that have failed as the shard's leader come last, the latest at the very end.
+  func leastDoubted(among nodes: [NodeID]) -> [NodeID] {
+    guard let least = nodes.map(doubt).min(by: <) else { return [] }
+    return nodes.filter { doubt(of: $0) == least }
+  }
+
+  private func doubt(of node: NodeID) -> (recency: Duration, instability: Int) {
+    let recency = history?.failures[node].map { max(.zero, LeaderHistory.memory - (now - $0.time)) }
+    return (recency ?? .zero, elector.isUnstable(node, at: now) ? 1 : 0)
+  }
+
+  /// An operator's choice, or the old leader if it was only silent together with the others.
+  private var favourite: NodeID? {
+    tracked.wishedLeader
+      ?? (commonReturn != nil && history?.failures[leader.node] == nil ? leader.node : nil)
+  }
+
+  /// When the last follower came back, if a majority needs some that were silent since the seal.
+  private var commonReturn: Elector.Instant? {
+    let returns = willingVoters.filter { $0 != leader }.compactMap { voter in
+      elector.process(of: voter.node).flatMap {
+        $0.hasResumed && now - $0.since <= age ? $0.since : nil
+      }
+    }
+    return returns.max()
+  }
+
+  /// The voters whose reports are worth a moment, because they may allow a better leader.
+  func awaitedLeaders(before nodes: [NodeID]) -> [NodeID] {
+    if let favourite, nodes == [favourite] { return [] }
+    let silent = shard.voters.filter { report(of: $0) == nil }
+    if favourite == leader.node, silent.contains(leader), let commonReturn,
+      now - commonReturn < Limit.betterLeader
+    {
+      return [leader.node]
+    }
+    guard age < Limit.betterLeader else { return [] }
+    let coming = silent.filter(answers).map(\.node)
+    // One more report may also lower the position that a leader needs.
+    guard let chosen = nodes.first, tracked.wishedLeader == nil else { return coming }
+    let others = coming + willingVoters.map(\.node)
+    return others.contains { doubt(of: $0) < doubt(of: chosen) } ? coming : []
+  }
+
+  /// All replicas that are far enough decline. One of them gets the shard, to pass it on.
+  func feeding(from replicas: [ShardReplica], alone: Bool) -> ShardStep.Action? {
+    guard state.keepsCopies, !replicas.contains(where: { isWilling($0.node) }),
+      let source = replicas.first(where: {
+        shard.present.contains($0) && reporter(on: $0.node) != nil
+      }),
+      history?.failures[source.node].map({ now - $0.time >= $0.pause }) ?? true,
+      let process = reporter(on: source.node), let floor = position(of: source)
+    else { return nil }
+    guard alone else {
+      return leastDoubted(among: willingVoters.map(\.node)).first.map {
+        .feed(source.node, process: process, target: $0)
+      }
+    }
+    // The voters must be settled first. The source then declines, and the next seal has it feed.
+    let voters = newVoters(under: source.node)
+    return voters.contains(where: isWilling)
+      ? .regroup(source.node, process: process, voters: voters, floor: floor) : nil
+  }
+}

@@ -1,0 +1,53 @@
+import AionModel
+
+/// The leaders that one shard has lost to sickness. It keeps the shard from passing between them.
+struct LeaderHistory: Sendable {
+  typealias Instant = Elector.Instant
+
+  struct Failure: Sendable {
+    let time: Instant
+    /// How long the node is not granted the shard again, even if no other can be.
+    let pause: Duration
+  }
+
+  /// It is forgotten after so long without trouble.
+  static let memory = Duration.seconds(600)
+
+  private(set) var failures: [NodeID: Failure] = [:]
+  var lastTrouble: Instant
+  private var stalls = 0
+  /// The position of a leader whose stall was unproven, until the next grant.
+  private(set) var unproven: ReplicaPosition?
+  /// The unproven stalls at which a majority had all entries.
+  private var refuted = 0
+
+  init(at now: Instant) { lastTrouble = now }
+
+  mutating func noteFailure(of node: NodeID, at now: Instant) {
+    let before = failures[node].flatMap { now - $0.time < $0.pause + .seconds(10) ? $0.pause : nil }
+    let pause = min(max((before ?? .zero) * 2, .seconds(1)), .seconds(30))
+    failures[node] = Failure(time: now, pause: pause)
+    lastTrouble = now
+  }
+
+  mutating func noteStall(of node: NodeID, unprovenAt position: ReplicaPosition?, at now: Instant) {
+    failures[node] = Failure(time: now, pause: .zero)
+    stalls += 1
+    unproven = position
+    lastTrouble = now
+  }
+
+  mutating func noteGrant(refutesStall: Bool) {
+    if unproven.take() != nil, refutesStall { refuted += 1 }
+  }
+
+  /// How long a stall must have been reported before the next failover. Once a majority of the
+  /// voters has stalled as leaders, another leader is unlikely to help.
+  func patience(among voters: Int) -> Duration {
+    let excess = stalls - voters / 2 - 1
+    return excess < 0 ? .zero : .seconds(15 << (2 * min(excess, 6)))
+  }
+
+  /// False once the engine has shown that it does not keep `acknowledged` current.
+  func believesUnprovenStalls(among voters: Int) -> Bool { refuted <= voters / 2 }
+}
