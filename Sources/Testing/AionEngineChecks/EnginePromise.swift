@@ -17,8 +17,8 @@ public enum EnginePromise: String, Sendable, CaseIterable, CustomStringConvertib
 
   public var description: String { rawValue }
 
-  /// Runs engines under real hosts and a real member in this process, and provokes the situation in
-  /// which the promise matters. It takes some seconds, and uses loopback and a temporary directory.
+  /// Runs engines under real hosts and a real member in this process, and provokes the situations
+  /// in which the promise matters. It takes some seconds, on loopback and in a temporary folder.
   ///
   /// - Parameter patience: How long a step may take. A refusal is awaited for half a second.
   /// - Throws: ``BrokenPromise``; the errors of `start` and of the control plane.
@@ -28,6 +28,9 @@ public enum EnginePromise: String, Sendable, CaseIterable, CustomStringConvertib
       for key in keys { try await trial.write("first", forKey: key) }
       try await provoke(in: trial)
       for key in keys { try await trial.expect("first", forKey: key) }
+    }
+    for story in EngineStory.allCases where story.promise == self {
+      try await story.check(within: patience, start: start)
     }
   }
 

@@ -31,14 +31,7 @@ final class Trial: Sendable {
     of promise: EnginePromise, patience: Duration, start: @escaping EnginePromise.Start,
     _ body: @Sendable (Trial) async throws -> Void
   ) async throws {
-    let folder = FileManager.default.temporaryDirectory.appending(path: "aion-check-\(UUID())").path
-    try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
-    defer { try? FileManager.default.removeItem(atPath: folder) }
-    let configuration = ServerConfiguration(
-      directory: "\(folder)/member", name: "member", listen: Address(host: "127.0.0.1", port: 0))
-    var logger = Logger(label: "aion")
-    logger.logLevel = .error
-    try await withMemberServer(configuration, logger: logger) { server in
+    try await withMember { server, folder in
       let trial = Trial(promise, patience, start, folder, server)
       try await withCleanup {
         try await trial.begin()
@@ -47,6 +40,23 @@ final class Trial: Sendable {
         await trial.stopAll()
       }
     }
+  }
+
+  /// Runs a member in a temporary folder, which also has room for the nodes.
+  static func withMember(
+    servingHTTP: Bool = false,
+    _ body: @Sendable (MemberServer, _ folder: String) async throws -> Void
+  ) async throws {
+    let folder = FileManager.default.temporaryDirectory.appending(path: "aion-check-\(UUID())").path
+    try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
+    defer { try? FileManager.default.removeItem(atPath: folder) }
+    let loopback = Address(host: "127.0.0.1", port: 0)
+    var configuration = ServerConfiguration(
+      directory: "\(folder)/member", name: "member", listen: loopback)
+    if servingHTTP { configuration.api = loopback }
+    var logger = Logger(label: "aion")
+    logger.logLevel = .error
+    try await withMemberServer(configuration, logger: logger) { try await body($0, folder) }
   }
 
   var nodes: [TrialNode] { running.withLock { $0 } }
@@ -179,7 +189,7 @@ extension Trial {
   }
 
   /// Nil after an error. An engine that ignores the cancellation is not waited for.
-  private static func answer<Answer: Sendable>(
+  static func answer<Answer: Sendable>(
     within limit: Duration, _ request: @escaping @Sendable () async throws -> Answer
   ) async -> Answer? {
     let asking = Task { try await request() }

@@ -28,6 +28,7 @@ final class TrialNode: ShardEngine {
     var configuration = ShardHost.Configuration(
       node: name, address: engine.address, directory: directory)
     configuration.timeToLive = timeToLive
+    configuration.stallLimit = nil
     let host = try await ShardHost.start(configuration, engine: self, on: plane)
     state.withLock { $0.host = host }
     await engine.attach(host)

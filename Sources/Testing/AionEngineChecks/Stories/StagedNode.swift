@@ -1,0 +1,46 @@
+package import AionServer
+
+/// A host with its engine, in this process or as a program. The functions are those of
+/// `CheckedEngine`.
+package protocol StagedNode: Sendable {
+  typealias Launch =
+    @Sendable (ShardHost.Configuration, MemberServer) async throws -> any StagedNode
+
+  func write(_ value: String, forKey key: String, in shard: ShardKey) async throws
+  func read(key: String, in shard: ShardKey) async throws -> String?
+  func setCutOff(_ isCutOff: Bool) async throws
+  func close() async
+}
+
+struct HostedEngine: StagedNode {
+  private let engine: any CheckedEngine
+  private let host: ShardHost
+
+  init(
+    _ engine: any CheckedEngine, _ configuration: ShardHost.Configuration,
+    on plane: RemoteControlPlane
+  ) async throws {
+    var configuration = configuration
+    configuration.address = engine.address
+    self.engine = engine
+    do { host = try await ShardHost.start(configuration, engine: engine, on: plane) } catch {
+      await engine.close()
+      throw error
+    }
+    await engine.attach(host)
+  }
+
+  func write(_ value: String, forKey key: String, in shard: ShardKey) async throws {
+    try await engine.write(value, forKey: key, in: shard)
+  }
+
+  func read(key: String, in shard: ShardKey) async throws -> String? {
+    try await engine.read(key: key, in: shard)
+  }
+  func setCutOff(_ isCutOff: Bool) async { await engine.setCutOff(isCutOff) }
+
+  func close() async {
+    await host.stop(within: .zero)
+    await engine.close()
+  }
+}
