@@ -227,8 +227,7 @@ let examples: [Target] = [
     name: "sharded-store",
     dependencies: [
       "AionRPC", "AionServer", "AionOutput", "ClusterRig", "StoreRig", "StoreEngine",
-      "StoreService", "aiond",
-      argumentParser,
+      "StoreService", "AionEngineChecks", "aiond", argumentParser,
     ], swiftSettings: driver),
   .target(
     name: "PostgresCapture", dependencies: ["AionText", "AionCluster"], swiftSettings: driver),

@@ -151,9 +151,12 @@ package final class StoreCluster {
     }
   }
 
-  func setCutOff(_ node: NodeID, _ isCutOff: Bool) {
-    try? processes[node]?.input.write(contentsOf: Data((isCutOff ? "cut\n" : "join\n").utf8))
+  /// Writes a line to the node's standard input, such as "cut".
+  package func tell(_ node: NodeID, _ line: String) {
+    try? processes[node]?.input.write(contentsOf: Data("\(line)\n".utf8))
   }
+
+  package func processID(of node: NodeID) -> Int32? { processes[node]?.process.processIdentifier }
 
   func stop(_ node: NodeID) async throws {
     try await retry { try await plane.reserveStop(of: [node]) }

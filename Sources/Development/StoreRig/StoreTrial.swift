@@ -173,7 +173,15 @@ package struct StoreTrial {
     }
   }
 
-  /// Kills, pauses or cuts off a node, or a member of `rig`, and ends that again.
+  /// Some last long enough for a failover, and a few for the replacement of replicas.
+  private func sicken(_ node: NodeID, using random: inout SplitMix64) async throws {
+    let lines = ["cut", "hang", "hang 0", "fail", "slow 1500"]
+    store.tell(node, lines[Int(random.next() % UInt64(lines.count))])
+    try await Task.sleep(for: .seconds(random.next().isMultiple(of: 16) ? 45 : 5))
+    store.tell(node, "heal\njoin")
+  }
+
+  /// Kills, pauses, cuts off or sickens a node, or a member of `rig`, and ends that again.
   package func injectOne(alsoInto rig: ClusterRig?, using random: inout SplitMix64) async throws {
     let node = store.names[Int(random.next() % UInt64(store.names.count))]
     let member = rig?.numbers[Int(random.next() % 3)] ?? 0
@@ -191,9 +199,13 @@ package struct StoreTrial {
       try await last()
       store.signal(node, SIGCONT)
     case 4, 5:
-      store.setCutOff(node, true)
+      guard store.isForeign || random.next().isMultiple(of: 2) else {
+        try await sicken(node, using: &random)
+        break
+      }
+      store.tell(node, "cut")
       try await last()
-      store.setCutOff(node, false)
+      store.tell(node, "join")
     case 6: try rig?.restart(member)
     default:
       try rig?.pause(member)

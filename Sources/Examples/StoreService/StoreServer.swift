@@ -29,6 +29,7 @@ public struct StoreServer: Sendable {
     }
     var configuration = configuration
     configuration.address = "\(Address(host: address.host, port: listener.localAddress?.port ?? 0))"
+    configuration.statusLimit = configuration.statusLimit ?? .seconds(3)
     let engine = Engine(loop: loop, runner: runner)
     let host = try await ShardHost.start(configuration, engine: engine, on: plane)
     loop.execute { runner.value.host = host }
@@ -39,6 +40,33 @@ public struct StoreServer: Sendable {
   public func setCutOff(_ isCutOff: Bool) {
     engine.loop.execute { engine.runner.value.isCutOff = isCutOff }
   }
+
+  /// Has syncs and answers wait for ever, as on a disk that hangs; or only those of one shard.
+  public func hang(only shard: ShardID? = nil) {
+    change { $0.isHung = { shard ?? $0.shard == $0.shard } }
+  }
+
+  /// Has all calls of the engine throw.
+  public func fail() { change { $0.hasFailed = true } }
+
+  /// Has each sync take so much longer.
+  public func slowDown(by time: Duration) { change { $0.slowness = time } }
+
+  /// Ends these three faults.
+  public func heal() { change { $0 = Sickness() } }
+
+  private func change(_ edit: @escaping @Sendable (inout Sickness) -> Void) {
+    engine.loop.execute { edit(&engine.runner.value.sickness) }
+  }
+}
+
+/// Faults of a node that stays alive, to try.
+private struct Sickness {
+  struct Failure: Error {}
+
+  var isHung: (ShardKey) -> Bool = { _ in false }
+  var hasFailed = false
+  var slowness = Duration.zero
 }
 
 /// All that the control plane needs of the store.
@@ -49,26 +77,31 @@ private struct Engine: ShardEngine {
   func replicas() async throws -> [StoredReplica] { try await synced { $0.storedReplicas() } }
 
   func assign(_ assignment: ShardAssignment) async throws -> ShardStatus {
-    try await synced { node in
+    try await synced(for: assignment.shard) { node in
       node.assign(assignment)
       return node.status(of: assignment.shard)
     }
   }
 
   func status(of shard: ShardKey) async throws -> ShardStatus {
-    try await synced { $0.status(of: shard) }
+    try await synced(for: shard) { $0.status(of: shard) }
   }
 
-  func drop(_ shard: ShardKey) async throws { try await synced { $0.drop(shard) } }
+  func drop(_ shard: ShardKey) async throws { try await synced(for: shard) { $0.drop(shard) } }
 
   /// Returns once everything that the answer rests on is on disk.
   private func synced<Answer: Sendable>(
-    _ body: @escaping @Sendable (inout StoreNode) -> Answer
+    for shard: ShardKey? = nil, _ body: @escaping @Sendable (inout StoreNode) -> Answer
   ) async throws -> Answer {
-    await withCheckedContinuation { continuation in
+    try await withCheckedThrowingContinuation { continuation in
       loop.execute {
-        let answer = runner.value.change(body)
-        runner.value.afterSync.append { continuation.resume(returning: answer) }
+        runner.value.unlessHung(shard) {
+          if runner.value.sickness.hasFailed {
+            return continuation.resume(throwing: Sickness.Failure())
+          }
+          let answer = runner.value.change(body)
+          runner.value.afterSync.append { continuation.resume(returning: answer) }
+        }
       }
     }
   }
@@ -78,6 +111,8 @@ private struct Engine: ShardEngine {
 private final class StoreRunner {
   var host: ShardHost?
   var isCutOff = false
+  var sickness = Sickness() { didSet { for call in exchange(&hungCalls, with: []) { call() } } }
+  private var hungCalls: [() -> Void] = []
   var afterSync: [() -> Void] = []
   private var node: StoreNode
   private var journal: Journal
@@ -101,11 +136,21 @@ private final class StoreRunner {
     return input(&node)
   }
 
+  func unlessHung(_ shard: ShardKey?, _ call: @escaping () -> Void) {
+    guard let shard, sickness.isHung(shard) else { return call() }
+    hungCalls.append { self.unlessHung(shard, call) }
+  }
+
+  private func works(_ shard: ShardKey) -> Bool { !sickness.hasFailed && !sickness.isHung(shard) }
+
   func receive(_ packet: Packet, on channel: any Channel) {
     switch packet {
     case .peers(let messages):
-      for message in messages where !isCutOff { change { $0.receive(message) } }
+      for message in messages where !isCutOff && works(message.shard) {
+        change { $0.receive(message) }
+      }
     case .request(let id, let shard, let operation):
+      guard works(shard) else { return }
       requests += 1
       clients[requests] = (id, channel)
       change { [host, requests] node in
@@ -120,6 +165,9 @@ private final class StoreRunner {
   private func flush() {
     isFlushDue = false
     let effects = node.takeEffects()
+    if sickness.slowness > .zero, !effects.records.isEmpty {
+      Thread.sleep(forTimeInterval: sickness.slowness / .seconds(1))
+    }
     do {
       // Nothing is written before the host has locked the directory, and has called.
       if journal.isLong, !effects.records.isEmpty {

@@ -23,7 +23,8 @@ struct ShardedStore: AsyncParsableCommand {
       Exits with 1 if a write is lost, a read is stale, or a step fails. It then says what each \
       shard waits for, and keeps the files.
       """,
-    subcommands: [RunCommand.self, NodeCommand.self], defaultSubcommand: RunCommand.self)
+    subcommands: [RunCommand.self, NodeCommand.self, CheckCommand.self],
+    defaultSubcommand: RunCommand.self)
 
   static func main() async {
     StandardStreams.prepare()
@@ -109,7 +110,10 @@ struct RunCommand: AsyncParsableCommand {
 struct NodeCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "node", abstract: "Run one node until standard input ends.",
-    discussion: "The lines cut and join begin and end a partition from the other nodes.")
+    discussion: """
+      The lines cut and join begin and end a partition from the other nodes. The lines hang, hang \
+      SHARD-NUMBER, fail and slow MILLISECONDS make its engine sick, until the line heal.
+      """)
 
   @Option(help: "The node's name.") var name: String
   @Option(help: "An existing directory for its data.") var directory: String
@@ -150,7 +154,17 @@ struct NodeCommand: AsyncParsableCommand {
       guard let end = await node.host.untilEnded() else { return }
       Self.exit(withError: StoreFailure("node \(name) has ended: \(end)"))
     }
-    for await line in inputLines() { node.setCutOff(line == "cut") }
+    for await line in inputLines() {
+      let words = line.split(separator: " ")
+      let number = words.dropFirst().first.flatMap { UInt32($0) }
+      switch words.first {
+      case "hang": node.hang(only: number.map { ShardID($0) })
+      case "fail": node.fail()
+      case "slow": node.slowDown(by: .milliseconds(number ?? 1_000))
+      case "heal": node.heal()
+      default: node.setCutOff(line == "cut")
+      }
+    }
     await node.host.stop()
     // Requests that are on their way get a refusal, and not a broken connection.
     try? await Task.sleep(for: .milliseconds(100))

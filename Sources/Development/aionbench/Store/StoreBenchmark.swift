@@ -18,6 +18,8 @@ struct StoreBenchmark: AsyncParsableCommand {
   @Option(help: "The number of shards, each with three voters.") var shards = 2_000
   @Option(help: "The time to live of a node, in seconds.") var ttl = 2
   @Option(help: "The number of hand-overs.") var handOvers = 200
+  @Option(help: "Measure only this, and without etcd.")
+  var only: StoreTrial.Case?
 
   func validate() throws {
     guard (3...64).contains(nodes), (1...16_000).contains(shards), (1...60).contains(ttl),
@@ -35,6 +37,7 @@ struct StoreBenchmark: AsyncParsableCommand {
     let folder = "\(FileManager.default.temporaryDirectory.path)/aionbench-store-\(getpid())"
     defer { try? FileManager.default.removeItem(atPath: folder) }
     try await measureStore(on: program, in: folder)
+    guard only == nil else { return }
     StandardOutput.print("\(handOvers) of etcd's move-leader: \(try moveEtcd(in: folder).summary)")
   }
 
@@ -47,7 +50,11 @@ struct StoreBenchmark: AsyncParsableCommand {
       rig, folder: folder, nodes: nodes, shards: shards, timeToLive: ttl)
     defer { store.close() }
     let trial = StoreTrial(store: store)
-    let outcome = try await trial.underLoad { try await trial.measure(handOvers: handOvers) }
+    if only == .idle { return try await trial.measure(.idle) }
+    let outcome = try await trial.underLoad {
+      guard let only else { return try await trial.measure(handOvers: handOvers) }
+      try await trial.measure(only)
+    }
     StandardOutput.print("\(outcome)")
   }
 

@@ -51,18 +51,14 @@ extension StoreTrial {
     StandardOutput.print("\(handOvers) hand-overs: \(pauses.summary); \(failed) without an answer")
   }
 
-  private func write(to shards: [ShardKey], by client: StoreClient) async throws {
+  func write(to shards: [ShardKey], by client: StoreClient) async throws {
     let keys = try keys(in: shards)
     try await withThrowingTaskGroup(of: Void.self) { group in
       for (place, key) in keys.enumerated() {
         if place >= 64 { try await group.next() }
         // Putting the same value twice does no harm.
         group.addTask {
-          while true {
-            do { return _ = try await client.perform(.put(key, "x")) } catch is StoreClient
-              .OutcomeUnknown
-            {}
-          }
+          _ = try await client.perform(.put(key, "x"), mayRepeat: true)
         }
       }
       try await group.waitForAll()
@@ -70,7 +66,7 @@ extension StoreTrial {
   }
 
   /// One key of each shard.
-  private func keys(in shards: [ShardKey]) throws -> [String] {
+  func keys(in shards: [ShardKey]) throws -> [String] {
     let state = store.catalog.snapshot()
     var (open, keys, number) = (Set(shards), [String](), 0)
     while !open.isEmpty {

@@ -1,0 +1,90 @@
+import AionEngineChecks
+import ClusterRig
+import Foundation
+import StoreRig
+import Synchronization
+
+/// A node in any language, which is asked by lines on its standard input.
+final class NodeProgram: StagedNode {
+  private struct Requests {
+    var last = 0
+    var waiting: [String: AsyncStream<[String]>.Continuation] = [:]
+    var unread: [UInt8] = []
+  }
+
+  private let process = Process()
+  private let input = Pipe()
+  private let requests = Mutex(Requests())
+
+  init(_ program: String, _ settings: ShardHost.Configuration, api: Address?) throws {
+    let output = Pipe()
+    process.executableURL = URL(fileURLWithPath: program)
+    process.arguments = [
+      "--name", settings.node.name, "--directory", settings.directory,
+      "--api", api?.description ?? "", "--ttl", "\(settings.timeToLive.components.seconds)",
+    ]
+    process.standardInput = input
+    process.standardOutput = output
+    _ = fcntl(input.fileHandleForWriting.fileDescriptor, F_SETFD, FD_CLOEXEC)
+    do { try process.run() } catch {
+      throw StoreFailure("\(program) cannot be started: \(error.localizedDescription)")
+    }
+    RigInterruption.kill(process)
+    Thread.detachNewThread { [self] in
+      while case let bytes = output.fileHandleForReading.availableData, !bytes.isEmpty {
+        take(bytes)
+      }
+    }
+  }
+
+  func write(_ value: String, forKey key: String, in shard: ShardKey) async throws {
+    _ = try await ask("put \(shard) \(key) \(value)")
+  }
+
+  func read(key: String, in shard: ShardKey) async throws -> String? {
+    try await ask("get \(shard) \(key)")
+  }
+
+  func setCutOff(_ isCutOff: Bool) async throws {
+    let word = isCutOff ? "cut" : "join"
+    let isDone = await FirstOf.wait(atMost: .seconds(20)) { (try? await [self.ask(word)]) != nil }
+    guard isDone == true else {
+      throw StoreFailure("the program does not answer '\(word)' with ok")
+    }
+  }
+
+  func close() async {
+    if process.isRunning { kill(process.processIdentifier, SIGKILL) }
+    try? input.fileHandleForWriting.close()
+    while process.isRunning, (try? await Task.sleep(for: .milliseconds(5))) != nil {}
+  }
+
+  /// Returns the word after "ok".
+  private func ask(_ line: String) async throws -> String? {
+    let answers = AsyncStream<[String]>.makeStream()
+    let number = requests.withLock { requests in
+      requests.last += 1
+      requests.waiting["\(requests.last)"] = answers.continuation
+      return requests.last
+    }
+    try input.fileHandleForWriting.write(contentsOf: Data("\(number) \(line)\n".utf8))
+    for await words in answers.stream where words.first == "ok" { return words.dropFirst().first }
+    throw StoreFailure("'\(line)' was not done")
+  }
+
+  /// Lines that begin with no request's number are ignored.
+  private func take(_ bytes: Data) {
+    requests.withLock { requests in
+      requests.unread += bytes
+      while let end = requests.unread.firstIndex(of: UInt8(ascii: "\n")) {
+        let words = String(decoding: requests.unread[..<end], as: UTF8.self).split(
+          whereSeparator: \.isWhitespace
+        ).map(String.init)
+        requests.unread.removeSubrange(...end)
+        let answer = requests.waiting.removeValue(forKey: words.first ?? "")
+        answer?.yield(Array(words.dropFirst()))
+        answer?.finish()
+      }
+    }
+  }
+}
