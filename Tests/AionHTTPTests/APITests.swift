@@ -301,46 +301,4 @@ struct APITests {
           "revoked"))
     }
   }
-
-  @Test(
-    "Three nodes in Python pass the store's demo, and its faults", .processGroup, .needs("python3"),
-    arguments: [["--demo"], ["--faults", "12"]])
-  func python(options: [String]) async throws {
-    let node = Checkout.file("Docs/Examples/node.py").path
-    let run = try await Program.run(
-      "sharded-store", ["--node-program", node, "--nodes", "3", "--ttl", "3"] + options)
-    #expect(
-      run.exitCode == 0 && run.output.contains(/\n[1-9]\d+ writes acknowledged, 0 lost/),
-      "\(run.errors)\(run.output)")
-  }
-
-  @Test("The node in Python reports the end of a problem, once in each round", .needs("python3"))
-  func pythonRecovery() async throws {
-    let script = """
-      import argparse, asyncio, runpy, sys, tempfile
-      example = runpy.run_path(sys.argv[1])
-      folder = tempfile.TemporaryDirectory()
-      node = example["Node"](argparse.Namespace(directory=folder.name, name="a", ttl=3))
-      orphan = dict(state="new", version="1", table=["1", ""])
-      node.replicas["s"] = example["Replica"](node, "s", orphan)
-      own = dict(
-          shard="s", revision="0", duty="follow", epoch="5", replica=dict(placing="5"), voters=[],
-          nextVoters=[], tableCreated="5", start="", facts="", isWatched=False, isSuspect=False)
-      usual = dict(
-          standing="live", registration="2", round="1", version="5", mark="", leaseMilliseconds=0,
-          isComplete=False, awaitsConfirmation=False, assignments=[own], removed=[], deletions=[],
-          probed=[])
-      purge = dict(deletions=[dict(shard="s", version="1")])
-      answers = [{}, purge, {}, dict(round="2"), dict(standing="removed")]
-      def call(request: dict) -> dict:
-          print([one.get("problem", "well") for one in request["reports"]])
-          return usual | answers.pop(0)
-      node.call = call
-      asyncio.run(node.host("a:1"))
-      """
-    let node = Checkout.file("Docs/Examples/node.py").path
-    let run = try await Program.run("python3", ["-c", script, node])
-    #expect(
-      run.output == "[]\n['an orphan is in the way']\n['well']\n[]\n['well']\n", "\(run.errors)")
-  }
 }

@@ -1,0 +1,521 @@
+"""A host for an engine with granted leadership, on the HTTP interface. Copy it as it is.
+
+It follows Docs/Building/AnyLanguage.md, and needs Python 3.11 on Linux. It has a thread and an
+event loop of its own, so its heartbeats go on whatever the engine does.
+"""
+
+import asyncio
+import concurrent.futures
+import contextlib
+import http.client
+import json
+import os
+import random
+import threading
+import time
+import urllib.error
+import urllib.request
+from collections.abc import Awaitable, Callable, Coroutine
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Any, Protocol, TypeVar
+
+Json = dict[str, Any]
+Position = tuple[int, int]  # the epoch and the offset of an entry
+T = TypeVar("T")
+ZERO: Position = (0, 0)
+
+
+@dataclass
+class Status:
+    """The state of a replica, as ShardStatus in Swift."""
+
+    position: Position
+    acknowledged: Position = ZERO  # of a leader; it must be current
+    followers: dict[str, Position] = field(default_factory=dict)  # of a leader, by node
+    objection: str | None = None
+    damage: str | None = None
+    split_refusal: str | None = None
+
+
+class Engine(Protocol):
+    """As ShardEngine in Swift. The calls run on the event loop that awaits Host.run."""
+
+    async def replicas(self) -> dict[str, Status]: ...
+    async def assign(self, assignment: Json) -> Status: ...
+    async def status(self, shard: str) -> Status: ...
+    async def drop(self, shard: str) -> None: ...
+
+
+@dataclass
+class Settings:
+    """As ShardHost.Configuration in Swift. Times are in seconds."""
+
+    name: str
+    directory: Path
+    api: list[str]  # host:port of each member's HTTP interface
+    ttl: float = 10
+    splits: bool = False
+    stall_limit: float = 3
+    status_limit: float | None = None
+
+
+class HostEnded(Exception):
+    """The node was refused, removed or superseded. Its process must end."""
+
+
+def now() -> float:
+    """By a clock that also runs while the machine sleeps."""
+    return time.clock_gettime(time.CLOCK_BOOTTIME)
+
+
+def save(path: Path, value: object) -> None:
+    """Replaces a file in one step, and returns once that is on disk."""
+    with open(path.with_suffix(".new"), "w") as file:
+        json.dump(value, file)
+        file.flush()
+        os.fsync(file.fileno())
+    os.replace(path.with_suffix(".new"), path)
+    folder = os.open(path.parent, os.O_RDONLY)
+    os.fsync(folder)
+    os.close(folder)
+
+
+async def in_thread(work: Callable[[], T]) -> T:
+    """Unlike asyncio.to_thread, it does not hold up the end of the process."""
+    done = concurrent.futures.Future[T]()
+    done.set_running_or_notify_cancel()
+
+    def run() -> None:
+        try:
+            done.set_result(work())
+        except Exception as error:  # noqa: BLE001
+            done.set_exception(error)
+
+    threading.Thread(target=run, daemon=True).start()
+    return await asyncio.wrap_future(done)
+
+
+def written(position: Position) -> Json:
+    return {"epoch": str(position[0]), "offset": str(position[1])}
+
+
+class Copy:
+    """Whether the copy of a shard may serve, and how its replica does."""
+
+    def __init__(self, entry: Json | None = None, found: Status | None = None) -> None:
+        self.entry: Json = entry or {"state": "new", "version": "0"}  # in the inventory
+        self.saved = dict(entry or {})
+        self.epoch = found.position[0] if found else 0
+        self.loss: str | None = None
+        self.lost_placing = 0  # of the first assignment since the loss
+        self.is_condemned = self.is_being_created = False
+        self.active: Json | None = None  # the assignment that the engine may have in force
+        self.taken_at: Position | None = None  # its position then; None if the call has failed
+        self.waits: dict[str, tuple[Position, float]] = {}
+        if found:
+            self.note(found)
+        elif entry:
+            self.loss = "doubtful" if entry["state"] == "new" else "missing"
+
+    def note(self, status: Status) -> None:
+        if status.damage or self.entry["state"] == "lost":
+            self.lose("damaged")
+        elif status.position > ZERO:
+            self.entry["state"] = "filled"
+        elif self.entry["state"] == "filled":
+            self.lose("missing")
+
+    def lose(self, kind: str) -> None:
+        if not self.loss:
+            self.loss, self.entry["state"] = kind, "lost"
+
+    def belongs_to(self, own: Json | None) -> bool:
+        if own is None:
+            return False
+        if "table" in self.entry:
+            return bool(self.entry["table"] == [own["tableCreated"], own["start"]])
+        return not 0 < self.epoch < int(own["tableCreated"])
+
+    def follow(self, own: Json, version: str, has_mark: bool) -> None:
+        if self.entry.get("facts") != own["facts"]:
+            table = [own["tableCreated"], own["start"]]
+            self.entry |= {"facts": own["facts"], "version": version, "table": table}
+        if self.loss == "doubtful" and not has_mark:
+            self.loss = None
+        if own["isSuspect"]:
+            self.lose("damaged")
+        placing = int(own["replica"]["placing"])
+        if self.loss:
+            self.lost_placing = self.lost_placing or placing
+        # A learner with a new placing has promised nothing, so it may begin empty.
+        is_learner = own["replica"] not in own["voters"] + own["nextVoters"]
+        self.is_condemned = is_learner and 0 < self.lost_placing < placing
+
+    def waited(self, who: str, position: Position, goal: Position) -> float:
+        """For how long a position has been below its goal without advancing."""
+        before, since = self.waits.pop(who, (None, 0))
+        if position >= goal:
+            return 0
+        self.waits[who] = (position, since if before == position else now())
+        return now() - self.waits[who][1]
+
+    def report(self, own: Json, status: Status, stall_limit: float) -> Json:
+        report: Json = {"position": written(status.position), "problem": status.objection}
+        report["splitRefusal"] = status.split_refusal
+        if own["duty"] != "lead" or not self.taken_at:
+            return report
+        done = status.acknowledged
+        report["isConfirmed"] = done >= self.taken_at and self.taken_at[0] == int(own["epoch"])
+        if self.waited("", done, status.position) >= stall_limit:
+            report["stall"] = "unacknowledged"
+        elif report["isConfirmed"]:
+            nodes = [one["node"] for one in own["voters"] if one["node"] in status.followers]
+            report["behind"] = [n for n in nodes if self.waited(n, status.followers[n], done) >= 10]
+        return report
+
+    def listed(self, shard: str, found: Status | None) -> Json:
+        position = found.position if found else ZERO
+        is_lost = bool(self.loss) or position == ZERO and self.entry["state"] == "filled"
+        known = {"facts": self.entry.get("facts"), "version": self.entry["version"]}
+        place = {"start": self.entry.get("table", [0, ""])[1], "position": written(position)}
+        return known | place | {"shard": shard, "isLost": is_lost}
+
+
+class Host:
+    """Registers the node, calls the engine with its assignments, and reports."""
+
+    def __init__(self, settings: Settings, engine: Engine) -> None:
+        self._settings, self._engine = settings, engine
+        self._copies: dict[str, Copy] = {}
+        self._wanted: dict[str, Json] = {}
+        self._wakers: dict[str, asyncio.Event] = {}
+        self._reports: dict[str, Json] = {}
+        self._unsent: set[str] = set()
+        self._unforgotten: set[str] = set()  # dropped, and still in the inventory on disk
+        self._troubled: set[str] = set()  # the shards that have ever had a problem
+        self._request: Json = {"version": "0"}
+        self._mark: str | None = None
+        self._probed: list[str] = []
+        self._stored: list[Json] | None = None  # a list of copies that is still to be sent
+        self._sequence = self._highest = 0
+        self._lease_end = self._answered = self._restored = 0.0
+        self._awaits_confirmation = self._is_leaving = False
+        self._news, self._needs_list = asyncio.Event(), asyncio.Event()
+        self._saving = asyncio.Lock()
+        self._tasks = asyncio.TaskGroup()
+
+    def holds_lease(self, shard: str, epoch: int) -> bool:
+        """Whether that leader may read from its own copy. Ask after the request has arrived."""
+        end = self._lease_end  # first, because it is extended after a grant is revoked
+        own = self._wanted.get(shard)
+        return bool(own and own["duty"] == "lead" and int(own["epoch"]) == epoch and now() < end)
+
+    def leave(self) -> None:
+        """Has the shards handed over. The engine must go on until run returns."""
+        self._is_leaving = True
+
+    async def run(self, address: str) -> None:
+        """Returns after leave, or raises HostEnded. Others reach the engine at the address."""
+        self._engine_loop = asyncio.get_running_loop()
+        self._open(await self._engine.replicas())
+        self._request |= {
+            "rpcEndpoint": address,
+            "agent": str(random.randrange(1, 2**64)),
+            "timeToLiveMilliseconds": int(self._settings.ttl * 1000),
+            "bringsReplicas": bool(self._copies),
+            "splits": self._settings.splits,
+        }
+        await in_thread(lambda: asyncio.run(self._work()))
+
+    # The inventory
+
+    def _open(self, found: dict[str, Status]) -> None:
+        folder = self._settings.directory
+        if not (folder / "disk").exists():
+            save(folder / "disk", str(random.randrange(1, 2**64)))
+        self._request["disk"] = json.loads((folder / "disk").read_text())
+        entries: Json = {}
+        if (folder / "inventory").exists():
+            saved = json.loads((folder / "inventory").read_text())
+            self._mark, entries = saved["mark"], saved["entries"]
+        elif (folder / "has-inventory").exists():
+            raise HostEnded(f"{folder}/inventory is missing; start with an empty directory")
+        for shard in found.keys() | entries.keys():
+            copy = self._copies[shard] = Copy(entries.get(shard), found.get(shard))
+            self._highest = max(self._highest, copy.epoch, int(copy.entry["version"]))
+
+    async def _save(self, changed: Copy | None = None) -> None:
+        """The copies that wait for one sync share the next."""
+        async with self._saving:
+            if changed and changed.saved == changed.entry:
+                return
+            copies, forgotten = dict(self._copies), set(self._unforgotten)
+            entries = {shard: dict(copy.entry) for shard, copy in copies.items()}
+            folder, inventory = self._settings.directory, {"mark": self._mark, "entries": entries}
+            await in_thread(lambda: save(folder / "inventory", inventory))
+            await in_thread((folder / "has-inventory").touch)
+            for shard, copy in copies.items():
+                copy.saved = entries[shard]
+            self._unforgotten -= forgotten
+
+    def _orphans(self) -> set[str]:
+        return {s for s, copy in self._copies.items() if not copy.belongs_to(self._wanted.get(s))}
+
+    def _list_again(self) -> None:
+        self._stored = None
+        self._needs_list.set()
+
+    async def _keep_listing(self) -> None:
+        while await self._needs_list.wait():
+            self._needs_list.clear()
+            while any(copy.is_being_created for copy in self._copies.values()):
+                await asyncio.sleep(0.05)
+            if not (self._awaits_confirmation or self._orphans()):
+                continue
+            found = await self._on_engine(self._engine.replicas())
+            if not self._needs_list.is_set():
+                shards = self._copies if self._awaits_confirmation else self._orphans()
+                kept = [s for s in shards if not self._copies[s].is_condemned]
+                self._stored = [self._copies[s].listed(s, found.get(s)) for s in kept]
+                self._news.set()
+
+    # The control plane
+
+    async def _work(self) -> None:
+        try:
+            async with self._tasks:
+                for work in (self._keep_reporting, self._keep_waiting, self._keep_listing):
+                    self._tasks.create_task(work())
+                await self._hand_over_when_asked()
+                for task in asyncio.all_tasks():
+                    if task is not asyncio.current_task():
+                        task.cancel()
+        except ExceptionGroup as errors:
+            raise errors.exceptions[0] from None
+        finally:
+            self._lease_end = 0
+        await in_thread(lambda: self._post(self._request | {"isGoodbye": True, "sequence": "0"}))
+
+    async def _hand_over_when_asked(self) -> None:
+        while not self._is_leaving:
+            await asyncio.sleep(0.05)
+        self._news.set()
+        end = now() + self._settings.ttl  # the control plane may be away
+        while now() < end and any(
+            own["duty"] != "follow" and own["voters"][1:] for own in self._wanted.values()
+        ):
+            await asyncio.sleep(0.01)
+
+    async def _keep_waiting(self) -> None:
+        while True:
+            await self._call({"wait": "registration" in self._request})
+
+    async def _keep_reporting(self) -> None:
+        while await self._news.wait():
+            self._news.clear()
+            shards, stored = set(list(self._unsent)[:8192]), self._stored
+            self._unsent -= shards
+            reports = [self._reports[shard] for shard in shards if shard in self._reports]
+            if not await self._call({"reports": reports, "stored": stored}):
+                self._unsent |= shards
+            elif self._stored is stored:
+                self._stored = None
+            if self._unsent or self._stored is not None:
+                self._news.set()
+
+    def _post(self, request: Json) -> Json | None:
+        """After a failure the next call goes to another member."""
+        members = self._settings.api
+        url = f"http://{members[0]}/v1/nodes/{self._settings.name}/host"
+        body, headers = json.dumps(request).encode(), {"Content-Type": "application/json"}
+        try:
+            asked = urllib.request.Request(url, body, headers)
+            with urllib.request.urlopen(asked, timeout=self._settings.ttl * 0.6) as answer:
+                return dict(json.load(answer))
+        except urllib.error.HTTPError as refusal:
+            if refusal.code < 500 and (problem := json.load(refusal))["sqlState"] != "40001":
+                raise HostEnded(f"{self._settings.name}: {problem['detail']}") from None
+        except (OSError, http.client.HTTPException):
+            pass
+        self._settings.api = members[1:] + members[:1]
+        return None
+
+    async def _call(self, fields: Json) -> bool:
+        """Returns whether the control plane has taken the request."""
+        self._sequence += 1
+        summary: Json = {"mark": self._mark, "highest": str(self._highest)}
+        summary["unassigned"] = len(self._orphans() | self._unforgotten)
+        self._request["inventory"] = summary
+        self._request |= {"sequence": str(self._sequence), "isLeaving": self._is_leaving}
+        request, sent = self._request | fields, now()
+        answer = await in_thread(lambda: self._post(request))
+        if answer and answer["standing"] not in ("live", "heldDown"):
+            raise HostEnded(f"{self._settings.name} has ended: {answer['standing']}")
+        if answer and sent < self._restored:
+            answer = None  # it may come from the group that was replaced
+        if answer and answer["standing"] == "live":
+            self._handle(answer)
+        if answer and sent > self._answered:  # after the assignments, which may revoke a grant
+            self._answered, self._lease_end = sent, sent + answer["leaseMilliseconds"] / 1000
+        is_taken = bool(answer and answer["standing"] == "live")
+        await asyncio.sleep(0.002 if is_taken else 0.05)
+        return is_taken
+
+    def _handle(self, answer: Json) -> None:
+        is_new = any(answer[key] != self._request.get(key) for key in ("registration", "round"))
+        gain = int(answer["version"]) - int(self._request["version"])
+        if gain < 0 and not answer["awaitsConfirmation"]:
+            return  # a later answer has overtaken it
+        if answer["awaitsConfirmation"] != self._awaits_confirmation:
+            self._awaits_confirmation, self._restored = answer["awaitsConfirmation"], now()
+            is_new = True
+        self._request |= {"registration": answer["registration"], "round": answer["round"]}
+        self._probed = answer["probed"]
+        if gain > 0:
+            self._take(answer)
+        for one in answer["deletions"]:
+            copy = self._copies.get(shard := one["shard"])
+            if copy and not copy.belongs_to(self._wanted.get(shard)):
+                copy.is_condemned |= copy.entry["version"] == one["version"]
+                self._wake(shard)
+        if is_new or answer["isComplete"]:
+            self._list_again()
+            # A late call may have brought back a problem that is over.
+            for shard, own in self._wanted.items():
+                if shard in self._troubled or self._is_watched(own):
+                    self._unsent.add(shard)
+                    self._wake(shard)
+                    self._news.set()
+
+    def _take(self, answer: Json) -> None:
+        self._request |= {"version": answer["version"], "bringsReplicas": False}
+        if answer.get("mark", self._mark) != self._mark:
+            self._mark = answer["mark"]
+            self._tasks.create_task(self._save())
+        before = self._orphans()
+        new = {own["shard"]: own for own in answer["assignments"]}
+        removed = set(answer["removed"])
+        kept = {} if answer["isComplete"] else self._wanted
+        self._wanted = {shard: own for shard, own in kept.items() if shard not in removed} | new
+        orphans = self._orphans()
+        for shard in orphans:
+            # The end of an assignment is evidence. That a catalog does not list a copy is none.
+            if self._mark is None or shard in removed and shard not in before:
+                self._copies[shard].is_condemned = True
+        for shard in orphans | new.keys():
+            self._follow(shard)
+            self._wake(shard)
+        if orphans != before:
+            self._list_again()
+
+    def _follow(self, shard: str) -> None:
+        if own := self._wanted.get(shard):
+            copy = self._copies.setdefault(shard, Copy())
+            origin = self._copies.get(own.get("origin", ""))
+            if origin and origin.loss and not copy.saved and own["replica"] in own["voters"]:
+                copy.lose("missing")
+            if copy.belongs_to(own):
+                copy.follow(own, self._request["version"], self._mark is not None)
+
+    def _is_watched(self, own: Json) -> bool:
+        return bool(own["isWatched"]) or any(one["node"] in self._probed for one in own["voters"])
+
+    def _report(self, own: Json | None, facts: Json) -> None:
+        if not own:
+            return
+        shard = own["shard"]
+        new = {"shard": shard, "revision": own["revision"], "placing": own["replica"]["placing"]}
+        new |= {key: value for key, value in facts.items() if value}
+        old, self._reports[shard] = self._reports.get(shard, {}), new
+        complaints = {"problem", "stall", "behind"} & (old.keys() | new.keys())
+        if complaints:
+            self._troubled.add(shard)
+        if new != old and (complaints or self._is_watched(own)):
+            self._unsent.add(shard)
+            self._news.set()
+
+    # The engine
+
+    def _on_engine(self, call: Coroutine[Any, Any, T]) -> Awaitable[T]:
+        return asyncio.wrap_future(asyncio.run_coroutine_threadsafe(call, self._engine_loop))
+
+    async def _timed(self, shard: str, work: Awaitable[T], limit: float | None = None) -> T:
+        """Reports work that takes too long, and goes on waiting for it."""
+        task = asyncio.ensure_future(work)
+        while not (await asyncio.wait([task], timeout=limit or self._settings.ttl))[0]:
+            silence = {"problem": "the engine or its disk does not answer", "stall": "silent"}
+            self._report(self._wanted.get(shard), silence)
+        return task.result()
+
+    def _wake(self, shard: str) -> None:
+        if shard not in self._wakers:
+            self._wakers[shard] = asyncio.Event()
+            self._tasks.create_task(self._keep_tending(shard, self._wakers[shard]))
+        self._wakers[shard].set()
+
+    async def _keep_tending(self, shard: str, waker: asyncio.Event) -> None:
+        """Each copy has a task of its own, so a slow one holds up no other."""
+        while copy := self._copies.get(shard):
+            waker.clear()
+            try:
+                pause = await self._tend(shard, copy)
+            except Exception as error:  # noqa: BLE001
+                copy.is_being_created, pause = False, 1
+                self._report(self._wanted.get(shard), {"problem": repr(error)})
+            with contextlib.suppress(TimeoutError):
+                async with asyncio.timeout(pause):
+                    await waker.wait()
+        del self._wakers[shard]
+        self._reports.pop(shard, None)
+
+    async def _tend(self, shard: str, copy: Copy) -> float:
+        """Takes the copy's next step, and returns the time until the one after it."""
+        own = self._wanted.get(shard)
+        if copy.is_condemned:
+            await self._timed(shard, self._on_engine(self._engine.drop(shard)))
+            del self._copies[shard]
+            self._follow(shard)
+            self._list_again()
+            self._unforgotten.add(shard)
+            await self._timed(shard, self._save())
+            return 0
+        if copy.entry != copy.saved:
+            await self._timed(shard, self._save(copy))
+            return 0
+        if own and copy.belongs_to(own) and not copy.loss:
+            return await self._serve(shard, copy, own)
+        if copy.belongs_to(own):
+            self._report(own, {"problem": f"its copy is {copy.loss}", "loss": copy.loss})
+        else:
+            self._report(own, {"problem": "an orphan is in the way"})
+        if old := copy.active:
+            parked = old | {"duty": "follow", "replica": old["replica"] | {"placing": "0"}}
+            parked |= {"leader": None, "voters": [], "nextVoters": [], "learners": []}
+            await self._timed(shard, self._on_engine(self._engine.assign(parked)))
+            copy.active = None
+        return 8
+
+    async def _serve(self, shard: str, copy: Copy, own: Json) -> float:
+        is_new = copy.entry["state"] == "new"
+        if own == copy.active and copy.taken_at:
+            call = self._on_engine(self._engine.status(shard))
+            status = await self._timed(shard, call, self._settings.status_limit)
+        elif is_new and self._awaits_confirmation:
+            return 0.1  # the restore would overlook a copy that is created after the list
+        else:
+            copy.active, copy.taken_at, copy.is_being_created = own, None, is_new
+            status = await self._timed(shard, self._on_engine(self._engine.assign(own)))
+            copy.taken_at, copy.is_being_created, copy.waits = status.position, False, {}
+            self._reports.pop(shard, None)
+            if shard in self._troubled:
+                self._unsent.add(shard)
+                self._news.set()
+        copy.note(status)
+        if copy.loss:
+            self._follow(shard)
+            return 0
+        self._report(own, copy.report(own, status, self._settings.stall_limit))
+        if self._is_watched(own) or is_new:
+            return 0.02
+        return 8 if own["duty"] == "follow" else 1
