@@ -122,7 +122,7 @@ extension PlantedBug {
     PlantedBug(.parksOnlyListedCopies, .restoring, seeds: 150),
     PlantedBug(.doubtsForEver, .losing, seeds: 60),
     PlantedBug(.ignoresLeasesOfTheOldGroup, .restoring, seeds: 150),
-    PlantedBug(.dropsLearnersUnasked, .reporting, seeds: 100),
+    PlantedBug(.dropsLearnersUnasked, .reporting, seeds: 200),
     // Conditions, and plans for hosted shards
     PlantedBug(.countsLiveNodesOnly, .lasting, seeds: 9),
     PlantedBug(.plansForHostlessNodes, .lasting, seeds: 15),
