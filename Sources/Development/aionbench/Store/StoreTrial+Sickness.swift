@@ -89,8 +89,9 @@ extension StoreTrial {
     let plane = store.plane
     let before = try await plane.snapshot()
     try await step(title, body)
+    let last = try await plane.snapshot().applied
+    // So that some change follows, and ends the loop.
     try await plane.putMetadata(Array("end".utf8), value: [])
-    let last = try await plane.snapshot().catalogVersion.index
     var steps: [ShardStep] = []
     for try await change in plane.changes(from: before.applied.next) {
       for case .advanceShard(let step) in change.batch.commands { steps.append(step) }
