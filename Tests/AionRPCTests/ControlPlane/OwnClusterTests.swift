@@ -80,8 +80,11 @@ final class OwnClusterTests: Sendable {
     let plane = client([first, second])
     _ = try await plane.databases()
     let new = try await replace(first, by: restored)
+    // The member that is left names that address until the client has been there.
+    async let written: Void = write("old", to: plane)
+    try await until { hasSaid("passing over") > 0 || restored.proposals > 0 }
     own.lead(2)
-    try await write("old", to: plane)
+    try await written
     #expect(restored.proposals == 0 && hasSaid("from which it was restored") == 1)
     await second.close()
     try await until { (try? await plane.databases().isEmpty) == true }
