@@ -100,12 +100,17 @@ struct ShardHostTests {
     try await ClusterRig.run(founders: 1) { rig in
       let cache = try await CachedControlPlane.start(rig.client())
       defer { cache.close() }
-      #expect(try await Self.nodesAsked(by: cache) == ["a", "b"])
+      #expect(try await Self.nodesAsked(by: cache, within: .seconds(600)) == ["a", "b"])
+      await #expect(throws: ClusterError.outcomeUnknown) {
+        try await Self.nodesAsked(by: cache, within: .zero)
+      }
     }
   }
 
   /// The first leader loses the shard, and never answers.
-  @MainActor private static func nodesAsked(by cache: CachedControlPlane) async throws -> [NodeID] {
+  @MainActor private static func nodesAsked(
+    by cache: CachedControlPlane, within limit: Duration
+  ) async throws -> [NodeID] {
     let key = ShardKey(database: 1, relation: 7, shard: 0)
     func lead(_ node: NodeID) async throws {
       try await cache.upsertShard(
@@ -115,7 +120,7 @@ struct ShardHostTests {
     try await lead("a")
     var asked: [NodeID] = []
     try await ShardRouter(cache).withLeader(
-      of: key.table, key: [1], within: .seconds(600), mayRepeat: true
+      of: key.table, key: [1], within: limit, mayRepeat: true
     ) { route in
       MainActor.preconditionIsolated()
       asked.append(route.node)

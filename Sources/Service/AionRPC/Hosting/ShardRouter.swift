@@ -56,7 +56,7 @@ public struct ShardRouter: Sendable {
   ///     error than `NotDone` ends the call, because the outcome is unknown.
   ///     A call that may be repeated is cancelled when its route changes; `body` should then throw.
   /// - Throws: The error of `body`; `unreachable` if nothing was done in time; `cancelled`;
-  ///   `tableWithoutShards`.
+  ///   `outcomeUnknown` if the time ran out after a cancelled call; `tableWithoutShards`.
   nonisolated(nonsending) public func withLeader<Answer>(
     of table: TableKey, key: [UInt8], within limit: Duration = .seconds(30),
     mayRepeat: Bool = false, _ body: nonisolated(nonsending) (ShardRoute) async throws -> Answer
@@ -78,7 +78,9 @@ public struct ShardRouter: Sendable {
         reason = refusal.reason
       } catch {
         guard mayRepeat, !Task.isCancelled else { throw error }
-        unknown = error
+        // The router has cancelled the call. The caller must not take that for its own doing.
+        let isCancellation = error is CancellationError || error as? ClusterError == .cancelled
+        unknown = isCancellation ? ClusterError.outcomeUnknown : error
       }
       // The catalog may name the new leader before that has heard of it, and the other way round.
       await wait(until: min(end, .now + pause)) { (try? $0.route(of: table, key: key)) != route }
