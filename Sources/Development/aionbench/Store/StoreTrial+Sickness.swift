@@ -92,18 +92,22 @@ extension StoreTrial {
     let last = try await plane.snapshot().applied
     // So that some change follows, and ends the loop.
     try await plane.putMetadata(Array("end".utf8), value: [])
-    var steps: [ShardStep] = []
+    var failovers = 0
+    var changesOfVoters = 0
+    var grants: [ShardKey: Int] = [:]
     for try await change in plane.changes(from: before.applied.next) {
-      for case .advanceShard(let step) in change.batch.commands { steps.append(step) }
+      for case .advanceShard(let step) in change.batch.commands {
+        switch step.action {
+        case .seal: failovers += 1
+        case .beginVoters: changesOfVoters += 1
+        case .grant, .regroup, .feed: grants[step.shard, default: 0] += 1
+        default: break
+        }
+      }
       if change.index >= last { break }
     }
-    func count(_ verb: String) -> [Int] {
-      Dictionary(grouping: steps.filter { $0.description.hasPrefix(verb) }, by: \.shard).values.map(
-        \.count)
-    }
     StandardOutput.print(
-      "  \(count("seal").reduce(0, +)) failovers, "
-        + "\(count("begin").reduce(0, +)) changes of voters, "
-        + "at most \(count("grant").max() ?? 0) grants of one shard")
+      "  \(failovers) failovers, \(changesOfVoters) changes of voters, "
+        + "at most \(grants.values.max() ?? 0) grants of one shard")
   }
 }
