@@ -179,6 +179,23 @@ struct HealthTests {
     #expect(cluster.leader == "c" && cluster.watch.elector.unstableNodes(at: cluster.now).isEmpty)
   }
 
+  @Test("The replacement of a failed voter goes on through a restart, unless that has mended it")
+  func restartWhileReplaced() throws {
+    let cluster = try HostedCluster { $0.elections.replaceFailedAfter = .seconds(15) }
+    cluster.engine = { if $0 == "c" { $1 = .failed("its file is corrupt") } }
+    try cluster.pass(.seconds(25))
+    cluster.hosts["c"] = nil
+    for second in 0..<20 {
+      if second == 6 { try cluster.start("c") }
+      try #require(cluster.repairs.count == 1, "after \(second) s")
+      try cluster.pass(.seconds(1))
+    }
+    cluster.engine = { _, _ in }
+    try cluster.start("c")
+    try cluster.pass(.seconds(15))
+    #expect(cluster.repairs.isEmpty)
+  }
+
   @Test("The calls of a host with many idle replicas stay within its budget, and reach all")
   func budget() throws {
     let cluster = try HostedCluster(shards: 1_000)

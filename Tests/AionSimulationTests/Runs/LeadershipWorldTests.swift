@@ -41,6 +41,15 @@ struct LeadershipWorldTests {
     }
   }
 
+  @Test(
+    "A learner is not removed and staged again at each restart of its node, or of the sick voter",
+    arguments: [9_000_522, 9_003_138] as [UInt64])
+  func restartsDuringRepair(seed: UInt64) {
+    let report = LeadershipWorld(LeadershipScenario(seed: seed)).run()
+    #expect(report.violation == nil, "tools/aionsim shards --seed \(seed)")
+    #expect(report.counts["ailment: restartLoop"] != nil)
+  }
+
   @Test("With a Raft group for each shard, the catalog and the status follow the groups")
   func reported() {
     var counts: [String: Int] = [:]

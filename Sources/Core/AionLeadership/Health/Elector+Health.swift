@@ -18,10 +18,8 @@ extension Elector {
 
   /// Nil unless the node's last processes were all short-lived, and the present one is young.
   func restartLoopStart(of node: NodeID) -> Instant? {
-    guard let start = nodes[node]?.health.restartLoopStart, let process = process(of: node),
-      process.lastHeard - process.since < NodeHealth.shortLife
-    else { return nil }
-    return start
+    guard let start = nodes[node]?.health.restartLoopStart else { return nil }
+    return process(of: node)?.isYoung == true ? start : nil
   }
 
   /// The nodes that look slow, if they are at least two and more than a third. The cause is then
@@ -37,20 +35,25 @@ extension Elector {
   /// - Parameters:
   ///   - limit: For those that are behind, or keep restarting.
   ///   - attempts: The learners of a shard that were given up. Each doubles the time of the next.
+  ///   - earlier: The last result. Those replicas stay due until a process has run well for a
+  ///     while. Otherwise each restart of their node would begin the copying anew.
   package func replicasToReplace(
-    after limit: Duration, attempts: (ShardKey) -> Int, at now: Instant
+    after limit: Duration, attempts: (ShardKey) -> Int, earlier: [ShardKey: [NodeID]],
+    at now: Instant
   ) -> [ShardKey: [NodeID]] {
     let isOverloaded = !overloadedNodes(at: now).isEmpty
     var due: [ShardKey: [NodeID]] = [:]
-    for key in unusualShards where !state.awaitsConfirmation {
+    for key in unusualShards.union(earlier.keys) where !state.awaitsConfirmation {
       guard let judge = judge(of: key, at: now) else { continue }
+      let known = (earlier[key] ?? []).filter { judge.shard.replica(on: $0) != nil }
+      var found = Set(known.filter { process(of: $0)?.isYoung != false })
       for sick in judge.sickReplicas where !(sick.isSlow && isOverloaded) {
         let time = [.failed, .silent].contains(sick.kind) ? rules.replaceFailedAfter : limit
         let isVoter = judge.shard.voters.contains { $0.node == sick.node }
-        if sick.duration >= time * (isVoter ? 1 : 1 << min(attempts(key), 8)) {
-          due[key, default: []].append(sick.node)
-        }
+        let isDue = sick.duration >= time * (isVoter ? 1 : 1 << min(attempts(key), 8))
+        if isDue || known.contains(sick.node) { found.insert(sick.node) }
       }
+      if !found.isEmpty { due[key] = found.sorted() }
     }
     return due
   }
@@ -136,4 +139,8 @@ extension Elector {
     tracked.proposed = ProposedStep(step: step, sealCause: .asked)
     return .advanceShard(step)
   }
+}
+
+extension TrackedNode.Process {
+  fileprivate var isYoung: Bool { lastHeard - since < NodeHealth.shortLife }
 }

@@ -8,9 +8,10 @@ extension ReplicaPass {
 
   /// Whether this is a learner that the shard waits for. Its node may be away for a moment.
   func isPending(_ replica: Replica, in shard: Int) -> Bool {
-    !replica.isVoting && nodes.isFit(replica.node) && !nodes.isLost[replica.node]
-      && !isOverdue(replica.node, in: shard)
+    !replica.isVoting && mayVoteLater(replica.node) && !isOverdue(replica.node, in: shard)
   }
+
+  private func mayVoteLater(_ node: Int) -> Bool { nodes.isFit(node) && !nodes.isLost[node] }
 
   func isOverdue(_ learner: Int, in shard: Int) -> Bool {
     let overdue = nodes.observed.learners.overdue
@@ -38,7 +39,8 @@ extension ReplicaPass {
       return learners.map(\.node).filter { $0 != helpful }
     }
     var ranked: [(isOverdue: Int, conflicts: NodeChooser.Conflicts, node: Int)] = []
-    for learner in learners where isPending(learner, in: shard) || isPromotable(learner) {
+    // An overdue learner also stays while its node restarts, or it would be staged there again.
+    for learner in learners where mayVoteLater(learner.node) {
       let conflicts = conflicts(of: learner.node, in: shard, apartFrom: .stayingVoters)
       ranked.append((isOverdue(learner.node, in: shard) ? 1 : 0, conflicts, learner.node))
     }

@@ -115,7 +115,8 @@ extension ClusterWatch {
 
   private mutating func followSickReplicas(at now: Instant) {
     let due = elector.replicasToReplace(
-      after: rules.replaceAfter, attempts: { learners.failed[$0]?.count ?? 0 }, at: now)
+      after: rules.replaceAfter, attempts: { learners.failed[$0]?.count ?? 0 },
+      earlier: sick.replicas, at: now)
     if due != sick.replicas { isPassDue = true }
     sick = (due, clock.time + .seconds(1))
   }
