@@ -196,6 +196,21 @@ struct HealthTests {
     #expect(cluster.repairs.isEmpty)
   }
 
+  @Test("A learner is not ready to vote while its node keeps restarting")
+  func restartingLearner() throws {
+    let cluster = try HostedCluster { $0.elections.replaceFailedAfter = .seconds(5) }
+    let voters = try #require(cluster.state.shard(key)).placements
+    let learner = ShardPlacement(shard: 0, node: "d", role: .learner)
+    try cluster.apply(.changeShard(key, to: .placements(voters + [learner])))
+    for _ in 1...3 {
+      try cluster.start("d")
+      try cluster.pass(.seconds(3))
+    }
+    #expect(cluster.watch.elector.learners(at: cluster.now).map(\.isCaughtUp) == [false])
+    try cluster.pass(.seconds(10))
+    #expect(cluster.watch.elector.learners(at: cluster.now).map(\.isCaughtUp) == [true])
+  }
+
   @Test("The calls of a host with many idle replicas stay within its budget, and reach all")
   func budget() throws {
     let cluster = try HostedCluster(shards: 1_000)

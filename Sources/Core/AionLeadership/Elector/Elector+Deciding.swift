@@ -112,9 +112,11 @@ extension Elector {
         return []
       }
       return judge.shard.learners.filter { state.hostProcess(of: $0.node) != nil }.map {
-        HostedLearner(
+        // Nodes that keep restarting would otherwise replace each other for ever.
+        let isSick = restartLoopStart(of: $0.node).map { now - $0 >= rules.replaceFailedAfter }
+        return HostedLearner(
           shard: key, node: $0.node, offset: judge.report(of: $0)?.position?.offset ?? 0,
-          isCaughtUp: judge.isCaughtUp($0))
+          isCaughtUp: judge.isCaughtUp($0) && isSick != true)
       }
     }
   }
