@@ -1,5 +1,6 @@
 extension OrderedTree {
   /// A new tree of the elements whose keys are included, in O(n).
+  @inlinable
   package func filter(_ isIncluded: (Key) -> Bool) -> OrderedTree {
     var builder = Builder()
     for (key, value) in elements where isIncluded(key) { _ = builder.append(key, value) }
@@ -11,14 +12,17 @@ extension OrderedTree {
   ///     var builder = OrderedTree<Key, Value>.Builder()
   ///     guard builder.append(key, value) else { … }   // not above the last one
   ///     let tree = builder.finish()
+  @usableFromInline
   package struct Builder: Sendable {
-    private var leaves: [Child] = []
-    private var entries: [Entry] = []
-    private var last: Key?
+    @usableFromInline var leaves: [Child] = []
+    @usableFromInline var entries: [Entry] = []
+    @usableFromInline var last: Key?
 
+    @inlinable
     package init() {}
 
     /// - Returns: false if `key` is not above every key before it. Nothing is appended then.
+    @inlinable
     package mutating func append(_ key: Key, _ value: Value) -> Bool {
       if let last, !(last < key) { return false }
       if entries.count == Self.fill { closeLeaf() }
@@ -27,6 +31,7 @@ extension OrderedTree {
       return true
     }
 
+    @inlinable
     package mutating func finish() -> OrderedTree {
       var tree = OrderedTree()
       guard !entries.isEmpty else { return tree }
@@ -40,16 +45,20 @@ extension OrderedTree {
     }
 
     /// New nodes are three quarters full, so that later insertions do not split them at once.
-    private static var fill: Int { Node.maximumEntries * 3 / 4 }
-    private static var fanOut: Int { Node.maximumChildren * 3 / 4 }
+    @inlinable
+    static var fill: Int { Node.maximumEntries * 3 / 4 }
+    @inlinable
+    static var fanOut: Int { Node.maximumChildren * 3 / 4 }
 
-    private mutating func closeLeaf() {
+    @inlinable
+    mutating func closeLeaf() {
       leaves.append(Child(node: Node(entries: entries)))
       entries = []
       entries.reserveCapacity(Self.fill)
     }
 
-    private func balanceTail(of leaves: inout [Child]) {
+    @inlinable
+    func balanceTail(of leaves: inout [Child]) {
       guard let short = leaves.last, leaves.count > 1, short.count < Node.minimumEntries
       else { return }
       leaves.removeLast()
@@ -64,7 +73,8 @@ extension OrderedTree {
     }
 
     /// Distributes the children evenly, so that no parent has too few.
-    private static func parents(of level: [Child]) -> [Child] {
+    @inlinable
+    static func parents(of level: [Child]) -> [Child] {
       let groups = (level.count + fanOut - 1) / fanOut
       return (0..<groups).map { group in
         let start = level.count * group / groups

@@ -1,6 +1,7 @@
 extension OrderedTree {
   /// Stores `value` under `key`, and returns the value that it replaces.
   @discardableResult
+  @inlinable
   package mutating func updateValue(_ value: Value, forKey key: Key) -> Value? {
     var replaced: Value?
     if let sibling = root.update(value, forKey: key, replaced: &replaced) {
@@ -12,13 +13,16 @@ extension OrderedTree {
   /// Changes the value under `key` in place.
   ///
   /// - Returns: false if there is none.
+  @discardableResult
+  @inlinable
   package mutating func changeValue(forKey key: Key, _ change: (inout Value) -> Void) -> Bool {
     root.changeValue(forKey: key, change)
   }
 }
 
 extension OrderedTree.Node {
-  fileprivate mutating func changeValue(
+  @inlinable
+  mutating func changeValue(
     forKey key: Key, _ change: (inout Value) -> Void
   ) -> Bool {
     guard isLeaf else {
@@ -31,6 +35,7 @@ extension OrderedTree.Node {
   }
 
   /// - Returns: The right half of this node if it had to be split. The parent must insert it.
+  @inlinable
   mutating func update(
     _ value: Value, forKey key: Key, replaced: inout Value?
   ) -> OrderedTree.Child? {
@@ -44,7 +49,8 @@ extension OrderedTree.Node {
     return entries.count > Self.maximumEntries ? splitLeaf() : nil
   }
 
-  private mutating func updateChild(
+  @inlinable
+  mutating func updateChild(
     _ value: Value, forKey key: Key, replaced: inout Value?
   ) -> OrderedTree.Child? {
     let index = childIndex(for: key)
@@ -59,6 +65,7 @@ extension OrderedTree.Node {
     return nil
   }
 
+  @inlinable
   mutating func splitLeaf() -> OrderedTree.Child {
     let middle = entries.count / 2
     let right = OrderedTree.Node(entries: Array(entries[middle...]))
@@ -66,6 +73,7 @@ extension OrderedTree.Node {
     return OrderedTree.Child(node: right)
   }
 
+  @inlinable
   mutating func splitInner() -> OrderedTree.Child {
     let middle = children.count / 2
     let right = OrderedTree.Node(children: Array(children[middle...]))
@@ -73,6 +81,7 @@ extension OrderedTree.Node {
     return OrderedTree.Child(node: right)
   }
 
+  @inlinable
   init(joining left: OrderedTree.Child, _ right: OrderedTree.Child) {
     self.init(children: [left, right])
   }
@@ -80,8 +89,10 @@ extension OrderedTree.Node {
 
 extension OrderedTree.Child {
   /// Wraps a node that is not empty.
+  @inlinable
   init(node: OrderedTree.Node) {
-    let lowest = node.isLeaf ? node.entries[0].key : node.children[0].lowest
-    self.init(lowest: lowest, count: node.count, node: node)
+    lowest = node.isLeaf ? node.entries[0].key : node.children[0].lowest
+    count = node.count
+    self.node = node
   }
 }

@@ -1,10 +1,12 @@
 extension OrderedTree {
   /// The number of keys less than `key`.
+  @inlinable
   package func rank(of key: Key) -> Int {
     root.rank(of: key, withEqual: false)
   }
 
   /// The number of keys less than or equal to `key`.
+  @inlinable
   package func rank(after key: Key) -> Int {
     root.rank(of: key, withEqual: true)
   }
@@ -12,34 +14,42 @@ extension OrderedTree {
   /// The element with exactly `rank` smaller keys.
   ///
   /// - Precondition: `0 <= rank < count`.
+  @inlinable
   package func element(at rank: Int) -> Element {
     precondition(rank >= 0 && rank < count, "rank \(rank) is outside 0..<\(count)")
     let (leaf, offset) = root.leaf(at: rank)
     return (leaf[offset].key, leaf[offset].value)
   }
 
+  @inlinable
   package var first: Element? { isEmpty ? nil : element(at: 0) }
+  @inlinable
   package var last: Element? { isEmpty ? nil : element(at: count - 1) }
 
   /// The lowest key that is not less than `key`.
+  @inlinable
   package func firstKey(from key: Key) -> Key? { root.firstKey(from: key) }
 
   /// The elements from one key through another.
+  @inlinable
   package func elements(from lower: Key, through upper: Key) -> Elements {
     let start = rank(of: lower)
     return Elements(tree: self, ranks: start..<max(start, rank(after: upper)))
   }
 
   /// The elements that have at least `rank` smaller keys.
+  @inlinable
   package func elements(fromRank rank: Int) -> Elements {
     Elements(tree: self, ranks: min(rank, count)..<count)
   }
 
+  @inlinable
   package var elements: Elements { Elements(tree: self, ranks: 0..<count) }
 }
 
 extension OrderedTree.Node {
-  fileprivate func firstKey(from key: Key) -> Key? {
+  @inlinable
+  func firstKey(from key: Key) -> Key? {
     guard isLeaf else {
       return children.withUnsafeBufferPointer { children in
         for index in childIndex(for: key)..<children.count {
@@ -53,7 +63,8 @@ extension OrderedTree.Node {
   }
 
   /// The number of keys less than `key`, or also those equal to it.
-  fileprivate func rank(of key: Key, withEqual: Bool) -> Int {
+  @inlinable
+  func rank(of key: Key, withEqual: Bool) -> Int {
     guard isLeaf else {
       return children.withUnsafeBufferPointer { children in
         var index = 0
@@ -75,7 +86,8 @@ extension OrderedTree.Node {
   }
 
   /// The leaf that holds the element of this rank, and its place there.
-  fileprivate func leaf(at rank: Int) -> (entries: [OrderedTree.Entry], offset: Int) {
+  @inlinable
+  func leaf(at rank: Int) -> (entries: [OrderedTree.Entry], offset: Int) {
     guard !isLeaf else { return (entries, rank) }
     return children.withUnsafeBufferPointer { children in
       var index = 0
@@ -90,37 +102,52 @@ extension OrderedTree.Node {
 }
 
 extension Comparable {
-  fileprivate func isBelow(_ other: Self, _ withEqual: Bool) -> Bool {
+  @inlinable
+  func isBelow(_ other: Self, _ withEqual: Bool) -> Bool {
     withEqual ? !(other < self) : self < other
   }
 }
 
 extension OrderedTree {
   /// A run of a tree's elements in the order of their keys; its indices are ranks in the tree.
+  @usableFromInline
   package struct Elements: RandomAccessCollection, Sendable {
-    package let tree: OrderedTree
-    let ranks: Range<Int>
+    @usableFromInline package let tree: OrderedTree
+    @usableFromInline let ranks: Range<Int>
 
+    @inlinable
+    init(tree: OrderedTree, ranks: Range<Int>) {
+      self.tree = tree
+      self.ranks = ranks
+    }
+
+    @inlinable
     package var startIndex: Int { ranks.lowerBound }
+    @inlinable
     package var endIndex: Int { ranks.upperBound }
 
+    @inlinable
     package subscript(rank: Int) -> Element { tree.element(at: rank) }
 
+    @inlinable
     package func makeIterator() -> Iterator { Iterator(tree: tree, ranks: ranks) }
   }
 
   /// Finds each leaf by its rank, and so need not hold the path to it.
+  @usableFromInline
   package struct Iterator: IteratorProtocol {
-    private let tree: OrderedTree
-    private var rest: Range<Int>
-    private var entries: [Entry] = []
-    private var offset = 0
+    @usableFromInline let tree: OrderedTree
+    @usableFromInline var rest: Range<Int>
+    @usableFromInline var entries: [Entry] = []
+    @usableFromInline var offset = 0
 
+    @inlinable
     init(tree: OrderedTree, ranks: Range<Int>) {
       self.tree = tree
       rest = ranks
     }
 
+    @inlinable
     package mutating func next() -> Element? {
       guard !rest.isEmpty else { return nil }
       if offset == entries.count { (entries, offset) = tree.root.leaf(at: rest.lowerBound) }

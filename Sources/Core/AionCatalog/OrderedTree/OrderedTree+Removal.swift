@@ -1,6 +1,7 @@
 extension OrderedTree {
   /// Removes `key`, and returns its value.
   @discardableResult
+  @inlinable
   package mutating func removeValue(forKey key: Key) -> Value? {
     guard let removed = root.removeValue(forKey: key) else { return nil }
     if root.children.count == 1 { root = root.children[0].node }
@@ -10,6 +11,7 @@ extension OrderedTree {
   /// Removes the keys of a range, both ends included.
   ///
   /// - Parameter removed: Called with each of their values, in the order of the keys.
+  @inlinable
   package mutating func removeAll(in range: ClosedRange<Key>, _ removed: (Value) -> Void) {
     while true {
       let run = root.removeRun(in: range, removed)
@@ -23,7 +25,8 @@ extension OrderedTree.Node {
   /// Removes the keys of a range from the first leaf that has any.
   ///
   /// - Returns: Their number, and whether that leaf has a key above the range.
-  fileprivate mutating func removeRun(
+  @inlinable
+  mutating func removeRun(
     in range: ClosedRange<Key>, _ removed: (Value) -> Void
   ) -> (count: Int, isLast: Bool) {
     guard !isLeaf else {
@@ -46,6 +49,7 @@ extension OrderedTree.Node {
     return (0, false)
   }
 
+  @inlinable
   mutating func removeValue(forKey key: Key) -> Value? {
     guard isLeaf else { return removeFromChild(key) }
     let index = lowerBound(of: key)
@@ -53,25 +57,29 @@ extension OrderedTree.Node {
     return entries.remove(at: index).value
   }
 
-  private mutating func removeFromChild(_ key: Key) -> Value? {
+  @inlinable
+  mutating func removeFromChild(_ key: Key) -> Value? {
     let index = childIndex(for: key)
     guard let removed = children[index].node.removeValue(forKey: key) else { return nil }
     noteRemoval(of: 1, fromChild: index)
     return removed
   }
 
-  private mutating func noteRemoval(of count: Int, fromChild index: Int) {
+  @inlinable
+  mutating func noteRemoval(of count: Int, fromChild index: Int) {
     children[index].count -= count
     if children[index].node.isTooSmall { mergeChild(at: index) }
   }
 
-  private var isTooSmall: Bool {
+  @inlinable
+  var isTooSmall: Bool {
     isLeaf ? entries.count < Self.minimumEntries : children.count < Self.minimumChildren
   }
 
   /// Merges a child that has become too small with a neighbour. If the result is too large for one
   /// node, it is split again.
-  private mutating func mergeChild(at index: Int) {
+  @inlinable
+  mutating func mergeChild(at index: Int) {
     guard children.count > 1 else { return }
     let left = index > 0 ? index - 1 : index
     let right = children.remove(at: left + 1)
@@ -85,7 +93,8 @@ extension OrderedTree.Node {
   /// Appends everything from the right neighbour.
   ///
   /// - Returns: The right half if the result had to be split.
-  private mutating func absorb(_ right: OrderedTree.Node) -> OrderedTree.Child? {
+  @inlinable
+  mutating func absorb(_ right: OrderedTree.Node) -> OrderedTree.Child? {
     if isLeaf {
       entries.append(contentsOf: right.entries)
       return entries.count > Self.maximumEntries ? splitLeaf() : nil

@@ -6,21 +6,33 @@
 /// Docs/Internals/Decisions/0002-one-ordered-tree.md says why we have our own tree.
 ///
 /// `n` is the number of elements: lookup, insertion, removal, rank and selection are O(log n).
+/// Its functions are inlinable, because they take ten times as long unless they are specialized.
+@usableFromInline
 package struct OrderedTree<Key: Comparable & Sendable, Value: Sendable>: Sendable {
+  @usableFromInline
   package typealias Element = (key: Key, value: Value)
 
-  var root = Node()
+  @usableFromInline var root = Node()
 
+  @inlinable
   package init() {}
 
+  @inlinable
   package var count: Int { root.count }
+  @inlinable
   package var isEmpty: Bool { root.count == 0 }
 
-  package subscript(key: Key) -> Value? { root.read(key) { $0 } }
+  @inlinable
+  package subscript(key: Key) -> Value? {
+    get { root.read(key) { $0 } }
+    set { if let newValue { updateValue(newValue, forKey: key) } else { removeValue(forKey: key) } }
+  }
 
+  @inlinable
   package func contains(_ key: Key) -> Bool { root.read(key) { _ in } != nil }
 
   /// A part of the value under `key`. The value is not copied for it.
+  @inlinable
   func read<Part>(_ key: Key, _ part: (Value) -> Part) -> Part? { root.read(key, part) }
 }
 
@@ -28,39 +40,61 @@ extension OrderedTree {
   /// A leaf holds entries and no children, an inner node children and no entries.
   ///
   /// Nodes are stored in arrays, which provide sharing, copy-on-write and `Sendable`.
+  @usableFromInline
   struct Node: Sendable {
-    var entries: [Entry] = []
-    var children: [Child] = []
+    @usableFromInline var entries: [Entry]
+    @usableFromInline var children: [Child]
+
+    @inlinable
+    init(entries: [Entry] = [], children: [Child] = []) {
+      self.entries = entries
+      self.children = children
+    }
 
     /// Wider nodes make reads and single writes cheaper. They make writes more expensive while a
     /// snapshot is held.
+    @inlinable
     static var maximumEntries: Int { 32 }
+    @inlinable
     static var minimumEntries: Int { maximumEntries / 4 }
+    @inlinable
     static var maximumChildren: Int { 32 }
+    @inlinable
     static var minimumChildren: Int { maximumChildren / 4 }
   }
 
+  @usableFromInline
   struct Entry: Sendable {
-    var key: Key
-    var value: Value
+    @usableFromInline var key: Key
+    @usableFromInline var value: Value
+
+    @inlinable
+    init(key: Key, value: Value) {
+      self.key = key
+      self.value = value
+    }
   }
 
+  @usableFromInline
   struct Child: Sendable {
     /// A lower bound of the keys in this child and in those after it. After a removal it may be
     /// lower than the lowest key.
-    var lowest: Key
-    var count: Int
-    var node: Node
+    @usableFromInline var lowest: Key
+    @usableFromInline var count: Int
+    @usableFromInline var node: Node
   }
 }
 
 extension OrderedTree.Node {
+  @inlinable
   var isLeaf: Bool { children.isEmpty }
 
+  @inlinable
   var count: Int {
     isLeaf ? entries.count : children.reduce(0) { $0 + $1.count }
   }
 
+  @inlinable
   func read<Part>(_ key: Key, _ part: (Value) -> Part) -> Part? {
     guard isLeaf else {
       // The child is read in place: copying it would cost two reference counts for each level.
@@ -73,6 +107,7 @@ extension OrderedTree.Node {
   }
 
   /// The number of entries of this leaf whose key is less than `key`.
+  @inlinable
   func lowerBound(of key: Key) -> Int {
     var low = 0
     var high = entries.count
@@ -84,6 +119,7 @@ extension OrderedTree.Node {
   }
 
   /// The only child that can hold `key`.
+  @inlinable
   func childIndex(for key: Key) -> Int {
     var low = 1
     var high = children.count

@@ -10,8 +10,6 @@ package struct ShardRun: Sendable {
 
   /// Removes and returns up to `limit` shards; none at the end.
   package mutating func next(_ limit: Int) -> [ShardDescriptor] {
-    // This loop is in this module, because the compiler specializes the tree for shards only here.
-    // Elsewhere it takes ten times as long.
     var shards: [ShardDescriptor] = []
     while shards.count < limit, let (key, row) = elements.next() { shards.append(row.shard(key)) }
     return shards

@@ -93,7 +93,7 @@ extension SessionReply: StateRecord {
       guard let session = snapshot.session(key.session), key.sequence >= session.answeredBelow,
         key.sequence.rawValue - session.answeredBelow.rawValue < Limits.unansweredPerSession
       else { throw WireError(.valueOutOfRange(field: kind.field), at: 0) }
-      _ = snapshot.sessionRecords.changeValue(forKey: key.session) {
+      snapshot.sessionRecords.changeValue(forKey: key.session) {
         $0.record.keptLength += ByteCount(reply.record.encoded.count)
       }
     }
