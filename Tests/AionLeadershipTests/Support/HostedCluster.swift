@@ -159,7 +159,8 @@ final class HostedCluster {
         guard agents[node] == process else { return }
         open[node]?.remove(request.sequence)
         if case .failure(let error) = reply { refusal = error }
-        guard case .success(.host(var answer)) = reply else { return }
+        guard case .success(.host(let draft)) = reply else { return }
+        var answer = draft.completed()
         onAnswer(&answer)
         answers.append((node, request.reports.count, answer.assignments.count))
         hosts[node]?.handle(answer, request: request.sequence, at: now)

@@ -37,6 +37,7 @@ extension ClusterSnapshot {
     state.continueTableIDs(from: start)
     var founded = state.snapshot
     founded.applied = start
+    founded.assignmentVersions = nil
     founded.catalogVersion = CatalogVersion(start)
     founded.placementEpoch = PlacementEpoch(start)
     founded.lastTxnID = max(lastTxnID, TxnID(start.rawValue))

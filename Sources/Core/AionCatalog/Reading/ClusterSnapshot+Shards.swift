@@ -66,6 +66,13 @@ extension ClusterSnapshot {
     }
   }
 
+  package func shardsWithLearners() -> [ShardDescriptor] {
+    var found: [ShardDescriptor] = []
+    for (key, row) in shardRecords.elements
+    where row.placements.contains(where: { $0.role == .learner }) { found.append(row.shard(key)) }
+    return found
+  }
+
   package func run(in database: DatabaseID) -> ShardTree.Elements {
     ShardDescriptor.run(in: database, of: self)
   }

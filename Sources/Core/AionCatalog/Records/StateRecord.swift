@@ -37,6 +37,9 @@ package protocol StateRecord: Hashable, Sendable {
   /// Checks and derives what depends on other kinds, once all trees of a snapshot are decoded.
   static func finishDecoding(_ snapshot: inout ClusterSnapshot) throws(WireError)
 
+  /// Only for a kind that appears in the assignments of hosts. Nil if none of them changes.
+  static func assignments(changedFrom old: Self?, to new: Self?) -> AssignmentScope?
+
   // The rest has defaults, which only shards replace. The loops are requirements so that the
   // compiler specializes them for each kind.
 
@@ -77,6 +80,7 @@ extension StateRecord {
   package func addToIndexes(of snapshot: inout ClusterSnapshot) -> Bool { true }
   package func removeFromIndexes(of snapshot: inout ClusterSnapshot) {}
   package static func finishDecoding(_ snapshot: inout ClusterSnapshot) throws(WireError) {}
+  package static func assignments(changedFrom _: Self?, to _: Self?) -> AssignmentScope? { nil }
 
   /// Writes tag, length and message, as in a snapshot. The digest hashes the same bytes.
   package func encodeField(into writer: inout WireWriter) {

@@ -69,6 +69,8 @@ public struct ClusterSnapshot: Sendable {
 
   /// Nil until a `ClusterState` applies changes to this state.
   var shardRemovals: ShardRemovals?
+  /// Likewise.
+  var assignmentVersions: AssignmentVersions?
   /// The last entry in which a command of feature level 2 has followed a rule of level 3. A client
   /// that knows only level 2 would replay it with another result.
   var lastLaterRule = LogIndex.zero

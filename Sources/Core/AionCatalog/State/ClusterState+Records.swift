@@ -8,8 +8,10 @@ extension ClusterState {
   mutating func put<Record: StateRecord>(_ record: Record) where Record.Stored == Digested<Record> {
     let new = record.stored(with: record.hash(using: &scratch))
     addToDigest(new.hash)
-    if let old = snapshot[keyPath: Record.tree].updateValue(new, forKey: record.key) {
-      unlist(old.record, old.hash)
+    let old = snapshot[keyPath: Record.tree].updateValue(new, forKey: record.key)
+    if let old { unlist(old.record, old.hash) }
+    if let scope = Record.assignments(changedFrom: old?.record, to: record) {
+      noteChange(in: scope)
     }
     _ = record.addToIndexes(of: &snapshot)
     move(Record.kind.moves)
@@ -35,12 +37,18 @@ extension ClusterState {
 
   private mutating func remove<Record: StateRecord>(_: Record.Type, forKey key: Record.Key) {
     guard let old = snapshot[keyPath: Record.tree].removeValue(forKey: key) else { return }
-    unlist(Record(key, old), old.hash)
+    forget(Record(key, old), old.hash)
     move(Record.kind.moves)
   }
 
+  /// For a record that no other replaces.
+  fileprivate mutating func forget<Record: StateRecord>(_ record: Record, _ hash: RecordHash) {
+    unlist(record, hash)
+    if let scope = Record.assignments(changedFrom: record, to: nil) { noteChange(in: scope) }
+  }
+
   /// For a record that leaves its tree.
-  fileprivate mutating func unlist(_ record: some StateRecord, _ hash: RecordHash) {
+  private mutating func unlist(_ record: some StateRecord, _ hash: RecordHash) {
     removeFromDigest(hash)
     record.removeFromIndexes(of: &snapshot)
   }
@@ -91,6 +99,8 @@ extension ClusterState {
     addToDigest(new.hash)
     removeFromDigest(old?.hash)
     snapshot.countReplicas(from: old?.placements ?? [], to: new.placements)
+    noteChange(on: old?.placements ?? [])
+    noteChange(on: new.placements)
     effects.changedPlacement = true
   }
 
@@ -98,6 +108,7 @@ extension ClusterState {
     removeFromDigest(snapshot.shardRecords.removeValue(forKey: shard.key)?.hash)
     snapshot.shardPlaces.removeValue(forKey: ShardPlace(shard.key))
     snapshot.countReplicas(from: shard.placements, to: [])
+    noteChange(on: shard.placements)
     effects.changedCatalog = true
     effects.changedPlacement = true
   }
@@ -157,7 +168,7 @@ extension StateRecord {
     _ run: OrderedTree<Key, Stored>.Elements, from state: inout ClusterState
   ) {
     guard let first = run.first?.key, let last = run.last?.key else { return }
-    for (key, stored) in run { state.unlist(Self(key, stored), stored.hash) }
+    for (key, stored) in run { state.forget(Self(key, stored), stored.hash) }
     state.snapshot[keyPath: tree].removeAll(in: first...last) { _ in }
     state.move(kind.moves)
   }

@@ -13,6 +13,7 @@ extension ClusterState {
     }
     for (node, counts) in removed.sorted(by: { $0.key < $1.key }) {
       snapshot.setCounts(snapshot.replicaCounts(on: node) - counts, on: node)
+      noteChange(in: .node(node))
     }
     removeRecords(of: run, in: first...last)
     let beside = snapshot.leadershipRecords

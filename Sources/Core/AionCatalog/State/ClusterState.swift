@@ -28,6 +28,7 @@ public struct ClusterState: Sendable {
     if snapshot.shardRemovals == nil {
       self.snapshot.shardRemovals = ShardRemovals(after: snapshot.catalogVersion)
     }
+    if snapshot.assignmentVersions == nil { noteChange(in: .all) }
   }
 
   /// Applies the entry at `index`.

@@ -6,7 +6,7 @@ package typealias ShardTree = OrderedTree<ShardKey, ShardRow>
 /// A shard as the state stores it: without its key, which the tree has, and with its hash, like a
 /// `Digested` record.
 package struct ShardRow: Equatable, StoredRecord {
-  let placements: [ShardPlacement]
+  package let placements: [ShardPlacement]
   package let hash: RecordHash
 
   init(_ shard: ShardDescriptor, hash: RecordHash) {

@@ -1,5 +1,5 @@
-import AionCatalog
-import AionModel
+package import AionCatalog
+package import AionModel
 
 extension HostedShard {
   /// Whether the hosts report the positions of its replicas.
@@ -42,7 +42,7 @@ extension ClusterSnapshot {
   }
 
   /// Nil if the node has no replica of the shard, or the shard is withheld.
-  func assignment(of key: ShardKey, on node: NodeID) -> ShardAssignment? {
+  package func assignment(of key: ShardKey, on node: NodeID) -> ShardAssignment? {
     guard let shard = assignedShard(key), !shard.record.guards.isWithheld,
       let replica = shard.replica(on: node), let table = assignedTable(key.table)
     else { return nil }

@@ -16,15 +16,13 @@ package struct HostedFindings: Sendable {
 extension Elector {
   /// The shards for which `findings` may have something.
   package var unusualShards: Set<ShardKey> {
-    var keys = Set(shards.keys)
+    var keys = Set(shards.elements.lazy.map(\.key))
     // A member that does not lead tracks nothing.
-    if nodes.isEmpty { keys.formUnion(state.shardChanges().lazy.map(\.key)) }
-    for (id, node) in nodes where state.isLive(id) && !hasHost(id) {
-      keys.formUnion(node.shards.filter { state.shard($0) != nil && needsHost(id, for: $0) })
+    if index == nil { keys.formUnion(state.shardChanges().lazy.map(\.key)) }
+    for (id, own) in index?.byNode ?? [:] where state.isLive(id) && !hasHost(id) {
+      keys.formUnion(own.keys.filter { state.shard($0) != nil && needsHost(id, for: $0) })
     }
-    for (id, node) in nodes where restartLoopStart(of: id) != nil {
-      keys.formUnion(node.shards.filter { state.shard($0) != nil })
-    }
+    for id in restartingNodes { keys.formUnion(shards(on: id).filter { state.shard($0) != nil }) }
     guard state.awaitsConfirmation else { return keys }
     for table in state.tables() where table.leadership == .granted {
       keys.formUnion(state.run(of: table.key).lazy.map(\.key))

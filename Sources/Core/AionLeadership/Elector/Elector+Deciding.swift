@@ -10,33 +10,29 @@ package struct HostedLearner: Sendable {
 }
 
 extension Elector {
-  /// The time between two looks at all shards that are not at rest.
+  /// The time between two looks at all shards that are not at rest, unless they are many.
   private static let reviewInterval = Duration.milliseconds(100)
-  /// The most steps in one log entry.
-  private static let stepLimit = 4_096
 
   /// The next log entry, if there is a step to take. Call it again once that entry is applied or
   /// has failed.
   package mutating func takeSteps(at now: Instant) -> CommandBatch? {
     guard !state.awaitsConfirmation else { return nil }
     var commands: [Command] = []
-    let isReview = now >= nextReview
-    if isReview {
+    if now >= nextReview {
       nextReview = now + Self.reviewInterval
       commands = reviewStops(at: now) + upkeepCommands(at: now)
-      let isThorough = now >= nextHealthReview
-      if isThorough {
-        nextHealthReview = now + .seconds(1)
-        reviewHealth(at: now)
-      }
-      for (key, tracked) in shards where isThorough || !tracked.isResting { dirty.insert(key) }
+      if sweep.beginIfDue(over: shards.count, at: now) { forgetOldHistories(at: now) }
     }
-    dirty.formUnion(
-      window.advance(to: now, limit: rules.handOverTimeout) { [state] in
-        state.hostedShard($0)?.record.isWithoutGrant == true
-      })
-    let steps = judgeDirtyShards(
-      atMost: Self.stepLimit - commands.count, isReview: isReview, at: now)
+    let isReview = sweep.isUnderWay
+    // Shards with news come first, but a flood of news must not stop the sweep.
+    let share = max(rules.workLimit - dirty.count, rules.workLimit / 8, 1)
+    let swept = sweep.take(atMost: share, of: shards)
+    if sweep.isThorough { reviewHealth(of: swept, at: now) }
+    let admitted = window.advance(to: now, limit: rules.handOverTimeout) { [state] in
+      state.leadershipRecords[$0]?.record.isWithoutGrant == true
+    }
+    for key in swept + admitted { dirty.insert(key) }
+    let steps = judge(takeDirtyShards(), isReview: isReview, at: now)
     var batch = CommandBatch(commands + steps.map { .advanceShard($0.step) })
     let reasons = steps.lazy.compactMap { own in
       own.positions.map { "\(own.step.shard): positions: \($0)" }
@@ -45,19 +41,32 @@ extension Elector {
     return batch.commands.isEmpty ? nil : batch
   }
 
-  private mutating func judgeDirtyShards(
-    atMost limit: Int, isReview: Bool, at now: Instant
+  private mutating func takeDirtyShards() -> [ShardKey] {
+    guard dirty.count > rules.workLimit else {
+      lastJudged = nil
+      return Array(exchange(&dirty, with: ShardSet()).keys)
+    }
+    let start = (lastJudged.map(dirty.rank(after:)) ?? 0) % dirty.count
+    let keys = dirty.elements(fromRank: start).lazy.map(\.key).first(rules.workLimit)
+    if let first = keys.first, let last = keys.last { dirty.removeAll(in: first...last) { _ in } }
+    lastJudged = keys.last
+    return keys
+  }
+
+  private mutating func judge(
+    _ keys: [ShardKey], isReview: Bool, at now: Instant
   ) -> [ProposedStep] {
     var choice = LeaderRanking(state, settings: settings)
-    var unjudged = dirty.sorted()[...]
-    // A judgement holds a copy of the elector, so a change beside it would copy all of `shards`.
+    // A judgement holds a copy of the elector, so a change beside it would copy what it changes.
     var window = window
     var steps: [ProposedStep] = []
     var unasked: Set<NodeID> = []
     var settled: [ShardKey] = []
     var queued: [ShardKey] = []
     var toggled: [ShardKey] = []
-    while steps.count < limit, let key = unjudged.popFirst() {
+    // The backlog may still ask for the claim that a reported shard has just got.
+    let needsClaims = index == nil || !backlog.isEmpty
+    for key in keys {
       guard let judge = judge(of: key, at: now) else { continue }
       if judge.shard.record.guards.isWithheld { hasWithheldShards = true }
       if isReview, let node = judge.nodeToProbe { unasked.insert(node) }
@@ -77,18 +86,19 @@ extension Elector {
       case .seal(let cause, let reason):
         steps.append(ProposedStep(step: step(.seal(reason: reason)), sealCause: cause))
       case .rest where isReview && !needsTracking(judge.shard):
-        if !judge.hasProblems { settled.append(key) }
+        if !judge.hasProblems, judge.shard.kind == .granted || !needsClaims { settled.append(key) }
         isResting = judge.shard.kind == .granted
       case .rest, .wait: break
       }
       if isResting != judge.tracked.isResting { toggled.append(key) }
     }
-    dirty = Set(unjudged)
     self.window = window
     for key in settled { shards[key] = nil }
     for key in queued { shards[key]?.lastQueued = now }
     for key in toggled { shards[key]?.isResting.toggle() }
-    for proposed in steps { shards[proposed.step.shard]?.proposed = proposed }
+    for proposed in steps {
+      shards.changeValue(forKey: proposed.step.shard) { $0.proposed = proposed }
+    }
     if !unasked.isEmpty { probe(unasked.sorted(), at: now) }
     return steps
   }
@@ -106,8 +116,9 @@ extension Elector {
 
   /// The learners on nodes that run their hosts, of shards whose leaders report.
   package func learners(at now: Instant) -> [HostedLearner] {
-    shards.flatMap { key, tracked -> [HostedLearner] in
-      guard !tracked.isResting, let judge = judge(of: key, at: now), judge.catchUpTarget != nil
+    shards.elements.flatMap { key, tracked -> [HostedLearner] in
+      guard !tracked.isResting, tracked.catchUpTarget(lag: rules.catchUpLag, at: now) != nil,
+        let judge = judge(of: key, at: now)
       else {
         return []
       }

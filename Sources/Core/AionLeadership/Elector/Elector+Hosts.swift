@@ -12,6 +12,10 @@ extension Elector {
     let end = arrival + request.heartbeat.timeToLive.duration
     let state = state
     var tracked = nodes.removeValue(forKey: node) ?? TrackedNode(floor: state.applied)
+    // An earlier leader may have given it a version that this one has skipped.
+    if tracked.process == nil, request.known > firstVersion {
+      tracked.floor = max(tracked.floor, state.assignmentVersion(of: node))
+    }
     tracked.formerLeaseEnd = tracked.leaseEnd(before: registration)
     var process = tracked.process(for: request, as: registration, leaseEnd: end, at: now)
     process.hasReservedStop = state.host(of: node)?.stop != nil
@@ -36,10 +40,12 @@ extension Elector {
       guard let shard = state.hostedShard(report.shard), shard.replica(on: node) != nil else {
         continue
       }
-      shards[shard.key, default: TrackedShard(revision: shard.record.revision, at: now)].add(
+      var own = shards[shard.key] ?? TrackedShard(revision: shard.record.revision, at: now)
+      own.add(
         TrackedShard.LastReport(report, from: node, as: registration, at: now),
         isLeader: node == shard.leader.node, lag: rules.catchUpLag, at: now)
-      shards[shard.key]?.follow(shard, in: state, at: now)
+      own.follow(shard, in: state, at: now)
+      shards[shard.key] = own
       dirty.insert(shard.key)
     }
   }
@@ -52,38 +58,32 @@ extension Elector {
   }
 
   /// - Parameter heartbeat: The answer to the request's heartbeat.
-  package func answer(to request: HostRequest, with heartbeat: HeartbeatAnswer) -> HostAnswer {
+  /// - Returns: Nil if the host needs all its assignments, and the census has not come yet.
+  package func answer(to request: HostRequest, with heartbeat: HeartbeatAnswer) -> AnswerDraft? {
     var answer = HostAnswer(heartbeat)
-    guard case .live = heartbeat.standing, let tracked = nodes[request.node] else { return answer }
+    guard case .live = heartbeat.standing, let tracked = nodes[request.node] else {
+      return AnswerDraft(answer)
+    }
     answer.round = round
     answer.probed = probed
     answer.awaitsConfirmation = state.awaitsConfirmation || state.needsList(of: request.node)
-    guard !answer.awaitsConfirmation else { return answer }
+    guard !answer.awaitsConfirmation else { return AnswerDraft(answer) }
     // Another process may have registered while the request waited. Its grants are not for this
     // one.
     guard let process = tracked.process,
       process.registration == heartbeat.registration.map(Registration.init(at:)),
       state.hostProcess(of: request.node) == process.registration
-    else { return answer }
+    else { return AnswerDraft(answer) }
     answer.version = state.applied
     answer.since = process.known < tracked.floor ? nil : process.known
     if state.keepsCopies { answer.mark = ClusterMark(cluster: cluster, longestLease: longestLease) }
-    let parked = state.parkedOrphans(on: request.node)
-    for key in answer.since == nil
-      ? tracked.shards.union(parked.keys).sorted() : tracked.changed.keys.sorted()
-    {
-      if let assignment = state.assignment(of: key, on: request.node) ?? parked[key]
-        ?? state.parkedReplica(of: key, on: request.node)
-      {
-        answer.assignments.append(assignment)
-      } else if !tracked.shards.contains(key) {
-        answer.removed.append(key)
+    let stored = process.traits.hasInventory ? process.stored ?? [] : []
+    guard answer.since != nil else {
+      return index.map {
+        AnswerDraft(answer, of: .all($0[request.node]), stored, on: request.node, in: state)
       }
     }
-    for copy in process.traits.hasInventory ? process.stored ?? [] : []
-    where state.standing(of: copy, on: request.node) == .garbage {
-      answer.deletions[copy.shard] = copy.version
-    }
-    return answer
+    guard !tracked.changed.isEmpty || !stored.isEmpty else { return AnswerDraft(answer) }
+    return AnswerDraft(answer, of: .changed(tracked.changed), stored, on: request.node, in: state)
   }
 }

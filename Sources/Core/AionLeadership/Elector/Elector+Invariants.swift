@@ -4,6 +4,7 @@ import AionModel
 extension Elector {
   /// Takes time for all shards, so only tests and simulators call it.
   package func checkInvariants() {
+    guard census == nil, !hasBacklog else { return viewing(state, at: start).checkInvariants() }
     var placed: [NodeID: Set<ShardKey>] = [:]
     for shard in state.shards().compactMap({ state.hostedShard($0.key) }) {
       for replica in shard.present { placed[replica.node, default: []].insert(shard.key) }
@@ -12,19 +13,18 @@ extension Elector {
     for shard in state.keptShards() {
       for replica in shard.present { placed[replica.node, default: []].insert(shard.key) }
     }
-    for (key, tracked) in shards {
+    for (key, tracked) in shards.elements {
       precondition(state.hostedShard(key) != nil, "\(key) is tracked, and does not exist")
       let revision = tracked.stage.revision
       precondition(revision <= state.applied, "revision \(revision) passed \(state.applied)")
     }
+    // A host of release 0.3.0 deletes the copies that a complete answer omits.
+    let sent = index?.byNode.mapValues { Set($0.keys) } ?? [:]
+    precondition(sent == placed, "the nodes are sent \(sent), and have \(placed)")
     for (id, node) in nodes {
-      // A host of release 0.3.0 deletes the copies that a complete answer omits.
-      let own = placed.removeValue(forKey: id) ?? []
-      precondition(node.shards == own, "\(id) is sent \(node.shards), and has \(own)")
       let known = node.process?.known ?? .zero
       precondition(known <= state.applied, "version \(known) of \(id) passed \(state.applied)")
       precondition(node.floor <= state.applied, "floor \(node.floor) passed \(state.applied)")
     }
-    precondition(placed.isEmpty, "\(placed.keys) have replicas, and are not tracked")
   }
 }

@@ -137,6 +137,9 @@ extension HostedShard {
 extension [Command] {
   /// For commands that need not apply together.
   package var inBatches: [CommandBatch] {
-    stride(from: 0, to: count, by: 4_096).map { CommandBatch(Array(self[$0...].prefix(4_096))) }
+    let limit = ElectorRules().workLimit
+    return stride(from: 0, to: count, by: limit).map {
+      CommandBatch(Array(self[$0...].prefix(limit)))
+    }
   }
 }

@@ -25,7 +25,7 @@ extension Elector {
   /// The shards that forbid a stop of the nodes, by the reports since `probe`. A shard with fewer
   /// than three voters never allows one.
   package func obstacles(toStopOf stopping: [NodeID], at now: Instant) -> [StopObstacle] {
-    let keys = Set(stopping.flatMap { nodes[$0]?.shards ?? [] }).sorted()
+    let keys = Set(stopping.flatMap { shards(on: $0) }).sorted()
     return keys.compactMap { key in
       guard let judge = judge(of: key, at: now), case let shard = judge.shard,
         shard.shard.placements.contains(where: { stopping.contains($0.node) })
@@ -53,7 +53,7 @@ extension Elector {
   /// The hosted shards that these nodes still lead.
   package func leaderCount(on stopping: [NodeID]) -> Int {
     stopping.reduce(0) { count, node in
-      count + (nodes[node]?.shards.count { state.shard($0)?.leader?.node == node } ?? 0)
+      count + shards(on: node).count { state.shard($0)?.leader?.node == node }
     }
   }
 
@@ -82,9 +82,7 @@ extension Elector {
     let added = probed.filter { !before.contains($0) }
     guard !added.isEmpty else { return }
     round += 1
-    for key in Set(added.flatMap { nodes[$0]?.shards ?? [] }) {
-      consider(key, at: now)
-      woken.formUnion(state.shard(key)?.placements.map(\.node) ?? [])
-    }
+    for node in added { backlog.addShards(on: node, .wakeHosts) }
+    workOffBacklog(atMost: rules.workLimit, at: now)
   }
 }

@@ -10,12 +10,20 @@ package struct Elector: Sendable {
   package typealias Instant = ContinuousClock.Instant
 
   /// The last state that was followed; empty while the cluster has no hosted shard.
-  private(set) var state = ClusterSnapshot()
+  var state = ClusterSnapshot()
   var nodes: [NodeID: TrackedNode] = [:]
+  /// Nil until the census has come.
+  var index: ReplicaIndex?
+  var census: (order: Census.Order, isTaken: Bool)?
+  var backlog = Backlog()
+  /// The version of the first state that was followed.
+  private(set) var firstVersion = LogIndex.zero
   /// Only for shards that are not at rest, or were not a moment ago.
-  var shards: [ShardKey: TrackedShard] = [:]
-  /// The shards with news since the last decision.
-  var dirty: Set<ShardKey> = []
+  var shards = OrderedTree<ShardKey, TrackedShard>()
+  /// The shards with news since their last judgement.
+  var dirty = ShardSet()
+  /// The next judgements begin after it, so that each shard with news gets its turn.
+  var lastJudged: ShardKey?
   /// The nodes whose shards report their positions, ascending.
   var probed: [NodeID] = []
   /// The nodes whose stop is being checked, and until when their shards report.
@@ -33,13 +41,12 @@ package struct Elector: Sendable {
   /// The nodes with news since `takeWoken`.
   var woken: Set<NodeID> = []
   var events: [ShardEvent] = []
-  /// When all tracked shards are judged next.
+  /// When stops and purges are reviewed next.
   var nextReview: Instant
+  var sweep: Sweep
   let start: Instant
   let settings: ReplicaPlacementPolicy
   package var rules = ElectorRules()
-  /// When the health of the nodes, and the shards that rest, are reviewed next.
-  var nextHealthReview: Instant
   var histories: [ShardKey: LeaderHistory] = [:]
   var window = HandOverWindow()
   /// Whether the voters or learners of a shard have changed, so that planners may go on.
@@ -52,7 +59,7 @@ package struct Elector: Sendable {
     self.settings = settings
     self.start = start
     nextReview = start
-    nextHealthReview = start
+    sweep = Sweep(from: start)
     var generator = SplitMix64(seed: term)
     round = generator.next() >> 1
     listRound = round
@@ -65,19 +72,14 @@ package struct Elector: Sendable {
     return woken.sorted()
   }
 
-  /// A copy for reading, which judges a newer state by the reports so far.
-  package func viewing(_ newer: ClusterSnapshot) -> Elector {
-    var copy = self
-    copy.state = newer
-    return copy
-  }
+  func shards(on node: NodeID) -> some Sequence<ShardKey> { (index?[node] ?? ShardSet()).keys }
 
   package func hasHost(_ node: NodeID) -> Bool { state.hostProcess(of: node) != nil }
 
   /// When `takeSteps` may have something; nil in a cluster without hosts.
   package func nextDecision(after now: Instant) -> Instant? {
     guard state.applied > .zero, !state.awaitsConfirmation else { return nil }
-    return dirty.isEmpty ? nextReview : now
+    return dirty.isEmpty && !sweep.isUnderWay ? nextReview : now
   }
 }
 
@@ -93,9 +95,24 @@ extension Elector {
     state = new
     guard old.applied > .zero else { return begin(at: now) }
     followRestore(since: old)
+    defer { workOffBacklog(atMost: rules.workLimit, at: now) }
+    // Every shard has changed, and every host gets all its assignments anyway.
+    if old.cluster.restored != new.cluster.restored, new.shardCount > rules.workLimit {
+      shards = OrderedTree()
+      orderCensus(since: old, at: now)
+      return followNodes(since: old, at: now)
+    }
+    index?.follow(from: old, to: new)
     followKeptShards(since: old, at: now)
     guard old.placementEpoch != new.placementEpoch || old.catalogVersion != new.catalogVersion
     else { return }
+    followShards(since: old, at: now)
+    followNames(since: old, at: now)
+    followNodes(since: old, at: now)
+  }
+
+  private mutating func followShards(since old: ClusterSnapshot, at now: Instant) {
+    let new = state
     let stepped = new.differences(of: ShardLeadership.self, since: old).compactMap {
       ($1 ?? $0)?.key
     }
@@ -112,10 +129,7 @@ extension Elector {
           || old.leadership(of: key.table) != .recorded
       else { continue }
       if before?.voters.map(\.node) != after?.voters.map(\.node) { hasNewsForPlanners = true }
-      for placement in before?.placements ?? [] {
-        touch(key, on: placement.node)
-        nodes[placement.node]?.shards.remove(key)
-      }
+      for placement in before?.placements ?? [] { touch(key, on: placement.node) }
       place(key, at: now)
       if before == nil { awaitClaim(to: key, at: now) }
     }
@@ -134,8 +148,6 @@ extension Elector {
         awaitClaim(to: key, at: now)
       }
     }
-    followNames(since: old, at: now)
-    followNodes(since: old, at: now)
   }
 
   private mutating func followRestore(since old: ClusterSnapshot) {
@@ -143,8 +155,7 @@ extension Elector {
       old.awaitsConfirmation != state.awaitsConfirmation
         || old.cluster.restored != state.cluster.restored
     else { return }
-    woken.formUnion(nodes.keys)
-    for node in nodes.keys { nodes[node]?.floor = state.applied }
+    outdateAllHosts()
     guard !old.awaitsConfirmation else { return askForFinalLists() }
     round += 1
     listRound = round
@@ -155,10 +166,7 @@ extension Elector {
     guard !old.keptRecords.isEmpty || !state.keptRecords.isEmpty else { return }
     for (before, after) in state.differences(of: KeptRecord.self, since: old) {
       guard let key = (after ?? before)?.shard?.key else { continue }
-      for replica in old.keptShard(key)?.present ?? [] {
-        touch(key, on: replica.node)
-        nodes[replica.node]?.shards.remove(key)
-      }
+      for replica in old.keptShard(key)?.present ?? [] { touch(key, on: replica.node) }
       place(key, at: now)
     }
   }
@@ -179,59 +187,59 @@ extension Elector {
   }
 
   private mutating func begin(at now: Instant) {
-    let fresh = TrackedNode(floor: state.applied)
     longestLease = state.longestLease
-    for shard in state.keptShards() {
-      for replica in shard.present { nodes[replica.node, default: fresh].shards.insert(shard.key) }
+    firstVersion = state.applied
+    for (node, _) in state.hostRecords.elements {
+      nodes[node] = TrackedNode(floor: state.assignmentVersion(of: node))
     }
-    for table in state.tables() where table.leadership != .recorded {
-      for (key, row) in state.run(of: table.key) {
-        for placement in row.shard(key).placements {
-          nodes[placement.node, default: fresh].shards.insert(key)
-        }
-        consider(key, at: now)
-        if table.leadership == .reported { awaitClaim(to: key, at: now) }
-      }
-    }
+    orderCensus(at: now)
   }
 
   private mutating func followNodes(since old: ClusterSnapshot, at now: Instant) {
     let described = state.differences(of: NodeDescriptor.self, since: old).map { ($1 ?? $0)?.id }
     let hosts = state.differences(of: HostRecord.self, since: old).map { ($1 ?? $0)?.key }
     if !hosts.isEmpty { longestLease = state.longestLease }
-    for node in Set((described + hosts).compactMap(\.self)) {
+    for node in Set((described + hosts).compactMap(\.self)).sorted() {
       woken.insert(node)
       if old.host(of: node)?.stop != state.host(of: node)?.stop { hasNewsForPlanners = true }
-      guard let keys = nodes[node]?.shards else { continue }
-      if old.hostProcess(of: node) != state.hostProcess(of: node) {
+      let hasOtherProcess = old.hostProcess(of: node) != state.hostProcess(of: node)
+      if hasOtherProcess {
         nodes[node]?.floor = state.applied
         nodes[node]?.changed = [:]
-        for key in keys { awaitClaim(to: key, by: node, at: now) }
       }
       if old.host(of: node)?.details.listed != state.host(of: node)?.details.listed {
         nodes[node]?.floor = state.applied
       }
       if old.host(of: node)?.disk != state.host(of: node)?.disk { nodes[node]?.diskSeen = now }
-      let concernsPeers =
-        old.node(node)?.rpcEndpoint != state.node(node)?.rpcEndpoint
+      if old.node(node)?.rpcEndpoint != state.node(node)?.rpcEndpoint
         || old.host(of: node)?.diskSince != state.host(of: node)?.diskSince
-      for key in keys {
-        if concernsPeers { place(key, at: now) } else { consider(key, at: now) }
+      {
+        tellPeers(of: node)
       }
+      backlog.addShards(on: node, hasOtherProcess ? .awaitClaim : [])
     }
+  }
+
+  /// This cannot wait in the backlog, because an answer includes all changes through its version.
+  private mutating func tellPeers(of node: NodeID) {
+    guard index != nil else { return outdateAllHosts() }
+    for key in shards(on: node) {
+      for peer in state.assignedNodes(of: key) { touch(key, on: peer) }
+    }
+  }
+
+  private mutating func outdateAllHosts() {
+    woken.formUnion(nodes.keys)
+    for node in nodes.keys { nodes[node]?.floor = state.applied }
   }
 
   /// Tells the nodes of a shard that its assignments have changed.
   private mutating func place(_ key: ShardKey, at now: Instant) {
-    let live = state.leadership(of: key.table) == .recorded ? nil : state.shard(key)
-    if live == nil {
+    if state.leadership(of: key.table) == .recorded || state.shard(key) == nil {
       shards[key] = nil
       histories[key] = nil
     }
-    for placement in (live ?? state.keptShard(key)?.shard)?.placements ?? [] {
-      touch(key, on: placement.node)
-      nodes[placement.node]?.shards.insert(key)
-    }
+    for node in state.assignedNodes(of: key) { touch(key, on: node) }
     consider(key, at: now)
   }
 
@@ -243,14 +251,14 @@ extension Elector {
 
   /// Begins to track a shard that is not at rest.
   mutating func consider(_ key: ShardKey, at now: Instant) {
-    guard let shard = state.hostedShard(key), shards[key] != nil || needsTracking(shard) else {
-      return
-    }
+    let known = shards[key]
+    guard let shard = state.hostedShard(key), known != nil || needsTracking(shard) else { return }
     let revision = shard.record.revision
-    if shards[key] == nil { shards[key] = TrackedShard(revision: revision, at: now) }
-    if shards[key]?.stage.revision != revision { shards[key]?.stage = (revision, now) }
-    shards[key]?.isResting = false
-    shards[key]?.follow(shard, in: state, at: now)
+    var tracked = known ?? TrackedShard(revision: revision, at: now)
+    if tracked.stage.revision != revision { tracked.stage = (revision, now) }
+    tracked.isResting = false
+    tracked.follow(shard, in: state, at: now)
+    shards[key] = tracked
     dirty.insert(key)
   }
 
@@ -258,7 +266,7 @@ extension Elector {
   /// leads.
   ///
   /// - Parameter node: Only if that is the leader.
-  private mutating func awaitClaim(to key: ShardKey, by node: NodeID? = nil, at now: Instant) {
+  mutating func awaitClaim(to key: ShardKey, by node: NodeID? = nil, at now: Instant) {
     guard state.leadership(of: key.table) == .reported, let shard = state.hostedShard(key),
       node ?? shard.leader.node == shard.leader.node, needsHost(shard.leader.node, for: key)
     else { return }

@@ -34,6 +34,14 @@ package struct ShardEvent: Sendable {
   package let pause: Duration
 }
 
+extension ShardEvent {
+  init(sealedByRestore shard: HostedShard) {
+    self.init(
+      shard: shard.key, kind: .sealed(.restore), leader: shard.leader.node,
+      reason: "the catalog was restored", pause: .zero)
+  }
+}
+
 /// The step that was last proposed for a shard, with the facts that its command does not store.
 struct ProposedStep: Sendable {
   let step: ShardStep
@@ -58,7 +66,7 @@ extension Elector {
         return event(.sealed(cause), reason)
       }
       // Otherwise an earlier leader of the control plane has proposed it.
-      return state.awaitsConfirmation ? event(.sealed(.restore), "the catalog was restored") : nil
+      return state.awaitsConfirmation ? ShardEvent(sealedByRestore: new) : nil
     }
     if new.record.term > old.record.term { return event(.elected, "term \(new.record.term)") }
     if old.record.isWithoutGrant, new.grant != old.grant {

@@ -5,8 +5,6 @@ import AionModel
 struct TrackedNode: Sendable {
   typealias Instant = Elector.Instant
 
-  /// The hosted shards with a replica on the node, kept and withheld ones included.
-  var shards: Set<ShardKey> = []
   /// When each assignment has changed that the host is not known to have.
   var changed: [ShardKey: LogIndex] = [:]
   /// A host with older assignments needs all of them.

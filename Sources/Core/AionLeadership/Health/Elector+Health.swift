@@ -30,6 +30,24 @@ extension Elector {
     return slow.count >= 2 && slow.count * 3 > hosts.count ? slow : []
   }
 
+  /// The shards that may have a sick replica.
+  private var suspectedShards: Set<ShardKey> {
+    var keys = Set(shards.elements.lazy.filter(\.value.hasComplaints).map(\.key))
+    for node in restartingNodes { keys.formUnion(shards(on: node)) }
+    return keys
+  }
+
+  var restartingNodes: [NodeID] {
+    nodes.compactMap { id, node in
+      node.health.restartLoopStart == nil || restartLoopStart(of: id) == nil ? nil : id
+    }
+  }
+
+  /// Whether `learners` and `replicasToReplace` would keep heartbeats waiting.
+  package var isCrowded: Bool {
+    restartingNodes.reduce(shards.count) { $0 + state.placementCount(on: $1) } > rules.workLimit
+  }
+
   /// The sick replicas that the planners are to replace.
   ///
   /// - Parameters:
@@ -43,7 +61,7 @@ extension Elector {
   ) -> [ShardKey: [NodeID]] {
     let isOverloaded = !overloadedNodes(at: now).isEmpty
     var due: [ShardKey: [NodeID]] = [:]
-    for key in unusualShards.union(earlier.keys) where !state.awaitsConfirmation {
+    for key in suspectedShards.union(earlier.keys) where !state.awaitsConfirmation {
       guard let judge = judge(of: key, at: now) else { continue }
       let known = (earlier[key] ?? []).filter { judge.shard.replica(on: $0) != nil }
       var found = Set(known.filter { process(of: $0)?.isYoung != false })
@@ -58,12 +76,12 @@ extension Elector {
     return due
   }
 
-  /// Runs once a second.
-  mutating func reviewHealth(at now: Instant) {
+  /// Runs for each shard about once a second.
+  mutating func reviewHealth(of keys: [ShardKey], at now: Instant) {
     var slow: Set<NodeID> = []
     var stalled: [ShardKey] = []
     var failing: Set<NodeID> = []
-    for (key, tracked) in shards where tracked.hasComplaints {
+    for key in keys where shards[key]?.hasComplaints == true {
       guard let judge = judge(of: key, at: now) else { continue }
       if judge.stall != nil { slow.insert(judge.leader.node) }
       if judge.granteeReport?.stalledSince != nil { stalled.append(key) }
@@ -75,6 +93,9 @@ extension Elector {
     for key in stalled { histories[key]?.lastTrouble = now }
     for node in slow { nodes[node]?.health.lastSlow = now }
     for node in failing { nodes[node]?.health.noteIncident(at: now) }
+  }
+
+  mutating func forgetOldHistories(at now: Instant) {
     histories = histories.filter { now - $0.value.lastTrouble < LeaderHistory.memory }
   }
 

@@ -22,7 +22,7 @@ package struct ShardSurvey {
   package init(of state: ClusterSnapshot, by watch: ClusterWatch) {
     self.state = state
     self.watch = watch
-    elector = watch.elector.viewing(state)
+    elector = watch.elector.viewing(state, at: watch.lastLook)
     observed = watch.observations(in: state)
     stalls = watch.stalls(in: state)
     facts = watch.facts(in: state)

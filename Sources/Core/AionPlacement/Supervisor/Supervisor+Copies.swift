@@ -3,7 +3,7 @@ import AionLeadership
 import AionModel
 
 extension Supervisor {
-  /// For the adoptions that no client has asked for.
+  /// For the jobs and adoptions that no client has asked for.
   static let ownRequest: RequestID = 0
 
   /// Adopts the withheld shards whose nodes have come, and purges what was kept long enough.

@@ -55,7 +55,16 @@ extension Supervisor {
   /// Answers the request of the node that waits for news, if there is one.
   mutating func release(_ node: NodeID) {
     guard let own = held[node] else { return }
-    answer(own.id, .success(.host(watch.elector.answer(to: own.request, with: own.heartbeat))))
+    answer(own)
+  }
+
+  mutating func answer(_ own: HeldRequests.Held) {
+    guard let draft = watch.elector.answer(to: own.request, with: own.heartbeat) else {
+      held.remove(own.id)
+      awaitingCensus[own.id] = own
+      return
+    }
+    answer(own.id, .success(.host(draft)))
   }
 
   private mutating func response(
@@ -75,10 +84,12 @@ extension Supervisor {
     case .heldDown, .superseded, .removed: output.events.append(.hopelessHeartbeat)
     }
     guard let request = admission.host else { return answer(id, .success(.heartbeat(heartbeat))) }
+    let own = HeldRequests.Held(
+      id: id, request: request, heartbeat: heartbeat, end: now + request.longestWait)
     guard request.waits, case .live = heartbeat.standing, !watch.elector.hasNews(for: request)
-    else { return answer(id, .success(.host(watch.elector.answer(to: request, with: heartbeat)))) }
+    else { return answer(own) }
     release(request.node)
-    held.add(.init(id: id, request: request, heartbeat: heartbeat, end: now + request.longestWait))
+    held.add(own)
   }
 
   /// A registered node keeps its time to live, even if a new leader's limits exclude it.

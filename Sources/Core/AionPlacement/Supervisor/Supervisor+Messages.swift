@@ -54,7 +54,7 @@ extension Supervisor {
 
   package enum Answer: Sendable {
     case heartbeat(HeartbeatAnswer)
-    case host(HostAnswer)
+    case host(AnswerDraft)
     case stopReserved
     case sealed
     case restore(RestoreComparison)
@@ -88,6 +88,8 @@ extension Supervisor {
       case obstacles([StopObstacle], beside: [NodeID])
       case leadersLeft(Int)
       case survey(RestoreSurvey)
+      case census(Census)
+      case replicas(ReplicaReview)
     }
 
     let request: RequestID

@@ -68,8 +68,8 @@ extension Supervisor {
       guard restore.roundsLeft > 0 else { return answer(id, .failure(Refusals.unconfirmed(()))) }
       restore.roundsLeft -= 1
       let job = Job(request: id) {
-        [elector = watch.elector.viewing(state), scope = restore.scope] in
-        .survey(elector.restoreSurvey(scope))
+        [elector = watch.elector, state, now, scope = restore.scope] in
+        .survey(elector.viewing(state, at: now).restoreSurvey(scope))
       }
       output.jobs.append(job)
     }

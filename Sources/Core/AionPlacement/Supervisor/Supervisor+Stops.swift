@@ -38,6 +38,7 @@ extension Supervisor {
     stops[id]?.nextCheck = nil
     if !stop.isReserved { watch.elector.probe(stop.nodes, at: now) }
     let job = Job(request: id) { [elector = watch.elector, state, now] in
+      let elector = elector.viewing(state, at: now)
       if stop.isReserved { return .leadersLeft(elector.leaderCount(on: stop.nodes)) }
       let obstacles = elector.obstacles(toStopOf: stop.nodes, at: now)
       return .obstacles(obstacles, beside: state.stoppingNodes())

@@ -44,6 +44,8 @@ package struct Supervisor: Sendable {
   /// The heartbeats that wait for their registration or goodbye to be applied.
   var admissions: [RequestID: Admission] = [:]
   var held = HeldRequests()
+  /// The requests of hosts that need all their assignments.
+  var awaitingCensus: [RequestID: HeldRequests.Held] = [:]
   var stops: [RequestID: PendingStop] = [:]
   var restores: [RequestID: PendingRestore] = [:]
   /// The answers that wait only for a proposal.
@@ -96,6 +98,8 @@ package struct Supervisor: Sendable {
     case .finished(let id, .obstacles(let found, let others)): reserve(id, found, beside: others)
     case .finished(let id, .leadersLeft(let count)): finishStop(id, leadersLeft: count)
     case .finished(let id, .survey(let survey)): continueRestore(id, with: survey)
+    case .finished(_, .census(let census)): note(census)
+    case .finished(_, .replicas(let review)): watch.note(review, in: state)
     case .planned(let outcomes, let pass): watch.note(outcomes, by: pass, in: state)
     case .passesEnded(let failure):
       arePassesRunning = false
@@ -103,6 +107,7 @@ package struct Supervisor: Sendable {
     case .vouch(let nodes, let database): watch.vouch(for: nodes, in: database)
     }
     for node in watch.elector.takeWoken() { release(node) }
+    startJobs()
     askForPasses()
     output.wake = nextWake
     return exchange(&output, with: Output(wake: now))
@@ -111,6 +116,7 @@ package struct Supervisor: Sendable {
   /// Only a tick judges shards, so a request takes time for its own reports alone.
   private mutating func tick() {
     if nextLook <= now { checkNodes() }
+    watch.elector.workOffBacklog(atMost: watch.elector.rules.workLimit, at: now)
     if nextUpkeep <= now { keepUp() }
     if let due = nextSteps, due <= now, let steps = watch.elector.takeSteps(at: now) {
       stepsAllowed = nil
@@ -118,6 +124,23 @@ package struct Supervisor: Sendable {
     }
     for node in held.due(at: now) { release(node) }
     for id in stops.keys.sorted() { checkStopIfDue(id) }
+  }
+
+  private mutating func startJobs() {
+    if let order = watch.elector.takeCensusOrder() {
+      output.jobs.append(Job(request: Self.ownRequest) { .census(order.take()) })
+    }
+    if let review = watch.takeReviewOrder() {
+      output.jobs.append(Job(request: Self.ownRequest) { .replicas(review()) })
+    }
+  }
+
+  private mutating func note(_ census: Census) {
+    watch.elector.note(census, at: now)
+    reportElections()
+    for (_, own) in exchange(&awaitingCensus, with: [:]).sorted(by: { $0.key < $1.key }) {
+      answer(own)
+    }
   }
 
   private mutating func checkNodes() {
@@ -214,6 +237,7 @@ package struct Supervisor: Sendable {
   }
 
   private var nextWake: Instant {
+    guard !watch.elector.hasBacklog else { return now }
     var wake = min(nextLook, nextSteps ?? nextLook, held.nextEnd ?? nextLook)
     if !arePassesRunning, let nextPasses { wake = min(wake, nextPasses) }
     for stop in stops.values { wake = min(wake, stop.nextCheck ?? wake) }
@@ -234,6 +258,7 @@ package struct Supervisor: Sendable {
   private mutating func forget(_ id: RequestID) {
     admissions[id] = nil
     held.remove(id)
+    awaitingCensus[id] = nil
     stops[id] = nil
     restores[id] = nil
     promised[id] = nil

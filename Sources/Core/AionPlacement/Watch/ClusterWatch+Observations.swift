@@ -20,7 +20,7 @@ extension ClusterWatch {
   /// - Parameter state: The catalog of the last call of `look`.
   package func pass(over database: DatabaseID, in state: ClusterSnapshot) -> MaintenancePass {
     var observed = observations(in: state)
-    observed.idleVoters = elector.idleVoters(in: database, at: lastLook)
+    observed.idleVoters = elector.viewing(state, at: lastLook).idleVoters(in: database, at: lastLook)
     var pass = MaintenancePass(
       over: database, policy: rules.policy, options: rules.options,
       observed: observed)
@@ -75,8 +75,8 @@ extension ClusterWatch {
       observed.nodes[id] = observation
     }
     observed.unstable = elector.avoidedNodes(at: lastLook)
-    observed.sickReplicas = sick.replicas
-    for (key, nodes) in sick.replicas {
+    observed.sickReplicas = sickReplicas
+    for (key, nodes) in sickReplicas {
       for node in nodes where learners.byNode[node]?[key] != nil {
         observed.learners.overdue.insert(ReplicaCatchupKey(shard: key, node: node))
       }

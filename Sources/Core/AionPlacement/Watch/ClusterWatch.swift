@@ -23,10 +23,11 @@ package struct ClusterWatch: Sendable {
   package internal(set) var elector: Elector
   let rules: MaintenanceRules
   private(set) var presences: [NodeID: Presence] = [:]
-  private(set) var learners = LearnerTable()
+  var learners = LearnerTable()
   var stalled = StalledWork()
-  /// The sick replicas that are due for replacement, and when to look for them next.
-  private(set) var sick: (replicas: [ShardKey: [NodeID]], nextLook: Duration) = ([:], .zero)
+  /// The sick replicas that are due for replacement.
+  var sickReplicas: [ShardKey: [NodeID]] = [:]
+  var reviews = ReplicaReview.Schedule()
   /// False on a member that does not lead.
   private(set) var hasLooked = false
   /// Until when the replicas of silent nodes stay after many nodes were silent.
@@ -106,19 +107,10 @@ extension ClusterWatch {
     stored = newest
     followShards(in: state)
 
-    let caughtUp = learners.note(elector.learners(at: now), in: state, at: clock.time)
-    if caughtUp || exchange(&elector.hasNewsForPlanners, with: false) { isPassDue = true }
+    reviewReplicas(in: state)
+    if exchange(&elector.hasNewsForPlanners, with: false) { isPassDue = true }
     followDrains(of: nodes.filter(\.isDraining).map(\.id), in: state)
-    if clock.time >= sick.nextLook { followSickReplicas(at: now) }
     hasLooked = true
-  }
-
-  private mutating func followSickReplicas(at now: Instant) {
-    let due = elector.replicasToReplace(
-      after: rules.replaceAfter, attempts: { learners.failed[$0]?.count ?? 0 },
-      earlier: sick.replicas, at: now)
-    if due != sick.replicas { isPassDue = true }
-    sick = (due, clock.time + .seconds(1))
   }
 
   /// A large shard takes long to copy, so a learner that advances is progress, too.
@@ -181,7 +173,12 @@ extension ClusterWatch {
       if !table.reports.isEmpty { followed = (state.shardVersion, state.placementEpoch) }
       return
     }
-    state.forEachShardChanged(since: followed?.shards ?? ShardVersion()) { old, new in
+    defer { followed = (state.shardVersion, state.placementEpoch) }
+    guard let version = followed?.shards else {
+      for shard in state.shardsWithLearners() { learners.note(from: nil, to: shard, at: clock.time) }
+      return
+    }
+    state.forEachShardChanged(since: version) { old, new in
       guard old != new else { return }
       learners.note(from: old, to: new, at: clock.time)
       guard let old else { return }
@@ -189,7 +186,6 @@ extension ClusterWatch {
         table.reports[placement.node]?.forget(old.key)
       }
     }
-    followed = (state.shardVersion, state.placementEpoch)
   }
 }
 

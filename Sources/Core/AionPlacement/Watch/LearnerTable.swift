@@ -95,7 +95,8 @@ struct LearnerTable: Sendable {
     var hasCaughtUp = false
     self.hosted = []
     for each in hosted {
-      guard var learner = byNode[each.node]?[each.shard] else { continue }
+      // The review may be older than the learner.
+      guard var learner = byNode[each.node]?[each.shard], learner.reported <= time else { continue }
       let position = ShardPosition.inOwnLog(ApplyPosition(each.offset))
       let isWell = each.isCaughtUp || position.isBeyond(learner.position)
       learner.stalled = isWell ? .zero : learner.stalled + min(time - learner.reported, .seconds(1))

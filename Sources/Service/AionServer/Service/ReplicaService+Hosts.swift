@@ -21,10 +21,11 @@ extension ReplicaService: HostService {
 
   func answer(host request: HostRequest) async throws(ClusterError) -> HostAnswer {
     if let script = switchboard.watch.script.withLock({ $0 }) { return try await script(request) }
-    guard case .host(let answer) = try await supervise(.host(request)) else {
+    guard case .host(let draft) = try await supervise(.host(request)) else {
       preconditionFailure("the request of \(request.node) has another kind of answer")
     }
-    return answer
+    guard draft.isLarge else { return draft.completed() }
+    return await withTaskExecutorPreference(BulkExecutor.shared) { draft.completed() }
   }
 
   func answer(

@@ -5,6 +5,21 @@ import AionPlacement
 import StoreEngine
 
 extension LeadershipWorld {
+  /// A new leader of the control plane sends nothing to a host that has its node's version.
+  func checkAssignmentVersions(after before: ClusterSnapshot) {
+    let after = state.snapshot
+    let keys = Set(
+      [before, after].flatMap { $0.shards().map(\.key) + $0.keptShards().map(\.key) }
+    ).sorted()
+    for (node, _) in after.hostRecords.elements
+    where after.assignmentVersion(of: node) < after.applied {
+      for key in keys
+      where before.assignment(of: key, on: node) != after.assignment(of: key, on: node) {
+        fail("a missed assignment: \(key) has changed for \(node), and its version has not")
+      }
+    }
+  }
+
   /// Only an answer of the control plane gives a lease, so this runs after each.
   func checkLeases(of process: StoreProcess) {
     for shard in shards where leaseEpoch(of: shard.key, in: process) != nil {

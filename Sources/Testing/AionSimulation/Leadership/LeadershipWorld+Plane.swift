@@ -15,6 +15,7 @@ extension LeadershipWorld {
       return outcome
     }
     if scenario.leadership == .reported { noteFounders() }
+    checkAssignmentVersions(after: before)
     if !backups.isEmpty, !isPutBack, random.happens(.percent(10)) {
       backups.append((state.snapshot, cluster))
     }
@@ -81,6 +82,7 @@ extension LeadershipWorld {
       rules.elections.catchUpLag = .milliseconds(250)
       rules.elections.handOverTimeout = .seconds(1)
     }
+    if scenario.isCrowded { rules.elections.workLimit = 1 }
     if !scenario.maintains, phase != .healing { rules.maintenanceOff = "maintenance" }
     return rules
   }
@@ -130,9 +132,9 @@ extension LeadershipWorld {
     guard let server = leader else { return reply(nil) }
     noteListedCopies(in: request)
     server.ask(.host(request)) { [self, unowned server] result in
-      guard case .success(.host(let answer)) = result else { return reply(nil) }
+      guard case .success(.host(let draft)) = result else { return reply(nil) }
       if server.isDeposed { note("answer of a deposed leader", "to \(request.node)") }
-      reply(answer)
+      reply(draft.completed())
     }
   }
 

@@ -1,0 +1,61 @@
+import AionCatalog
+import AionModel
+
+/// The answer to a host, before its assignments are looked up. The caller does that in a copy of the
+/// catalog, so that no other host waits for it.
+package struct AnswerDraft: Sendable {
+  enum Shards: Sendable {
+    case all(ShardSet)
+    case changed([ShardKey: LogIndex])
+  }
+
+  private let answer: HostAnswer
+  private var rest: (shards: Shards, stored: [HeldCopy], node: NodeID, state: ClusterSnapshot)?
+
+  /// One that has no assignments.
+  init(_ answer: HostAnswer) { self.answer = answer }
+
+  /// - Parameter stored: The copies that the host has listed.
+  init(
+    _ answer: HostAnswer, of shards: Shards, _ stored: [HeldCopy], on node: NodeID,
+    in state: ClusterSnapshot
+  ) {
+    self.answer = answer
+    rest = (shards, stored, node, state)
+  }
+
+  /// Whether completing it takes more than about a millisecond.
+  package var isLarge: Bool {
+    guard let rest else { return false }
+    let count =
+      switch rest.shards {
+      case .all(let keys): keys.count
+      case .changed(let keys): keys.count
+      }
+    return count + rest.stored.count > 128
+  }
+
+  package func completed() -> HostAnswer {
+    guard let (shards, stored, node, state) = rest else { return answer }
+    var answer = answer
+    let parked = state.parkedOrphans(on: node)
+    let keys =
+      switch shards {
+      case .all(let own): parked.isEmpty ? Array(own.keys) : Set(own.keys).union(parked.keys).sorted()
+      case .changed(let own): own.keys.sorted()
+      }
+    for key in keys {
+      if let assignment = state.assignment(of: key, on: node) ?? parked[key]
+        ?? state.parkedReplica(of: key, on: node)
+      {
+        answer.assignments.append(assignment)
+      } else if !state.assignedNodes(of: key).contains(node) {
+        answer.removed.append(key)
+      }
+    }
+    for copy in stored where state.standing(of: copy, on: node) == .garbage {
+      answer.deletions[copy.shard] = copy.version
+    }
+    return answer
+  }
+}

@@ -1,0 +1,86 @@
+import AionCatalog
+import AionModel
+
+/// The shards that the elector still has to look at, because they may not be at rest any more. When
+/// a zone fails that is every shard, and no heartbeat may wait for all of them.
+///
+/// Until its turn a shard is only not tracked, which delays its next step and nothing else.
+struct Backlog: Sendable {
+  /// What else is to be done for a shard.
+  struct Chores: OptionSet {
+    let rawValue: UInt8
+    /// If it is reported, its leader must say again that it leads.
+    static let awaitClaim = Chores(rawValue: 1)
+    /// Its hosts must hear that it is probed.
+    static let wakeHosts = Chores(rawValue: 2)
+  }
+
+  struct Item: Sendable {
+    /// The node that all of its shards are on; nil for those of a census.
+    let node: NodeID?
+    let chores: Chores
+    /// Nil until the node has its turn.
+    fileprivate var rest: (shards: ShardSet, rank: Int)?
+  }
+
+  private var items: [Item] = []
+
+  var isEmpty: Bool { items.isEmpty }
+
+  mutating func add(_ shards: ShardSet) {
+    items.append(Item(node: nil, chores: .awaitClaim, rest: (shards, 0)))
+  }
+
+  mutating func addShards(on node: NodeID, _ chores: Chores) {
+    guard !items.contains(where: { $0.node == node && $0.chores == chores && $0.rest == nil })
+    else { return }
+    items.append(Item(node: node, chores: chores))
+  }
+
+  /// Removes some shards of the first item.
+  mutating func take(atMost limit: Int, by index: ReplicaIndex) -> (item: Item, keys: [ShardKey])? {
+    guard let item = items.first else { return nil }
+    let (shards, rank) = item.rest ?? (item.node.map { index[$0] } ?? ShardSet(), 0)
+    let keys = shards.elements(fromRank: rank).lazy.map(\.key).first(limit)
+    items[0].rest = (shards, rank + keys.count)
+    if rank + keys.count == shards.count { items.removeFirst() }
+    return (item, keys)
+  }
+}
+
+extension Sequence {
+  /// Unlike `prefix` of a tree's elements, it does not search for each of them.
+  func first(_ count: Int) -> [Element] {
+    var rest = makeIterator()
+    var taken: [Element] = []
+    while taken.count < count, let next = rest.next() { taken.append(next) }
+    return taken
+  }
+}
+
+extension Elector {
+  /// Whether `workOffBacklog` has something to do.
+  package var hasBacklog: Bool { index != nil && !backlog.isEmpty }
+
+  package mutating func workOffBacklog(atMost limit: Int, at now: Instant) {
+    var left = limit
+    while left > 0, let index, let (item, keys) = backlog.take(atMost: left, by: index) {
+      left -= keys.count
+      for key in keys {
+        if item.chores.contains(.awaitClaim) { awaitClaim(to: key, by: item.node, at: now) }
+        consider(key, at: now)
+        if item.chores.contains(.wakeHosts) { woken.formUnion(state.assignedNodes(of: key)) }
+      }
+    }
+  }
+
+  /// A copy for reading that has looked at all shards, and judges a newer state by the reports so
+  /// far. Making it can take as long as a census.
+  package func viewing(_ newer: ClusterSnapshot, at now: Instant) -> Elector {
+    var copy = self
+    if let census { copy.note(census.order.take(), at: now) }
+    copy.workOffBacklog(atMost: .max, at: now)
+    copy.state = newer
+    return copy
+  }
+}
