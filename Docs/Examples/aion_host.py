@@ -11,6 +11,7 @@ import http.client
 import json
 import os
 import random
+import shutil
 import threading
 import time
 import urllib.error
@@ -36,6 +37,7 @@ class Status:
     objection: str | None = None
     damage: str | None = None
     split_refusal: str | None = None
+    size: int | None = None  # of a leader: the bytes of its copy on the disk
 
 
 class Engine(Protocol):
@@ -194,6 +196,9 @@ class Host:
         self._unsent: set[str] = set()
         self._unforgotten: set[str] = set()  # dropped, and still in the inventory on disk
         self._troubled: set[str] = set()  # the shards that have ever had a problem
+        self._sizes: dict[str, int] = {}  # as last reported, of the shards that it leads
+        self._unsent_sizes: set[str] = set()
+        self._is_sending_all_sizes = False
         self._request: Json = {"version": "0"}
         self._mark: str | None = None
         self._probed: list[str] = []
@@ -287,6 +292,7 @@ class Host:
             async with self._tasks:
                 for work in (self._keep_reporting, self._keep_waiting, self._keep_listing):
                     self._tasks.create_task(work())
+                self._tasks.create_task(self._keep_measuring())
                 await self._hand_over_when_asked()
                 for task in asyncio.all_tasks():
                     if task is not asyncio.current_task():
@@ -308,8 +314,31 @@ class Host:
             await asyncio.sleep(0.01)
 
     async def _keep_waiting(self) -> None:
+        """These calls also carry the sizes, which are never urgent."""
         while True:
-            await self._call({"wait": "registration" in self._request})
+            shards = set(list(self._unsent_sizes)[:8192])
+            self._unsent_sizes -= shards
+            sizes = [{"shard": s, "bytes": str(self._sizes[s])} for s in shards & set(self._sizes)]
+            is_last = self._is_sending_all_sizes and not self._unsent_sizes
+            fields = {"wait": "registration" in self._request, "hasSentAllSizes": is_last}
+            if not await self._call(fields | {"sizes": sizes}):
+                self._unsent_sizes |= set(self._sizes) if self._is_sending_all_sizes else shards
+
+    async def _keep_measuring(self) -> None:
+        while True:
+            with contextlib.suppress(OSError):
+                disk = await in_thread(lambda: shutil.disk_usage(self._settings.directory))
+                space = {"capacity": str(disk.used + disk.free), "free": str(disk.free)}
+                self._request["space"] = space
+            await asyncio.sleep(1)
+
+    def _note_size(self, shard: str, size: int | None) -> None:
+        old = self._sizes.get(shard)
+        if size is None:
+            self._sizes.pop(shard, None)
+        elif old is None or abs(size - old) > old // 8:
+            self._sizes[shard] = size
+            self._unsent_sizes.add(shard)
 
     async def _keep_reporting(self) -> None:
         while await self._news.wait():
@@ -355,6 +384,7 @@ class Host:
         if answer and sent < self._restored:
             answer = None  # it may come from the group that was replaced
         if answer and answer["standing"] == "live":
+            self._is_sending_all_sizes &= not fields.get("hasSentAllSizes")
             self._handle(answer)
         if answer and sent > self._answered:  # after the assignments, which may revoke a grant
             self._answered, self._lease_end = sent, sent + answer["leaseMilliseconds"] / 1000
@@ -372,6 +402,9 @@ class Host:
             is_new = True
         self._request |= {"registration": answer["registration"], "round": answer["round"]}
         self._probed = answer["probed"]
+        if answer.get("wantsSizes") and not self._is_sending_all_sizes:
+            self._is_sending_all_sizes = True
+            self._unsent_sizes |= set(self._sizes)
         if gain > 0:
             self._take(answer)
         for one in answer["deletions"]:
@@ -404,6 +437,7 @@ class Host:
             if self._mark is None or shard in removed and shard not in before:
                 self._copies[shard].is_condemned = True
         for shard in orphans | new.keys():
+            self._note_size(shard, None)
             self._follow(shard)
             self._wake(shard)
         if orphans != before:
@@ -515,6 +549,7 @@ class Host:
         if copy.loss:
             self._follow(shard)
             return 0
+        self._note_size(shard, status.size if own["duty"] == "lead" else None)
         self._report(own, copy.report(own, status, self._settings.stall_limit))
         if self._is_watched(own) or is_new:
             return 0.02

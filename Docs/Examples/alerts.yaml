@@ -160,3 +160,24 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $value }} shards need a voter, and maintenance is off or paused."
+
+      - alert: AiondNodeFull
+        expr: max(aion_nodes_full) > 0
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $value }} nodes stay above the shed mark: aionctl nodes."
+
+      - alert: AiondShardsWaitForRoom
+        expr: max(aion_shards_waiting_for_room) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $value }} shards need a replica, and no node has room: add a node."
+
+      - alert: AiondNoRoomToLoseANode
+        expr: max(aion_shards_without_spare_room) > 0
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $value }} shards of the largest node would fit nowhere if it were lost."

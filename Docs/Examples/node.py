@@ -127,7 +127,8 @@ class Replica:
         voters = self.assignment["voters"] if self.assignment else []
         learners = self.assignment["learners"] if self.assignment else []
         followers = {one["node"]: self.reached(one)[1] for one in voters + learners}
-        return Status(self.position, self.confirmed()[1], followers, damage=self.damage)
+        size = self.path.stat().st_size if self.path.exists() else 0
+        return Status(self.position, self.confirmed()[1], followers, damage=self.damage, size=size)
 
     async def perform(self, kind: int, key: str, argument: bytes) -> bytes:
         """Carries out a client's request."""

@@ -54,7 +54,7 @@ struct ShardingTests {
         "distributed.sharding.max_learners_per_node: flags, "
           + "--distributed-sharding-max-learners-per-node"))
     #expect(origins.contains("distributed.sharding.auto_rebalance: default"))
-    #expect(origins.count == ShardingKey.allCases.count + TimingKey.allCases.count + 1)
+    #expect(origins.count == ShardingKey.allCases.count + MaintenanceKey.allCases.count + 1)
   }
 
   @Test("The times of maintenance come from every source; 0 needs no unit")

@@ -13,6 +13,8 @@ package final class InstantLeader {
   package var failure: ClusterError?
   package var onEntry: (CommandBatch) -> Void = { _ in }
   package var events: [Supervisor.Event] = []
+  /// While it is not nil, jobs wait here.
+  package var heldJobs: [Supervisor.Job]?
   private var wantsPasses = false
   private var wake: Supervisor.Instant
   private var clients: [Supervisor.RequestID: (Reply) -> Void] = [:]
@@ -73,6 +75,7 @@ package final class InstantLeader {
     var outcomes: [ShardChangeOutcome] = []
     try await pass.run(on: InMemoryControlPlane(log: log)) { outcomes += $0 }
     step(.planned(outcomes, by: pass))
+    step(.passEnded(pass))
     return outcomes.filter(\.isApplied).map(\.change.description)
   }
 
@@ -83,8 +86,11 @@ package final class InstantLeader {
     if output.wantsPasses { wantsPasses = true }
     for (id, answer) in output.answers { clients.removeValue(forKey: id)?(answer) }
     for (id, batch) in output.proposals { step(.outcome(id, commit(batch))) }
-    for job in output.jobs { step(job.run()) }
+    heldJobs? += output.jobs
+    for job in heldJobs == nil ? output.jobs : [] { step(job.run()) }
   }
+
+  package func releaseJobs() { for job in heldJobs.take() ?? [] { step(job.run()) } }
 
   private func commit(_ batch: CommandBatch) -> BatchOutcome {
     if let failure { return .failure(failure) }

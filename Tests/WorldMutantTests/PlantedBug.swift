@@ -140,6 +140,15 @@ extension PlantedBug {
     PlantedBug(.rebuildsNothing, .ailing, seeds: 42),
     PlantedBug(.overlooksRestartLoops, .ailing, seeds: 42),
     PlantedBug(.feedsNothing, .granting, seeds: 300),
+    // Space
+    PlantedBug(.ignoresTheMarks, .filling, seeds: 40),
+    PlantedBug(.forgetsCopiesUnderWay, .filling, seeds: 40),
+    PlantedBug(.shedsNothing, .filling, seeds: 40),
+    PlantedBug(.overshoots, .filling, seeds: 40),
+    PlantedBug(.sendsSizesOnce, .filling, seeds: 40),
+    // Work that is put off
+    PlantedBug(.overlooksRemovedReplicas, .lasting, seeds: 15),
+    PlantedBug(.dropsTheBacklog, .lasting, seeds: 57),
     // Placement. The order of a set differs from process to process.
     PlantedBug(.plansInSetOrder, .hoarding, seeds: 40),
     // Maintenance

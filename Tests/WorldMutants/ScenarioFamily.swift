@@ -35,6 +35,8 @@ package enum ScenarioFamily: String, Sendable, CaseIterable {
   case restoring
   /// Nodes of a sharded store stay alive, and stop working for good.
   case ailing
+  /// Shards of a sharded store grow on disks of different sizes.
+  case filling
 
   /// Runs one seed, with a mutant or without, and returns the violated safety property.
   package func violation(seed: UInt64, mutant: Mutant?) -> String? {
@@ -42,7 +44,7 @@ package enum ScenarioFamily: String, Sendable, CaseIterable {
       // The remainder of a seed chooses the faults, and even seeds have many tables.
       let offsets: [Self: UInt64] = [
         .granting: 1, .lasting: 6 * seed, .ailing: 6 * seed + 6, .reporting: seed % 6, .losing: 3,
-        .restoring: seed.isMultiple(of: 4) ? 4 : 5,
+        .restoring: seed.isMultiple(of: 4) ? 4 : 5, .filling: 6 * seed + 8,
       ]
       if let offset = offsets[self] {
         let scenario = LeadershipScenario(
@@ -115,7 +117,8 @@ package enum ScenarioFamily: String, Sendable, CaseIterable {
       scenario.upkeep = true
       set(.frequent, .membership, .crash)
       set(.rare, .wipe, .partition, .crashOfAll)
-    case .maintaining, .granting, .lasting, .reporting, .losing, .restoring, .ailing: break
+    case .maintaining, .granting, .lasting, .reporting, .losing, .restoring, .ailing, .filling:
+      break
     }
     return scenario
   }

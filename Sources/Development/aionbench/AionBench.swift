@@ -38,6 +38,6 @@ struct AionBench: AsyncParsableCommand {
       ClusterBenchmark.self, CommitBenchmark.self, StoreBenchmark.self,
       FollowerBenchmark.self, HotPathRun.self, InstructionsBenchmark.self, PeerRun.self,
       PeersBenchmark.self, PlacementBenchmark.self, QueriesBenchmark.self, RaftBenchmark.self,
-      RecoverBenchmark.self, SnapshotBenchmark.self, TablesBenchmark.self,
+      RecoverBenchmark.self, SnapshotBenchmark.self, SpaceBenchmark.self, TablesBenchmark.self,
     ])
 }

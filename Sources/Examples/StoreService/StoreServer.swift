@@ -51,7 +51,11 @@ struct Engine: ShardEngine {
   }
 
   func status(of shard: ShardKey) async throws -> ShardStatus {
-    try await synced(for: shard) { $0.status(of: shard) }
+    try await synced(for: shard) { node in
+      var status = node.status(of: shard)
+      status.size = node.copy(of: shard)?.estimatedSize
+      return status
+    }
   }
 
   func drop(_ shard: ShardKey) async throws { try await synced(for: shard) { $0.drop(shard) } }
@@ -71,5 +75,13 @@ struct Engine: ShardEngine {
         }
       }
     }
+  }
+}
+
+extension ShardCopy {
+  /// By a few of its rows, because the host asks once a second.
+  fileprivate var estimatedSize: ByteCount {
+    let sample = rows.prefix(16).map { $0.key.utf8.count + $0.value.utf8.count + 8 }
+    return ByteCount(rows.count * sample.reduce(0, +) / max(sample.count, 1))
   }
 }

@@ -36,6 +36,10 @@ struct RunCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "run", abstract: "Start the store (the default).")
 
+  /// All nodes share one disk, so the demo must not depend on how full that is.
+  private static let marks = Dictionary(
+    uniqueKeysWithValues: ["FILL", "SHED", "REPAIR"].map { ("AIONDB_SHARDING_\($0)_MARK", "100") })
+
   @Option(help: "The number of nodes. (default: 4)") var nodes: Int?
   @Flag(help: "Run three nodes that carry the control plane themselves, and no aiond.")
   var embedded = false
@@ -71,8 +75,8 @@ struct RunCommand: AsyncParsableCommand {
       try embedded
       ? nil
       : ClusterRig(
-        program: aiond, folder: folder, founders: 3, settings: StoreCluster.settings,
-        hasAPI: true)
+        program: aiond, folder: folder, founders: 3,
+        settings: StoreCluster.settings.merging(Self.marks) { $1 }, hasAPI: true)
     let hasFailed = Atomic(false)
     RigInterruption.onExit {
       rig?.close(keepingFiles: true)

@@ -99,6 +99,9 @@ struct ShardingOptions: SettingOptions {
   @Option(ShardingSettings.catchUpTimeout) var catchUpTimeout: GivenSetting?
   @Option(ShardingSettings.handOverTimeout) var handOverTimeout: GivenSetting?
   @Option(ShardingSettings.replaceFailedAfter) var replaceFailedAfter: GivenSetting?
+  @Option(ShardingSettings.fillMark) var fillMark: GivenSetting?
+  @Option(ShardingSettings.shedMark) var shedMark: GivenSetting?
+  @Option(ShardingSettings.repairMark) var repairMark: GivenSetting?
   @Option(ShardingSettings.defaultShardCount) var defaultShardCount: GivenSetting?
 }
 

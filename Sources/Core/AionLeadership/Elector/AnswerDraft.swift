@@ -9,7 +9,7 @@ package struct AnswerDraft: Sendable {
     case changed([ShardKey: LogIndex])
   }
 
-  private let answer: HostAnswer
+  package var answer: HostAnswer
   private var rest: (shards: Shards, stored: [HeldCopy], node: NodeID, state: ClusterSnapshot)?
 
   /// One that has no assignments.

@@ -64,8 +64,6 @@ extension Elector {
     var settled: [ShardKey] = []
     var queued: [ShardKey] = []
     var toggled: [ShardKey] = []
-    // The backlog may still ask for the claim that a reported shard has just got.
-    let needsClaims = index == nil || !backlog.isEmpty
     for key in keys {
       guard let judge = judge(of: key, at: now) else { continue }
       if judge.shard.record.guards.isWithheld { hasWithheldShards = true }
@@ -86,7 +84,8 @@ extension Elector {
       case .seal(let cause, let reason):
         steps.append(ProposedStep(step: step(.seal(reason: reason)), sealCause: cause))
       case .rest where isReview && !needsTracking(judge.shard):
-        if !judge.hasProblems, judge.shard.kind == .granted || !needsClaims { settled.append(key) }
+        // The backlog may still ask for the claim that a reported shard has just got.
+        if !judge.hasProblems, judge.shard.kind == .granted || isReady { settled.append(key) }
         isResting = judge.shard.kind == .granted
       case .rest, .wait: break
       }

@@ -72,7 +72,11 @@ package struct Elector: Sendable {
     return woken.sorted()
   }
 
-  func shards(on node: NodeID) -> some Sequence<ShardKey> { (index?[node] ?? ShardSet()).keys }
+  /// Ascending; none until the census has come.
+  package func shards(on node: NodeID) -> [ShardKey] { Array((index?[node] ?? ShardSet()).keys) }
+
+  /// Whether it can answer every host, and has looked at every shard.
+  package var isReady: Bool { index != nil && backlog.isEmpty }
 
   package func hasHost(_ node: NodeID) -> Bool { state.hostProcess(of: node) != nil }
 

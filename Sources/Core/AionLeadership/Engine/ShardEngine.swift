@@ -41,6 +41,9 @@ public struct ShardStatus: Hashable, Sendable, Codable {
   /// Of a leader: how far each other replica has its log, or the copy that it is being sent. A
   /// voter that makes no progress is then shown, and replaced. Nil if the engine does not say.
   public var followers: [NodeID: ReplicaPosition]?
+  /// Of a leader: the bytes that its copy takes on the disk; an estimate will do. Placement then
+  /// knows where the shard fits, and evens out bytes. Nil if the engine does not say.
+  public var size: ByteCount?
 
   public init(
     position: ReplicaPosition, acknowledged: ReplicaPosition = .zero, objection: String? = nil,

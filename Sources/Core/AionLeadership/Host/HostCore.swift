@@ -21,6 +21,7 @@ package struct HostCore: Sendable {
   private var replicas: [ShardKey: HostedReplica] = [:]
   private var agenda = Agenda()
   private var rota = StatusRota()
+  private var sizes = SizeReports()
   private var hasAcknowledgedWrites = false
   private var unsent: Set<ShardKey> = []
   private var stored: (replicas: [HeldCopy], isSent: Bool)?
@@ -80,6 +81,9 @@ package struct HostCore: Sendable {
     replicas.values.count { $0.wanted.map { $0.duty != .follow && $0.voters.count > 1 } ?? false }
   }
 
+  /// The next requests carry it.
+  package mutating func note(_ space: DiskSpace?) { template.space = space }
+
   /// Asks the control plane to move the leaders away.
   package mutating func leave() {
     template.isLeaving = true
@@ -125,6 +129,7 @@ extension HostCore {
     if isInTouch, !inFlight.contains(where: \.request.waits) {
       var request = nextRequest()
       request.waits = true
+      sizes.add(to: &request)
       requests.append(request)
     }
     inFlight += requests.map { ($0, now) }
@@ -145,6 +150,7 @@ extension HostCore {
     guard let request = takeInFlight(sequence)?.request else { return }
     unsent.formUnion(request.reports.lazy.map(\.shard))
     if request.stored != nil { stored?.isSent = false }
+    sizes.finish(request, with: nil)
     retry = now + min(timeToLive / 30, .milliseconds(100))
   }
 
@@ -159,10 +165,12 @@ extension HostCore {
     guard case .live = answer.heartbeat.standing else {
       lease.handle(answer.heartbeat, sent: sent)
       unsent.formUnion(request.reports.lazy.map(\.shard))
+      sizes.finish(request, with: nil)
       retry = now + timeToLive / 4
       return
     }
     retry = nil
+    sizes.finish(request, with: answer)
     if answer.heartbeat.registration != lease.registration { stored?.isSent = false }
     // Answers can overtake each other. An older one could bring back a revoked grant, and changes
     // since a version that the host lacks could omit a seal.
@@ -206,12 +214,14 @@ extension HostCore {
       }
       replicas[key]?.want(nil, at: now)
       rota.set(key, to: nil)
+      sizes.note(nil, of: key)
       review(key, at: now)
     }
     let fresh = HostedReplica(isGranted: isGranted)
     for assignment in answer.assignments {
       replicas[assignment.shard, default: fresh].want(assignment, at: now)
       rota.set(assignment.shard, to: assignment.duty)
+      sizes.note(nil, of: assignment.shard)
       review(assignment.shard, at: now)
     }
   }
@@ -289,6 +299,9 @@ extension HostCore {
   package mutating func finish(_ shard: ShardKey, _ outcome: EngineCall.Outcome, at now: Instant) {
     guard var replica = replicas.removeValue(forKey: shard) else { return }
     if replica.showsAcknowledgedWrites(outcome) { hasAcknowledgedWrites = true }
+    if case .done(let status?) = outcome, replica.wanted?.duty == .lead {
+      sizes.note(status.size, of: shard)
+    }
     let context = HostedReplica.Context(
       isProbed: isProbed(replica), waiting: agenda.count,
       stallLimit: stallLimit, isProven: hasAcknowledgedWrites)

@@ -25,6 +25,12 @@ package struct HostRequest: Hashable, Sendable {
   package var inventory: InventorySummary?
   /// Whether the engine can split a shard; nil if the host does not say.
   package var splits: Bool?
+  /// Nil from a host of release 0.3.0.
+  package var space: DiskSpace?
+  /// Of the shards that it leads: those that have changed by an eighth, or all if they are wanted.
+  package var sizes: [ShardKey: ByteCount] = [:]
+  /// Whether these are the last of the sizes that `HostAnswer.wantsSizes` has asked for.
+  package var hasSentAllSizes = false
 
   package struct InventorySummary: Hashable, Sendable {
     package var mark: ClusterMark?
@@ -36,7 +42,7 @@ package struct HostRequest: Hashable, Sendable {
     package init() {}
   }
 
-  /// The most reports in one request.
+  /// The most reports in one request, and the most sizes.
   package static let reportLimit = 8_192
 
   package init(_ heartbeat: Heartbeat, disk: DiskID, leadership: LeadershipKind) {
@@ -128,6 +134,8 @@ package struct HostAnswer: Hashable, Sendable {
   package var deletions: [ShardKey: LogIndex] = [:]
   /// From feature level 3 on, with assignments.
   package var mark: ClusterMark?
+  /// Whether this leader has not been told the sizes of all shards that the host leads.
+  package var wantsSizes = false
 
   package init(_ heartbeat: HeartbeatAnswer) { self.heartbeat = heartbeat }
 }

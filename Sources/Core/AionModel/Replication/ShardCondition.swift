@@ -15,7 +15,7 @@ package struct ShardCondition: Hashable, Sendable, CustomStringConvertible {
   /// The worst first. Programs read the names, so those never change.
   package enum Cause: UInt8, CaseIterable, Comparable, Sendable {
     case unconfirmedRestore, sealed, noQuorum, stalledLeader, noLeader
-    case stuck, maintenanceOff, lostDisk, failedEngine, voterBehind, unstableNode
+    case stuck, noRoom, maintenanceOff, lostDisk, failedEngine, voterBehind, unstableNode
     case suspectReplica, underReplicated, badlySpread
     case change
     case overReplicated, unneededLearner
@@ -23,7 +23,7 @@ package struct ShardCondition: Hashable, Sendable, CustomStringConvertible {
     package var state: State {
       switch self {
       case .unconfirmedRestore, .sealed, .noQuorum, .stalledLeader, .noLeader: .unavailable
-      case .stuck, .maintenanceOff, .lostDisk, .failedEngine, .voterBehind, .unstableNode,
+      case .stuck, .noRoom, .maintenanceOff, .lostDisk, .failedEngine, .voterBehind, .unstableNode,
         .suspectReplica, .underReplicated,
         .badlySpread:
         .degraded
@@ -44,6 +44,8 @@ package struct ShardCondition: Hashable, Sendable, CustomStringConvertible {
   /// beginning that the leader watches.
   package var duration: Duration?
   package var advice: String?
+
+  package static let roomAdvice = "add a node or free some space; aionctl nodes shows the disks"
 
   package init() {}
 

@@ -22,6 +22,8 @@ package struct ShardHealth: Hashable, Sendable, Codable {
 
   /// Nil where they are unknown: on a member that does not lead, and in releases up to 0.3.0.
   package var conditions: Conditions?
+  /// Nil unless a live node reports its disk.
+  package var space: SpaceHealth?
 
   package init() {}
 
@@ -40,6 +42,8 @@ package struct ShardHealth: Hashable, Sendable, Codable {
     package var longestGrantedOutageSeconds = 0
     /// Copies, not shards.
     package var orphans = 0
+    /// A replica is needed, and no node has room for it.
+    package var waitingForRoom = 0
 
     package init() {}
 
@@ -52,6 +56,7 @@ package struct ShardHealth: Hashable, Sendable, Codable {
         ("waitingForMaintenance", \.waitingForMaintenance),
         ("longestOutageSeconds", \.longestOutageSeconds),
         ("longestGrantedOutageSeconds", \.longestGrantedOutageSeconds), ("orphans", \.orphans),
+        ("waitingForRoom", \.waitingForRoom),
       ]
     }
   }

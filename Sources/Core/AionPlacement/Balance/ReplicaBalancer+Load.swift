@@ -2,9 +2,9 @@ extension ReplicaBalancer {
   /// Moves replicas from the nodes with the most to the nodes with the fewest, as long as the
   /// voters of a shard do not come closer together. Considers each replica once.
   mutating func evenLoad() {
-    var shardsOf = shardsByNode()
+    var offers = Offers(of: self)
     var hot = MinimumHeap<Hot>()
-    for node in shardsOf.indices where !shardsOf[node].isEmpty {
+    for node in offers.nodes {
       hot.insert(Hot(replicas: pass.load.replicas[node], node: node))
     }
     while !pass.isFull, let hottest = hot.removeFirst() {
@@ -15,25 +15,14 @@ extension ReplicaBalancer {
         continue
       }
       guard let coldest = pass.chooser.leastLoad, replicas - coldest >= delta else { return }
-      if give(from: node, &shardsOf[node]) {
+      if give(from: node, &offers) {
         hot.insert(Hot(replicas: pass.load.replicas[node], node: node))
       }
     }
   }
 
-  /// The shards of each node, in descending order: the first shard is then the cheapest to remove.
-  private func shardsByNode() -> [[Int32]] {
-    var shardsOf: [[Int32]] = Array(repeating: [], count: pass.nodes.count)
-    for shard in pass.table.shards.indices.reversed() where isOpen[shard] {
-      for replica in pass.table[shard] where !replica.isLeader {
-        shardsOf[replica.node].append(Int32(shard))
-      }
-    }
-    return shardsOf
-  }
-
-  private mutating func give(from node: Int, _ shards: inout [Int32]) -> Bool {
-    while let shard = shards.popLast().map({ Int($0) }) {
+  private mutating func give(from node: Int, _ offers: inout Offers) -> Bool {
+    while let shard = offers.next(from: node, in: self) {
       guard isOpen[shard],
         let replica = pass.table[shard].first(where: { $0.node == node }),
         let choice = pass.choose(for: shard, apartFrom: .voters, moving: node),

@@ -13,13 +13,15 @@ struct BalanceGoals: OptionSet {
 }
 
 /// Moves replicas of shards that need no repair. First, caught-up learners replace the followers
-/// for which they were added, and surplus voters go. Then the spread is widened, and then the load
-/// is evened out.
+/// for which they were added, and surplus voters go. Then full nodes shed replicas, the spread is
+/// widened, and the load is evened out.
 struct ReplicaBalancer {
   var pass: ReplicaPass
   let delta: Int
   /// By shard: whether this pass may still change it.
-  private(set) var isOpen: [Bool]
+  var isOpen: [Bool]
+  /// Whether a learner was to take over from a voter when the pass began.
+  private(set) var hasMovesUnderWay = false
   private let caughtUp: Set<ReplicaCatchupKey>
 
   init(_ pass: ReplicaPass, caughtUp: Set<ReplicaCatchupKey>, minLoadDelta: Int) {
@@ -34,13 +36,15 @@ struct ReplicaBalancer {
   mutating func plans() -> [ReplicaRepairPlan] {
     guard !pass.nodes.awaitsReports else { return [] }
     letLearnersTakeOver()
+    dropFullVoters()
     if pass.goals.contains(.noSurplus) { dropSurplus() }
+    shed()
     widenSpread()
-    guard pass.goals.contains(.load) else { return pass.plans }
+    guard pass.goals.contains(.load), !pass.nodes.observed.awaitsSizes else { return pass.plans }
     if pass.goals != .load {
       for shard in isOpen.indices where isOpen[shard] { isOpen[shard] = pass.needsNoRepair(shard) }
     }
-    evenLoad()
+    if pass.space.isWeighted { evenBytes() } else { evenLoad() }
     return pass.plans
   }
 
@@ -58,7 +62,7 @@ struct ReplicaBalancer {
       else { return false }
       edit.add(choice.node, as: .learner)
       moved = pass.emit(shard, edit, .stageLearner(node, because: cause, dropping: nil))
-      if moved { pass.anticipateLeave(of: replica.node) }
+      if moved { pass.anticipateLeave(of: shard, from: replica.node) }
     } else {
       guard !replica.isVoting || pass.canReplace(replica.node, in: shard) else { return false }
       edit.remove(replica.node)
@@ -89,12 +93,18 @@ struct ReplicaBalancer {
       }
       let key = pass.key(of: change.learner, in: shard)
       isOpen[shard] = false
+      hasMovesUnderWay = true
       guard caughtUp.contains(key), pass.nodes.isLive[change.learner], !pass.isFull else {
-        pass.anticipateLeave(of: change.follower)
+        pass.anticipateLeave(of: shard, from: change.follower)
         continue
       }
       var edit = ShardEdit(pass.table[shard])
       edit.setRole(.follower, of: change.learner)
+      guard pass.mayReplaceAtOnce(change.follower, in: shard) else {
+        let reason = ReplicaRepairReason.promoteLearner(key.node, because: change.cause)
+        if pass.emit(shard, edit, reason) { pass.anticipateLeave(of: shard, from: change.follower) }
+        continue
+      }
       edit.remove(change.follower)
       pass.emit(shard, edit, .promoteLearnerInPlace(key.node, because: change.cause))
     }
@@ -110,10 +120,11 @@ struct ReplicaBalancer {
       var followers: [(conflicts: NodeChooser.Conflicts, load: Int, node: Int)] = []
       for replica in pass.table[shard] where replica.role == .follower {
         let conflicts = pass.conflicts(of: replica.node, in: shard, apartFrom: .voters)
-        followers.append((conflicts, pass.load.replicas[replica.node], replica.node))
+        followers.append((conflicts, pass.burden(of: replica.node), replica.node))
       }
-      for (conflicts, load, node) in followers.sorted(by: >) {
+      for (conflicts, _, node) in followers.sorted(by: >) {
         let id = pass.nodes.ids[node]
+        let load = pass.load.replicas[node]
         var edit = ShardEdit(pass.table[shard])
         edit.remove(node)
         let reason = ReplicaRepairReason.dropVoter(

@@ -3,8 +3,12 @@ public import AionModel
 /// Plans moves of followers and learners: first to spread the voters of a shard further apart, then
 /// from nodes with many replicas to nodes with few.
 ///
-/// It moves no leaders, and no replicas of shards that need a repair or have fewer than three
-/// voters. No move brings the voters of a shard closer together. With `.directVoter` a follower
+/// With `observed.space`, nodes above the shed mark give replicas away first, leaders too. If shards
+/// have sizes, a node's load is their sum divided by its capacity.
+///
+/// Otherwise it moves no leaders. It moves no replicas of shards that need a repair or have fewer
+/// than three voters.
+/// No move brings the voters of a shard closer together. With `.directVoter` a follower
 /// moves at once. With `.learnerFirst` a learner is added first; once it is in `caughtUp`, it
 /// replaces a follower, which is chosen anew.
 ///

@@ -6,7 +6,7 @@ public struct ConfigurationSource: Sendable {
   public let name: String
   private let nameOf: @Sendable (ShardingKey) -> String
   private let nameOfNewTableKey: @Sendable (NewTableKey) -> String
-  package var nameOfTimingKey: @Sendable (TimingKey) -> String
+  package var nameOfMaintenanceKey: @Sendable (MaintenanceKey) -> String
   private let lookup: @Sendable (String) -> String?
   /// Names in this source that have the prefix of sharding but are no keys; sorted.
   let unknownNames: [String]
@@ -16,7 +16,7 @@ public struct ConfigurationSource: Sendable {
     ConfigurationSource(
       name: "environment", prefix: ShardingKey.environmentPrefix, values: values,
       nameOf: \.environmentName, nameOfNewTableKey: \.environmentName,
-      nameOfTimingKey: \.environmentName)
+      nameOfMaintenanceKey: \.environmentName)
   }
 
   /// - Parameter values: The values by full name, such as `distributed.sharding.enabled`. Other
@@ -24,7 +24,7 @@ public struct ConfigurationSource: Sendable {
   public static func file(_ path: String, _ values: [String: String]) -> ConfigurationSource {
     ConfigurationSource(
       name: "file \(path)", prefix: ShardingKey.filePrefix, values: values, nameOf: \.fileName,
-      nameOfNewTableKey: \.fileName, nameOfTimingKey: \.fileName)
+      nameOfNewTableKey: \.fileName, nameOfMaintenanceKey: \.fileName)
   }
 
   /// A source that looks up one key at a time. It cannot report misspelled names. It is asked for
@@ -39,7 +39,7 @@ public struct ConfigurationSource: Sendable {
     self.name = name
     self.nameOf = nameOf
     self.nameOfNewTableKey = nameOfNewTableKey
-    nameOfTimingKey = \.fileName
+    nameOfMaintenanceKey = \.fileName
     self.lookup = lookup
     unknownNames = []
   }
@@ -48,16 +48,16 @@ public struct ConfigurationSource: Sendable {
     name: String, prefix: String, values: [String: String],
     nameOf: @escaping @Sendable (ShardingKey) -> String,
     nameOfNewTableKey: @escaping @Sendable (NewTableKey) -> String,
-    nameOfTimingKey: @escaping @Sendable (TimingKey) -> String
+    nameOfMaintenanceKey: @escaping @Sendable (MaintenanceKey) -> String
   ) {
     self.name = name
     self.nameOf = nameOf
     self.nameOfNewTableKey = nameOfNewTableKey
-    self.nameOfTimingKey = nameOfTimingKey
+    self.nameOfMaintenanceKey = nameOfMaintenanceKey
     lookup = { values[$0] }
     let known = Set(
       ShardingKey.allCases.map(nameOf) + NewTableKey.allCases.map(nameOfNewTableKey)
-        + TimingKey.allCases.map(nameOfTimingKey))
+        + MaintenanceKey.allCases.map(nameOfMaintenanceKey))
     unknownNames = values.keys.filter { $0.hasPrefix(prefix) && !known.contains($0) }.sorted()
   }
 
@@ -65,7 +65,7 @@ public struct ConfigurationSource: Sendable {
     let key = String(setting.key.dropFirst(ShardingKey.filePrefix.count))
     let ownName =
       ShardingKey(rawValue: key).map(nameOf) ?? NewTableKey(rawValue: key).map(nameOfNewTableKey)
-      ?? TimingKey(rawValue: key).map(nameOfTimingKey)
+      ?? MaintenanceKey(rawValue: key).map(nameOfMaintenanceKey)
     guard let ownName, let text = lookup(ownName) else { return nil }
     return ConfiguredValue(text: text, origin: .source(name, as: ownName))
   }

@@ -22,18 +22,20 @@ extension ShardingConfiguration {
     }
   }
 
-  package func value(of key: TimingKey) -> String {
-    let time =
-      switch key {
-      case .replaceAfter: replaceAfter
-      case .settlingTime: settlingTime
-      case .learnerTimeout: learnerTimeout
-      case .catchUpLag: elections.catchUpLag
-      case .catchUpTimeout: elections.catchUpTimeout
-      case .handOverTimeout: elections.handOverTimeout
-      case .replaceFailedAfter: elections.replaceFailedAfter
-      }
-    return ShardingSettings.setting(key).form.written(time)
+  package func value(of key: MaintenanceKey) -> String {
+    let time = ShardingSettings.replaceAfter.form.written
+    return switch key {
+    case .replaceAfter: time(replaceAfter)
+    case .settlingTime: time(settlingTime)
+    case .learnerTimeout: time(learnerTimeout)
+    case .catchUpLag: time(elections.catchUpLag)
+    case .catchUpTimeout: time(elections.catchUpTimeout)
+    case .handOverTimeout: time(elections.handOverTimeout)
+    case .replaceFailedAfter: time(elections.replaceFailedAfter)
+    case .fillMark: "\(marks.fill)"
+    case .shedMark: "\(marks.shed)"
+    case .repairMark: "\(marks.repair)"
+    }
   }
 
   /// A line for each key, with its current value and the origin, for people.
@@ -41,7 +43,7 @@ extension ShardingConfiguration {
     var rows = ShardingKey.allCases.map { key in
       (left: "\(key.fileName) = \"\(value(of: key))\"", origin: origin(of: key))
     }
-    rows += TimingKey.allCases.map { key in
+    rows += MaintenanceKey.allCases.map { key in
       (left: "\(key.fileName) = \"\(value(of: key))\"", origin: origin(of: key))
     }
     let count = NewTableKey.defaultShardCount

@@ -39,6 +39,8 @@ public struct ShardingConfiguration: Hashable, Sendable {
   /// How long a learner may make no progress before a server tries another node.
   package private(set) var learnerTimeout = ShardingSettings.learnerTimeout.standard
   private(set) var elections = ElectorRules()
+  /// How full placement lets a disk become.
+  public private(set) var marks = SpaceMarks()
   /// The number of shards of a new table (`planNewTable`).
   public private(set) var defaultShardCount = ShardingSettings.defaultShardCount.standard
   private var virtualNodesPerShard = ShardingSettings.virtualNodesPerShard.standard
@@ -75,7 +77,11 @@ public struct ShardingConfiguration: Hashable, Sendable {
     reading.set(\.elections.replaceFailedAfter, ShardingSettings.replaceFailedAfter, in: &self)
     reading.set(\.defaultShardCount, ShardingSettings.defaultShardCount, in: &self)
     reading.set(\.virtualNodesPerShard, ShardingSettings.virtualNodesPerShard, in: &self)
+    reading.set(\.marks.fill, ShardingSettings.fillMark, in: &self)
+    reading.set(\.marks.shed, ShardingSettings.shedMark, in: &self)
+    reading.set(\.marks.repair, ShardingSettings.repairMark, in: &self)
     reading.checkReplicas(of: self)
+    reading.check(marks)
     origins = reading.origins
     if !reading.problems.isEmpty { throw ConfigurationRefusal(problems: reading.problems) }
   }
@@ -90,7 +96,7 @@ public struct ShardingConfiguration: Hashable, Sendable {
     origins[key.fileName] ?? .standard
   }
 
-  package func origin(of key: TimingKey) -> ConfigurationOrigin {
+  package func origin(of key: MaintenanceKey) -> ConfigurationOrigin {
     origins[key.fileName] ?? .standard
   }
 
@@ -131,6 +137,7 @@ public struct ShardingConfiguration: Hashable, Sendable {
     rules.settlingTime = settlingTime
     rules.learnerTimeout = learnerTimeout
     rules.elections = elections
+    rules.marks = marks
     return rules
   }
 }

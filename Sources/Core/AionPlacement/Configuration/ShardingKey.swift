@@ -40,9 +40,9 @@ public enum NewTableKey: String, Hashable, Sendable, CaseIterable {
   public var environmentName: String { ShardingKey.environmentPrefix + rawValue.uppercased() }
 }
 
-/// The keys of sharding's configuration for the times of maintenance. They have the same prefixes
+/// The keys of sharding's configuration for the times and marks of maintenance. They have the same prefixes
 /// as those of `ShardingKey`.
-package enum TimingKey: String, Hashable, Sendable, CaseIterable {
+package enum MaintenanceKey: String, Hashable, Sendable, CaseIterable {
   case replaceAfter = "replace_after"
   case settlingTime = "settling_time"
   case learnerTimeout = "learner_timeout"
@@ -50,6 +50,9 @@ package enum TimingKey: String, Hashable, Sendable, CaseIterable {
   case catchUpTimeout = "catch_up_timeout"
   case handOverTimeout = "hand_over_timeout"
   case replaceFailedAfter = "replace_failed_after"
+  case fillMark = "fill_mark"
+  case shedMark = "shed_mark"
+  case repairMark = "repair_mark"
 
   package var fileName: String { ShardingKey.filePrefix + rawValue }
 

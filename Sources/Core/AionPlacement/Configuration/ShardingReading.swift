@@ -14,7 +14,7 @@ struct ShardingReading {
         problems.append(
           ConfigurationRefusal.Problem(
             name: name, source: source.name, value: "…", complaint: "there is no such key",
-            allowed: (ShardingKey.allCases.map(\.rawValue) + TimingKey.allCases.map(\.rawValue)
+            allowed: (ShardingKey.allCases.map(\.rawValue) + MaintenanceKey.allCases.map(\.rawValue)
               + NewTableKey.allCases.map(\.rawValue))
               .joined(separator: ", ")))
       }
@@ -46,6 +46,19 @@ struct ShardingReading {
     refuse(
       written, complaint: "\(factor) voters and \(learners) learners are too many",
       allowed: "at most \(limit) replicas of a shard")
+  }
+
+  /// A node would otherwise shed the replicas that it has just been given.
+  mutating func check(_ marks: SpaceMarks) {
+    let others = [(marks.shed, ShardingSettings.shedMark), (marks.repair, ShardingSettings.repairMark)]
+    for (mark, setting) in others where mark < marks.fill && problems.isEmpty {
+      guard let written = written(setting.name) ?? written(ShardingSettings.fillMark.name) else {
+        continue
+      }
+      refuse(
+        written, complaint: "\(setting.name.key) is \(mark), and fill_mark is \(marks.fill)",
+        allowed: "a fill_mark that is not above shed_mark and repair_mark")
+    }
   }
 
   /// The value in the first source that has the setting.

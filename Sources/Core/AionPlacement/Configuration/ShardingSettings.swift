@@ -87,6 +87,18 @@ package enum ShardingSettings {
     standard: rules.elections.replaceFailedAfter,
     help: "How long a replica's engine may fail before the replica is replaced.")
 
+  package static let fillMark = Setting(
+    name(.fillMark), .number(1...100), standard: rules.marks.fill,
+    help: "Percent of a node's disk up to which it gets replicas.")
+
+  package static let shedMark = Setting(
+    name(.shedMark), .number(1...100), standard: rules.marks.shed,
+    help: "Percent of a node's disk above which it gives replicas away.")
+
+  package static let repairMark = Setting(
+    name(.repairMark), .number(1...100), standard: rules.marks.repair,
+    help: "Percent of a node's disk up to which it gets replicas of shards that lack voters.")
+
   package static let defaultShardCount = Setting(
     name(.defaultShardCount), .number(1...PlacementLimits.shardsPerNewTable), standard: 1,
     help: "Shards of a new table.")
@@ -114,19 +126,22 @@ package enum ShardingSettings {
     }
   }
 
-  package static func setting(_ key: TimingKey) -> Setting<Duration> {
+  package static func summary(of key: MaintenanceKey) -> SettingSummary {
     switch key {
-    case .replaceAfter: replaceAfter
-    case .settlingTime: settlingTime
-    case .learnerTimeout: learnerTimeout
-    case .catchUpLag: catchUpLag
-    case .catchUpTimeout: catchUpTimeout
-    case .handOverTimeout: handOverTimeout
-    case .replaceFailedAfter: replaceFailedAfter
+    case .replaceAfter: replaceAfter.summary
+    case .settlingTime: settlingTime.summary
+    case .learnerTimeout: learnerTimeout.summary
+    case .catchUpLag: catchUpLag.summary
+    case .catchUpTimeout: catchUpTimeout.summary
+    case .handOverTimeout: handOverTimeout.summary
+    case .replaceFailedAfter: replaceFailedAfter.summary
+    case .fillMark: fillMark.summary
+    case .shedMark: shedMark.summary
+    case .repairMark: repairMark.summary
     }
   }
 
-  private static func name(_ key: TimingKey) -> SettingName { SettingName(key) }
+  private static func name(_ key: MaintenanceKey) -> SettingName { SettingName(key) }
 
   private static func name(_ key: ShardingKey) -> SettingName { SettingName(key) }
 
@@ -138,7 +153,7 @@ extension SettingName {
     self.init(key: key.fileName, environment: key.environmentName)
   }
 
-  package init(_ key: TimingKey) {
+  package init(_ key: MaintenanceKey) {
     self.init(key: key.fileName, environment: key.environmentName)
   }
 

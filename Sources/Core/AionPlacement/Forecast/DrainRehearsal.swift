@@ -11,7 +11,7 @@ struct DrainRehearsal {
   private var copy: ClusterState
   private let policy: ReplicaPlacementPolicy
   private let options: ReplicationMaintenanceOptions
-  private let observed: ClusterObservations
+  private var observed: ClusterObservations
   private let draining: Set<NodeID>
 
   /// A shard that has changed so often is left as it is. Each replica needs three changes at most.
@@ -32,6 +32,8 @@ struct DrainRehearsal {
     draining = Set(copy.snapshot.nodes().filter(\.isDraining).map(\.id))
     (policy, options) = (watch.rules.policy, watch.rules.options)
     observed = watch.observations(in: state).afterLongTime()
+    observed.space = watch.space(in: state)
+    observed.space.completeCopies()
   }
 
   /// The shards with a replica on a draining node, in the order of their keys. A group has shards
@@ -107,6 +109,8 @@ struct DrainRehearsal {
       changed += changes.filter { !$0.isTransfer || $0.isFailover }.map(\.shard)
       topology = Topology(of: database, in: state.limited(to: keys))
     }
+    observed.space = pass.observed.space
+    observed.space.completeCopies()
     return changed
   }
 }

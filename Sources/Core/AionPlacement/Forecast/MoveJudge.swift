@@ -43,6 +43,7 @@ struct MoveJudge {
           + "mark those that are lost: aionctl nodes mark NODE down"
       }
       if !hasTaker { return "no node can take a replica: \(shortage); add a node" }
+      if pass.lacksRoom(for: shard, isUrgent: causes[pending].isUrgent) { return noRoom(shard) }
       if let limit = learnerLimitOfZero { return "\(limit.fileName) is 0; raise it" }
     }
     if nodes.isVacating[tally.leader], keepsLeader(of: shard) { return Self.keptLeader }
@@ -55,6 +56,7 @@ struct MoveJudge {
     guard replicas.contains(where: { !$0.isVoting && nodes.isVacating[$0.node] }) else {
       return nil
     }
+    if pass.lacksRoom(for: shard, isUrgent: false) { return noRoom(shard) }
     if hasTaker { return learnerLimitOfZero.map { "\($0.fileName) is 0; raise it" } }
     return "no node can take its learner; add a node, or run aionctl maintenance DATABASE "
       + "--drop-learners"
@@ -83,6 +85,11 @@ struct MoveJudge {
     }
     if let wait = waitForLeader(of: shard, tally), !reasons.contains(wait) { reasons.append(wait) }
     return reasons.isEmpty ? [reasonAtRest(of: shard, tally)] : reasons
+  }
+
+  private func noRoom(_ shard: Int) -> String {
+    "no node has room for \(pass.size(of: shard).map { "its \($0)" } ?? "it"); "
+      + ShardCondition.roomAdvice
   }
 
   private static let keptLeader =

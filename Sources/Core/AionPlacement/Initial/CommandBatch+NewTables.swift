@@ -14,7 +14,7 @@ extension CommandBatch {
   ///   bytes can ask for millions of shards, so they are counted before they are made.
   package func placingNewTables(
     in snapshot: ClusterSnapshot, by settings: ShardingConfiguration,
-    avoiding unstable: Set<NodeID> = []
+    observed: ClusterObservations = ClusterObservations()
   ) throws(ClusterError) -> CommandBatch {
     guard commands.count <= Limits.commandsPerBatch else { return self }
     try checkHosts(in: snapshot)
@@ -37,7 +37,7 @@ extension CommandBatch {
       .createTable(
         $0,
         placements: $0.placements(
-          ofShards: $0.shardCount(by: settings), in: $1, by: settings.policy, avoiding: unstable))
+          ofShards: $0.shardCount(by: settings), in: $1, by: settings.policy, observed: observed))
     }
   }
 

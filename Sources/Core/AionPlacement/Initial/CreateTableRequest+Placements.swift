@@ -5,7 +5,7 @@ extension CreateTableRequest {
   /// The replicas of each shard; none if no node can take them.
   package func placements(
     ofShards count: Int, in state: ClusterSnapshot, by settings: ReplicaPlacementPolicy,
-    avoiding unstable: Set<NodeID> = []
+    observed: ClusterObservations = ClusterObservations()
   ) -> [[ShardPlacement]] {
     let stored = policy.flatMap(state.policy(named:)) ?? state.policy(of: .database(database))
     let keys = (0..<UInt32(clamping: count)).map {
@@ -15,13 +15,11 @@ extension CreateTableRequest {
     var unable = HostRules(state).unable(among: state.nodes(), for: leadership ?? .recorded)
     // Placed all the same, the table is refused with the cause: its node has no host.
     if unable.count == state.nodeRecords.count { unable = [] }
-    var load = Dictionary(uniqueKeysWithValues: state.replicaCounts())
-    // The spread still counts for more.
-    for node in unstable { load[node, default: ReplicaCounts()].count(.leader, by: 1 << 24) }
+    let load = Dictionary(uniqueKeysWithValues: state.replicaCounts())
     func placements(on nodes: [NodeDescriptor]) -> [[ShardPlacement]] {
       let plans = try? planInitialPlacements(
         of: keys, on: nodes.filter { !unable.contains($0.id) }, policy: rules,
-        beside: load)
+        beside: load, observed: observed)
       return plans?.map(\.shard.placements) ?? []
     }
     func grants(_ node: NodeID) -> Bool { state.host(of: node)?.leadership == .granted }

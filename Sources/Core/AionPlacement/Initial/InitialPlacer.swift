@@ -9,28 +9,56 @@ struct InitialPlacer {
   private let asked: Int
   private let voters: Int
   private var chosen: [Int] = []
+  private let space: SpaceTable
+  private let candidates: (leaders: [Int], replicas: [Int])
+  /// Nil if only the load decides, as in the released planner.
+  private var shares: (leaders: TableShares, replicas: TableShares)?
 
   init(
     _ descriptors: [NodeDescriptor], policy: ReplicaPlacementPolicy,
-    beside existing: [NodeID: ReplicaCounts]
+    beside existing: [NodeID: ReplicaCounts], observed: ClusterObservations = ClusterObservations()
   ) throws(PlacementRefusal) {
-    nodes = NodeTable(descriptors, policy: policy)
+    nodes = NodeTable(descriptors, policy: policy, observed: observed)
     load = NodeLoad(existing, on: nodes)
     let table = nodes
-    let candidates = (0..<nodes.registeredCount).filter { table.isCandidate($0) }
+    let space = SpaceTable(observed.space, on: table)
+    self.space = space
+    // A new shard lacks all its voters, and is empty.
+    let candidates = (0..<nodes.registeredCount).filter {
+      table.isCandidate($0) && space.room(for: .zero, on: $0, isUrgent: true) != .lacking
+    }
     guard !candidates.isEmpty else { throw table.noCandidates() }
     asked = min(max(policy.replicationFactor, 1), PlacementLimits.placementsPerShard)
     voters = min(asked, candidates.count)
 
     let bestRank = candidates.map { table.leaseRank[$0] }.min()
+    self.candidates = (candidates.filter { table.leaseRank[$0] == bestRank }, candidates)
     leaders = NodeChooser(
-      candidates.filter { table.leaseRank[$0] == bestRank }, of: nodes.count,
-      spread: SpreadTable(attributes: []))
+      self.candidates.leaders, of: nodes.count, spread: SpreadTable(attributes: []))
     replicas = NodeChooser(candidates, of: nodes.count, spread: nodes.spread)
-    for node in candidates {
-      leaders.offer(node, load: load.leaders[node])
-      replicas.offer(node, load: load.replicas[node])
-    }
+    for node in candidates { offer(node) }
+  }
+
+  /// Spreads the next shards over all nodes.
+  mutating func beginTable(_ table: TableKey, shards: Int) {
+    shares = (
+      TableShares(of: shards, in: table, among: candidates.leaders, of: nodes.count, space) {
+        load.leaders[$0]
+      },
+      TableShares(of: shards * voters, in: table, among: candidates.replicas, of: nodes.count, space)
+      { space.burden(of: $0, with: load.replicas[$0]) }
+    )
+    for node in candidates.replicas { offer(node) }
+  }
+
+  /// Unstable and nearly full nodes come last, but the spread counts for more.
+  private mutating func offer(_ node: Int) {
+    let handicap =
+      (nodes.isUnstable(node) ? 1 << 30 : 0)
+      + (space.room(for: .zero, on: node, isUrgent: false) == .lacking ? 1 << 29 : 0)
+    leaders.offer(node, load: (shares?.leaders.burden(of: node) ?? load.leaders[node]) + handicap)
+    replicas.offer(
+      node, load: (shares?.replicas.burden(of: node) ?? load.replicas[node]) + handicap)
   }
 
   mutating func place(_ key: ShardKey) -> InitialPlacementPlan {
@@ -58,11 +86,12 @@ struct InitialPlacer {
 
   private mutating func settle(leader: Int) {
     load.leaders[leader] += 1
-    leaders.offer(leader, load: load.leaders[leader])
+    shares?.leaders.count(leader)
     for node in chosen {
       load.replicas[node] += 1
+      shares?.replicas.count(node)
       replicas.vacate(node)
-      replicas.offer(node, load: load.replicas[node])
+      offer(node)
     }
   }
 

@@ -26,6 +26,38 @@ public func planInitialPlacements(
   return plans
 }
 
+/// Plans the placements of new tables, as a server does: each table is spread over all nodes, in
+/// proportion to their capacities if shards have sizes. The load by older shards only decides which
+/// nodes get one replica more.
+///
+/// A node above the fill mark gets a replica only where the spread or the number of voters needs
+/// it, and a node above the repair mark gets none.
+///
+/// - Parameters:
+///   - keys: In any order; a repeated key is planned once.
+///   - nodes: All registered nodes.
+///   - policy: The number of voters, and where they may be.
+///   - existing: The load of each node by existing shards, of any database.
+///   - observed: Its `space` has the disks and the sizes; it may be empty.
+/// - Returns: One plan a shard, in the order of their keys.
+/// - Throws: `noCandidates` when there is no node for a first replica, unless there is no key.
+public func planInitialPlacements(
+  of keys: [ShardKey], on nodes: [NodeDescriptor], policy: ReplicaPlacementPolicy,
+  beside existing: [NodeID: ReplicaCounts] = [:], observed: ClusterObservations
+) throws(PlacementRefusal) -> [InitialPlacementPlan] {
+  guard !keys.isEmpty else { return [] }
+  var placer = try InitialPlacer(nodes, policy: policy, beside: existing, observed: observed)
+  var rest = (keys.isSorted ? keys : keys.sorted())[...]
+  var plans: [InitialPlacementPlan] = []
+  while let table = rest.first?.table {
+    let own = rest.prefix { $0.table == table }
+    rest = rest.dropFirst(own.count)
+    placer.beginTable(table, shards: own.count)
+    for key in own where plans.last?.shard.key != key { plans.append(placer.place(key)) }
+  }
+  return plans
+}
+
 /// Plans the placements of new shards on a cluster without node attributes: balanced leaders and
 /// replicas.
 ///

@@ -4,7 +4,7 @@ import AionModel
 /// The part of a plan that evens the load of two nodes: it moves a replica or a leader from one to
 /// the other.
 struct LoadMove {
-  enum Kind { case replicas, leaders }
+  enum Kind { case replicas, leaders, bytes }
 
   let kind: Kind
   let from: NodeID
@@ -29,6 +29,8 @@ struct LoadCheck {
       switch loadMove.kind {
       case .replicas: from.total - to.total
       case .leaders: from.leaders - to.leaders
+      // The catalog has no sizes, so it cannot show that such a plan is outdated.
+      case .bytes: Int.max
       }
     return difference >= loadMove.difference
   }
@@ -49,13 +51,14 @@ struct LoadCheck {
 
 extension ReplicaRepairPlan {
   var loadMove: LoadMove? {
-    switch reason {
+    let kind = spaceCause == nil ? LoadMove.Kind.replicas : .bytes
+    return switch reason {
     case .stageLearner(let choice, .unevenLoad(let node, _), _),
       .replaceVoter(by: let choice, .unevenLoad(let node, _)):
-      LoadMove(kind: .replicas, from: node, to: choice.node, difference: 2)
+      LoadMove(kind: kind, from: node, to: choice.node, difference: 2)
     case .promoteLearnerInPlace(let learner, .unevenLoad(let node, _)):
       // The learner already counts as load on its node.
-      LoadMove(kind: .replicas, from: node, to: learner, difference: 1)
+      LoadMove(kind: kind, from: node, to: learner, difference: 1)
     default: nil
     }
   }

@@ -8,23 +8,22 @@ extension MaintenancePass {
   ///   pass by throwing.
   /// - Returns: The outcomes, without removals of learners.
   @discardableResult
-  package func run(
+  package mutating func run(
     on plane: some ControlPlane,
     progress: ([ShardChangeOutcome]) async throws(ClusterError) -> Void = { _ in }
   ) async throws(ClusterError) -> ReplicationMaintenanceOutcome {
-    var pass = self
     var outcome = ReplicationMaintenanceOutcome()
-    while let step = pass.nextStep() {
-      switch pass.plans(for: step, in: try await Topology(of: database, on: plane)).kind {
+    while let step = nextStep() {
+      switch plans(for: step, in: try await Topology(of: database, on: plane)).kind {
       case .repairs(let plans):
-        let outcomes = try await pass.apply(plans, of: step, on: plane, progress)
+        let outcomes = try await apply(plans, of: step, on: plane, progress)
           .map(ReplicaRepairOutcome.init)
         if step == .promote { outcome.promotions = outcomes }
         if step == .repair { outcome.repairs = outcomes }
         if step == .move { outcome.replicaMoves = outcomes }
-      case .removals(let plans): _ = try await pass.apply(plans, of: step, on: plane, progress)
+      case .removals(let plans): _ = try await apply(plans, of: step, on: plane, progress)
       case .transfers(let plans):
-        outcome.transfers = try await pass.apply(plans, of: step, on: plane, progress)
+        outcome.transfers = try await apply(plans, of: step, on: plane, progress)
           .map(LeadershipTransferOutcome.init)
       }
     }

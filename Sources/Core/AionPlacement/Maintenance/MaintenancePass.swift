@@ -15,7 +15,9 @@ package struct MaintenancePass: Sendable {
   package var steps = Step.allCases
 
   let database: DatabaseID
-  let observed: ClusterObservations
+  var observed: ClusterObservations
+  /// The shards for which the repairs have found no room.
+  private(set) var withoutRoom: [ShardKey] = []
   /// The catalog to which the observations belong; nil if that is not known.
   var observedIn: (epoch: PlacementEpoch, nodes: [NodeDescriptor])?
   /// The shards of other databases that have learners.
@@ -50,7 +52,9 @@ package struct MaintenancePass: Sendable {
         switch step {
         case .promote: !caughtUp.isEmpty
         case .remove: dropsLearners || !observed.learners.staged.isEmpty
-        case .move: options.replicaBalance != nil || options.mends(policy) || stored.hasPolicies
+        case .move:
+          options.replicaBalance != nil || options.mends(policy) || stored.hasPolicies
+            || observed.space.needsRelief
         case .repair, .lead: true
         }
       if mayHaveWork { return step }
@@ -62,6 +66,7 @@ package struct MaintenancePass: Sendable {
   /// have not heard of the change yet, and their reports do not show it.
   package mutating func note(_ applied: [ShardChange]) {
     changed.formUnion(applied.lazy.map(\.shard))
+    for change in applied { observed.space.note(change) }
   }
 
   /// While maintenance is paused, there are no plans but failovers.
@@ -94,7 +99,10 @@ package struct MaintenancePass: Sendable {
       let live = LiveNodes(topology.nodes)
       let plans = turns.plans(for: shards, atMost: limit, rank: live.margin) { pass in
         var planner = RepairPlanner(pass)
-        defer { pass = planner.pass }
+        defer {
+          pass = planner.pass
+          withoutRoom += planner.withoutRoom
+        }
         return planner.plans()
       }
       return repairs(plans)

@@ -12,6 +12,12 @@ public struct ClusterObservations: Hashable, Sendable {
   /// How long a node must be live before it takes the leadership of a shard from a working leader.
   public var settlingTime: Duration
 
+  /// The disks of the nodes, and the sizes of the shards. By default none is known.
+  public var space = ClusterSpace()
+  /// Whether a new leader of the control plane has not been told all sizes yet.
+  var awaitsSizes = false
+  /// Whether balancing takes from each table in turn. Released calls take the lowest keys first.
+  var spreadsTables = false
   /// Whether a shard keeps its leader, even one that is down, if none of its nodes reports a
   /// position.
   var keepsUnreportedLeaders = false

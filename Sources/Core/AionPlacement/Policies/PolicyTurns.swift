@@ -24,12 +24,15 @@ struct PolicyTurns {
       }
     }
     var (load, plans) = (load, [Plan]())
+    var observed = observed
     for (turn, group) in groups.enumerated() where plans.count < limit {
       var pass = ReplicaPass(
         group, on: topology.nodes, load: load, options: options, observed: observed)
       pass.options.maxRepairs = limit - plans.count
       plans += plan(&pass)
-      if turn + 1 < groups.count { pass.load.write(to: &load, on: pass.nodes) }
+      guard turn + 1 < groups.count else { break }
+      pass.load.write(to: &load, on: pass.nodes)
+      pass.space.write(to: &observed.space, on: pass.nodes)
     }
     return plans
   }

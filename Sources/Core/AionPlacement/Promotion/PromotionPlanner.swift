@@ -46,7 +46,7 @@ extension ReplicaPass {
       let node = replica.node
       guard caughtUp.contains(key(of: node, in: shard)) else { continue }
       let conflicts = conflicts(of: node, in: shard, apartFrom: .stayingVoters)
-      let load = NodeChooser.key(of: node, load: load.replicas[node])
+      let load = NodeChooser.key(of: node, load: burden(of: node))
       if let best, (best.conflicts, best.load, best.node) <= (conflicts, load, node) { continue }
       best = (conflicts, load, node)
     }

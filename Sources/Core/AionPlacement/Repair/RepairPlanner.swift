@@ -6,6 +6,8 @@ struct RepairPlanner {
   private(set) var pass: ReplicaPass
   /// Whether all replicas must leave some node.
   private let isAnyNodeVacating: Bool
+  /// The shards that need another replica, for which no node has room.
+  private(set) var withoutRoom: [ShardKey] = []
 
   init(_ pass: ReplicaPass) {
     self.pass = pass
@@ -66,7 +68,7 @@ struct RepairPlanner {
     var edit = ShardEdit(pass.table[shard])
     let replaced = pass.node(of: cause).flatMap { pass.canReplace($0, in: shard) ? $0 : nil }
     guard replaced != nil || edit.replicas.count < PlacementLimits.placementsPerShard,
-      let choice = choose(for: shard)
+      let choice = choose(for: shard, isUrgent: cause.isUrgent)
     else { return false }
     if let replaced { edit.remove(replaced) }
     edit.add(choice.node, as: .follower)
@@ -91,7 +93,7 @@ struct RepairPlanner {
     }
     if let dropped { edit.remove(dropped) }
     guard edit.replicas.count < PlacementLimits.placementsPerShard,
-      let choice = choose(for: shard)
+      let choice = choose(for: shard, isUrgent: causes[staged].isUrgent)
     else { return false }
     edit.add(choice.node, as: .learner)
     return pass.emit(
@@ -115,10 +117,9 @@ struct RepairPlanner {
     let learners = pass.table[shard].filter {
       !$0.isVoting && pass.nodes.isVacating[$0.node] && !pass.isStaged($0.node, in: shard)
     }
-    guard isAnyNodeVacating, let learner = learners.first?.node, let choice = choose(for: shard)
-    else {
-      return
-    }
+    guard isAnyNodeVacating, let learner = learners.first?.node,
+      let choice = choose(for: shard, isUrgent: false)
+    else { return }
     var edit = ShardEdit(pass.table[shard])
     edit.remove(learner)
     edit.add(choice.node, as: .learner)
@@ -128,10 +129,14 @@ struct RepairPlanner {
       .stageLearner(pass.describe(choice), because: .drainingLearner(node), dropping: node))
   }
 
-  private mutating func choose(for shard: Int) -> NodeChooser.Choice? {
-    pass.choose(
+  private mutating func choose(for shard: Int, isUrgent: Bool) -> NodeChooser.Choice? {
+    let choice = pass.choose(
       for: shard,
       apartFrom: pass.options.repairMode == .learnerFirst
-        ? .stayingVotersAndLearnersToBePromoted : .stayingVoters)
+        ? .stayingVotersAndLearnersToBePromoted : .stayingVoters, isUrgent: isUrgent)
+    if choice == nil, pass.lacksRoom(for: shard, isUrgent: isUrgent) {
+      withoutRoom.append(pass.table.shards[shard].key)
+    }
+    return choice
   }
 }

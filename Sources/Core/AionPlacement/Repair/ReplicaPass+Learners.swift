@@ -61,8 +61,8 @@ extension ReplicaPass {
     return idle
   }
 
-  /// The learner that is to replace a follower: one that widens the spread, else one that evens the
-  /// load.
+  /// The learner that is to replace a voter: one that widens the spread, else one that relieves a
+  /// full disk or evens the load.
   mutating func takeOver(in shard: Int) -> (learner: Int, follower: Int, cause: RepairCause)? {
     var forLoad: (learner: Int, follower: Int, cause: RepairCause)?
     for learner in table[shard] where isPending(learner, in: shard) {
@@ -74,28 +74,38 @@ extension ReplicaPass {
   }
 
   /// The follower that the learner replaces: the one whose removal widens the spread most, else the
-  /// one on the most loaded node. That node must have more replicas than the learner's, so that
+  /// one on the most loaded node. That node must have more load than the learner's, so that
   /// each replacement evens the load, and repeated passes come to an end.
   private mutating func relieved(by learner: Int, in shard: Int) -> (Int, RepairCause)? {
+    if let voter = fullVoter(relievedBy: learner, in: shard) {
+      return (voter, .unevenLoad(nodes.ids[voter], replicas: load.replicas[voter]))
+    }
     let evensLoad = goals.contains(.load) && needsNoRepair(shard)
-    // A learner has the data, and the leader is in every majority of two voters.
-    let isPair = goals.contains(.everySpread) && table.tally(shard).voters == 2
     var best: (gain: NodeChooser.Conflicts, load: Int, node: Int, cause: RepairCause)?
     for replica in table[shard] where replica.role == .follower {
       let node = replica.node
       let own = conflicts(of: node, in: shard, apartFrom: .voters)
       let other = conflicts(of: learner, in: shard, apartFrom: .voters, moving: node)
-      let replicas = load.replicas[node]
-      guard other < own || (evensLoad && other == own && replicas > load.replicas[learner]),
-        isPair || canReplace(node, in: shard)
+      let burden = burden(of: node)
+      guard other < own || (evensLoad && other == own && burden > self.burden(of: learner)),
+        mayReplaceAtOnce(node, in: shard)
       else { continue }
       let gain = other < own ? own : 0
-      if let best, (best.gain, best.load) >= (gain, replicas) { continue }
+      if let best, (best.gain, best.load) >= (gain, burden) { continue }
       let id = nodes.ids[node]
-      let cause: RepairCause = other < own ? .narrowSpread(id) : .unevenLoad(id, replicas: replicas)
-      best = (gain, replicas, node, cause)
+      let cause: RepairCause =
+        other < own ? .narrowSpread(id) : .unevenLoad(id, replicas: load.replicas[node])
+      best = (gain, burden, node, cause)
     }
     return best.map { ($0.node, $0.cause) }
+  }
+
+  /// Whether a caught-up learner can take the voter's place in one step.
+  func mayReplaceAtOnce(_ voter: Int, in shard: Int) -> Bool {
+    // A learner has the data, and the leader is in every majority of two voters.
+    let tally = table.tally(shard)
+    return goals.contains(.everySpread) && tally.voters == 2 && voter != tally.leader
+      || canReplace(voter, in: shard)
   }
 
   /// Whether the shard needs no repair, and has enough voters to lose one for a moment.

@@ -8,7 +8,8 @@ struct ReplicaPass {
   var goals: BalanceGoals = []
   let factor: Int
   private(set) var load: NodeLoad
-  private(set) var chooser: NodeChooser
+  var space: SpaceTable
+  var chooser: NodeChooser
   private(set) var plans: [ReplicaRepairPlan] = []
   /// By node: the learners that do not count against its limit.
   private let idle: [Int]
@@ -24,6 +25,7 @@ struct ReplicaPass {
     factor = options.factor(under: policy)
     load = table.load
     let nodes = table.nodes
+    space = SpaceTable(observed.space, on: nodes)
     let candidates = (0..<nodes.registeredCount).filter { nodes.isCandidate($0) }
     chooser = NodeChooser(candidates, of: nodes.count, spread: nodes.spread)
     for node in candidates { offer(node) }
@@ -32,6 +34,11 @@ struct ReplicaPass {
   var nodes: NodeTable { table.nodes }
 
   var isFull: Bool { plans.count >= options.maxRepairs }
+
+  /// The node's load after the plans so far: its replicas, or their weight for its capacity.
+  func burden(of node: Int) -> Int { space.burden(of: node, with: load.replicas[node]) }
+
+  func size(of shard: Int) -> ByteCount? { space.size(of: table.shards[shard].key) }
 
   /// The replicas of a shard from which a new one should be apart.
   enum Neighbours {
@@ -57,15 +64,17 @@ struct ReplicaPass {
       && !nodes.isVacating[replica.node]
   }
 
-  /// The best node without a replica of the shard; nil also if the move must wait, because that
-  /// node has too many learners. Nodes on which a learner of the shard has failed come last.
+  /// The best node that has room, and no replica of the shard; nil also if the move must wait,
+  /// because that node has too many learners. Nodes on which a learner of the shard has failed come
+  /// last.
   ///
   /// - Parameters:
   ///   - moving: A node whose replica is to go and so does not count.
   ///   - bound: Only a node with fewer conflicts is chosen.
+  ///   - isUrgent: Whether the shard lacks voters, and so may use the last room.
   mutating func choose(
     for shard: Int, apartFrom neighbours: Neighbours, moving: Int? = nil,
-    conflictsBelow bound: NodeChooser.Conflicts = .max
+    conflictsBelow bound: NodeChooser.Conflicts = .max, isUrgent: Bool = false
   ) -> NodeChooser.Choice? {
     for replica in table[shard] {
       chooser.withdraw(replica.node)
@@ -73,8 +82,8 @@ struct ReplicaPass {
         chooser.occupy(replica.node)
       }
     }
-    var choice = chooser.choose()
-    if choice != nil, let untried = chooseUntried(for: shard), untried.conflicts < bound {
+    var choice = chooseWithRoom(for: size(of: shard), isUrgent: isUrgent)
+    if choice != nil, let untried = chooseUntried(for: shard, isUrgent), untried.conflicts < bound {
       choice = untried
     }
     for replica in table[shard] {
@@ -89,13 +98,13 @@ struct ReplicaPass {
   }
 
   /// nil if no learner of the shard has failed, or no other node is left.
-  private mutating func chooseUntried(for shard: Int) -> NodeChooser.Choice? {
+  private mutating func chooseUntried(for shard: Int, _ isUrgent: Bool) -> NodeChooser.Choice? {
     let failures = table.nodes.observed.learners.failed
     guard !failures.isEmpty, let failed = failures[table.shards[shard].key] else { return nil }
     let tried = failed.compactMap { nodes.number(of: $0) }
     for node in tried { chooser.withdraw(node) }
     defer { for node in tried { offer(node) } }
-    return chooser.choose()
+    return chooseWithRoom(for: size(of: shard), isUrgent: isUrgent)
   }
 
   func describe(_ choice: NodeChooser.Choice) -> NodeChoice {
@@ -139,12 +148,14 @@ struct ReplicaPass {
       guard handover != nil else { return false }
     }
     guard edit.hasLiveQuorum(in: nodes) else { return false }
-    settle(from: table[shard], to: edit.replicas)
+    let spaceCause = spaceCause(of: reason.cause)
+    settle(shard, as: edit.replicas)
     let descriptor = table.shards[shard]
     var plan = ReplicaRepairPlan(
       shard: descriptor.key, expected: descriptor.placements,
       placements: edit.placements(of: descriptor.key, in: nodes), reason: reason,
       handover: handover, missingAttribute: missingAttribute(reason.cause))
+    plan.spaceCause = spaceCause
     if case .stageLearner(_, _, let dropped?) = reason, let node = nodes.number(of: dropped) {
       plan.givesUpLearner = isOverdue(node, in: shard)
     }
@@ -154,8 +165,9 @@ struct ReplicaPass {
 
   /// Counts a follower that will leave the node later as gone, so that no other replica moves for
   /// the same load.
-  mutating func anticipateLeave(of node: Int) {
+  mutating func anticipateLeave(of shard: Int, from node: Int) {
     load.count(.follower, on: node, by: -1)
+    space.lose(size(of: shard), on: node)
     offer(node)
   }
 
@@ -177,7 +189,14 @@ struct ReplicaPass {
       evidence: positions.evidence(for: successor))
   }
 
-  private mutating func settle(from old: ArraySlice<Replica>, to new: [Replica]) {
+  private mutating func settle(_ shard: Int, as new: [Replica]) {
+    let old = table[shard]
+    for replica in old where !space.isEmpty && !new.contains(where: { $0.node == replica.node }) {
+      space.lose(size(of: shard), on: replica.node)
+    }
+    for replica in new where !space.isEmpty && !old.contains(where: { $0.node == replica.node }) {
+      space.gain(size(of: shard), on: replica.node)
+    }
     for replica in old { load.count(replica.role, on: replica.node, by: -1) }
     for replica in new { load.count(replica.role, on: replica.node, by: 1) }
     for replica in old { offer(replica.node) }
@@ -191,9 +210,9 @@ struct ReplicaPass {
 
   /// A node that is full of learners stays a candidate, behind all others of the same spread. So
   /// the limit never sends a replica to a node that is closer to the other voters.
-  private mutating func offer(_ node: Int) {
+  mutating func offer(_ node: Int) {
     let handicap =
       (table.nodes.isUnstable(node) ? 1 << 30 : 0) + (isFullOfLearners(node) ? 1 << 29 : 0)
-    chooser.offer(node, load: load.replicas[node] + handicap)
+    chooser.offer(node, load: burden(of: node) + handicap)
   }
 }

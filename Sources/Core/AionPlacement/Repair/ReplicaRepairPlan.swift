@@ -16,6 +16,7 @@ public struct ReplicaRepairPlan: Hashable, Sendable, Codable, CustomStringConver
   public let missingAttribute: NodeAttributeConstraint?
   /// Whether the learner that the plan drops goes because it has made no progress.
   var givesUpLearner = false
+  var spaceCause: SpaceCause?
 
   public init(
     shard: ShardKey, expected: [ShardPlacement], placements: [ShardPlacement],
@@ -40,7 +41,9 @@ public struct ReplicaRepairPlan: Hashable, Sendable, Codable, CustomStringConver
   }
 
   public var description: String {
-    "\(shard): \(reason.text(missingAttribute))" + (givesUpLearner ? ", it made no progress" : "")
+    let bytes = reason.cause.node.flatMap { spaceCause?.text(on: $0) }
+    return "\(shard): \(reason.text(because: bytes ?? reason.cause.text(missingAttribute)))"
+      + (givesUpLearner ? ", it made no progress" : "")
       + (handover.map { "; \($0)" } ?? "")
   }
 }
@@ -71,13 +74,10 @@ public enum ReplicaRepairReason: Hashable, Sendable, Codable, CustomStringConver
     }
   }
 
-  public var description: String { text(nil) }
+  public var description: String { text(because: cause.description) }
 
-  /// - Parameter missing: The required attribute that the cause's node lacks, if its replica goes
-  ///   for that.
-  func text(_ missing: NodeAttributeConstraint?) -> String {
-    let cause = cause.text(missing)
-    return switch self {
+  func text(because cause: String) -> String {
+    switch self {
     case .addVoter(let choice, _): "add voter \(choice): \(cause)"
     case .replaceVoter(let choice, _): "replace by voter \(choice): \(cause)"
     case .stageLearner(let choice, _, let dropped):

@@ -13,7 +13,7 @@ public import AionModel
 ///
 /// - Parameters:
 ///   - load: The load of each node by all shards of the cluster; nil if `shards` has all of them.
-///   - observed: The positions and ages of the nodes.
+///   - observed: The positions and ages of the nodes, and the room on their disks.
 /// - Returns: At most `maxRepairs` plans. The shards closest to losing their quorum come first. The
 ///   order of the input does not matter.
 public func planReplicaRepairs(

@@ -27,6 +27,8 @@ package indirect enum DrainObstacle: Equatable, Sendable, CustomStringConvertibl
   /// All other nodes that could take these shards have a replica of them already, are down, or are
   /// being drained.
   case noNodeLeft(shards: Int)
+  /// The nodes that could take these shards are too full.
+  case noRoom(shards: Int)
   /// Learners are promoted only after the agents of their node and of the leader's have reported
   /// that they are caught up. `node` is the first node that lacks one.
   case noAgent(shards: Int, on: NodeID)
@@ -40,7 +42,7 @@ package indirect enum DrainObstacle: Equatable, Sendable, CustomStringConvertibl
   package var isManual: Bool {
     switch self {
     case .maintenanceOff, .paused: true
-    case .withoutQuorum, .noNodeLeft, .noAgent, .leadsUnreported, .noProgress: false
+    case .withoutQuorum, .noNodeLeft, .noRoom, .noAgent, .leadsUnreported, .noProgress: false
     }
   }
 
@@ -57,6 +59,8 @@ package indirect enum DrainObstacle: Equatable, Sendable, CustomStringConvertibl
       "\(shards) of its shards have no live quorum; bring back the nodes that are down"
     case .noNodeLeft(let shards):
       "no other node can take \(shards) of its shards; add a live node, or stop draining one"
+    case .noRoom(let shards):
+      "no other node has room for \(shards) of its shards; \(ShardCondition.roomAdvice)"
     case .noAgent(let shards, let node):
       "nothing reports whether the new replicas of \(shards) of its shards have caught up; start "
         + "agents on the nodes that have none, such as \(node), or say so yourself: aionctl "
@@ -80,9 +84,11 @@ extension ReplicationTotals {
   ///     primary may do so, too.
   ///   - withoutPositions: The nodes whose agents report no position.
   ///   - stalled: As `ClusterWatch.stalledDrains`.
+  ///   - withoutRoom: For each node, the number of its shards that wait for room.
   package func drains(
     in snapshot: ClusterSnapshot, configuration: ShardingConfiguration, maintains: Bool,
-    needsAgents: Bool = true, withoutPositions: Set<NodeID> = [], stalled: [NodeID: Duration] = [:]
+    needsAgents: Bool = true, withoutPositions: Set<NodeID> = [], stalled: [NodeID: Duration] = [:],
+    withoutRoom: [NodeID: Int] = [:]
   ) -> [DrainStatus] {
     let nodes = snapshot.nodes()
     let draining = nodes.filter { $0.isDraining && snapshot.placementCount(on: $0.id) > 0 }
@@ -98,7 +104,8 @@ extension ReplicationTotals {
       && configuration.maxLearnersPerShard > 0 && configuration.maxLearnersPerNode > 0
     return draining.map { node in
       var obstacle =
-        self.obstacle(to: node.id, groups) ?? stalled[node.id].map(DrainObstacle.noProgress)
+        self.obstacle(to: node.id, groups) ?? withoutRoom[node.id].map(DrainObstacle.noRoom)
+        ?? stalled[node.id].map(DrainObstacle.noProgress)
       if !canMaintain { obstacle = .maintenanceOff(other: obstacle) }
       if snapshot.isMaintenancePaused { obstacle = .paused(other: obstacle) }
       return DrainStatus(

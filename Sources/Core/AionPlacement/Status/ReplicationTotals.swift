@@ -53,6 +53,7 @@ package struct ReplicationTotals: Sendable {
       if findings.has(.lostDisk) { conditions.withLostDisk += change }
       if findings.has(.failedEngine) { conditions.withFailedEngine += change }
       if findings.has(.maintenanceOff) { conditions.waitingForMaintenance += change }
+      if findings.has(.noRoom) { conditions.waitingForRoom += change }
       switch findings.worstCause?.state {
       case .unavailable: conditions.unavailable += change
       case .degraded: conditions.degraded += change

@@ -20,7 +20,7 @@ struct ExaminedShard {
     known = plain
   }
 
-  fileprivate mutating func add(_ condition: ShardCondition) {
+  mutating func add(_ condition: ShardCondition) {
     observed.append(condition)
     if let cause = condition.cause { known.observe(cause) }
   }
@@ -147,7 +147,7 @@ extension ShardSurvey {
     case .underReplicated where !absent.isEmpty: return "bring back \(absent.names)"
     case .unneededLearner: return "aionctl maintenance \(key.database) --drop-learners"
     case .change: return nil
-    case .unconfirmedRestore, .stuck, .lostDisk, .failedEngine, .stalledLeader, .voterBehind,
+    case .unconfirmedRestore, .stuck, .noRoom, .lostDisk, .failedEngine, .stalledLeader, .voterBehind,
       .unstableNode, .suspectReplica, .underReplicated,
       .badlySpread, .overReplicated:
       break

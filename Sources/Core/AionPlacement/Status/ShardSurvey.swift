@@ -98,6 +98,7 @@ package struct ShardSurvey {
         if unusual?.contains(shard.key) ?? true { observeHosts(of: &examined) }
         observePositions(of: &examined, at: index, in: pass)
         observeMaintenance(of: &examined, at: index, in: &pass)
+        observeSpace(of: &examined)
         body(examined)
       }
     }
@@ -141,6 +142,7 @@ extension ShardSurvey {
     health.conditions?.longestOutageSeconds = outages.values.max() ?? 0
     health.conditions?.longestGrantedOutageSeconds = outages[.granted] ?? 0
     addWarnings(to: &health)
+    addSpace(to: &health)
     health.warnings += stuck
     return (health, totals)
   }
@@ -200,6 +202,7 @@ extension ShardSurvey {
   private func watchedShards() -> [ShardDescriptor] {
     var keys = elector.unusualShards
     keys.formUnion(watch.learners.byNode.values.flatMap(\.keys) + watch.stalled.stuckShards)
+    keys.formUnion(watch.space.waiting.values.flatMap(\.keys))
     var fallen: Set<NodeID> = []
     for (id, node) in observed.nodes {
       keys.formUnion(node.fallenFrom.shards.keys)

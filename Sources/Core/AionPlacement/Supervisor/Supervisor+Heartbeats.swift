@@ -59,7 +59,7 @@ extension Supervisor {
   }
 
   mutating func answer(_ own: HeldRequests.Held) {
-    guard let draft = watch.elector.answer(to: own.request, with: own.heartbeat) else {
+    guard let draft = watch.answer(to: own.request, with: own.heartbeat, in: state) else {
       held.remove(own.id)
       awaitingCensus[own.id] = own
       return

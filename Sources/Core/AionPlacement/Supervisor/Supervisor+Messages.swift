@@ -20,6 +20,8 @@ extension Supervisor {
     case finished(RequestID, Job.Finding)
     /// The outcomes of the plans of one log entry of a maintenance pass.
     case planned([ShardChangeOutcome], by: MaintenancePass)
+    /// A pass has run all its steps.
+    case passEnded(MaintenancePass)
     /// The passes that `Output.wantsPasses` has asked for are over.
     case passesEnded(failure: ClusterError?)
     /// An operator says that the replicas of a database on these nodes are caught up.

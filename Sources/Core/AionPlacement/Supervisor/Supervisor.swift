@@ -101,6 +101,7 @@ package struct Supervisor: Sendable {
     case .finished(_, .census(let census)): note(census)
     case .finished(_, .replicas(let review)): watch.note(review, in: state)
     case .planned(let outcomes, let pass): watch.note(outcomes, by: pass, in: state)
+    case .passEnded(let pass): watch.space.noteShardsWithoutRoom(in: pass, at: watch.lookedAt)
     case .passesEnded(let failure):
       arePassesRunning = false
       watch.stalled.endPasses(failure: failure, in: state)

@@ -41,8 +41,21 @@ extension ClusterWatch {
       }
 
       elector.handle(request, as: registration, arrival: arrival.time, now: now)
+      if !request.sizes.isEmpty { followShards(in: state) }
+      if space.note(request, of: registration, in: state) { makePassDue() }
       return .answer(answer)
     }
+  }
+}
+
+extension ClusterWatch {
+  /// As `Elector.answer`.
+  func answer(
+    to request: HostRequest, with heartbeat: HeartbeatAnswer, in state: ClusterSnapshot
+  ) -> AnswerDraft? {
+    var draft = elector.answer(to: request, with: heartbeat)
+    draft?.answer.wantsSizes = request.space != nil && space.wantsSizes(of: request.node, in: state)
+    return draft
   }
 }
 

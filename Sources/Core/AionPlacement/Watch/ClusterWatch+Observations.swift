@@ -21,6 +21,9 @@ extension ClusterWatch {
   package func pass(over database: DatabaseID, in state: ClusterSnapshot) -> MaintenancePass {
     var observed = observations(in: state)
     observed.idleVoters = elector.viewing(state, at: lastLook).idleVoters(in: database, at: lastLook)
+    observed.space = space(in: state, for: database)
+    observed.awaitsSizes = space.awaitsSizes(in: state, at: lookedAt)
+    observed.spreadsTables = true
     var pass = MaintenancePass(
       over: database, policy: rules.policy, options: rules.options,
       observed: observed)
@@ -31,6 +34,14 @@ extension ClusterWatch {
     pass.caughtUp = table.caughtUpLearners(among: shards.filter { $0.key.database == database })
     pass.caughtUp.formUnion(learners.hosted)
     return pass
+  }
+
+  /// The facts by which a new table is placed.
+  package func observationsForNewTables(in state: ClusterSnapshot) -> ClusterObservations {
+    var observed = ClusterObservations()
+    observed.unstable = elector.avoidedNodes(at: lastLook)
+    observed.space = space(in: state)
+    return observed
   }
 
   /// The learners that this leader has staged.
@@ -67,6 +78,7 @@ extension ClusterWatch {
       replaceAfter: rules.replaceAfter, settlingTime: rules.settlingTime)
     observed.keepsUnreportedLeaders = rules.keepsUnreportedLeaders
     observed.followsOutage = outageEnd != nil
+    observed.space = space.known
     for (id, presence) in presences {
       let node = presence.node
       let reports = table.reports[id] ?? NodeReports()

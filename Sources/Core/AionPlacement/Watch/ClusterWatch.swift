@@ -25,6 +25,7 @@ package struct ClusterWatch: Sendable {
   private(set) var presences: [NodeID: Presence] = [:]
   var learners = LearnerTable()
   var stalled = StalledWork()
+  var space: SpaceLedger
   /// The sick replicas that are due for replacement.
   var sickReplicas: [ShardKey: [NodeID]] = [:]
   var reviews = ReplicaReview.Schedule()
@@ -55,6 +56,7 @@ package struct ClusterWatch: Sendable {
     elector.rules = rules.elections
     elector.rules.rebuildsFailedCopies = rules.maintenanceOff == nil
     self.rules = rules
+    space = SpaceLedger(rules.marks)
     self.longestLook = longestLook
     table = LivenessTable(from: start, longestLook: longestLook)
     clock = (start, .zero)
@@ -92,6 +94,7 @@ extension ClusterWatch {
     presences = current
     departed = departed.filter { current[$0.key] != nil }
     givenBack = givenBack.filter { current[$0.key] != nil }
+    space.forgetNodes { current[$0] != nil }
     if nodes.areManySilent {
       outageEnd = clock.time + min(rules.replaceAfter, rules.settlingTime)
     } else if let end = outageEnd, end <= clock.time {
@@ -167,7 +170,7 @@ extension ClusterWatch {
 
   /// Takes time for the shards that have changed since the last call. Only the first call that
   /// finds learners goes through all shards.
-  private mutating func followShards(in state: ClusterSnapshot) {
+  mutating func followShards(in state: ClusterSnapshot) {
     guard followed?.epoch != state.placementEpoch else { return }
     if followed == nil, !state.replicaCounts().contains(where: { $0.counts.learners > 0 }) {
       if !table.reports.isEmpty { followed = (state.shardVersion, state.placementEpoch) }
@@ -181,6 +184,7 @@ extension ClusterWatch {
     state.forEachShardChanged(since: version) { old, new in
       guard old != new else { return }
       learners.note(from: old, to: new, at: clock.time)
+      space.note(from: old, to: new)
       guard let old else { return }
       for placement in old.placements where new?.placement(on: placement.node) == nil {
         table.reports[placement.node]?.forget(old.key)
@@ -309,10 +313,11 @@ extension ClusterWatch {
         if state.shard(change.shard).flatMap(stalled.setbacks(of:)) == nil { isPassDue = true }
       case .unevenLoad, .narrowSpread: break
       }
+      if plan.spaceCause == .heavy { space.lastBalanced = clock.time }
       guard case .stageLearner(let choice, let cause, let dropped) = plan.reason else { continue }
       // A learner that only moves stays a person's if it was one.
       if let dropped, cause.node == dropped, !before.staged.contains(key(dropped)) { continue }
-      learners.noteStaged(key(choice.node))
+      learners.noteStaged(key(choice.node), relieving: plan.spaceCause == nil ? nil : cause.node)
     }
   }
 

@@ -15,6 +15,8 @@ struct LearnerTable: Sendable {
     /// The highest one that it has reported.
     var position: ShardPosition?
     var isStaged = false
+    /// The node whose disk or load it was staged to relieve.
+    var relieves: NodeID?
     /// The epoch of its placement when it was found caught up; nil while it is not.
     var caughtUpAt: PlacementEpoch?
   }
@@ -47,7 +49,8 @@ struct LearnerTable: Sendable {
     }
   }
 
-  mutating func noteStaged(_ learner: ReplicaCatchupKey) {
+  mutating func noteStaged(_ learner: ReplicaCatchupKey, relieving node: NodeID?) {
+    byNode[learner.node]?[learner.shard]?.relieves = node
     byNode[learner.node]?[learner.shard]?.isStaged = true
   }
 

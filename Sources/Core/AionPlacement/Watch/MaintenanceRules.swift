@@ -5,6 +5,7 @@ package import AionModel
 package struct MaintenanceRules: Sendable {
   package var policy = ReplicaPlacementPolicy()
   package var options = ReplicationMaintenanceOptions()
+  package var marks = SpaceMarks()
   package var elections = ElectorRules()
   package var replaceAfter = ClusterObservations().replaceAfter
   package var settlingTime = ClusterObservations().settlingTime

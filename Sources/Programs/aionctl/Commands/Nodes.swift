@@ -29,6 +29,9 @@ struct Nodes: AsyncParsableCommand {
 
         HOST appears if a node runs one: inventory, or basic for a host that cannot tell a lost \
         copy from an empty one, as in release 0.3.0.
+
+        CAPACITY, FREE and PERCENT (used) appear if a host reports its disk. SIZE is that of the node's \
+        replicas, as far as their engines report sizes.
         """)
 
     @OptionGroup var connection: Connection
@@ -58,6 +61,7 @@ struct Nodes: AsyncParsableCommand {
           hosts.map { ($0.key, $0.details.traits.hasInventory ? "inventory" : "basic") }
         ) { $1 }
         if !hosts.isEmpty { sheet.add(column: "host", nodes.map { Sheet.Cell(kinds[$0.id]) }) }
+        if status != nil { sheet.add(await plane.space(), of: nodes.map(\.id)) }
         return sheet
       }
     }

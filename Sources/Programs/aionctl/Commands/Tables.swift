@@ -22,7 +22,11 @@ struct Tables: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
       commandName: "list",
       abstract: "List the tables of all databases, or of one.",
-      discussion: "POLICY is the nearest policy that is attached; without one the settings hold.")
+      discussion: """
+        POLICY is the nearest policy that is attached; without one the settings hold.
+
+        SIZE appears if engines report sizes. It counts one copy of each shard.
+        """)
 
     @Argument(
       help: "A database by its name or id. (default: all)",
@@ -34,7 +38,9 @@ struct Tables: AsyncParsableCommand {
       try await connection.show { plane in
         var id: DatabaseID?
         if let database { id = try await plane.id(of: database) }
-        return try await plane.sheet(of: TableListing(database: id))
+        var sheet = try await plane.sheet(of: TableListing(database: id))
+        sheet.addSizesOfTables(await plane.space())
+        return sheet
       }
     }
   }

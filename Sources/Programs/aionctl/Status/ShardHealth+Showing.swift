@@ -17,7 +17,7 @@ extension ShardHealth {
     let others = [
       (known.sealed, "sealed"), (known.withLostDisk, "with a lost disk"),
       (known.withFailedEngine, "with a failed engine"),
-      (overReplicated, "over-replicated"),
+      (known.waitingForRoom, "waiting for room"), (overReplicated, "over-replicated"),
       (unneededLearners, unneededLearners == 1 ? "unneeded learner" : "unneeded learners"),
       (suspectReplicas, suspectReplicas == 1 ? "suspect replica" : "suspect replicas"),
     ].filter { $0.0 > 0 }.map { "\($0) \($1)" }
@@ -47,6 +47,19 @@ extension ShardHealth {
     }
     let known = conditions.map { known in Conditions.all.map { ($0.name, known[keyPath: $0.count]) }
     }
-    return .object(cells(counts) + (known.map { [("conditions", .object(cells($0)))] } ?? []))
+    return .object(
+      cells(counts) + (known.map { [("conditions", .object(cells($0)))] } ?? [])
+        + (space.map { [("space", $0.cell)] } ?? []))
+  }
+}
+
+extension SpaceHealth {
+  fileprivate var cell: Sheet.Cell {
+    .object([
+      ("capacity", .size(disks.capacity)), ("free", .size(disks.free)),
+      ("fullNodes", .number(UInt64(fullNodes))),
+      ("largestNode", largestNode.isEmpty ? .none : .text(largestNode)),
+      ("canLoseLargestNode", .flag(canLoseLargestNode)),
+    ])
   }
 }

@@ -94,7 +94,8 @@ struct Status: AsyncParsableCommand {
       status.warnings.map { "\(status.replica.name): \($0)" }
     }
     let outage = report.shards?.outage.map { [$0] } ?? []
-    let notes = (counts + outage + warnings + own).map(\.shown)
+    let space = report.shards?.space.map { [$0.summary] } ?? []
+    let notes = (counts + space + outage + warnings + own).map(\.shown)
     StandardOutput.print(
       ([sheet.table] + (notes.isEmpty ? [] : [""] + notes)).joined(separator: "\n"))
   }

@@ -86,9 +86,9 @@ package struct ConfigurationReading: Sendable {
           summary: ShardingSettings.summary(of: key), value: sharding.value(of: key),
           origin: sharding.origin(of: key), isSecret: false)
       }
-      rows += TimingKey.allCases.map { key in
+      rows += MaintenanceKey.allCases.map { key in
         EffectiveSetting(
-          summary: ShardingSettings.setting(key).summary, value: sharding.value(of: key),
+          summary: ShardingSettings.summary(of: key), value: sharding.value(of: key),
           origin: sharding.origin(of: key), isSecret: false)
       }
       rows.append(
@@ -171,7 +171,7 @@ private let redacted = "<redacted>"
 
 private let shardingNames =
   ShardingKey.allCases.map { SettingName($0) } + NewTableKey.allCases.map { SettingName($0) }
-  + TimingKey.allCases.map { SettingName($0) }
+  + MaintenanceKey.allCases.map { SettingName($0) }
 
 extension Setting {
   fileprivate var names: [SettingName] { [name] + synonyms }
@@ -187,7 +187,7 @@ extension ConfigurationLayer {
     ) { name in
       byOwnName[name].flatMap { text(of: $0) }
     }
-    source.nameOfTimingKey = { ownName(SettingName($0)) }
+    source.nameOfMaintenanceKey = { ownName(SettingName($0)) }
     return source
   }
 }

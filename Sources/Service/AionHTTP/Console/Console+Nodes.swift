@@ -24,6 +24,12 @@ extension Console {
     source.attributes(of: node, in: state).first { $0.key == "zone" }?.value
   }
 
+  private func fullness(of node: NodeID) -> HTML? {
+    guard let disk = watch.disk(of: node) else { return nil }
+    let text = "\(disk.percentUsed) % of \(disk.capacity)"
+    return disk.percentUsed > watch.marks.shed ? Condition.warn.badge(text) : "\(text)"
+  }
+
   func nodes() -> Content {
     let part = target["name"]
     let all = worstFirst(
@@ -32,7 +38,8 @@ extension Console {
       let counts = state.replicaCounts(on: node.id)
       return [
         .link(node.id), badge(of: node.id), "\(zone(of: node.id) ?? "–")", "\(counts.leaders)",
-        "\(counts.followers)", "\(counts.learners)", "\(node.rpcEndpoint)",
+        "\(counts.followers)", "\(counts.learners)", fullness(of: node.id) ?? "–",
+        "\(node.rpcEndpoint)",
       ]
     }
     let form: HTML =
@@ -41,7 +48,7 @@ extension Console {
       </button></form>
       """
     let table = HTML.table(
-      ["Node", "State", "Zone", "Leaders", "Followers", "Learners", "Address"], rows, of: all.count,
+      ["Node", "State", "Zone", "Leaders", "Followers", "Learners", "Disk", "Address"], rows, of: all.count,
       else: "There is no such node.")
     return Content(title: "Nodes", body: "<section>\(form)\(table)</section>")
   }
@@ -56,6 +63,7 @@ extension Console {
       "State": badge(of: id), "Address": node.map { "\($0.rpcEndpoint)" },
       "Time to live": node?.registration.map { "\($0.timeToLive)\(left)" } ?? "no heartbeats",
       "Leads": "\(counts.leaders) of \(counts.total) replicas",
+      "Disk": fullness(of: id), "Size of its replicas": watch.size(on: id).map { "\($0)" },
       "Attributes": attributes.isEmpty ? nil : "\(attributes)",
     ])
     let isAsked = target["forecast"] != nil

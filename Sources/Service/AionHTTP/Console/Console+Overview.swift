@@ -33,6 +33,7 @@ extension Console {
         "<a href=\"/console/nodes\">\(nodes.count(where: \.isLive)) of \(nodes.count)</a>",
       "Tables": "<a href=\"/console/databases\">\(state.tableRecords.count)</a>",
       "Shards": "\(health.total)",
+      "Disks": health.space.map { "<a href=\"/console/nodes\">\($0.disks.percentUsed) % used</a>" },
       "Changing": "<a href=\"/console/moving\">\(state.shardChanges().count)</a>",
     ])
     let body: [HTML] = [
@@ -105,7 +106,7 @@ extension Console {
     let known = health.conditions ?? ShardHealth.Conditions()
     let counts: [(cause: ShardCondition.Cause, count: Int)] = [
       (.sealed, known.sealed), (.noQuorum, health.withoutQuorum), (.noLeader, health.withoutLeader),
-      (.stuck, health.stuck), (.maintenanceOff, known.waitingForMaintenance),
+      (.stuck, health.stuck), (.noRoom, known.waitingForRoom), (.maintenanceOff, known.waitingForMaintenance),
       (.lostDisk, known.withLostDisk), (.failedEngine, known.withFailedEngine),
       (.suspectReplica, health.suspectReplicas), (.underReplicated, health.underReplicated),
       (.badlySpread, health.badlySpread),
@@ -116,6 +117,10 @@ extension Console {
         condition: Condition(cause.state),
         text: "\(start)Shards \(cause.heading): <b>\(count)</b></a>",
         command: "aionctl shards list --problems")
+    }
+    if let space = health.space, space.shardsWithoutRoom > 0 {
+      found.append(
+        Finding(condition: .warn, text: "There is \(space.verdict).", command: "aionctl nodes"))
     }
     if health.conditions == nil {
       found.append(Finding(condition: .warn, text: "Only the leader knows all problems of shards."))

@@ -26,6 +26,7 @@ extension ShardCondition.Cause {
     case .voterBehind: "with a voter that makes no progress"
     case .unstableNode: "with a node that keeps restarting"
     case .stuck: "that are stuck"
+    case .noRoom: "that wait for room on a disk"
     case .maintenanceOff: "that wait for maintenance"
     case .lostDisk: "with a lost disk"
     case .failedEngine: "with a failed engine"

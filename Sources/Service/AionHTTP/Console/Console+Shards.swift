@@ -43,6 +43,7 @@ extension Console {
     let rows = keys.map { key -> [HTML] in
       [
         link(key), "\(key)", "\(state.run(of: key).count)",
+        "\(watch.size(of: key, in: state)?.description ?? "–")",
         "\(state.table(key)?.routing ?? .modulo)", "\(state.leadership(of: key))",
         "\(state.policy(of: .table(key))?.name ?? "–")",
       ]
@@ -52,7 +53,7 @@ extension Console {
         .note("<a href=\"/console/database?id=\(id)&amp;from=\($0.relation)\">Further tables</a>")
       } ?? ""
     let table = HTML.table(
-      ["Table", "Id", "Shards", "Routing", "Leadership", "Policy"], rows, else: "It has no table.")
+      ["Table", "Id", "Shards", "Size", "Routing", "Leadership", "Policy"], rows, else: "It has no table.")
     return Content(title: "Database \(database.name)", body: "<section>\(table)\(more)</section>")
   }
 
@@ -76,6 +77,7 @@ extension Console {
       """,
       "Shards": "\(state.run(of: key).count)", "Routing": "\(state.table(key)?.routing ?? .modulo)",
       "Leadership": "\(state.leadership(of: key))",
+      "Size": watch.size(of: key, in: state).map { "\($0)" },
       "Policy": "\(state.policy(of: .table(key))?.name ?? "the settings")",
     ])
     let form: HTML =
@@ -155,7 +157,7 @@ extension Console {
     }
     let facts = HTML.facts([
       "State": judgement.condition.badge(judgement.text), "Table": link(key.table),
-      "Range": range(of: shard),
+      "Range": range(of: shard), "Size": watch.size(of: key).map { "\($0)" },
       "Epoch": shard.leader.map { "\($0.leaseEpoch)" },
       "Policy": "\(state.policy(of: .table(key.table))?.name ?? "the settings")",
     ])

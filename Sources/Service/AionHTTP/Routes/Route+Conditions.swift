@@ -73,6 +73,9 @@ extension Form<Survey> {
     Property("unavailable", .count) { $0.counts.unavailable }
     Property("degraded", .count) { $0.counts.degraded }
     Property("changing", .count) { $0.counts.changing }
+    Property(maybe: "canLoseLargestNode", .flag, "None unless nodes report their disks.") {
+      $0.health.space?.canLoseLargestNode
+    }
     Property("warnings", .list(of: .text)) { $0.health.warnings }
     Property("items", .list(of: .condition), "The worst first.") { $0.shards }
   }

@@ -73,8 +73,16 @@ extension Fields {
       "Its orphans; all copies while the answer has awaitsConfirmation.")
     request.inventory = try take("inventory", .inventory, "From a node that keeps one.")
     request.splits = try take("splits", .flag, "Whether its engine can split a shard.")
-    guard request.reports.count <= HostRequest.reportLimit else {
-      throw Problem(400, "54000", "a call may have \(HostRequest.reportLimit) reports")
+    request.space = try take("space", .diskSpace, "Of the disk that has its copies.")
+    let sizes = try take(
+      "sizes", .list(of: .size), "Of the shards that it leads, once they change by an eighth.")
+    request.sizes = Dictionary(sizes ?? []) { $1 }
+    request.hasSentAllSizes =
+      try take("hasSentAllSizes", .flag, "These are the last of those that wantsSizes asks for.")
+      ?? false
+    guard max(request.reports.count, request.sizes.count) <= HostRequest.reportLimit else {
+      throw Problem(
+        400, "54000", "a call may have \(HostRequest.reportLimit) reports, and as many sizes")
     }
     return request
   }
@@ -257,6 +265,9 @@ extension Form<HostAnswer> {
     }
     Property("awaitsConfirmation", .flag) { $0.awaitsConfirmation }
     Property(maybe: "mark", .mark, "For the inventory; from feature level 3 on.") { $0.mark }
+    Property("wantsSizes", .flag, "Send the sizes of all shards that the node leads.") {
+      $0.wantsSizes
+    }
     Property("deletions", .list(of: deletion), "The orphans to drop.") {
       $0.deletions.sorted { $0.key < $1.key }
     }

@@ -94,7 +94,7 @@ extension Route {
   }
 
   static let reads: [Route] =
-    catalog + placement + conditions + [
+    catalog + placement + conditions + [space] + [
       Route(.GET, "/status", "getStatus", "The status of this member.", answer: .status) { _ in
         { await $0.source.status() }
       }

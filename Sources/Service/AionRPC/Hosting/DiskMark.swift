@@ -71,6 +71,18 @@ final class DiskMark: Sendable {
     return file
   }
 
+  /// As `df` counts it: the blocks that only root may use are no part of the capacity. Nil if the
+  /// file system does not say.
+  func measureSpace() -> DiskSpace? {
+    var status = statvfs()
+    guard fstatvfs(descriptor, &status) == 0, status.f_blocks > 0 else { return nil }
+    func bytes(_ blocks: some BinaryInteger) -> ByteCount {
+      ByteCount(Int(min(Double(blocks) * Double(status.f_frsize), 0x1p56)))
+    }
+    let free = bytes(status.f_bavail)
+    return DiskSpace(capacity: bytes(status.f_blocks) - bytes(status.f_bfree) + free, free: free)
+  }
+
   func unlock() { flock(descriptor, LOCK_UN) }
 
   deinit { close(descriptor) }

@@ -11,6 +11,7 @@ package enum ElectorAnswer: Hashable, Sendable {
   case view(status: Int, html: String)
   /// The first `orphanLimit` of them, and their number.
   case orphans([Orphan], total: Int)
+  case space(SpaceReport)
   /// None for a reserved stop. Release 0.3.0 sends and expects every answer as lines.
   case lines([String])
 
@@ -21,16 +22,20 @@ package enum ElectorAnswer: Hashable, Sendable {
     case .restore(let report): report.lines
     case .view(let status, let html): ["\(status)", html]
     case .lines(let lines): lines
+    case .space: []
     case .orphans(let orphans, _): orphans.map { "\($0.copy.shard) on \($0.node)" }
     }
   }
+
+  /// Empty from a leader of release 0.3.0, which takes the request for a survey.
+  package var asSpace: SpaceReport { if case .space(let report) = self { report } else { .init() } }
 
   /// Also from a leader of release 0.3.0.
   package var asView: (status: Int, html: String)? {
     switch self {
     case .view(let status, let html): (status, html)
     case .lines(let lines) where lines.count == 2: Int(lines[0]).map { ($0, lines[1]) }
-    case .lines, .restore, .orphans: nil
+    case .lines, .restore, .orphans, .space: nil
     }
   }
 }
@@ -39,6 +44,7 @@ extension ElectorAnswer: WireMessage {
   package func encode(into writer: inout WireWriter) {
     switch self {
     case .lines(let lines): for line in lines { writer.string(2, line) }
+    case .space(let report): writer.message(8) { report.encode(into: &$0) }
     case .view(let status, let html):
       writer.message(5) { fields in
         fields.varint(1, UInt64(clamping: status))
@@ -67,6 +73,8 @@ extension ElectorAnswer: WireMessage {
     let answer = try MessageFields(consuming: &reader)
     if let view = try answer.message(5) {
       self = .view(status: try view.count(1), html: try view.text(2))
+    } else if let report = try answer.message(8) {
+      self = .space(try SpaceReport(report))
     } else if let list = try answer.message(7) {
       let orphans = try list.messages(1).map { each throws(WireError) in
         Orphan(try HeldCopy(MessageFields(each).required(2)), on: try MessageFields(each).node(1))

@@ -28,6 +28,8 @@ package enum ElectorRequest: Hashable, Sendable, GroupRequest {
   case view(String)
   /// Lists the orphans of a table, or of all.
   case orphans(of: TableKey?, purge: Bool)
+  /// The disks of the nodes, and the sizes of the tables.
+  case space
 
   package var mayBeRepeated: Bool { true }
   package var isShort: Bool { false }
@@ -45,6 +47,7 @@ package enum ElectorRequest: Hashable, Sendable, GroupRequest {
         fields.nodes(1, [node])
         fields.message(8) { shard.encode(into: &$0) }
       case .survey: break
+      case .space: fields.bool(9, true)
       case .confirm(let force): fields.alwaysVarint(3, force ? 1 : 0)
       case .view(let target): fields.string(4, target)
       case .orphans(let table, let purges):
@@ -71,6 +74,8 @@ package enum ElectorRequest: Hashable, Sendable, GroupRequest {
       self = .orphans(
         of: try fields.message(7).map { key throws(WireError) in try TableKey(key) },
         purge: try fields.number(6) != 0)
+    } else if try fields.number(9) != 0 {
+      self = .space
     } else if try fields.has(4) {
       self = .view(try fields.text(4))
     } else {

@@ -31,6 +31,14 @@ extension HostRequest: GroupRequest {
       }
       fields.message(12, of: inventory)
       if let splits { fields.alwaysVarint(13, splits ? 1 : 0) }
+      if let space { fields.message(14) { space.encode(into: &$0) } }
+      for (shard, size) in sizes.sorted(by: { $0.key < $1.key }) {
+        fields.message(15) { each in
+          shard.encode(into: &each)
+          each.varint(4, UInt64(clamping: size.bytes))
+        }
+      }
+      fields.bool(16, hasSentAllSizes)
     }
   }
 
@@ -54,6 +62,11 @@ extension HostRequest: GroupRequest {
     }
     inventory = try fields.decoded(12)
     splits = try fields.has(13) ? try fields.number(13) != 0 : nil
+    if let disk = try fields.message(14) { space = try DiskSpace(disk) }
+    for each in try fields.messages(15).map({ MessageFields($0) }) {
+      sizes[try ShardKey(each)] = try each.byteCount(4)
+    }
+    hasSentAllSizes = try fields.number(16) != 0
   }
 }
 
@@ -102,6 +115,7 @@ extension HostAnswer {
     writer.nodes(4, probed)
     writer.bool(5, awaitsConfirmation)
     writer.message(8, of: mark)
+    writer.bool(10, wantsSizes)
     for assignment in assignments {
       writer.message(6) { assignment.encode(into: &$0) }
       if writer.count > 1 << 18 { pages.append(writer.take()) }
@@ -131,6 +145,7 @@ extension HostAnswer {
         probed = try fields.nodes(4)
         awaitsConfirmation = try fields.number(5) != 0
         mark = try fields.decoded(8)
+        wantsSizes = try fields.number(10) != 0
       }
       for each in try fields.messages(6) { assignments.append(try .init(MessageFields(each))) }
       for each in try fields.messages(9).map({ MessageFields($0) }) {

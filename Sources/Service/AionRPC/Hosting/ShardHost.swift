@@ -39,6 +39,9 @@ public final class ShardHost: Sendable {
     /// How long `ShardEngine.status` may take before the replica counts as failed; nil for the time
     /// to live, which also limits the other calls.
     public var statusLimit: Duration?
+    /// Measures the room for copies, once a second on a thread that may block. By default the host
+    /// asks the file system of `directory`. Set it if the engine has a quota, or several disks.
+    public var measureSpace: (@Sendable () -> DiskSpace?)?
 
     /// Creates a configuration with granted leadership and the other defaults.
     public init(node: NodeID, address: String, directory: String) {
@@ -105,6 +108,7 @@ public final class ShardHost: Sendable {
     let file = try disk.inventory(of: configuration.node, hasCopies: !copies.isEmpty)
     var hello = HostRequest(heartbeat, disk: disk.id, leadership: configuration.leadership)
     hello.splits = configuration.splits
+    hello.space = await configuration.space(of: disk)
     var core = HostCore(hello, holding: copies, inventory: file.inventory)
     core.stallLimit = configuration.stallLimit
     core.statusLimit = configuration.statusLimit
@@ -196,6 +200,7 @@ extension ShardHost {
       var alarm: ContinuousClock.Instant?
       var listed = ContinuousClock.now - .seconds(1)
       inputs.continuation.yield()
+      group.addTask { await self.keepMeasuringSpace() }
       for await _ in inputs.stream {
         let now = ContinuousClock.now
         let calls = core.withLock { $0.takeCalls(at: now) }
@@ -225,6 +230,13 @@ extension ShardHost {
         }
       }
       group.cancelAll()
+    }
+  }
+
+  private func keepMeasuringSpace() async {
+    while (try? await Task.sleep(for: .seconds(1))) != nil {
+      let space = await configuration.space(of: disk)
+      core.withLock { $0.note(space) }
     }
   }
 
@@ -274,5 +286,11 @@ extension ShardHost {
     else { return }
     // A list that was begun before a restore may lack a new copy.
     change { if $0.awaitsConfirmation == isForRestore { $0.note(stored: copies) } }
+  }
+}
+
+extension ShardHost.Configuration {
+  fileprivate func space(of disk: DiskMark) async -> DiskSpace? {
+    try? await NIOThreadPool.singleton.runIfActive(measureSpace ?? disk.measureSpace)
   }
 }

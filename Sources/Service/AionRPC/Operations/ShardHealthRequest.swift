@@ -109,6 +109,7 @@ extension ShardHealth {
       writer.varint(number, UInt64(clamping: self[keyPath: count]))
     }
     for warning in warnings { writer.string(11, warning) }
+    if let space { writer.message(13) { space.encode(into: &$0) } }
     guard let conditions else { return }
     writer.message(12) { fields in
       for (number, each) in zip((1 as UInt32)..., Conditions.all) {
@@ -123,6 +124,7 @@ extension ShardHealth {
       self[keyPath: count] = Int(clamping: try MessageFields(message).number(number))
     }
     warnings = try message.strings(11)
+    if let fields = try MessageFields(message).message(13) { space = try SpaceHealth(fields) }
     guard let fields = try MessageFields(message).message(12) else { return }
     conditions = Conditions()
     for (number, each) in zip((1 as UInt32)..., Conditions.all) {

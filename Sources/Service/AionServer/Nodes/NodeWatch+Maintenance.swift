@@ -57,6 +57,7 @@ extension NodeWatch {
     steps: ([MaintenanceStep]) async -> Bool = { _ in true }
   ) async throws(ClusterError) {
     let (pass, state) = try pass(for: request, under: leading)
+    var running = pass
     func record(_ outcomes: [ShardChangeOutcome]) async throws(ClusterError) {
       if !request.isDryRun { note(outcomes, by: pass, of: request.database, under: leading) }
       guard await steps(outcomes.map { MaintenanceStep($0, isDryRun: request.isDryRun) }) else {
@@ -65,14 +66,15 @@ extension NodeWatch {
     }
     guard !request.isDryRun else {
       let copy = InMemoryLog(state.withRecordedLeadership())
-      try await pass.run(on: InMemoryControlPlane(log: copy), progress: record)
+      try await running.run(on: InMemoryControlPlane(log: copy), progress: record)
       return
     }
     if let origin {
-      try await pass.run(on: RequestedPlane(leading.plane, by: origin), progress: record)
+      try await running.run(on: RequestedPlane(leading.plane, by: origin), progress: record)
     } else {
-      try await pass.run(on: leading.plane, progress: record)
+      try await running.run(on: leading.plane, progress: record)
     }
+    if !request.onlyRemoves { try? runtime(of: leading).step(.passEnded(running)) }
     meters.passes.add()
   }
 

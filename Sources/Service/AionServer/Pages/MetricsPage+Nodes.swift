@@ -82,3 +82,37 @@ extension MetricsPage {
     }
   }
 }
+
+extension MetricsPage {
+  mutating func add(_ report: SpaceReport, _ health: SpaceHealth?) {
+    let ofNodes = [
+      ("disk_capacity", "Size of the disk that has a node's copies", report.disks.mapValues(\.capacity)),
+      ("disk_free", "Free space on that disk", report.disks.mapValues(\.free)),
+      ("replica", "Sum of the known sizes of a node's replicas", report.nodes),
+    ]
+    for (name, help, values) in ofNodes {
+      page.family("aion_nodes_\(name)_bytes", .gauge, "\(help); leader only.")
+      for (node, size) in values.sorted(by: { $0.key < $1.key }).prefix(Self.sampleLimit) {
+        page.sample("aion_nodes_\(name)_bytes", [("node", node.name)], size.bytes)
+      }
+    }
+    let tables = "aion_table_size_bytes"
+    page.family(tables, .gauge, "One copy of each shard of the largest tables; leader only.")
+    let largest = report.tables.sorted { ($1.value, $0.key) < ($0.value, $1.key) }
+    for (table, size) in largest.prefix(Self.sampleLimit) {
+      page.sample(tables, [("table", "\(table)")], size.bytes)
+    }
+    let gauges = [
+      ("aion_nodes_full", "Live nodes above the shed mark", health?.fullNodes),
+      (
+        "aion_shards_without_spare_room",
+        "Shards of the largest node that would fit nowhere if it were lost",
+        health?.shardsWithoutRoom
+      ),
+    ]
+    for (name, help, count) in gauges {
+      page.family(name, .gauge, "\(help); leader only.")
+      if let count { page.sample(name, [], count) }
+    }
+  }
+}

@@ -33,6 +33,7 @@ struct MetricsPage {
     addReplication(counts.totals)
     add(counts.health)
     addConditions(counts.health)
+    add(watch.latest.spaceReport(in: snapshot), counts.health.space)
     addReplication(of: NodeReplicationStatus.all(in: snapshot).prefix(Self.sampleLimit))
     addReplication(of: replication.shards(of: snapshot, atMost: Self.sampleLimit))
     add(replication.misplacedVoters(in: snapshot).prefix(Self.sampleLimit))

@@ -59,6 +59,6 @@ final class ReplicationRecord: Sendable {
       .drains(
         in: snapshot, configuration: sharding, maintains: watch.maintenanceOff == nil,
         needsAgents: watch.standbys == nil, withoutPositions: observer.nodesWithoutPositions,
-        stalled: observer.stalledDrains)
+        stalled: observer.stalledDrains, withoutRoom: observer.shardsWithoutRoom(in: snapshot))
   }
 }

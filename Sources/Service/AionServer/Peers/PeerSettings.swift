@@ -21,7 +21,7 @@ final class PeerSettings: Sendable {
       "postgres_primary": "\(configuration.standbys != nil)",
     ]
     for key in ShardingKey.allCases { values[key.rawValue] = sharding.value(of: key) }
-    for key in TimingKey.allCases { values[key.rawValue] = sharding.value(of: key) }
+    for key in MaintenanceKey.allCases { values[key.rawValue] = sharding.value(of: key) }
     // The order of these attributes has no meaning.
     values[ShardingKey.requiredAttributes.rawValue] = "\(sharding.requiredAttributes.sorted())"
     values[ShardingKey.nodeAttributes.rawValue] =

@@ -39,6 +39,9 @@ extension ReplicaService: HostService {
     case .survey: asked = .surveyRestore
     case .confirm(let force): asked = .confirmRestore(force: force, by: origin)
     case .orphans(let table, let purge): asked = .orphans(of: table, purge: purge, by: origin)
+    case .space:
+      let (watch, state) = try switchboard.watch.current(under: switchboard.leading())
+      return .space(watch.spaceReport(in: state))
     case .view(let target): return try await leadersView(target)
     }
     return switch try await supervise(asked) {

@@ -12,15 +12,25 @@ extension ReplicaService {
     let leading = try switchboard.leading()
     try await leading.confirm()
     return try await withTaskExecutorPreference(BulkExecutor.shared) { () throws(ClusterError) in
-      let unstable = switchboard.watch.latest.elector.avoidedNodes(at: .now)
-      var applied = try await leading.plane.propose(
-        batch.placingNewTables(
-          in: leading.plane.snapshot(), by: switchboard.replication.sharding, avoiding: unstable))
+      let (watch, before) = try switchboard.watch.current(under: leading)
+      let placed = try batch.placingNewTables(
+        in: before, by: switchboard.replication.sharding,
+        observed: watch.observationsForNewTables(in: before))
+      let full = watch.nodesAboveRepairMark
+      var applied: Applied
+      do throws(ClusterError) { applied = try await leading.plane.propose(placed) } catch {
+        guard case Refusals.tableNotPlaced = error, !full.isEmpty else { throw error }
+        throw .other(
+          sqlState: error.sqlState,
+          message: "no node has room for a new table: the disks of \(Array(full.prefix(8)).names) "
+            + "are above \(watch.marks.repair) %; \(ShardCondition.roomAdvice)")
+      }
       let state = leading.plane.snapshot()
       for case (.createTable(let request, _), .createdTable(let key)) in zip(
         batch.commands, applied.outcomes)
       where applied.warnings.count < 100 {
-        guard let table = state.table(key), let flaw = flaw(of: table, asked: request, in: state)
+        guard let table = state.table(key),
+          let flaw = flaw(of: table, asked: request, in: state, hasFullNodes: !full.isEmpty)
         else { continue }
         applied.warnings.append("table \(JSONValue.text(table.qualifiedName)) \(flaw)")
       }
@@ -46,7 +56,8 @@ extension ReplicaService {
 
   /// How the table falls short of the request; nil if it does not.
   private func flaw(
-    of table: TableDescriptor, asked request: CreateTableRequest, in state: ClusterSnapshot
+    of table: TableDescriptor, asked request: CreateTableRequest, in state: ClusterSnapshot,
+    hasFullNodes: Bool
   ) -> String? {
     if let kind = request.leadership, kind != table.leadership {
       return "exists already, and its leadership is \(table.leadership), not \(kind)"
@@ -62,8 +73,8 @@ extension ReplicaService {
       shard.placements.count >= wanted
       ? "it gains the others when their nodes return"
       : "start more nodes" + (switchboard.watch.maintenanceOff.map { ", and set \($0)" } ?? "")
-    return
-      "has \(shard.voters.count) of \(wanted) voters, because too few nodes are live; \(remedy)"
+    let lack = hasFullNodes ? "are live and have room" : "are live"
+    return "has \(shard.voters.count) of \(wanted) voters, because too few nodes \(lack); \(remedy)"
   }
 }
 

@@ -116,6 +116,8 @@ package struct LeadershipScenario: Sendable {
   let ailments: [Ailment]
   /// Whether the limits for sick parts are so short that they pass among the random faults.
   let isImpatient: Bool
+  /// Whether the disks have sizes and the shards grow. Such a run is wide.
+  var fillsDisks: Bool { leadership == .granted && seed % 12 == 8 }
   /// Whether the leader treats two shards as too many for one step, as it does with thousands.
   var isCrowded: Bool { seed % 5 == 2 }
 

@@ -30,6 +30,7 @@ extension LeadershipWorld {
     every(.seconds(1)) { [self] in
       if now - start > .seconds(120) { fail("unbounded work: the log grows while nothing changes") }
       guard isQuiet, now > start + grace + .seconds(4) else { return true }
+      if scenario.fillsDisks { checkSpaceAtRest() }
       heal()
       return false
     }

@@ -169,6 +169,7 @@ extension LeadershipWorld {
       status.objection = trouble.map { _ in "it is warming up" }
       if process.disk.spoiled[call.shard] == .damaged { status.damage = "a checksum has failed" }
       if scenario.splitRefusal == .byEngine { status.splitRefusal = "it has one file" }
+      status.size = space.sizes[call.shard].map { ByteCount($0) }
       distort(&status, of: call, on: process)
       outcome = .done(status)
     }

@@ -82,6 +82,7 @@ extension LeadershipWorld {
       rules.elections.catchUpLag = .milliseconds(250)
       rules.elections.handOverTimeout = .seconds(1)
     }
+    if scenario.fillsDisks { rules.options.replicaBalance = ReplicaBalanceOptions() }
     if scenario.isCrowded { rules.elections.workLimit = 1 }
     if !scenario.maintains, phase != .healing { rules.maintenanceOff = "maintenance" }
     return rules
@@ -106,10 +107,14 @@ extension LeadershipWorld {
     var pass = watch.pass(over: database, in: state.snapshot)
     pass.dropsLearners = phase == .healing
     if watch.databasesToMaintain(in: state.snapshot).isEmpty { pass.steps = [] }
-    proceed(pass, as: leader)
+    var copies: [NodeID: Int] = [:]
+    proceed(pass, as: leader) { [self] in checkMarks(of: $0, by: watch, after: &copies) }
   }
 
-  private func proceed(_ pass: MaintenancePass, as leader: SimulatedLeader) {
+  /// - Parameter check: Called with the plans of each entry that is applied.
+  private func proceed(
+    _ pass: MaintenancePass, as leader: SimulatedLeader, check: @escaping ([ShardChange]) -> Void
+  ) {
     var pass = pass
     let snapshot = state.snapshot
     while let step = pass.nextStep() {
@@ -119,11 +124,15 @@ extension LeadershipWorld {
         snapshot.command(placing: $0.shard, on: $0.placements, expecting: $0.expected)
       }
       return propose(CommandBatch(commands)) { [self] outcome in
-        if case .success = outcome { pass.note(changes) }
+        if case .success = outcome {
+          pass.note(changes)
+          check(changes)
+        }
         leader.step(.planned(outcome.outcomes(of: changes, in: step), by: pass))
-        proceed(pass, as: leader)
+        proceed(pass, as: leader, check: check)
       }
     }
+    leader.step(.passEnded(pass))
     leader.step(.passesEnded(failure: nil))
   }
 

@@ -13,7 +13,8 @@ extension LeadershipWorld {
     var future = ClusterState(state.snapshot)
     future.apply(CommandBatch(.setPolicy(policy)), at: future.snapshot.applied.next)
     let placements = request.placements(
-      ofShards: random.number(in: 1...2), in: future.snapshot, by: rules.policy)
+      ofShards: random.number(in: 1...2), in: future.snapshot, by: rules.policy,
+      observed: leader?.supervisor.watch.observationsForNewTables(in: state.snapshot) ?? .init())
     return CommandBatch([.setPolicy(policy), .createTable(request, placements: placements)])
   }
 

@@ -64,6 +64,7 @@ package final class LeadershipWorld {
   var processes: [StoreProcess] = []
   /// The links that lose everything, with the end of that. The control plane has the name "".
   var cuts: [[String]: Moment] = [:]
+  var space = SimulatedSpace()
   var phase = Phase.faults
   /// When the log got its last entry.
   var lastEntry = Moment.start
@@ -131,6 +132,7 @@ package final class LeadershipWorld {
     }
     backups.append((state.snapshot, cluster))
     for _ in 0..<3 { ask(as: StoreClient(state.snapshot)) }
+    if scenario.fillsDisks { beginToFill() }
     open()
     return true
   }

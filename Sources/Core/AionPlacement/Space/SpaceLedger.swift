@@ -1,0 +1,110 @@
+import AionCatalog
+import AionLeadership
+import AionModel
+
+/// What the hosts have told one leader of the control plane about disks and sizes. None of it is in
+/// the log. Times are those of `ClusterWatch.time`.
+struct SpaceLedger: Sendable {
+  private(set) var known = ClusterSpace()
+  /// The process of each node that has sent the sizes of all shards that it leads.
+  private var complete: [NodeID: Registration] = [:]
+  /// The sum of the known sizes of each table's shards, and their number.
+  private(set) var tables = OrderedTree<TableKey, (bytes: ByteCount, shards: Int)>()
+  /// Since when each shard waits for room, by the last pass over its database.
+  private(set) var waiting: [DatabaseID: [ShardKey: Duration]] = [:]
+  /// When a replica was last moved for even load.
+  var lastBalanced: Duration?
+
+  init(_ marks: SpaceMarks) { known.marks = marks }
+
+  /// - Parameter state: The catalog that `note(from:to:)` has followed.
+  /// - Returns: Whether the planners may now do something else.
+  mutating func note(
+    _ request: HostRequest, of process: Registration, in state: ClusterSnapshot
+  ) -> Bool {
+    let node = request.node
+    for (key, size) in request.sizes {
+      guard let shard = state.shard(key), shard.placement(on: node) != nil else { continue }
+      count(key, by: -1)
+      known.setSize(of: shard, to: size)
+      count(key, by: 1)
+    }
+    if request.hasSentAllSizes { complete[node] = process }
+    let before = known.disks[node]
+    guard before != request.space else { return false }
+    known.disks[node] = request.space
+    let mark = known.marks.shed
+    return before?.percentUsed ?? 0 <= mark && request.space?.percentUsed ?? 0 > mark
+  }
+
+  func wantsSizes(of node: NodeID, in state: ClusterSnapshot) -> Bool {
+    complete[node] != state.hostProcess(of: node)
+  }
+
+  /// A host that reports no disk is older than sizes, too. One in another language may report its
+  /// disk and never answer the wish, so the wait has an end.
+  func awaitsSizes(in state: ClusterSnapshot, at time: Duration) -> Bool {
+    time < max(.seconds(60), state.longestLease?.duration ?? .zero)
+      && known.disks.keys.contains {
+        state.hostProcess(of: $0) != nil && wantsSizes(of: $0, in: state)
+      }
+  }
+
+  /// Follows a change of a shard. A descriptor is nil if there is no such shard.
+  mutating func note(from old: ShardDescriptor?, to new: ShardDescriptor?) {
+    guard let old else { return }
+    if new == nil { count(old.key, by: -1) }
+    if new?.placements.hasSameTopology(as: old.placements) != true {
+      waiting[old.key.database]?[old.key] = nil
+    }
+    known.note(from: old, to: new)
+  }
+
+  mutating func forgetNodes(except isKnown: (NodeID) -> Bool) {
+    for node in known.disks.keys.filter({ !isKnown($0) }) {
+      known.disks[node] = nil
+      complete[node] = nil
+    }
+  }
+
+  mutating func noteShardsWithoutRoom(in pass: MaintenancePass, at time: Duration) {
+    let before = waiting.removeValue(forKey: pass.database) ?? [:]
+    guard !pass.withoutRoom.isEmpty else { return }
+    waiting[pass.database] = Dictionary(pass.withoutRoom.map { ($0, before[$0] ?? time) }) { $1 }
+  }
+
+  private mutating func count(_ key: ShardKey, by change: Int) {
+    guard let size = known.sizes[key] else { return }
+    let (bytes, shards) = tables[key.table] ?? (.zero, 0)
+    tables[key.table] =
+      shards + change == 0 ? nil : (bytes + ByteCount(size.bytes * change), shards + change)
+  }
+}
+
+extension ClusterWatch {
+  /// Balancing is over once nothing has moved for so many seconds, and no copy is under way.
+  private static let balancingPause = Duration.seconds(60)
+
+  /// The space for planners, with the copies under way.
+  ///
+  /// - Parameter database: The balancer itself anticipates the moves of the shards that it sees.
+  package func space(in state: ClusterSnapshot, for database: DatabaseID? = nil) -> ClusterSpace {
+    var known = space.known
+    guard !known.isEmpty else { return known }
+    known.expectCopies(
+      of: learners.shards(in: state), except: learners.hosted,
+      among: Dictionary(uniqueKeysWithValues: state.replicaCounts()))
+    let pause = max(Self.balancingPause, (rules.passInterval ?? .zero) * 3)
+    known.isBalancing = space.lastBalanced.map { lookedAt - $0 < pause } ?? false
+    for own in learners.byNode.values {
+      for (shard, learner) in own {
+        guard let source = learner.relieves else { continue }
+        if space.lastBalanced != nil { known.isBalancing = true }
+        if let database, shard.database != database {
+          known.anticipateLeave(of: shard, from: source)
+        }
+      }
+    }
+    return known
+  }
+}

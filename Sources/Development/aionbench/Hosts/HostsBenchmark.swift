@@ -1,0 +1,41 @@
+import AionOutput
+import ArgumentParser
+
+struct HostsBenchmark: ParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "hosts",
+    abstract: "Time the leader's work when nodes fail, drain and stop, at two numbers of shards.",
+    discussion: """
+      The shipped supervisor, planners and state machine run in one thread, without a network or a \
+      disk. The hosts are played, and answer at once. "work" is the processor time of the leader \
+      until the event is over; waiting for a lease does not count. "heartbeat" is the longest step \
+      of the supervisor, or entry of the log: a heartbeat waits for these, and for no other work.
+      """
+  )
+
+  @Option(help: "The number of hosts, in three zones.") var hosts = 1_000
+  @Option(help: "The larger number of shards; the smaller is a tenth.") var shards = 1_000_000
+  @Option(help: "Measure only this; may be repeated.") var only: [HostsRig.Event] = []
+
+  func validate() throws {
+    guard (6...10_000).contains(hosts), (10_000...10_000_000).contains(shards) else {
+      throw ValidationError("--hosts is 6 to 10,000, and --shards 10,000 to 10,000,000")
+    }
+  }
+
+  func run() throws {
+    let counts = [shards / 10, shards]
+    let clusters = try counts.map { try PlayedCluster(hosts: hosts, shards: $0) }
+    var table = Table(
+      header: ["event"] + counts.flatMap { ["\(grouped(Double($0))): work, ms", "heartbeat, ms"] }
+        + ["growth", "assignments"])
+    for event in only.isEmpty ? HostsRig.Event.allCases : only {
+      StandardError.print(event.title)
+      let figures = try clusters.map { try HostsRig($0).measure(event) }
+      let times = figures.flatMap { [$0.work, $0.longest] }.map { grouped($0 / .milliseconds(1)) }
+      let growth = ((figures[1].work / figures[0].work) * 10).rounded() / 10
+      table.add([event.title] + times + ["\(growth) ×", grouped(Double(figures[1].assignments))])
+    }
+    StandardOutput.print(table.text)
+  }
+}
