@@ -79,14 +79,18 @@ extension Write {
           hosted: .changeShard(key, to: .placements(new), expecting: old))
       }),
     Write(
-      "splitShard", .POST, "/shards/{shard}/split", "Split it. With hosts this begins the split.",
+      "splitShard", .POST, "/shards/{shard}/split", "Split it. For a granted shard this begins the split.",
       draft: { fields in
         let (key, point) = (
           try fields.shard(),
           try fields.take("at", .hexadecimal, "By default the middle of a range of hashes.")
         )
-        return change(
-          key, .splitShard(key, at: point), hosted: .changeShard(key, to: .split(at: point)))
+        return { call, batch in
+          // An engine that elects splits by itself, and the catalog only records that.
+          let isGranted = try await call.state().leadership(of: key.table) == .granted
+          batch.append(
+            isGranted ? .changeShard(key, to: .split(at: point)) : .splitShard(key, at: point))
+        }
       }),
   ]
 
