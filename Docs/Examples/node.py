@@ -2,7 +2,7 @@
 """A small engine for the sharded store, under aion_host.py (Docs/Building/AnyLanguage.md).
 
 A leader sends its whole copy of a shard with every message, so it needs no log. It cannot split.
-The numbers in the comments are those of the engine's promises in Docs/Building/Leadership.md.
+The numbers in the comments are those of the engine's promises in EnginePromises.md.
 """
 
 import argparse

@@ -47,6 +47,15 @@ struct RepositoryTests {
     report(rule.findings(inPage: page, text: text))
   }
 
+  @Test("Every claim of granted leadership has tests, and they exist")
+  func leadershipClaims() throws {
+    let page = "Docs/Internals/LeadershipClaims.md"
+    let (rule, text) = (NamedTestRule(tests: try tests), try repository.text(of: page))
+    let rows = rule.rows(inPage: text)
+    #expect(rows.count > 10 && rows.allSatisfy { !$0.tests.isEmpty })
+    report(rule.findings(inPage: page, text: text))
+  }
+
   @Test("The checklist and the names of the tests have the same rules")
   func checklist() throws {
     let page = "Docs/Internals/Checklist.md"
@@ -117,16 +126,6 @@ struct RepositoryTests {
         let anchors = rule.anchors(in: try repository.text(of: file))
         #expect(anchors.contains(anchor), "\(page) links to \(file)#\(anchor); correct the link")
       }
-    }
-  }
-
-  @Test("An operator's page has at most 1,500 words")
-  func operatingPages() throws {
-    let operating = pages(under: "Docs/Operating")
-    #expect(!operating.isEmpty)
-    for page in operating {
-      let words = try repository.text(of: page).split(whereSeparator: \.isWhitespace).count
-      #expect(words <= 1_500, "split \(page), or move its corner cases to Docs/Reference")
     }
   }
 

@@ -2,7 +2,7 @@ import AionLeadership
 import AionModel
 
 /// One replica of a shard. The numbers in the comments are those of the engine's promises in
-/// Docs/Building/Leadership.md.
+/// EnginePromises.md.
 struct StoreReplica: Sendable {
   var copy: ShardCopy
   /// nil after a start, until the host has called.

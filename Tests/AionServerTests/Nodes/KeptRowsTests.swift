@@ -13,45 +13,9 @@ import Testing
 
 @Suite("Rows outlast the mistakes of operators", .serialized, .timeLimit(.minutes(10)))
 struct KeptRowsTests {
-  /// A member, and three nodes with one row.
-  private struct Shop {
-    let rig: ClusterRig
-    let store: StoreCluster
-
-    /// Both outputs.
-    @discardableResult
-    func aionctl(_ words: String, ending status: Int32 = 0) async throws -> String {
-      let ended = try await Ended(
-        "aionctl",
-        words.split(separator: " ").map(String.init) + rig.clientOptions + ["--timeout", "120"])
-      #expect(ended.status == status, "\(words): \(ended.errors)")
-      return ended.output + ended.errors
-    }
-
-    func row() async throws -> String? {
-      try await store.waitUntilWhole()
-      return try await store.client().perform(.get("k"), within: .seconds(120))
-    }
-  }
-
-  private func withShop(_ body: (Shop) async throws -> Void) async throws {
-    let folder = try LoopbackMembers()
-    defer { folder.remove() }
-    let rig = try ClusterRig(
-      program: try #require(ProgramPath.find("aiond")), folder: "\(folder.folder)/rig", founders: 1,
-      hasAPI: true)
-    defer { rig.close() }
-    let store = try await StoreCluster(rig, folder: rig.folder, nodes: 3, shards: 1, timeToLive: 3)
-    defer { store.close() }
-    try await keepLooking(for: "a write") {
-      (try? await store.client().perform(.put("k", "v"))) == "v"
-    }
-    try await body(Shop(rig: rig, store: store))
-  }
-
   @Test("Drops are undone, also by a restore of the database, unless they purge", .processGroup)
   func drops() async throws {
-    try await withShop { shop in
+    try await Shop.run { shop in
       let restore = "databases restore store --from \(shop.rig.folder)/backup"
       try await shop.aionctl("snapshot save \(shop.rig.folder)/backup")
       #expect(try await shop.aionctl("tables drop store.rows --yes").contains("is kept until"))
@@ -70,7 +34,7 @@ struct KeptRowsTests {
 
   @Test("After a restore a shard waits for a dead holder, until it is forced", .processGroup)
   func restore() async throws {
-    try await withShop { shop in
+    try await Shop.run { shop in
       try await shop.aionctl("snapshot save \(shop.rig.folder)/backup")
       try await keepLooking(for: "all copies") {
         (try? await shop.store.plane.reserveStop(of: ["n3"])) != nil
@@ -123,7 +87,7 @@ struct KeptRowsTests {
 
   @Test("The store refuses a journal that is cut, or changed at its end", .processGroup)
   func journal() async throws {
-    try await withShop { shop in
+    try await Shop.run { shop in
       let node = try #require(shop.store.shards[0].leader?.node)
       try await shop.store.kill(node)
       let directory = "\(shop.rig.folder)/store-\(node)"

@@ -1,7 +1,7 @@
 public import AionModel
 
 /// The part of a database that stores and replicates shards on one node. A `ShardHost` calls it.
-/// Docs/Building/Leadership.md has the promises that it must keep.
+/// EnginePromises.md has the promises that it must keep.
 ///
 /// Calls for different shards overlap; those for one shard do not. If a call throws, its error is
 /// shown by `aionctl shards why`, the shard gets another leader, and the call is repeated.

@@ -175,7 +175,12 @@ extension ShardSurvey {
       health.warnings.append(
         "the hosts keep \(count) copies that no shard needs; see aionctl shards orphans")
     }
-    if state.cluster.isBehindHosts { health.warnings.append(Refusals.behindHosts(()).message) }
+    if state.cluster.isBehindHosts {
+      health.warnings.append(Refusals.behindHosts(()).message)
+    } else if state.awaitsConfirmation {
+      health.warnings.append(
+        "the restore is not confirmed, so no shard is granted; run aionctl shards confirm")
+    }
     if let failure = watch.stalled.passFailure {
       health.warnings.append("the last maintenance pass has failed: \(failure.message)")
     }

@@ -16,8 +16,9 @@ extension Shards {
         after all, this is an ordinary failover. Without --force it only shows what the shard \
         waits for, and ends with 1.
 
-        For a table or a database it takes all their sealed shards. WRITES says for each whether \
-        writes may be lost. After a restore, the live holders stay voters.
+        For a table or a database it takes all their shards that are sealed or have no quorum.  \
+        WRITES says for each whether writes may be lost. \
+        After a restore, the live holders stay voters.
         """)
 
     @Argument(help: "A shard, shop.orders/7; a table, shop.orders; or a database, shop.") var shard:
@@ -59,15 +60,18 @@ extension Shards {
     ) async throws -> [ShardKey] {
       if let one = ShardName(argument: shard) { return [try await plane.key(of: one)] }
       // A narrowed shard goes on once its sibling does.
-      let sealed = state.shardChanges().filter {
-        $0.seal != nil && ($0.sibling == nil || $0.guards.isWithheld)
-      }.map(\.key)
+      func isBlocked(_ key: ShardKey) -> Bool {
+        guard let shard = state.hostedShard(key),
+          shard.record.sibling == nil || shard.record.guards.isWithheld
+        else { return false }
+        // A leader that has outlived its followers keeps its grant, and can write nothing.
+        return shard.record.seal != nil || shard.kind == .granted && !state.hasWorkingMajority(shard)
+      }
       if let name = TableName(argument: shard) {
-        let table = try await plane.key(of: name)
-        return sealed.filter { $0.table == table }
+        return state.shards(of: try await plane.key(of: name)).map(\.key).filter(isBlocked)
       }
       let database = try await plane.id(of: DatabaseReference(argument: shard))
-      return sealed.filter { $0.database == database }
+      return state.shards(in: database).map(\.key).filter(isBlocked)
     }
 
     private func warn(from old: ShardDescriptor?, to new: ShardDescriptor?) {
@@ -176,9 +180,12 @@ extension ClusterSnapshot {
     guard let shard = hostedShard(key) else { return false }
     if case .sealed(_, .holders) = shard.record.stage { return true }
     return shard.record.guards.isWithheld || shard.record.guards.floor != nil
-      || !shard.isMajority {
-        shard.present.contains($0) && !shard.suspects.contains($0)
-          && hostProcess(of: $0.node) != nil
-      }
+      || !hasWorkingMajority(shard)
+  }
+
+  fileprivate func hasWorkingMajority(_ shard: HostedShard) -> Bool {
+    shard.isMajority {
+      shard.present.contains($0) && !shard.suspects.contains($0) && hostProcess(of: $0.node) != nil
+    }
   }
 }

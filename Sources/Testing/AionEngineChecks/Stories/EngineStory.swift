@@ -1,6 +1,6 @@
 import AionServer
 
-/// One sentence of the promises in Docs/Building/Leadership.md, with the situation that probes it.
+/// One sentence of the promises in EnginePromises.md, with the situation that probes it.
 package enum EngineStory: String, CaseIterable, Sendable, CustomStringConvertible {
   case majority
   case followersStore
