@@ -3,7 +3,7 @@ import Foundation
 import TestSupport
 import Testing
 
-@Suite("The examples of README.md and of the articles", .timeLimit(.minutes(5)))
+@Suite("The examples of README.md, Docs/Building and the articles", .timeLimit(.minutes(5)))
 struct ReadmeTests {
   private func files(in folder: String, ending: String) throws -> [String] {
     try FileManager.default.subpathsOfDirectory(atPath: Checkout.file(folder).path)
@@ -22,15 +22,20 @@ struct ReadmeTests {
     let sources = try
       (files(in: "Tests/ReadmeTests", ending: ".swift") + ["tools/lib/outside/Package.swift.in"])
       .map { code(try Checkout.text(of: $0)) }
+    let pages =
+      try ["README.md"] + files(in: "Docs/Building", ending: ".md")
+      + files(in: "Sources", ending: ".md")
     var count = 0
-    for page in try ["README.md"] + files(in: "Sources", ending: ".md") {
+    for page in pages {
       for block in try Checkout.text(of: page).components(separatedBy: "```swift\n").dropFirst() {
         let example = code(block.components(separatedBy: "```")[0])
-        #expect(sources.contains { $0.contains(example) }, "\(page):\n\(example)")
+        #expect(
+          sources.contains { $0.contains(example) },
+          "Tests/ReadmeTests lacks this example of \(page):\n\(example)")
         count += 1
       }
     }
-    #expect(count > 10)
+    #expect(count > 30)
   }
 
   @Test(
