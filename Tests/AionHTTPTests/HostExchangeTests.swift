@@ -33,12 +33,14 @@ private struct Recorder {
     if round.isEmpty { round = try #require(answer["round"]) }
     if answer["assignments.0.shard"] != nil {
       reports[node] =
-        member("shard", at: "assignments.0.shard") + member("revision", at: "assignments.0.revision")
+        member("shard", at: "assignments.0.shard")
+        + member("revision", at: "assignments.0.revision")
         + member("placing", at: "assignments.0.replica.placing")
     }
     guard isShown else { return }
     let request = try JSONSerialization.jsonObject(with: Data(body.replacing("'", with: "\"").utf8))
-    let text = "POST /v1/nodes/\(node)/host\n\(try shown(request))\n\n200 OK\n\(try shown(answer.json))"
+    let text =
+      "POST /v1/nodes/\(node)/host\n\(try shown(request))\n\n200 OK\n\(try shown(answer.json))"
     calls.append(text.replacing(round, with: "4711"))
   }
 

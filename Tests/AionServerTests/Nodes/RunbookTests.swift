@@ -73,7 +73,9 @@ struct RunbookTests {
     try await follow("A shard is sealed, or has no quorum") { book, store, _ in
       // Each of the two has then had the row.
       let key = store.shards[0].key
-      for node in ["n1", "n2"] as [NodeID] { try await store.plane.insist(on: .leader(node), of: key) }
+      for node in ["n1", "n2"] as [NodeID] {
+        try await store.plane.insist(on: .leader(node), of: key)
+      }
       for node in [losesLeader ? "n2" : "n1", "n3"] as [NodeID] { try await store.kill(node) }
       try await book.next(showing: losesLeader ? "sealed" : "no quorum")
       try await book.next { $0.contains(/bring back n[12], n3/) }
@@ -123,13 +125,16 @@ struct RunbookTests {
   func restore() async throws {
     try await follow("Restore under a running database") { book, store, rig in
       let backup = "\(rig.folder)/backup"
-      #expect(try await Ended("aionctl", ["snapshot", "save", backup] + rig.clientOptions).status == 0)
+      #expect(
+        try await Ended("aionctl", ["snapshot", "save", backup] + rig.clientOptions).status == 0)
       let newer = try await store.catalog.createTable("newer", in: store.table.database, shards: 1)
       let client = try await StoreClient(of: newer, routedBy: ShardRouter(store.catalog))
       _ = try await client.perform(.put("k", "w"), mayRepeat: true, within: .seconds(120))
       try rig.restore(from: backup)
       try await book.next(showing: "the restore is not confirmed")
-      try await book.next { $0.contains("is newer than the backup") && !$0.contains("has not told") }
+      try await book.next {
+        $0.contains("is newer than the backup") && !$0.contains("has not told")
+      }
       try await book.next(showing: "the restore is confirmed")
       try await book.next()
       try await keepLooking(for: "the restored cache") {

@@ -41,7 +41,8 @@ package struct AnswerDraft: Sendable {
     let parked = state.parkedOrphans(on: node)
     let keys =
       switch shards {
-      case .all(let own): parked.isEmpty ? Array(own.keys) : Set(own.keys).union(parked.keys).sorted()
+      case .all(let own):
+        parked.isEmpty ? Array(own.keys) : Set(own.keys).union(parked.keys).sorted()
       case .changed(let own): own.keys.sorted()
       }
     for key in keys {

@@ -57,16 +57,3 @@ public struct ByteCount: Hashable, Comparable, Sendable, ExpressibleByIntegerLit
     return "\(bytes < 0 ? "-" : "")\(tenths / 10)\(fraction) \(units[unit])"
   }
 }
-
-extension ByteCount: Codable {
-  /// Decodes a number of bytes.
-  public init(from decoder: any Decoder) throws {
-    self.init(try decoder.singleValueContainer().decode(Int.self))
-  }
-
-  /// Encodes the number of bytes.
-  public func encode(to encoder: any Encoder) throws {
-    var container = encoder.singleValueContainer()
-    try container.encode(bytes)
-  }
-}

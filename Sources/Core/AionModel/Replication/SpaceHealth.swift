@@ -24,7 +24,9 @@ package struct SpaceHealth: Hashable, Sendable, Codable {
 
   package var verdict: String {
     let subject = "room to lose the largest node, \(largestNode)"
-    if shardsWithoutRoom > 0 { return "no \(subject): \(shardsWithoutRoom) of its shards fit nowhere" }
+    if shardsWithoutRoom > 0 {
+      return "no \(subject): \(shardsWithoutRoom) of its shards fit nowhere"
+    }
     return shardsWithoutNode > 0
       ? "no \(subject): \(shardsWithoutNode) of its shards need one more node"
       : "there is \(subject)"

@@ -31,9 +31,11 @@ extension ReplicaBalancer {
     var offers = Offers(of: self)
     var sources = offers.nodes
     let targets = (0..<pass.nodes.registeredCount).filter(pass.nodes.isCandidate)
-    while !pass.isFull, let place = sources.indices.max(by: {
-      load(of: sources[$0]) < load(of: sources[$1])
-    }) {
+    while !pass.isFull,
+      let place = sources.indices.max(by: {
+        load(of: sources[$0]) < load(of: sources[$1])
+      })
+    {
       let source = sources[place]
       let coldest = targets.lazy.map(load).min() ?? .infinity
       guard load(of: source) - coldest > gap, load(of: source) > floor else { return }

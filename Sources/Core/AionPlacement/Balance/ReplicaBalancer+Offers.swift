@@ -54,7 +54,8 @@ extension ReplicaBalancer {
         let own = rest.prefix { pass.table.shards[Int($0)].key.table == table }
         rest = rest.dropFirst(own.count)
         let share = (density[table] ?? 0) * pass.space.capacity(of: node)
-        let tie = NodeChooser.key(of: node ^ Int(truncatingIfNeeded: table.relation.rawValue), load: 0)
+        let tie = NodeChooser.key(
+          of: node ^ Int(truncatingIfNeeded: table.relation.rawValue), load: 0)
         // Leaders stay, so they come first, and count toward the share.
         let inOrder = own.map { shard in
           let leads = pass.table.tally(Int(shard)).leader == node

@@ -50,7 +50,9 @@ struct ShardingReading {
 
   /// A node would otherwise shed the replicas that it has just been given.
   mutating func check(_ marks: SpaceMarks) {
-    let others = [(marks.shed, ShardingSettings.shedMark), (marks.repair, ShardingSettings.repairMark)]
+    let others = [
+      (marks.shed, ShardingSettings.shedMark), (marks.repair, ShardingSettings.repairMark),
+    ]
     for (mark, setting) in others where mark < marks.fill && problems.isEmpty {
       guard let written = written(setting.name) ?? written(ShardingSettings.fillMark.name) else {
         continue

@@ -45,8 +45,9 @@ struct InitialPlacer {
       TableShares(of: shards, in: table, among: candidates.leaders, of: nodes.count, space) {
         load.leaders[$0]
       },
-      TableShares(of: shards * voters, in: table, among: candidates.replicas, of: nodes.count, space)
-      { space.burden(of: $0, with: load.replicas[$0]) }
+      TableShares(
+        of: shards * voters, in: table, among: candidates.replicas, of: nodes.count, space
+      ) { space.burden(of: $0, with: load.replicas[$0]) }
     )
     for node in candidates.replicas { offer(node) }
   }

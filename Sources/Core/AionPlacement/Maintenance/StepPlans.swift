@@ -31,7 +31,9 @@ package struct ShardChange: Sendable, CustomStringConvertible {
   package var expected: [ShardPlacement] { plan.expected }
   package var placements: [ShardPlacement] { plan.placements }
   package var isFailover: Bool { plan.isFailover }
-  package var isForMissingVoter: Bool { (plan as? ReplicaRepairPlan)?.reason.cause.isUrgent == true }
+  package var isForMissingVoter: Bool {
+    (plan as? ReplicaRepairPlan)?.reason.cause.isUrgent == true
+  }
   package var description: String { plan.description }
 }
 

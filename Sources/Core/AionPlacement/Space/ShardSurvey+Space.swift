@@ -99,7 +99,9 @@ extension ClusterWatch {
   package func shardsWithoutRoom(in state: ClusterSnapshot) -> [NodeID: Int] {
     var counts: [NodeID: Int] = [:]
     for key in space.waiting.values.flatMap(\.keys) {
-      for placement in state.shard(key)?.placements ?? [] { counts[placement.node, default: 0] += 1 }
+      for placement in state.shard(key)?.placements ?? [] {
+        counts[placement.node, default: 0] += 1
+      }
     }
     return counts
   }

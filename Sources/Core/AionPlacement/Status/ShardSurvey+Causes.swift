@@ -147,7 +147,8 @@ extension ShardSurvey {
     case .underReplicated where !absent.isEmpty: return "bring back \(absent.names)"
     case .unneededLearner: return "aionctl maintenance \(key.database) --drop-learners"
     case .change: return nil
-    case .unconfirmedRestore, .stuck, .noRoom, .lostDisk, .failedEngine, .stalledLeader, .voterBehind,
+    case .unconfirmedRestore, .stuck, .noRoom, .lostDisk, .failedEngine, .stalledLeader,
+      .voterBehind,
       .unstableNode, .suspectReplica, .underReplicated,
       .badlySpread, .overReplicated:
       break

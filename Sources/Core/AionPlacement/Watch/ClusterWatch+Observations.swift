@@ -20,7 +20,8 @@ extension ClusterWatch {
   /// - Parameter state: The catalog of the last call of `look`.
   package func pass(over database: DatabaseID, in state: ClusterSnapshot) -> MaintenancePass {
     var observed = observations(in: state)
-    observed.idleVoters = elector.viewing(state, at: lastLook).idleVoters(in: database, at: lastLook)
+    observed.idleVoters = elector.viewing(state, at: lastLook).idleVoters(
+      in: database, at: lastLook)
     observed.space = space(in: state, for: database)
     observed.awaitsSizes = space.awaitsSizes(in: state, at: lookedAt)
     observed.spreadsTables = true

@@ -178,7 +178,9 @@ extension ClusterWatch {
     }
     defer { followed = (state.shardVersion, state.placementEpoch) }
     guard let version = followed?.shards else {
-      for shard in state.shardsWithLearners() { learners.note(from: nil, to: shard, at: clock.time) }
+      for shard in state.shardsWithLearners() {
+        learners.note(from: nil, to: shard, at: clock.time)
+      }
       return
     }
     state.forEachShardChanged(since: version) { old, new in

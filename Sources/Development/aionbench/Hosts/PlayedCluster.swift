@@ -109,7 +109,8 @@ struct PlayedHost {
     }
     guard isNewRound, !answer.probed.isEmpty else { return }
     for key in shards
-    where state.shard(key)?.placements.contains(where: { answer.probed.contains($0.node) }) == true {
+    where state.shard(key)?.placements.contains(where: { answer.probed.contains($0.node) }) == true
+    {
       state.assignment(of: key, on: node).map { report($0, ifProbed: answer.probed) }
     }
   }

@@ -19,7 +19,8 @@ struct SpaceBenchmark: ParsableCommand {
   @Option(help: "Chooses the sizes.") var seed: UInt64 = 1
 
   func validate() throws {
-    guard (9...999).contains(nodes), nodes.isMultiple(of: 9), (100...100_000).contains(shards) else {
+    guard (9...999).contains(nodes), nodes.isMultiple(of: 9), (100...100_000).contains(shards)
+    else {
       throw ValidationError("--nodes is a multiple of 9 up to 999, and --shards 100 to 100,000")
     }
   }
@@ -36,7 +37,8 @@ struct SpaceBenchmark: ParsableCommand {
     for _ in 0..<10 {
       cluster.sizes = [:]
       for (key, size) in sizes.sorted(by: { $0.key < $1.key }) {
-        cluster.sizes[key] = ByteCount(size.bytes / 1_000 * .random(in: 900...1_100, using: &random))
+        cluster.sizes[key] = ByteCount(
+          size.bytes / 1_000 * .random(in: 900...1_100, using: &random))
       }
       moved += cluster.balance().copies
     }
@@ -61,7 +63,8 @@ private struct UnevenCluster {
   init(nodes count: Int, shards shardCount: Int, using random: inout SplitMix64) throws {
     nodes = try (0..<count).map { NodeDescriptor(id: try NodeID("n\($0)"), rpcEndpoint: "") }
     let keys = (0..<shardCount).map {
-      ShardKey(database: 1, relation: RelationID(UInt64($0 / 100)), shard: ShardID(UInt32($0 % 100)))
+      ShardKey(
+        database: 1, relation: RelationID(UInt64($0 / 100)), shard: ShardID(UInt32($0 % 100)))
     }
     for key in keys {
       sizes[key] = ByteCount(Int(0x1p20 * 10 * pow(1_000, .random(in: 0...1, using: &random))))

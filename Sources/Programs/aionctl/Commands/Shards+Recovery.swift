@@ -65,7 +65,8 @@ extension Shards {
           shard.record.sibling == nil || shard.record.guards.isWithheld
         else { return false }
         // A leader that has outlived its followers keeps its grant, and can write nothing.
-        return shard.record.seal != nil || shard.kind == .granted && !state.hasWorkingMajority(shard)
+        return shard.record.seal != nil
+          || shard.kind == .granted && !state.hasWorkingMajority(shard)
       }
       if let name = TableName(argument: shard) {
         return state.shards(of: try await plane.key(of: name)).map(\.key).filter(isBlocked)

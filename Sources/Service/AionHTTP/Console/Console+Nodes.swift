@@ -48,7 +48,8 @@ extension Console {
       </button></form>
       """
     let table = HTML.table(
-      ["Node", "State", "Zone", "Leaders", "Followers", "Learners", "Disk", "Address"], rows, of: all.count,
+      ["Node", "State", "Zone", "Leaders", "Followers", "Learners", "Disk", "Address"], rows,
+      of: all.count,
       else: "There is no such node.")
     return Content(title: "Nodes", body: "<section>\(form)\(table)</section>")
   }

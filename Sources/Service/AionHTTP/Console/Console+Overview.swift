@@ -106,7 +106,8 @@ extension Console {
     let known = health.conditions ?? ShardHealth.Conditions()
     let counts: [(cause: ShardCondition.Cause, count: Int)] = [
       (.sealed, known.sealed), (.noQuorum, health.withoutQuorum), (.noLeader, health.withoutLeader),
-      (.stuck, health.stuck), (.noRoom, known.waitingForRoom), (.maintenanceOff, known.waitingForMaintenance),
+      (.stuck, health.stuck), (.noRoom, known.waitingForRoom),
+      (.maintenanceOff, known.waitingForMaintenance),
       (.lostDisk, known.withLostDisk), (.failedEngine, known.withFailedEngine),
       (.suspectReplica, health.suspectReplicas), (.underReplicated, health.underReplicated),
       (.badlySpread, health.badlySpread),

@@ -53,7 +53,8 @@ extension Console {
         .note("<a href=\"/console/database?id=\(id)&amp;from=\($0.relation)\">Further tables</a>")
       } ?? ""
     let table = HTML.table(
-      ["Table", "Id", "Shards", "Size", "Routing", "Leadership", "Policy"], rows, else: "It has no table.")
+      ["Table", "Id", "Shards", "Size", "Routing", "Leadership", "Policy"], rows,
+      else: "It has no table.")
     return Content(title: "Database \(database.name)", body: "<section>\(table)\(more)</section>")
   }
 

@@ -79,7 +79,8 @@ extension Write {
           hosted: .changeShard(key, to: .placements(new), expecting: old))
       }),
     Write(
-      "splitShard", .POST, "/shards/{shard}/split", "Split it. For a granted shard this begins the split.",
+      "splitShard", .POST, "/shards/{shard}/split",
+      "Split it. For a granted shard this begins the split.",
       draft: { fields in
         let (key, point) = (
           try fields.shard(),

@@ -142,7 +142,10 @@ extension MetricsPage {
       ("sealed", "Granted shards that wait for a failover", \.sealed),
       ("with_lost_disk", "Shards with a voter that has lost its disk or copy", \.withLostDisk),
       ("orphan_copies", "Copies that hosts keep without an assignment", \.orphans),
-      ("waiting_for_room", "Shards that need a replica for which no node has room", \.waitingForRoom),
+      (
+        "waiting_for_room", "Shards that need a replica for which no node has room",
+        \.waitingForRoom
+      ),
       ("with_failed_engine", "Shards with a replica whose engine has failed", \.withFailedEngine),
       (
         "waiting_for_maintenance", "Shards that need a voter while maintenance is off or paused",

@@ -86,7 +86,10 @@ extension MetricsPage {
 extension MetricsPage {
   mutating func add(_ report: SpaceReport, _ health: SpaceHealth?) {
     let ofNodes = [
-      ("disk_capacity", "Size of the disk that has a node's copies", report.disks.mapValues(\.capacity)),
+      (
+        "disk_capacity", "Size of the disk that has a node's copies",
+        report.disks.mapValues(\.capacity)
+      ),
       ("disk_free", "Free space on that disk", report.disks.mapValues(\.free)),
       ("replica", "Sum of the known sizes of a node's replicas", report.nodes),
     ]
