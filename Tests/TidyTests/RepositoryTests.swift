@@ -105,6 +105,29 @@ struct RepositoryTests {
     #expect(twice.isEmpty, "\(page) defines \(twice) twice")
   }
 
+  @Test("The list of errors has every SQLSTATE of the sources, and no other")
+  func errorCodes() throws {
+    let page = "Docs/Reference/Semantics.md"
+    let code = #/\b(?:ZA\d{3}|XX\d{3}|\d[0-9A-Z]{4})\b/#
+    let quoted = #/"(ZA\d{3}|XX\d{3}|\d[0-9A-Z]{4})"/#
+    // The first cell of a row, such as | 25001, 25P01 | … |
+    let cells = try repository.text(of: page).linesKeepingEmpty.filter { $0.hasPrefix("| ") }
+      .compactMap { $0.split(separator: "|").first.map { String($0) } }
+    let listed = Set(cells.flatMap { cell in cell.matches(of: code).map { String($0.0) } })
+    let shipped = ["Sources/Core/", "Sources/Service/", "Sources/Programs/"]
+    var used: Set<String> = []
+    for file in try Repository.swiftFiles.get() where file.path.contains(anyOf: shipped) {
+      for line in file.lines where line.contains(anyOf: ["\""]) {
+        for match in line.matches(of: quoted) { used.insert(String(match.1)) }
+      }
+    }
+    let missing = used.subtracting(listed).sorted()
+    let stale = listed.subtracting(used).sorted()
+    #expect(used.contains("ZA001"))
+    #expect(missing.isEmpty, "add \(missing) to the errors in \(page)")
+    #expect(stale.isEmpty, "\(page) lists \(stale), which no source gives")
+  }
+
   @Test("The index links to every page, and the index of decisions to every record")
   func index() throws {
     let rule = DeadReferenceRule(exists: repository.contains)
