@@ -6,12 +6,14 @@ extension ClusterState {
   /// overwrite the inventories that know better.
   mutating func withholdShards(isBehindHosts: Bool) {
     var cluster = snapshot.cluster
+    // A repeated step must not withhold the shards that were adopted since the first one.
     guard cluster.restored == .zero || isBehindHosts && !cluster.isBehindHosts else { return }
     cluster.restored = index
     cluster.awaitsConfirmation = true
     cluster.isBehindHosts = isBehindHosts
     put(cluster)
     let catalog = snapshot
+    // The old group may have given a lease to any node, not only to the leader in the backup.
     let lease = catalog.longestLease
     func withheld(_ shard: HostedShard) -> ShardLeadership? {
       // A PostgreSQL primary is reported without a host.
@@ -42,6 +44,7 @@ extension ClusterState {
     var table = found
     let count = snapshot.run(of: found.key).count
     if let known = snapshot.table(found.key) {
+      // A table with another index of creation only shares the id, and has other rows.
       guard known.created == found.created, mayExtend(known, to: found.ranges) else { return }
       table = known
       table.ranges = found.ranges
@@ -52,6 +55,8 @@ extension ClusterState {
     put(table)
     for number in count..<table.ranges.count {
       let key = ShardKey(table: table.key, shard: ShardID(UInt32(number)))
+      // Every shard needs a leader in its placements. This one gets no assignment while the shard
+      // is withheld.
       let leader = ShardPlacement(
         shard: key.shard, node: holder, role: .leader, leaseEpoch: PlacementEpoch(index))
       put(ShardDescriptor(key: key, placements: [leader]))
@@ -92,6 +97,8 @@ extension ClusterState {
     else { return }
     var record = ShardLeadership(
       key: key, revision: index, origin: adoption.origin, sibling: shard.record.sibling)
+    // A majority of the voters has every acknowledged write only if they were the last voters.
+    // Otherwise the election must hear every copy.
     if shard.kind == .granted {
       record.stage = .sealed(
         GrantEpoch(at: epoch), adoption.areVotersProven ? .majority : .holders(nodes))
@@ -103,6 +110,7 @@ extension ClusterState {
       record.term = max(adoption.floor.epoch.rawValue, 1) - 1
     }
     store(record, placements, after: shard)
+    // The narrowed shard of an unfinished split must keep the rows from which this one is derived.
     guard let origin = adoption.origin ?? shard.record.origin,
       let narrowed = snapshot.hostedShard(ShardKey(table: key.table, shard: origin.shard)),
       narrowed.record.seal != nil,

@@ -2,6 +2,7 @@ public import AionModel
 import AionText
 import AionWire
 
+/// The proposer sets `until`, because the state machine has no clock.
 struct DropKeeping: CatalogCommand {
   static let kind = "dropKeeping"
   static let field: UInt32 = 53
@@ -41,6 +42,7 @@ struct DropKeeping: CatalogCommand {
       let table = try state.requireTable(key)
       try state.requireDecidedTransactions { $0.table == key }
       state.put(KeptRecord(content: .table(table), dropped: state.index, until: until))
+      // Before the table is removed: its record says which shards are hosted, and must be sealed.
       state.keep(state.snapshot.run(of: key))
       state.remove(state.snapshot.run(of: key))
       state.remove(table)

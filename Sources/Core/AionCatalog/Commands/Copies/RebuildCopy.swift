@@ -2,6 +2,8 @@ public import AionModel
 import AionText
 import AionWire
 
+/// Only marks the copy. The elector has it erased once a majority has caught up without it, so a
+/// mistaken rebuild loses no write unless it is forced.
 struct RebuildCopy: CatalogCommand {
   static let kind = "rebuildCopy"
   static let field: UInt32 = 56
@@ -37,9 +39,11 @@ struct RebuildCopy: CatalogCommand {
       throw Refusals.cannotRebuild((key, "its leadership is not granted"))
     }
     guard let replica = shard.replica(on: node) else { throw .notAReplica(key, node) }
+    // The voters of a backup may be out of date, so this copy may be the only one with the writes.
     if catalog.awaitsConfirmation || shard.record.guards.isWithheld {
       throw Refusals.unconfirmed(())
     }
+    // Only a host with an inventory erases a copy and reports its loss.
     guard catalog.host(of: node)?.details.traits.hasInventory == true else {
       throw Refusals.cannotRebuild((key, "\(node) keeps no inventory; upgrade it, or drain it"))
     }
@@ -59,6 +63,7 @@ struct RebuildCopy: CatalogCommand {
       }
       record.stage = .sealed(GrantEpoch(state.index.rawValue), .survivor)
       record.goal = nil
+      // With a floor, the next grant also chooses new voters, instead of leaving a single one.
       record.guards.floor = record.guards.floor ?? .zero
     }
     state.store(record, shard.shard.placements, after: shard)

@@ -32,22 +32,26 @@ struct Reconcile: CatalogCommand {
     case .adoptTable(let table, let holder): state.adopt(table, on: holder)
     case .adoptShard(let key, let adoption): state.adopt(key, as: adoption)
     case .listOrphans(let node, let disk, let orphans):
+      // The list describes one disk, and the node may have another by now.
       guard var host = state.snapshot.host(of: node), host.disk == disk else { break }
       host.details.orphans = orphans
       host.details.listed = state.index
       state.put(host)
     case .purgeOrphans(let table):
+      // A leader of that table may still hold a lease. A new table with its id waits for so long.
       state.put(PurgeRecord(key: table, index: state.index, lease: state.snapshot.longestLease))
     case .forgetPurges(let last):
       for (_, stored) in state.snapshot.purgeRecords.elements where stored.record.index <= last {
         state.remove(stored.record)
       }
     case .expire(let target, let dropped):
+      // The drop may have been undone and repeated, or a restore may have lifted its time limit.
       guard let kept = state.snapshot.kept(target), kept.dropped == dropped, kept.until != nil
       else { break }
       state.purgeKept(target)
     case .skipTableIDs(let last):
       var cluster = state.snapshot.cluster
+      // The id comes from a host. The bound keeps the counter far from overflowing.
       guard cluster.lastTableID < last, last < RelationID(1 << 62) else { break }
       cluster.lastTableID = last
       state.put(cluster)

@@ -38,9 +38,11 @@ struct Undrop: CatalogCommand {
   func apply(to state: inout ClusterState) throws(ClusterError) -> CommandOutcome {
     guard var head = state.snapshot.kept(target) else { throw Refusals.notKept("\(target)") }
     head.content = try state.renamed(head.content, to: name)
+    // Tables that were dropped before their database have another index, and stay kept.
     let rest = state.snapshot.keptRecords(of: target).dropFirst().filter {
       $0.dropped == head.dropped
     }
+    // Kept metadata does not count against the limit, so others may have used its room.
     var length = state.snapshot.metadataLength.bytes
     for case .metadata(let record) in rest.map(\.content) { length += record.length }
     try require(length, atMost: Limits.metadataLength.bytes, "bytes of all metadata")
@@ -76,6 +78,7 @@ extension ClusterState {
       try table.name.check(as: "the name of a table")
       _ = try requireDatabase(table.key.database)
       guard !snapshot.isTaken(table) else { throw Refusals.tableExists(table.qualifiedName.quoted) }
+      // Shards without a table record may have taken the id meanwhile.
       guard snapshot.run(of: table.key).isEmpty else { throw Refusals.tableExists("\(table.key)") }
       return .table(table)
     case .shard, .metadata: return content

@@ -51,6 +51,8 @@ extension ClusterSnapshot {
 
 extension ClusterState {
   fileprivate mutating func take(_ step: ShardStep) {
+    // The elector chose the step from reports about this revision. They prove nothing about
+    // another.
     guard let shard = snapshot.hostedShard(step.shard), shard.record.revision == step.revision
     else { return }
     // Also if the guards forbid the step: a client without them would take it.
@@ -63,6 +65,7 @@ extension ClusterState {
       change.record.sibling = divide(shard, at: point, after: position)
     }
     store(change.record, change.placements, after: shard)
+    // In the same entry, so that no narrowed shard is left waiting for a split that is complete.
     guard step.action == .finishSplit, let origin = shard.record.origin,
       let narrowed = snapshot.hostedShard(ShardKey(table: shard.key.table, shard: origin.shard))
     else { return }
@@ -110,15 +113,18 @@ private struct ShardSteps {
 
   /// - Returns: Whether the step is possible.
   mutating func take(_ action: ShardStep.Action) -> Bool {
+    // Until a restore is confirmed, the voters in the catalog may not be those that have the data.
     let isGranted = shard.kind == .granted && !state.awaitsConfirmation
     let isServing = isGranted && record.stage == .serving && record.origin == nil
     let leader = shard.leader.node
     switch action {
     case .seal:
+      // This index is above every grant, so a replica that takes the seal refuses all old leaders.
       record.stage = .sealed(GrantEpoch(at: epoch), .majority)
       record.goal = nil
       return isGranted
     case .grant(let node, let process, let alone):
+      // The position was reported by this process. A later one may have another disk.
       return isGranted && state.hostProcess(of: node) == process && grant(to: node, alone: alone)
     case .revoke(let node, let returns):
       record.stage = .revoked(to: node)
@@ -127,6 +133,7 @@ private struct ShardSteps {
     case .feed(let node, let process, let target):
       return isGranted && state.hostProcess(of: node) == process && feed(target, from: node)
     case .beginVoters(let next):
+      // The leader carries the change through, so it must stay. A lost voter may stay, not join.
       record.stage = .changingVoters(next)
       return isServing
         && next.contains(ShardReplica(node: leader, placing: shard.leader.leaseEpoch))
@@ -138,6 +145,7 @@ private struct ShardSteps {
       return isGranted
     case .divide:
       record.goal = nil
+      // The position is final only while the revoked leader's own process still has the shard.
       return isGranted && record.stage == .revoked(to: leader) && state.isGranteeRunning(shard)
     case .finishSplit: return isGranted && record.origin.take() != nil
     case .aim(let node, let returns):
@@ -148,6 +156,7 @@ private struct ShardSteps {
       if !record.isBusy { record.home = nil }
       record.stage = .serving
       record.goal = nil
+      // A revoked or sealed leader has given up its epoch. Only a new grant lets the shard serve.
       return !shard.record.isWithoutGrant
     case .elected(let node, let voters, let term):
       return shard.kind == .reported && elect(node, among: voters, in: term)
@@ -160,6 +169,7 @@ private struct ShardSteps {
       return isGranted
     case .reopen(let doubtful): return isGranted && reopen(without: doubtful)
     case .regroup(let node, let process, let voters, let floor):
+      // The new voters may lack writes, so a majority of them is not enough for the next failover.
       record.guards.floor = floor
       return isGranted && state.hostProcess(of: node) == process && regroup(on: voters, under: node)
     case .settle: return isGranted && record.stage == .serving && record.guards.floor.take() != nil
@@ -190,6 +200,8 @@ private struct ShardSteps {
     record.stage = .serving
     for place in placements.indices {
       if placements[place].node == node {
+        // Only the leader gets the new epoch. A follower's epoch is its placing, and a new one
+        // would make a voter with a lost disk count again.
         placements[place].role = .leader
         placements[place].leaseEpoch = epoch
       } else if placements[place].role.isVoting {
@@ -241,6 +253,8 @@ private struct ShardSteps {
 
   private mutating func elect(_ node: NodeID, among voters: [NodeID], in term: UInt64) -> Bool {
     let isSameLeader = node == shard.leader.node
+    // A term has one leader, so a lower term is a late report. Within a term only the voters
+    // change.
     guard term > record.term || term == record.term && isSameLeader, voters.contains(node) else {
       return false
     }

@@ -2,6 +2,8 @@ public import AionModel
 import AionText
 import AionWire
 
+/// Stores a goal, and leaves the steps to the elector. A new leader or voter is safe only after
+/// reports of the hosts, which the state machine does not have.
 struct ChangeShard: CatalogCommand {
   static let kind = "changeShard"
   static let field: UInt32 = 48
@@ -69,6 +71,8 @@ struct ChangeShard: CatalogCommand {
       state.store(record, placements, after: shard)
       return .done
     }
+    // Force is for a shard that is stuck in a step, so it need not wait. But a narrowed shard must
+    // take no entry while its sibling may still have to be derived from its rows.
     let mayBegin = goal == .survivor || record.stage == .serving && record.origin == nil
     guard mayBegin, record.sibling == nil else { throw Refusals.shardBusy((key, record.words)) }
     record.goal = goal
@@ -77,13 +81,16 @@ struct ChangeShard: CatalogCommand {
       guard let target = current.placement(on: node) else { throw .notAReplica(key, node) }
       guard target.role.isVoting else { throw .notAVoter(key, node) }
       guard state.snapshot.isLive(node) else { throw .nodeDown(node) }
+      // Otherwise the return after a reserved stop would undo this choice.
       record.home = nil
     case .placements(let wanted):
       let wanted = ShardDescriptor(key: key, placements: wanted)
       placements = try state.learners(of: shard, toward: wanted)
+      // A goal is only nodes and roles. The steps give the epochs.
       record.goal = .placements(wanted.stamped(with: .zero).placements)
     case .split(let point):
       guard shard.kind == .granted else { throw Refusals.otherLeadership((key, shard.kind)) }
+      // This only refuses early. Hosts may change, so the elector checks again before the split.
       try state.requireSplitting(current)
       record.goal = .split(at: try state.snapshot.splitPoint(of: key, asked: point))
     case .survivor:
@@ -97,7 +104,8 @@ struct ChangeShard: CatalogCommand {
 }
 
 extension ClusterState {
-  /// The voters of the shard, and as learners all other replicas that it is to have.
+  /// The voters of the shard, and as learners all other replicas that it is to have. Learners count
+  /// in no majority, so they can come and go without a step.
   fileprivate mutating func learners(
     of shard: HostedShard, toward wanted: ShardDescriptor
   ) throws(ClusterError) -> [ShardPlacement] {
@@ -118,6 +126,7 @@ extension ClusterState {
         ShardPlacement(
           shard: new.shard, node: new.node, role: .learner, leaseEpoch: PlacementEpoch(index)))
     }
+    // The old and the new replicas together may exceed the limit that each list keeps.
     try ShardDescriptor(key: shard.key, placements: placements).checkPlacements()
     return placements
   }
@@ -129,6 +138,7 @@ extension ClusterState {
     var record = record
     let shard = ShardDescriptor(key: old.key, placements: placements)
     if shard != old.shard { put(shard) }
+    // A cache of feature level 2 has no guards, and would replay this entry with another result.
     if old.record.guards != .init() { snapshot.lastLaterRule = index }
     record.guards.prune(by: shard)
     if record.stage == .serving {
@@ -136,6 +146,7 @@ extension ClusterState {
       if record.home == shard.leader?.node { record.home = nil }
     }
     guard record != old.record else { return }
+    // The new revision outdates all reports and steps for the earlier record.
     record.revision = index
     if record.isEmpty { remove(record) } else { put(record) }
   }
@@ -159,7 +170,8 @@ extension ClusterState {
     guard snapshot.host(of: node)?.leadership == .granted else { throw Refusals.noHost(node) }
   }
 
-  /// For the commands that change placements directly.
+  /// Changing the placements of a hosted shard directly would skip the steps that keep its
+  /// acknowledged writes.
   func requireRecordedLeadership(of shard: ShardKey) throws(ClusterError) {
     guard !snapshot.tableRecords.isEmpty, case let kind = snapshot.leadership(of: shard.table),
       kind != .recorded, snapshot.shard(shard) != nil

@@ -21,7 +21,8 @@ struct ConfirmRestore: CatalogCommand {
   func apply(to state: inout ClusterState) throws(ClusterError) -> CommandOutcome {
     var cluster = state.snapshot.cluster
     guard cluster.awaitsConfirmation else { return .done }
-    // A grant of the backup must never hold again.
+    // A grant of the backup must never hold again: the old group may have granted the shard to
+    // another node since. A sealed shard gets its next leader by a failover.
     for table in state.snapshot.tables() where table.leadership == .granted {
       for (key, _) in state.snapshot.run(of: table.key) {
         guard case .sealed? = state.snapshot.leadershipRecords[key]?.record.stage else {

@@ -67,6 +67,8 @@ struct RegisterHost: CatalogCommand {
       ?? HostRecord(
         key: host.node, agent: host.agent, leadership: host.leadership, disk: host.disk,
         diskSince: index, formerDisk: 0, longestLease: registration.timeToLive)
+    // Replicas that were placed before `diskSince` count as lost. So one record takes the votes of
+    // all shards from a new disk, and gives them back to a disk that returns.
     if new.disk != host.disk {
       let formerSince = new.details.formerDiskSince
       let returns = host.traits != nil && host.disk == new.formerDisk && formerSince > .zero
@@ -78,11 +80,14 @@ struct RegisterHost: CatalogCommand {
       new.diskSince = returns ? formerSince : index
     }
     new.details.traits = host.traits ?? new.details.traits
+    // Such a host keeps its orphans by itself, and needs no assignments that park them.
     if new.details.traits.hasInventory { new.details.orphans = [] }
+    // A new process means that the reserved stop has taken place.
     if new.agent != host.agent { new.stop = nil }
     new.agent = host.agent
     new.leadership = host.leadership
-    // A shard names its last leader until the lease of that one is over.
+    // A failover waits out `longestLease`, so it must not fall while an earlier process may hold a
+    // lease. A shard names its last leader until then, so a node that leads nothing holds none.
     let mayHoldLease = state.snapshot.replicaCounts(on: host.node).leaders > 0
     if !mayHoldLease || new.longestLease < registration.timeToLive {
       new.longestLease = registration.timeToLive

@@ -2,12 +2,15 @@ public import AionModel
 import AionText
 import AionWire
 
+/// A reservation is in the log, so that a new leader of the control plane does not allow a second
+/// stop that would take a shard's majority.
 struct ReserveStop: CatalogCommand {
   static let kind = "reserveStop"
   static let field: UInt32 = 50
   let nodes: [NodeID]
   /// Nil ends the reservations.
   let limit: TimeToLive?
+  /// The reserved stops that the leader's check has counted.
   let others: [NodeID]
 
   var levels: CommandLevels { .since(2) }
@@ -40,6 +43,7 @@ struct ReserveStop: CatalogCommand {
       guard let host = state.snapshot.host(of: node) else { throw Refusals.noHost(node) }
       hosts.append(host)
     }
+    // Two stops that are each safe may not be safe together, and their checks can run at once.
     let known = Set(nodes + others)
     if limit != nil,
       let other = state.snapshot.stoppingNodes().first(where: { !known.contains($0) })

@@ -99,6 +99,7 @@ public struct ShardStep: Hashable, Sendable, CustomStringConvertible {
 }
 
 extension ShardStep {
+  /// Steps are replayed from old logs, so the number of an action never changes.
   func encode(into writer: inout WireWriter) {
     shard.encode(into: &writer)
     writer.varint(4, revision.rawValue)
@@ -176,6 +177,7 @@ extension ShardStep {
       case 17: .dropLearners
       case 18:
         .feed(try message.node(6), process: Registration(number), target: try message.node(12))
+      // A member that skipped an unknown step would have another state than the others.
       default: throw message.reader.missing(5)
       }
     self.init(action, of: try ShardKey(message), at: LogIndex(try message.number(4)))
