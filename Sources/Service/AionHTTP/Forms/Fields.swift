@@ -18,6 +18,7 @@ final class Fields {
     for (name, value) in members.map({ ($0.name, Given.json($0.value.content)) })
       + texts.map({ ($0.name, .text($0.value)) })
     {
+      // Letting one value win would ignore the other, and a body could override its own path.
       guard given?.updateValue(value, forKey: name) == nil else {
         throw Problem.invalid("\(Self.shown(name)) is given twice")
       }
@@ -31,6 +32,7 @@ final class Fields {
     }
     let content: ParsedJSON.Content
     do throws(JSONFault) {
+      // Some tools on Windows begin UTF-8 with a byte-order mark.
       let start = body.starts(with: [0xEF, 0xBB, 0xBF]) ? 3 : 0
       content = try ParsedJSON(line: body[start...], deepest: APILimits.nesting).content
     } catch {
@@ -59,6 +61,7 @@ final class Fields {
 
   /// Refuses what nobody has read: it may be a misspelled precondition.
   func finish() throws {
+    // The least name, so that the message does not depend on the order of a dictionary.
     guard let name = given?.keys.min() else { return }
     throw Problem.invalid("\(Self.shown(name)) is unknown here; /v1/openapi.json has the names")
   }
@@ -72,6 +75,7 @@ final class Fields {
     }
     let content: ParsedJSON.Content
     switch given?.removeValue(forKey: name) {
+    // Generated clients write null for the optional members that they leave out.
     case nil, .json(.null): return nil
     case .json(let json): content = json
     case .text(let text) where form.schema["type"] == .text("integer"): content = .number(text)
@@ -85,5 +89,6 @@ final class Fields {
     return value
   }
 
+  /// The name comes from the client, and may be as long as the body.
   private static func shown(_ name: String) -> String { "\"\(name.cut(to: ByteCount(64)))\"" }
 }

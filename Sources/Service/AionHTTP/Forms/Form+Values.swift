@@ -2,7 +2,7 @@ import AionModel
 import AionText
 
 // Values that are one string, number or flag. They look as `aionlog` prints them, except that
-// identities are strings.
+// identities are strings: many JSON parsers round numbers above 2^53.
 
 extension Form<String> {
   static let text = string("a string", sample: "") {
@@ -99,6 +99,7 @@ extension Form<ShardPlacement> {
     "a replica, such as \"n1:leader\"", pattern: "^.+:(leader|follower|learner)$",
     sample: ShardPlacement(shard: 0, node: .local, role: .leader)
   ) { text in
+    // The last colon, because the name of a node may have others.
     guard let colon = text.utf8.lastIndex(of: UInt8(ascii: ":")),
       let role = ReplicaRole.allCases.first(where: { ":\($0)" == text[colon...] })
     else { return nil }
@@ -186,6 +187,7 @@ extension WallTime {
     let fraction = parts.count == 1 ? "0" : parts[1]
     guard parts.count <= 2, UInt64(digits: fraction) != nil else { return nil }
     let wanted = "\(parts[0]).\((fraction + "00").prefix(3))Z"
+    // Searching over `description` needs no second calendar, which could disagree with the first.
     var (low, high) = (Int64(0), Int64.max / 1_000_000)
     while low < high {
       let middle = (low + high) / 2

@@ -52,7 +52,8 @@ struct Form<Value: Sendable>: Sendable {
       }, write: { .list($0.map(element.write)) })
   }
 
-  /// An object in a request.
+  /// An object in a request. Its schema is closed, because an unknown member may be a misspelled
+  /// precondition.
   static func object(_ title: String, _ body: @escaping @Sendable (Fields) throws -> Value) -> Self
   {
     let described = Fields()
@@ -69,7 +70,7 @@ struct Form<Value: Sendable>: Sendable {
       })
   }
 
-  /// An object in an answer.
+  /// An object in an answer. Its schema is open, so that later releases can add members.
   static func shape(_ title: String, @Properties<Value> _ list: () -> [Property<Value>]) -> Self {
     let properties = list()
     return Form(

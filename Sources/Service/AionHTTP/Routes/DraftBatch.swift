@@ -30,6 +30,7 @@ struct DraftBatch {
       do throws(ClusterError) {
         return try await call.source.propose(completed, for: call.client)
       } catch {
+        // A version that the client itself expects must fail for the client to see.
         guard case .preconditionFailed(.catalogVersion) = error,
           batch.expectedCatalogVersion == nil, .now < end
         else { throw error }

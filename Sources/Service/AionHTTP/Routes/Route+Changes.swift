@@ -33,6 +33,7 @@ extension Route {
     return { call in
       let page = try await call.changes(
         from: max(start, 1), matching: filters, waiting: .seconds(wait))
+      // Taken after the page, so that the records of its shards include all its changes.
       return Found(record: page, state: try await call.source.snapshot(.local(atLeast: .zero)))
     }
   }
@@ -58,12 +59,14 @@ extension Call {
         found.changes.append(change)
         count += change.batch.encoded().count
       }
+      // Also past changes that do not match, so that the next request does not sift them again.
       found.through = max(found.through, page.through)
     }
     while found.changes.isEmpty, found.through < state.applied {
       take(try await source.changes(from: found.through.next))
     }
     guard found.changes.isEmpty, limit > .zero else { return found }
+    // Only now, so that a request whose changes are there is never refused for lack of a place.
     try waiting.enter()
     defer { waiting.leave() }
     while found.changes.isEmpty, case let next = found.through.next,
@@ -71,7 +74,8 @@ extension Call {
     {
       take(page)
     }
-    // A member that is cut off from its group has no changes either.
+    // A member that is cut off from its group has no changes either. The read then fails with 503,
+    // so the client asks another member, and does not take the silence for an idle catalog.
     if found.changes.isEmpty { _ = try await self.state() }
     return found
   }

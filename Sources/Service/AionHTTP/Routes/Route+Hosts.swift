@@ -17,18 +17,22 @@ extension Route {
         "wait", .flag, "For a change of this node, a quarter of the time to live at most.") == true
     return { call in
       try call.requireRight(for: [request.node])
+      // Zero stands for "no former disk" in the host's record, and would pass as a known disk.
       guard request.disk != 0 else { throw Problem.invalid("\"disk\" must be above zero") }
       var held = request
       held.waits = true
       held.reports = []
       held.stored = nil
-      // The leader takes no reports from a request that waits.
+      // The leader takes no reports from a request that waits. So a call with both becomes two
+      // requests: one for the reports, and then one that waits.
       if !waits || !request.reports.isEmpty || request.stored != nil {
         let answer = try await call.source.send(request, for: call.client)
+        // A node must learn a new registration at once, to name it in its next call.
         guard waits, request.heartbeat.registration == answer.heartbeat.registration else {
           return answer
         }
       }
+      // It takes none of the limited places: followers of changes must not cost a host its lease.
       return try await call.waiting.hold(call) { [held] in
         try await call.source.send(held, for: call.client)
       }
@@ -133,6 +137,7 @@ extension Form<ReplicaReport> {
       try fields.take(
         "behind", .list(of: .node), "From a leader that commits: voters without progress.") ?? []
     if report.loss != nil {
+      // A lost copy must never count in an election, whatever else the node has sent.
       report.position = nil
       report.problem = report.problem ?? "its copy is lost"
     }
@@ -250,6 +255,8 @@ extension Form<HostAnswer> {
     Property(
       "leaseMilliseconds", .count, "Counted from the sending of the call; zero ends the lease."
     ) {
+      // An answer without assignments gives no lease: it could extend a grant that was revoked. The
+      // hundredth allows for clocks that run at different rates.
       guard case .live(let time) = $0.heartbeat.standing, $0.version > .zero else { return 0 }
       return Int(time * 0.99 / .milliseconds(1))
     }

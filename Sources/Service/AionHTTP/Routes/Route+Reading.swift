@@ -53,6 +53,7 @@ extension Route {
     @Sendable (ClusterSnapshot, _ after: Key?) throws -> any Sequence<(Key, Record?)>
 
   /// A page ends after `limit` records, after 4 MiB of their values, or after 100,000 candidates.
+  /// The last limit bounds the work of a filter that matches little; such a page may be empty.
   private static func list<Key: Sendable, Record>(
     _ path: String, _ name: String, _ key: Form<Key>, _ form: Form<Found<Record>>,
     weight: @escaping @Sendable (Record) -> Int = { _ in 0 },
@@ -83,6 +84,8 @@ extension Route {
             page.next = last.flatMap(key.text)
             break
           }
+          // The last candidate, not the last match, so that the next page does not scan these
+          // again.
           last = own
           seen = seen + 1
           length = length + (record.map(weight) ?? 0)

@@ -44,6 +44,7 @@ struct Route: Sendable {
   /// Where a request is parsed, carried out and rendered; nil for the thread of its connection.
   /// Every heartbeat passes through that thread, so only short work stays there.
   func executor(forBodyOf length: Int) -> (any TaskExecutor)? {
+    // The call of a host may have thousands of reports, and must not queue behind long lists.
     if name == Self.host.name { return globalConcurrentExecutor }
     return method == .GET || length > APILimits.briefBody ? BulkExecutor.shared : nil
   }
@@ -88,6 +89,8 @@ struct Route: Sendable {
         separator: ", ")
       return Problem(405, "0A000", "this path takes \(allowed)", headers: ["allow": allowed])
     }
+    // A parameter may have slashes, so `/nodes/a/live` also fits `/nodes/{node}`. The route with
+    // the longest fixed end wins.
     guard let route = found.filter({ $0.method == method }).max(by: { tail($0) < tail($1) }) else {
       throw wrongMethod()
     }

@@ -97,6 +97,7 @@ extension Write {
     let hash = try fields.take(
       "passwordHash", .text,
       "As PostgreSQL stores it; empty for none. Without it the password stays.")
+    // No answer has the hash, so a client that reads a role and writes it back cannot send it.
     guard let hash else { return { [role] in $1.appendKeepingPassword(role) } }
     role.passwordHash = hash.isEmpty ? nil : PasswordHash(hash)
     return { [role] in $1.append(.upsertRole(role)) }

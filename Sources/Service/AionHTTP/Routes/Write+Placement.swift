@@ -95,7 +95,8 @@ extension Write {
       }),
   ]
 
-  /// The command for the table's kind of leadership. The state refuses the other one.
+  /// The command for the table's kind of leadership. The table may be replaced after this read, but
+  /// that is safe: the state machine refuses the command of the other kind.
   private static func change(_ key: ShardKey, _ recorded: Command, hosted: Command) -> Draft {
     { call, batch in
       let isRecorded = try await call.state().leadership(of: key.table) == .recorded

@@ -83,10 +83,13 @@ extension Route {
         batch.origin = cause.map { ChangeOrigin(cause: $0) }
         var drafted = DraftBatch(batch)
         for draft in drafts { try await draft(call, &drafted) }
+        // Only the finished commands show for which nodes the request speaks.
         try call.requireRight(for: Operation.propose(drafted.batch).nodes)
+        // Before the write, because the warnings come from trying its commands on the state.
         let cautions = try await call.cautions(about: drafted.batch)
         var applied = try await drafted.propose(in: call)
         applied.warnings += cautions
+        // The client did not send `applyOnce`, and expects one outcome for each of its commands.
         if call.once != nil { applied.outcomes.removeFirst() }
         return applied
       }

@@ -29,6 +29,7 @@ package final class APIServer: Sendable {
 
   /// Begins to listen. Requests get 503 until `serve`.
   package init(_ setup: Setup) async throws(ListenFault) {
+    // Without TLS, tokens would cross the network in the clear.
     if case .plaintext(beyondLoopback: false) = setup.security, !setup.address.isLoopback {
       throw .plaintextBeyondLoopback(setup.address)
     }
@@ -54,6 +55,7 @@ package final class APIServer: Sendable {
 
   /// Answers the requests that wait, and ends all connections.
   package func close() async {
+    // First, so that a request which still arrives gets 503, and its client asks another member.
     responder.attach(nil)
     await server.close()
   }

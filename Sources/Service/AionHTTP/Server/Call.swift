@@ -13,7 +13,8 @@ struct Call: Sendable {
   /// The idempotency key, and a hash of the request.
   var once: (key: [UInt8], fingerprint: UInt64)?
 
-  /// Asks again while the group has no leader.
+  /// Asks again while the group has no leader, so that an election delays a read and does not fail
+  /// it. A local read waits only briefly, because another member may have the index already.
   func state(_ freshness: Freshness = .linearizable) async throws -> ClusterSnapshot {
     let isLocal = freshness != .linearizable
     let state = try await within(isLocal ? .seconds(1) : APILimits.patience) { [source] in
@@ -42,14 +43,16 @@ struct Call: Sendable {
       403, "42501", "this needs the role \(route.role), and the client is a \(client.roleName)")
   }
 
-  /// Refuses a client whose credential no longer gives the rights with which the request began.
+  /// Refuses a client whose credential no longer gives the rights with which the request began. A
+  /// request that waits could otherwise deliver news to a client that was locked out meanwhile.
   func reviewCredential() throws {
     let current = try login.client()
     guard current.role < client.role || current.nodes != client.nodes else { return }
     throw login.refusal("the rights of the client have changed")
   }
 
-  /// Refuses a client whose certificate is not that of the node.
+  /// Refuses a client whose certificate is not that of the node. Otherwise any writer could take
+  /// over a node's address, assignments and lease.
   func requireRight(for nodes: [NodeID]) throws {
     guard let foreign = nodes.first(where: { !client.nodes.covers($0) }) else { return }
     throw Problem(

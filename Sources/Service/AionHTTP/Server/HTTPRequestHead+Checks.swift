@@ -2,7 +2,8 @@ import AionRPC
 import NIOHTTP1
 
 extension HTTPRequestHead {
-  /// A browser has the rights of its machine and its user, whatever page it shows.
+  /// A browser has the rights of its machine and its user, whatever page it shows. So without these
+  /// checks any web page could write to a member on loopback.
   func checkOrigin(to target: Target, among hosts: Set<String>, isEncrypted: Bool) throws {
     let authority = self[header: "host"]?.lowercased() ?? ""
     let host = Address(authority)?.host ?? Address("\(authority):80")?.host ?? ""
@@ -20,7 +21,7 @@ extension HTTPRequestHead {
       !["http", "https"].contains { "\($0)://\(authority)" == origin.lowercased() }
     }
     let site = self[header: "sec-fetch-site"] ?? "none"
-    // A link may lead to the console.
+    // A link from another site may lead to the console, which only reads.
     guard isForeign != true,
       ["none", "same-origin"].contains(site) || target.isOfConsole || target.path == "/"
     else {
@@ -28,7 +29,8 @@ extension HTTPRequestHead {
     }
   }
 
-  /// Refuses headers that change the meaning of a request, and that no route heeds.
+  /// Refuses headers that change the meaning of a request, and that no route heeds. Ignoring a
+  /// condition would turn a conditional write into an unconditional one.
   func checkHeaders() throws {
     // A read may ignore `If-None-Match`: no answer has an entity tag that could match.
     let isRead = method == .GET || method == .HEAD

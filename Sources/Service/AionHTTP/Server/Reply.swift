@@ -8,6 +8,8 @@ package struct Reply: Sendable {
   package var headers: HTTPHeaders
   var body: [UInt8]
 
+  /// The console shows names that clients have chosen. Should one escape its quoting, the browser
+  /// still runs no inline script, and sends nothing elsewhere.
   private static let policy =
     "default-src 'none'; style-src 'self'; script-src 'self'; connect-src 'self'; img-src 'self'; "
     + "form-action 'self'; base-uri 'none'; frame-ancestors 'none'"
@@ -16,6 +18,7 @@ package struct Reply: Sendable {
     self.status = status
     self.body = body
     headers = [
+      // A cached answer would be a stale read, and would outlive a withdrawn credential.
       "content-type": type, "cache-control": "no-store", "x-content-type-options": "nosniff",
       "cross-origin-resource-policy": "same-origin",
     ]
@@ -61,7 +64,10 @@ struct Problem: Error {
     }
   }
 
+  /// The status tells a client whether to repeat the request. After 503 nothing was done, and
+  /// another attempt may succeed. After 504 the write may have taken effect.
   private static func status(of error: ClusterError) -> Int {
+    // Before the codes, because a code alone does not show that the outcome is open.
     if error.leavesChangeOpen { return 504 }
     return switch error.sqlState {
     case "22023", "42602", "42622", "54000", "ZA003", "ZA004": 400

@@ -19,6 +19,7 @@ final class Responder: Sendable {
     self.keyring = keyring
     hosts = Set((setup.hosts + [setup.address.host, "localhost"]).map { $0.lowercased() })
     loginFailed = setup.loginFailed
+    // A connection whose request waits is never evicted, so half are left for other requests.
     waiting = WaitingRoom(places: max(1, setup.connections / 2))
   }
 
@@ -33,6 +34,7 @@ final class Responder: Sendable {
       keyring: keyring, address: channel.remoteAddress?.ipAddress ?? "",
       authorities: keys.authorities)
     return { [self] head in
+      // The handshake is not complete when the connection begins, so the certificate is read here.
       login.certificate = login.certificate ?? tls?.peerCertificate.map { Certificate($0) }
       login.authorization = head[header: "authorization"]
       login.isOfBrowser = !head.uri.hasPrefix("/v1/")
@@ -46,12 +48,14 @@ final class Responder: Sendable {
     _ head: HTTPRequestHead, _ login: Login, isEncrypted: Bool
   ) throws -> Reception.Work {
     let target = try Target(head.uri)
+    // Before the login, so that a foreign page cannot try tokens or make the browser ask for one.
     try head.checkOrigin(to: target, among: hosts, isEncrypted: isEncrypted)
     do throws(Problem) { _ = try login.client() } catch {
       loginFailed(login.address, error.message)
       throw error
     }
     guard let source = source.withLock({ $0 }) else { throw Problem.unavailable }
+    // Another cluster may have taken over this address, and must not get the client's writes.
     if let wanted = head[header: "aion-cluster"], wanted.lowercased() != "\(source.cluster)" {
       throw Problem(
         409, "08004",
@@ -82,6 +86,7 @@ final class Responder: Sendable {
   private func answer(
     _ head: HTTPRequestHead, to target: Target, body: [UInt8], in call: Call
   ) async throws -> Reply {
+    // The connection leaves out the body, so HEAD gets exactly the headers of GET.
     let method = head.method == .HEAD ? .GET : head.method
     if method == .GET, let reply = await page(at: target, for: call.client, by: call.source) {
       guard body.isEmpty else { throw Problem.invalid("this page takes no body") }
@@ -89,6 +94,8 @@ final class Responder: Sendable {
     }
     let match = try Route.find(method, target.path)
     do { return try await answer(head, to: target, by: match, body: body, in: call) } catch {
+      // These are the errors of a request that has reached the wrong route; see
+      // `Match.wrongMethod`.
       guard [400, 404, 415].contains(Problem(error).status) else { throw error }
       throw match.wrongMethod ?? error
     }
@@ -103,8 +110,10 @@ final class Responder: Sendable {
     return try await withTaskExecutorPreference(route.executor(forBodyOf: body.count)) {
       let fields = try Fields(body: body, texts: target.query + match.parameter)
       let handler = try route.prepare(fields)
+      // Before the handler runs, so that a request with a misspelled name changes nothing.
       try fields.finish()
       var call = call
+      // The hash tells a repeated request from another one that uses the same key by mistake.
       call.once = head[header: "idempotency-key"].map {
         (
           Array($0.utf8),
@@ -130,6 +139,8 @@ final class Responder: Sendable {
       return Reply(type: asset.type, Array(asset.text.utf8))
     }
     guard target.isOfConsole else { return nil }
+    // A page should soon fall back to this member's own view if the leader is silent. Only a
+    // forecast or a plan may need long, because it works through the shards.
     let view = await source.view(
       target.text, within: .seconds(target["forecast"] ?? target["plan"] == nil ? 3 : 60),
       for: client)

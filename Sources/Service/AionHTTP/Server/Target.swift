@@ -39,6 +39,7 @@ struct Target {
       bytes.append(coded)
       rest = rest.dropFirst(2)
     }
+    // Repairing the text would silently name another key.
     guard let decoded = String(validating: bytes, as: UTF8.self) else {
       throw Problem.invalid(#"the address is not UTF-8; write a byte of a key as \xNN"#)
     }

@@ -31,6 +31,7 @@ final class WaitingRoom: Sendable {
     let key = ObjectIdentifier(call.interruption)
     calls.withLock { $0[key] = call }
     defer { calls.withLock { $0[key] = nil } }
+    // After the call is listed: a reload either finds it there, or has happened before this check.
     try call.reviewCredential()
     let news = try await withThrowingTaskGroup(of: News?.self) { group in
       group.addTask { try await wait() }

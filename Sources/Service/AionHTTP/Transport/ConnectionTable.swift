@@ -20,7 +20,8 @@ final class ConnectionTable {
   static let reviewInterval = TimeAmount.milliseconds(250)
   /// After this time without progress, a client counts as stalled in a request or an answer.
   private static let stall = TimeAmount.seconds(2)
-  /// The bytes of all answers whose clients are stalled.
+  /// The bytes of all answers whose clients are stalled. An answer stays in memory until it is
+  /// read, so clients that never read could otherwise exhaust the member's memory.
   private static let unreadLimit = 64 << 20
 
   init(limit: Int, tasks: RequestTasks, meters: WebMeters) {
@@ -49,6 +50,7 @@ final class ConnectionTable {
     for connection in connections.values {
       let isStalled = now - connection.lastProgress >= Self.stall
       switch connection.phase {
+      // Here the server is taking the time, so the client's limits do not run.
       case .working, .closed: continue
       case .lingering where isStalled: connection.abort()
       case .sending(let length) where isStalled:
@@ -56,6 +58,7 @@ final class ConnectionTable {
         if unread > Self.unreadLimit { evict(connection) }
       case .idle, .receiving, .sending, .lingering: break
       }
+      // From the start of the phase, so that a client cannot keep its place by trickling bytes.
       if now - connection.phaseStart >= TimeAmount(APILimits.silence) { connection.timeOut() }
     }
     makeRoom(at: now)
@@ -70,6 +73,8 @@ final class ConnectionTable {
 
   func abortAll() { for connection in connections.values { connection.abort() } }
 
+  /// Refusing new connections instead would let idle clients lock out the hosts, which would then
+  /// lose their leases.
   private func makeRoom(at now: NIODeadline) {
     while connections.count > limit {
       let idle = connections.values.lazy.filter { Self.isIdle($0, at: now) }

@@ -104,6 +104,7 @@ extension WebConnection {
     let part = unwrapInboundIn(data)
     if case .head(let head) = part { arriving = head }
     if case .end = part, let head = arriving.take() {
+      // Now, and not when the request is answered: the parser goes on with the next bytes at once.
       if head.isLast { decoder.discardRest() }
       if head.offersUpgrade { decoder.declineUpgrade() }
     }
@@ -112,6 +113,7 @@ extension WebConnection {
   }
 
   func read(context: ChannelHandlerContext) {
+    // Not reading makes TCP hold back a client that pipelines, so the queue stays bounded.
     isReadPending = !queue.isEmpty
     if !isReadPending { context.read() }
   }
@@ -142,6 +144,7 @@ extension WebConnection {
   }
 
   private func advance() {
+    // An answer that is written at once calls this again, and must not recurse for each request.
     guard !isAdvancing else { return }
     isAdvancing = true
     while takesInput, let input = queue.popFirst() { handle(input) }
@@ -158,6 +161,7 @@ extension WebConnection {
     case (.receiving(.accepted), .success(.body(let part))):
       lastProgress = .now()
       body += part.readableBytesView
+      // A chunked body has not stated its length in the head.
       if body.count > APILimits.body { send(Problem.bodyTooLong.reply, isEarly: true) }
     case (.receiving(.accepted(let work)), .success(.end)): start(work)
     case (.receiving(.refused(let reply)), .success(.end)): send(reply)
@@ -170,11 +174,14 @@ extension WebConnection {
     let reception = admit(head)
     let isTooLong = head[header: "content-length"].map { Int($0) ?? .max } ?? 0 > APILimits.body
     let awaitsConsent = head[header: "expect"]?.lowercased() == "100-continue"
+    // Any other refusal waits for the end of the body, so that the connection can be used again.
+    // Here the body is too long to wait for, or will not come.
     if case .refused(let reply) = reception, isTooLong || awaitsConsent {
       return send(reply, isEarly: true)
     }
     guard !isTooLong else { return send(Problem.bodyTooLong.reply, isEarly: true) }
     phase = .receiving(reception)
+    // An HTTP/1.0 client would take the interim answer for the final one.
     guard awaitsConsent, head.version == .http1_1 else { return }
     let consent = HTTPResponseHead(version: .http1_1, status: .continue)
     context?.writeAndFlush(wrapOutboundOut(.head(consent)), promise: nil)
@@ -207,6 +214,7 @@ extension WebConnection {
   private func send(_ reply: Reply, isEarly: Bool = false) {
     guard let context else { return }
     let request = request.take()
+    // After an early answer, the rest of the body could be mistaken for the next request.
     let isLast = isEarly || isStopping || request?.isLast != false
     var head = HTTPResponseHead(
       version: .http1_1, status: .init(statusCode: reply.status), headers: reply.headers)
@@ -237,6 +245,7 @@ extension WebConnection {
       guard case .success = outcome, let loop = self.context?.eventLoop else { return abort() }
       lastProgress = .now()
       guard !rest.isEmpty else { return done() }
+      // By way of the loop, so that other connections get their turn between two chunks.
       loop.assumeIsolated().execute { self.write(rest, then: done) }
     }
   }

@@ -6,6 +6,7 @@ package final class WebMeters: Sendable {
   /// Connections that were closed to make room for others.
   package let evictions = Meter()
   private let openCount = Atomic(0)
+  /// These two begin at zero, because a rate misses the first increase of a series that is new.
   private let answerCounts = Mutex<[Int: UInt64]>([200: 0, 401: 0])
 
   package var connections: Int { openCount.load(ordering: .relaxed) }

@@ -36,6 +36,7 @@ package final class WebServer: Sendable {
         .serverChannelOption(.backlog, value: 1_024)
         .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
         .childChannelOption(.tcpOption(.tcp_nodelay), value: 1)
+        // A client may close its sending side after the request, and still expect the answer.
         .childChannelOption(.allowRemoteHalfClosure, value: true)
         .childChannelInitializer { channel in
           loop.makeCompletedFuture { try Self.prepare(channel, for: service, in: table.value) }
@@ -72,6 +73,7 @@ package final class WebServer: Sendable {
     loop.execute { [table] in table.value.stop(opening: drained) }
     _ = await FirstOf.wait(atMost: .seconds(2)) { await drained.wait() }
     try? await loop.submit { [table] in table.value.abortAll() }.get()
+    // Before the loop ends, because the tasks of requests run on it.
     await tasks.close()
     try? await group.shutdownGracefully()
   }
