@@ -170,9 +170,9 @@ struct HealthTests {
       try cluster.pass(.seconds(3))
     }
     #expect(cluster.condition.cause == .unstableNode)
-    let unstable = cluster.watch.elector.unstableNodes(at: cluster.now)
     let new = CreateTableRequest(name: "u", database: 1).placements(
-      ofShards: 8, in: cluster.state, by: cluster.rules.policy, avoiding: unstable)
+      ofShards: 8, in: cluster.state, by: cluster.rules.policy,
+      observed: cluster.watch.observationsForNewTables(in: cluster.state))
     #expect(Set(new.joined().map(\.node)) == ["a", "c", "d"])
     cluster.hosts["a"] = nil
     try cluster.pass(.seconds(60))

@@ -92,6 +92,17 @@ struct SpaceReportTests {
     #expect(cluster.health.space?.shardsWithoutNode == 3)
   }
 
+  @Test("A node that has begun to shed goes on below the shed mark, and stops at the fill mark")
+  func sheddingGoesOn() throws {
+    let cluster = try HostedCluster()
+    var shedding: [Bool] = []
+    for percent in [90, 91, 86, 85, 90] {
+      try cluster.fill(["a": percent])
+      shedding.append(cluster.watch.space(in: cluster.state).sheddingNodes == ["a"])
+    }
+    #expect(shedding == [false, true, true, false, false])
+  }
+
   @Test("A full node sheds a shard that has no other replica, and loses its copy only afterwards")
   func onlyCopy() async throws {
     let cluster = try HostedCluster {

@@ -11,6 +11,7 @@ private struct SizedCluster {
   /// In GiB.
   var capacities: [NodeID: Int] = [:]
   var foreign: [NodeID: Int] = [:]
+  var shedding: Set<NodeID> = []
 
   /// - Parameter foreign: The GiB of other files on each node.
   init(_ foreign: KeyValuePairs<NodeID, Int>) {
@@ -54,6 +55,7 @@ private struct SizedCluster {
     var observed = ClusterObservations()
     let disks = Dictionary(uniqueKeysWithValues: nodes.map { ($0.id, disk(of: $0.id)) })
     observed.space = ClusterSpace(of: shards, disks: disks, sizes: sizes)
+    observed.space.sheddingNodes = shedding
     return observed
   }
 
@@ -151,6 +153,9 @@ struct SpaceTests {
     // As loaded as a, so that nothing moves for even load.
     cluster.add(10, of: 20, on: ["d"], table: 2)
     #expect(try cluster.balance().isEmpty)
+    var begun = cluster
+    begun.shedding = ["a"]
+    #expect(try begun.balance().count == 3)
     cluster.foreign["a"] = 701
     let copies = try cluster.balance()
     #expect(copies.count == 3 && copies[0].description.hasSuffix("a is 91 % full"))

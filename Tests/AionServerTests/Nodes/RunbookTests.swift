@@ -31,7 +31,8 @@ private struct Runbook {
 
   /// Repeats the next command, as an operator would, until it shows what the step promises.
   mutating func next(ending status: Int32 = 0, until isRight: (String) -> Bool) async throws {
-    let command = try #require(commands.popFirst()).replacing("shop.orders", with: "store.rows")
+    let command = try #require(commands.first).replacing("shop.orders", with: "store.rows")
+    commands.removeFirst()
     let words = command.split(separator: " ").map(String.init) + rig.clientOptions
     try await keepLooking(for: "the outcome of aionctl \(command)") { () -> Bool in
       let ended = try await Ended("aionctl", words + ["--timeout", "120"])
@@ -129,7 +130,7 @@ struct RunbookTests {
         try await Ended("aionctl", ["snapshot", "save", backup] + rig.clientOptions).status == 0)
       let newer = try await store.catalog.createTable("newer", in: store.table.database, shards: 1)
       let client = try await StoreClient(of: newer, routedBy: ShardRouter(store.catalog))
-      _ = try await client.perform(.put("k", "w"), mayRepeat: true, within: .seconds(120))
+      _ = try await client.perform(.put("k", "w"), within: .seconds(120), mayRepeat: true)
       try rig.restore(from: backup)
       try await book.next(showing: "the restore is not confirmed")
       try await book.next {

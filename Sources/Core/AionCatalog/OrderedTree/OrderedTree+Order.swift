@@ -135,7 +135,7 @@ extension OrderedTree {
 
   /// Finds each leaf by its rank, and so need not hold the path to it.
   @usableFromInline
-  package struct Iterator: IteratorProtocol {
+  package struct Iterator: IteratorProtocol, Sendable {
     @usableFromInline let tree: OrderedTree
     @usableFromInline var rest: Range<Int>
     @usableFromInline var entries: [Entry] = []

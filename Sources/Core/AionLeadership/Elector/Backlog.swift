@@ -1,4 +1,4 @@
-import AionCatalog
+package import AionCatalog
 import AionModel
 
 /// The shards that the elector still has to look at, because they may not be at rest any more. When

@@ -8,8 +8,7 @@ extension ReplicaBalancer {
   mutating func shed() {
     let marks = pass.space.marks
     let full = (0..<pass.nodes.count).compactMap { node -> (percent: Int, node: Int)? in
-      guard let percent = pass.space.percentUsed(on: node), percent > marks.shed else { return nil }
-      return (percent, node)
+      pass.space.isShedding(node) ? (pass.space.percentUsed(on: node) ?? 0, node) : nil
     }
     guard !full.isEmpty, !pass.nodes.observed.awaitsSizes else { return }
     let shardsOf = shardsByNode()

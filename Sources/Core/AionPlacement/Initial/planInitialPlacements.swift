@@ -128,7 +128,7 @@ public enum PlacementRefusal: Error, Hashable, Sendable, CustomStringConvertible
     switch self {
     case .noCandidates(let registered, let live, let satisfying):
       "no node can take a replica: \(registered) registered, \(live) of them live, "
-        + "\(satisfying) of those with the required attributes, all of those draining; "
+        + "\(satisfying) of those with the required attributes, all of those draining or full; "
         + "register nodes, bring them back or relax the policy"
     }
   }

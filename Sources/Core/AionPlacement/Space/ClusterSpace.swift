@@ -15,6 +15,9 @@ public struct ClusterSpace: Sendable {
   /// begins at a difference of 5 % of the mean load, and then goes on to 2 %, so that small changes
   /// of the sizes do not start it again.
   public var isBalancing = false
+  /// The nodes that were above the shed mark, and have not yet come down to the fill mark. They go
+  /// on shedding. A node that is above the shed mark now need not be listed.
+  public var sheddingNodes: Set<NodeID> = []
 
   private(set) var sizes = OrderedTree<ShardKey, ByteCount>()
   var holdings: [NodeID: Holding] = [:]
@@ -114,7 +117,7 @@ public struct ClusterSpace: Sendable {
 extension ClusterSpace: Hashable {
   public static func == (left: Self, right: Self) -> Bool {
     left.disks == right.disks && left.marks == right.marks && left.holdings == right.holdings
-      && left.isBalancing == right.isBalancing
+      && left.isBalancing == right.isBalancing && left.sheddingNodes == right.sheddingNodes
       && left.sizes.elements.elementsEqual(right.sizes.elements) { $0 == $1 }
   }
 

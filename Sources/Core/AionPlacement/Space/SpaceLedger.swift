@@ -1,6 +1,6 @@
-import AionCatalog
+package import AionCatalog
 import AionLeadership
-import AionModel
+package import AionModel
 
 /// What the hosts have told one leader of the control plane about disks and sizes. None of it is in
 /// the log. Times are those of `ClusterWatch.time`.
@@ -30,11 +30,11 @@ struct SpaceLedger: Sendable {
       count(key, by: 1)
     }
     if request.hasSentAllSizes { complete[node] = process }
-    let before = known.disks[node]
-    guard before != request.space else { return false }
+    guard known.disks[node] != request.space else { return false }
     known.disks[node] = request.space
-    let mark = known.marks.shed
-    return before?.percentUsed ?? 0 <= mark && request.space?.percentUsed ?? 0 > mark
+    let percent = request.space?.percentUsed ?? 0
+    if percent <= known.marks.fill { known.sheddingNodes.remove(node) }
+    return percent > known.marks.shed && known.sheddingNodes.insert(node).inserted
   }
 
   func wantsSizes(of node: NodeID, in state: ClusterSnapshot) -> Bool {
@@ -63,6 +63,7 @@ struct SpaceLedger: Sendable {
   mutating func forgetNodes(except isKnown: (NodeID) -> Bool) {
     for node in known.disks.keys.filter({ !isKnown($0) }) {
       known.disks[node] = nil
+      known.sheddingNodes.remove(node)
       complete[node] = nil
     }
   }

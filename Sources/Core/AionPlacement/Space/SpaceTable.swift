@@ -16,6 +16,7 @@ struct SpaceTable {
     let capacity: Double
     /// An emptied disk is about to get its replicas back, so it counts with their sizes.
     let used: Double
+    let isShedding: Bool
     var holding: Holding
   }
 
@@ -45,6 +46,7 @@ struct SpaceTable {
       return Entry(
         disk: disk, capacity: disk.map { Double($0.capacity.bytes) } ?? mean,
         used: Double(max(disk?.used.bytes ?? 0, holding.bytes &- holding.incoming)),
+        isShedding: disk?.percentUsed ?? 0 > marks.shed || space.sheddingNodes.contains(id),
         holding: holding)
     }
     for node in entries.indices where nodes.isCandidate(node) {
@@ -93,6 +95,8 @@ extension SpaceTable {
     return Double(disk.used.bytes &- entries[node].holding.outgoing) * 100
       > entries[node].capacity * Double(mark)
   }
+
+  func isShedding(_ node: Int) -> Bool { !isEmpty && entries[node].isShedding }
 
   /// As its node has reported it.
   func percentUsed(on node: Int) -> Int? { isEmpty ? nil : entries[node].disk?.percentUsed }

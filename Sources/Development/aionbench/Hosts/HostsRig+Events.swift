@@ -2,6 +2,7 @@ import AionCatalog
 import AionLeadership
 import AionModel
 import AionPlacement
+import AionRPC
 import ArgumentParser
 
 extension HostsRig {

@@ -19,7 +19,10 @@ extension ReplicaService {
       let full = watch.nodesAboveRepairMark
       var applied: Applied
       do throws(ClusterError) { applied = try await leading.plane.propose(placed) } catch {
-        guard case Refusals.tableNotPlaced = error, !full.isEmpty else { throw error }
+        guard case Refusals.tableNotPlaced = error, !full.isEmpty,
+          try batch.placingNewTables(in: before, by: switchboard.replication.sharding)
+            .placesEveryTable
+        else { throw error }
         throw .other(
           sqlState: error.sqlState,
           message: "no node has room for a new table: the disks of \(Array(full.prefix(8)).names) "
@@ -81,5 +84,13 @@ extension ReplicaService {
 extension CommandBatch {
   var hasUntimedDrops: Bool {
     commands.contains { if case .dropKeeping(_, nil) = $0 { true } else { false } }
+  }
+}
+
+extension CommandBatch {
+  fileprivate var placesEveryTable: Bool {
+    commands.allSatisfy {
+      if case .createTable(_, let placements) = $0 { !placements.isEmpty } else { true }
+    }
   }
 }
