@@ -101,6 +101,7 @@ struct APITests {
     ("POST /v1/shards/1/9/shard-0/split", "{}", "not known to split"),
     ("POST /v1/shards/1/9/shard-0/rebuild", "{'node':'h','force':true}", ""),
     ("POST /v1/shards/1/9/shard-0/recover", "{}", ""),
+    ("GET /v1/space", nil, "'tables':[]"),
     ("GET /v1/orphans", nil, "'total':0"), ("DELETE /v1/orphans/1/9", nil, "'items':[]"),
     ("GET /v1/restore", nil, "'stage':'notRestored'"), ("POST /v1/restore", "{}", "no restore"),
   ]

@@ -70,6 +70,21 @@ struct InputTests {
     }
   }
 
+  @Test("A shard whose engine elects is split at once")
+  func reportedSplit() async throws {
+    try await withWebGroup { servers, _ in
+      let web = try WebClient(servers[0])
+      try await web.ok("POST /v1/default-database", "{'owner':'anna'}")
+      try await web.ok(
+        "POST /v1/nodes/a/host",
+        "{'rpcEndpoint':'h:1','agent':'1','disk':'1','sequence':'1','leadership':'reported',"
+          + "'timeToLiveMilliseconds':900000}")
+      try await web.ok("POST /v1/tables", "{'database':'1','name':'t','id':'9','shardCount':1}")
+      try await web.ok("POST /v1/shards/1/9/shard-0/split", "{}")
+      #expect(try await servers[0].client.snapshot().shards().count == 2)
+    }
+  }
+
   @Test("Writes of different roles at all members succeed together, and keep the passwords")
   func roles() async throws {
     try await withWebGroup(of: 3) { servers, _ in

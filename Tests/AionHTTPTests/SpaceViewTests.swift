@@ -18,7 +18,8 @@ struct SpaceViewTests {
         try await web.ok(
           "POST /v1/nodes/\(node)/host",
           "{'rpcEndpoint':'h:1','agent':'1','disk':'1','sequence':'1','sizes':[\(sizes)],"
-            + "'timeToLiveMilliseconds':900000,'space':{'capacity':'102400','free':'\(free << 10)'}}"
+            + "'timeToLiveMilliseconds':900000,"
+            + "'space':{'capacity':'102400','free':'\(free << 10)'}}"
         )
       }
       let plane = servers[0].client

@@ -77,21 +77,22 @@ struct RepositoryTests {
         return file.code.filter { $0.contains("func ") }
           .compactMap { $0.firstMatch(of: /func `?(\w+)/).map { "\(name)/\($0.1)" } }
       }
-      let transcripts = repository.files(under: "fixtures/raft").compactMap {
-        $0.split(separator: "/").last.map { String($0.dropLast(".txt".count)) }
-      }
+      let transcripts = ["raft", "leadership"].flatMap { repository.files(under: "fixtures/" + $0) }
+        .compactMap {
+          $0.split(separator: "/").last.map { String($0.dropLast(".txt".count)) }
+        }
       return Set(functions + transcripts)
     }
   }
 
-  @Test("The way of one write names files and functions that are there")
+  @Test("The ways of a write and of a failover name files and functions that are there")
   func namedCode() throws {
     let page = "Docs/Internals/Architecture.md"
     let files = Dictionary(
       try Repository.swiftFiles.get().map { ($0.path, $0.code) }, uniquingKeysWith: { $1 })
     let rule = NamedCodeRule { files[$0] }
     let text = try repository.text(of: page)
-    #expect(rule.rows(inPage: text).count >= 12)
+    #expect(rule.rows(inPage: text).count >= 20)
     report(rule.findings(inPage: page, text: text))
   }
 

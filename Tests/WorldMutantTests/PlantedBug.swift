@@ -13,9 +13,6 @@ struct PlantedBug: CustomTestStringConvertible, Sendable {
     self.seeds = seeds
   }
 
-  /// Its row in Docs/Internals/Simulation.md, without the description.
-  var row: String { "| `\(mutant.rawValue)` | \(family.rawValue) | \(seeds) |" }
-
   var testDescription: String { "\(mutant.rawValue), in \(family.rawValue) worlds" }
 }
 

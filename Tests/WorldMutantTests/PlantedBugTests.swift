@@ -1,5 +1,3 @@
-import Foundation
-import TestSupport
 import Testing
 import WorldMutants
 
@@ -11,13 +9,6 @@ struct PlantedBugTests {
       Mutant.stale.isEmpty, "the source has changed; correct Tests/WorldMutants/Mutants.txt")
     #expect(Set(PlantedBug.all.map(\.mutant)) == Set(Mutant.allCases))
     #expect(PlantedBug.all.count >= 15)
-  }
-
-  @Test("Docs/Internals/Simulation.md has the same family and number of seeds for each")
-  func page() throws {
-    let page = try Checkout.text(of: "Docs/Internals/Simulation.md")
-    for bug in PlantedBug.all { #expect(page.contains(bug.row + "\n"), "\(bug.row)") }
-    #expect(page.matches(of: /\| `\w+` \| \w+ \| \d+ \|/).count == PlantedBug.all.count)
   }
 
   @Test("The simulation finds it within its number of seeds", arguments: PlantedBug.all)

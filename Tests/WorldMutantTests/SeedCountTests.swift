@@ -2,8 +2,7 @@ import Foundation
 import Testing
 import WorldMutants
 
-/// Counts the seeds for `PlantedBug.all`, and prints each number as the table in
-/// Docs/Internals/Simulation.md has it:
+/// Counts the seeds for `PlantedBug.all`, and prints each number as that list has it:
 ///
 ///     AION_MUTANTS=triesOneAddressOnly,joinsOnlyOnce AION_SEEDS=300 \
 ///       tools/test only WorldMutantTests --filter SeedCountTests
@@ -23,7 +22,7 @@ struct SeedCountTests {
       missed = bug.family.violation(seed: seed, mutant: bug.mutant) == nil ? missed + 1 : 0
       longest = max(longest, missed)
     }
-    print(PlantedBug(bug.mutant, bug.family, seeds: max(3, longest * 3 / 2)).row)
+    print("PlantedBug(.\(bug.mutant), .\(bug.family), seeds: \(max(3, longest * 3 / 2))),")
     #expect(longest < seeds, "no seed finds \(bug.mutant)")
   }
 }

@@ -158,6 +158,17 @@ package final class StoreCluster {
 
   package func processID(of node: NodeID) -> Int32? { processes[node]?.process.processIdentifier }
 
+  func runningProcesses() throws -> [(name: String, process: Int32, directory: String)] {
+    let members = try (rig?.numbers ?? []).compactMap { number -> (String, Int32, String)? in
+      guard let rig, let process = try rig.processIdentifier(of: number) else { return nil }
+      return ("member \(number)", process, try rig.directory(of: number))
+    }
+    return members
+      + names.compactMap { node in
+        processID(of: node).map { ("node \(node)", $0, "\(launcher.folder)/store-\(node)") }
+      }
+  }
+
   func stop(_ node: NodeID) async throws {
     try await retry { try await plane.reserveStop(of: [node]) }
     try processes[node]?.input.close()

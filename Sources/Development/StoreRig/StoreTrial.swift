@@ -182,7 +182,9 @@ package struct StoreTrial {
   }
 
   /// Kills, pauses, cuts off or sickens a node, or a member of `rig`, and ends that again.
-  package func injectOne(alsoInto rig: ClusterRig?, using random: inout SplitMix64) async throws {
+  package func injectOne(
+    alsoInto rig: ClusterRig?, killingOnlyTheFirst: Bool = false, using random: inout SplitMix64
+  ) async throws {
     let node = store.names[Int(random.next() % UInt64(store.names.count))]
     let member = rig?.numbers[Int(random.next() % 3)] ?? 0
     let share = [5, 5, 20, 150][Int(random.next() % 4)]
@@ -191,6 +193,7 @@ package struct StoreTrial {
     }
     switch random.next() % (rig == nil ? 6 : 8) {
     case 0, 1:
+      let node = killingOnlyTheFirst ? store.names[0] : node
       try await store.kill(node)
       try await last()
       try store.start(node)
@@ -206,7 +209,7 @@ package struct StoreTrial {
       store.tell(node, "cut")
       try await last()
       store.tell(node, "join")
-    case 6: try rig?.restart(member)
+    case 6: try rig?.restart(killingOnlyTheFirst ? 1 : member)
     default:
       try rig?.pause(member)
       try await last()

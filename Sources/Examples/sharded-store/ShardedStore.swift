@@ -50,6 +50,8 @@ struct RunCommand: AsyncParsableCommand {
   @Flag(help: "Move, split, kill, wipe, restart and drain under load, and count the writes.")
   var demo = false
   @Option(help: "Inject this many kills, pauses and partitions under load.") var faults: Int?
+  @Option(help: "Inject faults for this many minutes, and fail if memory or files keep growing.")
+  var soak: Int?
   @Option(help: "The seed that chooses the faults.") var seed: UInt64 = 1
 
   func validate() throws {
@@ -63,6 +65,9 @@ struct RunCommand: AsyncParsableCommand {
     guard !demo || faults == nil, faults ?? 1 > 0 else {
       throw ValidationError("give --demo, or --faults with a number above 0")
     }
+    guard soak == nil || !demo && faults == nil, (1...100_000).contains(soak ?? 1) else {
+      throw ValidationError("--soak is 1 to 100,000 minutes, without --demo and --faults")
+    }
   }
 
   func run() async throws {
@@ -71,12 +76,14 @@ struct RunCommand: AsyncParsableCommand {
     }
     let process = ProcessInfo.processInfo.processIdentifier
     let folder = "\(FileManager.default.temporaryDirectory.path)/aion-sharded-store-\(process)"
+    let settings = StoreCluster.settings.merging(Self.marks) { $1 }
+      .merging(soak == nil ? [:] : StoreTrial.soakSettings) { $1 }
     let rig =
       try embedded
       ? nil
       : ClusterRig(
         program: aiond, folder: folder, founders: 3,
-        settings: StoreCluster.settings.merging(Self.marks) { $1 }, hasAPI: true)
+        settings: settings, hasAPI: true)
     let hasFailed = Atomic(false)
     RigInterruption.onExit {
       rig?.close(keepingFiles: true)
@@ -96,12 +103,15 @@ struct RunCommand: AsyncParsableCommand {
       shards: shards, timeToLive: ttl)
     defer { store.close() }
     StandardOutput.print(store.introduction)
-    guard demo || faults != nil else { return await StoreConsole(store: store).run() }
+    guard demo || faults != nil || soak != nil else {
+      return await StoreConsole(store: store).run()
+    }
     let trial = StoreTrial(store: store)
     do {
       let outcome = try await trial.underLoad {
         if demo { try await trial.demonstrate() }
         if let faults { try await trial.inject(faults, seed: seed) }
+        if let soak { try await trial.soak(for: .seconds(soak * 60), seed: seed) }
       }
       StandardOutput.print("\(outcome)")
     } catch {

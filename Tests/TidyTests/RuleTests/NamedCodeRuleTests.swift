@@ -13,12 +13,12 @@ struct NamedCodeRuleTests {
 
   @Test("Names that the file declares are right")
   func right() {
-    #expect(advice("| 1 | `Core/AionRaft/A.swift` | `A`, `step` | Steps. |").isEmpty)
+    #expect(advice("1. Steps (once). (`A`, `step` in `Core/AionRaft/A.swift`)").isEmpty)
   }
 
   @Test("A name that is not declared there is told, with its line")
   func wrongName() {
-    let row = "| 1 | `Core/AionRaft/A.swift` | `stop`, `step` | Steps. |"
+    let row = "1. Steps. (`stop`, `step` in `Core/AionRaft/A.swift`)"
     #expect(advice(row) == ["Sources/Core/AionRaft/A.swift declares no `stop`; correct the row."])
     #expect(rule.findings(inPage: "Docs/Page.md", text: "\n\(row)").map(\.line) == [2])
   }
@@ -26,16 +26,16 @@ struct NamedCodeRuleTests {
   @Test("A file that is not there is told, and a row without a name")
   func wrongFile() {
     #expect(
-      advice("| 2 | `Core/AionRaft/B.swift` | `A` | Is. |")
+      advice("2. Is. (`A` in `Core/AionRaft/B.swift`)")
         == ["Sources/Core/AionRaft/B.swift is not there; correct the row."])
     #expect(
-      advice("| 2 | `Core/AionRaft/A.swift` | | Is. |")
+      advice("2. Is. (in `Core/AionRaft/A.swift`)")
         == ["the row names nothing in Sources/Core/AionRaft/A.swift; name it."])
   }
 
-  @Test("Other tables are left alone")
-  func otherTables() {
-    #expect(advice("| | file | function | what it does |").isEmpty)
-    #expect(advice("| `Sources/A.swift` | `nothing` |").isEmpty)
+  @Test("Other lines are left alone")
+  func otherLines() {
+    #expect(advice("1. Calls `nothing`.").isEmpty)
+    #expect(advice("See (`nothing` in `A.swift`)").isEmpty)
   }
 }

@@ -2,8 +2,8 @@ import Foundation
 
 /// A page that walks through the code names only files and declarations that are there.
 ///
-/// A row of such a page has a number, a file in `Sources`, the names that it declares, and what
-/// they do.
+/// A row of such a page is an item of a numbered list. It ends with some names and the file in
+/// `Sources` that declares them, in parentheses.
 struct NamedCodeRule {
   /// The code of a Swift file, by its path relative to the repository; `nil` where there is none.
   let code: (String) -> [String]?
@@ -16,14 +16,12 @@ struct NamedCodeRule {
 
   func rows(inPage page: String) -> [Row] {
     page.linesKeepingEmpty.enumerated().compactMap { line, text in
-      let cells = text.split(separator: "|", omittingEmptySubsequences: false).dropFirst()
-        .dropLast().map { $0.trimmingCharacters(in: .whitespaces) }
-      guard cells.count == 4, Int(cells[0]) != nil, let file = cells[1].wholeMatch(of: path) else {
-        return nil
-      }
+      guard text.first?.isNumber == true, text.hasSuffix(".swift`)"),
+        let place = text.firstMatch(of: place)
+      else { return nil }
       return Row(
-        line: line, file: "Sources/" + file.1,
-        names: cells[2].matches(of: name).map { String($0.1) })
+        line: line, file: "Sources/" + place.2,
+        names: place.1.matches(of: name).map { String($0.1) })
     }
   }
 
@@ -42,7 +40,7 @@ struct NamedCodeRule {
     }
   }
 
-  private let path = /`([^`]+\.swift)`/
+  private let place = /\(([^()]*)in `([^`]+\.swift)`\)$/
   private let name = /`(\w+)`/
   private let declaration =
     /\b(?:func|struct|class|enum|protocol|actor|typealias|case|let|var)\s+(\w+)/

@@ -1,8 +1,8 @@
 import AionCatalog
 import AionModel
 
-/// The answer to a host, before its assignments are looked up. The caller does that in a copy of the
-/// catalog, so that no other host waits for it.
+/// The answer to a host, before its assignments are looked up. The caller does that in a copy of
+/// the catalog, so that no other host waits for it.
 package struct AnswerDraft: Sendable {
   enum Shards: Sendable {
     case all(ShardSet)

@@ -9,8 +9,8 @@ package struct ElectorRules: Hashable, Sendable {
   package var replaceFailedAfter = Duration.seconds(30)
   /// Whether a failed copy is rebuilt in place if no other node can take it.
   package var rebuildsFailedCopies = false
-  /// The most shards that one call looks at, and so the most steps in one log entry. Heartbeats wait
-  /// for such a call.
+  /// The most shards that one call looks at, and so the most steps in one log entry. Heartbeats
+  /// wait for such a call.
   package var workLimit = 1_024
 
   package init() {}

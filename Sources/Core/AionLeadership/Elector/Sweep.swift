@@ -1,7 +1,8 @@
 import AionCatalog
 import AionModel
 
-/// The round through all tracked shards, by which the time limits of those without news take effect.
+/// The round through all tracked shards, by which the time limits of those without news take
+/// effect.
 struct Sweep: Sendable {
   typealias Instant = Elector.Instant
 

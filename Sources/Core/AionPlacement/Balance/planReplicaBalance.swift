@@ -3,8 +3,8 @@ public import AionModel
 /// Plans moves of followers and learners: first to spread the voters of a shard further apart, then
 /// from nodes with many replicas to nodes with few.
 ///
-/// With `observed.space`, nodes above the shed mark give replicas away first, leaders too. If shards
-/// have sizes, a node's load is their sum divided by its capacity.
+/// With `observed.space`, nodes above the shed mark give replicas away first, leaders too. If
+/// shards have sizes, a node's load is their sum divided by its capacity.
 ///
 /// Otherwise it moves no leaders. It moves no replicas of shards that need a repair or have fewer
 /// than three voters.

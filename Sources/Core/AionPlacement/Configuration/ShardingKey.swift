@@ -40,8 +40,8 @@ public enum NewTableKey: String, Hashable, Sendable, CaseIterable {
   public var environmentName: String { ShardingKey.environmentPrefix + rawValue.uppercased() }
 }
 
-/// The keys of sharding's configuration for the times and marks of maintenance. They have the same prefixes
-/// as those of `ShardingKey`.
+/// The keys of sharding's configuration for the times and marks of maintenance. They have the same
+/// prefixes as those of `ShardingKey`.
 package enum MaintenanceKey: String, Hashable, Sendable, CaseIterable {
   case replaceAfter = "replace_after"
   case settlingTime = "settling_time"

@@ -9,9 +9,9 @@ struct SpaceBenchmark: ParsableCommand {
     commandName: "space",
     abstract: "How even balancing makes disks of 1 : 2 : 4, and how many bytes it moves for that.",
     discussion: """
-      Shards of 10 MiB to 10 GiB are placed by their number, in three zones that have disks of each \
-      size. Passes then run until nothing moves; a copy takes one pass. Then each size changes by up \
-      to 10 %, ten times. The figures do not depend on the machine.
+      Shards of 10 MiB to 10 GiB are placed by their number, in three zones that have disks of \
+      each size. Passes then run until nothing moves; a copy takes one pass. Then each size \
+      changes by up to 10 %, ten times. The figures do not depend on the machine.
       """)
 
   @Option(help: "The number of nodes; a multiple of 9.") var nodes = 18

@@ -11,7 +11,7 @@ struct StoreBenchmark: AsyncParsableCommand {
     abstract: "What the clients of the sharded store notice of hand-overs, restarts and failures.",
     discussion: """
       Three aiond and the nodes of tools/sharded-store on loopback, under the load of eight \
-      clients. Then three etcd move their leader as often. Needs etcd and etcdctl.
+      clients. Then three etcd move their leader as often, under the same load. Needs etcd and etcdctl.
       """)
 
   @Option(help: "The number of nodes.") var nodes = 12
@@ -77,9 +77,23 @@ struct StoreBenchmark: AsyncParsableCommand {
       }
       ended.signal()
     }
+    // As the clients of `StoreTrial.underLoad`.
+    for _ in 0..<8 {
+      Thread.detachNewThread {
+        let connections = members.map { HTTPConnection(port: $0.port) }
+        while let leader = shared.withLock(\.leader) {
+          let key = Data("row \(Int.random(in: 1...64))".utf8).base64EncodedString()
+          let (path, value) = Bool.random() ? ("put", #","value":"dg==""#) : ("range", "")
+          _ = connections[leader]?.ask(
+            HTTPConnection.request("POST", "/v3/kv/\(path)", body: #"{"key":"\#(key)"\#(value)}"#))
+          Thread.sleep(forTimeInterval: 0.005)
+        }
+        ended.signal()
+      }
+    }
     defer {
       shared.withLock { $0.leader = nil }
-      ended.wait()
+      for _ in 0...8 { ended.wait() }
     }
     return try (1...handOvers).map { move in
       let request = HTTPConnection.request(

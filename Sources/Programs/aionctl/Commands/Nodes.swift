@@ -30,8 +30,8 @@ struct Nodes: AsyncParsableCommand {
         HOST appears if a node runs one: inventory, or basic for a host that cannot tell a lost \
         copy from an empty one, as in release 0.3.0.
 
-        CAPACITY, FREE and PERCENT (used) appear if a host reports its disk. SIZE is that of the node's \
-        replicas, as far as their engines report sizes.
+        CAPACITY, FREE and PERCENT (used) appear if a host reports its disk. SIZE is that of the \
+        node's replicas, as far as their engines report sizes.
         """)
 
     @OptionGroup var connection: Connection

@@ -1,0 +1,101 @@
+import AionOutput
+import AionRPC
+import ClusterRig
+import Foundation
+
+/// What a process and its directory take.
+package struct Footprint: Equatable {
+  package var kibibytesResident: Int
+  package var descriptors: Int
+  package var threads: Int
+  package var kibibytesOnDisk: Int
+
+  package init(resident: Int = 0, descriptors: Int = 0, threads: Int = 0, onDisk: Int = 0) {
+    (kibibytesResident, kibibytesOnDisk) = (resident, onDisk)
+    (self.descriptors, self.threads) = (descriptors, threads)
+  }
+
+  /// The measures that are more than a fifth above the earlier ones. A few connections and threads
+  /// come and go with the faults.
+  package func growth(since earlier: Footprint) -> [String] {
+    let measures: [(name: String, value: KeyPath<Footprint, Int>, slack: Int)] = [
+      ("memory", \.kibibytesResident, 0), ("descriptors", \.descriptors, 8),
+      ("threads", \.threads, 4), ("directory", \.kibibytesOnDisk, 0),
+    ]
+    return measures.filter {
+      self[keyPath: $0.value] > earlier[keyPath: $0.value] * 6 / 5 + $0.slack
+    }
+    .map(\.name)
+  }
+
+  /// Keeps the highest value of each measure.
+  fileprivate mutating func measure(process: Int32, directory: String) {
+    let files = FileManager.default
+    func count(_ folder: String) -> Int {
+      (try? files.contentsOfDirectory(atPath: "/proc/\(process)/\(folder)").count) ?? 0
+    }
+    let status = try? String(contentsOfFile: "/proc/\(process)/status", encoding: .utf8)
+    let resident = status?.firstMatch(of: /VmRSS:\s*(\d+)/).flatMap { Int($0.1) }
+    let sizes = (files.subpaths(atPath: directory) ?? []).compactMap {
+      try? files.attributesOfItem(atPath: "\(directory)/\($0)")[.size] as? Int
+    }
+    kibibytesResident = max(kibibytesResident, resident ?? 0)
+    descriptors = max(descriptors, count("fd"))
+    threads = max(threads, count("task"))
+    kibibytesOnDisk = max(kibibytesOnDisk, sizes.reduce(0, +) >> 10)
+  }
+}
+
+extension StoreTrial {
+  /// With these settings a member writes a snapshot every few minutes of a soak.
+  package static let soakSettings = ["AIOND_SNAPSHOT_AFTER": "4MiB"]
+
+  /// Injects faults while tables and metadata come and go. Throws if a process or a directory is
+  /// larger in the last third of the time than in the second. The first third fills the caches.
+  ///
+  /// Only the first node and the first member are killed, because a restart would hide a leak.
+  package func soak(for time: Duration, seed: UInt64) async throws {
+    var random = SplitMix64(seed: seed)
+    var thirds: [[String: Footprint]] = []
+    let start = ContinuousClock.now
+    var faults = 0
+    for third in 1...3 {
+      var peaks: [String: Footprint] = [:]
+      repeat {
+        try await injectOne(alsoInto: store.rig, killingOnlyTheFirst: true, using: &random)
+        faults += 1
+        await changeTheCatalog(using: &random)
+        for (name, process, directory) in try store.runningProcesses() {
+          peaks[name, default: Footprint()].measure(process: process, directory: directory)
+        }
+      } while .now < start + time * third / 3
+      StandardOutput.print("the highest values in third \(third), after \(faults) faults:")
+      for (name, peak) in peaks.sorted(by: { $0.key < $1.key }) {
+        StandardOutput.print(
+          "  \(name): \(peak.kibibytesResident >> 10) MiB of memory, \(peak.descriptors) "
+            + "descriptors, \(peak.threads) threads, \(peak.kibibytesOnDisk >> 10) MiB on disk")
+      }
+      thirds.append(peaks)
+    }
+    let grown = thirds[2].flatMap { name, peak in
+      peak.growth(since: thirds[1][name] ?? peak).map { "\($0) of \(name)" }
+    }
+    guard grown.isEmpty else {
+      throw StoreFailure("still growing: \(grown.sorted().joined(separator: ", "))")
+    }
+  }
+
+  /// A fault may make any of these steps fail. The next round repeats them.
+  private func changeTheCatalog(using random: inout SplitMix64) async {
+    let plane = store.plane
+    if let table = store.catalog.snapshot().table(named: "passing", in: store.table.database) {
+      try? await plane.dropTable(table.key)
+    } else {
+      _ = try? await plane.createTable("passing", in: store.table.database, shards: 4)
+    }
+    for number in 1...50 {
+      let value = (0..<1_024).map { _ in UInt8(truncatingIfNeeded: random.next()) }
+      _ = try? await plane.putMetadata(Array("soak \(number)".utf8), value: value)
+    }
+  }
+}
