@@ -84,7 +84,9 @@ extension LeadershipWorld {
         let full = nodes.first(where: { watch.disk(of: $0)?.percentUsed ?? 0 > rules.marks.shed })
       else { continue }
       note("full node at rest", "\(full)")
-      for node in takers where !nodes.contains(node) {
+      // The learner of a shard without a leader never fills, and keeps its room reserved.
+      let learning = shards.flatMap(\.learners).map(\.node)
+      for node in takers where !nodes.contains(node) && !learning.contains(node) {
         let disk = watch.disk(of: node) ?? DiskSpace(capacity: 1, free: 0)
         let used = max(disk.used, watch.size(on: node) ?? .zero).bytes
         guard (used + known) * 100 < disk.capacity.bytes * rules.marks.fill else { continue }
