@@ -44,9 +44,10 @@ final class HostsRig {
 
   /// Ticks, chores and requests take turns, as they do under the lock of a server.
   func run(until isOver: () -> Bool) throws {
-    let end = now + .seconds(3_600)
+    var last = (entry: state.snapshot.applied, time: now)
     while !isOver() {
-      guard now < end else { throw BenchmarkFailure("the event has not ended after an hour") }
+      if last.entry != state.snapshot.applied { last = (state.snapshot.applied, now) }
+      guard now - last.time < .seconds(120) else { throw BenchmarkFailure(standstill) }
       if chores.isEmpty, stirred.isEmpty { now = max(now, wake) }
       for place in exchange(&stirred, with: []) {
         for request in hosts[place].takeRequests() { send(request, of: place) }
@@ -54,6 +55,13 @@ final class HostsRig {
       }
       try doChores()
     }
+  }
+
+  private var standstill: String {
+    let busy = state.snapshot.leadershipRecords.elements
+    let first = busy.first.flatMap { supervisor.watch.elector.findings(about: $0.key, at: now) }
+    return "nothing has happened for two minutes; \(busy.count) shards are busy"
+      + (first?.conditions.map { "; \($0.text)" }.joined() ?? "")
   }
 
   private func doChores() throws {
