@@ -56,6 +56,32 @@ struct ScaleTests {
     #expect(cluster.assigned["c"]?.count == 20)
   }
 
+  @Test("When all hosts report at once, each tick takes a few, and a heartbeat overtakes them")
+  func flood() throws {
+    let cluster = try crowded()
+    var last: [NodeID: HostRequest] = [:]
+    cluster.onRequest = { last[$0.node] = $0 }
+    try cluster.pass(.seconds(9))
+    var supervisor = Supervisor(.init(cluster.rules), seed: 1, from: cluster.now)
+    func answered(_ input: Supervisor.Input) -> [UInt64] {
+      supervisor.step(input, in: cluster.state, at: cluster.now).answers.map(\.id.rawValue)
+    }
+    func send(_ id: Supervisor.RequestID, from node: NodeID, reports: Int) throws -> [UInt64] {
+      var request = try #require(last[node])
+      let replica = try #require(cluster.assignment(on: "a")).replica
+      let report = ReplicaReport(shard: key, revision: .zero, placing: Placing(of: replica))
+      request.waits = reports == 0
+      request.reports = Array(repeating: report, count: reports)
+      return answered(.request(id, .host(request), (cluster.now, cluster.state)))
+    }
+    #expect(try send(1, from: "a", reports: 4) == [1])
+    #expect(try send(2, from: "b", reports: 4) + send(3, from: "c", reports: 4) == [])
+    #expect(try send(4, from: "d", reports: 4) == [])
+    #expect(try send(5, from: "c", reports: 0) == [5])
+    #expect(answered(.cancel(3)) + answered(.tick) == [2])
+    #expect(answered(.tick) == [4])
+  }
+
   @Test("A reader sees a lost disk although the leader has not looked at the shard yet")
   func reader() throws {
     let cluster = try crowded()

@@ -64,8 +64,9 @@ extension Elector {
     var settled: [ShardKey] = []
     var queued: [ShardKey] = []
     var toggled: [ShardKey] = []
+    let judging = ShardJudgement.Judging(self)
     for key in keys {
-      guard let judge = judge(of: key, at: now) else { continue }
+      guard let judge = judge(of: key, by: judging, at: now) else { continue }
       if judge.shard.record.guards.isWithheld { hasWithheldShards = true }
       if isReview, let node = judge.nodeToProbe { unasked.insert(node) }
       func step(_ action: ShardStep.Action) -> ShardStep {
@@ -102,10 +103,13 @@ extension Elector {
     return steps
   }
 
-  func judge(of key: ShardKey, at now: Instant) -> ShardJudgement? {
+  /// - Parameter judging: This elector as it is now, if the caller judges many shards.
+  func judge(
+    of key: ShardKey, by judging: ShardJudgement.Judging? = nil, at now: Instant
+  ) -> ShardJudgement? {
     guard let shard = state.hostedShard(key) else { return nil }
     let tracked = shards[key] ?? TrackedShard(revision: shard.record.revision, at: now)
-    return ShardJudgement(shard: shard, tracked: tracked, elector: self, now: now)
+    return ShardJudgement(shard: shard, tracked: tracked, judging: judging ?? .init(self), now: now)
   }
 
   /// The last reported position of a replica; nil for a shard at rest.

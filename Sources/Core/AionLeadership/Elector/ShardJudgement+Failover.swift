@@ -43,7 +43,9 @@ extension ShardJudgement {
   }
 
   /// A replica that has reported for the seal refuses the old leader, so its position is final.
-  func position(of replica: ShardReplica) -> ReplicaPosition? { report(of: replica)?.position }
+  func position(of replica: ShardReplica) -> ReplicaPosition? {
+    placeOfReport(of: replica).flatMap { tracked.reports[$0].report.position }
+  }
 
   /// Such as "a unknown, b at 7:41, c at 7:42".
   var positions: String {

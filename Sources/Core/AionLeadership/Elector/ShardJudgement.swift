@@ -59,13 +59,21 @@ struct ShardJudgement {
     static let pause = Duration.seconds(3)
   }
 
+  /// The elector, for many judgements. Copying it would take longer than most of them.
+  final class Judging {
+    let elector: Elector
+
+    init(_ elector: Elector) { self.elector = elector }
+  }
+
   let shard: HostedShard
   let tracked: TrackedShard
-  let elector: Elector
+  let judging: Judging
   let now: Elector.Instant
 
-  var state: ClusterSnapshot { elector.state }
-  var rules: ElectorRules { elector.rules }
+  var elector: Elector { judging.elector }
+  var state: ClusterSnapshot { judging.elector.state }
+  var rules: ElectorRules { judging.elector.rules }
   var catchUpTarget: ReplicaPosition? { tracked.catchUpTarget(lag: rules.catchUpLag, at: now) }
   var leader: ShardReplica {
     ShardReplica(node: shard.leader.node, placing: shard.leader.leaseEpoch)
@@ -112,10 +120,16 @@ struct ShardJudgement {
   /// The answer of this replica to the shard as it is now. A report for an earlier revision may be
   /// outdated by later writes, and one for another placing is about another copy.
   func report(of replica: ShardReplica) -> ReplicaReport? {
-    guard let report = tracked[replica.node]?.report, report.revision == shard.record.revision,
-      report.placing == Placing(of: replica)
+    placeOfReport(of: replica).map { tracked.reports[$0].report }
+  }
+
+  /// A report is large, so a reader of one field should not copy it.
+  func placeOfReport(of replica: ShardReplica) -> Int? {
+    guard let place = tracked.place(of: replica.node),
+      tracked.reports[place].report.revision == shard.record.revision,
+      tracked.reports[place].report.placing == Placing(of: replica)
     else { return nil }
-    return report
+    return place
   }
 
   /// The registration of the process that has sent the node's report, if that still runs.

@@ -7,7 +7,7 @@ struct Sweep: Sendable {
   typealias Instant = Elector.Instant
 
   /// The time for each shard between two beginnings. It bounds the share of the processor.
-  private static let pace = Duration.microseconds(10)
+  private static let pace = Duration.microseconds(25)
 
   private(set) var isUnderWay = false
   /// Whether it includes the shards that rest, and the health of the nodes; once a second at most.

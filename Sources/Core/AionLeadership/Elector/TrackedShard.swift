@@ -54,7 +54,9 @@ struct TrackedShard: Sendable {
 
   init(revision: LogIndex, at now: Instant) { stage = (revision, now) }
 
-  subscript(node: NodeID) -> LastReport? { reports.first { $0.node == node } }
+  subscript(node: NodeID) -> LastReport? { place(of: node).map { reports[$0] } }
+
+  func place(of node: NodeID) -> Int? { reports.indices.first { reports[$0].node == node } }
 
   mutating func add(_ last: LastReport, isLeader: Bool, lag: Duration, at now: Instant) {
     var last = last
@@ -69,7 +71,7 @@ struct TrackedShard: Sendable {
         last.stalledSince = before.stalledSince ?? now
       }
     }
-    reports.removeAll { $0.node == last.node }
+    if let place = place(of: last.node) { reports.remove(at: place) }
     reports.append(last)
     guard isLeader else { return }
     accused = Dictionary(last.report.behind.map { ($0, accused[$0] ?? now) }) { $1 }

@@ -46,6 +46,9 @@ package struct Supervisor: Sendable {
   var held = HeldRequests()
   /// The requests of hosts that need all their assignments.
   var awaitingCensus: [RequestID: HeldRequests.Held] = [:]
+  /// When all hosts report at once, their requests are admitted a few in each tick. So a heartbeat
+  /// does not queue behind them.
+  var reports = ReportQueue()
   var stops: [RequestID: PendingStop] = [:]
   var restores: [RequestID: PendingRestore] = [:]
   /// The answers that wait only for a proposal.
@@ -93,7 +96,9 @@ package struct Supervisor: Sendable {
     case .newState: break
     case .look: watch.look(at: state, now: now)
     case .request(let id, let request, let arrival): begin(request, as: id, arrival)
-    case .cancel(let id): forget(id)
+    case .cancel(let id):
+      reports.remove(id)
+      forget(id)
     case .outcome(let id, let outcome): finish(id, with: outcome)
     case .finished(let id, .obstacles(let found, let others)): reserve(id, found, beside: others)
     case .finished(let id, .leadersLeft(let count)): finishStop(id, leadersLeft: count)
@@ -117,6 +122,9 @@ package struct Supervisor: Sendable {
   /// Only a tick judges shards, so a request takes time for its own reports alone.
   private mutating func tick() {
     if nextLook <= now { checkNodes() }
+    for (id, admission) in reports.beginTurn(limit: watch.elector.rules.workLimit) {
+      admit(id, admission)
+    }
     watch.elector.workOffBacklog(atMost: watch.elector.rules.workLimit, at: now)
     if nextUpkeep <= now { keepUp() }
     if let due = nextSteps, due <= now, let steps = watch.elector.takeSteps(at: now) {
@@ -160,7 +168,10 @@ package struct Supervisor: Sendable {
     switch request {
     case .heartbeat(let heartbeat): admit(id, Admission(heartbeat: heartbeat, arrival: arrival))
     case .host(let request):
-      admit(id, Admission(heartbeat: request.heartbeat, host: request, arrival: arrival))
+      let admission = Admission(heartbeat: request.heartbeat, host: request, arrival: arrival)
+      if !reports.delays(id, admission, limit: watch.elector.rules.workLimit) {
+        admit(id, admission)
+      }
     case .stop(let nodes, let limit, let origin): beginStop(id, of: nodes, for: limit, by: origin)
     case .failOver(let key, let node, let origin): failOver(id, of: key, to: node, by: origin)
     case .surveyRestore: beginRestore(id, PendingRestore(confirms: false))
@@ -238,7 +249,7 @@ package struct Supervisor: Sendable {
   }
 
   private var nextWake: Instant {
-    guard !watch.elector.hasBacklog else { return now }
+    guard !watch.elector.hasBacklog, reports.isEmpty else { return now }
     var wake = min(nextLook, nextSteps ?? nextLook, held.nextEnd ?? nextLook)
     if !arePassesRunning, let nextPasses { wake = min(wake, nextPasses) }
     for stop in stops.values { wake = min(wake, stop.nextCheck ?? wake) }

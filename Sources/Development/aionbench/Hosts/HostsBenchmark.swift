@@ -1,5 +1,6 @@
 import AionOutput
 import ArgumentParser
+import StoreRig
 
 struct HostsBenchmark: ParsableCommand {
   static let configuration = CommandConfiguration(
@@ -8,8 +9,8 @@ struct HostsBenchmark: ParsableCommand {
     discussion: """
       The shipped supervisor, planners and state machine run in one thread, without a network or a \
       disk. The hosts are played, and answer at once. "work" is the processor time of the leader \
-      until the event is over; waiting for a lease does not count. "heartbeat" is the longest step \
-      of the supervisor, or entry of the log: a heartbeat waits for these, and for no other work.
+      until the event is over; waiting for a lease does not count. "heartbeat" is the longest time \
+      that one waits behind other requests, steps of the supervisor, and entries of the log.
       """
   )
 
@@ -30,8 +31,8 @@ struct HostsBenchmark: ParsableCommand {
       header: ["event"] + counts.flatMap { ["\(grouped(Double($0))): work, ms", "heartbeat, ms"] }
         + ["growth", "assignments"])
     for event in only.isEmpty ? HostsRig.Event.allCases : only {
-      StandardError.print(event.title)
       let figures = try clusters.map { try HostsRig($0).measure(event) }
+      StandardError.print("\(event.title): \(figures[1].work.inMilliseconds)")
       let times = figures.flatMap { [$0.work, $0.longest] }.map { grouped($0 / .milliseconds(1)) }
       let growth = ((figures[1].work / figures[0].work) * 10).rounded() / 10
       table.add([event.title] + times + ["\(growth) ×", grouped(Double(figures[1].assignments))])

@@ -9,7 +9,7 @@ final class HostsRig {
   struct Figures {
     /// Of the supervisor, its jobs and passes, the answers, and the state machine.
     var work = Duration.zero
-    /// The longest piece of it for which a heartbeat would wait.
+    /// The longest time from the arrival of a heartbeat until it was taken.
     var longest = Duration.zero
     var assignments = 0
   }
@@ -24,12 +24,13 @@ final class HostsRig {
   private(set) var supervisor: Supervisor
   private(set) var now = ContinuousClock.now
   private var wake: Supervisor.Instant
-  /// What the supervisor has asked for, in order.
+  /// Requests, ticks and log entries wait in one queue, as they do for the lock of a server.
   private var chores: [() throws -> Void] = []
+  private var isTickQueued = false
   private var clients: [Supervisor.RequestID: (Reply) throws -> Void] = [:]
   private var lastRequest: Supervisor.RequestID = 0
-  /// The hosts that may have something to send.
-  private var stirred: [Int]
+  /// A node that the leader has marked down although its host runs.
+  private var wronglyExpired: NodeID?
 
   init(_ cluster: PlayedCluster) {
     self.cluster = cluster
@@ -39,21 +40,18 @@ final class HostsRig {
     settings.cluster = PlayedCluster.identity
     supervisor = Supervisor(settings, seed: 0, from: now)
     wake = now
-    stirred = Array(hosts.indices)
+    for place in hosts.indices { queueRequests(of: place) }
   }
 
-  /// Ticks, chores and requests take turns, as they do under the lock of a server.
   func run(until isOver: () -> Bool) throws {
     var last = (entry: state.snapshot.applied, time: now)
     while !isOver() {
       if last.entry != state.snapshot.applied { last = (state.snapshot.applied, now) }
       guard now - last.time < .seconds(120) else { throw BenchmarkFailure(standstill) }
-      if chores.isEmpty, stirred.isEmpty { now = max(now, wake) }
-      for place in exchange(&stirred, with: []) {
-        for request in hosts[place].takeRequests() { send(request, of: place) }
-        if wake <= now, place.isMultiple(of: 64) { try doChores() }
-      }
-      try doChores()
+      if let wronglyExpired { throw BenchmarkFailure("\(wronglyExpired) runs, and has expired") }
+      if chores.isEmpty { now = max(now, wake) }
+      queueTickIfDue()
+      for chore in exchange(&chores, with: []) { try chore() }
     }
   }
 
@@ -64,9 +62,21 @@ final class HostsRig {
       + (first?.conditions.map { "; \($0.text)" }.joined() ?? "")
   }
 
-  private func doChores() throws {
-    if wake <= now { step(.tick) }
-    for chore in exchange(&chores, with: []) { try chore() }
+  private func queueTickIfDue() {
+    guard wake <= now, !exchange(&isTickQueued, with: true) else { return }
+    chores.append { [unowned self] in
+      isTickQueued = false
+      step(.tick)
+    }
+  }
+
+  private func queueRequests(of place: Int) {
+    for request in hosts[place].takeRequests() {
+      chores.append { [unowned self, arrival = now] in
+        if request.waits { figures.longest = max(figures.longest, now - arrival) }
+        send(request, of: place)
+      }
+    }
   }
 
   func ask(_ request: Supervisor.Request, reply: @escaping (Result<Void, ClusterError>) -> Void) {
@@ -87,7 +97,7 @@ final class HostsRig {
       figures.assignments += answer.assignments.count
       hosts[place].take(
         answer, waited: waits, in: state.snapshot, original: cluster.state.snapshot)
-      stirred.append(place)
+      queueRequests(of: place)
     }
   }
 
@@ -100,6 +110,9 @@ final class HostsRig {
   private func step(_ input: Supervisor.Input) {
     let output = timed(isExclusive: true) { supervisor.step(input, in: state.snapshot, at: now) }
     wake = output.wake
+    queueTickIfDue()
+    for case .expired(let node) in output.events
+    where hosts.contains(where: { $0.node == node && !$0.isDown }) { wronglyExpired = node }
     for (id, answer) in output.answers {
       if let client = clients.removeValue(forKey: id) { chores.append { try client(answer) } }
     }
@@ -143,9 +156,8 @@ final class HostsRig {
     let value = work()
     let time = ContinuousClock.now - start
     figures.work += time
-    if isExclusive { figures.longest = max(figures.longest, time) }
     // Other work runs beside the heartbeats, so it must not make them late.
-    now += isExclusive ? time : min(time, .milliseconds(1))
+    if isExclusive { now += time }
     return value
   }
 }

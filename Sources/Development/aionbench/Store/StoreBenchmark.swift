@@ -11,7 +11,8 @@ struct StoreBenchmark: AsyncParsableCommand {
     abstract: "What the clients of the sharded store notice of hand-overs, restarts and failures.",
     discussion: """
       Three aiond and the nodes of tools/sharded-store on loopback, under the load of eight \
-      clients. Then three etcd move their leader as often, under the same load. Needs etcd and etcdctl.
+      clients. Then three etcd move their leader as often, under the same load. Needs etcd and \
+      etcdctl.
       """)
 
   @Option(help: "The number of nodes.") var nodes = 12

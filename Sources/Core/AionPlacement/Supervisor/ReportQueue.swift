@@ -1,0 +1,46 @@
+import AionLeadership
+
+/// The requests of hosts whose reports wait for their turn, the oldest first.
+///
+/// To a host this is a slow network. It has one such request under way, which bounds the queue.
+struct ReportQueue: Sendable {
+  typealias Item = (id: Supervisor.RequestID, admission: Supervisor.Admission)
+
+  private var items: [Item] = []
+  /// The reports that were admitted since the turn began.
+  private var admitted = 0
+
+  var isEmpty: Bool { items.isEmpty }
+
+  /// - Returns: False if the request is to be admitted at once.
+  mutating func delays(
+    _ id: Supervisor.RequestID, _ admission: Supervisor.Admission, limit: Int
+  ) -> Bool {
+    guard admission.reportCount > 0 else { return false }
+    guard items.isEmpty, admitted < limit else {
+      items.append((id, admission))
+      return true
+    }
+    admitted += admission.reportCount
+    return false
+  }
+
+  /// - Returns: The requests to admit now.
+  mutating func beginTurn(limit: Int) -> [Item] {
+    admitted = 0
+    var count = 0
+    while count < items.count, admitted < limit {
+      admitted += items[count].admission.reportCount
+      count += 1
+    }
+    defer { items.removeFirst(count) }
+    return Array(items[..<count])
+  }
+
+  mutating func remove(_ id: Supervisor.RequestID) { items.removeAll { $0.id == id } }
+}
+
+extension Supervisor.Admission {
+  /// A request that waits for news carries the lease, and is never delayed.
+  fileprivate var reportCount: Int { host.map { $0.waits ? 0 : $0.reports.count } ?? 0 }
+}
