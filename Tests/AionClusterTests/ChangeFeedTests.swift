@@ -19,6 +19,20 @@ struct ChangeFeedTests {
       times: changes.map(\.proposedAt), through: LogIndex(indices.upperBound))
   }
 
+  @Test("The newest changes end before the range does if they are large")
+  func newest() throws {
+    let large = CommandBatch(
+      .upsertRole(ClusterRoleDescriptor(name: String(repeating: "r", count: 600_000))))
+    let changes = (1...3).map { Change(at: LogIndex($0), batch: large, outcome: .failure(.closed)) }
+    feed.publish(
+      changes, encoded: Array(repeating: large.encoded(), count: 3),
+      times: changes.map(\.proposedAt), through: LogIndex(3))
+    publish(4...6)
+    let cut = try feed.newest(in: LogIndex(1)..<LogIndex(6))
+    #expect(cut.changes.map(\.index.rawValue) == [5, 4, 3, 2] && cut.isCut)
+    #expect(try !feed.newest(in: LogIndex(2)..<LogIndex(6)).isCut)
+  }
+
   @Test("After a read it keeps 4,096 changes decoded, and then bytes again")
   func followsItsReaders() async throws {
     publish(1...1)

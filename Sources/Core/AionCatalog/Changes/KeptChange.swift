@@ -7,7 +7,12 @@ package struct KeptChange: Sendable {
   var encodedBatch: [UInt8]?
 
   package var index: LogIndex { change.index }
+  /// The bytes that `decoded` has to read.
+  package var encodedLength: Int { encodedBatch?.count ?? 0 }
 }
+
+/// Newest first. `isCut`: older ones were left out.
+package typealias RecentChanges = (changes: [Change], isCut: Bool)
 
 extension [KeptChange] {
   /// - Throws: `compacted` for a batch that cannot be decoded: the reader then loads the state.

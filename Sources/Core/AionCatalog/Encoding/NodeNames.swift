@@ -133,8 +133,9 @@ extension NodeNames {
     var isWhole: Bool { length <= 16 }
 
     var hash: Int {
-      let mixed = (first ^ (last &* 0x9E37_79B9_7F4A_7C15)) &* 0xD6E8_FEB8_6659_FD93
-      return Int(truncatingIfNeeded: mixed >> 32)
+      let mixed = first ^ (last &* 0x9E37_79B9_7F4A_7C15)
+      // Names such as node-123 differ in their last bytes, and a product moves bits only upwards.
+      return Int(truncatingIfNeeded: ((mixed ^ mixed >> 32) &* 0xD6E8_FEB8_6659_FD93) >> 32)
     }
   }
 }

@@ -109,6 +109,22 @@ package final class ChangeFeed: Sendable {
     }
   }
 
+  /// The newest of the changes in a short range, for people. It never waits, and decodes about a
+  /// mebibyte at most.
+  ///
+  /// - Returns: With whether it has left out older ones.
+  package func newest(in range: Range<LogIndex>) throws(ClusterError) -> RecentChanges {
+    let kept = try state.withLock { state throws(ClusterError) in
+      try state.history.kept(from: range.lowerBound, limit: ChangePage.longest)
+    }.filter { range.contains($0.index) }
+    var bytes = 0
+    let newest = kept.reversed().prefix { change in
+      defer { bytes += change.encodedLength }
+      return bytes < 1 << 20
+    }
+    return (try Array(newest).decoded(), newest.count < kept.count)
+  }
+
   /// Returns nil if the entry at `index` is not applied yet, and resumes `waiter` when it is.
   private func pullPage(
     from index: LogIndex, else waiter: Waiter<Void>

@@ -210,6 +210,10 @@ extension ReplicatedControlPlane {
     try await feed.page(from: index)
   }
 
+  package func newestChanges(in range: Range<LogIndex>) throws(ClusterError) -> RecentChanges {
+    try feed.newest(in: range)
+  }
+
   /// This member's state, once it includes the entry at `index`.
   ///
   /// - Throws: `closed`, `cancelled`.

@@ -24,6 +24,8 @@ struct Backlog: Sendable {
   }
 
   private var items: [Item] = []
+  /// The shards that were taken since the last tick.
+  fileprivate var taken = 0
 
   var isEmpty: Bool { items.isEmpty }
 
@@ -62,10 +64,19 @@ extension Elector {
   /// Whether `workOffBacklog` has something to do.
   package var hasBacklog: Bool { index != nil && !backlog.isEmpty }
 
-  package mutating func workOffBacklog(atMost limit: Int, at now: Instant) {
-    var left = limit
-    while left > 0, let index, let (item, keys) = backlog.take(atMost: left, by: index) {
-      left -= keys.count
+  /// For each tick.
+  package mutating func workOffBacklog(at now: Instant) {
+    backlog.taken = 0
+    continueBacklog(atMost: rules.workLimit, at: now)
+  }
+
+  /// All calls between two ticks share the limit, because each node of a zone fails in an entry of
+  /// its own.
+  mutating func continueBacklog(atMost limit: Int, at now: Instant) {
+    while backlog.taken < limit, let index,
+      let (item, keys) = backlog.take(atMost: limit - backlog.taken, by: index)
+    {
+      backlog.taken += keys.count
       for key in keys {
         if item.chores.contains(.awaitClaim) { awaitClaim(to: key, by: item.node, at: now) }
         consider(key, at: now)
@@ -79,7 +90,7 @@ extension Elector {
   package func viewing(_ newer: ClusterSnapshot, at now: Instant) -> Elector {
     var copy = self
     if let census { copy.note(census.order.take(), at: now) }
-    copy.workOffBacklog(atMost: .max, at: now)
+    copy.continueBacklog(atMost: .max, at: now)
     copy.state = newer
     return copy
   }

@@ -93,7 +93,7 @@ extension Elector {
     index?.follow(from: taken.state, to: state)
     backlog.add(taken.unusual)
     events += taken.events
-    workOffBacklog(atMost: rules.workLimit, at: now)
+    continueBacklog(atMost: rules.workLimit, at: now)
   }
 
   /// - Parameter old: The state before all shards were withheld.

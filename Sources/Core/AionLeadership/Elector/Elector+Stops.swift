@@ -74,7 +74,8 @@ extension Elector {
 
   private mutating func renewProbes(at now: Instant) {
     probeEnds = probeEnds.filter { $0.value > now }
-    let leaving = nodes.keys.filter {
+    let announced = nodes.keys.filter { nodes[$0]?.process?.isLeaving == true }
+    let leaving = (state.stoppingNodes().filter(nodes.keys.contains) + announced).filter {
       isLeaving($0) && state.isLive($0) && state.replicaCounts(on: $0).leaders > 0
     }
     let before = probed
@@ -83,6 +84,6 @@ extension Elector {
     guard !added.isEmpty else { return }
     round += 1
     for node in added { backlog.addShards(on: node, .wakeHosts) }
-    workOffBacklog(atMost: rules.workLimit, at: now)
+    continueBacklog(atMost: rules.workLimit, at: now)
   }
 }

@@ -99,7 +99,7 @@ extension Elector {
     state = new
     guard old.applied > .zero else { return begin(at: now) }
     followRestore(since: old)
-    defer { workOffBacklog(atMost: rules.workLimit, at: now) }
+    defer { continueBacklog(atMost: rules.workLimit, at: now) }
     // Every shard has changed, and every host gets all its assignments anyway.
     if old.cluster.restored != new.cluster.restored, new.shardCount > rules.workLimit {
       shards = OrderedTree()

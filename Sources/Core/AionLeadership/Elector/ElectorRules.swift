@@ -11,7 +11,7 @@ package struct ElectorRules: Hashable, Sendable {
   package var rebuildsFailedCopies = false
   /// The most shards that one call looks at, and so the most steps in one log entry. Heartbeats
   /// wait for such a call.
-  package var workLimit = 1_024
+  package var workLimit = 256
 
   package init() {}
 

@@ -13,6 +13,9 @@ extension [UInt8] {
   /// The bytes as text on one line, from which `init(escaped:)` gets them back. A backslash is
   /// doubled. Unless all is visible UTF-8, each byte outside visible ASCII becomes `\xNN`.
   package var escaped: String {
+    if allSatisfy({ $0 >= 0x20 && $0 < 0x7F && $0 != UInt8(ascii: "\\") }) {
+      return String(decoding: self, as: UTF8.self)
+    }
     let text = String(validating: self, as: UTF8.self)
     let isVisible = text.map { !$0.unicodeScalars.contains(where: \.isHidden) } ?? false
     let digits = Array("0123456789abcdef".utf8)

@@ -17,7 +17,7 @@ package struct Topology {
   package init(of database: DatabaseID, in snapshot: ClusterSnapshot) {
     let all = snapshot.shards(in: database)
     let hasHosts = !snapshot.hostRecords.isEmpty || !snapshot.leadershipRecords.isEmpty
-    shards = hasHosts ? all.filter { !snapshot.isClosedToPlanners($0) } : all
+    shards = hasHosts ? snapshot.openToPlanners(among: all) : all
     isLoadMoving = snapshot.shardChanges().contains { $0.goal != nil && $0.term == 0 }
     nodes = snapshot.nodes()
     load = Dictionary(uniqueKeysWithValues: snapshot.replicaCounts())

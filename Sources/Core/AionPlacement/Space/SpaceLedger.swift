@@ -15,6 +15,11 @@ struct SpaceLedger: Sendable {
   /// When a replica was last moved for even load.
   var lastBalanced: Duration?
 
+  /// A new leader gets the sizes of all shards at once, and notes some in each tick.
+  private var queuedSizes: [(node: NodeID, sizes: [ShardKey: ByteCount])] = []
+
+  var hasQueuedSizes: Bool { !queuedSizes.isEmpty }
+
   init(_ marks: SpaceMarks) { known.marks = marks }
 
   /// - Parameter state: The catalog that `note(from:to:)` has followed.
@@ -23,11 +28,9 @@ struct SpaceLedger: Sendable {
     _ request: HostRequest, of process: Registration, in state: ClusterSnapshot
   ) -> Bool {
     let node = request.node
-    for (key, size) in request.sizes {
-      guard let shard = state.shard(key), shard.placement(on: node) != nil else { continue }
-      count(key, by: -1)
-      known.setSize(of: shard, to: size)
-      count(key, by: 1)
+    if !request.sizes.isEmpty {
+      queuedSizes.append((node, request.sizes))
+      if queuedSizes.count == 1, request.sizes.count <= 4 { noteQueuedSizes(in: state) }
     }
     if request.hasSentAllSizes { complete[node] = process }
     guard known.disks[node] != request.space else { return false }
@@ -37,6 +40,17 @@ struct SpaceLedger: Sendable {
     return percent > known.marks.shed && known.sheddingNodes.insert(node).inserted
   }
 
+  /// Notes those of one request.
+  mutating func noteQueuedSizes(in state: ClusterSnapshot) {
+    let (node, sizes) = queuedSizes.removeFirst()
+    for (key, size) in sizes {
+      guard let shard = state.shard(key), shard.placement(on: node) != nil else { continue }
+      count(key, by: -1)
+      known.setSize(of: shard, to: size)
+      count(key, by: 1)
+    }
+  }
+
   func wantsSizes(of node: NodeID, in state: ClusterSnapshot) -> Bool {
     complete[node] != state.hostProcess(of: node)
   }
@@ -44,7 +58,8 @@ struct SpaceLedger: Sendable {
   /// A host that reports no disk is older than sizes, too. One in another language may report its
   /// disk and never answer the wish, so the wait has an end.
   func awaitsSizes(in state: ClusterSnapshot, at time: Duration) -> Bool {
-    time < max(.seconds(60), state.longestLease?.duration ?? .zero)
+    if hasQueuedSizes { return true }
+    return time < max(.seconds(60), state.longestLease?.duration ?? .zero)
       && known.disks.keys.contains {
         state.hostProcess(of: $0) != nil && wantsSizes(of: $0, in: state)
       }
@@ -85,6 +100,12 @@ struct SpaceLedger: Sendable {
 extension ClusterWatch {
   /// Balancing is over once nothing has moved for so many seconds, and no copy is under way.
   private static let balancingPause = Duration.seconds(60)
+
+  mutating func noteQueuedSizes(in state: ClusterSnapshot) {
+    guard space.hasQueuedSizes else { return }
+    followShards(in: state)
+    space.noteQueuedSizes(in: state)
+  }
 
   /// The space for planners, with the copies under way.
   ///

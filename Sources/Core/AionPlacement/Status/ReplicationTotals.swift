@@ -91,17 +91,19 @@ package struct ReplicationTotals: Sendable {
         }
       }
     }
+    // Many shards have the same nodes, and are then judged once.
+    var removed = Runs(before)
+    var added = Runs(now)
     snapshot.forEachShardChanged(since: counted) { old, new in
       guard old != new else { return }
-      if let old {
-        count(
-          ReplicaNodes(old.placements), by: -1, under: before.policy(of: old.key.table),
-          before.hosts.kind(of: old.key.table))
-      }
-      if let new {
-        count(
-          ReplicaNodes(new.placements), by: 1, under: now.policy(of: new.key.table),
-          now.hosts.kind(of: new.key.table))
+      if let old { removed.add(old) }
+      if let new { added.add(new) }
+    }
+    for (runs, sign) in [(removed.all, -1), (added.all, 1)] {
+      for run in runs {
+        for (replicas, number) in run.shards {
+          count(replicas, by: number * sign, under: run.policy, run.kind)
+        }
       }
     }
     counted = snapshot.shardVersion
@@ -120,17 +122,37 @@ package struct ReplicationTotals: Sendable {
   private mutating func count(
     _ replicas: ReplicaNodes, by change: Int, under policy: PlacementPolicy?, _ kind: LeadershipKind
   ) {
-    let (stored, settings, facts) = (stored, settings, facts)
-    let findings = byPolicy[
-      PolicyGroup.Key(policy, kind),
-      default: PolicyTotals(
+    let key = PolicyGroup.Key(policy, kind)
+    if byPolicy.index(forKey: key) == nil {
+      byPolicy[key] = PolicyTotals(
         policy, rules: stored.rules(under: policy, settings), facts,
         withoutHost: stored.hosts.unable(among: facts.nodes, for: kind))
-    ].count(replicas, by: change)
+    }
+    guard let findings = byPolicy[key]?.count(replicas, by: change) else { return }
     shards.count(findings, by: change)
     let learners = replicas.learners.count
     if learners > 0 { shardsWithLearners += change }
     learnerReplicas += learners * change
+  }
+}
+
+/// Shards in the order of their keys, counted by their nodes. A run ends where the policy or the
+/// kind of leadership changes.
+private struct Runs {
+  private(set) var all:
+    [(policy: PlacementPolicy?, kind: LeadershipKind, shards: [ReplicaNodes: Int])] = []
+  private let rules: StoredRules
+  private var table: TableKey?
+
+  init(_ rules: StoredRules) { self.rules = rules }
+
+  mutating func add(_ shard: ShardDescriptor) {
+    if exchange(&table, with: shard.key.table) != shard.key.table {
+      let policy = rules.policy(of: shard.key.table)
+      let kind = rules.hosts.kind(of: shard.key.table)
+      if all.last?.kind != kind || all.last?.policy != policy { all.append((policy, kind, [:])) }
+    }
+    all[all.count - 1].shards[ReplicaNodes(shard.placements), default: 0] += 1
   }
 }
 

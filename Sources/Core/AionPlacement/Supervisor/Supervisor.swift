@@ -125,7 +125,8 @@ package struct Supervisor: Sendable {
     for (id, admission) in reports.beginTurn(limit: watch.elector.rules.workLimit) {
       admit(id, admission)
     }
-    watch.elector.workOffBacklog(atMost: watch.elector.rules.workLimit, at: now)
+    watch.elector.workOffBacklog(at: now)
+    watch.noteQueuedSizes(in: state)
     if nextUpkeep <= now { keepUp() }
     if let due = nextSteps, due <= now, let steps = watch.elector.takeSteps(at: now) {
       stepsAllowed = nil
@@ -169,9 +170,11 @@ package struct Supervisor: Sendable {
     case .heartbeat(let heartbeat): admit(id, Admission(heartbeat: heartbeat, arrival: arrival))
     case .host(let request):
       let admission = Admission(heartbeat: request.heartbeat, host: request, arrival: arrival)
-      if !reports.delays(id, admission, limit: watch.elector.rules.workLimit) {
-        admit(id, admission)
+      guard reports.delays(id, admission, limit: watch.elector.rules.workLimit) else {
+        return admit(id, admission)
       }
+      // A host that has just found this leader sends nothing else, and must not expire meanwhile.
+      _ = watch.respond(to: request.heartbeat, arrival: arrival, in: state)
     case .stop(let nodes, let limit, let origin): beginStop(id, of: nodes, for: limit, by: origin)
     case .failOver(let key, let node, let origin): failOver(id, of: key, to: node, by: origin)
     case .surveyRestore: beginRestore(id, PendingRestore(confirms: false))
@@ -249,7 +252,9 @@ package struct Supervisor: Sendable {
   }
 
   private var nextWake: Instant {
-    guard !watch.elector.hasBacklog, reports.isEmpty else { return now }
+    guard !watch.elector.hasBacklog, reports.isEmpty, !watch.space.hasQueuedSizes else {
+      return now
+    }
     var wake = min(nextLook, nextSteps ?? nextLook, held.nextEnd ?? nextLook)
     if !arePassesRunning, let nextPasses { wake = min(wake, nextPasses) }
     for stop in stops.values { wake = min(wake, stop.nextCheck ?? wake) }

@@ -72,11 +72,26 @@ extension ClusterSnapshot {
   /// Whether planners must leave a hosted shard alone: it is changing, waits for its failover, or
   /// has a replica on a node with a reserved stop.
   func isClosedToPlanners(_ shard: ShardDescriptor) -> Bool {
+    isClosedToPlanners(shard, isLive: isLive) { host(of: $0)?.stop != nil }
+  }
+
+  /// Faster than a question about each shard.
+  func openToPlanners(among shards: [ShardDescriptor]) -> [ShardDescriptor] {
+    let live = Set(liveNodes().map(\.id))
+    let stopping = Set(stoppingNodes())
+    return shards.filter {
+      !isClosedToPlanners($0, isLive: live.contains, isStopping: stopping.contains)
+    }
+  }
+
+  private func isClosedToPlanners(
+    _ shard: ShardDescriptor, isLive: (NodeID) -> Bool, isStopping: (NodeID) -> Bool
+  ) -> Bool {
     guard leadership(of: shard.key.table) != .recorded else { return false }
     if let record = leadershipRecords[shard.key]?.record, record.isBusy || record.home != nil {
       return true
     }
     return awaitsConfirmation || shard.leader.map { !isLive($0.node) } ?? true
-      || shard.placements.contains { host(of: $0.node)?.stop != nil }
+      || shard.placements.contains { isStopping($0.node) }
   }
 }

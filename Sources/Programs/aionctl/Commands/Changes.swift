@@ -85,9 +85,14 @@ struct Changes: AsyncParsableCommand {
     while isWanted(next) {
       do throws(ClusterError) {
         let reason = try await plane.followWhileCurrent(from: next) { page in
+          var lines: [UInt8] = []
           for change in page.changes where isWanted(change.index) {
-            if filter.accepts(change) { print(change) }
+            if filter.accepts(change), let line = line(for: change) {
+              lines += line.utf8
+              lines.append(UInt8(ascii: "\n"))
+            }
           }
+          if !lines.isEmpty { StandardOutput.write(lines) }
           if page.through >= next { hasLeft = false }
           (next, maySkip) = (max(next, page.through.next), false)
           return isWanted(next)
@@ -121,17 +126,17 @@ struct Changes: AsyncParsableCommand {
         + "reads those that are still in the log")
   }
 
-  private func print(_ change: Change) {
+  private func line(for change: Change) -> String? {
     let showsSessions = sessions ?? (connection.printing.format == .json)
-    guard showsSessions || !change.isOfSession else { return }
+    guard showsSessions || !change.isOfSession else { return nil }
     switch connection.printing.format {
     case .table:
       let refusal =
         if case .failure(let error) = change.outcome { "  refused: \(error.message)" } else { "" }
       let time = change.isTimeKnown ? "  \(change.proposedAt)" : ""
-      StandardOutput.print("\(change.index)\(time)  \(change.batch)\(refusal)\(change.origin)")
+      return "\(change.index)\(time)  \(change.batch)\(refusal)\(change.origin)"
     case .json:
-      StandardOutput.print(json(change))
+      return json(change)
     }
   }
 

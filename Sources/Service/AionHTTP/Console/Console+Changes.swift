@@ -3,40 +3,40 @@ import AionModel
 import AionRPC
 
 extension Console {
-  /// The newest 40 that pass, newest first. It reads back through about 20,000 commands at most.
+  /// The newest 40 that pass, newest first. It reads back through about 20,000 commands at most,
+  /// and stops early at very large ones.
   ///
   /// - Returns: With the `before` of the next older page; nil if no older change is kept.
   func recentChanges(
     before end: LogIndex, passing: (Change) -> Bool
-  ) async throws -> (changes: [Change], older: LogIndex?) {
+  ) throws -> (changes: [Change], older: LogIndex?) {
     var (found, end, budget) = ([Change](), min(end, state.applied.next), 20_000)
     while end > 1, budget > 0 {
       var (start, isOldest) = (LogIndex(max(end.rawValue, 257) - 256), false)
-      var page: ChangePage
-      do { page = try await source.changes(from: start) } catch ClusterError.compacted(
-        _, let oldest)
-      {
+      var page: RecentChanges
+      do { page = try source.newestChanges(in: start..<end) } catch .compacted(_, let oldest) {
         guard oldest < end else { return (found, nil) }
         (start, isOldest) = (oldest, true)
-        page = try await source.changes(from: start)
+        page = try source.newestChanges(in: start..<end)
       }
-      for change in page.changes.reversed() where change.index < end {
+      for change in page.changes {
         budget -= change.batch.commands.count
         if change.isOfCatalog, passing(change) { found.append(change) }
         if found.count == 40 { return (found, change.index) }
       }
+      if page.isCut { return (found, page.changes.last?.index) }
       if isOldest { return (found, nil) }
       (end, budget) = (start, budget - 1)
     }
     return (found, end > 1 ? end : nil)
   }
 
-  func changes() async throws -> Content {
+  func changes() throws -> Content {
     let (node, table, shard, text) = (
       try take("node", .node), try self.table(named: "table"), try self.shard(named: "shard"),
       target["text"]
     )
-    let (changes, older) = try await recentChanges(
+    let (changes, older) = try recentChanges(
       before: try take("before", .id) ?? state.applied.next
     ) { change in
       let commands = change.batch.commands

@@ -162,7 +162,7 @@ extension Console {
       "Epoch": shard.leader.map { "\($0.leaseEpoch)" },
       "Policy": "\(state.policy(of: .table(key.table))?.name ?? "the settings")",
     ])
-    let history = try await recentChanges(before: state.applied.next) {
+    let history = try recentChanges(before: state.applied.next) {
       !$0.commands(concerning: key).isEmpty
     }.changes
     let positions = watch.positions(of: shard, in: state)

@@ -21,7 +21,7 @@ package protocol ConsoleSource: Sendable {
   func attributes(of node: NodeID, in state: ClusterSnapshot) -> [NodeAttributeConstraint]
   /// The recent statuses of the members that answer.
   func statuses(of members: [PeerIdentity]) async -> [ServiceStatus]
-  func changes(from index: LogIndex) async throws(ClusterError) -> ChangePage
+  func newestChanges(in range: Range<LogIndex>) throws(ClusterError) -> RecentChanges
   func forecast(_ request: ForecastRequest) async throws(ClusterError) -> ForecastPage
 }
 
@@ -68,7 +68,7 @@ package struct Console {
     case "/console/shard": try await shard(shard(named: "id") ?? need("id", .shard))
     case "/console/problems": try problems()
     case "/console/moving": moving()
-    case "/console/changes": try await changes()
+    case "/console/changes": try changes()
     default: throw Problem.missing("such view")
     }
   }

@@ -78,9 +78,17 @@ struct Route: Sendable {
     let wrongMethod: Problem?
   }
 
+  /// Every path is tried only against the few routes that begin like it.
+  private static let byFirstPart = Dictionary(grouping: all) { firstPart(of: $0.path) }
+
+  /// The word after `/v1/`.
+  private static func firstPart(of path: String) -> [UInt8] {
+    Array(path.utf8.dropFirst(4).prefix { $0 != UInt8(ascii: "/") })
+  }
+
   static func find(_ method: HTTPMethod, _ path: String) throws -> Match {
     func tail(_ route: Route) -> Int { route.pieces.last?.utf8.count ?? 0 }
-    let found = all.indices.filter { all[$0].match(path) != nil }.map { all[$0] }
+    let found = byFirstPart[firstPart(of: path), default: []].filter { $0.match(path) != nil }
     guard let longest = found.map(tail).max() else {
       throw Problem(404, "42883", "there is no such path; /v1/openapi.json has all")
     }

@@ -188,6 +188,10 @@
         ?? (switchboard.watch.latest, switchboard.plane?.snapshot() ?? ClusterSnapshot())
     }
 
+    func newestChanges(in range: Range<LogIndex>) throws(ClusterError) -> RecentChanges {
+      try plane().newestChanges(in: range)
+    }
+
     func health(of state: ClusterSnapshot, by watch: ClusterWatch) -> ShardHealth {
       switchboard.replication.count(state, by: watch).health
     }

@@ -12,7 +12,7 @@ struct ReplicaService: ControlPlaneService {
 
   var cluster: ClusterID { switchboard.cluster }
 
-  private func plane() throws(ClusterError) -> ReplicatedControlPlane {
+  func plane() throws(ClusterError) -> ReplicatedControlPlane {
     guard let plane = switchboard.plane else { throw .closed }
     return plane
   }
