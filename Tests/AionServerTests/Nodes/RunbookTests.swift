@@ -122,6 +122,41 @@ struct RunbookTests {
     }
   }
 
+  @Test("A drop is undone after a new table has taken the name", .processGroup)
+  func nameTaken() async throws {
+    try await follow("A new table has the name of the dropped one") { book, store, _ in
+      try await store.plane.dropKeeping(.table(store.table))
+      let new = try await store.plane.createTable("rows", in: store.table.database, shards: 1)
+      for _ in 1...3 { try await book.next() }
+      let state = try await store.plane.snapshot()
+      #expect([store.table, new].map { state.table($0)?.name } == ["rows", "orders_new"])
+    }
+  }
+
+  @Test("A node that is gone is replaced and removed", .processGroup)
+  func gone() async throws {
+    let folder = try LoopbackMembers()
+    defer { folder.remove() }
+    try await ClusterRig.run(founders: 1, settings: StoreCluster.settings) { rig in
+      let plane = rig.client()
+      let engine = SharedLog()
+      _ = try await plane.propose(.raiseFeatureLevel(to: .newest))
+      var hosts = try await folder.startHosts(["n1", "n2", "n3"], engine: engine, on: plane)
+      try await plane.bootstrapDefault(owner: "anna")
+      try await plane.createTable("rows", in: .default, shards: 1)
+      await hosts.removeLast().stop(within: .zero)
+      var book = try Runbook("Replace a node that is gone for good", on: rig)
+      try await book.next()
+      hosts += try await folder.startHosts(["n4"], engine: engine, on: plane)
+      try await book.next { !$0.contains("shard-0") }
+      try await book.next()
+      let state = try await plane.snapshot()
+      #expect(state.shards().flatMap(\.voters).map(\.node) == ["n1", "n2", "n4"])
+      #expect(book.isFinished && state.node("n3") == nil)
+      for host in hosts { await host.stop(within: .zero) }
+    }
+  }
+
   @Test("A restore under running nodes keeps a newer table", .processGroup)
   func restore() async throws {
     try await follow("Restore under a running database") { book, store, rig in
@@ -133,6 +168,7 @@ struct RunbookTests {
       _ = try await client.perform(.put("k", "w"), within: .seconds(120), mayRepeat: true)
       try rig.restore(from: backup)
       try await book.next(showing: "the restore is not confirmed")
+      try await book.next()
       try await book.next {
         $0.contains("is newer than the backup") && !$0.contains("has not told")
       }

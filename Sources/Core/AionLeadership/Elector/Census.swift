@@ -70,12 +70,16 @@ package struct Census: Sendable {
     for (key, _) in state.leadershipRecords.elements { unusual.insert(key) }
     guard let earlier = order.earlier else { return }
     events = unusual.keys.compactMap { key in
-      guard let shard = state.hostedShard(key), let seal = shard.record.seal,
-        let before = earlier.hostedShard(key), seal != before.record.seal
+      guard let seal = state.seal(of: key), seal != earlier.seal(of: key),
+        earlier.hostedShard(key) != nil, let shard = state.hostedShard(key)
       else { return nil }
       return ShardEvent(sealedByRestore: shard)
     }
   }
+}
+
+extension ClusterSnapshot {
+  fileprivate func seal(of key: ShardKey) -> GrantEpoch? { leadershipRecords[key]?.record.seal }
 }
 
 extension Elector {
