@@ -62,6 +62,8 @@ extension ClusterState {
     }
     table.version = index
     put(table)
+    // Its learners have the range, too, and get no replica of the new shard.
+    noteChange(in: .shard(key))
     return sibling
   }
 }
