@@ -216,6 +216,22 @@ struct SpaceTests {
     #expect(try cluster.newTable(shards: 1).keys.sorted() == ["d", "e", "f"])
   }
 
+  @Test("New nodes are not given all leaders of the one table that they hold")
+  func leadersOfNewTable() {
+    var cluster = SizedCluster(["a": 0, "b": 0, "c": 0, "d": 0, "e": 0, "f": 0])
+    let names = cluster.nodes.map(\.id)
+    for node in names.dropLast() { cluster.add(50, of: nil, on: [node]) }
+    for node in names.dropLast() { cluster.add(2, of: nil, on: [node, "f"], table: 2) }
+    cluster.add(2, of: nil, on: ["f", "a"], table: 2)
+    func transfers(_ observed: ClusterObservations) -> [NodeID] {
+      planLeadershipBalance(of: cluster.shards, on: cluster.nodes, observed: observed).map(\.to)
+    }
+    var observed = ClusterObservations()
+    #expect(transfers(observed).count == 10, "as released")
+    observed.spreadsTables = true
+    #expect(transfers(observed) == ["f"], "3 of 12 are one and a half times its share")
+  }
+
   @Test("A new table avoids nodes above 85 %, and never uses one above 95 %")
   func newTableOnFullNodes() throws {
     var cluster = SizedCluster(["a": 0, "b": 0, "c": 850, "d": 851, "e": 951])

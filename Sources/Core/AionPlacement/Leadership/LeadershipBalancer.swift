@@ -13,6 +13,7 @@ struct LeadershipBalancer {
   private(set) var leaderOf: [Int32] = []
   private(set) var plans: [LeadershipTransferPlan] = []
   private(set) var balancing = 0
+  private var tableLeaders = TableLeaders()
 
   init(_ table: ReplicaTable, options: LeadershipBalanceOptions) {
     self.table = table
@@ -41,6 +42,7 @@ struct LeadershipBalancer {
     leaders[from] -= 1
     leaders[node] += 1
     leaderOf[shard] = -1
+    tableLeaders.countTransfer(in: table.shards[shard].key.table, from: from, to: node)
     if isBalancing { balancing += 1 }
     var plan = LeadershipTransferPlan(
       shard: table.shards[shard].key, from: table.nodes.ids[from], to: table.nodes.ids[node],
@@ -50,8 +52,13 @@ struct LeadershipBalancer {
   }
 
   /// Whether this pass may hand the shard to the follower on this node.
-  func mayMove(_ shard: Int, to node: Int) -> Bool {
+  mutating func mayMove(_ shard: Int, to node: Int) -> Bool {
     guard leaderOf[shard] >= 0, !table.nodes.isUnstable(node) else { return false }
+    if table.nodes.observed.spreadsTables,
+      tableLeaders.crowds(shard, from: Int(leaderOf[shard]), to: node, in: table)
+    {
+      return false
+    }
     if !table.nodes.isObserved, table.nodes.isRegistered(node) { return true }
     return table.positions(of: shard).volunteers.contains { $0.node == node }
   }

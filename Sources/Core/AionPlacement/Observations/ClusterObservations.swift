@@ -16,8 +16,9 @@ public struct ClusterObservations: Hashable, Sendable {
   public var space = ClusterSpace()
   /// Whether a new leader of the control plane has not been told all sizes yet.
   var awaitsSizes = false
-  /// Whether balancing takes from each table in turn. Released calls take the lowest keys first.
-  var spreadsTables = false
+  /// Whether balancing keeps the replicas and leaders of each table spread. Released calls take the
+  /// lowest keys first.
+  package var spreadsTables = false
   /// Whether a shard keeps its leader, even one that is down, if none of its nodes reports a
   /// position.
   var keepsUnreportedLeaders = false
