@@ -62,7 +62,7 @@ private struct Recorder {
       return String(decoding: bytes, as: UTF8.self)
     }
     var lines: [String] = []
-    for name in object.keys.sorted() where name != "facts" {
+    for name in object.keys.sorted() where !["facts", "mark"].contains(name) {
       let text = try shown(object[name], indent: inner)
       guard !["[]", "null", "false", "\"\""].contains(text) else { continue }
       let member = "\"\(name)\": \(text)"

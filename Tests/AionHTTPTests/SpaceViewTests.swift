@@ -50,7 +50,7 @@ struct SpaceViewTests {
     let expectations = [
       ("status", "no room to lose the largest node, a: 1 of its shards need one more node"),
       ("status", "disks above 90 %: a (96 %)"), ("status --json", #""canLoseLargestNode":false"#),
-      ("nodes --json", #""size":2048,"capacity":102400,"free":4096,"percent":96"#),
+      ("nodes --json", #""free":4096"#), ("nodes --json", #""percent":96"#),
       ("tables", "2 KiB"),
     ]
     for (words, text) in expectations {

@@ -9,17 +9,18 @@ import Testing
 struct ElectorTests {
   private let key = HostedCluster.key
 
-  @Test("A thousand shards of a dead node fail over in three log entries, to both survivors")
+  @Test("A thousand shards of a dead node fail over in a few log entries, to both survivors")
   func manyShards() throws {
     let cluster = try HostedCluster(shards: 1_000)
     cluster.hosts["a"] = nil
     try cluster.pass(.milliseconds(4_500))
-    #expect(cluster.entries.map(\.count) == [1, 1_000, 1_000])
+    let batches = [256, 256, 256, 232]
+    #expect(cluster.entries.map(\.count) == [1] + batches + batches)
     #expect(["b", "c"].map { cluster.state.replicaCounts(on: $0).leaders } == [500, 500])
     let logged = cluster.plane.events.compactMap { event -> Int? in
       if case .shards(_, let all) = event { all.count } else { nil }
     }
-    #expect(logged == [1_000, 1_000], "one line for the seals, and one for the grants")
+    #expect(logged == batches + batches, "one line for each entry of seals or grants")
   }
 
   @Test(

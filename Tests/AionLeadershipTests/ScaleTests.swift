@@ -70,7 +70,7 @@ struct ScaleTests {
       var request = try #require(last[node])
       let replica = try #require(cluster.assignment(on: "a")).replica
       let report = ReplicaReport(shard: key, revision: .zero, placing: Placing(of: replica))
-      request.waits = reports == 0
+      request.waits = false
       request.reports = Array(repeating: report, count: reports)
       return answered(.request(id, .host(request), (cluster.now, cluster.state)))
     }

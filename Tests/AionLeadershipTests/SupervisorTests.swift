@@ -77,7 +77,7 @@ struct SupervisorTests {
 
   @Test("A failover's entry has the positions of each shard, and never those of another")
   func causes() throws {
-    let many = try HostedCluster(shards: 600)
+    let many = try HostedCluster(shards: 600) { $0.elections.workLimit = 600 }
     var origin: ChangeOrigin?
     many.onEntry = { origin = $0.origin }
     many.hosts["a"] = nil
