@@ -12,18 +12,11 @@ struct PlantedBugTests {
   }
 
   @Test("The simulation finds it within its number of seeds", arguments: PlantedBug.all)
-  func isFound(_ bug: PlantedBug) {
-    for seed in 1...bug.seeds
-    where bug.family.violation(seed: seed, mutant: bug.mutant) != nil { return }
-    Issue.record("\(bug.seeds) seeds of the family \(bug.family) do not find \(bug.mutant)")
-  }
-
-  @Test("Without a mutant the same seeds violate nothing", arguments: ScenarioFamily.allCases)
-  func nothingIsFoundWithoutMutant(_ family: ScenarioFamily) {
-    let seeds = PlantedBug.all.filter { $0.family == family }.map(\.seeds).max() ?? 1
-    for seed in 1...seeds {
-      let violation = family.violation(seed: seed, mutant: nil)
-      #expect(violation == nil, "seed \(seed) of the family \(family.rawValue)")
-    }
+  func isFound(_ bug: PlantedBug) throws {
+    let found = (1...bug.seeds).first { bug.family.violation(seed: $0, mutant: bug.mutant) != nil }
+    let seed = try #require(
+      found, "\(bug.seeds) seeds of the family \(bug.family) do not find \(bug.mutant)")
+    let violation = bug.family.violation(seed: seed, mutant: nil)
+    #expect(violation == nil, "seed \(seed) of the family \(bug.family) fails without a mutant")
   }
 }

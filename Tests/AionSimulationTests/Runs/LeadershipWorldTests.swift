@@ -50,6 +50,15 @@ struct LeadershipWorldTests {
     #expect(report.counts["ailment: restartLoop"] != nil)
   }
 
+  @Test(
+    "A split that repeats one from after the backup reaches the learners of the shard",
+    arguments: [1_073, 1_577] as [UInt64])
+  func splitAfterRestore(seed: UInt64) {
+    let report = LeadershipWorld(LeadershipScenario(seed: seed)).run()
+    #expect(report.violation == nil, "tools/aionsim shards --seed \(seed)")
+    #expect(report.counts["splitShard"] != nil && report.counts["restore"] != nil)
+  }
+
   @Test("With a Raft group for each shard, the catalog and the status follow the groups")
   func reported() {
     var counts: [String: Int] = [:]

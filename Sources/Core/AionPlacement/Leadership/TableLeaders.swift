@@ -1,6 +1,6 @@
 import AionModel
 
-/// Counts the leaders of single tables by node, so that a transfer for load keeps each table spread.
+/// Counts the leaders of single tables by node, so that transfers for load keep each table spread.
 /// New nodes lead few shards, and would otherwise be given all leaders of the one table that they
 /// hold.
 struct TableLeaders {
