@@ -27,15 +27,13 @@ package final class StoreCluster {
     let folder: String
     let options: (NodeID) -> [String]
 
-    func launch(_ node: NodeID, at address: String?) throws -> Running {
+    func launch(_ node: NodeID) throws -> Running {
       let directory = "\(folder)/store-\(node)"
       try FileManager.default.createDirectory(atPath: directory, withIntermediateDirectories: true)
       let (process, input) = (Process(), Pipe())
       _ = fcntl(input.fileHandleForWriting.fileDescriptor, F_SETFD, FD_CLOEXEC)
       process.executableURL = URL(fileURLWithPath: program)
-      process.arguments =
-        options(node) + ["--name", node.name, "--directory", directory]
-        + (address.map { ["--listen", $0] } ?? [])
+      process.arguments = options(node) + ["--name", node.name, "--directory", directory]
       process.standardInput = input
       do { try process.run() } catch {
         throw StoreFailure("\(program) cannot be started: \(error.localizedDescription)")
@@ -70,13 +68,17 @@ package final class StoreCluster {
     let consoles = try rig.map { rig in try rig.numbers.map(rig.apiPort) } ?? FreePorts.take(1)
     let apis = consoles.flatMap { ["--api", "127.0.0.1:\($0)"] }
     let founders = zip(names, members).map { "\($0)=\($1)" }.joined(separator: ",")
+    // A node keeps its port, so that it is found while the control plane is away. A port that the
+    // system has chosen could go to some connection while the node restarts.
+    let ports = Dictionary(uniqueKeysWithValues: zip(names, try FreePorts.take(nodes)))
     self.names = names
     launcher = Launcher(program: program, folder: folder) { node in
       let servers = rig?.addresses.flatMap { ["--server", "\($0)"] }
       let group = servers ?? ["--founders", founders] + (node == names[0] ? apis : [])
-      return (isForeign ? apis : ["node"] + group) + ["--ttl", "\(timeToLive)"]
+      let own = ["--ttl", "\(timeToLive)", "--listen", "127.0.0.1:\(ports[node] ?? 0)"]
+      return (isForeign ? apis : ["node"] + group) + own
     }
-    for name in names where rig == nil { processes[name] = try launcher.launch(name, at: nil) }
+    for name in names where rig == nil { processes[name] = try launcher.launch(name) }
     plane = RemoteControlPlane(rig?.client ?? .init(addresses: members, name: "store")).within(
       .seconds(60))
     catalog = try await CachedControlPlane.start(plane)
@@ -109,8 +111,7 @@ package final class StoreCluster {
   /// Starts a node that does not run.
   func start(_ node: NodeID) throws {
     guard !isRunning(node) else { return }
-    // A node keeps its address, so that it is found while the control plane is away.
-    processes[node] = try launcher.launch(node, at: catalog.snapshot().node(node)?.rpcEndpoint)
+    processes[node] = try launcher.launch(node)
   }
 
   func signal(_ node: NodeID, _ number: Int32) {
@@ -218,6 +219,9 @@ package final class StoreCluster {
     var lines = names.map {
       "node \($0): \(isRunning($0) ? "runs" : "has ended"), \(state.isLive($0) ? "live" : "down")"
     }
+    lines.append(
+      "the clients route by entry \(catalog.applied); their last contact with the group was "
+        + "\(catalog.staleness.inMilliseconds) ago")
     let changing = state.shardChanges().map(\.key)
     for key in (changing + state.shards().prefix(10).map(\.key).filter { !changing.contains($0) })
       .prefix(10)

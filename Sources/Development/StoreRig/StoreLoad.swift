@@ -8,6 +8,8 @@ package final class StoreLoad: Sendable {
     var history = CounterHistory()
     package var problems: [String] = []
     package var failed = 0
+    /// Why the newest of the failed requests had no answer.
+    var lastError = ""
     /// The longest request since `takeLongest`.
     var longest = Duration.zero
   }
@@ -25,7 +27,10 @@ package final class StoreLoad: Sendable {
     let (ticket, start) = (
       tally.withLock { $0.history.begin(key, isWrite: isWrite) }, ContinuousClock.now
     )
-    let reply = (try? await client.perform(isWrite ? .add(key, 1) : .get(key)).map { $0 } ?? "0")
+    var reply: String?
+    do { reply = try await client.perform(isWrite ? .add(key, 1) : .get(key)) ?? "0" } catch {
+      tally.withLock { $0.lastError = "\(error)" }
+    }
     return tally.withLock { tally in
       tally.longest = max(tally.longest, .now - start)
       if reply == nil, !Task.isCancelled { tally.failed += 1 }

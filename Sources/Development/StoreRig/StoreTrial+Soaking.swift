@@ -11,8 +11,10 @@ package struct Footprint: Equatable {
   package var kibibytesOnDisk: Int
 
   package init(resident: Int = 0, descriptors: Int = 0, threads: Int = 0, onDisk: Int = 0) {
-    (kibibytesResident, kibibytesOnDisk) = (resident, onDisk)
-    (self.descriptors, self.threads) = (descriptors, threads)
+    kibibytesResident = resident
+    self.descriptors = descriptors
+    self.threads = threads
+    kibibytesOnDisk = onDisk
   }
 
   /// The measures that are more than a fifth above the earlier ones. A few connections and threads
@@ -47,7 +49,7 @@ package struct Footprint: Equatable {
 }
 
 extension StoreTrial {
-  /// With these settings a member writes a snapshot every few minutes of a soak.
+  /// With these settings a member writes a snapshot about every minute of a soak.
   package static let soakSettings = ["AIOND_SNAPSHOT_AFTER": "4MiB"]
 
   /// Injects faults while tables and metadata come and go. Throws if a process or a directory is
@@ -93,8 +95,9 @@ extension StoreTrial {
     } else {
       _ = try? await plane.createTable("passing", in: store.table.database, shards: 4)
     }
+    // At this rate each third of two hours sees several segments of 64 MiB come and go.
     for number in 1...50 {
-      let value = (0..<1_024).map { _ in UInt8(truncatingIfNeeded: random.next()) }
+      let value = (0..<4_096).map { _ in UInt8(truncatingIfNeeded: random.next()) }
       _ = try? await plane.putMetadata(Array("soak \(number)".utf8), value: value)
     }
   }

@@ -39,16 +39,23 @@ package struct StoreTrial {
     try await steps()
     for task in clients { task.cancel() }
     for task in clients { await task.value }
-    for key in load.keys {
-      guard await load.ask(key, isWrite: false, by: client) else {
-        throw StoreFailure("\(key) is gone")
-      }
-    }
+    try await readAllRows(by: client)
     let (written, failed, problems) = load.tally.withLock {
       ($0.history.acknowledged, $0.failed, $0.problems)
     }
     guard problems.isEmpty else { throw StoreFailure(problems.prefix(10).joined(separator: "\n")) }
     return Outcome(acknowledgedWrites: written, unknown: failed)
+  }
+
+  /// A row without an answer is not known to be lost, so the failure says what the answers showed.
+  private func readAllRows(by client: StoreClient) async throws {
+    for key in load.keys {
+      if await load.ask(key, isWrite: false, by: client) { continue }
+      let tally = load.tally.withLock { $0 }
+      let findings = tally.problems.isEmpty ? ["no answer before was wrong"] : tally.problems
+      throw StoreFailure(
+        "\(key) cannot be read: \(tally.lastError)\n" + findings.prefix(10).joined(separator: "\n"))
+    }
   }
 
   /// Prints a line with the longest wait of a client meanwhile.

@@ -25,7 +25,8 @@ struct ChaosTool: AsyncParsableCommand {
 
       Exits with 0 when every fault had its expected result and the history is linearizable. \
       Exits with 1 when an acknowledged write was lost, a read was stale, or the group did not \
-      recover. The same seed gives the same faults and operations, but not the same timing.
+      recover; the data and the logs are then kept. The same seed gives the same faults and \
+      operations, but not the same timing.
       """)
 
   @Option(help: "Minutes of faults.")
@@ -91,6 +92,7 @@ struct ChaosTool: AsyncParsableCommand {
     }
     let folder = FileManager.default.temporaryDirectory
       .appendingPathComponent("aion-chaos-\(ProcessInfo.processInfo.processIdentifier)").path
+    let hasFailed = Atomic(false)
     do {
       let rig = try ClusterRig(
         program: program, folder: folder, founders: founders ?? nodes,
@@ -98,15 +100,21 @@ struct ChaosTool: AsyncParsableCommand {
         settings: Chaos.settings.merging(store ? StoreCluster.settings : [:]) { $1 },
         certificates: tls ? try DevelopmentCertificates(in: "\(folder)/certs") : nil,
         hostility: faults.reduce(into: Hostility()) { $0.formUnion($1.hostility) }, hasAPI: store)
-      RigInterruption.close(rig)
-      defer { rig.close() }
+      RigInterruption.onExit { rig.close(keepingFiles: hasFailed.load(ordering: .relaxed)) }
+      defer { rig.close(keepingFiles: true) }
       say("seed \(seed)")
       if store { return try await injectBesideStore(into: rig) }
       try rig.startAll()
       try conclude(try await inject(into: rig))
-    } catch let failure where failure is RigFailure || failure is StoreFailure {
-      StandardOutput.print(
-        json ? try ChaosSummary.json(of: failure, seed: seed) : "FAILED\n\(failure)")
+    } catch let failure
+      where failure is RigFailure || failure is StoreFailure || failure is WrongHistory
+    {
+      hasFailed.store(true, ordering: .relaxed)
+      if !(failure is WrongHistory) {
+        StandardOutput.print(
+          json ? try ChaosSummary.json(of: failure, seed: seed) : "FAILED\n\(failure)")
+      }
+      say("the data and the logs are kept in \(folder)")
       say(repetition)
       throw ExitCode.failure
     }
@@ -131,12 +139,18 @@ struct ChaosTool: AsyncParsableCommand {
       defer { isOver.store(true, ordering: .relaxed) }
       return try await inject(into: rig)
     }
-    let rows = try await trial.underLoad {
-      var random = SplitMix64(seed: seed)
-      repeat {
-        try await trial.injectOne(alsoInto: nil, using: &random)
-      } while !isOver.load(ordering: .relaxed)
-      _ = try await members.value
+    let rows: StoreTrial.Outcome
+    do {
+      rows = try await trial.underLoad {
+        var random = SplitMix64(seed: seed)
+        repeat {
+          try await trial.injectOne(alsoInto: nil, using: &random)
+        } while !isOver.load(ordering: .relaxed)
+        _ = try await members.value
+      }
+    } catch {
+      for line in await store.diagnosis() { say(line) }
+      throw error
     }
     try conclude(try await members.value, rows: rows)
   }
@@ -147,10 +161,11 @@ struct ChaosTool: AsyncParsableCommand {
     var summary = ChaosSummary(report, seed: seed, outageAbove: .milliseconds(heartbeat * 10))
     summary.store = rows
     StandardOutput.print(json ? try summary.json() : summary.text)
-    guard report.trial.violation != nil else { return }
-    say(repetition)
-    throw ExitCode.failure
+    if report.trial.violation != nil { throw WrongHistory() }
   }
+
+  /// The summary has already said what is wrong.
+  private struct WrongHistory: Error {}
 
   private var repetition: String {
     let kinds = faults.map(\.rawValue).joined(separator: ",")

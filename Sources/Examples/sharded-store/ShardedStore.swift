@@ -147,8 +147,10 @@ struct NodeCommand: AsyncParsableCommand {
       throw ValidationError("give --server or --founders; --server and --listen take host:port")
     }
     guard let founders else {
-      return try await serve(
-        on: RemoteControlPlane(RemoteConfiguration(addresses: addresses, name: name)))
+      var remote = RemoteConfiguration(addresses: addresses, name: name)
+      // `tools/chaos` can replace all members within the default of 30 s.
+      remote.discoveryInterval = .seconds(ttl) / 2
+      return try await serve(on: RemoteControlPlane(remote))
     }
     var member = try ServerConfiguration(
       directory: "\(directory)-member", name: try NodeID(name), founders: founders)
