@@ -61,6 +61,35 @@ struct CachedControlPlaneTests {
     await endpoint.close()
   }
 
+  @Test("A cache that makes no calls goes on after all the members that it knew were replaced")
+  func membersReplaced() async throws {
+    let shared = SharedPlane()
+    let given = try await shared.serve(1)
+    // With this timeout the cache does not compare itself with the group, which would be a call.
+    let remote = RemoteControlPlane(to: given) {
+      $0.discoveryInterval = .zero
+      $0.attemptTimeout = .seconds(3_600)
+    }
+    let first = try await CachedControlPlane.start(RemoteControlPlane(to: given))
+    first.close()
+    let plane = try CachedControlPlane.start(remote, from: first.saved())
+    func followChange() async throws {
+      shared.apply(CommandBatch(node(Int(plane.applied.rawValue))))
+      try await plane.waitFor(shared.snapshot.applied)
+    }
+    try await followChange()
+    let new = try await shared.serve(2)
+    while !remote.addresses.contains(new.address) { try await followChange() }
+    shared.lead(2)
+    shared.remove(1)
+    await given.close()
+    try await followChange()
+    #expect(plane.snapshot().digest == shared.snapshot.digest)
+    plane.close()
+    await remote.close()
+    await new.close()
+  }
+
   @Test("After a lost connection the missing changes come from any member")
   func reconnects() async throws {
     let shared = SharedPlane()

@@ -216,6 +216,24 @@ struct RemoteControlPlaneTests {
     for endpoint in [second, third] { await endpoint.close() }
   }
 
+  @Test("It forgets no member on the word of one that has no leader")
+  func discoveryWithoutLeader() async throws {
+    let shared = SharedPlane()
+    let given = try await shared.serve(1)
+    let second = try await shared.serve(2)
+    let plane = RemoteControlPlane(to: given) { $0.discoveryInterval = .zero }
+    while !plane.addresses.contains(second.address) { _ = try await plane.status() }
+    shared.claim(1) { status in
+      status.leader = nil
+      status.members.removeAll { $0.peer.replica == 2 }
+    }
+    let third = try await shared.serve(3)
+    while !plane.addresses.contains(third.address) { _ = try await plane.status() }
+    #expect(plane.addresses.contains(second.address))
+    await plane.close()
+    for endpoint in [given, second, third] { await endpoint.close() }
+  }
+
   @Test("After the loss of a session a write in flight has an unknown outcome")
   func expiredSession() async throws {
     let shared = SharedPlane()

@@ -60,6 +60,8 @@ extension GroupLink {
     let operation = Operation.changes(from: index)
     _ = try await answer(to: operation, isTriedOnce: true, stream: time) { payload in
       guard let changes = try? ChangePage(decoding: payload) else { return false }
+      // A client that only follows gets no other answer, and would never hear of new members.
+      discover(at: self.time())
       return await page(changes)
     }
   }

@@ -196,10 +196,10 @@ extension GroupLink {
   func discover(at now: ContinuousClock.Instant) {
     guard directory.isDiscoveryDue(at: now) else { return }
     Task {
-      guard case .status(let status) = try? await answer(to: Operation.status),
-        !status.members.isEmpty
-      else { return }
-      directory.learn(members: status.members.compactMap { Address($0.peer.address) })
+      guard let status = try? await status(), !status.members.isEmpty else { return }
+      let members = status.members.compactMap { Address($0.peer.address) }
+      // A member without a leader may be cut off or removed, and its list may lack the newest ones.
+      directory.learn(members: status.leader == nil ? members + directory.addresses : members)
     }
   }
 

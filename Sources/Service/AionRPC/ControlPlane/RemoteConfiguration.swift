@@ -44,8 +44,8 @@ public struct RemoteConfiguration: Sendable {
   /// How long a member may take to answer before another is asked: a member that hangs, or whose
   /// disk does, stays connected. Doubles with each further attempt at a read.
   public var attemptTimeout = Duration.seconds(2)
-  /// How often an active client also asks for the members of the group: over time all members that
-  /// it was given may be replaced.
+  /// How often a client that makes calls or follows changes also asks for the members of the group:
+  /// over time all members that it was given may be replaced.
   public var discoveryInterval = Duration.seconds(30)
   /// Whether the client uses only the addresses that it was given, and the members there pass on,
   /// once, the requests that only the leader handles: for a forwarded port, or the one address of a
