@@ -12,6 +12,8 @@ private struct SizedCluster {
   var capacities: [NodeID: Int] = [:]
   var foreign: [NodeID: Int] = [:]
   var shedding: Set<NodeID> = []
+  var unstable: Set<NodeID> = []
+  var failedLearners: [ShardKey: [NodeID]] = [:]
 
   /// - Parameter foreign: The GiB of other files on each node.
   init(_ foreign: KeyValuePairs<NodeID, Int>) {
@@ -56,6 +58,8 @@ private struct SizedCluster {
     let disks = Dictionary(uniqueKeysWithValues: nodes.map { ($0.id, disk(of: $0.id)) })
     observed.space = ClusterSpace(of: shards, disks: disks, sizes: sizes)
     observed.space.sheddingNodes = shedding
+    observed.unstable = unstable
+    observed.learners.failed = failedLearners
     return observed
   }
 
@@ -168,6 +172,19 @@ struct SpaceTests {
     cluster.spread(["a": "1", "b": "2", "c": "3", "d": "3"])
     cluster.add(of: 50, on: ["c", "a", "b"])
     #expect(try cluster.balance().isEmpty)
+  }
+
+  @Test(
+    "A full node tries a node again if the untried one is unstable, or would narrow the spread",
+    arguments: [true, false])
+  func sheddingTriesAgain(isUnstable: Bool) throws {
+    var cluster = SizedCluster(["a": 900, "b": 0, "c": 0, "tried": 0, "untried": 0])
+    cluster.spread(["a": "1", "b": "2", "c": "3", "tried": "1", "untried": isUnstable ? "1" : "3"])
+    cluster.add(of: 50, on: ["c", "a", "b"])
+    cluster.failedLearners = [cluster.shards[0].key: ["tried"]]
+    if isUnstable { cluster.unstable = ["untried"] }
+    try cluster.balance()
+    #expect(cluster.shards[0].voters.map(\.node) == ["b", "c", "tried"])
   }
 
   @Test("Balancing evens fullness, moves few more bytes than it must, and ignores noise")

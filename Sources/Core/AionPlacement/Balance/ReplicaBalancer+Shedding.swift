@@ -24,9 +24,10 @@ extension ReplicaBalancer {
   }
 
   private mutating func shed(_ shard: Int, from node: Int) {
+    let own = pass.conflicts(of: node, in: shard, apartFrom: .voters)
     guard let replica = pass.table[shard].first(where: { $0.node == node }),
-      let choice = pass.choose(for: shard, apartFrom: .voters, moving: node),
-      choice.conflicts <= pass.conflicts(of: node, in: shard, apartFrom: .voters)
+      let choice = pass.choose(
+        for: shard, apartFrom: .voters, moving: node, conflictsBelow: own + 1)
     else { return }
     let cause = RepairCause.unevenLoad(pass.nodes.ids[node], replicas: pass.load.replicas[node])
     _ = move(replica, of: shard, to: choice, because: cause)

@@ -24,13 +24,13 @@ public struct ClusterObservations: Hashable, Sendable {
   var keepsUnreportedLeaders = false
   /// Whether too many nodes were silent a moment ago. The last of them may be about to return.
   var followsOutage = false
-  var learners = LearnerObservations()
+  package var learners = LearnerObservations()
   /// As `HostedFindings.idleVoters`. The elector would give up a change that needs one of them.
   var idleVoters: [ShardKey: [NodeID]] = [:]
   /// The replicas on live nodes that are to be replaced.
   var sickReplicas: [ShardKey: [NodeID]] = [:]
   /// The last choice for leaders and new replicas.
-  var unstable: Set<NodeID> = []
+  package var unstable: Set<NodeID> = []
   /// The nodes that lack the kind of host which the shards at hand need.
   var withoutHost: Set<NodeID> = []
 
@@ -105,13 +105,13 @@ struct PositionGap: Hashable, Sendable {
 }
 
 /// The leader's memory of learners.
-struct LearnerObservations: Hashable, Sendable {
+package struct LearnerObservations: Hashable, Sendable {
   /// The learners that this leader of the control plane has staged.
   var staged: Set<ReplicaCatchupKey> = []
   /// The learners that have made no progress for so long that another node is tried.
   var overdue: Set<ReplicaCatchupKey> = []
   /// The nodes on which a learner of the shard was given up.
-  var failed: [ShardKey: [NodeID]] = [:]
+  package var failed: [ShardKey: [NodeID]] = [:]
   /// The learners of each node that no promotion waits for. They do not count against its limit.
   var idle: [NodeID: Int] = [:]
 }

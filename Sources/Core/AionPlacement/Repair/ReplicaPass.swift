@@ -83,7 +83,10 @@ struct ReplicaPass {
       }
     }
     var choice = chooseWithRoom(for: size(of: shard), isUrgent: isUrgent)
-    if choice != nil, let untried = chooseUntried(for: shard, isUrgent), untried.conflicts < bound {
+    // An untried node that the move cannot use must not displace one that it can.
+    if choice != nil, let untried = chooseUntried(for: shard, isUrgent), untried.conflicts < bound,
+      moving == nil || !nodes.isUnstable(untried.node)
+    {
       choice = untried
     }
     for replica in table[shard] {
