@@ -59,6 +59,13 @@ struct LeadershipWorldTests {
     #expect(report.counts["splitShard"] != nil && report.counts["restore"] != nil)
   }
 
+  @Test("Force cannot choose the copy of a 0.3.0 host that was removed while its table was dropped")
+  func removedWhileDropped() {
+    let report = LeadershipWorld(LeadershipScenario(seed: 9_003_464)).run()
+    #expect(report.violation == nil, "tools/aionsim shards --seed 9003464")
+    #expect(["removeNode", "undrop", "force"].allSatisfy { report.counts[$0] != nil })
+  }
+
   @Test("With a Raft group for each shard, the catalog and the status follow the groups")
   func reported() {
     var counts: [String: Int] = [:]

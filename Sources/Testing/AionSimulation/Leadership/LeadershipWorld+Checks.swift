@@ -74,6 +74,11 @@ extension LeadershipWorld {
       guard let disk = disks[node], !disk.hasLost(assignment.shard),
         var other = store(on: disk)?.copy(of: assignment.shard), other.last > before
       else { return false }
+      // An operator has removed the node, and so given up its copies of dropped tables. Without an
+      // inventory, the disk cannot show after an undone drop that it is of this cluster.
+      if disk.inventory == nil, disk.wasRemoved, state.snapshot.host(of: node) == nil {
+        return false
+      }
       other.apply(through: other.last.offset)
       return other.rows[row].flatMap { Int64($0) } ?? 0 > own.rows[row].flatMap { Int64($0) } ?? 0
     }

@@ -28,6 +28,7 @@ extension LeadershipWorld {
         kind = "step " + "\(step.action)".prefix { $0 != "(" }
       }
       if case .dropTable(let table) = command { excused.insert(table) }
+      if case .removeNode(let node) = command { disks[node]?.wasRemoved = true }
       // A new table with the id of a kept one purges that.
       if case .createTable(let request, _) = command, let id = request.id,
         case let table = TableKey(database: request.database, relation: id),

@@ -14,6 +14,8 @@ final class StoreDisk {
   var inventory: Inventory?
   /// The copies that have vanished or are damaged, until the host has them dropped.
   var spoiled: [ShardKey: CopyLoss] = [:]
+  /// Whether an operator has removed its node from the cluster.
+  var wasRemoved = false
   var everVanished: Set<ShardKey> = []
   /// The replicas that had entries when their copies vanished.
   private(set) var forgetful: [ShardKey: (replica: ShardReplica, position: ReplicaPosition)] = [:]
