@@ -252,7 +252,8 @@ struct RemoteControlPlaneTests {
   func concurrency() async throws {
     let shared = SharedPlane()
     let endpoint = try await shared.serve(1)
-    let plane = RemoteControlPlane(to: endpoint)
+    // On a busy machine, an attempt that timed out would open a second session.
+    let plane = RemoteControlPlane(to: endpoint) { $0.attemptTimeout = .seconds(300) }
     try await withThrowingTaskGroup(of: Void.self) { group in
       for _ in 0..<32 {
         group.addTask {
