@@ -49,7 +49,7 @@ package struct Footprint: Equatable {
 }
 
 extension StoreTrial {
-  /// With these settings a member writes a snapshot about every minute of a soak.
+  /// Members write snapshots early, so that a soak also tries the deletion of old segments.
   package static let soakSettings = ["AIOND_SNAPSHOT_AFTER": "4MiB"]
 
   /// Injects faults while tables and metadata come and go. Throws if a process or a directory is
@@ -95,7 +95,7 @@ extension StoreTrial {
     } else {
       _ = try? await plane.createTable("passing", in: store.table.database, shards: 4)
     }
-    // At this rate each third of two hours sees several segments of 64 MiB come and go.
+    // The values are large, because a directory levels off only once segments of 64 MiB fill up.
     for number in 1...50 {
       let value = (0..<4_096).map { _ in UInt8(truncatingIfNeeded: random.next()) }
       _ = try? await plane.putMetadata(Array("soak \(number)".utf8), value: value)

@@ -34,6 +34,7 @@ public struct ClusterObservations: Hashable, Sendable {
   /// The nodes that lack the kind of host which the shards at hand need.
   var withoutHost: Set<NodeID> = []
 
+  /// Creates observations that know no disks or sizes; set `space` for those.
   public init(
     nodes: [NodeID: NodeObservation] = [:], replaceAfter: Duration = .seconds(300),
     settlingTime: Duration = .seconds(30)
@@ -64,6 +65,7 @@ public struct NodeObservation: Hashable, Sendable {
   /// Whether the node has an agent that has not reported to this leader of the control plane yet.
   var isUnheard = false
 
+  /// Creates the observation of a node, by default without reported positions.
   public init(
     age: Duration, progress: NodeProgress = NodeProgress(),
     fallenFrom: NodeProgress = NodeProgress()
