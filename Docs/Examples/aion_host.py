@@ -7,6 +7,7 @@ event loop of its own, so its heartbeats go on whatever the engine does.
 import asyncio
 import concurrent.futures
 import contextlib
+import fcntl
 import http.client
 import json
 import os
@@ -16,7 +17,7 @@ import threading
 import time
 import urllib.error
 import urllib.request
-from collections.abc import Awaitable, Callable, Coroutine
+from collections.abc import Awaitable, Callable, Coroutine, Iterator
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any, Protocol, TypeVar
@@ -81,6 +82,30 @@ def save(path: Path, value: object) -> None:
     folder = os.open(path.parent, os.O_RDONLY)
     os.fsync(folder)
     os.close(folder)
+
+
+@contextlib.contextmanager
+def locked(directory: Path) -> Iterator[None]:
+    """Two hosts in one directory would delete each other's copies."""
+    with open(directory / "lock", "a") as file:
+        try:
+            fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        except BlockingIOError:
+            raise HostEnded(f"another host uses {directory}; give each node its own") from None
+        yield
+
+
+@contextlib.contextmanager
+def reading(path: Path) -> Iterator[Any]:
+    """Yields what was saved. Without the host's files, a lost copy could pass for an empty one."""
+    try:
+        yield json.loads(path.read_text())
+    except (FileNotFoundError, ValueError, KeyError, TypeError):
+        raise HostEnded(
+            f"{path} is {'damaged' if path.exists() else 'missing'}; delete the files disk, "
+            "inventory and has-inventory. The node then keeps its copies, which count again once "
+            "they have caught up"
+        ) from None
 
 
 async def in_thread(work: Callable[[], T]) -> T:
@@ -188,6 +213,9 @@ class Host:
     """Registers the node, calls the engine with its assignments, and reports."""
 
     def __init__(self, settings: Settings, engine: Engine) -> None:
+        """Locks the directory until run ends. Let the engine open its copies only after this."""
+        self._lock = contextlib.ExitStack()
+        self._lock.enter_context(locked(settings.directory))
         self._settings, self._engine = settings, engine
         self._copies: dict[str, Copy] = {}
         self._wanted: dict[str, Json] = {}
@@ -223,29 +251,38 @@ class Host:
     async def run(self, address: str) -> None:
         """Returns after leave, or raises HostEnded. Others reach the engine at the address."""
         self._engine_loop = asyncio.get_running_loop()
-        self._open(await self._engine.replicas())
         self._request |= {
             "rpcEndpoint": address,
             "agent": str(random.randrange(1, 2**64)),
             "timeToLiveMilliseconds": int(self._settings.ttl * 1000),
-            "bringsReplicas": bool(self._copies),
             "splits": self._settings.splits,
         }
-        await in_thread(lambda: asyncio.run(self._work()))
+        with self._lock:
+            self._open(await self._engine.replicas())
+            self._request["bringsReplicas"] = bool(self._copies)
+            await in_thread(lambda: asyncio.run(self._work()))
 
     # The inventory
 
     def _open(self, found: dict[str, Status]) -> None:
         folder = self._settings.directory
         if not (folder / "disk").exists():
+            if found and not (folder / "inventory").exists():
+                # The empty mark says that the copies are older than the node's first host.
+                save(folder / "inventory", {"mark": "", "entries": {}})
             save(folder / "disk", str(random.randrange(1, 2**64)))
-        self._request["disk"] = json.loads((folder / "disk").read_text())
+        with reading(folder / "disk") as disk:
+            self._request["disk"] = disk
         entries: Json = {}
-        if (folder / "inventory").exists():
-            saved = json.loads((folder / "inventory").read_text())
-            self._mark, entries = saved["mark"], saved["entries"]
-        elif (folder / "has-inventory").exists():
-            raise HostEnded(f"{folder}/inventory is missing; start with an empty directory")
+        if (folder / "inventory").exists() or (folder / "has-inventory").exists():
+            with reading(folder / "inventory") as saved:
+                self._mark, entries, owner = saved["mark"], saved["entries"], saved.get("node")
+            # Under another name the copies would seem to have moved away, and be deleted.
+            if entries and owner not in (None, self._settings.name):
+                raise HostEnded(
+                    f"{folder} is of node {owner}; start it under that name, "
+                    f"or give {self._settings.name} its own directory"
+                )
         for shard in found.keys() | entries.keys():
             copy = self._copies[shard] = Copy(entries.get(shard), found.get(shard))
             self._highest = max(self._highest, copy.epoch, int(copy.entry["version"]))
@@ -257,7 +294,8 @@ class Host:
                 return
             copies, forgotten = dict(self._copies), set(self._unforgotten)
             entries = {shard: dict(copy.entry) for shard, copy in copies.items()}
-            folder, inventory = self._settings.directory, {"mark": self._mark, "entries": entries}
+            folder = self._settings.directory
+            inventory = {"node": self._settings.name, "mark": self._mark, "entries": entries}
             await in_thread(lambda: save(folder / "inventory", inventory))
             await in_thread((folder / "has-inventory").touch)
             for shard, copy in copies.items():

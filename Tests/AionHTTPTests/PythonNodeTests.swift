@@ -72,7 +72,7 @@ struct PythonNodeTests {
   }
 
   /// Runs a host whose calls go to `post`, which the script defines, as does `assign`.
-  private func runHost(with script: String) async throws {
+  private func runHost(with script: String, ending: String = "a has ended: removed") async throws {
     let frame = """
       import asyncio, pathlib, sys, tempfile, threading
       sys.path.insert(0, sys.argv[1])
@@ -89,14 +89,49 @@ struct PythonNodeTests {
           async def assign(self, assignment): return assign() or Status((5, 1))
           async def status(self, shard): return Status((5, 1))
           async def drop(self, shard): copies.clear()
+      scratch = tempfile.TemporaryDirectory()
+      folder, name = pathlib.Path(scratch.name), "a"
+      def run():
+          host = Host(Settings(name, folder, [], ttl=600), Fake())
+          host._post = lambda request: post(request) or dict(answer)
+          asyncio.run(host.run("a:1"))
       \(script)
-      folder = tempfile.TemporaryDirectory()
-      host = Host(Settings("a", pathlib.Path(folder.name), [], ttl=600), Fake())
-      host._post = lambda request: post(request) or dict(answer)
-      asyncio.run(host.run("a:1"))
+      run()
       """
     let run = try await Program.run("python3", ["-c", frame, Checkout.file("Docs/Examples").path])
-    #expect(run.errors.hasSuffix("a has ended: removed\n"), "\(run.errors)")
+    #expect(run.errors.split(separator: "\n").last?.contains(ending) == true, "\(run.errors)")
+  }
+
+  @Test(
+    "A host starts only on a directory that is its own, and whole",
+    arguments: [
+      ("name = 'b'", "is of node a; start it under that name"),
+      ("(folder / 'inventory').unlink()", "inventory is missing; delete"),
+      ("(folder / 'inventory').write_text('{}')", "inventory is damaged; delete"),
+      ("(folder / 'disk').write_text('?')", "disk is damaged; delete"),
+      ("post = lambda _: globals().update(post=lambda _: None) or run()", "another host uses"),
+      ("pass", "a has ended: removed"),
+    ])
+  func directory(after slip: String, ending: String) async throws {
+    try await runHost(
+      with: """
+        copies, post = {}, lambda _: None
+        def assign():
+            answer["standing"] = "removed"
+            raise OSError("so that the inventory is not written again")
+        with contextlib.suppress(HostEnded): run()
+        \(slip)
+        """, ending: ending)
+  }
+
+  @Test("Copies that are older than the first host get the empty mark, also after a restart")
+  func firstHost() async throws {
+    try await runHost(
+      with: """
+        copies, answer["standing"] = dict(s=Status((1, 1))), "removed"
+        def post(request): assert request["inventory"]["mark"] == ""
+        with contextlib.suppress(HostEnded): run()
+        """)
   }
 
   @Test("The host reports the end of a problem, and again in the next round")
