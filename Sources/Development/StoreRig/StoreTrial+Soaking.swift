@@ -17,15 +17,18 @@ package struct Footprint: Equatable {
     kibibytesOnDisk = onDisk
   }
 
-  /// The measures that are more than a fifth above the earlier ones. A few connections and threads
-  /// come and go with the faults.
-  package func growth(since earlier: Footprint) -> [String] {
-    let measures: [(name: String, value: KeyPath<Footprint, Int>, slack: Int)] = [
-      ("memory", \.kibibytesResident, 0), ("descriptors", \.descriptors, 8),
-      ("threads", \.threads, 4), ("directory", \.kibibytesOnDisk, 0),
+  /// The measures whose highest value among like processes has grown by more than a fifth. A single
+  /// process may grow by more, because it becomes the leader or gets the replicas of another.
+  package static func growth(from earlier: [Footprint], to later: [Footprint]) -> [String] {
+    // A few connections and threads come and go with the faults. A node rewrites its journal only
+    // after 16 MiB, which may take longer than a soak.
+    let measures: [(name: String, value: KeyPath<Footprint, Int>, floor: Int, slack: Int)] = [
+      ("memory", \.kibibytesResident, 0, 0), ("descriptors", \.descriptors, 0, 8),
+      ("threads", \.threads, 0, 4), ("directory", \.kibibytesOnDisk, 16 << 10, 0),
     ]
-    return measures.filter {
-      self[keyPath: $0.value] > earlier[keyPath: $0.value] * 6 / 5 + $0.slack
+    return measures.filter { measure in
+      let highest = earlier.reduce(measure.floor) { max($0, $1[keyPath: measure.value]) }
+      return later.contains { $0[keyPath: measure.value] > highest * 6 / 5 + measure.slack }
     }
     .map(\.name)
   }
@@ -52,7 +55,7 @@ extension StoreTrial {
   /// Members write snapshots early, so that a soak also tries the deletion of old segments.
   package static let soakSettings = ["AIOND_SNAPSHOT_AFTER": "4MiB"]
 
-  /// Injects faults while tables and metadata come and go. Throws if a process or a directory is
+  /// Injects faults while tables and metadata come and go. Throws if the members or the nodes are
   /// larger in the last third of the time than in the second. The first third fills the caches.
   ///
   /// Only the first node and the first member are killed, because a restart would hide a leak.
@@ -79,8 +82,9 @@ extension StoreTrial {
       }
       thirds.append(peaks)
     }
-    let grown = thirds[2].flatMap { name, peak in
-      peak.growth(since: thirds[1][name] ?? peak).map { "\($0) of \(name)" }
+    let grown = ["member", "node"].flatMap { kind in
+      let peaks = thirds.map { $0.filter { $0.key.hasPrefix(kind) }.map(\.value) }
+      return Footprint.growth(from: peaks[1], to: peaks[2]).map { "\($0) of a \(kind)" }
     }
     guard grown.isEmpty else {
       throw StoreFailure("still growing: \(grown.sorted().joined(separator: ", "))")
