@@ -173,7 +173,8 @@ extension ShardSurvey {
     if case let count = elector.orphans().count, count > 0 {
       health.conditions?.orphans = count
       health.warnings.append(
-        "the hosts keep \(count) copies that no shard needs; see aionctl shards orphans")
+        "the hosts keep \(count == 1 ? "1 copy" : "\(count) copies") that no shard needs; "
+          + "see aionctl shards orphans")
     }
     if state.cluster.isBehindHosts {
       health.warnings.append(Refusals.behindHosts(()).message)
