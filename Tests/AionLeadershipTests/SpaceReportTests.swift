@@ -41,6 +41,25 @@ struct SpaceReportTests {
     #expect(cluster.watch.size(of: key) == nil)
   }
 
+  @Test("A late request does not bring back an old size", arguments: [false, true])
+  func lateSize(isOfFormerLeader: Bool) throws {
+    let cluster = try HostedCluster()
+    var sent: [HostRequest] = []
+    cluster.onRequest = { if !$0.sizes.isEmpty { sent.append($0) } }
+    cluster.editStatus { $1.size = 800 }
+    try cluster.pass(.seconds(9))
+    if isOfFormerLeader {
+      _ = try cluster.ask(.failOver(key, to: "b", by: nil))
+      try cluster.pass(.seconds(9))
+      #expect(cluster.leader == "b")
+    }
+    let late = try #require(sent.last { $0.node == "a" })
+    cluster.editStatus { $1.size = 2_000 }
+    try cluster.pass(.seconds(9))
+    _ = try cluster.ask(.host(late))
+    #expect(cluster.watch.size(of: key) == 2_000)
+  }
+
   @Test("A new leader is told all sizes, and balances only then")
   func newLeader() async throws {
     let cluster = try HostedCluster(shards: 8) { $0.options.replicaBalance = .init() }

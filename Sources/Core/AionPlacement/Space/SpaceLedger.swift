@@ -8,6 +8,8 @@ struct SpaceLedger: Sendable {
   private(set) var known = ClusterSpace()
   /// The process of each node that has sent the sizes of all shards that it leads.
   private var complete: [NodeID: Registration] = [:]
+  /// The newest request of each node that has carried sizes.
+  private var newest: [NodeID: (process: Registration, sequence: UInt64)] = [:]
   /// The sum of the known sizes of each table's shards, and their number.
   private(set) var tables = OrderedTree<TableKey, (bytes: ByteCount, shards: Int)>()
   /// Since when each shard waits for room, by the last pass over its database.
@@ -29,6 +31,11 @@ struct SpaceLedger: Sendable {
   ) -> Bool {
     let node = request.node
     if !request.sizes.isEmpty {
+      // The host has given up a request that comes this late, and has sent its sizes again.
+      if let last = newest[node], last.process == process, request.sequence < last.sequence {
+        return false
+      }
+      newest[node] = (process, request.sequence)
       queuedSizes.append((node, request.sizes))
       if queuedSizes.count == 1, request.sizes.count <= 4 { noteQueuedSizes(in: state) }
     }
@@ -45,6 +52,9 @@ struct SpaceLedger: Sendable {
     let (node, sizes) = queuedSizes.removeFirst()
     for (key, size) in sizes {
       guard let shard = state.shard(key), shard.placement(on: node) != nil else { continue }
+      // The size of a former leader may arrive after that of its successor.
+      let isFormer = shard.leader?.node != node && state.leadership(of: key.table) == .granted
+      if isFormer, known.sizes[key] != nil { continue }
       count(key, by: -1)
       known.setSize(of: shard, to: size)
       count(key, by: 1)
@@ -76,6 +86,7 @@ struct SpaceLedger: Sendable {
   }
 
   mutating func forgetNodes(except isKnown: (NodeID) -> Bool) {
+    for node in newest.keys.filter({ !isKnown($0) }) { newest[node] = nil }
     for node in known.disks.keys.filter({ !isKnown($0) }) {
       known.disks[node] = nil
       known.sheddingNodes.remove(node)
