@@ -16,6 +16,8 @@ final class NodeProgram: StagedNode {
   private let input = Pipe()
   private let requests = Mutex(Requests())
 
+  var hasEnded: Bool { !process.isRunning }
+
   init(_ program: String, _ settings: ShardHost.Configuration, api: Address?) throws {
     let output = Pipe()
     process.executableURL = URL(fileURLWithPath: program)

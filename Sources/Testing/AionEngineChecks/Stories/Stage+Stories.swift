@@ -234,7 +234,9 @@ extension Stage {
     try await seal(["n1", "n3"])
     try? await launch("n2")
     send(to: ["n2"])
-    for _ in 0..<300 where nodes["n2"] != nil && report(of: "n2") == nil {
+    // A node that stays silent keeps the promise, but one that starts slowly may still break it.
+    let end = ContinuousClock.now + patience
+    while nodes["n2"]?.hasEnded == false, report(of: "n2") == nil, .now < end {
       try await Task.sleep(for: .milliseconds(10))
     }
     // A copy that counts must be whole.

@@ -6,6 +6,9 @@ package protocol StagedNode: Sendable {
   typealias Launch =
     @Sendable (ShardHost.Configuration, MemberServer) async throws -> any StagedNode
 
+  /// Whether the node has ended by itself, which is how a program refuses to start.
+  var hasEnded: Bool { get }
+
   func write(_ value: String, forKey key: String, in shard: ShardKey) async throws
   func read(key: String, in shard: ShardKey) async throws -> String?
   func setCutOff(_ isCutOff: Bool) async throws
@@ -15,6 +18,8 @@ package protocol StagedNode: Sendable {
 struct HostedEngine: StagedNode {
   private let engine: any CheckedEngine
   private let host: ShardHost
+  /// An engine in this process refuses to start by throwing.
+  var hasEnded: Bool { false }
 
   init(
     _ engine: any CheckedEngine, _ configuration: ShardHost.Configuration,
