@@ -17,8 +17,8 @@ package struct Footprint: Equatable {
     kibibytesOnDisk = onDisk
   }
 
-  /// The measures whose highest value among like processes has grown by more than a fifth. A single
-  /// process may grow by more, because it becomes the leader or gets the replicas of another.
+  /// Names the measures that have grown by more than a fifth. Only the largest processes are
+  /// compared, because a member grows when it begins to lead, and a node when it gets replicas.
   package static func growth(from earlier: [Footprint], to later: [Footprint]) -> [String] {
     // A few connections and threads come and go with the faults. A node rewrites its journal only
     // after 16 MiB, which may take longer than a soak.
