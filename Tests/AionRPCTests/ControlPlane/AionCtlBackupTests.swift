@@ -20,18 +20,10 @@ final class AionCtlBackupTests {
   private func save(_ options: String...) async throws -> Program {
     let endpoint = try await shared.serve(2)
     shared.lead(nil)
-    var timeout = 1
-    while true {
-      let saved = try await Program.aionctl(
-        ["snapshot", "save", file.path, "-s", "\(endpoint.address)", "--timeout", "\(timeout)"]
-          + options)
-      // It waits that long for a leader. On a busy machine it may not reach the member in time.
-      timeout *= 2
-      let isUnasked = timeout <= 32 && saved.errors.contains("no leader is known; retry")
-      guard saved.exitCode != 2, !isUnasked else { continue }
-      await endpoint.close()
-      return saved
-    }
+    let saved = try await Program.saveWithoutLeader(
+      [file.path, "-s", "\(endpoint.address)"] + options)
+    await endpoint.close()
+    return saved
   }
 
   private func verify(_ options: String...) async throws -> Program {

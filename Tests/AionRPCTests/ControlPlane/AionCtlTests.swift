@@ -99,14 +99,7 @@ struct AionCtlTests {
       #expect(LoopbackSocket.bind(socket, to: port))
       servers += ["-s", "127.0.0.1:\(port)"]
     }
-    var (timeout, saved) = (1, Program?.none)
-    // It waits that long for a leader. On a busy machine it may not reach the member in that time.
-    while saved == nil || saved?.exitCode == 2 {
-      saved = try await Program.aionctl(
-        ["snapshot", "save", file.path, "--timeout", "\(timeout)"] + servers)
-      timeout *= 2
-    }
-    let told = try #require(saved)
+    let told = try await Program.saveWithoutLeader([file.path] + servers)
     #expect(told.exitCode == 0, "\(told)")
     let warning = "no leader is known; this is one member's state, up to entry 1"
     #expect(told.errors.contains(warning), "\(told)")
