@@ -270,7 +270,8 @@ extension HostCore {
       guard var replica = replicas.removeValue(forKey: key) else { continue }
       if let call = replica.beginCall(for: key, on: template.node, at: now) { calls.append(call) }
       var next = replica.due
-      if let since = replica.waitingSince {
+      // A save may have ended since the caller has read its clock. Its call is then still due.
+      if let since = replica.waitingSince, next == nil || replica.isInCall {
         let end = since + (replica.isAskedForStatus ? statusLimit ?? timeToLive : timeToLive)
         next = now < end ? end : nil
         if next == nil,

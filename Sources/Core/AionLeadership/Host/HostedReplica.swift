@@ -80,6 +80,7 @@ struct HostedReplica: Sendable {
   /// again.
   var isCondemned: Bool { copy.map { $0.fate != .kept } ?? (saved != nil) }
 
+  var isInCall: Bool { running != nil }
   var isAskedForStatus: Bool { if case .status? = running { true } else { false } }
   var isAtRest: Bool { running == nil && due == nil && applied != nil }
 
