@@ -66,6 +66,14 @@ struct LeadershipWorldTests {
     #expect(["removeNode", "undrop", "force"].allSatisfy { report.counts[$0] != nil })
   }
 
+  @Test("A full node that has begun enough moves may wait for them, and their failure is listed")
+  func sheddingToBrokenNode() {
+    let report = LeadershipWorld(LeadershipScenario(seed: 12_005_456)).run()
+    #expect(report.violation == nil, "tools/aionsim shards --seed 12005456")
+    #expect(
+      ["copy to a known disk", "listed: failedEngine"].allSatisfy { report.counts[$0] != nil })
+  }
+
   @Test("With a Raft group for each shard, the catalog and the status follow the groups")
   func reported() {
     var counts: [String: Int] = [:]

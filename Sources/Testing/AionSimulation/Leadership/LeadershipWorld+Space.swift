@@ -81,7 +81,7 @@ extension LeadershipWorld {
       }
       let nodes = shard.placements.map(\.node)
       guard scenario.maintains, nodes.allSatisfy(takers.contains),
-        let full = nodes.first(where: { watch.disk(of: $0)?.percentUsed ?? 0 > rules.marks.shed })
+        let full = nodes.first(where: { mustShedMore($0, by: watch) })
       else { continue }
       note("full node at rest", "\(full)")
       // The learner of a shard without a leader never fills, and keeps its room reserved.
@@ -93,5 +93,18 @@ extension LeadershipWorld {
         fail("a full node: \(full) keeps \(shard.key), for which \(node) has room")
       }
     }
+  }
+
+  /// The moves that a node has begun may be enough. If their learners have failed, they are given
+  /// up only after the learners' timeout, which may be longer than a run.
+  private func mustShedMore(_ node: NodeID, by watch: ClusterWatch) -> Bool {
+    guard let disk = watch.disk(of: node), disk.percentUsed > rules.marks.shed else { return false }
+    let catalog = state.snapshot
+    let leaving = shards.filter { shard in
+      shard.voters.contains { $0.node == node }
+        && shard.learners.contains { catalog.hostProcess(of: $0.node) != nil }
+    }
+    let left = leaving.reduce(disk.used.bytes) { $0 - (watch.size(of: $1.key)?.bytes ?? 0) }
+    return left * 100 > disk.capacity.bytes * rules.marks.fill
   }
 }
