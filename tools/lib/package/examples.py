@@ -19,6 +19,9 @@ import yaml
 programs, examples = sys.argv[1:]
 os.environ["PATH"] = f"{programs}:{os.environ['PATH']}"
 work = tempfile.mkdtemp()
+# Under nohup the pods would inherit an ignored SIGHUP, which a shell cannot trap.
+if signal.getsignal(signal.SIGHUP) == signal.SIG_IGN:
+    signal.signal(signal.SIGHUP, lambda *_: None)
 
 
 def shell(command):
