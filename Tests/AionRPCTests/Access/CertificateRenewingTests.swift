@@ -5,7 +5,9 @@ import Foundation
 import TestSupport
 import Testing
 
-@Suite("aionctl certs renew, and authorities of other programs", .timeLimit(.minutes(5)))
+@Suite(
+  "aionctl certs renew, and authorities of other programs", .needs("openssl"),
+  .timeLimit(.minutes(5)))
 struct CertificateRenewingTests {
   private let files: TestCertificates
 

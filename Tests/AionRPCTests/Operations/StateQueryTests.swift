@@ -126,7 +126,7 @@ struct StateQueryTests {
     await endpoint.close()
   }
 
-  @Test("Questions and answers are those of the schema")
+  @Test("Questions and answers are those of the schema", .needs("protoc"))
   func schema() throws {
     let question = QueryRequest(TransactionListing(isUndecidedOnly: true), .local(atLeast: 3))
     var messages = [(question.encoded(), "Operation")]
