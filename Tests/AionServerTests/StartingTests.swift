@@ -6,6 +6,7 @@ import AionNode
 import AionServer
 import ClusterRig
 import Foundation
+import TestSupport
 import Testing
 
 @Suite("Starting on a long log", .serialized, .timeLimit(.minutes(5)))
@@ -35,7 +36,7 @@ struct StartingTests {
   }
 
   #if os(Linux)
-    @Test("A million entries open in little memory, with pages from the beginning")
+    @Test("A million entries open in little memory, with pages from the beginning", .sweep)
     func memory() async throws {
       try await ClusterRig.run(founders: 1) { rig in
         _ = try await rig.leader()
