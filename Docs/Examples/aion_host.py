@@ -61,6 +61,7 @@ class Settings:
     splits: bool = False
     stall_limit: float = 3
     status_limit: float | None = None
+    keeps_local_copies: bool = True  # False if the rows are on storage that all nodes share
 
 
 class HostEnded(Exception):
@@ -130,7 +131,10 @@ def written(position: Position) -> Json:
 class Copy:
     """Whether the copy of a shard may serve, and how its replica does."""
 
-    def __init__(self, entry: Json | None = None, found: Status | None = None) -> None:
+    def __init__(
+        self, entry: Json | None = None, found: Status | None = None, is_local: bool = True
+    ) -> None:
+        self.is_local = is_local
         self.entry: Json = entry or {"state": "new", "version": "0"}  # in the inventory
         self.saved = dict(entry or {})
         self.epoch = found.position[0] if found else 0
@@ -142,8 +146,10 @@ class Copy:
         self.waits: dict[str, tuple[Position, float]] = {}
         if found:
             self.note(found)
-        elif entry:
+        elif entry and is_local:
             self.loss = "doubtful" if entry["state"] == "new" else "missing"
+        elif self.entry["state"] == "lost":
+            self.entry["state"] = "filled"
 
     def note(self, status: Status) -> None:
         if status.damage or self.entry["state"] == "lost":
@@ -203,7 +209,8 @@ class Copy:
 
     def listed(self, shard: str, found: Status | None) -> Json:
         position = found.position if found else ZERO
-        is_lost = bool(self.loss) or position == ZERO and self.entry["state"] == "filled"
+        is_missing = self.is_local and position == ZERO and self.entry["state"] == "filled"
+        is_lost = bool(self.loss) or is_missing
         known = {"facts": self.entry.get("facts"), "version": self.entry["version"]}
         place = {"start": self.entry.get("table", [0, ""])[1], "position": written(position)}
         return known | place | {"shard": shard, "isLost": is_lost}
@@ -257,6 +264,8 @@ class Host:
             "timeToLiveMilliseconds": int(self._settings.ttl * 1000),
             "splits": self._settings.splits,
         }
+        if not self._settings.keeps_local_copies:
+            self._request["keepsLocalCopies"] = False
         with self._lock:
             self._open(await self._engine.replicas())
             self._request["bringsReplicas"] = bool(self._copies)
@@ -283,8 +292,9 @@ class Host:
                     f"{folder} is of node {owner}; start it under that name, "
                     f"or give {self._settings.name} its own directory"
                 )
+        is_local = self._settings.keeps_local_copies
         for shard in found.keys() | entries.keys():
-            copy = self._copies[shard] = Copy(entries.get(shard), found.get(shard))
+            copy = self._copies[shard] = Copy(entries.get(shard), found.get(shard), is_local)
             self._highest = max(self._highest, copy.epoch, int(copy.entry["version"]))
 
     async def _save(self, changed: Copy | None = None) -> None:

@@ -91,8 +91,9 @@ struct PythonNodeTests {
           async def drop(self, shard): copies.clear()
       scratch = tempfile.TemporaryDirectory()
       folder, name = pathlib.Path(scratch.name), "a"
+      is_local = True
       def run():
-          host = Host(Settings(name, folder, [], ttl=600), Fake())
+          host = Host(Settings(name, folder, [], ttl=600, keeps_local_copies=is_local), Fake())
           host._post = lambda request: post(request) or dict(answer)
           asyncio.run(host.run("a:1"))
       \(script)
@@ -132,6 +133,23 @@ struct PythonNodeTests {
         def post(request): assert request["inventory"]["mark"] == ""
         with contextlib.suppress(HostEnded): run()
         """)
+  }
+
+  @Test(
+    "A copy that is not listed after a start is lost, unless the rows are on shared storage",
+    arguments: [("True", "loss missing, local None"), ("False", "loss None, local False")])
+  func sharedStorage(isLocal: String, ending: String) async throws {
+    try await runHost(
+      with: """
+        copies, assign, is_local = {}, lambda: None, \(isLocal)
+        own["isWatched"] = True
+        save(folder / "inventory", dict(mark="", entries=dict(s=dict(state="lost", version="5"))))
+        def post(request):
+            for report in request.get("reports", []):
+                local = request.get("keepsLocalCopies")
+                print(f"loss {report.get('loss')}, local {local}", file=sys.stderr, flush=True)
+                os._exit(0)
+        """, ending: ending)
   }
 
   @Test("The host reports the end of a problem, and again in the next round")

@@ -47,6 +47,15 @@ struct AdoptionTests {
     #expect(cluster.state.table(new.table)?.ranges == table?.ranges && table?.ranges.count == 2)
   }
 
+  @Test("Engines that declare shared storage need no force, although they list no copies")
+  func sharedStorage() throws {
+    let cluster = try HostedCluster(hasSharedStorage: true)
+    cluster.keepsLocalCopies = false
+    for node in cluster.voters { try cluster.start(node) }
+    try cluster.restore(cluster.state)
+    #expect(cluster.served() != nil)
+  }
+
   @Test("Voters without their entries prove nothing: the shard may have moved on")
   func movedAway() throws {
     let cluster = try HostedCluster()

@@ -1,6 +1,7 @@
 import AionServer
 import ClusterRig
 import CoreMetrics
+import Foundation
 import ServiceLifecycle
 import Synchronization
 import Testing
@@ -55,10 +56,28 @@ struct MemberTests {
     for server in [second, third] { await server.close() }
   }
 
-  @Test("Three nodes with members serve a table: of each row, exactly one of them")
+  @Test("Of three nodes with members, exactly one serves a row, also after all have restarted")
   func nodes() async throws {
     let (folder, founders) = (try Folder(with: names.map(\.name)), try founders())
     defer { folder.remove() }
+    for _ in 1...2 { try await serveRow(in: folder, founders: founders) { $0 } }
+  }
+
+  @Test("Engines that declare shared storage also serve after all hosts have lost their files")
+  func sharedStorage() async throws {
+    let (folder, founders) = (try Folder(with: names.map(\.name)), try founders())
+    defer { folder.remove() }
+    try await serveRow(in: folder, founders: founders) { $0 }
+    for file in names.flatMap({ ["\($0)/aion-disk", "\($0)/aion-inventory"] }) {
+      try FileManager.default.removeItem(atPath: folder[file])
+    }
+    try await serveRow(in: folder, founders: founders) { DeclaringEngine(owner: $0) }
+  }
+
+  private func serveRow(
+    in folder: Folder, founders: String,
+    wrap: @escaping @Sendable (OwnerEngine) -> any ShardEngine
+  ) async throws {
     let running = Mutex<[String: (OwnerEngine, ShardHost)]>([:])
     let (started, finished) = (Meeting(of: 3), Meeting(of: 3))
     let key = Array("order 4711".utf8)
@@ -68,7 +87,7 @@ struct MemberTests {
         group.addTask { @Sendable in
           try await runNode(
             name: name, directory: folder[name.name], address: "\(name):1", founders: founders,
-            engine: engine
+            engine: wrap(engine)
           ) { host, router, orders in
             running.withLock { $0["\(name):1"] = (engine, host) }
             await started.arrive()
@@ -177,6 +196,18 @@ struct MemberTests {
     cancelled.cancel()
     await #expect(throws: ClusterError.cancelled) { try await cancelled.value }
   }
+}
+
+/// `OwnerEngine` itself stays as programs of release 0.3.0 have it.
+private struct DeclaringEngine: ShardEngine {
+  let owner: OwnerEngine
+
+  nonisolated var keepsLocalCopies: Bool { false }
+
+  func replicas() async -> [StoredReplica] { await owner.replicas() }
+  func assign(_ assignment: ShardAssignment) async -> ShardStatus { await owner.assign(assignment) }
+  func status(of shard: ShardKey) async -> ShardStatus { await owner.status(of: shard) }
+  func drop(_ shard: ShardKey) async { await owner.drop(shard) }
 }
 
 /// Tasks that wait for each other.

@@ -47,6 +47,8 @@ final class TrialNode: ShardEngine {
     state.withLock { $0.host }?.statusChanged(of: shard)
   }
 
+  var keepsLocalCopies: Bool { engine.keepsLocalCopies }
+
   func replicas() async throws -> [StoredReplica] { try await engine.replicas() }
 
   func assign(_ assignment: ShardAssignment) async throws -> ShardStatus {

@@ -18,6 +18,10 @@ final class HostedCluster {
   var hung: Set<NodeID> = []
   /// The nodes whose processes are paused.
   var silent: Set<NodeID> = []
+  /// Whether the engines have no logs, and answer with the epoch of the assignment.
+  private let hasSharedStorage: Bool
+  /// What the engines declare at their next start.
+  var keepsLocalCopies = true
   private var calls: [NodeID: [EngineCall]] = [:]
   /// Changes what an engine answers.
   var engine: (NodeID, inout EngineCall.Outcome) -> Void = { _, _ in }
@@ -46,12 +50,13 @@ final class HostedCluster {
   /// The hosts a to d with a time to live of 4 s, and shards on the first three.
   init(
     shards: UInt32 = 1, _ kind: LeadershipKind = .granted, level: FeatureLevel = .newest,
-    _ configure: (inout MaintenanceRules) -> Void = { _ in }
+    hasSharedStorage: Bool = false, _ configure: (inout MaintenanceRules) -> Void = { _ in }
   ) throws {
     var rules = ShardingConfiguration().rules
     configure(&rules)
     self.rules = rules
     self.kind = kind
+    self.hasSharedStorage = hasSharedStorage
     plane = InstantLeader(rules, on: InMemoryControlPlane().log)
     changeLeader()
     try apply(.raiseFeatureLevel(to: level), .bootstrapDefault(owner: "ada"))
@@ -92,7 +97,9 @@ final class HostedCluster {
     let heartbeat = Heartbeat(
       node: node, rpcEndpoint: "\(node):1", agent: agents[node] ?? 0,
       timeToLive: try #require(TimeToLive(.seconds(4))))
-    let hello = HostRequest(heartbeat, disk: disks[node] ?? 1, leadership: kind)
+    var hello = HostRequest(heartbeat, disk: disks[node] ?? 1, leadership: kind)
+    hello.keepsLocalCopies = keepsLocalCopies
+    if hasSharedStorage { copies[node] = nil }
     hosts[node] = HostCore(
       hello, holding: stored(on: node), inventory: inventories[node] ?? Inventory())
     assigned[node] = nil
@@ -212,6 +219,11 @@ extension HostedCluster {
     }
     catchUp(key, on: node)
     guard let own = assigned[node]?[key] else { return nil }
+    if hasSharedStorage {
+      let position = ReplicaPosition(epoch: own.epoch, offset: 0)
+      copies[node, default: [:]][key] = position
+      return ShardStatus(position: position, acknowledged: position)
+    }
     let position = copies[node]?[key] ?? .zero
     let isAcknowledged = [own.voters, own.nextVoters].allSatisfy { voters in
       voters.isEmpty || voters.count { copies[$0.node]?[key] == position } > voters.count / 2

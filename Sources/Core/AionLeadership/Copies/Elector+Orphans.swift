@@ -57,6 +57,7 @@ extension Elector {
 
   mutating func noteCopies(of request: HostRequest, in process: inout TrackedNode.Process) {
     process.traits = request.traits
+    process.keepsLocalCopies = request.keepsLocalCopies
     process.longestLease = [process.longestLease, request.inventory?.mark?.longestLease].compactMap(
       \.self
     ).max()

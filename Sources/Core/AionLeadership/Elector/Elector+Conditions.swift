@@ -84,6 +84,7 @@ extension ShardJudgement {
     found.lostDisks = lostVoters.map(\.node)
     found.needsForce = !shard.isMajority {
       shard.present.contains($0) && loss(of: $0) ?? .doubtful == .doubtful
+        || state.keepsCopies && hasRowsElsewhere($0.node)
     }
     // Such a seal ends without a majority.
     if case .sealed(_, let rule) = shard.record.stage, rule != .majority {

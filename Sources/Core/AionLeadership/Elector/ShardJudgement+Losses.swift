@@ -69,7 +69,16 @@ extension ShardJudgement {
     guard case .sealed(_, let rule) = shard.record.stage, rule != .survivor,
       !shard.isMajority({ position(of: $0) != nil })
     else { return nil }
-    let rest = shard.voters.filter { position(of: $0) == nil }
+    let silent = shard.voters.filter { position(of: $0) == nil }
+    // Under the rule of the holders, the new placings count already.
+    let rest = rule == .majority ? silent.filter { !hasRowsElsewhere($0.node) } : silent
     return rest.allSatisfy { loss(of: $0) == .doubtful } ? .reopen(doubtful: rest.map(\.node)) : nil
+  }
+
+  /// Whether the node's engine reaches the rows on shared storage. A loss of its copy or its disk,
+  /// which the catalog may have recorded, has then cost nothing.
+  func hasRowsElsewhere(_ node: NodeID) -> Bool {
+    elector.process(of: node)?.keepsLocalCopies == false && reporter(on: node) != nil
+      && shard.replica(on: node).flatMap(position) ?? .zero > .zero
   }
 }

@@ -38,6 +38,7 @@ struct TrackedNode: Sendable {
     /// The copies that its list lacked. It is asked for a new list once for each.
     var relisted: Set<ShardKey> = []
     var traits = HostTraits()
+    var keepsLocalCopies = true
     var longestLease: TimeToLive?
     /// It has deleted the copies of all tables that were purged through this version.
     var tidied = LogIndex.zero

@@ -20,6 +20,16 @@ public protocol ShardEngine: Sendable {
 
   /// Stops the replica and deletes its copy. There may be none.
   func drop(_ shard: ShardKey) async throws
+
+  /// False if the rows are on storage that all nodes share, so that every replica has all of them.
+  /// A copy that `replicas` does not list is then not lost, provided that `assign` still returns a
+  /// position above zero for it. The host reads this once, at its start.
+  var keepsLocalCopies: Bool { get }
+}
+
+extension ShardEngine {
+  /// By default the rows are on this node's disk, and can be lost with it.
+  public var keepsLocalCopies: Bool { true }
 }
 
 /// The state of a replica, as its engine knows it.

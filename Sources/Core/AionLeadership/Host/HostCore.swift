@@ -54,9 +54,7 @@ package struct HostCore: Sendable {
     summary.mark = inventory.mark
     let positions = Dictionary(copies.map { ($0.shard, $0.position) }) { $1 }
     for key in Set(positions.keys).union(inventory.entries.keys) {
-      var replica = HostedReplica(isGranted: isGranted)
-      replica.saved = inventory.entries[key]
-      replica.copy = LocalCopy(replica.saved, at: positions[key], isGranted: isGranted)
+      let replica = HostedReplica(saved: inventory.entries[key], at: positions[key], on: request)
       replicas[key] = replica
       let epoch = isGranted ? positions[key]?.epoch.index : nil
       summary.highest = max(summary.highest, replica.saved?.version ?? .zero, epoch ?? .zero)
@@ -239,6 +237,7 @@ extension HostCore {
   private mutating func review(_ key: ShardKey, at now: Instant) {
     guard var replica = replicas.removeValue(forKey: key) else { return }
     if replica.review(in: version, hasEvidence: mark != nil) { unsent.insert(key) }
+    if let sibling = replica.waitingSibling.take() { agenda.set(sibling, to: now, now: now) }
     if replica.copy?.entry != replica.saved { unsaved.insert(key) }
     if replica.isOrphan != orphans.contains(key) {
       orphans.formSymmetricDifference([key])
@@ -266,7 +265,13 @@ extension HostCore {
         agenda.set(key, to: now + .milliseconds(100), now: now)
         continue
       }
-      if replicas[key]?.awaitsDerivation == true { inheritLoss(of: key, at: now) }
+      if let origin = replicas[key]?.pendingOrigin, let source = replicas[origin]?.copy {
+        if source.isUnverified {
+          replicas[origin]?.waitingSibling = key
+          continue
+        }
+        if source.loss != nil { inheritLoss(of: key, at: now) }
+      }
       guard var replica = replicas.removeValue(forKey: key) else { continue }
       if let call = replica.beginCall(for: key, on: template.node, at: now) { calls.append(call) }
       var next = replica.due
@@ -290,9 +295,6 @@ extension HostCore {
   /// A split has counted on this node to derive the new shard. If it cannot, its empty copy must
   /// not count either.
   private mutating func inheritLoss(of key: ShardKey, at now: Instant) {
-    guard let origin = replicas[key]?.wanted?.origin,
-      replicas[ShardKey(table: key.table, shard: origin.shard)]?.copy?.loss != nil
-    else { return }
     replicas[key]?.copy?.lose("the copy that it is split from is lost")
     review(key, at: now)
   }
@@ -334,7 +336,10 @@ extension HostCore {
   package mutating func note(stored copies: [StoredReplica]) {
     let found = Dictionary(copies.map { ($0.shard, $0) }) { $1 }
     let keys = awaitsConfirmation ? Set(replicas.keys).subtracting(condemned) : orphans
-    stored = (keys.sorted().compactMap { replicas[$0]?.copy?.listed(as: $0, found[$0]) }, false)
+    let list = keys.sorted().compactMap {
+      replicas[$0]?.copy?.listed(as: $0, found[$0], on: template)
+    }
+    stored = (list, false)
   }
 }
 

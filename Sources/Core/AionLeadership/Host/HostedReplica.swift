@@ -31,6 +31,8 @@ struct HostedReplica: Sendable {
   var copy: LocalCopy?
   /// The entry that the inventory has on disk.
   var saved: Inventory.Entry?
+  /// The new shard of a split, while it waits to learn whether this copy is lost.
+  var waitingSibling: ShardKey?
   /// The assignment that the engine has carried out last, and its position then.
   private var applied: (assignment: ShardAssignment, position: ReplicaPosition)?
   /// The epoch of the assignment that the engine may have in force; nil if it has none, or is
@@ -66,11 +68,22 @@ struct HostedReplica: Sendable {
 
   init(isGranted: Bool) { self.isGranted = isGranted }
 
+  /// One that the inventory or the engine lists at the start of a process.
+  init(saved: Inventory.Entry?, at position: ReplicaPosition?, on host: HostRequest) {
+    isGranted = host.leadership == .granted
+    self.saved = saved
+    copy = LocalCopy(saved, at: position, on: host)
+  }
+
   var isOrphan: Bool { copy.map { $0.fate == .kept && wanted.map($0.belongs) != true } ?? false }
   /// Whether the engine may carry out the assignment with this copy.
   var isUsable: Bool { copy?.fate == .kept && copy?.loss == nil && !isOrphan }
-  var awaitsDerivation: Bool {
-    wanted?.origin != nil && wanted?.isVoter == true && copy?.exists == false
+  /// The shard from which this voter has yet to derive its copy.
+  var pendingOrigin: ShardKey? {
+    guard let origin = wanted?.origin, let wanted, wanted.isVoter, copy?.exists == false else {
+      return nil
+    }
+    return ShardKey(table: wanted.shard.table, shard: origin.shard)
   }
   /// Whether the next call may give the copy its first entries.
   var awaitsCreation: Bool { isNew && isUsable && running == nil && wanted != applied?.assignment }
@@ -151,6 +164,10 @@ struct HostedReplica: Sendable {
       return .assign(
         .parking(shard, on: node, routing: facts.routing, range: facts.range, at: activeEpoch))
     }
+    guard !own.isUnverified else {
+      return .assign(
+        .parking(shard, on: node, routing: wanted.routing, range: wanted.range, at: wanted.epoch))
+    }
     activeEpoch = wanted.epoch
     copy?.exists = true
     return wanted == applied?.assignment ? .status(shard) : .assign(wanted)
@@ -176,9 +193,13 @@ struct HostedReplica: Sendable {
       copy = nil
       due = wanted == nil ? nil : now
       return false
-    case (.assign(let assignment), .done) where assignment.replica.placing == .zero:
+    case (.assign(let assignment), .done(let status)) where assignment.replica.placing == .zero:
       applied = nil
       activeEpoch = nil
+      if copy?.isUnverified == true {
+        copy?.verify(parkedAt: status?.position ?? .zero)
+        due = now
+      }
       return false
     case (_, .done(nil)): applied = nil
     case (.assign(let assignment), .done(let status?)):

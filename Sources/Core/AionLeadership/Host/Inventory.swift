@@ -19,6 +19,8 @@ package struct Inventory: Hashable, Sendable {
     case new = 1
     case filled = 2
     case lost = 3
+    /// Seen with an epoch, but never with an offset above zero. Its engine may keep no log at all.
+    case blank = 4
   }
 
   /// The part that one sync writes.

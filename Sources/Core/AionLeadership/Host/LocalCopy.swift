@@ -9,24 +9,34 @@ struct LocalCopy: Sendable {
   private(set) var loss: (kind: CopyLoss, reason: String)?
   /// Whether the engine may have it.
   var exists = false
+  /// Whether the engine has not listed it, but may have its rows on shared storage. The copy gets
+  /// no duty and reports no position until `verify` has decided.
+  private(set) var isUnverified = false
   /// Of the copy's last entry at the start; it tells the table of a copy without facts.
   private var epoch = PlacementEpoch.zero
   /// The placing of the first assignment since the loss.
   private var lostPlacing: PlacementEpoch?
+
+  private var wasAboveZero: Bool { entry.state == .blank || entry.state == .filled }
 
   /// One that is still to be created.
   init() { entry = Inventory.Entry(.new) }
 
   /// Compares the inventory with the engine's list, at the start of a process.
   ///
-  /// - Parameter isGranted: An engine that elects has its own rules for a lost copy.
-  init(_ listed: Inventory.Entry?, at position: ReplicaPosition?, isGranted: Bool) {
+  /// - Parameter host: Says how the engine works. One that elects has its own rules for losses.
+  init(_ listed: Inventory.Entry?, at position: ReplicaPosition?, on host: HostRequest) {
     entry = listed ?? Inventory.Entry(.new)
     exists = position != nil
-    guard isGranted else { return }
+    guard host.leadership == .granted else { return }
     epoch = position?.epoch ?? .zero
-    if entry.state == .lost {
+    if position == nil, !host.keepsLocalCopies {
+      if entry.state == .lost { entry.state = .filled }
+      isUnverified = wasAboveZero
+    } else if entry.state == .lost {
       lose("it is being rebuilt")
+    } else if entry.state == .blank, position == nil {
+      isUnverified = true
     } else if entry.state == .new, position == nil {
       loss = (.doubtful, "its new copy is missing")
     } else {
@@ -35,14 +45,23 @@ struct LocalCopy: Sendable {
   }
 
   mutating func note(_ position: ReplicaPosition) {
-    if position > .zero, entry.state == .new { entry.state = .filled }
-    guard position == .zero, entry.state == .filled else { return }
+    if position > .zero, entry.state == .new { entry.state = .blank }
+    if position.offset > 0, entry.state == .blank { entry.state = .filled }
+    guard position == .zero, wasAboveZero else { return }
     exists = false
     lose("its copy is missing or empty")
   }
 
+  /// A parked replica takes no entries. So a lost copy is at position zero, and an engine that
+  /// answers with another position has its rows elsewhere.
+  mutating func verify(parkedAt position: ReplicaPosition) {
+    isUnverified = false
+    note(position)
+  }
+
   mutating func lose(_ reason: String) {
     guard loss == nil else { return }
+    isUnverified = false
     loss = (exists ? .damaged : .missing, reason)
     entry.state = .lost
   }
@@ -84,13 +103,14 @@ struct LocalCopy: Sendable {
   }
 
   /// - Parameter stored: As the engine lists it now.
-  func listed(as shard: ShardKey, _ stored: StoredReplica?) -> HeldCopy {
+  func listed(as shard: ShardKey, _ stored: StoredReplica?, on host: HostRequest) -> HeldCopy {
     let position = loss == nil ? stored?.position ?? .zero : .zero
     var held = HeldCopy(
       shard: shard, position: position, start: entry.facts?.range.start ?? stored?.start ?? [])
     held.facts = entry.facts
     held.version = entry.version
-    held.isLost = loss != nil || entry.state == .filled && position == .zero
+    let isMissing = host.keepsLocalCopies && wasAboveZero && position == .zero
+    held.isLost = loss != nil || isMissing
     return held
   }
 }

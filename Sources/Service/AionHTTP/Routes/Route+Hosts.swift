@@ -77,6 +77,8 @@ extension Fields {
       "Its orphans; all copies while the answer has awaitsConfirmation.")
     request.inventory = try take("inventory", .inventory, "From a node that keeps one.")
     request.splits = try take("splits", .flag, "Whether its engine can split a shard.")
+    request.keepsLocalCopies =
+      try take("keepsLocalCopies", .flag, "False if the rows are on shared storage.") ?? true
     request.space = try take("space", .diskSpace, "Of the disk that has its copies.")
     let sizes = try take(
       "sizes", .list(of: .size), "Of the shards that it leads, once they change by an eighth.")

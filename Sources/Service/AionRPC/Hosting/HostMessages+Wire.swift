@@ -39,6 +39,7 @@ extension HostRequest: GroupRequest {
         }
       }
       fields.bool(16, hasSentAllSizes)
+      fields.bool(17, !keepsLocalCopies)
     }
   }
 
@@ -67,6 +68,7 @@ extension HostRequest: GroupRequest {
       sizes[try ShardKey(each)] = try each.byteCount(4)
     }
     hasSentAllSizes = try fields.number(16) != 0
+    keepsLocalCopies = try fields.number(17) == 0
   }
 }
 

@@ -152,9 +152,12 @@ extension InventoryFrame: WireMessage {
       writer.message(3) { fields in
         shard.encode(into: &fields)
         guard let entry else { return }
-        fields.varint(4, UInt32(entry.state.rawValue))
+        // Release 0.4.0 refuses a state that it does not know, and a node may go back to it.
+        let state = entry.state == .blank ? .filled : entry.state
+        fields.varint(4, UInt32(state.rawValue))
         fields.message(5, of: entry.facts)
         fields.varint(6, entry.version.rawValue)
+        fields.bool(7, entry.state == .blank)
       }
     }
   }
@@ -167,6 +170,7 @@ extension InventoryFrame: WireMessage {
       var entry = try fields.has(4) ? Inventory.Entry(try fields.enumerated(4)) : nil
       entry?.facts = try fields.decoded(5)
       entry?.version = LogIndex(try fields.number(6))
+      if try fields.number(7) != 0 { entry?.state = .blank }
       change.entries.append((try ShardKey(fields), entry))
     }
   }

@@ -108,6 +108,7 @@ public final class ShardHost: Sendable {
     let file = try disk.inventory(of: configuration.node, hasCopies: !copies.isEmpty)
     var hello = HostRequest(heartbeat, disk: disk.id, leadership: configuration.leadership)
     hello.splits = configuration.splits
+    hello.keepsLocalCopies = engine.keepsLocalCopies
     hello.space = await configuration.space(of: disk)
     var core = HostCore(hello, holding: copies, inventory: file.inventory)
     core.stallLimit = configuration.stallLimit

@@ -73,6 +73,7 @@ public struct ShardStep: Hashable, Sendable, CustomStringConvertible {
     case .recover(let holders): "seal \(shard) after a restore, held by \(holders.listed)"
     case .suspect(let node): "distrust the copy of \(shard) on \(node)"
     case .renew(let node): "refill the copy of \(shard) on \(node)"
+    case .reopen([]): "elect the furthest of all copies of \(shard)"
     case .reopen(let nodes): "count the doubtful copies of \(shard) on \(nodes.listed) as empty"
     case .regroup(let node, _, let voters, let floor):
       "grant \(shard) to \(node) at \(floor), with the voters \(voters.listed)"
