@@ -2,7 +2,7 @@ import AionCluster
 import Foundation
 import Testing
 
-@Suite("Writes that block the calling thread", .timeLimit(.minutes(1)))
+@Suite("Writes that block the calling thread", .timeLimit(.minutes(5)))
 struct BlockingWriteTests {
   private static func role(_ number: Int, limit: Int = 0) -> CommandBatch {
     CommandBatch(

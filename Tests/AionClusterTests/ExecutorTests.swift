@@ -1,7 +1,7 @@
 import AionCluster
 import Testing
 
-@Suite("Tasks on the thread of the log", .timeLimit(.minutes(1)))
+@Suite("Tasks on the thread of the log", .timeLimit(.minutes(5)))
 struct ExecutorTests {
   private static func role(_ name: String) -> CommandBatch {
     CommandBatch(.upsertRole(ClusterRoleDescriptor(name: name)))

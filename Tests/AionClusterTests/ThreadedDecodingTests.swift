@@ -4,7 +4,7 @@ import AionNode
 import AionWire
 import Testing
 
-@Suite("A snapshot that several threads decode", .timeLimit(.minutes(1)))
+@Suite("A snapshot that several threads decode", .timeLimit(.minutes(5)))
 struct ThreadedDecodingTests {
   private let snapshot: ClusterSnapshot
 

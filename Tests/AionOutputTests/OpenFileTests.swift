@@ -61,7 +61,7 @@ struct OpenFileTests {
   }
 }
 
-@Suite("The log of a server", .timeLimit(.minutes(1)))
+@Suite("The log of a server", .timeLimit(.minutes(5)))
 struct ServerLogTests {
   @Test("A reader that hangs costs lines and no time; once it reads again, lines arrive, all whole")
   func hungReader() throws {

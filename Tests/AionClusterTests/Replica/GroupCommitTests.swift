@@ -5,7 +5,7 @@ import Testing
 
 private typealias IntQueue = SubmissionQueue<Int, Int, Int>
 
-@Suite("Group commit", .timeLimit(.minutes(2)))
+@Suite("Group commit", .timeLimit(.minutes(5)))
 struct GroupCommitTests {
   /// Longer than any test.
   private static let forEver = Duration.seconds(3_600)

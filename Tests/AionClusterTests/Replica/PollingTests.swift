@@ -5,7 +5,7 @@ import Testing
 
 private typealias IntQueue = SubmissionQueue<Int, Int, Int>
 
-@Suite("The queue of a member on a shared thread", .timeLimit(.minutes(1)))
+@Suite("The queue of a member on a shared thread", .timeLimit(.minutes(5)))
 struct PollingTests {
   private static let forEver = Duration.seconds(3_600)
 

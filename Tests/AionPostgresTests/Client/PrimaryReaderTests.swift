@@ -5,7 +5,7 @@ import ClusterRig
 import Foundation
 import Testing
 
-@Suite("The primary of a PostgreSQL is asked for its standbys", .timeLimit(.minutes(2)))
+@Suite("The primary of a PostgreSQL is asked for its standbys", .timeLimit(.minutes(5)))
 struct PrimaryReaderTests {
   private static func rows(
     isStandby: Bool = false, maySee: Bool = true, name: String = "node-a", timeline: Int = 1

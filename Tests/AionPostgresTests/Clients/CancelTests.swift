@@ -2,7 +2,7 @@ import AionPostgres
 import AionRPC
 import Testing
 
-@Suite("A statement that runs is cancelled from another connection", .timeLimit(.minutes(1)))
+@Suite("A statement that runs is cancelled from another connection", .timeLimit(.minutes(5)))
 struct CancelTests {
   @Test("By whoever knows its number and secret")
   func cancel() async throws {

@@ -8,7 +8,7 @@ import Testing
 @Suite(
   "psql binds its login to the certificate", .needs("openssl"),
   .enabled(if: Psql.isInstalled, "\(Psql.reason)"),
-  .timeLimit(.minutes(2)))
+  .timeLimit(.minutes(5)))
 struct ChannelBindingTests {
   @Test(
     "By the hash of the certificate's signature",

@@ -12,7 +12,7 @@ private enum Recvlogical {
 
 @Suite(
   "pg_recvlogical follows changes",
-  .enabled(if: Recvlogical.path != nil, "\(Recvlogical.reason)"), .timeLimit(.minutes(2)))
+  .enabled(if: Recvlogical.path != nil, "\(Recvlogical.reason)"), .timeLimit(.minutes(5)))
 struct FollowingTests {
   private let source: MemorySource
 

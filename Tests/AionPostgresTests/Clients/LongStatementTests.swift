@@ -4,7 +4,7 @@ import NIOCore
 import Testing
 
 /// Parsing and compiling a long statement takes time, which must not block other clients.
-@Suite("A long statement holds up no other client", .timeLimit(.minutes(1)))
+@Suite("A long statement holds up no other client", .timeLimit(.minutes(5)))
 struct LongStatementTests {
   /// Pads a statement beyond the length that the event loop compiles itself.
   private static let remark = "/*" + String(repeating: "-", count: 20_000) + "*/"

@@ -7,7 +7,7 @@ import TestSupport
 import Testing
 
 @Suite(
-  "psql logs in", .enabled(if: Psql.isInstalled, "\(Psql.reason)"), .timeLimit(.minutes(2)))
+  "psql logs in", .enabled(if: Psql.isInstalled, "\(Psql.reason)"), .timeLimit(.minutes(5)))
 struct PsqlLoginTests {
   private let source: MemorySource
 

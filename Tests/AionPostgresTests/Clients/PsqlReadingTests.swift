@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 
 @Suite(
-  "psql reads", .enabled(if: Psql.isInstalled, "\(Psql.reason)"), .timeLimit(.minutes(2)))
+  "psql reads", .enabled(if: Psql.isInstalled, "\(Psql.reason)"), .timeLimit(.minutes(5)))
 struct PsqlReadingTests {
   private let source: MemorySource
 

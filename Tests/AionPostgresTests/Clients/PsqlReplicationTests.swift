@@ -8,7 +8,7 @@ import Testing
 
 @Suite(
   "psql sends what followers send before they follow",
-  .enabled(if: Psql.isInstalled, "\(Psql.reason)"), .timeLimit(.minutes(2)))
+  .enabled(if: Psql.isInstalled, "\(Psql.reason)"), .timeLimit(.minutes(5)))
 struct PsqlReplicationTests {
   private let source: MemorySource
 

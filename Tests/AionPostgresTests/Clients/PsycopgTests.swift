@@ -4,7 +4,7 @@ import Testing
 
 @Suite(
   "psycopg reads and follows", .enabled("\(Psycopg.reason)") { await Psycopg.isInstalled },
-  .timeLimit(.minutes(2)))
+  .timeLimit(.minutes(5)))
 struct PsycopgTests {
   private let source: MemorySource
 

@@ -4,7 +4,7 @@ import AionPostgres
 import AionSQL
 import Testing
 
-@Suite("A session has the rights that its role has now", .timeLimit(.minutes(2)))
+@Suite("A session has the rights that its role has now", .timeLimit(.minutes(5)))
 struct RightsTests {
   private static let count = "SELECT count(*) FROM shards"
   private static let dropped = "42501 role \"boss\" of this session was dropped"

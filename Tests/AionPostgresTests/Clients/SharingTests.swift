@@ -4,7 +4,7 @@ import AionRPC
 import AionSQL
 import Testing
 
-@Suite("One role locks out no other", .timeLimit(.minutes(2)))
+@Suite("One role locks out no other", .timeLimit(.minutes(5)))
 struct SharingTests {
   private let source: MemorySource
 

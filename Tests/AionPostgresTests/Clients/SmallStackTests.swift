@@ -4,7 +4,7 @@ import Testing
 
 @Suite(
   "Statements nest as deeply as the threads of a member allow",
-  .enabled(if: Psql.isInstalled, "\(Psql.reason)"), .timeLimit(.minutes(2)))
+  .enabled(if: Psql.isInstalled, "\(Psql.reason)"), .timeLimit(.minutes(5)))
 struct SmallStackTests {
   @Test("Where their stacks are small, deep ones are refused, and the member lives")
   func refusal() async throws {

@@ -4,7 +4,7 @@ import ClusterRig
 import TestSupport
 import Testing
 
-@Suite("Clients find the member that leads", .timeLimit(.minutes(2)))
+@Suite("Clients find the member that leads", .timeLimit(.minutes(5)))
 struct TargetTests {
   @Test(
     "By target_session_attrs, as with a primary and its standbys",

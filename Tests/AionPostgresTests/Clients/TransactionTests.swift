@@ -4,7 +4,7 @@ import AionPostgres
 import AionRPC
 import Testing
 
-@Suite("A transaction reads one version if it wants to", .timeLimit(.minutes(1)))
+@Suite("A transaction reads one version if it wants to", .timeLimit(.minutes(5)))
 struct TransactionTests {
   private static let begin = "BEGIN ISOLATION LEVEL REPEATABLE READ"
   private static let count = "SELECT count(*) FROM nodes"

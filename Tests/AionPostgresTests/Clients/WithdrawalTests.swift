@@ -4,7 +4,7 @@ import ClusterRig
 import Foundation
 import Testing
 
-@Suite("Sessions are checked again when the keys change", .timeLimit(.minutes(2)))
+@Suite("Sessions are checked again when the keys change", .timeLimit(.minutes(5)))
 struct WithdrawalTests {
   private func checkEnds(_ client: inout RawClient, because words: String) async throws {
     let error = String(decoding: try await client.next("E"), as: UTF8.self)

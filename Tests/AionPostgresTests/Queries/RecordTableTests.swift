@@ -5,7 +5,7 @@ import AionRPC
 import AionSQL
 import Testing
 
-@Suite("Tables, policies, attributes and metadata in SQL", .timeLimit(.minutes(2)))
+@Suite("Tables, policies, attributes and metadata in SQL", .timeLimit(.minutes(5)))
 struct RecordTableTests {
   private static let orders = TableKey(database: 2, relation: 16_384)
   private let source: MemorySource

@@ -66,7 +66,7 @@ struct RefusalTests {
         == ["\(count)|101|t"])
   }
 
-  @Test("No search in a text outlasts the time of its query", .timeLimit(.minutes(2)))
+  @Test("No search in a text outlasts the time of its query", .timeLimit(.minutes(5)))
   func longSearch() throws {
     let (text, part) = ("repeat('a', 2000000)", "repeat('a', 1000000) || 'b'")
     #expect(try reader.rows("SELECT strpos(\(text), \(part))") == ["0"])

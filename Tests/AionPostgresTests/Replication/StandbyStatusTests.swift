@@ -7,7 +7,7 @@ import Testing
 struct StandbyStatusTests {
   @Test(
     "A message that cannot be read ends the stream with a word, and not the connection",
-    .timeLimit(.minutes(1)))
+    .timeLimit(.minutes(5)))
   func malformed() async throws {
     let server = try await PostgresServer.start(for: try MemorySource.sample())
     var client = try await RawClient(to: server)

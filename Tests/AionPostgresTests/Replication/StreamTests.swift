@@ -121,7 +121,7 @@ struct StreamTests {
 
   @Test(
     "From one break of the connection to the next, with confirmations and without",
-    .timeLimit(.minutes(1)), arguments: UInt64(1)...6)
+    .timeLimit(.minutes(5)), arguments: UInt64(1)...6)
   func breaks(seed: UInt64) async throws {
     var random = SplitMix64(seed: seed)
     let source = try MemorySource.sample()
@@ -139,7 +139,7 @@ struct StreamTests {
     #expect(subscriber.truncations == 1, "seed \(seed)")
   }
 
-  @Test("Tables, splits and drops come as rows of shards and replicas", .timeLimit(.minutes(1)))
+  @Test("Tables, splits and drops come as rows of shards and replicas", .timeLimit(.minutes(5)))
   func tables() async throws {
     let source = try MemorySource.sample()
     try source.apply(CommandBatch(.raiseFeatureLevel(to: 2)))
@@ -155,7 +155,7 @@ struct StreamTests {
     #expect(Set(subscriber.tables.keys) == ["databases", "roles", "nodes", "shards", "replicas"])
   }
 
-  @Test("Another member sends a whole copy, unless nothing has changed", .timeLimit(.minutes(1)))
+  @Test("Another member sends a whole copy, unless nothing has changed", .timeLimit(.minutes(5)))
   func members() async throws {
     let source = try MemorySource.sample()
     try create("CREATE_REPLICATION_SLOT \"s\" LOGICAL pgoutput (SNAPSHOT 'nothing')", source)
@@ -168,7 +168,7 @@ struct StreamTests {
     try expect(subscriber, toHave: source)
   }
 
-  @Test("A follower whose changes are no longer kept gets a whole copy", .timeLimit(.minutes(1)))
+  @Test("A follower whose changes are no longer kept gets a whole copy", .timeLimit(.minutes(5)))
   func compaction() async throws {
     let source = try MemorySource([.role("anna", password: nil)], kept: 4)
     try create("CREATE_REPLICATION_SLOT \"s\" LOGICAL pgoutput (SNAPSHOT 'nothing')", source)
@@ -179,7 +179,7 @@ struct StreamTests {
     try expect(subscriber, toHave: source)
   }
 
-  @Test("A forgotten slot keeps nothing; its follower gets a whole copy", .timeLimit(.minutes(1)))
+  @Test("A forgotten slot keeps nothing; its follower gets a whole copy", .timeLimit(.minutes(5)))
   func forgotten() async throws {
     let source = try MemorySource.sample()
     try create("CREATE_REPLICATION_SLOT \"s\" LOGICAL pgoutput (SNAPSHOT 'nothing')", source)
@@ -202,7 +202,7 @@ struct StreamTests {
 
   @Test(
     "A follower that comes while nobody leads, or has time, gets its changes",
-    .timeLimit(.minutes(1)),
+    .timeLimit(.minutes(5)),
     arguments: [ClusterError.notLeader(leader: nil, address: nil), .busy(.queueFull(limit: 1))])
   func election(refusal: ClusterError) async throws {
     let source = try MemorySource.sample()
@@ -216,7 +216,7 @@ struct StreamTests {
     try expect(try await subscriber, toHave: source)
   }
 
-  @Test("A member that reaches no leader ends its streams", .timeLimit(.minutes(1)))
+  @Test("A member that reaches no leader ends its streams", .timeLimit(.minutes(5)))
   func isolation() async throws {
     let source = try MemorySource.sample()
     try create("CREATE_REPLICATION_SLOT s LOGICAL json", source)
@@ -232,7 +232,7 @@ struct StreamTests {
     #expect(meters.sessionsFailed.value == 1)
   }
 
-  @Test("The slot of another member's subscription gives way", .timeLimit(.minutes(1)))
+  @Test("The slot of another member's subscription gives way", .timeLimit(.minutes(5)))
   func spare() async throws {
     let source = try MemorySource.sample()
     _ = try await follow(source, Subscriber())

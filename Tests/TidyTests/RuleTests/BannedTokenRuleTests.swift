@@ -57,9 +57,10 @@ struct BannedTokenRuleTests {
   }
 
   @Test(
-    "Tests neither sleep nor look inside in debug builds only",
+    "Tests neither sleep, nor hurry, nor look inside in debug builds only",
     arguments: [
       "try await Task.sleep(for: .seconds(1))", "usleep(3)", "@testable import AionRaft",
+      "@Test(.timeLimit(.minutes(1)))",
       "import XCTest",
     ])
   func tests(line: String) {

@@ -71,6 +71,10 @@ struct BannedToken {
         pattern: #/\bTask\.sleep\b|\bThread\.sleep\b|\bu?sleep\((?!until \w+:)/#, place: .tests,
         instead: "wait for the event itself, or drive the clock by hand"),
       BannedToken(
+        clues: ["timeLimit"],
+        pattern: #/\.timeLimit\(\.minutes\([1-4]\)/#, place: .tests,
+        instead: "a limit only ends a test that hangs; give a busy machine five minutes"),
+      BannedToken(
         clues: ["@test"],
         pattern: #/@(?:testable)\b/#, place: .tests,
         instead: "make it `package`, so that the test runs in release too"),
