@@ -13,7 +13,7 @@ let optimized = strict + [ownIndex]
 // For code that only drives other programs. The second flag saves a second type check.
 let driver = strict + [.unsafeFlags(["-Onone", "-no-emit-module-separately-wmo"])]
 // For test modules that compute little themselves
-// (Docs/Internals/Decisions/0001-tests-run-in-release.md).
+// (Docs/Internals/Decisions/0001-debug-first.md).
 let unoptimized = driver + [ownIndex]
 // For copies with planted mistakes. The tests of the originals check exclusive access.
 let mutated = [SwiftSetting.unsafeFlags(["-enforce-exclusivity=unchecked"])]
@@ -356,7 +356,7 @@ let tests: [Target] = [
       "AionModel", "AionRaft", "AionCatalog", "AionLog", "AionNode", "AionCluster",
       "AionRPC", "AionServer", "ClusterRig", "StockTools", "aiond", "aionctl", "cluster", "chaos",
       "AionPasswords", "AionPlacement", "sharded-store", "AionLeadership", "StoreRig",
-      "StoreEngine", "StoreService", "ServerSupport", lifecycle, logging,
+      "StoreEngine", "StoreService", "ServerSupport", "aionlog", lifecycle, logging,
       nioCore, nioPosix, nioSSL,
     ]),
   .testTarget(name: "CrashTests", dependencies: ["AionCluster", "CrashRig", "crash"]),
@@ -436,29 +436,18 @@ let package = Package(
   targets: folders.flatMap(\.value) + tests
 )
 
-// `tools/test core` leaves out what speaks to a network: most of what takes long to build.
-if Context.environment["AION_TESTS"] == "core" {
-  let network = ["swift-nio", "swift-service-lifecycle", "swift-crypto", "swift-certificates"]
-  var leftOut: Set = ["AionSQL"]  // Its tests are those of AionPostgres.
-  for target in package.targets {
-    let isLeftOut = target.dependencies.contains { dependency in
-      switch dependency {
-      case .productItem(_, let package, _, _): network.contains { package?.hasPrefix($0) == true }
-      case .targetItem(let name, _), .byNameItem(let name, _): leftOut.contains(name)
-      @unknown default: false
-      }
-    }
-    if isLeftOut { leftOut.insert(target.name) }
-  }
-  package.targets.removeAll { leftOut.contains($0.name) }
-  package.products.removeAll { leftOut.contains($0.name) }
+// SwiftPM links all test modules into one program, and builds every other target with it. So the
+// package keeps only the targets that `tools/test` names, and their dependencies.
+let named = Context.environment["AION_TESTS"]?.split(separator: ",").map(String.init)
+let allButMutants = package.targets.map(\.name).filter { !$0.contains("Mutant") && $0 != "mutate" }
+var pending = named ?? allButMutants
+var needed = Set<String>()
+while let next = pending.popLast() {
+  guard needed.insert(next).inserted, let target = package.targets.first(where: { $0.name == next })
+  else { continue }
+  for case .byNameItem(let name, _) in target.dependencies { pending.append(name) }
+  for case .targetItem(let name, _) in target.dependencies { pending.append(name) }
+  for case .plugin(let name, _) in target.plugins ?? [] { pending.append(name) }
 }
-
-// `tools/test only MODULE…` builds no other tests, and a plain `swift test` no mutants.
-if let names = Context.environment["AION_TESTS"], names != "core" {
-  let named = names.split(separator: ",").map(String.init)
-  package.targets.removeAll { $0.type == .test && !named.contains($0.name) }
-  if !named.contains("WorldMutantTests") { package.targets.removeAll { $0.name == "WorldMutants" } }
-} else if Context.environment["AION_FULL_RUN"] == nil {
-  package.targets.removeAll { $0.name.contains("Mutant") || $0.name == "mutate" }
-}
+package.targets.removeAll { !needed.contains($0.name) }
+package.products.removeAll { !needed.isSuperset(of: ($0 as? Product.Library)?.targets ?? []) }

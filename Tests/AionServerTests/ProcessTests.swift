@@ -5,7 +5,7 @@ import ServerSupport
 import TestSupport
 import Testing
 
-@Suite("Processes of a group", .processGroup, .serialized, .timeLimit(.minutes(5)))
+@Suite("Processes of a group", .serialized, .timeLimit(.minutes(5)))
 struct ProcessTests {
   @Test("Three found a group; the leader is killed, another one leads, the killed one comes back")
   func killed() async throws {
@@ -23,7 +23,9 @@ struct ProcessTests {
     }
   }
 
-  @Test("A rolling restart by SIGTERM: each process ends with 0, and all are ready again")
+  @Test(
+    "A rolling restart by SIGTERM: each process ends with 0, and all are ready again", .processGroup
+  )
   func rolling() async throws {
     try await ClusterRig.run(founders: 3) { rig in
       for number in rig.numbers {
@@ -39,7 +41,9 @@ struct ProcessTests {
     }
   }
 
-  @Test("From one to three to five to three processes; those that join vote by themselves")
+  @Test(
+    "From one to three to five to three processes; those that join vote by themselves",
+    .processGroup)
   func growth() async throws {
     try await ClusterRig.run(founders: 1) { rig in
       for count in 2...5 {
@@ -66,7 +70,9 @@ struct ProcessTests {
     }
   }
 
-  @Test("A process whose directory was wiped is refused, says so and ends; a new one replaces it")
+  @Test(
+    "A process whose directory was wiped is refused, says so and ends; a new one replaces it",
+    .processGroup)
   func wiped() async throws {
     try await ClusterRig.run(founders: 3) { rig in
       let leader = try await rig.leader()
@@ -84,7 +90,7 @@ struct ProcessTests {
     }
   }
 
-  @Test("A leader that hangs is replaced, and follows when it wakes")
+  @Test("A leader that hangs is replaced, and follows when it wakes", .processGroup)
   func hangs() async throws {
     try await ClusterRig.run(founders: 3) { rig in
       let old = try await rig.leader()

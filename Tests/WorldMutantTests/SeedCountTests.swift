@@ -5,7 +5,7 @@ import WorldMutants
 /// Counts the seeds for `PlantedBug.all`, and prints each number as that list has it:
 ///
 ///     AION_MUTANTS=triesOneAddressOnly,joinsOnlyOnce AION_SEEDS=300 \
-///       tools/test only WorldMutantTests --filter SeedCountTests
+///       tools/test optimized only WorldMutantTests --filter SeedCountTests
 @Suite("The number of seeds that find a planted bug")
 struct SeedCountTests {
   private static let environment = ProcessInfo.processInfo.environment

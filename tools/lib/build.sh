@@ -1,52 +1,79 @@
-# Builds in release, and only what is stale.
+# Builds only what is stale, in one of SwiftPM's two configurations (Docs/Internals/Decisions/0001-debug-first.md).
 #
 # A stamp is laid down when a build begins and kept when it succeeds: whatever changed after it,
 # by inode change time, so that a restored older file counts too, makes the product stale.
 
 build_directory=$package_root/.build
-build_stamps=$build_directory/aion-stamps
+configuration=release
 
-build_product() { is_fresh "product-$1" || exclusively build_stale_product "$1"; }
+product_path() { echo "$build_directory/$configuration/$1"; }
 
-build_stale_product() {
-  mkdir -p "$build_stamps"
-  : >"$build_stamps/product-$1.begun"
-  build "$1" --product "$1"
-  mv "$build_stamps/product-$1.begun" "$build_stamps/product-$1"
+stamp_path() { echo "$build_directory/aion-stamps/$configuration/$1"; }
+
+build_product() { is_fresh "$1" || exclusively stamping "$1" build "$1" --product "$1"; }
+
+# build_tests WHAT MODULE…: also builds the programs that those test modules start.
+build_tests() {
+  local what=$1 stamp=tests
+  shift
+  # Tests have this library loaded into other processes, so no target depends on it.
+  [[ " $* " != *" AionServerTests "* ]] || set -- "$@" CHostileSystem
+  # AionOutputTests starts every program.
+  [[ " $* " != *" AionOutputTests "* || " $* " != *" CHostileSystem "* ]] || stamp=all-products
+  # Package.swift reads this, also when `swift test` runs later.
+  AION_TESTS=$(IFS=, && echo "$*")
+  export AION_TESTS
+  exclusively stamping "$stamp" build "$what" --build-tests
 }
 
-# build_tests WHAT: also builds the programs.
-build_tests() { exclusively build "$1" --build-tests; }
+# stamping NAME COMMAND…
+stamping() {
+  local stamp
+  stamp=$(stamp_path "$1")
+  mkdir -p "${stamp%/*}"
+  : >"$stamp.begun"
+  "${@:2}"
+  mv "$stamp.begun" "$stamp"
+}
 
 # Runs a function while no other tool builds. SwiftPM's own lock does not cover the stamps.
 exclusively() {
   mkdir -p "$build_directory"
   (
-    if command -v flock >/dev/null && ! flock --nonblock 9; then
+    local limit=0
+    while command -v flock >/dev/null && ! flock --timeout "$limit" 9; do
       say "Waiting for another build …"
-      flock 9
-    fi
+      limit=$progress_interval
+    done
     "$@" 9>&-
   ) 9>"$build_directory/aion-lock"
 }
 
-product_path() { echo "$build_directory/release/$1"; }
-
+# is_fresh PRODUCT…
 is_fresh() {
-  local stamp=$build_stamps/$1
-  [[ -e $stamp ]] || return 1
+  local product file
+  for product; do
+    file=$(product_path "$product")
+    [[ -e $file ]] || file=$(compgen -G "$(product_path "lib$product").*") || return 1
+    # A plain `swift build` leaves no stamps, so its products speak for themselves.
+    [[ -d $(stamp_path .) ]] || ! is_unchanged_since "$file" || continue
+    is_unchanged_since "$(stamp_path "$product")" || is_unchanged_since "$(stamp_path all-products)" || return 1
+  done
+}
+
+is_unchanged_since() {
   local inputs=("$package_root/Package.swift" "$package_root/Sources" "$(command -v swift)")
-  [[ -z $(find -L "${inputs[@]}" -cnewer "$stamp" -print 2>/dev/null | head -n 1) ]]
+  [[ -e $1 && -z $(find -L "${inputs[@]}" -cnewer "$1" -print 2>/dev/null | head -n 1) ]]
 }
 
 # build WHAT OPTION…: the options are those of `swift build`.
 build() {
   local what=$1
   shift
-  say "Building $what …"
+  say "Building $what ($configuration) …"
   # Without debugging information, which takes a sixth of the time. Warnings are errors here and not
   # in Package.swift, where the setting would break the builds of dependents in Xcode.
-  run_build swift_build --package-path "$package_root" -c release -debug-info-format none \
+  run_build swift_build --package-path "$package_root" -c "$configuration" -debug-info-format none \
     -Xswiftc -warnings-as-errors "$@" || fail "the build failed (above)."
 }
 
@@ -54,7 +81,30 @@ build() {
 # second build would see other flags, and compile the whole package again.
 swift_build() { SWIFT_DETERMINISTIC_HASHING=1 swift build "$@"; }
 
-# A person at a terminal sees progress; a log or a pipe gets the words only when they matter.
+# A terminal shows SwiftPM's own progress. A log or a pipe gets a line now and then, and all lines of a failure.
 run_build() {
-  if [[ -t 2 ]]; then "$@" >&2; else quietly "$@"; fi
+  if [[ -t 2 ]]; then
+    "$@" >&2
+    return
+  fi
+  local said status=0
+  said=$(mktemp)
+  "$@" 2>&1 | tee "$said" | say_progress || status=$?
+  [[ $status -eq 0 ]] || cat "$said" >&2
+  rm -f "$said"
+  return $status
+}
+
+progress_interval=30
+
+# Repeats the newest line of its input at each interval, also while the optimiser is silent for minutes.
+say_progress() {
+  local line newest=planning start=$SECONDS due=$((SECONDS + progress_interval))
+  # `read` ends with more than 128 when its time is over.
+  while read -r -t 5 line || (($? > 128)); do
+    newest=${line:-$newest}
+    ((SECONDS >= due)) || continue
+    say "  after $((SECONDS - start)) s: ${newest:0:80}"
+    due=$((SECONDS + progress_interval))
+  done
 }

@@ -14,13 +14,11 @@ enum Program {
       ended.signal()
     }
     ended.wait()
-    if !isOptimized {
+    if !Build.isOptimized {
       StandardError.print(
         "aionbench: this build is not optimised, so its figures do not count; run tools/aionbench")
     }
   }
-
-  private static var isOptimized: Bool { !_isDebugAssertConfiguration() }
 }
 
 /// The benchmarks. Only `instructions` fails because of a figure. Compare only figures of the same

@@ -6,6 +6,8 @@ import PostgresCapture
 struct Report: Encodable {
   var seed: UInt64
   var directory: String
+  /// False for a debug build, which computes many times slower.
+  var isOptimized = Build.isOptimized
   var imported: ImportReport?
   var crash: CrashReport?
   var files: FileReport?

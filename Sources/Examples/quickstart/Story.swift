@@ -1,5 +1,6 @@
 import AionCluster
 import AionModel
+import AionOutput
 import CrashRig
 import Foundation
 import PostgresCapture
@@ -35,6 +36,7 @@ struct Story {
     narrator.done(
       "\(counted(summary.tables, "table")) in \(counted(summary.shards, "shard")) with "
         + "\(counted(summary.replicas, "replica")), every write synced, in \(elapsed.rounded)")
+    if let note = Build.timingNote { narrator.note(note) }
     if let table = snapshot.tables().first {
       let leader = try snapshot.resolveWriteShard(of: table.key, key: Array("4711".utf8))
       narrator.note(

@@ -106,6 +106,7 @@ struct RunCommand: AsyncParsableCommand {
     guard demo || faults != nil || soak != nil else {
       return await StoreConsole(store: store).run()
     }
+    if let note = Build.timingNote { StandardOutput.print("The steps are \(note).") }
     let trial = StoreTrial(store: store)
     do {
       let outcome = try await trial.underLoad {

@@ -66,7 +66,7 @@ struct Aiond: AsyncParsableCommand {
     }
     let logger = Logger.lines(configuration.logFormat, from: configuration.logLevel, as: "aiond")
     for warning in configuration.effective.warnings { logger.warning("\(warning)") }
-    if !Self.isOptimized {
+    if !Build.isOptimized {
       logger.notice("this build is not optimised; tools/aiond and tools/package make one that is")
     }
     let endings = await UnixSignalsSequence(trapping: .sigterm, .sigint)
@@ -89,8 +89,6 @@ struct Aiond: AsyncParsableCommand {
       throw ExitCode(ServerFault.configuration("").exitCode)
     }
   }
-
-  private static var isOptimized: Bool { !_isDebugAssertConfiguration() }
 
   private static func complain(_ text: String) {
     StandardError.print("aiond: \(text)")

@@ -78,7 +78,7 @@ struct CopyCommandTests {
     "Random states survive a snapshot, and a cache of release 0.3.0 follows them",
     arguments: 0..<TestRun.count(full: 30, quick: 3 as UInt64))
   func randomRun(seed: UInt64) throws {
-    let context: Comment = "seed \(seed): tools/test core --filter CopyCommandTests"
+    let context: Comment = "seed \(seed): \(TestRun.command())"
     var cache = ClusterState()
     var digest = cache.snapshot.digest
     try CommandGenerator.hostedRun(seed: seed, level: 3) {

@@ -18,7 +18,7 @@ struct ReferenceTests {
       let expected = reference.apply(batch, at: index)
       // Wording a batch takes longer than applying it, so this is done only for a failure.
       var context: String {
-        "seed \(seed), index \(index), \(batch): tools/test core --filter ReferenceTests"
+        "seed \(seed), index \(index), \(batch): \(TestRun.command())"
       }
       guard answer == expected, isEqual(state.snapshot, reference) else {
         Issue.record("\(answer) instead of \(expected); \(context)")
@@ -44,7 +44,7 @@ struct ReferenceTests {
         expected = answer
       }
       guard answer != expected || !isEqual(state, reference) else { return }
-      let context = "seed \(seed), \(batch): tools/test core --filter ReferenceTests"
+      let context = "seed \(seed), \(batch): \(TestRun.command())"
       try #require(Bool(false), "\(answer) instead of \(expected); \(context)")
     }
   }
@@ -154,7 +154,7 @@ struct ReferenceTests {
       }
       let applied = batch
       var context: String {
-        "seed \(seed), index \(index), \(applied): tools/test core --filter ReferenceTests"
+        "seed \(seed), index \(index), \(applied): \(TestRun.command())"
       }
       let answer = state.apply(batch, at: LogIndex(index))
       let expected = reference.apply(batch, at: index)

@@ -2,9 +2,10 @@ import Foundation
 
 /// The random inputs that fuzz tests try: a few when all tests run, more on request.
 ///
-///     AION_REWRITE=1 AION_FUZZ_MINUTES=60 tools/test only AionLogTests --filter ReaderFuzzTests
-///     AION_SEEDS=20000000 tools/test only AionLogTests --filter Fuzz
-///     AION_SEEDS=20000000-40000000 tools/test only AionLogTests --filter Fuzz
+///     AION_REWRITE=1 AION_FUZZ_MINUTES=60 \
+///       tools/test optimized only AionLogTests --filter ReaderFuzzTests
+///     AION_SEEDS=20000000 tools/test optimized only AionLogTests --filter Fuzz
+///     AION_SEEDS=20000000-40000000 tools/test optimized only AionLogTests --filter Fuzz
 enum FuzzSeeds {
   static func range(usually count: UInt64) -> Range<UInt64> {
     let asked = ProcessInfo.processInfo.environment["AION_SEEDS"] ?? ""

@@ -4,7 +4,8 @@ import Testing
 /// Random changes to the inputs of `fixtures/fuzz`. To try them for an hour of processor time, and
 /// keep an input for each new outcome:
 ///
-///     AION_REWRITE=1 AION_FUZZ_MINUTES=60 tools/test only AionLogTests --filter ReaderFuzzTests
+///     AION_REWRITE=1 AION_FUZZ_MINUTES=60 \
+///       tools/test optimized only AionLogTests --filter ReaderFuzzTests
 @Suite("Readers on bytes that nobody wrote")
 struct ReaderFuzzTests {
   /// After so many seeds, the inputs found so far are changed, too.

@@ -24,7 +24,7 @@ struct LeadershipWorldTests {
   @Test("With granted leadership no write is lost, and the runs take every step")
   func granted() {
     var counts: [String: Int] = [:]
-    for seed in 1...UInt64(TestRun.count(full: 400, quick: 30)) {
+    for seed in 1...UInt64(TestRun.count(full: 400, quick: 15)) {
       let report = LeadershipWorld(LeadershipScenario(seed: seed)).run()
       #expect(report.violation == nil, "tools/aionsim shards --seed \(seed)")
       counts.merge(report.counts, uniquingKeysWith: +)
@@ -43,7 +43,7 @@ struct LeadershipWorldTests {
 
   @Test(
     "A learner is not removed and staged again at each restart of its node, or of the sick voter",
-    arguments: [9_000_522, 9_003_138] as [UInt64])
+    .sweep, arguments: [9_000_522, 9_003_138] as [UInt64])
   func restartsDuringRepair(seed: UInt64) {
     let report = LeadershipWorld(LeadershipScenario(seed: seed)).run()
     #expect(report.violation == nil, "tools/aionsim shards --seed \(seed)")

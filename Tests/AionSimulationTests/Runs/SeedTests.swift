@@ -12,7 +12,7 @@ struct SeedTests {
     BuiltInWorkload(for: seed).run(Scenario(seed: seed, isLite: true))
   }
 
-  @Test("Every seed passes", .sweep, arguments: 0..<60)
+  @Test("Every seed passes", arguments: 0..<TestRun.count(full: 60, quick: 1 as UInt64))
   func keepsPromises(part: UInt64) {
     for seed in (part * 5 + 1)...(part * 5 + 5) {
       let report = BuiltInWorkload(for: seed).run(Scenario(seed: seed))
@@ -26,7 +26,8 @@ struct SeedTests {
     #expect(BuiltInWorkload(for: seed).run(Scenario(seed: seed)).violation == nil)
   }
 
-  @Test("Every seed of small runs passes", .sweep, arguments: 0..<10)
+  @Test(
+    "Every seed of small runs passes", arguments: 0..<TestRun.count(full: 10, quick: 1 as UInt64))
   func smallWorlds(part: UInt64) {
     for seed in (part * 10 + 1)...(part * 10 + 10) {
       let report = run(seed)

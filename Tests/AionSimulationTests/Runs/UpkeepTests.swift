@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// Members that run several releases and are upgraded, move, join, and are restored.
-@Suite("Runs with upkeep", .sweep)
+@Suite("Runs with upkeep")
 struct UpkeepTests {
   private static func scenario(_ seed: UInt64) -> Scenario {
     var scenario = Scenario(seed: seed)
@@ -11,7 +11,7 @@ struct UpkeepTests {
     return scenario
   }
 
-  @Test("Every seed passes", arguments: 0..<18 as Range<UInt64>)
+  @Test("Every seed passes", arguments: 0..<TestRun.count(full: 18, quick: 1 as UInt64))
   func seeds(seed: UInt64) {
     let report = BuiltInWorkload.catalog.run(Self.scenario(seed))
     #expect(
@@ -22,7 +22,7 @@ struct UpkeepTests {
       """)
   }
 
-  @Test("Operators raise levels, move machines, restore copies and start new members")
+  @Test("Operators raise levels, move machines, restore copies and start new members", .sweep)
   func covered() {
     var missing: Set = [
       "not every member is ready", "the feature level is raised", "level from 0 to 2",

@@ -41,7 +41,7 @@ build_dependent() {
   done
   for product in AionCluster AionSimulation AionRPC AionServer AionEngineChecks; do
     start=$SECONDS
-    quietly swift_build --package-path "$outside/app" --product "Uses$product" ||
+    run_build swift_build --package-path "$outside/app" --product "Uses$product" ||
       fail "a program with $product does not build (above)."
     say "$product: built in $((SECONDS - start)) s more"
     [[ $product != AionCluster ]] || refuse_built NIOCore Logging ServiceLifecycle
