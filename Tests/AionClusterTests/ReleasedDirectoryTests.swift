@@ -3,20 +3,36 @@ import Foundation
 import TestSupport
 import Testing
 
-@Suite("What release 0.3.0 has written")
+@Suite("What the releases have written")
 struct ReleasedDirectoryTests {
-  @Test("Its directory opens with the digest that it recorded in its backup, and takes writes")
-  func opens() async throws {
+  /// Checks that the directory has the digest that its backup has recorded, and takes writes.
+  private func state(of release: String) async throws -> ClusterSnapshot {
     let folder = try DataFolder()
-    let fixture = Checkout.file("fixtures/releases/0.3.0").path
+    let fixture = Checkout.file("fixtures/releases/\(release)").path
     try FileManager.default.copyItem(atPath: fixture + "/member", toPath: folder.path)
     let plane = try await folder.open(DurableConfiguration(nodeID: "a"))
     let state = plane.snapshot()
     #expect(try state.digest == CatalogBackup(path: fixture + "/backup").snapshot.digest)
-    #expect(state.featureLevel == 2 && state.tables().count == 6 && state.shardCount == 20)
-    #expect(state.metadata(Array("schema".utf8), in: 3)?.value == Array("v3".utf8))
-    #expect(!state.shardChanges().isEmpty && plane.status().snapshotIndex > 0)
+    #expect(plane.status().snapshotIndex > 0)
     try await plane.putMetadata([1], value: [])
     await plane.close()
+    return state
+  }
+
+  @Test("A directory of 0.3.0 opens whole, with its tables, metadata and seals")
+  func levelTwo() async throws {
+    let state = try await state(of: "0.3.0")
+    #expect(state.featureLevel == 2 && state.tables().count == 6 && state.shardCount == 20)
+    #expect(state.metadata(Array("schema".utf8), in: 3)?.value == Array("v3".utf8))
+    #expect(!state.shardChanges().isEmpty)
+  }
+
+  @Test("A directory of 0.4.0 opens whole, with the tables that it keeps or has brought back")
+  func levelThree() async throws {
+    let state = try await state(of: "0.4.0")
+    #expect(state.featureLevel == 3)
+    #expect(state.tables().map(\.name).sorted() == ["back", "back", "orders", "orders"])
+    #expect(state.keptObjects().map(\.table?.name) == ["kept", "kept"])
+    #expect(state.shardCount == 10)
   }
 }

@@ -1,23 +1,23 @@
 import Testing
 
-@Suite("The HTTP interface of release 0.3.0")
+@Suite("The HTTP interface of each release")
 struct ReleasedInterfaceTests {
-  private let released: OpenAPIFile
   private let today: OpenAPIFile
 
-  init() throws {
-    released = try OpenAPIFile("fixtures/releases/0.3.0/openapi.json")
-    today = try OpenAPIFile()
-  }
+  init() throws { today = try OpenAPIFile() }
 
-  @Test("Every route, parameter, member and type is still there, and no request needs more")
-  func kept() {
-    #expect(released.operations.count == 59)
+  @Test(
+    "Every route, parameter, member and type is still there, and no request needs more",
+    arguments: [("0.3.0", 59), ("0.4.0", 73)])
+  func kept(release: String, operations: Int) throws {
+    let released = try OpenAPIFile("fixtures/releases/\(release)/openapi.json")
+    #expect(released.operations.count == operations)
     #expect(Comparison(old: released, new: today).losses == [])
   }
 
   @Test("The comparison finds what the older file lacks")
-  func finds() {
+  func finds() throws {
+    let released = try OpenAPIFile("fixtures/releases/0.3.0/openapi.json")
     let losses = Comparison(old: today, new: released).losses
     #expect(losses.contains { $0.hasPrefix("createTable") && $0.hasSuffix("warnings is gone") })
   }

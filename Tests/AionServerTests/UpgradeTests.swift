@@ -198,7 +198,7 @@ struct EarlierRelease: CustomTestStringConvertible {
 
   var testDescription: String { program }
   /// The programs of 0.2.0 say 0.1.0, too.
-  var version: String { level < 2 ? "0.1.0" : "0.3.0" }
+  var version: String { level < 2 ? "0.1.0" : "0.\(level.rawValue + 1).0" }
   /// The level of a group that this release founds.
   var foundingLevel: FeatureLevel { level < 2 ? .first : level }
   var aionctl: String { program.dropLast("aiond".count) + "aionctl" }

@@ -1,7 +1,7 @@
 # Programs of the releases that every later one works with, built once from their commits.
 
 # Those of Docs/Reference/Releases.md, the oldest first: the commit, and the highest feature level that it knows.
-releases=("018fed0 0" "0d31ef4 1" "9f1af95 2")
+releases=("018fed0 0" "0d31ef4 1" "9f1af95 2" "7ff2fded 3")
 
 # The releases take turns in one folder, so that the packages they depend on are compiled once.
 released_sources=$build_directory/released/aion-cluster
@@ -18,7 +18,7 @@ build_released() {
     : >"$released_sources/commit-$commit"
   fi
   # Not optimized: the checks are about what a release does, and optimizing is most of a build.
-  quietly swift_build --package-path "$released_sources" -c release -debug-info-format none \
+  run_build swift_build --package-path "$released_sources" -c release -debug-info-format none \
     -Xswiftc -Onone -Xcc -O0 "$@" >&2 || fail "the build failed (above)."
 }
 

@@ -2,6 +2,7 @@ import AionCatalog
 import AionLeadership
 import AionModel
 import AionRPC
+import AionServer
 import ClusterRig
 import Foundation
 import ServerSupport
@@ -107,6 +108,20 @@ struct KeptRowsTests {
     }
   }
 
+  @Test("The inventory of a node of release 0.4.0 has the copies that its catalog assigns")
+  func releasedInventory() throws {
+    let fixture = Checkout.file("fixtures/releases/0.4.0").path
+    let inventory = try InventoryFile(in: fixture + "/node", of: "z").inventory
+    let backup = try CatalogBackup(path: fixture + "/backup")
+    #expect(inventory.mark?.cluster == backup.cluster)
+    #expect(inventory.entries.count == 14)
+    for (shard, entry) in inventory.entries {
+      let assignment = try #require(backup.snapshot.assignment(of: shard, on: "z"))
+      #expect(entry.facts == CopyFacts(assignment))
+      #expect(entry.state == .filled)
+    }
+  }
+
   @Test("A changed or cut inventory is refused, or lacks only its last frame")
   func inventory() throws {
     let folder = try LoopbackMembers()
@@ -119,7 +134,7 @@ struct KeptRowsTests {
     var file = try read()
     var states: [Inventory] = []
     for number in 0..<3 as Range<UInt32> {
-      var entry = Inventory.Entry(.filled)
+      var entry = Inventory.Entry(number == 0 ? .blank : .filled)
       entry.facts = CopyFacts(
         routing: .key, range: ShardRange(shard: ShardID(number), start: [1], end: [2]))
       entry.facts?.quorum.disks = [7, 0, 9]
