@@ -1,4 +1,5 @@
 import AionSimulation
+import Synchronization
 
 func simulate<MyWorkload: Workload>(_: MyWorkload.Type) -> (SweepReport, Scenario?) {
   let report = MyWorkload.sweep(seeds: 1...20) { Scenario(seed: $0, isLite: true) }
@@ -21,6 +22,12 @@ enum Flawless: SumFlaw {}
 
 enum Hashing: SumFlaw {
   static func digest(of sum: UInt64) -> UInt128 { UInt128(UInt(bitPattern: sum.hashValue)) }
+}
+
+/// No flaw: the program sets the salt before it runs the state machine.
+enum Configured: SumFlaw {
+  static let salt = Mutex<UInt128>(0)
+  static func digest(of sum: UInt64) -> UInt128 { UInt128(sum) + salt.withLock { $0 } }
 }
 
 enum Overflowing: SumFlaw { static let limit: UInt64 = 3 }

@@ -1,4 +1,5 @@
 import AionSimulation
+import Synchronization
 import Testing
 
 @Suite("Sweeps of an application's state machine")
@@ -7,6 +8,13 @@ struct SweepTests {
   func passes() {
     let (report, smallest) = simulate(SumWorkload<Flawless>.self)
     #expect(report.hasPassed && report.runs == 20 && smallest == nil, "\(report)")
+  }
+
+  @Test("So does one that the program has configured")
+  func configured() {
+    Configured.salt.withLock { $0 = 7 }
+    let report = SumWorkload<Configured>.sweep(seeds: [1]) { Scenario(seed: $0, isLite: true) }
+    #expect(report.hasPassed, "\(report)")
   }
 
   @Test("A digest made with Hasher passes each world, and fails the sweep")

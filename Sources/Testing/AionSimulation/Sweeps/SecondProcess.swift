@@ -18,17 +18,32 @@ enum SecondProcess {
         .determinism, "another process cannot find \(machine); do not make it private")
     }
     let question = ([name] + writes.map(\.hexadecimal)).joined(separator: "\n")
-    guard let text = aion_ask_second_process(question) else {
-      return Violation(.determinism, "a second process did not start, or \(machine) has stopped it")
+    let stopped = Violation(
+      .determinism, "a second process did not start, or \(machine) has stopped it")
+    guard let second = ask(question) else { return stopped }
+    if second == lines(of: machine, after: writes) { return nil }
+    // Only this process has run `main`, which may have configured the state machine. So the others
+    // are compared among themselves.
+    for _ in 0..<furtherProcesses {
+      guard let further = ask(question) else { return stopped }
+      if let place = zip(second, further).map({ $0 == $1 }).firstIndex(of: false) {
+        return difference(at: place, after: writes)
+      }
     }
+    return nil
+  }
+
+  /// A set of two elements has the same order in all of them once in 4,096 times.
+  private static let furtherProcesses = 12
+
+  private static func ask(_ question: String) -> [String]? {
+    guard let text = aion_ask_second_process(question) else { return nil }
     defer { aion_free_answer(text) }
-    let (own, other) = (
-      lines(of: machine, after: writes), String(cString: text).split(separator: "\n")
-    )
-    guard let place = own.indices.first(where: { $0 >= other.count || own[$0] != other[$0] }) else {
-      return nil
-    }
-    return Violation(
+    return String(cString: text).split(separator: "\n").map(String.init)
+  }
+
+  private static func difference(at place: Int, after writes: [[UInt8]]) -> Violation {
+    Violation(
       .determinism,
       """
       another process has another \

@@ -21,9 +21,9 @@ public struct SweepReport: Sendable, CustomStringConvertible {
 extension Workload {
   /// Runs a world for each seed.
   ///
-  /// On Linux, a second process of this program also applies the commands of the first run that
-  /// passes. If its digests or snapshots differ, that run violates `determinism`. The second
-  /// process ends before `main`. It finds the state machine by name, which must not be private.
+  /// On Linux, other processes of this program also apply the commands of the first run that
+  /// passes. If their digests or snapshots differ, that run violates `determinism`. They end before
+  /// `main`, and find the state machine by name, which must not be private.
   ///
   /// - Parameters:
   ///   - scenario: The scenario of a seed.
