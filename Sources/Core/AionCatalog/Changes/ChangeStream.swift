@@ -23,6 +23,17 @@ extension ChangeSource {
   public func changes(from index: LogIndex, matching filters: [ChangeFilter]) -> ChangeStream {
     ChangeStream(source: self, start: index, filters: filters)
   }
+
+  /// Waits for an unreachable group, as `changePage` does. Each attempt takes a client's timeout.
+  fileprivate func snapshotOnceReachable() async throws(ClusterError) -> ClusterSnapshot {
+    while true {
+      do throws(ClusterError) { return try await snapshot() } catch {
+        guard self is any ServerClient, !Task.isCancelled else { throw error }
+        if case .unreachable = error { continue }
+        guard case .notLeader = error else { throw error }
+      }
+    }
+  }
 }
 
 /// The applied changes from an index on, in order. The stream waits for new ones.
@@ -50,7 +61,7 @@ public struct ChangeStream: AsyncSequence, Sendable {
     self.init(from: start, matching: filters) { index throws(ClusterError) in
       try await source.changePage(from: index)
     } state: { () throws(ClusterError) in
-      try await source.snapshot()
+      try await source.snapshotOnceReachable()
     }
   }
 
