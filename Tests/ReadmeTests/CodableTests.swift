@@ -54,6 +54,11 @@ struct CodableTests {
         CreateTableRequest(name: "t", database: 1),
         ShardStatus(position: ReplicaPosition(epoch: 1, offset: 2)),
         ClusterError.other(sqlState: "22023", message: "no"),
+        ShardAssignment(
+          shard: ShardKey(database: 1, relation: 1, shard: 0), routing: .hash,
+          range: ShardRange(shard: 0, start: [], end: nil),
+          replica: ShardReplica(node: "a", placing: 1),
+          duty: .lead, epoch: 2, leader: "a", voters: []),
       ]
     let text = try values.map { try line($0) }.joined()
     #expect(text == (try Checkout.text(of: "fixtures/codable.txt")), "\n\(text)")

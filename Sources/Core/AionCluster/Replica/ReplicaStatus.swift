@@ -3,7 +3,7 @@ public import AionNode
 public import AionRaft
 
 /// The state of one member, for operators.
-public struct ReplicaStatus: Hashable, Sendable {
+public struct ReplicaStatus: Hashable, Sendable, Codable {
   /// The state of the log and of the catalog.
   public var storage: DurableStatus
   public var role: RoleName

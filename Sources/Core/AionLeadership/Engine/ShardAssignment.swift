@@ -2,7 +2,7 @@ public import AionModel
 
 /// The complete wanted state of one replica. An engine may miss assignments in between, and never
 /// gets an older one after a newer one (Docs/Building/Leadership.md).
-public struct ShardAssignment: Hashable, Sendable {
+public struct ShardAssignment: Hashable, Sendable, Codable {
   /// What a replica is to do.
   @frozen
   public enum Duty: UInt8, Hashable, Sendable {
@@ -87,4 +87,14 @@ extension ShardAssignment {
   }
 
   var isVoter: Bool { voters.contains(replica) || nextVoters.contains(replica) }
+}
+
+extension ShardAssignment.Duty: Codable {
+  public init(from decoder: any Decoder) throws {
+    self = try decoder.one { (name: String) in
+      [Self.lead, .feed, .follow].first { "\($0)" == name }
+    }
+  }
+
+  public func encode(to encoder: any Encoder) throws { try encoder.put("\(self)") }
 }

@@ -57,7 +57,7 @@ package struct ClusterMark: Hashable, Sendable {
 }
 
 /// The facts about a table that only an inventory needs.
-package struct TableLabel: Hashable, Sendable {
+package struct TableLabel: Hashable, Sendable, Codable {
   package var database = ""
   package var owner = ""
   package var schema = ""
@@ -71,7 +71,7 @@ package struct TableLabel: Hashable, Sendable {
 }
 
 /// What a restore must know before it trusts a majority of a shard's voters.
-package struct QuorumFacts: Hashable, Sendable {
+package struct QuorumFacts: Hashable, Sendable, Codable {
   /// The disk that votes for each voter, in their order; zero for a copy that is being refilled.
   /// Another disk of the node may have a copy, but has missed writes.
   package var disks: [DiskID] = []

@@ -16,6 +16,7 @@ extension PlacementEpoch: Codable {}
 extension SnapshotTimestamp: Codable {}
 extension SessionID: Codable {}
 extension ApplyPosition: Codable {}
+extension DiskID: Codable {}
 
 extension Decoder {
   /// Decodes one value, and converts it.

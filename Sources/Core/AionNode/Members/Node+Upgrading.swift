@@ -7,7 +7,7 @@ import AionRaft
 // every member has just reported that it knows the new one.
 
 /// The highest feature level that a member knows; nil if the member does not respond.
-public struct MemberLevel: Hashable, Sendable {
+public struct MemberLevel: Hashable, Sendable, Codable {
   public var replica: ReplicaID
   public var level: FeatureLevel?
 

@@ -25,7 +25,7 @@ public struct RaftStatus: Hashable, Sendable {
   public var members: [Member]
 
   /// The leader's progress of one member.
-  public struct Member: Hashable, Sendable {
+  public struct Member: Hashable, Sendable, Codable {
     public var replica: ReplicaID
     public var isLearner: Bool
     public var phase: Phase
@@ -43,7 +43,7 @@ public struct RaftStatus: Hashable, Sendable {
   }
 
   /// How a leader sends to a member.
-  public enum Phase: Hashable, Sendable {
+  public enum Phase: Hashable, Sendable, Codable {
     case probing
     case replicating
     case installing(snapshot: LogIndex)

@@ -3,7 +3,7 @@ public import AionModel
 /// The configuration of a Raft group: one majority, or two while a joint change is under way
 /// (Raft §6).
 @frozen
-public struct Membership: Hashable, Sendable {
+public struct Membership: Hashable, Sendable, Codable {
   /// The voters, in ascending order; of the incoming configuration while joint.
   public var voters: [ReplicaID]
   /// The voters of the outgoing configuration, in ascending order; empty unless joint.

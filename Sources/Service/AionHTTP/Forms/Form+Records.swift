@@ -143,9 +143,14 @@ extension Form<Found<TxnRecord>> {
 
 extension Form<JSONValue> {
   /// An object whose `kind` says which other members it has.
-  static func kinded(_ title: String, _ description: String) -> Self {
+  static func kinded(
+    _ title: String, _ description: String, others: [JSONValue.Member] = []
+  ) -> Self {
+    let optional = others.map {
+      Declared(name: $0.name, schema: $0.value, isRequired: false, help: nil)
+    }
     let kind = Declared(name: "kind", schema: Form<String>.text.schema, isRequired: true, help: nil)
-    var schema = Declared.schema(of: [kind], isClosed: false)
+    var schema = Declared.schema(of: [kind] + optional, isClosed: false)
     schema.add("additionalProperties", .flag(true))
     return Form(schema: schema, write: { $0.withStringIdentities }).titled(title, description)
   }
@@ -155,8 +160,16 @@ extension Form<JSONValue> {
     """
     done; created, with the members of a database; createdTable, with table; split, with shard; \
     began, with txn; allocated and decided, with value.
-    """
-  )
+    """, others: outcomeMembers)
+
+  private static var outcomeMembers: [JSONValue.Member] {
+    guard
+      case .object(let database)? = Form<Found<DatabaseDescriptor>>.database.schema["properties"]
+    else { preconditionFailure("a shape has properties") }
+    return database.filter { $0.name != "policy" } + [
+      .init("table", Form<TableKey>.table.schema), .init("shard", Form<ShardKey>.shard.schema),
+    ] + ["txn", "value", "session"].map { .init($0, Form<LogIndex>.id.schema) }
+  }
 }
 
 extension Form<Applied> {
