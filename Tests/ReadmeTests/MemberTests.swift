@@ -37,6 +37,21 @@ struct MemberTests {
     }
   }
 
+  @Test("A member's own client works although the advertised address cannot be reached")
+  func ownClient() async throws {
+    let folder = try Folder()
+    defer { folder.remove() }
+    var configuration = ServerConfiguration(
+      directory: folder["local"], name: .local, listen: anywhere)
+    configuration.advertise = Address(host: "127.0.0.1", port: try FreePorts.take(1)[0])
+    let server = try await MemberServer.start(configuration)
+    try await server.client.bootstrapDefault(owner: "anna")
+    let status = server.member.status()
+    await server.close()
+    #expect(
+      try JSONDecoder().decode(ReplicaStatus.self, from: JSONEncoder().encode(status)) == status)
+  }
+
   @Test(
     "The directory of an embedded plane opens as a member, grows to three, and outlives that member"
   )

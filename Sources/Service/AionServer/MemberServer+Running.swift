@@ -97,6 +97,9 @@ extension Switchboard {
     let stated = Address(identity.address).flatMap { $0.isUnspecified ? nil : $0 }
     let own = stated ?? Address(host: "localhost", port: listening.port)
     var remote = RemoteConfiguration(addresses: [own], name: configuration.name.name)
+    let loopback = Address(
+      host: listening.host.contains(":") ? "::1" : "127.0.0.1", port: listening.port)
+    remote.ownMember = (own, listening.isUnspecified ? loopback : listening)
     remote.cluster = cluster
     remote.limits = configuration.limits
     remote.notice = { logger.notice("\($0)") }

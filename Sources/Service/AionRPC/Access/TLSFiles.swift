@@ -58,9 +58,11 @@ extension TLSFiles {
   }
 
   /// TLS 1.3; the server must show a certificate for the host name that was dialled.
-  package func clientContext(_ authorities: Authorities? = nil) throws(TLSFault) -> NIOSSLContext {
+  package func clientContext(
+    _ authorities: Authorities? = nil, checksName: Bool = true
+  ) throws(TLSFault) -> NIOSSLContext {
     var configuration = TLSConfiguration.makeClientConfiguration()
-    configuration.certificateVerification = .fullVerification
+    configuration.certificateVerification = checksName ? .fullVerification : .noHostnameVerification
     if let identity {
       configuration.certificateChain = try identity.chain()
       configuration.privateKey = .privateKey(try identity.privateKey())

@@ -35,8 +35,21 @@ public final class ClientConnection: Sendable {
     token: String? = nil, security: TransportSecurity = .plaintext(),
     limits: ConnectionLimits = ConnectionLimits()
   ) async throws(ConnectionEnd) -> ClientConnection {
+    try await open(
+      to: address, isOwnProcess: false, cluster: cluster, addressee: addressee, as: name,
+      token: token, security: security, limits: limits)
+  }
+
+  /// - Parameter isOwnProcess: Whether this process listens at the address. Its certificate is
+  ///   then verified, but need not name that address.
+  static func open(
+    to address: Address, isOwnProcess: Bool, cluster: ClusterID?, addressee: Addressee?,
+    as name: String, token: String?, security: TransportSecurity, limits: ConnectionLimits
+  ) async throws(ConnectionEnd) -> ClientConnection {
     let dialer: Dialer
-    do throws(TLSFault) { dialer = try Dialer(limits: limits, security: security) } catch {
+    do throws(TLSFault) {
+      dialer = try Dialer(limits: limits, security: security, checksName: !isOwnProcess)
+    } catch {
       throw .tls("\(error)")
     }
     let loop = nextLoop()

@@ -9,14 +9,15 @@ final class Dialer: Sendable {
   private let context: @Sendable () -> NIOSSLContext?
   private let list: @Sendable () -> RevocationList
 
-  init(limits: ConnectionLimits, security: TransportSecurity) throws(TLSFault) {
+  init(limits: ConnectionLimits, security: TransportSecurity, checksName: Bool) throws(TLSFault) {
     self.limits = limits
     switch security {
     case .plaintext:
       context = { nil }
       list = { RevocationList() }
     case .tls(let files):
-      let (read, revoked) = (try files.clientContext(), try files.revocations())
+      let read = try files.clientContext(checksName: checksName)
+      let revoked = try files.revocations()
       context = { read }
       list = { revoked }
     }

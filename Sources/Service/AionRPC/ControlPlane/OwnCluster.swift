@@ -159,10 +159,12 @@ extension OwnCluster {
   private func greet(_ address: Address, as cluster: ClusterID?) async -> ReplicaDirectory.Opened {
     let (security, token) =
       configuration.credentials?() ?? (configuration.security, configuration.token)
+    let local = configuration.ownMember.flatMap { $0.advertised == address ? $0.local : nil }
     do throws(ConnectionEnd) {
       return .success(
         try await ClientConnection.open(
-          to: address, cluster: cluster, as: configuration.name, token: token,
+          to: local ?? address, isOwnProcess: local != nil, cluster: cluster, addressee: nil,
+          as: configuration.name, token: token,
           security: security, limits: configuration.limits))
     } catch {
       return .failure(error)

@@ -32,6 +32,9 @@ public struct RemoteConfiguration: Sendable {
   public var token: String?
   /// The client's certificate, and the authority that it trusts.
   public var security = TransportSecurity.plaintext()
+  /// For the client inside a member: the address that the member advertises, and the one at which
+  /// this machine reaches it. A machine often cannot reach its own public address.
+  package var ownMember: (advertised: Address, local: Address)?
   /// Replaces `security` and `token` for each new connection.
   package var credentials: (@Sendable () -> (security: TransportSecurity, token: String?))?
   /// Gets the result of each write.
