@@ -83,7 +83,7 @@ struct RunCommand: AsyncParsableCommand {
       ? nil
       : ClusterRig(
         program: aiond, folder: folder, founders: 3,
-        settings: settings, hasAPI: true)
+        settings: settings, hasAPI: true, prefix: "m")
     let hasFailed = Atomic(false)
     RigInterruption.onExit {
       rig?.close(keepingFiles: true)

@@ -119,10 +119,13 @@ extension ClusterRig {
 
   private func lastSeen(_ pages: [Int: StatusPage]) async -> String {
     let shown = pages.sorted { $0.key < $1.key }.map { number, page in
-      "n\(number) \(page.role) of \(page.leader.map(String.init) ?? "none") term \(page.term) "
+      "\(prefix)\(number) \(page.role) of \(page.leader.map(String.init) ?? "none") "
+        + "term \(page.term) "
         + "applied \(page.applied) members \(page.members.map(\.replica)) ready \(page.isReady)"
     }
-    let logs = numbers.compactMap { number in try? "n\(number):\n\(node(number).log(lines: 8))" }
+    let logs = numbers.compactMap { number in
+      try? "\(prefix)\(number):\n\(node(number).log(lines: 8))"
+    }
     return (shown + logs).joined(separator: "\n")
   }
 }

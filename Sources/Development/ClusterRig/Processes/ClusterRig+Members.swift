@@ -7,7 +7,7 @@ extension ClusterRig {
   public func remove(_ number: Int) async throws(RigFailure) {
     let pages = try await wait("a node shows the members") { !$0.isEmpty }
     guard let page = pages.min(by: { $0.key < $1.key })?.value,
-      let member = page.members.first(where: { $0.name == "n\(number)" })
+      let member = page.members.first(where: { $0.name == "\(prefix)\(number)" })
     else { throw .noSuchNode(number) }
     let group = RemoteControlPlane(client)
     let outcome = await removal(of: ReplicaID(member.replica), by: group)
@@ -54,7 +54,7 @@ extension ClusterRig {
       outcome = error
     }
     await group.close()
-    if let outcome { throw .refused("n\(number) does not compact: \(outcome.message)") }
+    if let outcome { throw .refused("\(prefix)\(number) does not compact: \(outcome.message)") }
   }
 
   /// Whether a member answers a read of its own state.

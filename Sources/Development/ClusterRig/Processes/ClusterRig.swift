@@ -30,6 +30,8 @@ public final class ClusterRig: Sendable {
   let network: RigNetwork?
   private let isSystemHostile: Bool
   private let hasAPI: Bool
+  /// A member is named by this and its number.
+  let prefix: String
   /// How long to wait for the group to reach a state, and for an answer of it.
   let timeout: Duration
 
@@ -46,8 +48,9 @@ public final class ClusterRig: Sendable {
     program: String, folder: String, founders: Int, heartbeat: Duration = .milliseconds(100),
     options: [String] = [], settings: [String: String] = [:],
     certificates: DevelopmentCertificates? = nil, hostility: Hostility = [], hasAPI: Bool = false,
-    timeout: Duration = .seconds(60)
+    timeout: Duration = .seconds(60), prefix: String = "n"
   ) throws(RigFailure) {
+    self.prefix = prefix
     self.program = program
     (self.timeout, self.hasAPI) = (timeout, hasAPI)
     self.folder = folder
@@ -78,12 +81,13 @@ public final class ClusterRig: Sendable {
       return state.count
     }
     try network?.open(ports[2], for: number, at: ports[0])
+    let name = "\(prefix)\(number)"
     let node = try RigNode(
-      number: number,
+      number: number, name: name,
       ports: RigNode.Ports(
         own: ports[0], pages: ports[1], advertised: network == nil ? ports[0] : ports[2],
         api: ports.dropFirst(3).first),
-      folder: "\(folder)/n\(number)", settings: settings, tls: certificates?.replica("n\(number)"),
+      folder: "\(folder)/\(name)", settings: settings, tls: certificates?.replica(name),
       isSystemHostile: isSystemHostile)
     state.withLock { $0.nodes.append(node) }
     return node

@@ -24,17 +24,18 @@ final class RigNode: Sendable {
   let system: HostileSystem?
   private let process = Mutex<Process?>(nil)
 
-  var name: String { "n\(number)" }
+  let name: String
   /// The address that it advertises.
   var address: Address { Address(host: "127.0.0.1", port: ports.advertised) }
   var data: String { folder + "/data" }
   private var logPath: String { folder + "/log" }
 
   init(
-    number: Int, ports: Ports, folder: String,
+    number: Int, name: String, ports: Ports, folder: String,
     settings: [String: String], tls: TLSFiles?, isSystemHostile: Bool
   ) throws(RigFailure) {
     self.number = number
+    self.name = name
     self.ports = ports
     self.folder = folder
     self.settings = settings
