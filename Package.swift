@@ -59,7 +59,9 @@ let core: [Target] = [
   .target(name: "AionWire"),
   .target(name: "AionText", dependencies: ["AionModel"]),
   .target(name: "AionRaft", dependencies: ["AionModel", "AionWire"]),
-  .target(name: "AionCatalog", dependencies: ["AionModel", "AionWire", "AionText", "CWallClock"]),
+  .target(
+    name: "AionCatalog",
+    dependencies: ["AionModel", "AionWire", "AionText", "CCRC32C", "CWallClock"]),
   .target(name: "AionLeadership", dependencies: ["AionModel", "AionCatalog"]),
   .target(
     name: "AionPlacement", dependencies: ["AionModel", "AionText", "AionCatalog", "AionLeadership"]),
@@ -72,6 +74,12 @@ let core: [Target] = [
     dependencies: [
       "AionModel", "AionRaft", "AionCatalog", "AionPlacement", "AionLog", "AionNode", "AionErrors",
       .target(name: "CLinuxFiles", condition: .when(platforms: [.linux])),
+    ]),
+  .target(
+    name: "AionInspection",
+    dependencies: [
+      "AionModel", "AionWire", "AionText", "AionRaft", "AionCatalog", "AionLog", "AionNode",
+      "AionCluster",
     ]),
 ]
 
@@ -127,12 +135,6 @@ let programs: [Target] = [
       "AionModel", "AionText", "AionCatalog", "AionLeadership", "AionRPC", "AionPasswords",
       "AionOutput",
       argumentParser, asn1, crypto, x509,
-    ]),
-  .target(
-    name: "AionInspection",
-    dependencies: [
-      "AionModel", "AionWire", "AionText", "AionRaft", "AionCatalog", "AionLog", "AionNode",
-      "AionCluster",
     ]),
   .executableTarget(
     name: "aionlog",
@@ -307,6 +309,7 @@ let tests: [Target] = [
     name: "AionClusterTests",
     dependencies: [
       "AionModel", "AionWire", "AionRaft", "AionCatalog", "AionLog", "AionNode", "AionCluster",
+      "AionInspection",
     ]),
   .testTarget(
     name: "AionSimulationTests",
@@ -371,7 +374,7 @@ let tests: [Target] = [
     name: "ReadmeTests",
     dependencies: [
       "AionCluster", "AionRPC", "AionServer", "AionEngineChecks", "AionSimulation", "StoreEngine",
-      "ClusterRig", lifecycle, metrics,
+      "AionInspection", "ClusterRig", lifecycle, metrics,
     ]),
   // Outside the package, like the programs that still use these names.
   .testTarget(
@@ -403,6 +406,8 @@ let package = Package(
   platforms: [.macOS(.v15)],
   products: [
     .library(name: "AionCluster", targets: ["AionCluster"]),
+    // For those who read a data directory without opening it.
+    .library(name: "AionInspection", targets: ["AionInspection"]),
     // For those who run their own state machine in a hostile world.
     .library(
       name: "AionSimulation",

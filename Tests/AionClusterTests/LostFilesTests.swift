@@ -25,10 +25,7 @@ struct LostFilesTests {
   }
 
   private func untilReported(_ words: String) async throws {
-    while plane.status().lostFiles?.contains(words) != true {
-      try Task.checkCancellation()
-      await Task.yield()
-    }
+    try await waitUntil { plane.status().lostFiles?.contains(words) == true }
   }
 
   @Test(
@@ -56,6 +53,28 @@ struct LostFilesTests {
     #expect(reopened.snapshot().digest == plane.snapshot().digest)
     await reopened.close()
     #expect(reopened.status().lostFiles == nil)
+  }
+
+  @Test("A segment that is replaced by its own copy loses no later write")
+  func replaced() async throws {
+    let newest = URL(fileURLWithPath: try #require(files(".log").last))
+    try Data(contentsOf: newest).write(to: newest, options: .atomic)
+    try await plane.putMetadata([100], value: [])
+    await plane.close()
+    #expect(plane.status().lostFiles?.contains(newest.lastPathComponent) == true)
+    let reopened = try await folder.copy(without: ["spare.snap"]).open(.small)
+    await reopened.close()
+    #expect(reopened.snapshot().digest == plane.snapshot().digest)
+  }
+
+  @Test("A directory that is replaced by its own copy stops the writes")
+  func replacedDirectory() async throws {
+    let copy = try folder.copy()
+    try FileManager.default.moveItem(atPath: folder.path, toPath: folder.path + ".old")
+    try FileManager.default.moveItem(atPath: copy.path, toPath: folder.path)
+    await #expect(throws: ClusterError.self) { try await plane.untilFailed() }
+    await plane.close()
+    #expect(plane.status().lostFiles?.contains("for restore(_:into:)") == true)
   }
 
   @Test("Old segments that a snapshot covers may go")

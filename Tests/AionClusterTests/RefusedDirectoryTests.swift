@@ -76,7 +76,7 @@ struct RefusedDirectoryTests {
     #expect(try Data(contentsOf: URL(fileURLWithPath: one.path + "/" + name)) == foreign)
   }
 
-  @Test("A bit flip in the middle of the log is reported with segment, offset and index")
+  @Test("A bit flip that no snapshot covers is reported with segment, offset and index")
   func bitRot() async throws {
     let folder = try DataFolder()
     let plane = try await folder.open()
@@ -85,6 +85,7 @@ struct RefusedDirectoryTests {
     }
     await plane.close()
     let url = URL(fileURLWithPath: folder.path + "/log/00000000000000000001.log")
+    try FileManager.default.removeItem(at: folder.url("spare.snap"))
     var bytes = try Data(contentsOf: url)
     bytes[900] ^= 0x10
     try bytes.write(to: url)

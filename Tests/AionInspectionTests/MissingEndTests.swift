@@ -36,7 +36,7 @@ struct MissingEndTests {
     #expect(plan.last.rawValue == report.lastIndex)
   }
 
-  @Test("A copy is incomplete: it names the entries, and the next start goes on without them")
+  @Test("A copy is incomplete: it names the entries, and the next start refuses it")
   func copy() throws {
     let shop = try shop()
     let path = shop.path + "-copy"
@@ -48,7 +48,7 @@ struct MissingEndTests {
     #expect(report.lines.contains { $0.hasPrefix("missing") }, "\(report.lines)")
     let overview = try Overview(of: DataDirectory(path: path))
     #expect(overview.verdict == .incomplete)
-    #expect(overview.nextStart.outcome == "opens")
+    #expect(overview.nextStart.outcome == "refuses")
     #expect(overview.findings.last?.contains("to 300, which may") == true, "\(overview.findings)")
     #expect(overview.advice.first?.contains("again") == true)
   }

@@ -92,14 +92,14 @@ struct RepairAdviceTests {
     let report = try Restoration(path: founded, identity: identity).run(from: repaired, now: now)
     #expect(report.saved == plan.last)
     #expect(report.begins > 300)
-    #expect(RepairedDirectory.refusal(at: founded) == nil)
+    #expect(!NextStart(of: try DataDirectory(path: founded)).needsRestore)
 
     #expect(try Overview(of: try DataDirectory(path: repaired)).nextStart.outcome == "refuses")
     // An earlier release starts it all the same, and crashes.
     let directory = try PosixLogDirectory(path: repaired, creating: false)
     let log = try Log.open(directory, as: plan.identity).log
     try log.append(entries: [Entry(index: plan.last.next, term: 1, payload: .empty)])
-    #expect(RepairedDirectory.refusal(at: repaired) == nil)
+    #expect(!NextStart(of: try DataDirectory(path: repaired)).needsRestore)
   }
 
   @Test(
@@ -130,7 +130,7 @@ struct RepairAdviceTests {
     try plan.write(
       from: try shop.data(), into: repaired, acceptingLossFrom: plan.firstLost,
       now: Workshop.time(400))
-    #expect((RepairedDirectory.refusal(at: repaired) != nil) == isAlone)
+    #expect(NextStart(of: try DataDirectory(path: repaired)).needsRestore == isAlone)
     #expect(try RecoveryPlan(for: [repaired]).doubts.contains { $0.hasPrefix(repaired) })
   }
 

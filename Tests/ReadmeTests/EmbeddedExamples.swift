@@ -15,10 +15,23 @@ func embed(directory: String) async throws -> ShardPlacement {
   return leader
 }
 
+func openForMaintenance(directory: String) async throws -> DurableControlPlane {
+  var configuration = DurableConfiguration()
+  configuration.sharding.isEnabled = true
+  configuration.sharding.spreadAttributes = ["zone"]
+  configuration.purgesKeptDrops = true
+  let plane = try await DurableControlPlane.open(at: directory, configuration: configuration)
+  return plane
+}
+
+func undoDrop(on plane: DurableControlPlane) async throws {
+  for kept in try await plane.keptDrops() where kept.name == "orders" {
+    try await plane.undrop(kept.target)
+  }
+}
+
 func maintain(_ plane: DurableControlPlane, caughtUp: Set<ReplicaCatchupKey>) async throws {
-  var settings = ShardingConfiguration()
-  settings.isEnabled = true
-  try await plane.run(maintaining: settings, caughtUp: { caughtUp })
+  try await plane.run(caughtUp: { caughtUp })
 }
 
 func follow(

@@ -65,7 +65,7 @@ struct ReadmeTests {
     let folder = try Folder()
     defer { folder.remove() }
     _ = try await embed(directory: folder["data"])
-    let plane = try await DurableControlPlane.open(at: folder["data"])
+    let plane = try await openForMaintenance(directory: folder["data"])
     let running = Task { try await maintain(plane, caughtUp: []) }
     let down = try await plane.markNode("node-eu", live: false)
     for try await _ in plane.changes(from: down.index)

@@ -23,6 +23,16 @@ enum DataDirectory {
     }
   }
 
+  static func refuseCopy(_ directory: PosixLogDirectory) throws(NodeFault) {
+    let group = try? GroupRecord.read(from: directory)
+    guard directory.looksCopied(by: group, try? LogReach.read(from: directory)) else { return }
+    throw .log(
+      .refusing(
+        directory.path, because: "it is a copy, and its original may have given out more ids",
+        advice: "Make a new directory from it with DurableControlPlane.restore(_:into:). If it was "
+          + "only moved, open it once without refusesCopies"))
+  }
+
   /// The identity in a directory; nil when there is none.
   static func identity(at path: String) throws(NodeFault) -> LogIdentity? {
     let directory: PosixLogDirectory
@@ -39,7 +49,7 @@ enum DataDirectory {
 
   /// The identity in the directory, or a new one when it has none.
   static func identity(
-    of directory: PosixLogDirectory, for node: NodeID
+    of directory: MemberDirectory, for node: NodeID
   ) throws(NodeFault) -> LogIdentity {
     let written: LogIdentity?
     do throws(LogFault) { written = try LogIdentity.read(from: directory) } catch {
@@ -51,8 +61,8 @@ enum DataDirectory {
       }
       return written
     }
-    guard !Restoration.isInterrupted(at: directory.path) else {
-      let path = directory.child(Restoration.folderName)
+    if let real = directory.real, Restoration.isInterrupted(at: real.path) {
+      let path = real.child(Restoration.folderName)
       throw .log(.file(FileError(.exists, .create, path: path)))
     }
     return LogIdentity(

@@ -1,4 +1,5 @@
 public import AionModel
+public import AionPlacement
 
 /// The settings of a data directory and of the thread that writes it.
 public struct DurableConfiguration: Hashable, Sendable {
@@ -8,7 +9,7 @@ public struct DurableConfiguration: Hashable, Sendable {
   /// The number of writes that may wait for the log. Further writes are refused with `busy`.
   public var maximumQueuedWrites: Int
   /// The encoded size of the commands after the newest snapshot at which the next one is written.
-  /// Log files that are no longer needed are then deleted.
+  /// Log files that are no longer needed are then deleted. On a small disk it comes earlier.
   public var snapshotAfter: ByteCount
   /// The number of entries before the newest snapshot that stay in memory, for members that lag.
   public var keptEntries: Int
@@ -26,6 +27,23 @@ public struct DurableConfiguration: Hashable, Sendable {
   public var historySize = ByteCount.zero
   /// The age at which that old log is deleted.
   public var historyTime = Duration.seconds(30 * 86_400)
+  /// The size of the catalog below which a lone member keeps a spare snapshot, so that a corrupt
+  /// file costs no write. The metadata counts, and 64 bytes for each record, such as a shard. Zero
+  /// turns the spare snapshot off.
+  public var spareLimit = ByteCount.mebibytes(128)
+  /// Whether a copy of the directory is refused. An old copy would give out ids and epochs again
+  /// that its original has given out since.
+  public var refusesCopies = false
+
+  // Only for `DurableControlPlane`. A server has these in its own configuration.
+
+  /// The feature level that no write may raise the directory above, so that an earlier release can
+  /// still open it; nil for no limit.
+  public var maximumFeatureLevel: FeatureLevel?
+  /// How `createTable` places shards, and how `run` maintains them.
+  public var sharding = ShardingConfiguration()
+  /// Whether `run` purges a kept table or database once the `until` of its drop has passed.
+  public var purgesKeptDrops = false
 
   public init(
     nodeID: NodeID = .local, maximumQueuedWrites: Int = 65_536,

@@ -1,4 +1,4 @@
-import AionLog
+package import AionLog
 public import AionNode
 
 extension DurableControlPlane {
@@ -6,8 +6,11 @@ extension DurableControlPlane {
   /// empty.
   ///
   /// A crash can leave the last log batch incomplete. Such a batch was never acknowledged. It is
-  /// dropped, and `recoveryReport` mentions it. With any other damage, the opening fails and leaves
-  /// the files as they are; `aionlog verify` explains the damage.
+  /// dropped, and `recoveryReport` mentions it, as it does damage that a snapshot makes up for.
+  /// With any other damage, the opening fails and leaves the files as they are.
+  ///
+  /// A directory that is known to lack acknowledged writes is refused, because it would give out
+  /// their ids again; `restore` takes it. So is the directory of one voter among several.
   ///
   /// However long the log is, opening needs little more memory than the state itself. If the task
   /// is cancelled, the opening ends soon and changes nothing.
@@ -24,12 +27,32 @@ extension DurableControlPlane {
     at path: String, configuration: DurableConfiguration = DurableConfiguration(),
     progress: (@Sendable (OpeningStage) -> Void)? = nil
   ) async throws(NodeFault) -> DurableControlPlane {
-    let setup = MemberSetup(
+    var setup = MemberSetup(embedding: path, configuration)
+    setup.progress = progress
+    return DurableControlPlane(try await OpenMember.start(setup), configuration)
+  }
+
+  /// Opens the control plane on a simulated disk.
+  package static func open(
+    on disk: InMemoryDisk, configuration: DurableConfiguration = DurableConfiguration()
+  ) async throws(NodeFault) -> DurableControlPlane {
+    var setup = MemberSetup(embedding: "simulated disk", configuration)
+    setup.simulated = disk
+    // Mebibytes of zeros would only make each run slower.
+    setup.options.log.growth = .kibibytes(4)
+    setup.options.log.preallocation = min(configuration.preallocation, .kibibytes(4))
+    return DurableControlPlane(try await OpenMember.start(setup), configuration)
+  }
+}
+
+extension MemberSetup {
+  fileprivate init(embedding path: String, _ configuration: DurableConfiguration) {
+    self.init(
       path: path, storage: configuration, options: configuration.nodeOptions,
       identity: { (directory) throws(NodeFault) in
         try DataDirectory.identity(of: directory, for: configuration.nodeID)
-      }, progress: progress)
-    return DurableControlPlane(try await OpenMember.start(setup))
+      })
+    options.hasPeers = false
   }
 }
 

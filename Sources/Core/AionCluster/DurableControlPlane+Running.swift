@@ -8,73 +8,58 @@ nonisolated(nonsending) public func withDurableControlPlane<Answer>(
   at path: String, configuration: DurableConfiguration = DurableConfiguration(),
   _ body: nonisolated(nonsending) (DurableControlPlane) async throws -> Answer
 ) async throws -> Answer {
-  let plane = try await DurableControlPlane.open(at: path, configuration: configuration)
-  return try await withCleanup {
-    try await body(plane)
-  } cleanup: {
-    await plane.close()
-  }
+  try await DurableControlPlane.open(at: path, configuration: configuration).closing(after: body)
 }
 
 extension DurableControlPlane {
   /// Waits until the task is cancelled or the control plane is closed, and closes it.
+  ///
+  /// If the `DurableConfiguration` turns on sharding or purges, this is `run(every:caughtUp:)`
+  /// without any learner that has caught up.
   public func run() async throws(ClusterError) {
-    try await run(maintaining: ShardingConfiguration())
+    guard !sharding.isMaintained, !purgesKeptDrops else { return try await run(caughtUp: { [] }) }
+    for await _ in events() {}
+    await close()
   }
 
-  /// As `run()`, and meanwhile repairs and balances the shards of every database, if the settings
-  /// turn sharding and auto-rebalance on.
+  /// As `run()`, and meanwhile repairs and balances the shards of every database as a server does,
+  /// if `DurableConfiguration.sharding` turns sharding and auto-rebalance on. It never marks a node
+  /// down. `events()` has its steps, and the errors after which it goes on.
   ///
   /// - Parameters:
   ///   - interval: The time between two passes. A pass also runs when a node changes.
   ///   - caughtUp: The learners that may become voters; asked before each pass.
-  /// - Throws: The error of a pass that a later one would get, too: `storageFailed`.
+  /// - Throws: `storageFailed`, as soon as the disk fails; `Refusals.invalidArgument` for a wrong
+  ///   setting. The control plane is closed then.
+  public func run(
+    every interval: Duration = .seconds(10), caughtUp: () async -> Set<ReplicaCatchupKey>
+  ) async throws(ClusterError) {
+    try await run(maintaining: sharding, every: interval, caughtUp: caughtUp)
+  }
+
+  /// As `run(every:caughtUp:)`. The settings replace `DurableConfiguration.sharding`, also for the
+  /// tables that are created from now on.
   public func run(
     maintaining settings: ShardingConfiguration, every interval: Duration = .seconds(10),
     caughtUp: () async -> Set<ReplicaCatchupKey> = { [] }
   ) async throws(ClusterError) {
-    let (due, signal) = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
-    let isMaintained = settings.isEnabled && settings.autoRebalance
-    let watching = Task {
-      await untilClosed(notingNodes: isMaintained, to: signal)
-      signal.finish()
+    do throws(ClusterError) { try settings.check() } catch {
+      await close()
+      throw error
     }
-    let timing = Task {
-      repeat { signal.yield() } while (try? await Task.sleep(for: interval)) != nil
-    }
-    try await withCleanup { () throws(ClusterError) in
-      for await _ in due where isMaintained {
-        try await maintain(by: settings, promoting: await caughtUp())
-      }
+    sharding = settings
+    await EmbeddedSupervision(plane: self).run(settings, every: interval, caughtUp: caughtUp)
+    await close()
+    if let failure = eventBoard.failure { throw failure }
+  }
+
+  nonisolated(nonsending) func closing<Answer, Failure>(
+    after body: nonisolated(nonsending) (DurableControlPlane) async throws(Failure) -> Answer
+  ) async throws(Failure) -> Answer {
+    try await withCleanup { () throws(Failure) in
+      try await body(self)
     } cleanup: {
-      for task in [watching, timing] { task.cancel() }
       await self.close()
-    }
-  }
-
-  private func maintain(
-    by settings: ShardingConfiguration, promoting learners: Set<ReplicaCatchupKey>
-  ) async throws(ClusterError) {
-    let maintainer = ReplicationMaintainer(plane: self, configuration: settings)
-    for database in Set(snapshot().shards().lazy.map(\.key.database)).sorted() {
-      do throws(ClusterError) {
-        try await maintainer.maintain(database, caughtUpLearners: learners)
-      } catch {
-        if case .storageFailed = error { throw error }
-      }
-    }
-  }
-
-  private func untilClosed(notingNodes: Bool, to signal: AsyncStream<Void>.Continuation) async {
-    var known = snapshot()
-    while !Task.isCancelled {
-      // No entry has the last index, so that only the closing ends that wait.
-      let next = notingNodes ? known.applied.next : LogIndex(.max)
-      do throws(ClusterError) { _ = try await feed.page(from: next) } catch {
-        guard case .compacted = error else { return }
-      }
-      let old = exchange(&known, with: snapshot())
-      if !known.differences(of: NodeDescriptor.self, since: old).isEmpty { signal.yield() }
     }
   }
 }

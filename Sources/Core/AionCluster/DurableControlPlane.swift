@@ -2,6 +2,8 @@ public import AionCatalog
 public import AionLog
 public import AionModel
 import AionNode
+package import AionPlacement
+import Synchronization
 
 #if canImport(Glibc)
   import Glibc
@@ -51,8 +53,16 @@ public final class DurableControlPlane: ControlPlane, ClusterCatalog, TxnCoordin
   let board: StatusBoard
   package let ending: Ending
   private let runner: LoneMemberRunner?
+  let eventBoard: EventBoard
+  let purgesKeptDrops: Bool
+  private let maximumFeatureLevel: FeatureLevel?
+  private let settings: Mutex<ShardingConfiguration>
 
-  init(_ replica: OpenMember) {
+  init(_ replica: OpenMember, _ configuration: DurableConfiguration) {
+    eventBoard = replica.events
+    purgesKeptDrops = configuration.purgesKeptDrops
+    maximumFeatureLevel = configuration.maximumFeatureLevel
+    settings = Mutex(configuration.sharding)
     path = replica.path
     recoveryReport = replica.recoveryReport
     catalog = replica.catalog
@@ -68,6 +78,13 @@ public final class DurableControlPlane: ControlPlane, ClusterCatalog, TxnCoordin
   deinit { queue.close() }
 }
 
+extension DurableControlPlane: ShardingOwner {
+  package var sharding: ShardingConfiguration {
+    get { settings.withLock { $0 } }
+    set { settings.withLock { $0 = newValue } }
+  }
+}
+
 // MARK: Writing
 
 extension DurableControlPlane {
@@ -75,15 +92,19 @@ extension DurableControlPlane {
   ///
   /// If the batch needs a higher feature level than the state has, a log entry before it raises the
   /// level. Releases that do not know the new level cannot open the directory afterwards.
+  /// `DurableConfiguration.maximumFeatureLevel` refuses such a batch instead.
   ///
   /// - Throws: The refusal of the state machine; `busy` if too many writes wait; `diskFull` until
-  ///   there is room again; `closed`. After these errors the batch has changed nothing. If the
-  ///   feature level was raised for it, the level stays raised. After `cancelled` and
-  ///   `storageFailed` the change may still be applied.
+  ///   there is room again; `closed`. After these errors the batch has changed nothing. After
+  ///   `cancelled` and `storageFailed` the change may still be applied.
   @discardableResult
   public func propose(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
-    if let level = missingLevel(for: batch) { try await raiseFeatureLevel(to: level) }
-    return try await queue.propose(batch)
+    do throws(ClusterError) {
+      if let level = try missingLevel(for: batch) { try await raiseFeatureLevel(to: level) }
+      return try await queue.propose(batch)
+    } catch {
+      throw error.forEmbedder
+    }
   }
 
   // Never inlined: every waiting task would hold the memory that it needs.
@@ -112,19 +133,41 @@ extension DurableControlPlane {
   @discardableResult
   public func proposeAndWait(_ batch: CommandBatch) throws(ClusterError) -> Applied {
     guard let runner else { preconditionFailure("a lone member has a runner to share") }
-    if let level = missingLevel(for: batch) {
-      _ = try runner.propose(
-        Submission(CommandBatch(.raiseFeatureLevel(to: level))), through: queue)
+    do throws(ClusterError) {
+      if let level = try missingLevel(for: batch) {
+        _ = try runner.propose(
+          Submission(CommandBatch(.raiseFeatureLevel(to: level))), through: queue)
+      }
+      return try runner.propose(Submission(batch), through: queue)
+    } catch {
+      throw error.forEmbedder
     }
-    return try runner.propose(Submission(batch), through: queue)
   }
 
   /// The feature level that the batch needs, if the state has a lower one.
+  ///
+  /// - Throws: If that level is not allowed, or if the batch would be refused at it.
   @inline(never)
-  private func missingLevel(for batch: CommandBatch) -> FeatureLevel? {
-    let needed = batch.levels.needed
-    guard needed > .first, needed > catalog.snapshot.featureLevel else { return nil }
-    return needed
+  private func missingLevel(for batch: CommandBatch) throws(ClusterError) -> FeatureLevel? {
+    let levels = batch.levels
+    let highest = max(levels.needed, levels.known)
+    guard highest > .first, case let current = catalog.snapshot.featureLevel, highest > current
+    else {
+      return nil
+    }
+    guard highest <= maximumFeatureLevel ?? highest else {
+      throw .needsFeatureLevel(highest, current: current)
+    }
+    guard levels.needed > current else { return nil }
+    // A session records a refusal, so its batch must be logged.
+    if batch.stamp == nil, !queue.isClosed { try rehearse(batch, at: levels.needed) }
+    return levels.needed
+  }
+
+  private func rehearse(_ batch: CommandBatch, at level: FeatureLevel) throws(ClusterError) {
+    var state = ClusterState(catalog.snapshot)
+    state.apply(CommandBatch(.raiseFeatureLevel(to: level)), at: state.snapshot.applied.next)
+    _ = try state.apply(batch, at: state.snapshot.applied.next).get()
   }
 
   /// The wall clock of this machine. Log entries store it for people.
@@ -175,7 +218,7 @@ extension DurableControlPlane {
     try await queue.ask { .compact($0) }
   }
 
-  /// Refuses new writes, finishes the accepted ones, and closes the files.
+  /// Refuses new writes, finishes the accepted ones, renews the spare snapshot, and closes.
   ///
   /// Returns once another process can open the directory. Reads still work afterwards. Another call
   /// does nothing.

@@ -122,7 +122,7 @@ struct Snapshots: ParsableCommand {
 
     private static func state(in path: String) throws -> StateAtMoment {
       if let data = try? DataDirectory(path: path) { return try StateAtMoment(of: data, at: nil) }
-      return StateAtMoment(try CatalogBackup(path: path))
+      return try StateAtMoment(inBackup: path)
     }
   }
 }

@@ -89,7 +89,15 @@ extension StateAtMoment {
     guard moment == nil else {
       throw ValidationError("\(path) is a file, which has one state only; leave --at out")
     }
-    self.init(try CatalogBackup(path: path))
+    try self.init(inBackup: path)
+  }
+
+  init(inBackup file: String) throws {
+    let backup = try CatalogBackup(path: file)
+    if !backup.isChecked {
+      StandardError.print("aionlog: \(file): \(CatalogBackup.uncheckedWords)")
+    }
+    self.init(backup)
   }
 }
 

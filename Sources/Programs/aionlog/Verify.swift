@@ -1,14 +1,6 @@
 import AionInspection
 import ArgumentParser
 
-#if canImport(Glibc)
-  import Glibc
-#elseif canImport(Musl)
-  import Musl
-#else
-  import Darwin
-#endif
-
 struct Verify: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "verify",
@@ -27,13 +19,7 @@ struct Verify: ParsableCommand {
 
   func run() throws {
     try reportingFaults(json: subject.format.isJSON) {
-      var report = try Self.report(of: subject.directory)
-      if report.verdict != .clean {
-        // A running server may just be writing a batch or removing a file. Only damage persists
-        // until a second examination.
-        usleep(250_000)
-        report = try Self.report(of: subject.directory)
-      }
+      let report = try VerifyReport(examining: subject.directory)
       var output = Output()
       if subject.format.isJSON {
         try output.json(report)
@@ -42,10 +28,5 @@ struct Verify: ParsableCommand {
       }
       return report.verdict
     }
-  }
-
-  private static func report(of directory: String) throws -> VerifyReport {
-    let data = try DataDirectory(path: directory)
-    return VerifyReport(try Examination(of: data), of: data)
   }
 }

@@ -135,7 +135,7 @@ public final class MemberServer: Sendable {
         delegate: switchboard, on: loop, progress: { listeners.starting.note($0) })
     } catch {
       await loop.close()
-      throw .directory(error)
+      throw configuration.fault(ofOpening: error)
     }
     logger.notice(
       plane.recoveryReport, hasBegun: start.hasBegun, at: configuration.directory,

@@ -86,6 +86,8 @@ final class ReplicaGroup: Sendable {
   /// Empties the member's directory before it is opened again.
   func wipe(_ id: ReplicaID) { folders.withLock { $0[id] = nil } }
 
+  func folder(of id: ReplicaID) -> DataFolder? { folders.withLock { $0[id] } }
+
   func closeAll() async { for id in ids { await close(id) } }
 
   subscript(id: ReplicaID) -> ReplicatedControlPlane? { state.withLock { $0.planes[id] } }

@@ -25,7 +25,9 @@ enum Layers {
     Layer(name: "durability", modules: ["AionLog", "StoreEngine"], outside: pure),
     Layer(name: "runtime", modules: ["AionNode"], outside: pure),
     Layer(name: "errors", modules: ["AionErrors"], outside: system),
-    Layer(name: "façade", modules: ["AionCluster", "AionSimulation"], outside: pure.union(system)),
+    Layer(
+      name: "façade", modules: ["AionCluster", "AionInspection", "AionSimulation"],
+      outside: pure.union(system)),
     Layer(name: "SQL", modules: ["AionSQL"], outside: pure.union(system)),
     Layer(
       name: "passwords", modules: ["AionPasswords"],
@@ -52,7 +54,7 @@ enum Layers {
       name: "program support",
       modules: [
         "AionRaftTranscript", "AionRaftExplorer", "CrashRig", "PostgresCapture", "ClusterRig",
-        "ProgramRig", "StoreRig", "AionInspection",
+        "ProgramRig", "StoreRig",
       ],
       outside: pure.union(system)),
   ]
@@ -63,6 +65,7 @@ enum Layers {
     Arrow(from: "AionLeadership", to: "AionCatalog"),
     Arrow(from: "AionPlacement", to: "AionCatalog"),
     Arrow(from: "AionPlacement", to: "AionLeadership"),
+    Arrow(from: "AionInspection", to: "AionCluster"),
     Arrow(from: "AionPostgres", to: "AionRPC"),
     Arrow(from: "ClusterRig", to: "ProgramRig"),
     Arrow(from: "StoreRig", to: "ClusterRig"),

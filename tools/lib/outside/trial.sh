@@ -15,6 +15,10 @@ make_dependent() {
   git -C "$outside/aion-cluster" tag -f 0.3.0 >/dev/null
   sed "s,…,file://$outside," "$package_root/tools/lib/outside/Package.swift.in" >"$outside/app/Package.swift"
   add_program AionCluster Embedded 'print(try await embed(directory: "embedded").node)'
+  add_program AionInspection Protection '
+    try await backUp(openCarefully(directory: "embedded"), to: "backup", newDirectory: "restored")
+    print(try inspect(directory: "embedded", version: 2).0.databases().count, "database")
+    print(try await CrashTest().run { _ in } check: { _, _ in }, "crash points")'
   add_program AionSimulation Simulation '
     let (right, wrong) = (simulate(SumWorkload<Flawless>.self).0, simulate(SumWorkload<Hashing>.self).0)
     print(right)
@@ -39,12 +43,12 @@ build_dependent() {
   for product in swift-crypto swift-certificates swift-argument-parser; do
     [[ ! -e $outside/app/.build/checkouts/$product ]] || fail "$product was fetched, and is not needed."
   done
-  for product in AionCluster AionSimulation AionRPC AionServer AionEngineChecks; do
+  for product in AionCluster AionInspection AionSimulation AionRPC AionServer AionEngineChecks; do
     start=$SECONDS
     run_build swift_build --package-path "$outside/app" --product "Uses$product" ||
       fail "a program with $product does not build (above)."
     say "$product: built in $((SECONDS - start)) s more"
-    [[ $product != AionCluster ]] || refuse_built NIOCore Logging ServiceLifecycle
+    [[ $product != AionInspection ]] || refuse_built NIOCore Logging ServiceLifecycle
   done
   refuse_built AionPostgres AionSQL AionHTTP NIOHTTP1 Crypto
 }
@@ -62,7 +66,7 @@ try_outside() {
   make_dependent
   build_dependent
   cd "$outside/data" || exit
-  for product in AionCluster AionSimulation AionRPC AionEngineChecks; do "$programs/Uses$product"; done
+  for product in AionCluster AionInspection AionSimulation AionRPC AionEngineChecks; do "$programs/Uses$product"; done
   founders=$(python3 -c 'import socket
 held = [socket.create_server(("127.0.0.1", 0)) for _ in "abc"]
 print(",".join(f"{name}=127.0.0.1:{one.getsockname()[1]}" for name, one in zip("abc", held)))')

@@ -1,8 +1,9 @@
 public import AionModel
 import AionWire
+import CCRC32C
 
-/// A backup of the complete state, as one `aion.v1.SnapshotFile`. `aionctl snapshot save` writes
-/// it, and `aiond --restore` founds a new group with it.
+/// A backup of the complete state, as one `aion.v1.SnapshotFile`. `backup(to:)` and `aionctl
+/// snapshot save` write it; `restore` and `aiond --restore` make a new control plane from it.
 public struct CatalogBackup: Sendable {
   /// The state at the time of the backup.
   public var snapshot: ClusterSnapshot
@@ -13,6 +14,12 @@ public struct CatalogBackup: Sendable {
   /// Whether no leader has confirmed the state, so that it may lack acknowledged writes. Releases
   /// before 0.3.0 do not record it.
   public var isUnconfirmed = false
+  /// False for a file of `snapshot().encoded()` or of release 0.1.0. Such a file has no digest, so
+  /// it may decode although it is corrupt or cut short.
+  public private(set) var isChecked = true
+
+  package static let uncheckedWords =
+    "the backup is unchecked: it has no checksum, so it may be corrupt or cut short"
 
   /// Whether it was saved from a member that had applied no entry, as one that was wiped.
   package var isBlank: Bool { cluster != nil && snapshot.applied == .zero }
@@ -26,7 +33,7 @@ public struct CatalogBackup: Sendable {
 
 extension CatalogBackup {
   /// The contents of the file. The digest is at the beginning, so that reading detects a file that
-  /// was cut short.
+  /// was cut short. A checksum at the end covers every byte.
   public func encoded() -> [UInt8] {
     var writer = WireWriter()
     writer.message(SnapshotField.origin) { origin in
@@ -39,8 +46,30 @@ extension CatalogBackup {
         origin.fixed64(6, UInt64(truncatingIfNeeded: cluster.rawValue >> 64))
       }
       origin.bool(7, isUnconfirmed)
+      origin.bool(8, true)
     }
-    return writer.take() + snapshot.encoded()
+    var bytes = writer.take() + snapshot.encoded()
+    bytes += Self.trailer(after: bytes[...])
+    return bytes
+  }
+
+  /// A second origin, which has only the CRC-32C of the bytes before it. Protobuf merges the two,
+  /// and earlier releases skip this one.
+  private static func trailer(after bytes: ArraySlice<UInt8>) -> [UInt8] {
+    let checksum = bytes.withUnsafeBytes { aion_crc32c(0, $0.baseAddress, $0.count) }
+    var writer = WireWriter()
+    // The high bit keeps the field from being left out as zero.
+    writer.message(SnapshotField.origin) { $0.fixed64(9, 1 << 32 | UInt64(checksum)) }
+    return writer.take()
+  }
+
+  private static func requireTrailer(in bytes: [UInt8]) throws(ClusterError) {
+    let length = trailer(after: []).count
+    guard !bytes.suffix(length).elementsEqual(trailer(after: bytes.dropLast(length))) else {
+      return
+    }
+    throw .unusableBackup(
+      "the backup is not complete, or was changed: its checksum is wrong; take another one")
   }
 
   /// Decodes a file, and compares the state with the digest in the file.
@@ -53,9 +82,17 @@ extension CatalogBackup {
     var origin = Origin()
     do throws(WireError) {
       try WireReader.reading(bytes) { reader throws(WireError) in
-        guard let field = try reader.next(), field.number == SnapshotField.origin else { return }
-        var nested = try reader.message(field)
-        origin = try Origin(from: &nested)
+        while let field = try reader.next() {
+          guard field.number == SnapshotField.origin else {
+            try reader.skip(field)
+            continue
+          }
+          var nested = try reader.message(field)
+          let found = try Origin(from: &nested)
+          if origin.digest == nil { origin = found }
+          // Either of the two is enough, so that no single change turns the check off.
+          if found.hasChecksum { origin.hasChecksum = true }
+        }
       }
       var decoder = SnapshotDecoder()
       try decoder.read(bytes)
@@ -73,6 +110,8 @@ extension CatalogBackup {
         "the backup is not complete, or was changed: its state has digest \(snapshot.digest), and "
           + "\(written) when it was saved; take another one")
     }
+    if origin.hasChecksum { try Self.requireTrailer(in: bytes) }
+    isChecked = origin.digest != nil
   }
 
   /// The first field of a backup: its time, log index, digest and cluster.
@@ -82,6 +121,7 @@ extension CatalogBackup {
     var digest: StateDigest?
     var cluster: ClusterID?
     var isUnconfirmed = false
+    var hasChecksum = false
 
     init() {}
 
@@ -93,6 +133,9 @@ extension CatalogBackup {
         case 2: savedAt = WallTime(nanosecondsSince1970: try reader.sint(field))
         case 3...6: words[Int(field.number)] = try reader.fixed64(field)
         case 7: isUnconfirmed = try reader.bool(field)
+        case 8, 9:
+          hasChecksum = true
+          try reader.skip(field)
         default: try reader.skip(field)
         }
       }

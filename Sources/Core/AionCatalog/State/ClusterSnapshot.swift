@@ -78,6 +78,8 @@ public struct ClusterSnapshot: Sendable {
   /// The state of a new, empty cluster.
   public init() {}
 
+  package var recordCount: Int { Self.recordKinds.reduce(0) { $0 + $1.count(in: self) } }
+
   /// The numbers of records, for people. A kind appears once the state has its feature level.
   package func recordCounts() -> [(kind: RecordKind, count: Int)] {
     Self.recordKinds.filter { $0.kind.shown == .counted && $0.kind.level <= featureLevel }

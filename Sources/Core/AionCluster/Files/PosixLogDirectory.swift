@@ -189,6 +189,23 @@ public struct PosixLogDirectory: LogDirectory {
     return status
   }
 
+  /// Compares the device and the inode. No other file gets the inode of one that is open.
+  public func isSameFile(_ file: PosixLogFile, as name: String) -> Bool {
+    var open = stat()
+    var named = stat()
+    guard fstat(file.descriptor, &open) == 0 else { return true }
+    guard fstatat(descriptor, name, &named, AT_SYMLINK_NOFOLLOW) == 0 else {
+      return errno != ENOENT
+    }
+    return open.st_ino == named.st_ino && open.st_dev == named.st_dev
+  }
+
+  func isSame(as other: PosixLogDirectory) -> Bool { isSameFile(other.handle, as: ".") }
+
+  func isFreeOrPlainFile(_ name: String) -> Bool {
+    (try? status(of: name)).map { $0.st_mode & S_IFMT == S_IFREG } ?? true
+  }
+
   /// Identifies a file or directory, to tell it from a copy. The mark contains the creation time
   /// too, because a copy that replaces a directory often gets the same inode.
   public func mark(of name: String) -> DirectoryMark? {

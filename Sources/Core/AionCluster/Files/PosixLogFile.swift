@@ -90,6 +90,14 @@ public final class PosixLogFile: LogFile {
     _ = try retrying(.truncate, path) { Int(ftruncate(descriptor, off_t(size.bytes))) }
   }
 
+  /// Takes the blocks for this size, without writing them; only on Linux.
+  func allocate(_ size: ByteCount) throws(FileError) {
+    #if os(Linux)
+      let number = posix_fallocate(descriptor, 0, off_t(size.bytes))
+      if number != 0 { throw FileError(number, .write, path: path) }
+    #endif
+  }
+
   /// The size, preallocated zeros included.
   public func size() throws(FileError) -> ByteCount {
     var status = stat()

@@ -44,7 +44,7 @@ extension MemberRunner {
       }
     case .remove(let replica, let waiter): remove(PendingRemoval(replica: replica, caller: waiter))
     case .leave: startLeaving()
-    case .compact, .snapshotEnded, .segmentPrepared, .checkFiles, .run: break
+    case .compact, .snapshotEnded, .spareEnded, .segmentPrepared, .checkFiles, .run: break
     }
   }
 

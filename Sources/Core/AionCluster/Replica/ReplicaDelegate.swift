@@ -22,6 +22,8 @@ public protocol ReplicaDelegate: Sendable {
   func failed(_ fault: NodeFault)
   /// Files were deleted under the member. The report is that of `DurableStatus.lostFiles`.
   func lostFiles(_ report: String)
+  /// An event for the log that none of the other functions reports.
+  func noted(_ event: PlaneEvent)
 }
 
 extension ReplicaDelegate {
@@ -30,6 +32,9 @@ extension ReplicaDelegate {
 
   /// Does nothing: the status has the report, too.
   public func lostFiles(_ report: String) {}
+
+  /// Does nothing.
+  public func noted(_ event: PlaneEvent) {}
 }
 
 /// The former name of `ReplicaDelegate`.

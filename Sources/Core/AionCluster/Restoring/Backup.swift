@@ -1,6 +1,6 @@
-package import AionCatalog
+public import AionCatalog
 import AionLog
-package import AionModel
+public import AionModel
 import AionNode
 import AionRaft
 
@@ -23,14 +23,13 @@ extension Backup {
     }
     if isDirectory {
       self.init(try Survivors(in: [source]))
+      if let lost = try? PosixLogDirectory(path: source, creating: false).acceptedLoss() {
+        doubts.append("a repair has dropped entry \(lost) and all after it")
+      }
     } else {
       let file = try CatalogBackup(path: source)
       self.init(snapshot: file.snapshot, savedAt: file.savedAt, cluster: file.cluster)
-      if file.isBlank {
-        doubts.append("the backup is of a member that had received nothing from its group")
-      } else if file.isUnconfirmed {
-        doubts.append("no leader has confirmed the backup: it may lack writes from before it")
-      }
+      doubts = file.doubts
     }
   }
 
@@ -69,8 +68,19 @@ extension ClusterError {
 }
 
 extension CatalogBackup {
-  /// Reads a file of `aionctl snapshot save`, or a snapshot out of a data directory.
-  package init(path: String) throws(ClusterError) {
+  /// Why the backup may lack data, a sentence each.
+  var doubts: [String] {
+    if !isChecked { return [Self.uncheckedWords] }
+    if isBlank { return ["the backup is of a member that had received nothing from its group"] }
+    guard isUnconfirmed else { return [] }
+    return ["no leader has confirmed the backup: it may lack writes from before it"]
+  }
+
+  /// Reads and verifies a file of `backup(to:)` or `aionctl snapshot save`, or a snapshot out of a
+  /// data directory. It blocks meanwhile.
+  ///
+  /// - Throws: The reason why the file cannot be read, or is no intact backup.
+  public init(path: String) throws(ClusterError) {
     if let snapshot = try CatalogBackup(snapshotAt: path) {
       self = snapshot
       return

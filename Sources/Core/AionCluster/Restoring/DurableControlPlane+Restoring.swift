@@ -8,8 +8,9 @@ extension DurableControlPlane {
   /// The new control plane has another cluster ID, and no sessions of clients. It never uses a
   /// version, an epoch or an ID that the old one may have used after the backup.
   ///
-  /// - Parameter source: A file from `aionctl snapshot save` or `snapshot().encoded()`, the data
-  ///   directory of a member, or a file of its `snapshots`. It is not changed.
+  /// - Parameter source: A file from `backup(to:)` or `aionctl snapshot save`, a data directory, or
+  ///   a snapshot out of one. It is not changed. A file from `snapshot().encoded()` is taken too,
+  ///   but has no checksum, as the report's `doubts` then say.
   /// - Throws: The reason why the backup cannot be read or the directory cannot be written. The
   ///   directory still counts as empty then, so you can try again.
   @discardableResult
@@ -41,15 +42,6 @@ extension DurableControlPlane {
 extension Restoration {
   /// Restores on a new thread, with the time of this machine.
   package func run(from source: String) async throws(ClusterError) -> RestoreReport {
-    let outcome: Result<RestoreReport, ClusterError> = await withCheckedContinuation { done in
-      let isStarted = DedicatedThread.start {
-        done.resume(
-          returning: Result { () throws(ClusterError) in try run(from: source, now: .now) })
-      }
-      guard !isStarted else { return }
-      done.resume(
-        returning: .failure(.other(sqlState: "53000", message: "\(NodeFault.noThread)")))
-    }
-    return try outcome.get()
+    try await DedicatedThread.run { () throws(ClusterError) in try run(from: source, now: .now) }
   }
 }

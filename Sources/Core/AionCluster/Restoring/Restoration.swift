@@ -94,7 +94,9 @@ package struct Restoration: Sendable {
   /// Removes the files of an interrupted restoration; refuses a directory with a member's data.
   private func clear(_ root: PosixLogDirectory) throws(FileError) {
     let names = try root.names()
-    let own = ["identity", "identity.copy", "group", "group.copy", "log", "snapshots"]
+    let own = [
+      "identity", "identity.copy", "group", "group.copy", "log", "snapshots", spareSnapshotName,
+    ]
     let present = names.filter(own.contains)
     guard names.contains(Self.folderName) else {
       guard let first = present.first else { return }
@@ -132,7 +134,7 @@ package struct Restoration: Sendable {
   private func moveUp(
     _ folder: PosixLogDirectory, to root: PosixLogDirectory
   ) throws(FileError) {
-    for name in ["log", "snapshots", "group", "group.copy", LogReach.fileName] {
+    for name in ["log", "snapshots", "group", "group.copy", LogReach.fileName, spareSnapshotName] {
       try folder.move(name, to: root)
     }
     try root.sync()

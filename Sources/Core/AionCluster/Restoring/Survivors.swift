@@ -95,3 +95,13 @@ package struct Survivors: Sendable {
     return doubts
   }
 }
+
+extension GroupRecord {
+  /// Whether this member had others, and all of them were removed. Replays the log if it may be so.
+  package func wasLeftAlone(at path: String) -> Bool {
+    guard lives.count > 1, contacts.count == 1, let left = try? Survivors(in: [path]) else {
+      return false
+    }
+    return isAlone(left.newest.identity.replica, by: left.membership)
+  }
+}

@@ -8,17 +8,20 @@ import Synchronization
 /// Does a member's slow work on threads of its own: writes snapshots, verifies received ones, and
 /// prepares the next log file. It also has the member check its files every second.
 ///
-/// The member starts one job of each kind at a time, so there are at most three threads.
+/// The member starts one job of each kind at a time, so there are at most four threads. On a
+/// simulated disk there are no threads and no checks, so that a run can be repeated.
 final class BackgroundWorker: Sendable {
-  private let store: SnapshotStore<PosixLogDirectory>
+  private let store: SnapshotStore<MemberDirectory>
   private let queue: MemberQueue
+  private let isSimulated: Bool
   private let running = DispatchGroup()
   private let unreportedSnapshot = Mutex<Result<SnapshotMetadata, LogFault>?>(nil)
 
-  init(store: SnapshotStore<PosixLogDirectory>, queue: MemberQueue) {
+  init(store: SnapshotStore<MemberDirectory>, queue: MemberQueue, isSimulated: Bool) {
+    self.isSimulated = isSimulated
     self.store = store
     self.queue = queue
-    Self.scheduleCheck(on: queue)
+    if !isSimulated { Self.scheduleCheck(on: queue) }
   }
 
   /// The checks end when the queue is closed.
@@ -34,13 +37,19 @@ final class BackgroundWorker: Sendable {
     run(isUrgent: false) { .snapshotEnded(self.perform(work)) }
   }
 
+  func start(_ work: BackgroundWork<ClusterState>, as spare: SpareSnapshot<MemberDirectory>) {
+    run(isUrgent: false) { .spareEnded(self.perform(work, into: spare.store)) }
+  }
+
   /// Writes a snapshot on the calling thread.
-  func perform(_ work: BackgroundWork<ClusterState>) -> Result<SnapshotMetadata, LogFault> {
+  func perform(
+    _ work: BackgroundWork<ClusterState>, into other: SnapshotStore<MemberDirectory>? = nil
+  ) -> Result<SnapshotMetadata, LogFault> {
     switch work {
     case .snapshot(let snapshot, let metadata):
       Result { () throws(LogFault) in
         try ClusterState.write(
-          snapshot, metadata, to: store, now: .now, afterChunk: DedicatedThread.yield)
+          snapshot, metadata, to: other ?? store, now: .now, afterChunk: DedicatedThread.yield)
         return metadata
       }
     }
@@ -52,12 +61,12 @@ final class BackgroundWorker: Sendable {
   }
 
   /// Writes zeros into the next log file.
-  func start(_ preparation: SegmentPreparation<PosixLogDirectory>) {
+  func start(_ preparation: SegmentPreparation<MemberDirectory>) {
     run { .segmentPrepared(try? preparation.run()) }
   }
 
   /// Verifies a received snapshot.
-  func start(_ reading: SnapshotReading<PosixLogDirectory, ClusterState>) {
+  func start(_ reading: SnapshotReading<MemberDirectory, ClusterState>) {
     run { .snapshotRead(reading.run()) }
   }
 
@@ -75,6 +84,7 @@ final class BackgroundWorker: Sendable {
       }
       running.leave()
     }
+    if isSimulated { return body() }
     let isStarted = DedicatedThread.start {
       if !isUrgent { DedicatedThread.lowerPriority() }
       body()

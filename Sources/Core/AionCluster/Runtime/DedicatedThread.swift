@@ -1,3 +1,6 @@
+import AionModel
+import AionNode
+
 #if canImport(Glibc)
   import Glibc
 #elseif canImport(Musl)
@@ -30,6 +33,17 @@ package enum DedicatedThread {
       if let thread { pthread_detach(thread) }
     #endif
     return true
+  }
+
+  /// Runs `body` on a new thread, and waits for its end.
+  static func run<Answer: Sendable>(
+    _ body: @escaping @Sendable () throws(ClusterError) -> Answer
+  ) async throws(ClusterError) -> Answer {
+    let outcome: Result<Answer, ClusterError> = await withCheckedContinuation { done in
+      if start({ done.resume(returning: Result(catching: body)) }) { return }
+      done.resume(returning: .failure(.other(sqlState: "53000", message: "\(NodeFault.noThread)")))
+    }
+    return try outcome.get()
   }
 
   /// Lets other threads go first, until the calling thread ends. It still gets a share of a busy

@@ -11,8 +11,10 @@ enum MemberRequest: Sendable {
   /// A background thread has written a snapshot, or failed to.
   case snapshotEnded(Result<SnapshotMetadata, LogFault>)
   /// A background thread has prepared the next log file; nil when it failed.
-  case segmentPrepared(PreparedSegment<PosixLogDirectory>?)
-  /// Look for files that were deleted under the member.
+  case segmentPrepared(PreparedSegment<MemberDirectory>?)
+  /// A background thread has written the spare snapshot, or failed to.
+  case spareEnded(Result<SnapshotMetadata, LogFault>)
+  /// Look after the directory: deleted files, the free space, and the spare snapshot.
   case checkFiles
   /// Run a task until it is suspended again.
   case run(UnownedJob, MemberExecutor)

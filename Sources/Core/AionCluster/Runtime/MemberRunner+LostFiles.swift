@@ -8,7 +8,7 @@ extension MemberRunner {
   /// Repairs a directory whose files were deleted, or else saves the state as a backup.
   mutating func checkFiles() {
     guard !hasRescuedState else { return }
-    guard let lost = member.repairLostFiles(effects: &effects) else { return reportRepair() }
+    guard let lost = repairLostFiles() else { return reportRepair() }
     if member.fault != nil {
       rescueState(after: lost)
     } else if unrepaired == nil {
@@ -16,7 +16,6 @@ extension MemberRunner {
       if lost.needsSnapshot { report(lost, "do not kill the member: it is saving its state") }
     }
     if !lost.needsSnapshot { reportRepair() }
-    carryOut()
   }
 
   /// The last check. The queue is closed, so this thread writes the snapshot itself.
@@ -26,15 +25,27 @@ extension MemberRunner {
     if let outcome = background.takeUnreportedSnapshot() {
       member.snapshotEnded(outcome, effects: &effects)
     }
-    guard let lost = member.repairLostFiles(effects: &effects) else { return reportRepair() }
+    guard let lost = repairLostFiles() else { return reportRepair() }
     unrepaired = unrepaired ?? lost
     for work in exchange(&effects.work, with: []) {
       member.snapshotEnded(background.perform(work), effects: &effects)
     }
-    if member.repairLostFiles(effects: &effects)?.needsSnapshot == true || member.fault != nil {
+    if repairLostFiles()?.needsSnapshot == true || member.fault != nil {
       rescueState(after: lost)
     }
     reportRepair()
+  }
+
+  private mutating func repairLostFiles() -> LostFiles? {
+    member.repairLostFiles(isReplaced: isReplacedByCopy, effects: &effects)
+  }
+
+  /// Whether the next opening of the path would find a copy, which lacks the coming writes.
+  private var isReplacedByCopy: Bool {
+    guard let own = directory.real, let named = try? PosixLogDirectory(path: path, creating: false),
+      !named.isSame(as: own)
+    else { return false }
+    return (try? LogIdentity.read(from: named)) == member.identity
   }
 
   private mutating func reportRepair() {
@@ -52,21 +63,24 @@ extension MemberRunner {
     let name =
       "rescued-\(member.identity.cluster)-\(member.identity.replica)-\(member.applied).backup"
     let parent = String(path.reversed().drop { $0 == "/" }.drop { $0 != "/" }.reversed())
-    for folder in [path + "/", parent.isEmpty ? "./" : parent] {
+    for folder in [path + "/", parent.isEmpty ? "./" : parent] where directory.real != nil {
       guard
         (try? PosixLogDirectory(path: folder, creating: false).writeAtomically(bytes, as: name))
           != nil
       else { continue }
-      return report(lost, "the member has stopped. Its state is in \(folder)\(name), for --restore")
+      let use = group == nil ? "restore(_:into:)" : "--restore"
+      return report(lost, "the member has stopped. Its state is in \(folder)\(name), for \(use)")
     }
-    report(lost, "the member has stopped. Run aionctl snapshot save before its process ends")
+    let saving = group == nil ? "Call backup(to:)" : "Run aionctl snapshot save"
+    report(lost, "the member has stopped. \(saving) before its process ends")
   }
 
   private func report(_ lost: LostFiles, _ outcome: String) {
     let more = lost.names.count > 3 ? " and \(lost.names.count - 3) more" : ""
     let names = lost.names.prefix(3).joined(separator: ", ") + more
-    let report = "files in \(path) were deleted or cut short (\(names)); \(outcome)"
+    let report = "files in \(path) were deleted, replaced or cut short (\(names)); \(outcome)"
     board.post(lostFiles: report)
-    group?.delegate.lostFiles(report)
+    guard let group else { return post(PlaneEvent(.error, "files were lost", ["reason": report])) }
+    group.delegate.lostFiles(report)
   }
 }

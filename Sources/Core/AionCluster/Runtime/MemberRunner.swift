@@ -10,10 +10,10 @@ typealias MemberQueue = SubmissionQueue<Submission<CommandBatch>, Waiter<Applied
 /// Runs a member (`Node`) on the thread that owns it. Each round takes what is queued, lets the
 /// member write and sync it, and answers the callers.
 struct MemberRunner: ~Copyable {
-  typealias Member = CatalogNode<PosixLogDirectory>
+  typealias Member = CatalogNode<MemberDirectory>
 
   var member: Member
-  private let directory: PosixLogDirectory
+  let directory: MemberDirectory
   var path: String { directory.path }
   private var disk: DiskUsage?
   let queue: MemberQueue
@@ -37,21 +37,29 @@ struct MemberRunner: ~Copyable {
   var unrepaired: LostFiles?
   /// Whether the directory was given up, and the state saved as a backup.
   var hasRescuedState = false
+  let events: EventBoard
+  let spareLimit: ByteCount
+  var spareSchedule: SpareSchedule
+  var isWritingSpare = false
+  private(set) var hasSnapshotLackedRoom = false
 
   init(
-    member: consuming Member, in directory: PosixLogDirectory, disk: DiskUsage?,
-    effects: CatalogEffects, queue: MemberQueue, feed: ChangeFeed, board: StatusBoard,
-    background: BackgroundWorker, group: GroupState?
+    member: consuming Member, in directory: MemberDirectory, effects: CatalogEffects,
+    shared: OpenMember, spareLimit: ByteCount, group: GroupState?
   ) {
+    background = BackgroundWorker(
+      store: member.snapshots, queue: shared.queue, isSimulated: directory.real == nil)
+    spareSchedule = SpareSchedule(after: member.spare.statedIndex ?? .zero)
     self.member = member
     self.directory = directory
-    self.disk = disk
     self.effects = effects
-    self.queue = queue
-    self.feed = feed
-    self.board = board
-    self.background = background
+    self.spareLimit = spareLimit
     self.group = group
+    disk = shared.board.status(queuedWrites: 0).disk
+    queue = shared.queue
+    feed = shared.feed
+    board = shared.board
+    events = shared.events
   }
 
   /// Runs a member of a larger group on its own thread, until the queue is closed and empty.
@@ -150,7 +158,12 @@ struct MemberRunner: ~Copyable {
     case .segmentPrepared(let segment):
       member.adopt(segment)
       measureDisk()
-    case .checkFiles: checkFiles()
+    case .spareEnded(let outcome): finishSpare(outcome)
+    case .checkFiles:
+      checkFiles()
+      keepRoom()
+      renewSpareIfDue()
+      carryOut()
     case .run(let job, let executor): executor.run(job)
     default: handleGroupRequest(request)
     }
@@ -163,6 +176,7 @@ struct MemberRunner: ~Copyable {
     if let last = effects.replies.last { group?.willAnswer(through: last.id, present: present) }
     publishChanges()
     board.post(member.status, versions: member.catalog.versions, disk: disk)
+    if !effects.warnings.isEmpty || member.fault != nil { reportFaults() }
     if !effects.replies.isEmpty {
       returningWriters = callers.answer(effects.replies) ? present : 0
     }
@@ -174,8 +188,25 @@ struct MemberRunner: ~Copyable {
     effects.removeAll()
   }
 
+  @inline(never)
+  private func reportFaults() {
+    if member.isDiskFull, !effects.warnings.isEmpty { try? queue.submit(.checkFiles) }
+    // The delegate of a group has functions for these.
+    guard !isInGroup else { return }
+    for fault in effects.warnings {
+      post(PlaneEvent(.warning, "a file could not be written", ["reason": "\(fault)"]))
+    }
+    if let fault = member.fault {
+      events.fail(with: .storageFailed(path: path, reason: "\(fault)"))
+    }
+  }
+
+  func post(_ event: PlaneEvent) {
+    if let group { group.delegate.noted(event) } else { events.post(event) }
+  }
+
   /// Measures the disk for the next status.
-  mutating func measureDisk() { disk = try? DiskUsage(of: directory) }
+  mutating func measureDisk() { disk = directory.usage }
 
   private mutating func publishChanges() {
     // Changes that an installed snapshot includes are not published.
@@ -189,7 +220,8 @@ struct MemberRunner: ~Copyable {
 
   private mutating func startCompaction() {
     guard !compactions.isEmpty, !member.isWritingSnapshot else { return }
-    if !member.requestSnapshot(effects: &effects) {
+    keepRoom()
+    if !member.isWritingSnapshot, !member.requestSnapshot(effects: &effects) {
       answerCompactions(.success(member.snapshotIndex))
       // The member takes no snapshot while it cannot save the record of its group.
       answerCompactions(
@@ -204,9 +236,12 @@ struct MemberRunner: ~Copyable {
     member.snapshotEnded(outcome, effects: &effects)
     let answer = outcome.map(\.position.index).mapError { [path] in ClusterError($0, at: path) }
     board.post(snapshot: answer)
+    hasSnapshotLackedRoom = if case .failure(.diskFull) = outcome { true } else { false }
+    keepRoom()
     measureDisk()
     carryOut()
-    answerCompactions(answer)
+    let isRetried = hasSnapshotLackedRoom && member.isWritingSnapshot
+    if !isRetried { answerCompactions(answer) }
   }
 
   /// Answers the callers for which the snapshot is new enough; all of them after a failure.
@@ -226,7 +261,12 @@ struct MemberRunner: ~Copyable {
     if isInGroup { failGroupCallers() }
     background.finish()
     checkFilesAtClose()
+    renewSpareAtClose()
     member.close()
+    measureDisk()
+    board.post(member.status, versions: member.catalog.versions, disk: disk)
+    reportFaults()
+    events.close()
     feed.close()
   }
 }

@@ -15,6 +15,7 @@ struct OpenMember: Sendable {
   var queue: MemberQueue
   var feed: ChangeFeed
   var board: StatusBoard
+  var events: EventBoard
   var ending: Ending
   /// Runs a lone member for callers that block; nil for a member of a larger group.
   var runner: LoneMemberRunner?
@@ -26,7 +27,7 @@ struct MemberSetup: Sendable {
   var storage: DurableConfiguration
   var options: NodeOptions
   /// The expected identity; may be read from the directory.
-  var identity: @Sendable (PosixLogDirectory) throws(NodeFault) -> LogIdentity
+  var identity: @Sendable (MemberDirectory) throws(NodeFault) -> LogIdentity
   var beginning: NodeBeginning?
   var syncs: SyncHistogram?
   /// Makes the state that only groups need; nil for a lone member.
@@ -34,8 +35,17 @@ struct MemberSetup: Sendable {
   /// The thread that runs the member; with nil, the member gets its own.
   var thread: (any ReplicaThread)?
   var progress: (@Sendable (OpeningStage) -> Void)?
+  /// The disk of a crash test, in place of `path`.
+  var simulated: InMemoryDisk?
   /// Requested when the task that opens the directory is cancelled.
   let cancellation = Cancellation()
+
+  fileprivate func openDirectory() throws(NodeFault) -> MemberDirectory {
+    if let simulated { return .simulated(simulated.root) }
+    let directory = try DataDirectory.open(at: path, mustExist: storage.mustExist, syncs: syncs)
+    if storage.refusesCopies, !options.isMoved { try DataDirectory.refuseCopy(directory) }
+    return .real(directory)
+  }
 
   /// Reports the progress of the opening, and ends it once it is cancelled.
   fileprivate var observer: OpeningObserver {
@@ -110,8 +120,7 @@ extension MemberRunner {
     opening setup: MemberSetup, ending: Ending, wakeUp: (@Sendable () -> Void)?,
     opened: @Sendable (Opened) -> Void
   ) throws(NodeFault) {
-    let directory = try DataDirectory.open(
-      at: setup.path, mustExist: setup.storage.mustExist, syncs: setup.syncs)
+    let directory = try setup.openDirectory()
     let identity = try setup.identity(directory)
     var generator = SystemRandomNumberGenerator()
     var member = try Member(
@@ -130,16 +139,15 @@ extension MemberRunner {
     }
     let queue = MemberQueue(limit: setup.storage.maximumQueuedWrites, wakeUp: wakeUp)
     let feed = ChangeFeed(after: start, limit: setup.storage.keptChanges)
-    let disk = try? DiskUsage(of: directory)
-    let board = StatusBoard(DurableStatus(of: member, at: setup.path, disk: disk))
+    let board = StatusBoard(DurableStatus(of: member, at: setup.path, disk: directory.usage))
     let replica = OpenMember(
       path: setup.path, identity: identity, incarnation: member.incarnation,
       recoveryReport: member.recoveryReport, catalog: member.catalog, queue: queue, feed: feed,
-      board: board, ending: ending)
-    let background = BackgroundWorker(store: member.snapshots, queue: queue)
+      board: board, events: EventBoard(member.recoveryReport.events), ending: ending)
     self.init(
-      member: member, in: directory, disk: disk, effects: effects, queue: queue, feed: feed,
-      board: board, background: background, group: group)
+      member: member, in: directory, effects: effects, shared: replica,
+      spareLimit: setup.storage.spareLimit, group: group)
+    keepRoom()
     postReport()
     opened(.success(replica))
     carryOut()

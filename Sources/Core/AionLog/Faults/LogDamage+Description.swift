@@ -1,7 +1,7 @@
 import AionModel
 
 extension LogDamage: CustomStringConvertible {
-  public var description: String { "\(place). \(finding.remedy)" }
+  public var description: String { finding.refusal == nil ? "\(place). \(finding.remedy)" : place }
 
   /// The place and the finding, without advice: what to do depends on whether other members hold
   /// the data.
@@ -28,7 +28,8 @@ extension LogDamage.Finding: CustomStringConvertible {
     case .nonZeroPadding: "padding is not zero"
     case .undecodableFrame(let reason): "the LZ4 frame cannot be unpacked (\(reason))"
     case .undecodableRecord(let reason):
-      reason.hasPrefix(LogReach.endsEarly) ? reason : "the records cannot be decoded (\(reason))"
+      reason.hasPrefix(LogReach.endsEarly)
+        ? reason : refusal ?? "the records cannot be decoded (\(reason))"
     case .validBatchFollows(let at):
       "the batch does not hold, yet one written after it was synced follows at byte \(at.bytes)"
     case .indexGap(let expected, let found): "index \(expected) should follow, \(found) does"

@@ -85,7 +85,7 @@ extension LogDamage.Finding {
     switch self {
     case .lengthOutOfLimits(_, let limit): limit == ByteCount(HeaderFrame.maximumLength)
     case .identityMissing, .groupMissing: false
-    default: !isForeign
+    default: !isForeign && refusal == nil
     }
   }
 }

@@ -11,6 +11,7 @@
 //       64     8  mark of this very file, 0 where the system does not tell it
 
 package import AionModel
+package import AionRaft
 
 /// The end of the log on the disk at the moment this record was written. The log never ends before
 /// it again.
@@ -115,6 +116,37 @@ extension LogReach {
   package func mayEndEarly(in root: some LogDirectory, last: LogIndex) -> Bool {
     let isInPlace = mark != nil && mark == root.mark(of: Self.fileName)
     return !isInPlace && (last > .zero || self.last == .zero)
+  }
+
+  /// Whether a snapshot has everything that the log ever had: its member was alone, and closed the
+  /// log at the snapshot's last entry.
+  package func isCovered(
+    by snapshot: SnapshotMetadata, of own: ReplicaID, in root: some LogDirectory
+  ) -> Bool {
+    guard isClosed, snapshot.position.index == last, snapshot.membership.members == [own] else {
+      return false
+    }
+    do throws(FileError) { return try !isPassed(in: root) } catch {
+      return error.kind == .notFound
+    }
+  }
+
+  /// Whether the log goes on after this place. An opening on a full disk cannot renew the record,
+  /// and a copy may have it from an earlier moment. A few stray bytes are no batch.
+  private func isPassed(in root: some LogDirectory) throws(FileError) -> Bool {
+    let folder = try root.directory(logDirectoryName, creating: false)
+    let numbers = try folder.names().compactMap(SegmentNumber.init(fileName:))
+    if numbers.contains(where: { $0 > segment }) { return true }
+    let window = FileWindow(try folder.open(segment.fileName, for: .reading))
+    var position = offset
+    var strayBytes = 0
+    while strayBytes < PayloadHeader.unit {
+      let portion = try window.bytes(at: position, count: 1 << 16)
+      if portion.isEmpty { return false }
+      if !portion.isAllZero { strayBytes += portion.count { $0 != 0 } }
+      position += ByteCount(portion.count)
+    }
+    return true
   }
 
   /// The indexes of the entries that are missing from a log that ends with the entry `last`.

@@ -47,6 +47,17 @@ extension LogDirectory {
     return group.place != nil && group.place != mark(of: logDirectoryName)
   }
 
+  /// Whether any record shows that the files are not those that the member wrote last.
+  package func looksCopied(by group: GroupRecord?, _ reach: LogReach?) -> Bool {
+    if let group, (try? isCopy(of: group)) == true { return true }
+    // If the marks fit and the place does not, the file system has given out other inodes.
+    if let place = group?.place, let found = mark(of: logDirectoryName), place != found {
+      return false
+    }
+    guard let noted = reach?.mark, let found = mark(of: LogReach.fileName) else { return false }
+    return noted != found
+  }
+
   /// Replaces the marks by a new one. After a crash the directory has the old ones, the new one, or
   /// all of them, and each fits its name as before.
   func renewMark(of group: GroupRecord) throws(FileError) {

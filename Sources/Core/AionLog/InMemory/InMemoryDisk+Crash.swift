@@ -37,7 +37,7 @@ extension InMemoryDisk.State {
     let named = Set(directories.values.flatMap { $0.names.values })
     files = files.filter { named.contains($0.key) }
     faults = InMemoryDisk.Faults()
-    isDead = false
+    interruption = nil
     locks = [:]
   }
 }

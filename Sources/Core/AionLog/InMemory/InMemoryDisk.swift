@@ -54,6 +54,15 @@ public final class InMemoryDisk: Sendable {
   /// removals.
   public var operationCount: Int { state.withLock { $0.operationCount } }
 
+  /// The operation at which the power has failed; nil while the disk works.
+  package var interruption: FileError? { state.withLock { $0.interruption } }
+
+  /// Nil without `Faults.capacity`.
+  package var freeSpace: ByteCount? {
+    state.withLock { state in state.faults.capacity.map { ByteCount(max(0, $0.bytes - state.used)) }
+    }
+  }
+
   /// Whether a power loss would lose nothing.
   public var isSynced: Bool {
     state.withLock { state in
@@ -68,7 +77,8 @@ extension InMemoryDisk {
     var faults = Faults()
     var mark: DirectoryMark?
     var operationCount = 0
-    var isDead = false
+    var interruption: FileError?
+    var isDead: Bool { interruption != nil }
     var files: [Int: FileNode] = [:]
     var directories: [String: DirectoryNode] = ["/": DirectoryNode()]
     var locks: [String: Int] = [:]
@@ -111,8 +121,9 @@ extension InMemoryDisk.State {
     if faults.isReadOnly { throw FileError(.readOnly, operation, path: path) }
     if let left = faults.operationsBeforeCrash {
       if left == 0 {
-        isDead = true
-        throw FileError(.io(5), operation, path: path)
+        let error = FileError(.io(5), operation, path: path)
+        interruption = error
+        throw error
       }
       faults.operationsBeforeCrash = left - 1
     }

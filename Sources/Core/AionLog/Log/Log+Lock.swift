@@ -9,8 +9,8 @@ extension Log {
   /// microseconds, so 100 checks a second do not slow down the writes.
   private static var trust: Int64 { 10_000_000 }
 
-  /// Checks the lock before a batch, if the time of its entries says that the last check is old, or
-  /// if it has a vote or no time.
+  /// Checks the lock and the segment before a batch, if the time of its entries says that the last
+  /// check is old, or if it has a vote or no time.
   func checkLock(before entries: [Entry], _ hardState: HardState?) throws(LogFault) {
     if let time = entries.last?.proposedAt, time != .epoch {
       if let lockCheckedAt {
@@ -24,6 +24,7 @@ extension Log {
       return
     }
     try requireLock()
+    try reclaimCurrentSegment()
   }
 
   /// - Throws: `poisoned` if another process has taken the directory.

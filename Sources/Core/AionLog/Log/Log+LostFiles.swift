@@ -13,6 +13,8 @@ package struct LostFiles: Sendable {
   fileprivate var includesCurrentSegment = false
   /// The number of closed segments up to the last lost one.
   fileprivate var brokenSegments = 0
+
+  package static let wholeDirectory = LostFiles(names: ["the whole directory"], isRepairable: false)
 }
 
 extension Log {
@@ -46,6 +48,9 @@ extension Log {
   private func addSegments(to lost: inout LostFiles) throws(FileError) {
     let names = try directory.existingNames()
     if let prepared, !names.contains(prepared.temporaryName) { self.prepared = nil }
+    if let number = reclaimedSegment.take() {
+      lost.names.append("\(logDirectoryName)/\(number.fileName)")
+    }
     // The oldest segments may be deleted, as retention would do.
     while let oldest = closed.first, current != nil, !names.contains(oldest.number.fileName),
       oldest.last.index <= snapshotIndex, !lost.needsSnapshot
@@ -57,13 +62,39 @@ extension Log {
     }
     guard let current else { return }
     let size = try current.file.size()
-    // After a failed write, the file need not be as long as the log had planned. A segment
-    // that was opened may lack the padding of its last record.
-    let isCut = poison == nil && size + ByteCount(64) < current.zeroedEnd
-    guard try directory.size(of: current.number.fileName) != size || isCut else { return }
+    let isCut = isCut(current, to: size)
+    guard try directory.size(of: current.number.fileName) != size || isCut || !isInPlace(current)
+    else { return }
     lost.names.append("\(logDirectoryName)/\(current.number.fileName)")
     lost.includesCurrentSegment = true
     lost.isRepairable = !isCut
+  }
+
+  /// After a failed write, the file need not be as long as the log had planned. A segment that was
+  /// opened may lack the padding of its last record.
+  private func isCut(_ segment: OpenSegment, to size: ByteCount) -> Bool {
+    poison == nil && size + ByteCount(64) < segment.zeroedEnd
+  }
+
+  private func isInPlace(_ segment: OpenSegment) -> Bool {
+    guard let file = segment.file as? Directory.File else { return true }
+    return directory.isSameFile(file, as: segment.number.fileName)
+  }
+
+  /// Takes the name of the current segment back from another file, so that the next write is not
+  /// acknowledged in a file that no opening reads.
+  func reclaimCurrentSegment() throws(LogFault) {
+    guard let segment = current, !isInPlace(segment) else { return }
+    do throws(FileError) {
+      guard !isCut(segment, to: try segment.file.size()) else {
+        throw FileError(.notFound, .write, path: segment.file.path)
+      }
+      try copyCurrentSegment()
+      try directory.sync()
+    } catch {
+      throw poisoned(by: error)
+    }
+    reclaimedSegment = segment.number
   }
 
   /// Writes the lost files again. The segment that is being written is copied from its descriptor,

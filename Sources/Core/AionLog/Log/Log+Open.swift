@@ -4,8 +4,8 @@ import AionRaft
 extension Log {
   /// Opens a data directory and takes its lock. An empty directory is initialized.
   ///
-  /// An incomplete last batch, as a crash leaves it, is dropped and reported. Any other damage is
-  /// refused, and the files stay as they are.
+  /// An incomplete last batch, as a crash leaves it, is dropped and reported. So is damage that a
+  /// snapshot makes up for. Any other damage is refused, and the files stay as they are.
   ///
   /// If `successor` is given and the group has other members, the damaged part is set aside
   /// instead, and the intact part before it is kept. The member then recovers as a new instance,
@@ -27,8 +27,22 @@ extension Log {
     successor: Incarnation? = nil, limits: LogLimits = LogLimits(),
     replay: (any LogReplay<Directory>)? = nil, now: WallTime = .epoch
   ) throws(LogFault) -> (log: Log<Directory>, recovered: Recovered) {
+    try open(
+      directory, as: identity, beginning: beginning, successor: successor, limits: limits,
+      replay: replay, now: now, check: nil)
+  }
+
+  package static func open(
+    _ directory: Directory, as identity: LogIdentity, beginning: GroupRecord?,
+    successor: Incarnation?, limits: LogLimits, replay: (any LogReplay<Directory>)?, now: WallTime,
+    check: OpeningCheck?
+  ) throws(LogFault) -> (log: Log<Directory>, recovered: Recovered) {
     var opening = try LogOpening(directory, identity, limits, beginning, successor, replay)
-    return try opening.open(now: now)
+    opening.check = check
+    let isCopy = directory.looksCopied(by: opening.group, opening.reach)
+    var opened = try opening.open(now: now)
+    opened.recovered.report.isCopy = isCopy
+    return opened
   }
 
   /// Opens the directory as it is, without setting anything aside.
@@ -41,7 +55,9 @@ extension Log {
     if let lost = damagedSnapshots.first(where: { opening.isLoss(snapshot: $0.after, scan) }) {
       throw .damaged(lost)
     }
+    try opening.checkSpare(against: &scan, isCurrent: isCurrent)
     if !isCurrent { opening.beginReplay(after: snapshot) }
+    try opening.check?(opening.findings(of: scan))
     let log = try opening.log(from: scan, damagedSnapshots.map(\.after), now: now)
     log.hasCopiedReach = opening.reach?.wasPutBack(in: opening.root, of: opening.group) ?? false
     try log.resume(scan)

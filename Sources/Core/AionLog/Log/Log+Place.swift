@@ -68,11 +68,12 @@ extension Log {
   package var isAheadOfMark: Bool { marked?.last != last || marked?.hardState != hardState }
 
   /// Gives the directory a new mark, so that every copy made so far is noticed when it is put back.
-  /// A member on which no other one counts needs none.
+  /// A member on which no other one counts gets none, unless `isAlwaysMarked`.
   ///
   /// - Throws: Errors that do not stop the member, which must go on also on a full disk.
   package func renewMark() throws(FileError) {
-    guard poison == nil, let group, group.mayHaveVoted, root.mark(of: logDirectoryName) != nil,
+    guard poison == nil, let group, group.mayHaveVoted || isAlwaysMarked,
+      root.mark(of: logDirectoryName) != nil,
       root.isHeld(lock, lockName)
     else { return }
     marked = nil

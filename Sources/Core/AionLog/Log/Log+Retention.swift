@@ -25,9 +25,9 @@ extension Log {
   /// - Returns: the names of the removed segments.
   @discardableResult
   public func removeSegments(below index: LogIndex) throws(LogFault) -> [String] {
-    // Without a current segment, the next segment continues the newest closed one.
-    let removable = current == nil ? closed.dropLast() : closed[...]
-    let unneeded = removable.prefix { $0.last.index < index && $0.last.index <= snapshotIndex }
+    let unneeded = removableSegments.prefix {
+      $0.last.index < index && $0.last.index <= snapshotIndex
+    }
     let history = LogHistory(of: self).start
     return try remove(
       unneeded.prefix { segment in history.map { segment.last.index <= $0 } ?? true })
@@ -41,15 +41,19 @@ extension Log {
     guard history.start != nil else { return false }
     do throws(LogFault) {
       try snapshots.removeOlder(than: snapshotIndex, damaged: damagedSnapshots)
-      let removable = current == nil ? closed.dropLast() : closed[...]
-      return try !remove(removable.prefix { $0.last.index <= history.end }).isEmpty
+      return try !remove(removableSegments.prefix { $0.last.index <= history.end }).isEmpty
         || !history.snapshots.isEmpty
     } catch {
       return false
     }
   }
 
-  private func remove(_ segments: ArraySlice<ClosedSegment>) throws(LogFault) -> [String] {
+  /// Without a current segment, the next segment continues the newest closed one.
+  var removableSegments: ArraySlice<ClosedSegment> {
+    current == nil ? closed.dropLast() : closed[...]
+  }
+
+  func remove(_ segments: ArraySlice<ClosedSegment>) throws(LogFault) -> [String] {
     guard !segments.isEmpty else { return [] }
     do throws(FileError) {
       for segment in segments {

@@ -70,6 +70,9 @@ extension Log {
   /// therefore noticed before anything has changed. A crash in between leaves a sealed last
   /// segment.
   func rotate() throws(LogFault) {
+    // No later check would notice that a closed segment is an older copy.
+    try requireLock()
+    try reclaimCurrentSegment()
     guard let closing = current else { return try beginSegment() }
     let next = try writeNextSegment(
       after: ClosedSegment(number: closing.number, last: last, chain: closing.chain.value),
@@ -160,9 +163,9 @@ extension Log {
   }
 
   private func takePreparedSegment() throws(LogFault) -> PreparedSegment<Directory> {
-    if let prepared {
-      self.prepared = nil
-      return prepared
+    if let prepared = prepared.take() {
+      if directory.isSameFile(prepared.file, as: prepared.temporaryName) { return prepared }
+      try? directory.remove(prepared.temporaryName)
     }
     let name = preparedInlineName + Directory.temporaryExtension
     let isPreallocating = limits.preallocation > .zero

@@ -67,6 +67,10 @@ public final class Log<Directory: LogDirectory> {
   /// Whether `reach` shows that the directory is a copy. That file then stays as it is until
   /// `noticeCopy` has recorded the consequence.
   var hasCopiedReach = false
+  /// Whether the directory gets marks although no other member counts on it.
+  package var isAlwaysMarked = false
+  /// The segment that was found replaced before a write, and written again; until it is reported.
+  var reclaimedSegment: SegmentNumber?
 
   init(
     _ directory: Directory, _ lock: Directory.Lock, _ identity: LogIdentity, _ limits: LogLimits,

@@ -28,12 +28,12 @@ struct LogHistory {
     let beginsAtFirst = segments.first?.number.rawValue == 1
     for snapshot in older + (beginsAtFirst ? [.zero] : []) {
       while let segment = segments.last, segment.last.index > snapshot {
-        size += log.directory.size(of: segment.number.fileName)
+        size += log.directory.sizeOrZero(of: segment.number.fileName)
         segments.removeLast()
       }
       if snapshot > .zero {
         let name = SnapshotStore<Directory>.fileName(snapshot)
-        size += log.snapshots.directory.size(of: name)
+        size += log.snapshots.directory.sizeOrZero(of: name)
         let time = try? log.snapshots.read(at: snapshot).description.createdAt
         guard let time, time.nanosecondsSince1970 >= oldest else { return }
       }
@@ -45,7 +45,7 @@ struct LogHistory {
 }
 
 extension LogDirectory {
-  fileprivate func size(of name: String) -> ByteCount {
+  func sizeOrZero(of name: String) -> ByteCount {
     (try? open(name, for: .reading).size()) ?? .zero
   }
 }

@@ -9,15 +9,13 @@ extension LogOpening {
   /// The temporary name for the intact part of a damaged segment.
   static var cutName: String { "cut" }
   /// The maximum number of damaged places that one opening sets aside.
-  private static var maximumRounds: Int { 64 }
+  static var maximumRounds: Int { 64 }
 
-  mutating func open(
-    now: WallTime
-  ) throws(LogFault) -> (log: Log<Directory>, recovered: Recovered) {
+  mutating func open(now: WallTime) throws(LogFault) -> Opened {
     if isLogMissing, isRepairable { try recordLoss(missingLog) }
     while true {
       do throws(LogFault) {
-        var opened = try Log.open(self, now: now)
+        var opened = try openWithoutLoss(now: now)
         try settle(opened.log)
         opened.log.noteReach()
         opened.recovered.report.lost = lost
@@ -28,8 +26,7 @@ extension LogOpening {
         }
         return opened
       } catch {
-        guard case .damaged(let damage) = error, damage.finding.isLoss, isRepairable,
-          lost.count < Self.maximumRounds
+        guard let damage = error.loss, isRepairable, lost.count < Self.maximumRounds
         else { throw error }
         try recordLoss(damage)
         reach = nil
@@ -85,7 +82,7 @@ extension LogOpening {
 extension LogOpening {
   /// Sets damaged data aside: the part of the damaged segment after its last intact record, and all
   /// later segments; or the damaged snapshots.
-  private func setAside(_ damage: LogDamage) throws(FileError) {
+  func setAside(_ damage: LogDamage) throws(FileError) {
     if damage.file.hasPrefix(SnapshotStore<Directory>.directoryName + "/") {
       return try setDamagedSnapshotsAside()
     }

@@ -74,7 +74,10 @@ extension LogOpening {
     let end = scan.tail.map { (segment: $0.number, offset: $0.offset) }
     let last = scan.sequence.last.index
     guard let damage = reach.missing(after: end, last: last) else { return }
-    guard reach.mayEndEarly(in: root, last: last) else { throw .damaged(damage) }
+    guard reach.mayEndEarly(in: root, last: last) else {
+      if isCovered { return }
+      throw .damaged(damage)
+    }
     scan.recovery.note(missingEnd: damage)
   }
 
@@ -97,7 +100,7 @@ extension LogOpening {
   /// segment is never removed, so a directory with a snapshot must have a segment. So must the
   /// directory of a member that may have voted. During a recovery, nothing may be left of the log.
   private func mayLackSegments(after covered: LogIndex) -> Bool {
-    guard group?.recovery == nil else { return true }
+    guard group?.recovery == nil, !isCovered else { return true }
     return covered == .zero && !(isRepairable && group?.mayHaveVoted == true)
   }
 

@@ -24,6 +24,9 @@ struct LogOpening<Directory: LogDirectory> {
   var reach: LogReach?
   /// Whether the folder of the segments is missing although the directory has an identity.
   let isLogMissing: Bool
+  /// Whether the newest snapshot is known to have every entry, so that the log is not needed.
+  var isCovered = false
+  var check: OpeningCheck?
 
   init(
     _ root: Directory, _ identity: LogIdentity, _ limits: LogLimits, _ beginning: GroupRecord?,
@@ -51,8 +54,10 @@ struct LogOpening<Directory: LogDirectory> {
     do throws(FileError) {
       var leftovers = try root.removeLeftovers {
         let record = $0.hasSuffix(Directory.copyExtension) ? $0.dropLast(5) : $0[...]
-        return [LogIdentity.fileName, GroupRecord.fileName, LogReach.fileName, PlaceMark.prefix]
-          .contains(String(record))
+        return [
+          LogIdentity.fileName, GroupRecord.fileName, LogReach.fileName, PlaceMark.prefix,
+          spareSnapshotName,
+        ].contains(String(record))
       }
       let names = try root.names()
       // The folder of the segments is durable before the identity is, so it is not created again
@@ -78,7 +83,7 @@ struct LogOpening<Directory: LogDirectory> {
     } catch {
       throw LogFault(error)
     }
-    try check(keptIdentity.record, beginning)
+    try checkIdentity(keptIdentity.record, beginning)
     try writeRecords(keptIdentity)
   }
 
@@ -105,7 +110,7 @@ struct LogOpening<Directory: LogDirectory> {
   /// Checks the identity, or initializes an empty directory. The group record and then the identity
   /// are written before any other file, so log files without an identity belong to another
   /// directory.
-  private mutating func check(
+  private mutating func checkIdentity(
     _ found: LogIdentity?, _ beginning: GroupRecord?
   ) throws(LogFault) {
     if let found {
@@ -124,7 +129,10 @@ struct LogOpening<Directory: LogDirectory> {
     }
     let isEmpty: Bool
     do throws(FileError) {
-      isEmpty = try logDirectory.names().allSatisfy { SegmentNumber(fileName: $0) == nil }
+      let hasSpare = try root.names().contains(spareSnapshotName)
+      isEmpty =
+        try logDirectory.names().allSatisfy { SegmentNumber(fileName: $0) == nil }
+        && !hasSpare
       guard isEmpty else { throw FileError(.notFound, .open, path: LogIdentity.fileName) }
       try root.sync()
     } catch {
@@ -142,7 +150,7 @@ struct LogOpening<Directory: LogDirectory> {
   /// earlier process failed to sync them. Other members that learn of this instance must not meet a
   /// different one after a power loss.
   private func writeRecords(_ kept: KeptTwice<LogIdentity>) throws(LogFault) {
-    // Without an identity, `check` has just written both records.
+    // Without an identity, `checkIdentity` has just written both records.
     guard let identity = kept.record else { return }
     do throws(LogFault) {
       try group?.write(to: root)

@@ -26,6 +26,11 @@ public struct RecoveryReport: Hashable, Sendable {
   /// The part of the log that this copy of the directory lacks, although it existed when the copy
   /// was made or earlier.
   public var missingEnd: LogDamage?
+  /// The last entry of the spare snapshot, if the state was read from it because of damage.
+  public var usedSpare: LogIndex?
+  /// Whether the directory is a copy, or was moved to another file system. A copy lacks what its
+  /// original has written since. False if the file system does not tell.
+  public var isCopy = false
   /// The data losses, in the order in which they were found. This member recovers them from other
   /// members.
   public var lost: [LogDamage] = []

@@ -4,15 +4,17 @@ extension LogDirectory {
   static var temporaryExtension: String { ".tmp" }
 
   /// Writes a small file atomically: afterwards it is complete and durable, or has not changed.
-  package func writeAtomically(_ bytes: [UInt8], as name: String) throws(LogFault) {
-    try writeAtomically(as: name) { _ in bytes }
+  package func writeAtomically(
+    _ bytes: [UInt8], as name: String, through temporary: String? = nil
+  ) throws(LogFault) {
+    try writeAtomically(as: name, through: temporary) { _ in bytes }
   }
 
   /// - Parameter bytes: Returns the content, given the mark that the file will have.
   func writeAtomically(
-    as name: String, bytes: (DirectoryMark?) -> [UInt8]
+    as name: String, through temporary: String? = nil, bytes: (DirectoryMark?) -> [UInt8]
   ) throws(LogFault) {
-    let temporary = name + Self.temporaryExtension
+    let temporary = temporary ?? name + Self.temporaryExtension
     do throws(FileError) {
       let file = try create(temporary)
       let bytes = bytes(mark(of: temporary))

@@ -48,6 +48,10 @@ public protocol LogDirectory: Sendable {
   /// Like `mark`, but without the inode where the moment of creation is enough. It stays the same
   /// on file systems that give out other inodes at each mount.
   func birth(of name: String) -> DirectoryMark?
+
+  /// Whether the name still leads to this open file, and not to a copy of it or to nothing. True if
+  /// the system does not tell.
+  func isSameFile(_ file: File, as name: String) -> Bool
 }
 
 extension LogDirectory {
@@ -56,6 +60,9 @@ extension LogDirectory {
 
   /// The default, for directories that are never copied.
   public func mark(of name: String) -> DirectoryMark? { nil }
+
+  /// The default, for directories that no other program changes.
+  public func isSameFile(_ file: File, as name: String) -> Bool { true }
 
   /// The default, for systems whose inodes do not change.
   public func birth(of name: String) -> DirectoryMark? { mark(of: name) }

@@ -37,6 +37,19 @@ public struct SnapshotReader<Directory: LogDirectory> {
     }
   }
 
+  init(spareIn store: SnapshotStore<Directory>) throws(LogFault) {
+    let file: Directory.File
+    do throws(FileError) {
+      file = try store.directory.open(spareSnapshotName, for: .reading)
+    } catch {
+      throw LogFault(reading: spareSnapshotName, error)
+    }
+    try self.init(file, name: spareSnapshotName, store.limits, after: .zero) {
+      (header) throws(LogDamage.Finding) in
+      try Self.check(header, store.owner, header.description.metadata.position.index)
+    }
+  }
+
   /// Opens a snapshot outside of its data directory, under any name. Nil if the file does not begin
   /// like a snapshot.
   package init?(file: Directory.File, limits: LogLimits = LogLimits()) throws(LogFault) {

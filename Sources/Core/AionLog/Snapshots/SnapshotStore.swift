@@ -8,11 +8,16 @@ public struct SnapshotStore<Directory: LogDirectory>: Sendable {
   let directory: Directory
   let owner: SegmentHeader.Owner
   let limits: LogLimits
+  /// The name under which each snapshot is written, in place of its index.
+  let onlyName: String?
 
   static var directoryName: String { "snapshots" }
   static var fileExtension: String { ".snap" }
 
-  init(_ directory: Directory, owner: SegmentHeader.Owner, limits: LogLimits) {
+  init(
+    _ directory: Directory, owner: SegmentHeader.Owner, limits: LogLimits, onlyName: String? = nil
+  ) {
+    self.onlyName = onlyName
     self.directory = directory
     self.owner = owner
     self.limits = limits

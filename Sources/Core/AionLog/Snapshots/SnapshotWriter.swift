@@ -17,7 +17,7 @@ public final class SnapshotWriter<Directory: LogDirectory> {
   private var unpackedBytes = ByteCount.zero
   private var frameBytes = ByteCount.zero
 
-  private var finalName: String { SnapshotStore<Directory>.fileName(index) }
+  private let finalName: String
   private var temporaryName: String { finalName + Directory.temporaryExtension }
 
   init(_ store: SnapshotStore<Directory>, _ description: SnapshotDescription) throws(LogFault) {
@@ -28,7 +28,8 @@ public final class SnapshotWriter<Directory: LogDirectory> {
     self.encoder = encoder
     index = description.metadata.position.index
     let header = SnapshotHeader(owner: store.owner, description: description).encoded()
-    let temporary = SnapshotStore<Directory>.fileName(index) + Directory.temporaryExtension
+    finalName = store.onlyName ?? SnapshotStore<Directory>.fileName(index)
+    let temporary = finalName + Directory.temporaryExtension
     do throws(FileError) {
       file = try store.directory.create(temporary)
     } catch {

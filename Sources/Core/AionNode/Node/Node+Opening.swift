@@ -42,20 +42,30 @@ extension Node {
     let recovered: Recovered
     do throws(LogFault) {
       (log, recovered) = try Log.open(
-        directory, as: identity, beginning: fresh, successor: Self.successor(seed),
-        limits: options.log, replay: replay, now: now)
+        directory, as: identity, beginning: fresh,
+        successor: options.hasPeers ? Self.successor(seed) : nil,
+        limits: options.log, replay: replay, now: now
+      ) { findings throws(LogFault) in
+        do throws(NodeFault) {
+          try findings.check(
+            directory.path, of: identity.replica, from: replay.origin.membership, options: options)
+        } catch {
+          throw replay.end(with: error)
+        }
+      }
     } catch {
       throw replay.fault ?? .log(error)
     }
+    log.isAlwaysMarked = !options.hasPeers
     // `Log.open` may have used the successor of `seed`. That of `~seed` is the incarnation in
     // `fresh`, which only an empty directory uses, and such a directory is no copy.
     do throws(LogFault) {
-      try log.noticeCopy(as: Self.successor(~seed), isMove: options.isMoved)
+      try log.noticeCopy(as: Self.successor(~seed), isMove: options.isMoved || !options.hasPeers)
     } catch {
       throw .log(error)
     }
     let group = log.group ?? fresh
-    try Self.check(beginning, against: group)
+    if options.hasPeers { try Self.check(beginning, against: group) }
     let state = try replay.takeMachine()
     // A state without a snapshot began with the founders.
     let base =
@@ -71,6 +81,7 @@ extension Node {
       throw .inconsistent(error)
     }
     self.options = options
+    snapshotAfter = options.snapshotAfter
     self.log = log
     self.group = group
     reads = WaitingReads(first: generator.next(), timeout: options.readTimeout)

@@ -81,7 +81,9 @@ public struct Node<Directory: LogDirectory, Machine: StateMachine>: ~Copyable {
   public internal(set) var applied: LogIndex
   /// The encoded size of the commands that were applied since a snapshot was last begun.
   var sizeSinceSnapshot = ByteCount.zero
-  /// The same from the newest snapshot until then; zero unless that attempt goes on or has failed.
+  /// The value of that size at which the next snapshot begins. A small disk lowers it.
+  var snapshotAfter: ByteCount
+  /// The size from the newest snapshot to the last attempt, while that goes on or has failed.
   var sizeBeforeAttempt = ByteCount.zero
   /// Ticks until the next snapshot for a follower, after one that could not be written.
   var snapshotPause = 0

@@ -43,7 +43,8 @@ public indirect enum NodeFault: Error, Hashable, Sendable, CustomStringConvertib
     case .otherNode(let found, let expected):
       "the directory belongs to node \(found), not \(expected); open it under its own name"
     case .otherFounders(let found, let expected):
-      "the directory began with the founders \(found), not \(expected); open it with its own"
+      "the directory began with the founders \(found), not \(expected); open it with its own, "
+        + "or read it with DirectoryReader of AionInspection"
     case .notAFounder(let replica, let founders):
       "replica \(replica) is not among the founders \(founders); name it, or let it join"
     case .contradictsGroup(let refusal):

@@ -29,6 +29,8 @@ public struct NodeOptions: Hashable, Sendable {
   public var snapshotTimeout = 60
   /// Whether the directory was moved while no process had it open. It is not a copy then.
   public var isMoved = false
+  /// False for a process without a network. It opens only the directory of a group's only voter.
+  package var hasPeers = true
   /// Ticks after which a member that writes renews the mark of its directory. A copy is noticed if
   /// it is older than the newest mark.
   package var markRenewal = 600

@@ -111,7 +111,8 @@ final class Replay<Directory: LogDirectory, Machine: StateMachine>: LogReplay {
     throw end(with: .cancelled)
   }
 
-  private func end(with fault: NodeFault) -> LogFault {
+  /// - Returns: The fault that ends the opening of the log.
+  func end(with fault: NodeFault) -> LogFault {
     self.fault = fault
     if case .log(let cause) = fault { return cause }
     return LogFault.cancelled

@@ -17,13 +17,13 @@ package enum Refounding {
     group.noteMember(identity.replica)
     let (log, _) = try Log.open(directory, as: identity, beginning: group, now: now)
     let position = LogPosition(term: 1, index: state.applied)
-    try ClusterState.write(
-      state,
-      SnapshotMetadata(position: position, membership: Membership(voters: [identity.replica])),
-      to: log.snapshots, now: now)
+    let metadata = SnapshotMetadata(
+      position: position, membership: Membership(voters: [identity.replica]))
+    try ClusterState.write(state, metadata, to: log.snapshots, now: now)
     try log.noteSnapshot(at: position.index)
     try log.startOver(after: position)
     try log.removeSuperseded()
+    try ClusterState.write(state, metadata, to: log.spare.store, now: now)
     log.close()
   }
 }

@@ -24,20 +24,24 @@ extension Node {
   }
 
   mutating func startSnapshot(effects: inout Effects<Machine>) -> Bool {
-    guard !isWritingSnapshot, !isGroupUnsaved, let term = raft.term(at: applied) else {
-      return false
-    }
+    guard !isWritingSnapshot, let metadata = appliedMetadata else { return false }
+    if snapshotAfter < options.snapshotAfter { log.rotateEarly() }
     isWritingSnapshot = true
     sizeBeforeAttempt += sizeSinceSnapshot
     sizeSinceSnapshot = .zero
-    let metadata = SnapshotMetadata(
-      position: LogPosition(term: term, index: applied), membership: raft.membership)
     effects.work.append(.snapshot(machine.view, metadata))
     return true
   }
 
+  /// Nil while the disk lacks what the applied entries say about the group.
+  var appliedMetadata: SnapshotMetadata? {
+    guard !isGroupUnsaved, let term = raft.term(at: applied) else { return nil }
+    return SnapshotMetadata(
+      position: LogPosition(term: term, index: applied), membership: raft.membership)
+  }
+
   mutating func askForSnapshotIfDue(effects: inout Effects<Machine>) {
-    if sizeSinceSnapshot >= options.snapshotAfter { requestSnapshot(effects: &effects) }
+    if sizeSinceSnapshot >= snapshotAfter { requestSnapshot(effects: &effects) }
   }
 
   /// Reports how the writing of a snapshot ended. If it is durable, deletes log entries that are no

@@ -1,8 +1,11 @@
+import AionCatalog
 import AionLeadership
 public import AionModel
 import AionText
 
-/// The configuration of sharding. All of its values were checked.
+/// The configuration of sharding. Set its properties, or read them from sources.
+///
+/// Values from sources are checked at once. Others are checked when a control plane uses them.
 public struct ShardingConfiguration: Hashable, Sendable {
   /// Whether sharding is on. If not, maintenance never runs automatically.
   public var isEnabled = ShardingSettings.enabled.standard
@@ -10,39 +13,39 @@ public struct ShardingConfiguration: Hashable, Sendable {
   public var autoRebalance = ShardingSettings.autoRebalance.standard
   /// The number of voters of a shard, the leader included. Voters and learners together are at most
   /// 64.
-  public private(set) var replicationFactor = ShardingSettings.replicationFactor.standard
+  public var replicationFactor = ShardingSettings.replicationFactor.standard
   /// Learners that a shard may have at a time. With 0 no learner is added, so nothing is repaired.
-  public private(set) var maxLearnersPerShard = ShardingSettings.maxLearnersPerShard.standard
+  public var maxLearnersPerShard = ShardingSettings.maxLearnersPerShard.standard
   /// Learners that a node may have at a time.
-  public private(set) var maxLearnersPerNode = ShardingSettings.maxLearnersPerNode.standard
+  public var maxLearnersPerNode = ShardingSettings.maxLearnersPerNode.standard
   /// Leaders that one maintenance pass moves to even out load. 0 turns this balancing off, but not
   /// failover and repair.
-  public private(set) var leadershipMaxTransfers = ShardingSettings.leadershipMaxTransfers.standard
+  public var leadershipMaxTransfers = ShardingSettings.leadershipMaxTransfers.standard
   /// The difference between two nodes, in leaders or in replicas, from which on one moves.
-  public private(set) var leadershipMinLoadDelta = ShardingSettings.leadershipMinLoadDelta.standard
+  public var leadershipMinLoadDelta = ShardingSettings.leadershipMinLoadDelta.standard
   /// Whether maintenance also moves replicas to even out load, and removes surplus voters.
-  public private(set) var replicaBalance = ShardingSettings.replicaBalance.standard
+  public var replicaBalance = ShardingSettings.replicaBalance.standard
   /// Replicas that one maintenance pass moves to widen the spread or even out load.
-  public private(set) var replicaBalanceMaxMoves = ShardingSettings.replicaBalanceMaxMoves.standard
+  public var replicaBalanceMaxMoves = ShardingSettings.replicaBalanceMaxMoves.standard
   /// The attributes of each node, such as its region, zone and disk.
-  public private(set) var nodeAttributes = ShardingSettings.nodeAttributes.standard
+  public var nodeAttributes = ShardingSettings.nodeAttributes.standard
   /// Attributes that a node must have to get replicas.
-  public private(set) var requiredAttributes = ShardingSettings.requiredAttributes.standard
+  public var requiredAttributes = ShardingSettings.requiredAttributes.standard
   /// Attributes of the nodes that should lead, the most important first.
-  public private(set) var leasePreferences = ShardingSettings.leasePreferences.standard
+  public var leasePreferences = ShardingSettings.leasePreferences.standard
   /// Attributes in which the replicas of a shard should differ, the most important first.
-  public private(set) var spreadAttributes = ShardingSettings.spreadAttributes.standard
+  public var spreadAttributes = ShardingSettings.spreadAttributes.standard
   /// How long a node may be silent before its replicas are replaced.
-  public private(set) var replaceAfter = ShardingSettings.replaceAfter.standard
+  public var replaceAfter = ShardingSettings.replaceAfter.standard
   /// How long a node must be live before it takes a shard from a leader that works.
-  public private(set) var settlingTime = ShardingSettings.settlingTime.standard
+  public var settlingTime = ShardingSettings.settlingTime.standard
   /// How long a learner may make no progress before a server tries another node.
   package private(set) var learnerTimeout = ShardingSettings.learnerTimeout.standard
   private(set) var elections = ElectorRules()
   /// How full placement lets a disk become.
-  public private(set) var marks = SpaceMarks()
+  public var marks = SpaceMarks()
   /// The number of shards of a new table (`planNewTable`).
-  public private(set) var defaultShardCount = ShardingSettings.defaultShardCount.standard
+  public var defaultShardCount = ShardingSettings.defaultShardCount.standard
   private var virtualNodesPerShard = ShardingSettings.virtualNodesPerShard.standard
   /// The origins of values that are not defaults, by the settings' keys in a file.
   private var origins: [String: ConfigurationOrigin] = [:]
@@ -84,6 +87,26 @@ public struct ShardingConfiguration: Hashable, Sendable {
     reading.check(marks)
     origins = reading.origins
     if !reading.problems.isEmpty { throw ConfigurationRefusal(problems: reading.problems) }
+  }
+
+  /// Checks the numbers and times by the rules for a file.
+  ///
+  /// - Throws: `Refusals.invalidArgument`, with each wrong value and the allowed ones.
+  package func check() throws(ClusterError) {
+    let lists: [ShardingKey] = [
+      .nodeAttributes, .requiredAttributes, .leasePreferences, .spreadAttributes,
+    ]
+    var values = [NewTableKey.defaultShardCount.fileName: "\(defaultShardCount)"]
+    for key in ShardingKey.allCases where !lists.contains(key) {
+      values[key.fileName] = value(of: key)
+    }
+    for key in MaintenanceKey.allCases { values[key.fileName] = value(of: key) }
+    let source = ConfigurationSource(name: "ShardingConfiguration", nameOf: \.fileName) {
+      [values] in values[$0]
+    }
+    do throws(ConfigurationRefusal) { _ = try Self(from: [source]) } catch {
+      throw Refusals.invalidArgument(error.description)
+    }
   }
 
   /// The source of the key's value, or that it is the default.

@@ -20,7 +20,8 @@ extension CommandProposer {
   /// Creates a table with one log entry. Its shards are placed by the nearest stored policy, or
   /// else by the settings.
   ///
-  /// - Parameter settings: For a control plane in this process. A server uses its own.
+  /// - Parameter settings: For a control plane in this process. If they are all defaults, a
+  ///   `DurableControlPlane` uses its own, as a server always does.
   /// - Throws: `unknownDatabase`; `tableExists`, `tableNotPlaced`, `unknownPolicy`,
   ///   `invalidArgument` and `overLimit` of `Refusals`.
   @discardableResult
@@ -41,7 +42,17 @@ extension CommandProposer {
   public func placingNewTables(
     of batch: CommandBatch, by settings: ShardingConfiguration = ShardingConfiguration()
   ) async throws(ClusterError) -> CommandBatch {
-    try self is any ServerClient
-      ? batch : batch.placingNewTables(in: try await snapshot(), by: settings)
+    if self is any ServerClient { return batch }
+    var settings = settings
+    if let own = self as? any ShardingOwner, settings == ShardingConfiguration() {
+      settings = own.sharding
+    }
+    try settings.check()
+    return try batch.placingNewTables(in: try await snapshot(), by: settings)
   }
+}
+
+/// A control plane in this process that has settings of its own.
+package protocol ShardingOwner: CommandProposer {
+  var sharding: ShardingConfiguration { get }
 }

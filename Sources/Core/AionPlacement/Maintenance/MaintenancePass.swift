@@ -1,5 +1,5 @@
 package import AionCatalog
-import AionModel
+package import AionModel
 
 /// One maintenance pass over a database, as a value: it names its steps, and plans each for the
 /// state that it is given. Its caller reads the state and carries out the plans.
@@ -14,7 +14,7 @@ package struct MaintenancePass: Sendable {
   /// The steps that are left.
   package var steps = Step.allCases
 
-  let database: DatabaseID
+  package let database: DatabaseID
   var observed: ClusterObservations
   /// The shards for which the repairs have found no room.
   private(set) var withoutRoom: [ShardKey] = []

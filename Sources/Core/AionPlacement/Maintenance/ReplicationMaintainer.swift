@@ -24,7 +24,8 @@ public struct ReplicationMaintainer<Plane: ControlPlane>: Sendable {
     _ database: DatabaseID, caughtUpLearners: Set<ReplicaCatchupKey> = [],
     observed: [NodeID: NodeObservation] = [:]
   ) async throws(ClusterError) -> ReplicationMaintenanceOutcome {
-    try await maintainReplication(
+    try configuration.check()
+    return try await maintainReplication(
       of: database, on: plane, caughtUpLearners: caughtUpLearners,
       policy: configuration.policy, options: configuration.maintenance,
       observed: ClusterObservations(

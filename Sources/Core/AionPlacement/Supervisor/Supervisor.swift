@@ -156,6 +156,7 @@ package struct Supervisor: Sendable {
   private mutating func checkNodes() {
     nextLook = now + settings.lookInterval
     watch.look(at: state, now: now)
+    guard settings.rules.getsHeartbeats else { return }
     for silent in watch.takeSilent(at: now) {
       let command = Command.expireNode(silent.node, registration: silent.registration)
       propose(CommandBatch(command), for: .expiry(silent))
@@ -247,6 +248,7 @@ package struct Supervisor: Sendable {
   }
 
   private var nextSteps: Instant? {
+    guard settings.rules.getsHeartbeats else { return nil }
     guard let stepsAllowed, let due = watch.elector.nextDecision(after: now) else { return nil }
     return max(stepsAllowed, due)
   }

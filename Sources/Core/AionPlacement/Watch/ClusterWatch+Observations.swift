@@ -80,7 +80,8 @@ extension ClusterWatch {
     observed.keepsUnreportedLeaders = rules.keepsUnreportedLeaders
     observed.followsOutage = outageEnd != nil
     observed.space = space.known
-    for (id, presence) in presences {
+    // Without heartbeats there are no reports to wait for, and the application judges the nodes.
+    for (id, presence) in presences where rules.getsHeartbeats {
       let node = presence.node
       let reports = table.reports[id] ?? NodeReports()
       var observation = reports.observation(of: node, age: lookedAt - presence.since)

@@ -15,6 +15,9 @@ package struct MaintenanceRules: Sendable {
   /// Whether a shard keeps its leader, even one that is down, if none of its nodes reports a
   /// position.
   package var keepsUnreportedLeaders = false
+  /// False for a control plane without a network. Silence then says nothing about a node, so no
+  /// node expires, and no shard is sealed.
+  package var getsHeartbeats = true
 
   /// The time between two maintenance passes that no event has asked for; nil for no passes at all.
   package var passInterval: Duration? = .seconds(10)

@@ -7,7 +7,7 @@ import Foundation
 struct RecoverBenchmark: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "recover",
-    abstract: "Time to open a directory with a large snapshot and a long log behind it.")
+    abstract: "Time to open, back up and close a directory with a large snapshot and a long log.")
 
   @Option(help: "Shards in the snapshot, three voters each.")
   var shards = 1_000_000
@@ -32,13 +32,15 @@ struct RecoverBenchmark: AsyncParsableCommand {
 
   func run() async throws { try report(try await measure()) }
 
-  private func measure() async throws -> Sample {
+  private func measure() async throws -> KeyValuePairs<String, Sample> {
     let folder = try WorkFolder(at: directory + "/recover", of: "aionbench")
     defer { folder.remove() }
     let path = folder.path + "/plane"
     try await RecoverWorkload.fill(path, shards: shards, entries: entries, note: note)
     let clock = ContinuousClock()
     var opening = Sample(name: "open, seconds")
+    var saving = Sample(name: "backup, seconds")
+    var closing = Sample(name: "close, seconds")
     for round in 1...rounds {
       note("round \(round) of \(rounds)")
       let start = clock.now
@@ -47,27 +49,31 @@ struct RecoverBenchmark: AsyncParsableCommand {
       guard plane.snapshot().shardCount == shards else {
         throw ValidationError("\(plane.snapshot().shardCount) of \(shards) shards were recovered")
       }
-      await plane.close()
+      saving.add(try await clock.measure { try await plane.backup(to: path + ".backup") }.seconds)
+      closing.add(await clock.measure { await plane.close() }.seconds)
     }
-    return opening
+    return ["recover": opening, "backup": saving, "close": closing]
   }
 
   private func note(_ text: String) {
     StandardError.print(text)
   }
 
-  private func report(_ opening: Sample) throws {
+  private func report(_ samples: KeyValuePairs<String, Sample>) throws {
     let peak = MemoryUse.peakResident()
     if json {
-      StandardOutput.print(try ["recover": opening].jsonText())
+      StandardOutput.print(
+        try Dictionary(uniqueKeysWithValues: samples.map { ($0, $1) }).jsonText())
       return
     }
     var table = Table(header: [
       "\(shards) shards, \(entries) entries", "median", "lowest", "highest",
     ])
-    table.add(
-      [opening.name + (opening.isNoisy ? " (noisy)" : "")]
-        + [opening.median, opening.lowest, opening.highest].map { String(format: "%.2f", $0) })
+    for (_, sample) in samples {
+      table.add(
+        [sample.name + (sample.isNoisy ? " (noisy)" : "")]
+          + [sample.median, sample.lowest, sample.highest].map { String(format: "%.3f", $0) })
+    }
     StandardOutput.print(table.text)
     StandardOutput.print("peak memory of this process, which also wrote them: \(peak)")
   }

@@ -183,6 +183,7 @@ extension Snapshot {
       // Scripts take the digest from the last column of the table.
       if printing.format == .json {
         sheet.add(column: "unconfirmed", [.flag(backup.isUnconfirmed)])
+        sheet.add(column: "checked", [.flag(backup.isChecked)])
       }
       printing.print(sheet)
     }
@@ -217,6 +218,7 @@ extension CatalogBackup {
     do {
       bytes = [UInt8](try Data(contentsOf: URL(filePath: file)))
       self = try CatalogBackup(decoding: bytes)
+      if !isChecked { StandardError.print("aionctl: \(file): \(Self.uncheckedWords)") }
     } catch {
       let reason =
         Self.isOfDataDirectory(bytes)

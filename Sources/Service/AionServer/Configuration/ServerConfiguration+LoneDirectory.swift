@@ -1,4 +1,5 @@
 import AionCluster
+import AionLog
 import AionModel
 import AionNode
 import AionRPC
@@ -20,10 +21,10 @@ extension ServerConfiguration {
         + "after a restore, or with an empty directory to be one of them")
   }
 
-  /// Refuses the directory of a lone member from which a repair has dropped entries.
-  func refuseRepairedDirectory() throws(ServerFault) {
-    guard let reason = RepairedDirectory.refusal(at: directory) else { return }
-    throw .configuration(
+  /// The fault of an opening. A directory that only a restore can take gets the server's advice.
+  func fault(ofOpening fault: NodeFault) -> ServerFault {
+    guard case .log(let cause) = fault, let reason = cause.refusal else { return .directory(fault) }
+    return .configuration(
       "\(directory): \(reason). Found a new group from it: start with another, empty --data, and "
         + "--restore \(directory)")
   }

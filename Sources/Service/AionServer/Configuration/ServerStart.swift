@@ -21,6 +21,9 @@ struct ServerStart {
   ) async throws(ServerFault) {
     let own = configuration.ownAddress(at: listening)
     try configuration.checkAddresses(own: own)
+    do throws(ClusterError) { try configuration.sharding.check() } catch {
+      throw .configuration(error.message)
+    }
     book = PeerBook(in: configuration.directory)
     if case .founding(let members) = configuration.beginning {
       for member in members { book.note(member.address, of: member.name.name) }
@@ -29,7 +32,6 @@ struct ServerStart {
       guard written.nodeName == configuration.name.name else {
         throw .directory(.otherNode(found: written.nodeName, expected: configuration.name.name))
       }
-      try configuration.refuseRepairedDirectory()
       identity = written
       // This has no effect on a directory with data.
       beginning = .join

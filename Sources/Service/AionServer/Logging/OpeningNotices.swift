@@ -11,20 +11,7 @@ extension Logger {
       metadata: [
         "directory": "\(path)", "entries": "\(report.entries)", "last": "\(status.lastIndex)",
       ])
-    if let torn = report.tornTail {
-      notice(
-        """
-        the log ended in an incomplete batch, which was dropped: a crash interrupted the write, or \
-        the file was cut
-        """, metadata: ["file": "\(torn.file)", "after": "\(torn.after)"])
-    }
-    tell(report.damagedRecords, "a small file was damaged; it has been written again")
-    tell(report.damagedSnapshots, "a snapshot is damaged; an older one is used")
-    tell(report.coveredDamage, "the log is damaged; the newest snapshot has the lost entries")
-    tell(report.lost, "log entries are lost; this member recovers them from the other members")
-    if let missing = report.missingEnd {
-      tell([missing], "this copy of the data directory lacks the end of the log")
-    }
+    for event in report.events { log(event) }
     if let root = try? PosixLogDirectory(path: path, creating: false), root.mark(of: "log") == nil {
       warning(
         """
@@ -53,13 +40,9 @@ extension Logger {
     }
   }
 
-  private func tell(_ damages: [LogDamage], _ words: String) {
-    for damage in damages {
-      warning(
-        "\(words)",
-        metadata: [
-          "file": "\(damage.file)", "after": "\(damage.after)", "reason": "\(damage.finding)",
-        ])
-    }
+  func log(_ event: PlaneEvent) {
+    log(
+      level: Level(rawValue: event.level.rawValue) ?? .warning, "\(event.message)",
+      metadata: event.fields.mapValues { .string($0) })
   }
 }

@@ -1,4 +1,5 @@
 import AionCatalog
+import AionCluster
 import AionLeadership
 import AionModel
 import AionPlacement
@@ -60,11 +61,6 @@ extension NodeWatch {
       last = .now
       return true
     }
-    guard isDue, let first = batch.commands.first else { return }
-    logger.warning(
-      "a decision about nodes or shards was not committed",
-      metadata: [
-        "count": "\(batch.commands.count)", "first": "\(first)", "reason": "\(error.message)",
-      ])
+    if isDue { logger.log(PlaneEvent(uncommitted: batch, error)) }
   }
 }

@@ -10,27 +10,22 @@ extension NodeWatch {
   /// Runs the passes that the supervisor has asked for.
   ///
   /// - Returns: The error of the last pass that has failed.
-  func maintainAll(under leading: Leading) async -> ClusterError? {
+  func maintainAll(by runtime: Runtime) async -> ClusterError? {
+    let leading = runtime.plane.leading
     await standbys?.read(in: leading.plane.snapshot())
     await followPrimary(under: leading)
     if leading.plane.snapshot().awaitsConfirmation {
       logger.warning(
         "no shard is granted", metadata: ["reason": "\(Refusals.unconfirmed(()).message)"])
     }
-    var failure: ClusterError?
-    let databases = latest.databasesToMaintain(in: leading.plane.snapshot())
-    for database in databases where !leading.isOver && !Task.isCancelled {
+    return await runtime.forEachDatabase { database throws(ClusterError) in
       do throws(ClusterError) {
         try await maintain(MaintenanceRequest(database: database, isDryRun: false), under: leading)
       } catch {
-        failure = error
         meters.failedPasses.add()
-        logger.warning(
-          "a maintenance pass failed",
-          metadata: ["database": "\(database)", "reason": "\(error.message)"])
+        throw error
       }
     }
-    return failure
   }
 
   /// Makes the PostgreSQL primary the leader of its reported shards. Its timeline is the term.
@@ -57,24 +52,25 @@ extension NodeWatch {
     steps: ([MaintenanceStep]) async -> Bool = { _ in true }
   ) async throws(ClusterError) {
     let (pass, state) = try pass(for: request, under: leading)
-    var running = pass
     func record(_ outcomes: [ShardChangeOutcome]) async throws(ClusterError) {
-      if !request.isDryRun { note(outcomes, by: pass, of: request.database, under: leading) }
+      if !request.isDryRun { meters.count(outcomes) }
       guard await steps(outcomes.map { MaintenanceStep($0, isDryRun: request.isDryRun) }) else {
         throw .cancelled
       }
     }
     guard !request.isDryRun else {
+      var running = pass
       let copy = InMemoryLog(state.withRecordedLeadership())
       try await running.run(on: InMemoryControlPlane(log: copy), progress: record)
       return
     }
+    let runtime = try runtime(of: leading)
     if let origin {
-      try await running.run(on: RequestedPlane(leading.plane, by: origin), progress: record)
+      try await runtime.carryOut(
+        pass, on: RequestedPlane(leading.plane, by: origin), progress: record)
     } else {
-      try await running.run(on: leading.plane, progress: record)
+      try await runtime.carryOut(pass, on: leading.plane, progress: record)
     }
-    if !request.onlyRemoves { try? runtime(of: leading).step(.passEnded(running)) }
     meters.passes.add()
   }
 
@@ -95,20 +91,6 @@ extension NodeWatch {
       pass.caughtUp = standbys.caughtUp(adding: pass.caughtUp, among: shards, on: nodes)
     }
     return (pass, state)
-  }
-
-  private func note(
-    _ outcomes: [ShardChangeOutcome], by pass: MaintenancePass, of database: DatabaseID,
-    under leading: Leading
-  ) {
-    meters.count(outcomes)
-    for outcome in outcomes {
-      logger.info(
-        "maintenance",
-        metadata: ["database": "\(database)", "plan": "\(outcome.change) -> \(outcome.status)"])
-    }
-    // A later leadership does not inherit this memory.
-    try? runtime(of: leading).step(.planned(outcomes, by: pass))
   }
 }
 

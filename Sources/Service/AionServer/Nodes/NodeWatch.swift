@@ -1,4 +1,5 @@
 import AionCatalog
+import AionCluster
 import AionModel
 import AionPlacement
 import Logging
@@ -7,8 +8,10 @@ import Synchronization
 /// Starts a supervisor whenever this process becomes the leader, and keeps what outlasts one
 /// leadership: the settings, the counters and the connection to a PostgreSQL primary.
 final class NodeWatch: Sendable {
+  typealias Runtime = SupervisorRuntime<ServerSupervision>
+
   private struct State {
-    var runtime: SupervisorRuntime?
+    var runtime: Runtime?
     var isClosed = false
   }
 
@@ -57,16 +60,18 @@ final class NodeWatch: Sendable {
   }
 
   /// - Throws: `notLeader` if that leadership is over.
-  func runtime(of leading: Leading) throws(ClusterError) -> SupervisorRuntime {
-    let runtime = state.withLock { state -> SupervisorRuntime? in
+  func runtime(of leading: Leading) throws(ClusterError) -> Runtime {
+    let runtime = state.withLock { state -> Runtime? in
       guard !state.isClosed, !leading.isOver else { return nil }
-      if let known = state.runtime, known.leading.term == leading.term, !known.hasEnded {
+      if let known = state.runtime, known.plane.leading.term == leading.term, !known.hasEnded {
         return known
       }
       state.runtime?.end()
-      state.runtime = SupervisorRuntime(
-        newSupervisor(of: leading.cluster), under: leading, of: self)
-      return state.runtime
+      let new = Runtime(
+        newSupervisor(of: leading.cluster), of: ServerSupervision(leading: leading, owner: self))
+      new.start(passes: { await self.maintainAll(by: new) })
+      state.runtime = new
+      return new
     }
     guard let runtime else { throw .notLeader(leader: nil, address: nil) }
     return runtime

@@ -354,6 +354,8 @@ extension Switchboard {
 
   func lostFiles(_ report: String) { logger.error("\(report)") }
 
+  func noted(_ event: PlaneEvent) { logger.log(event) }
+
   func failed(_ fault: NodeFault) {
     state.withLock { $0.fault = fault }
     logger.critical("this member has failed and takes no further part in its group: \(fault)")

@@ -1,0 +1,59 @@
+import AionCatalog
+import AionModel
+import AionPlacement
+
+/// The server's maintenance, for a control plane that gets no heartbeats. The application says
+/// which nodes are down, and which learners have caught up.
+struct EmbeddedSupervision: SupervisedPlane {
+  let plane: DurableControlPlane
+
+  /// Returns when the task is cancelled, or when the control plane is closed or has failed.
+  func run(
+    _ sharding: ShardingConfiguration, every interval: Duration,
+    caughtUp: () async -> Set<ReplicaCatchupKey>
+  ) async {
+    var settings = Supervisor.Settings(sharding.rules)
+    settings.rules.getsHeartbeats = false
+    settings.rules.passInterval = sharding.isMaintained ? interval : nil
+    settings.lookInterval = .milliseconds(100)
+    // Without a wall time, the supervisor purges nothing.
+    let time = plane.purgesKeptDrops ? plane.now : nil
+    let runtime = SupervisorRuntime(
+      Supervisor(settings, seed: .random(in: 0...UInt64.max), from: .now, wallTime: time), of: self)
+    defer { runtime.end() }
+    await runtime.runPasses {
+      let learners = await caughtUp()
+      return await runtime.forEachDatabase { database throws(ClusterError) in
+        guard let (watch, state) = runtime.look() else { return }
+        var pass = watch.pass(over: database, in: state)
+        pass.caughtUp = learners
+        try await runtime.carryOut(pass, on: plane)
+      }
+    }
+  }
+
+  var isOver: Bool { plane.queue.isClosed || plane.eventBoard.failure != nil }
+  var jobExecutor: (any TaskExecutor)? { nil }
+
+  func snapshot() -> ClusterSnapshot { plane.snapshot() }
+  func confirm() throws(ClusterError) { if isOver { throw .closed } }
+
+  func propose(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
+    try await plane.propose(batch)
+  }
+
+  func waitForEntry(at index: LogIndex) async throws(ClusterError) {
+    _ = try await plane.changePage(from: index)
+  }
+
+  /// The other events are about heartbeats and elections.
+  func record(_ event: Supervisor.Event) {
+    if case .failed(let batch, let error) = event { log(PlaneEvent(uncommitted: batch, error)) }
+  }
+
+  func log(_ event: PlaneEvent) { plane.eventBoard.post(event) }
+}
+
+extension ShardingConfiguration {
+  var isMaintained: Bool { isEnabled && autoRebalance }
+}

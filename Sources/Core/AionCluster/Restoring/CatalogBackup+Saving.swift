@@ -1,0 +1,91 @@
+public import AionCatalog
+import AionLog
+public import AionModel
+
+extension DurableControlPlane {
+  /// Saves the state as one file with a checksum, while writes continue.
+  ///
+  /// The backup has every write that was acknowledged before the call. It is synced and then
+  /// renamed into place, so a crash or an error leaves an earlier file at that path whole. Only its
+  /// owner can read it, because it has the hashes of passwords.
+  ///
+  /// - Parameter file: A path outside the data directory. Its folder must exist.
+  /// - Returns: The last log entry that the backup includes.
+  /// - Throws: The reason why the file cannot be written.
+  @discardableResult
+  public func backup(to file: String) async throws(ClusterError) -> LogIndex {
+    let backup = CatalogBackup(snapshot(), savedAt: now, cluster: status().clusterID)
+    return try await backup.save(to: file, outside: path)
+  }
+
+  /// Restores one database from a backup file. If the backup is of this control plane, a dropped
+  /// database gets its old id back, so that the nodes find its rows.
+  ///
+  /// - Throws: The reason why the file is no intact backup; as `restoreDatabase(_:from:_:)`.
+  @discardableResult
+  public func restoreDatabase(
+    _ name: String, fromFile file: String,
+    _ options: DatabaseRestoration.Options = DatabaseRestoration.Options()
+  ) async throws(ClusterError) -> DatabaseRestoration {
+    let backup = try await DedicatedThread.run { () throws(ClusterError) in
+      try CatalogBackup(path: file)
+    }
+    for doubt in backup.doubts {
+      eventBoard.post(
+        PlaneEvent(.warning, "the backup may be incomplete", ["file": file, "reason": doubt]))
+    }
+    var options = options
+    options.cluster = options.cluster ?? status().clusterID
+    return try await restoreDatabase(name, from: backup, options)
+  }
+}
+
+extension ReplicatedControlPlane {
+  /// As `DurableControlPlane.backup(to:)`, on any member.
+  ///
+  /// - Throws: Also as `confirmRead`.
+  @discardableResult
+  public func backup(to file: String) async throws(ClusterError) -> LogIndex {
+    try await confirmRead()
+    let backup = CatalogBackup(snapshot(), savedAt: now, cluster: identity.cluster)
+    return try await backup.save(to: file, outside: path)
+  }
+}
+
+extension CatalogBackup {
+  fileprivate func save(
+    to file: String, outside data: String
+  ) async throws(ClusterError) -> LogIndex {
+    if Task.isCancelled { throw .cancelled }
+    try await DedicatedThread.run { () throws(ClusterError) in try write(to: file, outside: data) }
+    return snapshot.applied
+  }
+
+  private func write(to file: String, outside data: String) throws(ClusterError) {
+    let slash = file.lastIndex(of: "/")
+    let name = slash.map { String(file[$0...].dropFirst()) } ?? file
+    let parent = slash.map { $0 == file.startIndex ? "/" : String(file[..<$0]) } ?? "."
+    let folder = try ClusterError.naming(file) { () throws(FileError) in
+      try PosixLogDirectory(path: parent, creating: false)
+    }
+    guard !name.isEmpty, folder.isFreeOrPlainFile(name) else {
+      throw Refusals.invalidArgument("\(file) is a directory, a link or a device; name a file")
+    }
+    guard !folder.isPart(ofDataDirectory: data) else {
+      throw Refusals.invalidArgument("\(file) is in the data directory; name a file outside of it")
+    }
+    // Several backups may be written to one path at the same time.
+    let temporary = ".backup-\(String(UInt64.random(in: 0...UInt64.max), radix: 16)).tmp"
+    try ClusterError.naming(file) { () throws(LogFault) in
+      try folder.writeAtomically(encoded(), as: name, through: temporary)
+    }
+  }
+}
+
+extension PosixLogDirectory {
+  fileprivate func isPart(ofDataDirectory path: String) -> Bool {
+    ["", "/log", "/snapshots"].contains { folder in
+      (try? PosixLogDirectory(path: path + folder, creating: false))?.isSame(as: self) == true
+    }
+  }
+}

@@ -1,0 +1,53 @@
+import AionCatalog
+import AionLog
+import AionModel
+import AionNode
+
+// Keeps the log from filling its disk (Docs/Reference/LogFormat.md, "A disk that fills up").
+
+extension MemberRunner {
+  /// The room for one snapshot, and for the segment that begins with it.
+  var snapshotRoom: ByteCount {
+    max(member.catalog.snapshot.estimatedSize, member.snapshotFileSize) + .mebibytes(2)
+  }
+
+  /// Fits the next snapshot to the free space, and makes room if there is too little for it.
+  mutating func keepRoom() {
+    guard member.fault == nil, !member.isWritingSnapshot, let free = directory.freeSpace else {
+      return
+    }
+    let needed = snapshotRoom
+    let isWorthwhile = member.compactableSize >= needed
+    // A quota does not show in the free space.
+    guard free >= needed, !member.isDiskFull, !hasSnapshotLackedRoom else {
+      member.limitLog(to: needed)
+      return makeRoom(compacting: isWorthwhile || hasSnapshotLackedRoom)
+    }
+    // A snapshot frees the log before the previous one, so the disk holds two such thirds.
+    let room = free - needed + member.status.sizeSinceSnapshot
+    member.limitLog(to: max(needed, ByteCount(room.bytes / 3)))
+    if isWorthwhile { reserve.hold(needed) } else { reserve.release() }
+  }
+
+  /// Gives up what the state does not need. Another snapshot is tried only if that gained room.
+  private mutating func makeRoom(compacting: Bool) {
+    var removed: [String] = []
+    if reserve.release() { removed.append("the reserve") }
+    if member.removeOldFiles() { removed.append("old log and snapshots") }
+    if removed.isEmpty, hasSnapshotLackedRoom, member.compactableSize >= snapshotRoom,
+      member.spare.remove()
+    {
+      removed.append("the spare snapshot")
+    }
+    guard !removed.isEmpty else { return }
+    spareSchedule = SpareSchedule(after: .zero)
+    measureDisk()
+    post(
+      PlaneEvent(
+        .warning, "the disk is nearly full; files were deleted to make room",
+        ["directory": path, "deleted": removed.joined(separator: ", ")]))
+    if compacting { member.requestSnapshot(effects: &effects) }
+  }
+
+  private var reserve: SpaceReserve { SpaceReserve(directory: directory) }
+}

@@ -1,0 +1,53 @@
+import AionCatalog
+import AionLog
+import AionModel
+import AionNode
+import AionRaft
+
+extension MemberRunner {
+  /// A member of a larger group has its second copy on the others.
+  private var keepsSpare: Bool {
+    member.membership.members == [member.identity.replica]
+      && member.catalog.snapshot.estimatedSize < spareLimit
+  }
+
+  mutating func renewSpareIfDue() {
+    guard !isWritingSpare, member.fault == nil else { return }
+    guard keepsSpare else { return removeSpare() }
+    let size = member.catalog.snapshot.estimatedSize
+    // It must not take the room of the snapshot that frees the log.
+    guard directory.freeSpace.map({ $0 >= snapshotRoom + snapshotRoom }) ?? true,
+      spareSchedule.takeTurn(applied: member.applied, catalogSize: size, now: .now),
+      let work = member.spareWork
+    else { return }
+    isWritingSpare = true
+    background.start(work, as: member.spare)
+  }
+
+  /// The queue is closed, so this thread writes the snapshot itself.
+  mutating func renewSpareAtClose() {
+    guard let work = member.spareWork else { return }
+    guard keepsSpare else { return removeSpare() }
+    let spare = member.spare
+    if spare.statedIndex == member.applied, spare.verifiedIndex() != nil { return }
+    finishSpare(background.perform(work, into: spare.store))
+  }
+
+  mutating func finishSpare(_ outcome: Result<SnapshotMetadata, LogFault>) {
+    isWritingSpare = false
+    guard case .failure(let fault) = outcome else { return }
+    post(
+      PlaneEvent(
+        .warning, "the spare snapshot could not be written; the newest writes have one copy only",
+        ["reason": "\(fault)"]))
+  }
+
+  private func removeSpare() {
+    if (try? directory.open(spareSnapshotName, for: .reading)) != nil { member.spare.remove() }
+  }
+}
+
+extension ClusterSnapshot {
+  /// The metadata, and 64 bytes for each record. It takes constant time.
+  var estimatedSize: ByteCount { metadataLength + ByteCount(64 * recordCount) }
+}

@@ -1,0 +1,3 @@
+// So that `import AionInspection` is enough.
+
+@_exported public import AionCluster

@@ -1,0 +1,101 @@
+public import AionCatalog
+import AionCluster
+import AionLog
+public import AionModel
+import AionRaft
+
+/// Reads a data directory as `aionlog` does. It takes no lock and writes nothing, so it works
+/// beside a running control plane, on a read-only mount, and on the directory of any member.
+///
+/// Each call reads the files anew, and blocks its thread meanwhile. Errors have the SQLSTATE 58030
+/// if the path cannot be read, XX001 for corruption, and 55000 for a state that is not there.
+public struct DirectoryReader: Sendable {
+  /// The data directory.
+  public let path: String
+
+  /// - Throws: If the path is no data directory.
+  public init(at path: String) throws(ClusterError) {
+    self.path = path
+    _ = try Self.reading { try DataDirectory(path: path) }
+  }
+
+  /// Checks every byte. Corruption is a result, and no error.
+  public func verify() throws(ClusterError) -> Verification {
+    Verification(try Self.reading { try VerifyReport(examining: path) })
+  }
+
+  /// The catalog after a log entry.
+  ///
+  /// - Parameter index: Nil for the newest entry that is known to be committed. In the directory of
+  ///   a lone member, that is the last one.
+  /// - Throws: If the log no longer reaches back to that entry, or if entries are lost before it.
+  public func state(at index: LogIndex? = nil) throws(ClusterError) -> ClusterSnapshot {
+    let state = try Self.reading {
+      try StateAtMoment(of: try DataDirectory.withEntries(at: path), at: index.map { .index($0) })
+    }
+    try Self.requireEnd(state.missingEnd)
+    return state.snapshot
+  }
+
+  /// The catalog as it was when it got this version.
+  public func state(atVersion version: CatalogVersion) throws(ClusterError) -> ClusterSnapshot {
+    try state(at: LogIndex(version.rawValue))
+  }
+
+  /// Passes each committed command batch to `body`, oldest first, with its outcome.
+  ///
+  /// - Parameter first: Nil begins with the oldest entry whose outcome the directory can tell.
+  /// - Throws: A `ClusterError` as `state(at:)`, also for entries that are lost after `first`; the
+  ///   error of `body`, which ends the reading.
+  public func forEachEntry(from first: LogIndex? = nil, _ body: (LoggedBatch) throws -> Void) throws
+  {
+    var log = try Self.reading { try replay(before: first) }
+    while case .entry(let entry)? = try Self.reading({ try log.next() }) {
+      let applied = try Self.reading { try log.replay.applyReadable(entry) }
+      guard let (batch, outcome) = applied, entry.index >= first ?? .zero else { continue }
+      try body(
+        LoggedBatch(
+          index: entry.index, proposedAt: entry.proposedAt, batch: batch, outcome: outcome)
+      )
+    }
+    try Self.requireEnd(log.stream.missingEnd)
+  }
+
+  private func replay(before first: LogIndex?) throws -> CommittedReplay {
+    let data = try DataDirectory.withEntries(at: path)
+    guard let first, first > .zero else {
+      // Where the log has begun again after a snapshot, older entries do not connect.
+      let restart = try data.files.segmentFiles().compactMap(\.header).last(where: \.startsOver)
+      let start = restart.flatMap { StateReplay(of: data, including: $0.base.index) }
+      return try CommittedReplay(try start ?? StateReplay(oldestOf: data), of: data, skips: false)
+    }
+    guard let start = try StateReplay(of: data, upTo: .index(first.previous)) else {
+      throw UnknownState(reason: "the log no longer reaches back to entry \(first)")
+    }
+    return try CommittedReplay(start, of: data, skips: false)
+  }
+
+  private static func requireEnd(_ missing: MissingEnd?) throws(ClusterError) {
+    guard let missing, missing.verdict > .torn else { return }
+    throw .other(sqlState: "XX001", message: missing.words)
+  }
+
+  private static func reading<Answer>(_ body: () throws -> Answer) throws(ClusterError) -> Answer {
+    do { return try body() } catch LogFault.damaged(let damage) {
+      throw .other(sqlState: "XX001", message: "\(damage.place); verify() says what is lost")
+    } catch {
+      throw .other(sqlState: error is UnknownState ? "55000" : "58030", message: "\(error)")
+    }
+  }
+}
+
+/// A committed entry of the log that has commands.
+public struct LoggedBatch: Sendable {
+  public let index: LogIndex
+  /// By the clock of the member that proposed it.
+  public let proposedAt: WallTime
+  /// The commands, and their author if the log has one.
+  public let batch: CommandBatch
+  /// A batch is logged first, and may be refused when it is applied.
+  public let outcome: Result<Applied, ClusterError>
+}

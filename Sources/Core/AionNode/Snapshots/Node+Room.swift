@@ -1,0 +1,34 @@
+package import AionLog
+package import AionModel
+import AionRaft
+
+// What the owner of a member needs to keep a spare snapshot, and room on the disk. The owner
+// decides, because only it has a clock and knows the free space.
+
+extension Node {
+  package var spare: SpareSnapshot<Directory> { log.spare }
+
+  /// The job that writes the applied state; nil after a storage failure.
+  package var spareWork: BackgroundWork<Machine>? {
+    guard fault == nil, log.isSound, !raft.isRecovering, applied > .zero,
+      let metadata = appliedMetadata
+    else { return nil }
+    return .snapshot(machine.view, metadata)
+  }
+
+  /// The size of the newest snapshot file; zero if there is none.
+  package var snapshotFileSize: ByteCount { log.snapshotSize }
+
+  /// About as much as only a new snapshot can free.
+  package var compactableSize: ByteCount {
+    max(sizeBeforeAttempt + sizeSinceSnapshot, log.currentSize)
+  }
+
+  /// Takes the next snapshot after this many bytes, if that is before `NodeOptions.snapshotAfter`.
+  package mutating func limitLog(to size: ByteCount) {
+    snapshotAfter = min(size, options.snapshotAfter)
+  }
+
+  /// As `Log.removeOldFiles`.
+  package func removeOldFiles() -> Bool { pinnedSnapshots.isEmpty && log.removeOldFiles() }
+}
