@@ -6,17 +6,16 @@ import AionRaft
 
 extension MemberRunner {
   /// A member of a larger group has its second copy on the others.
-  private var keepsSpare: Bool {
-    member.membership.members == [member.identity.replica]
-      && member.catalog.snapshot.estimatedSize < spareLimit
+  private func keepsSpare(of size: ByteCount) -> Bool {
+    member.membership.members == [member.identity.replica] && size < spareLimit
   }
 
   mutating func renewSpareIfDue() {
     guard !isWritingSpare, member.fault == nil else { return }
-    guard keepsSpare else { return removeSpare() }
     let size = member.catalog.snapshot.estimatedSize
+    guard keepsSpare(of: size) else { return removeSpare() }
     // It must not take the room of the snapshot that frees the log.
-    guard directory.freeSpace.map({ $0 >= snapshotRoom + snapshotRoom }) ?? true,
+    guard directory.freeSpace.map({ $0.bytes >= 2 * snapshotRoom.bytes }) ?? true,
       spareSchedule.takeTurn(applied: member.applied, catalogSize: size, now: .now),
       let work = member.spareWork
     else { return }
@@ -27,7 +26,7 @@ extension MemberRunner {
   /// The queue is closed, so this thread writes the snapshot itself.
   mutating func renewSpareAtClose() {
     guard let work = member.spareWork else { return }
-    guard keepsSpare else { return removeSpare() }
+    guard keepsSpare(of: member.catalog.snapshot.estimatedSize) else { return removeSpare() }
     let spare = member.spare
     if spare.statedIndex == member.applied, spare.verifiedIndex() != nil { return }
     finishSpare(background.perform(work, into: spare.store))

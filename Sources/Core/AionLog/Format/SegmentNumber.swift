@@ -31,7 +31,8 @@ public struct SegmentNumber: Hashable, Comparable, Sendable, CustomStringConvert
 /// Pads a number to 20 digits, so that names sort like numbers.
 func indexedFileName(_ number: UInt64, _ fileExtension: String) -> String {
   let digits = String(number)
-  return String(repeating: "0", count: 20 - digits.count) + digits + fileExtension
+  let zeros = [UInt8](repeating: UInt8(ascii: "0"), count: 20 - digits.utf8.count)
+  return String(decoding: zeros + digits.utf8 + fileExtension.utf8, as: UTF8.self)
 }
 
 func numberInFileName(_ name: String, _ fileExtension: String) -> UInt64? {

@@ -42,7 +42,10 @@ enum HotPath: String, CaseIterable, ExpressibleByArgument {
 
   /// Runs the operations.
   func run(_ count: Int, at path: String) async throws {
-    let plane = try await DurableControlPlane.open(at: path)
+    var configuration = DurableConfiguration()
+    // The snapshot at the close is no part of an opening. `aionbench recover` measures it.
+    if self == .openShards || self == .openEntries { configuration.spareLimit = .zero }
+    let plane = try await DurableControlPlane.open(at: path, configuration: configuration)
     switch self {
     case .writeAlone: try await write(count, by: .threads(1), to: plane)
     case .write64: try await write(count, by: .tasks(64), to: plane)
