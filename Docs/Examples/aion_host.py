@@ -8,6 +8,7 @@ import asyncio
 import concurrent.futures
 import contextlib
 import fcntl
+import functools
 import http.client
 import json
 import os
@@ -73,10 +74,10 @@ def now() -> float:
     return time.clock_gettime(time.CLOCK_BOOTTIME)
 
 
-def save(path: Path, value: object) -> None:
+def save(path: Path, value: object, end: str = "") -> None:
     """Replaces a file in one step, and returns once that is on disk."""
     with open(path.with_suffix(".new"), "w") as file:
-        json.dump(value, file)
+        file.write(json.dumps(value) + end)
         file.flush()
         os.fsync(file.fileno())
     os.replace(path.with_suffix(".new"), path)
@@ -141,6 +142,7 @@ class Copy:
         self.loss: str | None = None
         self.lost_placing = 0  # of the first assignment since the loss
         self.is_condemned = self.is_being_created = False
+        self.goes_on = False  # under its last assignment, while a restored group withholds its shard
         self.active: Json | None = None  # the assignment that the engine may have in force
         self.taken_at: Position | None = None  # its position then; None if the call has failed
         self.waits: dict[str, tuple[Position, float]] = {}
@@ -207,11 +209,13 @@ class Copy:
             report["behind"] = [n for n in nodes if self.waited(n, status.followers[n], done) >= 10]
         return report
 
-    def listed(self, shard: str, found: Status | None) -> Json:
+    def listed(self, shard: str, found: Status | None, level: int) -> Json:
         position = found.position if found else ZERO
         is_missing = self.is_local and position == ZERO and self.entry["state"] == "filled"
         is_lost = bool(self.loss) or is_missing
         known = {"facts": self.entry.get("facts"), "version": self.entry["version"]}
+        if self.active and self.taken_at and not is_lost and level >= 4:
+            known["duty"] = self.active["duty"]
         place = {"start": self.entry.get("table", [0, ""])[1], "position": written(position)}
         return known | place | {"shard": shard, "isLost": is_lost}
 
@@ -236,13 +240,16 @@ class Host:
         self._is_sending_all_sizes = False
         self._request: Json = {"version": "0"}
         self._mark: str | None = None
+        self._stamp: Json | None = None  # the last one that is on disk
+        self._cluster: str | None = None  # that has answered this process
+        self._failures = self._level = 0
         self._probed: list[str] = []
         self._stored: list[Json] | None = None  # a list of copies that is still to be sent
         self._sequence = self._highest = 0
         self._lease_end = self._answered = self._restored = 0.0
         self._awaits_confirmation = self._is_leaving = False
         self._news, self._needs_list = asyncio.Event(), asyncio.Event()
-        self._saving = asyncio.Lock()
+        self._has_new_mark, self._saving = asyncio.Event(), asyncio.Lock()
         self._tasks = asyncio.TaskGroup()
 
     def holds_lease(self, shard: str, epoch: int) -> bool:
@@ -283,7 +290,9 @@ class Host:
         with reading(folder / "disk") as disk:
             self._request["disk"] = disk
         entries: Json = {}
-        if (folder / "inventory").exists() or (folder / "has-inventory").exists():
+        # A tab after the disk's number says that it has an inventory.
+        has_tab = (folder / "disk").read_text().endswith("\t")
+        if has_tab or (folder / "inventory").exists() or (folder / "has-inventory").exists():
             with reading(folder / "inventory") as saved:
                 self._mark, entries, owner = saved["mark"], saved["entries"], saved.get("node")
             # Under another name the copies would seem to have moved away, and be deleted.
@@ -292,6 +301,12 @@ class Host:
                     f"{folder} is of node {owner}; start it under that name, "
                     f"or give {self._settings.name} its own directory"
                 )
+        else:
+            save(folder / "inventory", {"mark": None, "entries": {}})
+        if not has_tab:
+            save(folder / "disk", disk, end="\t")
+        with contextlib.suppress(FileNotFoundError, ValueError):
+            self._stamp = json.loads((folder / "stamp").read_text())
         is_local = self._settings.keeps_local_copies
         for shard in found.keys() | entries.keys():
             copy = self._copies[shard] = Copy(entries.get(shard), found.get(shard), is_local)
@@ -312,6 +327,37 @@ class Host:
                 copy.saved = entries[shard]
             self._unforgotten -= forgotten
 
+    async def _keep_marking(self) -> None:
+        """No failover waits for a new mark, or fails with it."""
+        while await self._has_new_mark.wait():
+            self._has_new_mark.clear()
+            try:
+                await self._save()
+            except OSError:
+                self._has_new_mark.set()
+            await asyncio.sleep(0.1)
+
+    async def _keep_stamping(self) -> None:
+        """By the stamp, the control plane sees if this disk is ever rolled back."""
+        count, due, stamped = 0, 0.0, None
+        while True:
+            await asyncio.sleep(0.1)
+            registration = self._request.get("registration")
+            is_due = now() >= due or stamped != registration
+            if self._level < 4 or now() > self._lease_end or not is_due:
+                continue
+            count, due, stamped = count + 1, now() + self._settings.ttl, registration
+            stamp = {"registration": registration, "count": str(count)}
+            with contextlib.suppress(OSError):
+                await in_thread(functools.partial(save, self._settings.directory / "stamp", stamp))
+                self._stamp = stamp
+
+    def _renew_disk(self, refused: str) -> None:
+        """The copies of a disk that was rolled back vote only once they have caught up."""
+        if self._request["disk"] == refused:
+            self._request["disk"] = str(random.randrange(1, 2**64))
+            save(self._settings.directory / "disk", self._request["disk"], end="\t")
+
     def _orphans(self) -> set[str]:
         return {s for s, copy in self._copies.items() if not copy.belongs_to(self._wanted.get(s))}
 
@@ -330,7 +376,7 @@ class Host:
             if not self._needs_list.is_set():
                 shards = self._copies if self._awaits_confirmation else self._orphans()
                 kept = [s for s in shards if not self._copies[s].is_condemned]
-                self._stored = [self._copies[s].listed(s, found.get(s)) for s in kept]
+                self._stored = [self._copies[s].listed(s, found.get(s), self._level) for s in kept]
                 self._news.set()
 
     # The control plane
@@ -340,7 +386,8 @@ class Host:
             async with self._tasks:
                 for work in (self._keep_reporting, self._keep_waiting, self._keep_listing):
                     self._tasks.create_task(work())
-                self._tasks.create_task(self._keep_measuring())
+                for work in (self._keep_measuring, self._keep_marking, self._keep_stamping):
+                    self._tasks.create_task(work())
                 await self._hand_over_when_asked()
                 for task in asyncio.all_tasks():
                     if task is not asyncio.current_task():
@@ -406,27 +453,46 @@ class Host:
         members = self._settings.api
         url = f"http://{members[0]}/v1/nodes/{self._settings.name}/host"
         body, headers = json.dumps(request).encode(), {"Content-Type": "application/json"}
+        if self._cluster:
+            headers["Aion-Cluster"] = self._cluster
         try:
             asked = urllib.request.Request(url, body, headers)
             with urllib.request.urlopen(asked, timeout=self._settings.ttl * 0.6) as answer:
+                self._cluster = self._cluster or answer.headers["Aion-Cluster"]
+                self._failures = 0
                 return dict(json.load(answer))
         except urllib.error.HTTPError as refusal:
-            if refusal.code < 500 and (problem := json.load(refusal))["sqlState"] != "40001":
+            problem: Json = json.load(refusal) if refusal.code < 500 else {"sqlState": "40001"}
+            if problem["sqlState"] == "ZA025":
+                return {"standing": "rolledBack"}
+            if problem["sqlState"] == "08004":
+                self._consider(refusal.headers.get("Aion-Cluster", ""))
+            elif problem["sqlState"] != "40001":
                 raise HostEnded(f"{self._settings.name}: {problem['detail']}") from None
         except (OSError, http.client.HTTPException):
             pass
         self._settings.api = members[1:] + members[:1]
+        self._failures += 1
         return None
+
+    def _consider(self, other: str) -> None:
+        """Moves to a restored group once no old member answers. Its name begins with its origin."""
+        origins = ("0" * 16, (self._cluster or "")[:16], (self._cluster or "")[16:])
+        if other[:16] in origins and self._failures >= 2 * len(self._settings.api):
+            self._cluster = other
 
     async def _call(self, fields: Json) -> bool:
         """Returns whether the control plane has taken the request."""
         self._sequence += 1
         summary: Json = {"mark": self._mark, "highest": str(self._highest)}
         summary["unassigned"] = len(self._orphans() | self._unforgotten)
-        self._request["inventory"] = summary
+        self._request["inventory"] = summary | ({"stamp": self._stamp} if self._stamp else {})
         self._request |= {"sequence": str(self._sequence), "isLeaving": self._is_leaving}
         request, sent = self._request | fields, now()
         answer = await in_thread(lambda: self._post(request))
+        if answer and answer["standing"] == "rolledBack":
+            self._renew_disk(request["disk"])
+            answer = None
         if answer and answer["standing"] not in ("live", "heldDown"):
             raise HostEnded(f"{self._settings.name} has ended: {answer['standing']}")
         if answer and sent < self._restored:
@@ -449,10 +515,13 @@ class Host:
             self._awaits_confirmation, self._restored = answer["awaitsConfirmation"], now()
             is_new = True
         self._request |= {"registration": answer["registration"], "round": answer["round"]}
-        self._probed = answer["probed"]
+        self._probed, self._level = answer["probed"], answer.get("featureLevel", 0)
         if answer.get("wantsSizes") and not self._is_sending_all_sizes:
             self._is_sending_all_sizes = True
             self._unsent_sizes |= set(self._sizes)
+        if answer.get("mark", self._mark) != self._mark:
+            self._mark = answer["mark"]
+            self._has_new_mark.set()
         if gain > 0:
             self._take(answer)
         for one in answer["deletions"]:
@@ -460,6 +529,9 @@ class Host:
             if copy and not copy.belongs_to(self._wanted.get(shard)):
                 copy.is_condemned |= copy.entry["version"] == one["version"]
                 self._wake(shard)
+        for shard in set(answer.get("stops") or []) & self._copies.keys():
+            self._copies[shard].goes_on = False
+            self._wake(shard)
         if is_new or answer["isComplete"]:
             self._list_again()
             # A late call may have brought back a problem that is over.
@@ -471,9 +543,6 @@ class Host:
 
     def _take(self, answer: Json) -> None:
         self._request |= {"version": answer["version"], "bringsReplicas": False}
-        if answer.get("mark", self._mark) != self._mark:
-            self._mark = answer["mark"]
-            self._tasks.create_task(self._save())
         before = self._orphans()
         new = {own["shard"]: own for own in answer["assignments"]}
         removed = set(answer["removed"])
@@ -484,6 +553,8 @@ class Host:
             # The end of an assignment is evidence. That a catalog does not list a copy is none.
             if self._mark is None or shard in removed and shard not in before:
                 self._copies[shard].is_condemned = True
+            if shard not in before:
+                self._copies[shard].goes_on = answer.get("stops") is not None
         for shard in orphans | new.keys():
             self._note_size(shard, None)
             self._follow(shard)
@@ -571,7 +642,7 @@ class Host:
             self._report(own, {"problem": f"its copy is {copy.loss}", "loss": copy.loss})
         else:
             self._report(own, {"problem": "an orphan is in the way"})
-        if old := copy.active:
+        if (old := copy.active) and (own or copy.loss or not copy.goes_on):
             parked = old | {"duty": "follow", "replica": old["replica"] | {"placing": "0"}}
             parked |= {"leader": None, "voters": [], "nextVoters": [], "learners": []}
             await self._timed(shard, self._on_engine(self._engine.assign(parked)))

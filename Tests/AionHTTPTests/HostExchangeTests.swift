@@ -104,7 +104,9 @@ struct HostExchangeTests {
     }
     _ = try await state { $0.featureLevel == .newest }
     var nodes = Recorder(try WebClient(server))
-    for node in ["n1", "n2", "n3"] { try await nodes.call(node, isShown: node == "n1") }
+    try await nodes.call("n3", isShown: false)
+    _ = try await state { $0.lastTimeline != nil }
+    for node in ["n1", "n2"] { try await nodes.call(node, isShown: node == "n1") }
     let voters: [(NodeID, ReplicaRole)] = [("n1", .leader), ("n2", .follower), ("n3", .follower)]
     let create = Command.createTable(
       CreateTableRequest(name: "orders", database: .default),

@@ -108,6 +108,7 @@ struct PythonNodeTests {
     arguments: [
       ("name = 'b'", "is of node a; start it under that name"),
       ("(folder / 'inventory').unlink()", "inventory is missing; delete"),
+      ("for file in folder.glob('*inventory'): file.unlink()", "inventory is missing; delete"),
       ("(folder / 'inventory').write_text('{}')", "inventory is damaged; delete"),
       ("(folder / 'disk').write_text('?')", "disk is damaged; delete"),
       ("post = lambda _: globals().update(post=lambda _: None) or run()", "another host uses"),
@@ -164,6 +165,63 @@ struct PythonNodeTests {
             for report in request.get("reports", []):
                 if steps and report.get("problem") == steps[0][0]: answer.update(steps.pop(0)[1])
         """)
+  }
+
+  @Test("The host syncs a stamp, and takes a new disk number when that is refused")
+  func stamps() async throws {
+    try await runHost(
+      with: """
+        copies, assign, refused = {}, lambda: None, set()
+        answer.update(featureLevel=4, leaseMilliseconds=600_000)
+        def post(request):
+            if "stamp" not in request["inventory"]: return None
+            assert json.loads((folder / "stamp").read_text()) == request["inventory"]["stamp"]
+            refused.add(request["disk"])
+            if len(refused) == 1: return dict(standing="rolledBack")
+            assert json.loads((folder / "disk").read_text()) in refused
+            answer["standing"] = "removed"
+        """)
+  }
+
+  @Test("After a restore, a replica without an assignment goes on until it is told to stop")
+  func goingOn() async throws {
+    try await runHost(
+      with: """
+        copies, answer["featureLevel"] = dict(s=Status((5, 1))), 4
+        def assign():
+            if answer["version"] == "5":
+                answer.update(version="6", isComplete=True, assignments=[], stops=[])
+            else:
+                answer["standing"] = "removed" if answer["stops"] else "parked too early"
+        def post(request):
+            if [one.get("duty") for one in request.get("stored") or []] == ["follow"]:
+                answer["stops"] = ["s"]
+        """)
+  }
+
+  @Test(
+    "A running host moves only to a group that was restored from its own",
+    arguments: [("b", "has moved"), ("c", "has stayed")])
+  func ownCluster(origin: String, ending: String) async throws {
+    try await runHost(
+      with: """
+        import http.server
+        class Member(http.server.BaseHTTPRequestHandler):
+            cluster = "a" * 16 + "b" * 16
+            def do_POST(self):
+                self.rfile.read(int(self.headers["Content-Length"]))
+                is_meant = self.headers["Aion-Cluster"] in (None, self.cluster)
+                self.send_response(200 if is_meant else 409)
+                self.send_header("Aion-Cluster", self.cluster)
+                self.end_headers()
+                self.wfile.write(b'{"sqlState": "08004"}')
+        server = http.server.HTTPServer(("127.0.0.1", 0), Member)
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        host = Host(Settings(name, folder, [f"127.0.0.1:{server.server_port}"], ttl=600), Fake())
+        assert host._post({})
+        Member.cluster = "\(origin)" * 16 + "d" * 16
+        sys.exit("has moved" if any(host._post({}) for _ in range(9)) else "has stayed")
+        """, ending: ending)
   }
 
   @Test("Heartbeats go on while the engine blocks its thread")

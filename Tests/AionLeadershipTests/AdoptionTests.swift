@@ -6,11 +6,15 @@ import SupervisorSupport
 import Testing
 
 extension HostedCluster {
-  @discardableResult
-  fileprivate func restore(_ backup: ClusterSnapshot, force: Bool = false) throws -> String {
+  func beginRestore(_ backup: ClusterSnapshot) throws {
     let time = WallTime.epoch.later(by: .seconds(1_800_000_000 + entries.count))
     changeLeader(restoring: try backup.refounded(at: time, savedAt: nil))
     try pass(.seconds(5))
+  }
+
+  @discardableResult
+  func restore(_ backup: ClusterSnapshot, force: Bool = false) throws -> String {
+    try beginRestore(backup)
     let answer = try ask(.confirmRestore(force: force, by: nil))
     try pass(.seconds(6))
     return if case .restore(let report) = answer { report.lines.joined() } else { "" }
@@ -99,12 +103,27 @@ struct AdoptionTests {
     #expect(cluster.leader == "a" && cluster.voters == ["a", "b", "c"])
     cluster.hosts["a"] = nil
     try cluster.pass(.seconds(15))
-    #expect(cluster.why.joined().contains("for the copy that was at 6:21"))
+    #expect(cluster.why.joined().contains("for the copy that was at 7:21"))
     cluster.copies["a"] = nil
     try cluster.start("a")
     try cluster.restore(backup)
     #expect(
-      cluster.why.joined().contains("for the copy that was at 6:21"), "after a second restore")
+      cluster.why.joined().contains("for the copy that was at 7:21"), "after a second restore")
+  }
+
+  @Test("A second restore prefers the copy that an unfinished force has left out")
+  func overtaken() throws {
+    let cluster = try HostedCluster()
+    let backup = cluster.state
+    cluster.lagging = ["b", "c"]
+    cluster.write(20, to: key, on: "a")
+    cluster.hosts["a"] = nil
+    try cluster.beginRestore(backup)
+    _ = try cluster.ask(.confirmRestore(force: true, by: nil))
+    try cluster.pass(.seconds(1))
+    try cluster.start("a")
+    try cluster.restore(backup)
+    #expect(cluster.served() ?? 0 > 20)
   }
 
   @Test(

@@ -15,7 +15,7 @@ struct ElectorTests {
     cluster.hosts["a"] = nil
     try cluster.pass(.milliseconds(4_500))
     let batches = [256, 256, 256, 232]
-    #expect(cluster.entries.map(\.count) == [1] + batches + batches)
+    #expect(cluster.entries.map(\.count) == [1] + batches + batches + [1], "the last has a's stamp")
     #expect(["b", "c"].map { cluster.state.replicaCounts(on: $0).leaders } == [500, 500])
     let logged = cluster.plane.events.compactMap { event -> Int? in
       if case .shards(_, let all) = event { all.count } else { nil }

@@ -79,7 +79,7 @@ struct SupervisorTests {
   func causes() throws {
     let many = try HostedCluster(shards: 600) { $0.elections.workLimit = 600 }
     var origin: ChangeOrigin?
-    many.onEntry = { origin = $0.origin }
+    many.onEntry = { origin = $0.origin ?? origin }
     many.hosts["a"] = nil
     try many.pass(.seconds(5))
     #expect(origin?.cause(of: key)?.hasPrefix("positions: a unknown, b at ") == true)

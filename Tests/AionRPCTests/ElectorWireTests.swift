@@ -11,6 +11,9 @@ struct ElectorWireTests {
     findings: [
       .missingNode("a"), .unknownShard(key), .split(key, at: [8]), .notHeld(key),
       .changed(key, now: .init(["a", "d"], at: 9), inBackup: .init(["b"], at: 4)),
+      .dropped(key.table), .disowned(key.table), .renamed(key.table, name: "t"),
+      .renamedDatabase(2, name: "d"), .forcing(key, holders: ["a"], leftOut: ["b"]),
+      .consequence(.goesOn, shards: 12),
     ], omitted: 2)
 
   @Test(

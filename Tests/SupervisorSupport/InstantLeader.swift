@@ -15,6 +15,9 @@ package final class InstantLeader {
   package var events: [Supervisor.Event] = []
   /// While it is not nil, jobs wait here.
   package var heldJobs: [Supervisor.Job]?
+  /// By how much the wall clock is ahead. It begins at the epoch.
+  package var clockError = Duration.zero
+  private let start: Supervisor.Instant
   private var wantsPasses = false
   private var wake: Supervisor.Instant
   private var clients: [Supervisor.RequestID: (Reply) -> Void] = [:]
@@ -22,13 +25,17 @@ package final class InstantLeader {
 
   /// - Parameter start: Nothing depends on when it is.
   package init(
-    _ rules: MaintenanceRules, on log: InMemoryLog, seed: UInt64 = 0,
+    _ rules: MaintenanceRules, on log: InMemoryLog, seed: UInt64 = 0, cluster: ClusterID? = nil,
     from start: Supervisor.Instant = .now
   ) {
     self.log = log
     now = start
     wake = start
-    supervisor = Supervisor(.init(rules), seed: seed, from: start, wallTime: .epoch)
+    self.start = start
+    var settings = Supervisor.Settings(rules)
+    settings.cluster = cluster
+    settings.termStart = cluster.map { _ in log.snapshot().applied.next }
+    supervisor = Supervisor(settings, seed: seed, from: start)
   }
 
   /// The observations at this moment.
@@ -80,7 +87,8 @@ package final class InstantLeader {
   }
 
   package func step(_ input: Supervisor.Input) {
-    let output = supervisor.step(input, in: log.snapshot(), at: now)
+    let time = WallTime.epoch.later(by: now - start + clockError)
+    let output = supervisor.step(input, in: log.snapshot(), at: now, wallTime: time)
     wake = output.wake
     events += output.events
     if output.wantsPasses { wantsPasses = true }

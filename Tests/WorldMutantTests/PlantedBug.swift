@@ -68,7 +68,7 @@ extension PlantedBug {
     // Leadership
     PlantedBug(.sealsTooFew, .granting, seeds: 33),
     PlantedBug(.grantsToTheLeastAdvanced, .granting, seeds: 7),
-    PlantedBug(.comparesOffsetsOnly, .granting, seeds: 364),
+    PlantedBug(.comparesOffsetsOnly, .granting, seeds: 969),
     PlantedBug(.ignoresTheOldLease, .granting, seeds: 73),
     PlantedBug(.forgetsLeasesOfEarlierLeaders, .granting, seeds: 475),
     PlantedBug(.countsALostDisk, .granting, seeds: 12),
@@ -137,6 +137,19 @@ extension PlantedBug {
     PlantedBug(.rebuildsNothing, .ailing, seeds: 42),
     PlantedBug(.overlooksRestartLoops, .ailing, seeds: 42),
     PlantedBug(.feedsNothing, .granting, seeds: 300),
+    // The five rules of recovery
+    PlantedBug(.comparesSizesOnly, .restoring, seeds: 100),
+    PlantedBug(.admitsStrangers, .restoring, seeds: 60),
+    PlantedBug(.purgesInAClash, .restoring, seeds: 150),
+    PlantedBug(.trustsAnyClock, .losing, seeds: 150),
+    PlantedBug(.drainsNoKeptCopies, .losing, seeds: 60),
+    PlantedBug(.passesOverTheFurthest, .granting, seeds: 300),
+    PlantedBug(.trustsAnOldDisk, .losing, seeds: 60),
+    PlantedBug(.forgetsADrop, .restoring, seeds: 150),
+    PlantedBug(.stopsWhatWaits, .restoring, seeds: 150),
+    PlantedBug(.routesByTheBackup, .restoring, seeds: 150),
+    PlantedBug(.movesWithoutAPolicy, .restoring, seeds: 100),
+    PlantedBug(.callsLiveNodesSafe, .lasting, seeds: 100),
     // Space
     PlantedBug(.ignoresTheMarks, .filling, seeds: 40),
     PlantedBug(.forgetsCopiesUnderWay, .filling, seeds: 40),

@@ -1,4 +1,5 @@
 import AionCatalog
+import AionLeadership
 import AionModel
 import AionOutput
 import AionRPC
@@ -26,6 +27,14 @@ enum Question {
     return ["y", "yes"].contains(readLine()?.lowercased())
   }
 
+  /// Prints the lines. If there are any, then with `asks` a person must confirm them.
+  static func warn(of lines: [String], asks: Bool) throws {
+    for line in lines { StandardError.print("aionctl: warning: \(line.shown)") }
+    guard !lines.isEmpty, asks, isPossible, !ask("Go on?") else { return }
+    StandardError.print("aionctl: nothing was changed")
+    throw ExitCode(1)
+  }
+
   /// Returns if the drop is confirmed already, or if a person confirms it.
   static func confirmDrop(of subject: String, isConfirmed: Bool = false) throws {
     guard !isConfirmed, !(isPossible && ask("Drop \(subject)?")) else { return }
@@ -50,12 +59,32 @@ enum Question {
 extension RemoteControlPlane {
   /// Says what else the command would do. With `asks`, a person must then confirm it.
   func caution(_ command: Command, asks: Bool) async throws {
-    guard let query = CautionQuery(command), case let lines = try await ask(query), !lines.isEmpty
-    else { return }
-    for line in lines { StandardError.print("aionctl: warning: \(line.shown)") }
-    guard asks, Question.isPossible, !Question.ask("Go on?") else { return }
-    StandardError.print("aionctl: nothing was changed")
-    throw ExitCode(1)
+    guard let query = CautionQuery(command) else { return }
+    try Question.warn(of: await ask(query), asks: asks)
+  }
+
+  /// Nil if the leader is of a release that cannot tell.
+  func risks(of commands: [Command]) async throws(ClusterError) -> Risks? {
+    var all = Risks()
+    for batch in commands.inBatches {
+      do {
+        guard let own = try await ask(elector: .risks(of: batch.commands)).asRisks else {
+          return nil
+        }
+        all.warnings += own.warnings
+        all.endangered += own.endangered
+      } catch .other {
+        return nil
+      }
+    }
+    return all
+  }
+
+  /// Proposes a command, after it has said whether that takes a quorum away or may lose writes.
+  func propose(dangerous command: Command, isConfirmed: Bool) async throws {
+    try await caution(command, asks: false)
+    try Question.warn(of: await risks(of: [command])?.warnings ?? [], asks: !isConfirmed)
+    _ = try await propose(command)
   }
 }
 

@@ -151,7 +151,21 @@ extension CommandRow {
       .expire(.database(2), dropped: 4), "purge database 2, which was dropped at 4",
       #""database":2,"nodes":[]"#
     )
-    .step(.skipTableIDs(through: 9), "skip the ids of tables through 9"),
+    .step(.skipTableIDs(through: 9), "skip the ids of tables through 9")
+    .step(.beginTimeline(Timeline(from: 4, id: 5, family: 6)), "begin the timeline from 4")
+    .step(
+      .noteStamps(DiskEvidence(of: "a", stamps: [7: DiskStamp(registration: 3, count: 2)])),
+      "note the stamps on the disks of node a"
+    )
+    .step(.noteFork("a"), "withhold all hosted shards: a knows another history", #""nodes":["a"]"#)
+    .step(
+      .disown(TableIdentity(key.table, created: 4)),
+      "leave the copies from 4 as orphans, and forget table 1/16384",
+      #""database":1,"nodes":[]"#
+    )
+    .step(
+      .route(key, to: "a", 4), "route \(key) to a, which leads at 4", #""database":1,"nodes":["a"]"#
+    ),
   ]
 
   private func step(

@@ -33,7 +33,7 @@ struct RecordKindTests {
 
   @Test(
     "A client that lacks the level of a kind gets the state without it, and finds its digest",
-    arguments: [0, 1, 2] as [FeatureLevel])
+    arguments: [0, 1, 2, 3] as [FeatureLevel])
   func laterKind(level: FeatureLevel) throws {
     let old = state.readable(at: level)
     var decoder = SnapshotDecoder()

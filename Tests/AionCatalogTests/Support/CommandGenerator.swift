@@ -15,7 +15,7 @@ struct CommandGenerator {
     var generator = CommandGenerator(seed: seed)
     let kinds = ClusterSnapshot.recordKinds
     while generator.batches < 5_000,
-      kinds.dropLast(5).contains(where: { $0.count(in: generator.state.snapshot) == 0 })
+      kinds.dropLast(7).contains(where: { $0.count(in: generator.state.snapshot) == 0 })
         || generator.batches < 600
     {
       _ = generator.batch()
@@ -34,6 +34,8 @@ struct CommandGenerator {
         .dropKeeping(.table(TableKey(database: table.database, relation: 98)), until: .epoch),
         .createTable(request, placements: [[.leader("h")]]),
         .changeShard(ShardKey(table: table, shard: 0), to: .survivor),
+        Command(.beginTimeline(Timeline(from: 1, id: 2, family: 3))),
+        Command(.noteStamps(DiskEvidence(of: "h", stamps: [1: .init(registration: 1, count: 2)]))),
       ]
     state.apply(CommandBatch(commands), at: state.snapshot.applied.next)
     return state.snapshot

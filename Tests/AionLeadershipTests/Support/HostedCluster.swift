@@ -43,6 +43,7 @@ final class HostedCluster {
   private var agents: [NodeID: AgentID] = [:]
   private var open: [NodeID: Set<UInt64>] = [:]
   private var refusal: ClusterError?
+  private var id = ClusterID(1)
   private var term: UInt64 = 0
 
   static let key = ShardKey(database: 1, relation: 16_384, shard: 0)
@@ -106,11 +107,13 @@ final class HostedCluster {
     calls[node] = nil
   }
 
-  /// Gives the control plane a new leader; with a state, that of a restored group.
+  /// Gives the control plane a new leader; with a state, that of a group that is restored or rolled
+  /// back.
   func changeLeader(restoring restored: ClusterSnapshot? = nil) {
     term += 1
     let log = restored.map { InMemoryLog($0) } ?? plane.log
-    plane = InstantLeader(rules, on: log, seed: term, from: now)
+    if restored?.applied.isOfRestoredLog == true { id = id.restored(random: term) }
+    plane = InstantLeader(rules, on: log, seed: term, cluster: id, from: now)
     plane.onEntry = { [unowned self] batch in
       entries.append(batch.commands)
       onEntry(batch)

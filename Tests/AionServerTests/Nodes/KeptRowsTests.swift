@@ -46,6 +46,7 @@ struct KeptRowsTests {
         try await shop.aionctl("shards confirm").contains("the copies of n3;")
       }
       #expect(try await shop.aionctl("shards confirm --apply").contains("is confirmed"))
+      #expect(try await shop.aionctl("shards confirm").contains("1 shard will"))
       #expect(try await shop.aionctl("shards recover store", ending: 1).contains("may be lost"))
       try await shop.aionctl("shards recover store.rows --force")
       try await keepLooking(for: "the restored cache") {
@@ -59,6 +60,50 @@ struct KeptRowsTests {
       try await shop.aionctl("shards orphans --purge", ending: 1)
       #expect(try await shop.aionctl("nodes").contains("inventory"))
       try await shop.aionctl("shards rebuild store.rows/0 n1", ending: 1)
+    }
+  }
+
+  @Test("A host whose directory was rolled back joins as a new disk, and stays that disk")
+  func rollback() async throws {
+    try await ClusterRig.run(founders: 1) { rig in
+      let plane = rig.client()
+      _ = try await plane.propose(.raiseFeatureLevel(to: .newest))
+      var settings = ShardHost.Configuration(node: "a", address: "a:1", directory: rig.folder)
+      settings.timeToLive = .seconds(2)
+      /// Runs a host until the catalog has a later stamp.
+      func run() async throws -> DiskID? {
+        let before = try await plane.snapshot().diskEvidence(of: "a")
+        let host = try await ShardHost.start(settings, engine: SharedLog(), on: plane)
+        let start = try await plane.node("a")?.registration?.epoch ?? .zero
+        try await keepLooking(for: "a second sync") {
+          let stamp = try InventoryFile(in: rig.folder, of: "a").inventory.stamp
+          return stamp.map { $0 > DiskStamp(registration: start, count: 0) } == true
+        }
+        await host.stop(within: .seconds(120))
+        try await keepLooking(for: "the entry") {
+          try await plane.snapshot().diskEvidence(of: "a") != before
+        }
+        return try await plane.snapshot().host(of: "a")?.disk
+      }
+      let file = URL(fileURLWithPath: "\(rig.folder)/aion-inventory")
+      let first = try await run()
+      let image = try Data(contentsOf: file)
+      #expect(try await run() == first)
+      try image.write(to: file)
+      let second = try await run()
+      #expect(second != first)
+      #expect(try await run() == second)
+    }
+  }
+
+  @Test("A mark that takes a quorum warns, and recover forces no safe shard", .processGroup)
+  func risks() async throws {
+    try await Shop.run { shop in
+      #expect(try await shop.aionctl("shards recover store.rows/0 --force").contains("safe"))
+      #expect(try await !shop.aionctl("changes --from 0").contains("survivor"))
+      try await shop.aionctl("nodes mark n1 down")
+      #expect(try await shop.aionctl("nodes mark n2 down").contains("takes the quorum"))
+      #expect(try await shop.aionctl("shards recover store", ending: 1).contains("leaves out"))
     }
   }
 

@@ -20,7 +20,8 @@ private struct Runbook {
   private let rig: ClusterRig
 
   init(_ heading: String, on rig: ClusterRig) throws {
-    let sections = try Checkout.text(of: Self.page).components(separatedBy: "\n## ")
+    let pages = try [Self.page, "Docs/Operating/Backup.md"].map { try Checkout.text(of: $0) }
+    let sections = pages.joined().components(separatedBy: "\n## ")
     let section = try #require(sections.first { $0.hasPrefix("\(heading)\n") })
     let steps = section.split(separator: "\n").filter { $0.first?.isNumber == true }
     commands = steps.flatMap { $0.matches(of: /`aionctl ([^`]+)`/).map { String($0.1) } }[...]
@@ -159,7 +160,7 @@ struct RunbookTests {
 
   @Test("A restore under running nodes keeps a newer table", .processGroup)
   func restore() async throws {
-    try await follow("Restore under a running database") { book, store, rig in
+    try await follow("Found a new group") { book, store, rig in
       let backup = "\(rig.folder)/backup"
       #expect(
         try await Ended("aionctl", ["snapshot", "save", backup] + rig.clientOptions).status == 0)

@@ -14,11 +14,12 @@ struct LeadershipWorldTests {
     [
       "undrop", "rebuildCopy", "put back", "force", "forced adoption", "hasty force",
       "restoreDatabase", "loss while others lag", "loss during a split", "listed: stalledLeader",
-      "listed: voterBehind", "listed: unstableNode",
+      "listed: voterBehind", "listed: unstableNode", "clone", "seen rollback", "stranger",
+      "excused writes: force",
     ]
     + [
       "suspect", "renew", "regroup", "settle", "recover", "adoptTable", "adoptShard", "listOrphans",
-      "forgetPurges", "feed",
+      "forgetPurges", "feed", "noteFork", "noteStamps", "disown", "route",
     ].map { "step \($0)" }
 
   @Test("With granted leadership no write is lost, and the runs take every step")
@@ -50,9 +51,16 @@ struct LeadershipWorldTests {
     #expect(report.counts["ailment: restartLoop"] != nil)
   }
 
+  @Test("A leader in a restart loop is the furthest voter, and does not keep its shard", .sweep)
+  func furthestInRestartLoop() {
+    let report = LeadershipWorld(LeadershipScenario(seed: 2_442)).run()
+    #expect(report.violation == nil, "tools/aionsim shards --seed 2442")
+    #expect(report.counts["ailment: restartLoop"] != nil)
+  }
+
   @Test(
     "A split that repeats one from after the backup reaches the learners of the shard",
-    arguments: [1_073, 1_577] as [UInt64])
+    arguments: [2_249, 2_285] as [UInt64])
   func splitAfterRestore(seed: UInt64) {
     let report = LeadershipWorld(LeadershipScenario(seed: seed)).run()
     #expect(report.violation == nil, "tools/aionsim shards --seed \(seed)")

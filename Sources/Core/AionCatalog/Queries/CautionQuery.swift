@@ -11,7 +11,8 @@ package struct CautionQuery: StateQuery {
   /// Nil for a command that never has any.
   package init?(_ command: Command) {
     self.command = command
-    guard mayLeaveOneCopy || removedNode != nil || splitShard != nil || reusedTable != nil else {
+    guard mayLeaveOneCopy || command.removedNode != nil || splitShard != nil || reusedTable != nil
+    else {
       return nil
     }
   }
@@ -45,7 +46,7 @@ package struct CautionQuery: StateQuery {
     guard case .success = future.apply(CommandBatch(command), at: state.applied.next) else {
       return []
     }
-    var lines = removedNode.map { cautions(removing: $0, from: state) } ?? []
+    var lines = command.removedNode.map { cautions(removing: $0, from: state) } ?? []
     if mayLeaveOneCopy, case let count = shardsCut(from: state, to: future.snapshot), count > 0 {
       lines.append(
         "this cuts \(count) \(count == 1 ? "shard" : "shards") to one copy; "
@@ -77,11 +78,6 @@ package struct CautionQuery: StateQuery {
     return placed?.placements.count == 1
   }
 
-  private var removedNode: NodeID? {
-    if case .removeNode(let node) = command { return node }
-    return if case .barNode(let node) = command { node } else { nil }
-  }
-
   private var splitShard: ShardKey? {
     if case .changeShard(let key, .split, _) = command { return key }
     return if case .splitShard(let key, _) = command { key } else { nil }
@@ -108,7 +104,7 @@ package struct CautionQuery: StateQuery {
         "node \(id) still runs; if its service starts again, it comes back and gets replicas. "
           + "Disable the service, or use aionctl nodes remove --keep-out")
     }
-    if case let count = state.keptShards().count(where: { $0.replica(on: id) != nil }), count > 0 {
+    if case let count = state.keptShards(on: id).count, count > 0 {
       lines.append("this gives up \(count) copies of dropped tables that \(id) keeps")
     }
     return lines

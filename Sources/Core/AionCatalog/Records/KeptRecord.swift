@@ -152,6 +152,27 @@ extension ClusterSnapshot {
     return hosted(shard, table.leadership, record)
   }
 
+  /// Those with a copy on the node. They stay there, so a drain and a removal count them.
+  package func keptShards(on node: NodeID) -> [HostedShard] {
+    keptRecords.elements.compactMap { _, stored in
+      stored.record.shard.flatMap { $0.placement(on: node) == nil ? nil : keptShard($0.key) }
+    }
+  }
+
+  /// A node is drained when it has none.
+  package func copyCount(on node: NodeID) -> Int {
+    placementCount(on: node) + keptShards(on: node).count
+  }
+
+  /// For people, such as "table shop.public.orders and 2 more".
+  package func keptNames(of shards: [ShardKey]) -> String {
+    let tables = Set(shards.map(\.table))
+    guard let key = tables.min(), let table = kept(.table(key))?.table else { return "tables" }
+    let database = database(key.database) ?? kept(.database(key.database))?.database
+    return "table \(database?.name ?? "").\(table.qualifiedName)".shown
+      + (tables.count > 1 ? " and \(tables.count - 1) more" : "")
+  }
+
   /// Ascending.
   package func keptShards() -> [HostedShard] {
     keptRecords.elements.compactMap { $0.value.record.shard.flatMap { keptShard($0.key) } }

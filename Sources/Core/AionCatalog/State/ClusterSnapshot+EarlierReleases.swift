@@ -53,6 +53,14 @@ extension ClusterState {
   }
 }
 
+extension Command {
+  /// Each new leader logs one, which must not make all earlier clients fetch the whole state.
+  fileprivate var onlyGuardsAgainstRollbacks: Bool {
+    guard case .reconcile(let step) = self else { return false }
+    return step.level == .seesRollbacks && step.subjects.movesNoVersion
+  }
+}
+
 extension CommandOutcome {
   fileprivate var isOfTables: Bool {
     switch self {
@@ -76,6 +84,11 @@ extension Change {
   package func delivery(knowing level: FeatureLevel, in state: ClusterSnapshot) -> Delivery {
     guard level < TableDescriptor.kind.level, state.featureLevel >= TableDescriptor.kind.level
     else {
+      if level < .seesRollbacks, batch.commands.first?.onlyGuardsAgainstRollbacks == true,
+        batch.commands.allSatisfy(\.onlyGuardsAgainstRollbacks)
+      {
+        return .nothing
+      }
       let mayDiffer = level < .keepsCopies && index <= state.lastLaterRule
       return batch.levels.known > level || mayDiffer ? .state : .change
     }

@@ -43,6 +43,8 @@ public struct ClusterSnapshot: Sendable {
   package var keyedWrites = RecordTree<MetadataKey, KeyedWrite>()
   package var keptRecords = RecordTree<KeptRecord.Key, KeptRecord>()
   package var purgeRecords = RecordTree<TableIdentity, PurgeRecord>()
+  package var timelines = RecordTree<LogIndex, Timeline>()
+  package var diskRecords = RecordTree<NodeID, DiskEvidence>()
 
   /// The kind of each tree above, in the order of the field numbers.
   package static let recordKinds: [any StateRecord.Type] = [
@@ -50,7 +52,7 @@ public struct ClusterSnapshot: Sendable {
     TxnRecord.self, SessionRecord.self, SessionReply.self, TableDescriptor.self,
     PlacementPolicy.self, PolicyAttachment.self, NodeAttributes.self, MetadataRecord.self,
     TxnStart.self, ClusterRecord.self, HostRecord.self, ShardLeadership.self, KeyedWrite.self,
-    KeptRecord.self, PurgeRecord.self,
+    KeptRecord.self, PurgeRecord.self, Timeline.self, DiskEvidence.self,
   ]
 
   // Derived from the records above, and never encoded.

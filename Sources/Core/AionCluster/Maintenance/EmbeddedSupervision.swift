@@ -16,10 +16,8 @@ struct EmbeddedSupervision: SupervisedPlane {
     settings.rules.getsHeartbeats = false
     settings.rules.passInterval = sharding.isMaintained ? interval : nil
     settings.lookInterval = .milliseconds(100)
-    // Without a wall time, the supervisor purges nothing.
-    let time = plane.purgesKeptDrops ? plane.now : nil
     let runtime = SupervisorRuntime(
-      Supervisor(settings, seed: .random(in: 0...UInt64.max), from: .now, wallTime: time), of: self)
+      Supervisor(settings, seed: .random(in: 0...UInt64.max), from: .now), of: self)
     defer { runtime.end() }
     await runtime.runPasses {
       let learners = await caughtUp()
@@ -33,6 +31,7 @@ struct EmbeddedSupervision: SupervisedPlane {
   }
 
   var isOver: Bool { plane.queue.isClosed || plane.eventBoard.failure != nil }
+  var wallTime: WallTime? { plane.purgesKeptDrops ? plane.now : nil }
   var jobExecutor: (any TaskExecutor)? { nil }
 
   func snapshot() -> ClusterSnapshot { plane.snapshot() }

@@ -6,6 +6,8 @@ package import AionPlacement
 package protocol SupervisedPlane: Sendable {
   /// Whether the leadership has ended.
   var isOver: Bool { get }
+  /// Nil if kept tables never expire.
+  var wallTime: WallTime? { get }
   /// Where jobs on many shards run; nil for Swift's own threads.
   var jobExecutor: (any TaskExecutor)? { get }
 

@@ -93,7 +93,9 @@ package final class SupervisorRuntime<Plane: SupervisedPlane>: Sendable {
     let output = state.withLock { state -> Supervisor.Output? in
       // Taken under the lock, the catalog and the time never go back.
       let catalog = plane.snapshot()
-      guard let output = state.supervisor?.step(input, in: catalog, at: .now) else { return nil }
+      guard
+        let output = state.supervisor?.step(input, in: catalog, at: .now, wallTime: plane.wallTime)
+      else { return nil }
       if let inspect, let supervisor = state.supervisor { inspect(supervisor, catalog) }
       if case .tick = input {
         setAlarm(to: output.wake, in: &state)

@@ -80,7 +80,7 @@ package struct Restoration: Sendable {
     wait(state.endOfFirstSecond)
     var identity = identity
     let random = UInt64(truncatingIfNeeded: identity.cluster.rawValue)
-    if let origin = backup.cluster { identity.cluster = origin.restored(random: random) }
+    identity.cluster = (backup.cluster ?? 0).restored(random: random)
     try ClusterError.naming(path) { () throws(NodeFault) in
       try write(state, as: identity, into: root, now: now)
     }

@@ -26,6 +26,19 @@ extension AdoptionPlanner {
       }.map(\.node)
     }
 
+    /// The copy that the replaced group has made the leader, if it still leads.
+    var leader: Held? {
+      let epoch = held.map(\.copy.position.epoch).max()
+      return held.first { $0.copy.duty == .lead && $0.copy.position.epoch == epoch }
+    }
+
+    /// Whether that leader keeps a majority while the shard waits.
+    var goesOn: Bool {
+      leader != nil
+        && held.count { $0.copy.duty != nil && voters.contains($0.node) && isIntact($0.node) } * 2
+          > voters.count
+    }
+
     /// The node's copy or, if the node has not heard of the split yet, that of the wider shard.
     func copy(on node: NodeID) -> HeldCopy? {
       if let own = held.first(where: { $0.node == node }) { return own.copy }
@@ -78,10 +91,14 @@ extension AdoptionPlanner {
         var adoption = adoption(by: evidence, isForced: awaited != nil)
       else {
         findings.append(.waiting(key, for: awaited ?? []))
+        findings += costOfForce(by: evidence, without: awaited)
+        steps += wait(by: evidence)
         if let origin = evidence.origin { held[origin.shard] = awaited ?? [] }
         if scope == .forced { forced.append(.changeShard(key, to: .survivor)) }
         continue
       }
+      findings += costOfForce(by: evidence, without: awaited)
+      if shard.kind == .granted { fates[key] = .failsOver }
       adoption.lease = [lease, shard.record.guards.foreignLease].compactMap(\.self).max()
       steps.append(Command(.adoptShard(key, adoption)))
       if shard.kind == .granted,
@@ -92,6 +109,25 @@ extension AdoptionPlanner {
       }
     }
     return steps
+  }
+
+  /// - Returns: The step that routes a waiting shard to its old leader, if it needs one.
+  private mutating func wait(by evidence: Evidence) -> [Command] {
+    let shard = evidence.shard
+    guard shard.kind == .granted else { return [] }
+    let isRouted = evidence.leader?.node == shard.leader.node
+    let mayRoute = state.featureLevel >= .seesRollbacks
+    fates[shard.key] = evidence.goesOn && (isRouted || mayRoute) ? .goesOn : .stops
+    guard let (node, copy) = evidence.leader, !isRouted, mayRoute else { return [] }
+    return [Command(.route(shard.key, to: node, copy.position.epoch))]
+  }
+
+  private func costOfForce(
+    by evidence: Evidence, without awaited: [NodeID]?
+  ) -> [RestoreComparison.Finding] {
+    guard let awaited else { return [] }
+    let leftOut = awaited.filter { !listed.contains($0) }
+    return [.forcing(evidence.shard.key, holders: evidence.holders, leftOut: leftOut)]
   }
 
   private func replacedVoters(by facts: CopyFacts) -> [NodeID] {
@@ -139,8 +175,11 @@ extension AdoptionPlanner {
     var adoption = ShardAdoption(voters: evidence.voters, surveyed: elector.state.applied)
     let holders = evidence.holders
     adoption.origin = evidence.origin
+    // An earlier force has chosen these voters without the furthest copy, and is not finished.
+    let isOvertaken =
+      evidence.facts?.quorum.floor != nil && holders.first.map(evidence.voters.contains) == false
     adoption.areVotersProven =
-      !isForced && evidence.shard.kind == .granted && hasInventories(evidence)
+      !isForced && !isOvertaken && evidence.shard.kind == .granted && hasInventories(evidence)
     var counted = holders
     if adoption.areVotersProven {
       adoption.lost = evidence.voters.filter { !evidence.isIntact($0) }

@@ -19,6 +19,12 @@ struct AdoptionPlanner {
   var findings: [RestoreComparison.Finding] = []
   /// Stores the force for the shards that wait until a running node has listed its copies.
   var forced: [Command] = []
+  /// Those whose names newer facts have decided.
+  var namedTables: Set<TableKey> = []
+  var namedDatabases: Set<DatabaseID> = []
+  /// A database has no version of its own, so those of its tables tell how new the backup is.
+  let databaseVersions: [DatabaseID: LogIndex]
+  var fates: [ShardKey: RestoreComparison.Fate] = [:]
 
   var state: ClusterSnapshot { future.snapshot }
 
@@ -26,6 +32,8 @@ struct AdoptionPlanner {
     self.elector = elector
     self.scope = scope
     future = ClusterState(elector.state)
+    databaseVersions = Dictionary(
+      elector.state.tables().lazy.map { ($0.key.database, $0.version) }, uniquingKeysWith: max)
     if state.cluster.restored == .zero { add(Command(.withhold(isBehindHosts: false))) }
     for (node, _) in state.hostRecords.elements {
       guard let held = elector.listedCopies(on: node) else {
@@ -45,17 +53,19 @@ struct AdoptionPlanner {
   consuming func survey() -> RestoreSurvey {
     let tables = copies.sorted { $0.key < $1.key }
     if scope != .withheld {
-      for (key, held) in tables { bringBack(key, heldAs: held) }
-      for (key, held) in tables { adoptTable(key, heldAs: held) }
+      // A dropped table gives its name up, so those come first.
+      let claims = tables.map { key, held in
+        (key: key, held: held, newest: held.newest?.copy)
+      }.sorted { $0.newest?.version ?? .zero > $1.newest?.version ?? .zero }
+      for isKept in [true, false] {
+        for claim in claims where claim.newest?.facts?.label.isKept ?? false == isKept {
+          adoptTable(claim.key, heldAs: claim.held)
+        }
+      }
     }
     var steps: [Command] = []
-    let withheld = Dictionary(grouping: state.withheldShards(), by: \.table)
-    for (key, shards) in withheld.sorted(by: { $0.key < $1.key }) {
-      let created = state.table(key)?.created ?? .zero
-      let held = (copies[key] ?? []).filter { $0.copy.isOfTable(created: created) }
-      let isForced = shards.contains { state.hostedShard($0).map(self.isForced) == true }
-      adoptSplits(of: key, heldAs: held, isForced: isForced)
-      steps += adoptShards(of: key, heldAs: held)
+    for key in Set(state.withheldShards().map(\.table)).sorted() {
+      steps += adoptRangesAndShards(of: key)
     }
     batches += steps.inBatches
     if state.awaitsConfirmation { batches.append(CommandBatch(.confirmRestore)) }
@@ -66,6 +76,10 @@ struct AdoptionPlanner {
       state.standing(of: $0.copy, on: $0.node) == .orphan
     }
     survey.missing = missing
+    let live = fates.filter { state.shard($0.key) != nil }.values
+    survey.consequences = RestoreComparison.Fate.allCases.compactMap { fate in
+      live.contains(fate) ? .consequence(fate, shards: live.count { $0 == fate }) : nil
+    }
     survey.differences =
       findings.filter(\.isWaiting) + Set(orphans.map(\.copy.shard)).sorted().map { .orphan($0) }
       + findings.filter { !$0.isWaiting }
@@ -76,7 +90,10 @@ struct AdoptionPlanner {
 
   /// - Returns: Whether the commands have an effect.
   @discardableResult
-  private mutating func add(_ commands: Command...) -> Bool {
+  mutating func add(_ commands: Command...) -> Bool { add(commands) }
+
+  @discardableResult
+  mutating func add(_ commands: [Command]) -> Bool {
     let batch = CommandBatch(commands)
     guard case .success(let applied) = future.apply(batch, at: state.applied.next),
       applied.hasChanges
@@ -84,64 +101,28 @@ struct AdoptionPlanner {
     batches.append(batch)
     return true
   }
+
+  /// For steps that a later survey could not finish if the leader changed between them.
+  mutating func inOneEntry(_ body: (inout Self) -> Void) {
+    let start = batches.count
+    body(&self)
+    guard batches.count > start else { return }
+    batches.replaceSubrange(start..., with: [CommandBatch(batches[start...].flatMap(\.commands))])
+  }
 }
 
-// MARK: - Tables
+// MARK: - Ranges
 
 extension AdoptionPlanner {
-  /// Undoes a drop that the old group has undone after the backup.
-  private mutating func bringBack(_ key: TableKey, heldAs held: [Held]) {
-    func wasUsed(since drop: LogIndex) -> Bool {
-      held.contains {
-        $0.copy.position.epoch.index > drop
-          || $0.copy.version > drop && $0.copy.facts?.label.isKept == false
-      }
+  /// - Returns: The steps for the shards, which may share entries with those of other tables.
+  mutating func adoptRangesAndShards(of key: TableKey) -> [Command] {
+    let created = state.table(key)?.created ?? .zero
+    let held = (copies[key] ?? []).filter { $0.copy.isOfTable(created: created) }
+    let isForced = state.run(of: key).contains {
+      state.hostedShard($0.key).map(self.isForced) == true
     }
-    let wasKept = state.kept(.table(key)) != nil
-    if let kept = state.kept(.database(key.database)), let database = kept.database,
-      wasUsed(since: kept.dropped)
-    {
-      add(.undrop(.database(database.id), as: freeName(for: database)))
-    }
-    if let kept = state.kept(.table(key)), let table = kept.table, wasUsed(since: kept.dropped) {
-      add(.undrop(.table(key), as: freeName(for: table)))
-    }
-    if wasKept, state.table(key) != nil { findings.append(.undropped(key)) }
-  }
-
-  private mutating func adoptTable(_ key: TableKey, heldAs all: [Held]) {
-    guard let (node, newest) = all.newest, let facts = newest.facts, !facts.label.name.isEmpty,
-      facts.routing != .modulo,
-      let kind = state.host(of: node)?.leadership, state.kept(.table(key)) == nil
-    else { return }
-    if let known = state.table(key) {
-      // The id was used again, so the table of the backup was purged.
-      guard known.leadership == .granted, known.created < facts.tableCreated,
-        state.run(of: key).allSatisfy({
-          state.hostedShard($0.key)?.record.guards.isWithheld == true
-        }), add(.dropTable(key))
-      else { return }
-    }
-    if state.database(key.database) == nil {
-      var database = DatabaseDescriptor(
-        id: key.database, name: facts.label.database, owner: facts.label.owner)
-      database.name = freeName(for: database)
-      add(
-        key.database.isDefault
-          ? .bootstrapDefault(owner: database.owner) : .restoreDatabase(database))
-    }
-    // Its other shards are adopted as splits.
-    var whole = TableRanges()
-    whole.append(0, from: [])
-    var table = TableDescriptor(
-      key: key, schema: facts.label.schema, name: facts.label.name, routing: facts.routing,
-      ranges: whole, policy: nil, leadership: kind, version: .zero, definition: [])
-    table.created = facts.tableCreated
-    table.name = freeName(for: table)
-    guard add(Command(.adoptTable(table, holder: node))),
-      let database = state.database(key.database)
-    else { return }
-    findings.append(.newTable(key, name: "\(database.name).\(table.qualifiedName)"))
+    adoptSplits(of: key, heldAs: held, isForced: isForced)
+    return adoptShards(of: key, heldAs: held)
   }
 
   /// The catalog numbers shards without a gap. So those after a shard that no node has listed wait
@@ -153,11 +134,9 @@ extension AdoptionPlanner {
       grouping: held.filter { $0.copy.facts != nil || $0.copy.position > .zero },
       by: \.copy.shard.shard)
     var starts = Dictionary(table.ranges.map { ($0.start, $0.shard) }) { $1 }
-    let ends = Set(held.compactMap(\.copy.facts?.range.end)).subtracting(starts.keys).subtracting(
-      held.map(\.copy.start))
     var holes =
       isForced && !missing.contains(where: elector.hasHost)
-      ? ends.sorted { $1.lexicographicallyPrecedes($0) } : []
+      ? startsOfHoles(in: table, heldAs: byNumber) : []
     var found: [RestoreComparison.Finding] = []
     while case let next = ShardID(UInt32(starts.count)),
       let start = byNumber[next]?.newest?.copy.start ?? holes.popLast(), starts[start] == nil
@@ -173,13 +152,28 @@ extension AdoptionPlanner {
     if elector.state.table(key) != nil { findings += found }
   }
 
-  private func freeName(for table: TableDescriptor) -> String {
-    state.isTaken(table) ? "\(table.name.prefix(10))_\(table.key.relation)" : table.name
-  }
-
-  private func freeName(for database: DatabaseDescriptor) -> String {
-    state.database(named: database.name) != nil
-      ? "\(database.name.prefix(10))_\(database.id)" : database.name
+  /// A start for each shard that no node has listed, descending. Only the first of several
+  /// neighbours is known, so the others divide a range that no copy begins.
+  private func startsOfHoles(in table: TableDescriptor, heldAs held: [ShardID: [Held]]) -> [[UInt8]]
+  {
+    let copies = held.values.joined().map(\.copy)
+    let taken = Set(copies.map(\.start))
+    let known = taken.union(table.ranges.map(\.start))
+    var holes = Set(copies.compactMap(\.facts?.range.end)).subtracting(known)
+    let starts = known.union(holes).sorted { $0.lexicographicallyPrecedes($1) }
+    var gaps = starts.indices.filter { !taken.contains(starts[$0]) }.map {
+      ShardRange(shard: 0, start: starts[$0], end: starts.dropFirst($0 + 1).first)
+    }[...]
+    let needed = min(Int(held.keys.max()?.rawValue ?? 0) + 1, Limits.shardsPerTable)
+    while known.count + holes.count < needed, let gap = gaps.popFirst() {
+      let points = [gap.middle] + (table.routing == .key ? [gap.start + [0]] : [])
+      guard let point = points.first(where: { $0 != gap.start && gap.contains($0, by: .key) })
+      else { continue }
+      holes.insert(point)
+      gaps.append(ShardRange(shard: 0, start: gap.start, end: point))
+      gaps.append(ShardRange(shard: 0, start: point, end: gap.end))
+    }
+    return holes.sorted { $1.lexicographicallyPrecedes($0) }
   }
 }
 
@@ -191,5 +185,8 @@ extension [AdoptionPlanner.Held] {
 }
 
 extension RestoreComparison.Finding {
-  fileprivate var isWaiting: Bool { if case .waiting = self { true } else { false } }
+  fileprivate var isWaiting: Bool {
+    if case .forcing = self { return true }
+    return if case .waiting = self { true } else { false }
+  }
 }

@@ -21,9 +21,10 @@ package struct Orphan: Hashable, Sendable {
   }
 }
 
-/// The elector's memory for the records about purges and orphans.
+/// The elector's memory for the records about purges, orphans and stamps.
 struct CopyUpkeep: Sendable {
   var next: Elector.Instant
+  var nextStamps: Elector.Instant
   /// The purges through this index have no lease left at this time.
   var purges: (through: LogIndex, leaseEnd: Elector.Instant)?
   /// The highest id of a listed table that the catalog's counter could reach.
@@ -94,6 +95,10 @@ extension Elector {
       actions.append(.skipTableIDs(through: upkeep.lastTableID))
     }
     if let last = takeHeardPurges(at: now) { actions.append(.forgetPurges(through: last)) }
+    if state.featureLevel >= .seesRollbacks {
+      if let newTimeline { actions.append(.beginTimeline(newTimeline)) }
+      actions += takeStampsToLog(at: now).map { .noteStamps($0) }
+    }
     return actions.map(Command.init)
   }
 

@@ -54,8 +54,13 @@ package struct AnswerDraft: Sendable {
         answer.removed.append(key)
       }
     }
-    for copy in stored where state.standing(of: copy, on: node) == .garbage {
-      answer.deletions[copy.shard] = copy.version
+    for copy in stored {
+      switch state.standing(of: copy, on: node) {
+      case .garbage: answer.deletions[copy.shard] = copy.version
+      case .assigned: break
+      case .waiting where state.table(copy.shard.table) != nil: break
+      case .waiting, .orphan: answer.stops?.append(copy.shard)
+      }
     }
     return answer
   }

@@ -139,12 +139,12 @@ extension ShardJudgement {
     if state.cluster.isBehindHosts {
       return ShardCondition(
         .unconfirmedRestore, "a host has seen a later version than the control plane's log has",
-        for: now - elector.start, advice: "start aiond on its newest directory, or with --restore")
+        for: now - elector.start, advice: state.forkAdvice)
     }
     if shard.record.guards.isWithheld, !state.awaitsConfirmation {
       return ShardCondition(
         .unconfirmedRestore, "since the restore it waits for the nodes that may hold it", for: age,
-        advice: "aionctl shards confirm")
+        advice: "start those nodes; aionctl shards confirm names them")
     }
     // Until the confirmation, the catalog records no election of a reported shard either.
     if state.awaitsConfirmation, shard.kind == .granted || tracked.leaderlessSince != nil {
@@ -161,7 +161,7 @@ extension ShardJudgement {
     if let stall {
       let advice =
         hasMajority(without: leader.node)
-        ? "aionctl shards lead \(shard.key) NODE --force"
+        ? "wait for the failover, or: aionctl shards lead \(shard.key) NODE --force"
         : "look at the disks of \(shard.voters.map(\.node).names), and the network between them"
       return ShardCondition(.stalledLeader, stall.reason, for: stall.duration, advice: advice)
     }

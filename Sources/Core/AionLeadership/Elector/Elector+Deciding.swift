@@ -22,6 +22,8 @@ extension Elector {
       nextReview = now + Self.reviewInterval
       commands = reviewStops(at: now) + upkeepCommands(at: now)
       if sweep.beginIfDue(over: shards.count, at: now) { forgetOldHistories(at: now) }
+      // Clients of earlier releases can skip these, unless they share an entry with steps.
+      if CommandBatch(commands).levels.known >= .seesRollbacks { return CommandBatch(commands) }
     }
     let isReview = sweep.isUnderWay
     // Shards with news come first, but a flood of news must not stop the sweep.

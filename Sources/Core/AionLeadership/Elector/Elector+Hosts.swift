@@ -16,6 +16,11 @@ extension Elector {
     if tracked.process == nil, request.known > firstVersion {
       tracked.floor = max(tracked.floor, state.assignmentVersion(of: node))
     }
+    tracked.firstAnswer = tracked.firstAnswer ?? state.applied
+    // An earlier stamp may be from another cluster.
+    if let stamp = request.inventory?.stamp, Registration(at: stamp.registration) == registration {
+      tracked.stamps[request.disk] = max(stamp, tracked.stamps[request.disk] ?? stamp)
+    }
     tracked.formerLeaseEnd = tracked.leaseEnd(before: registration)
     var process = tracked.process(for: request, as: registration, leaseEnd: end, at: now)
     process.hasReservedStop = state.host(of: node)?.stop != nil
@@ -64,6 +69,7 @@ extension Elector {
     guard case .live = heartbeat.standing, let tracked = nodes[request.node] else {
       return AnswerDraft(answer)
     }
+    answer.featureLevel = state.featureLevel
     answer.round = round
     answer.probed = probed
     answer.awaitsConfirmation = state.awaitsConfirmation || state.needsList(of: request.node)
@@ -76,7 +82,8 @@ extension Elector {
     else { return AnswerDraft(answer) }
     answer.version = state.applied
     answer.since = process.known < tracked.floor ? nil : process.known
-    if state.keepsCopies { answer.mark = ClusterMark(cluster: cluster, longestLease: longestLease) }
+    if state.keepsCopies { answer.mark = mark(for: request.node) }
+    if state.cluster.restored > .zero { answer.stops = [] }
     let stored = process.traits.hasInventory ? process.stored ?? [] : []
     guard answer.since != nil else {
       return index.map {

@@ -18,13 +18,15 @@ package struct RestoreSurvey: Sendable {
   package var unknown: [ShardKey] = []
   /// The shards that differ from the backup.
   var differences: [RestoreComparison.Finding] = []
+  var consequences: [RestoreComparison.Finding] = []
   /// The log entries that confirm the restore, in order.
   package var batches: [CommandBatch] = []
 
   package var report: RestoreComparison {
     RestoreComparison(
       .unconfirmed,
-      findings: missing.map { .missingNode($0) } + unknown.map { .unknownShard($0) } + differences)
+      findings: consequences + missing.map { .missingNode($0) } + unknown.map { .unknownShard($0) }
+        + differences)
   }
 }
 

@@ -36,6 +36,9 @@ package struct Elector: Sendable {
   var upkeep: CopyUpkeep
   /// The identity of this group, if it has one.
   package var cluster: ClusterID?
+  /// The first index of this leadership. Without it, there are no timelines.
+  package var termStart: LogIndex?
+  let timelineID: TimelineID
   /// Whether a withheld shard was seen since this was last cleared.
   package var hasWithheldShards = false
   /// The nodes with news since `takeWoken`.
@@ -63,7 +66,8 @@ package struct Elector: Sendable {
     var generator = SplitMix64(seed: term)
     round = generator.next() >> 1
     listRound = round
-    upkeep = CopyUpkeep(next: start)
+    timelineID = TimelineID(generator.next())
+    upkeep = CopyUpkeep(next: start, nextStamps: start + Self.stampInterval)
   }
 
   /// The nodes whose waiting requests should be answered, ascending.

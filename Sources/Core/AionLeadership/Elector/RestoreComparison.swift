@@ -19,6 +19,13 @@ package struct RestoreComparison: Hashable, Sendable {
     }
   }
 
+  /// What the confirmation means for the clients of a granted shard.
+  package enum Fate: UInt8, CaseIterable, Sendable {
+    case stops = 1
+    case goesOn = 2
+    case failsOver = 3
+  }
+
   package enum Finding: Hashable, Sendable {
     /// Its host has not listed its copies.
     case missingNode(NodeID)
@@ -35,6 +42,14 @@ package struct RestoreComparison: Hashable, Sendable {
     case newTable(TableKey, name: String)
     /// It is dropped in the backup, and was brought back since.
     case undropped(TableKey)
+    case dropped(TableKey)
+    /// A newer table has its id.
+    case disowned(TableKey)
+    case renamed(TableKey, name: String)
+    case renamedDatabase(DatabaseID, name: String)
+    /// What force does to a shard that waits. The furthest holder is the first.
+    case forcing(ShardKey, holders: [NodeID], leftOut: [NodeID])
+    case consequence(Fate, shards: Int)
   }
 
   private static let findingLimit = 1_000
@@ -64,7 +79,7 @@ package struct RestoreComparison: Hashable, Sendable {
 }
 
 extension RestoreComparison.Finding {
-  fileprivate var line: String {
+  package var line: String {
     switch self {
     case .missingNode(let node):
       "node \(node) has not told its replicas; it may have the newest writes"
@@ -78,13 +93,37 @@ extension RestoreComparison.Finding {
     case .orphan(let key): "shard \(key) cannot be adopted; its copies are kept as orphans"
     case .newTable(let key, let name):
       "table \(key) is newer than the backup, and is adopted as \(name), without its definition, "
-        + "policy and metadata"
+        + "policy and metadata; it does not move until you attach or detach a policy"
     case .undropped(let key): "table \(key) was brought back since the backup, and is so again"
+    case .dropped(let key): "table \(key) was dropped since the backup, and is kept until a purge"
+    case .disowned(let key):
+      "table \(key) of the backup gives its id to a newer one; any copies of it stay as orphans"
+    case .renamed(let key, let name): "table \(key) is renamed to \(name)"
+    case .renamedDatabase(let id, let name): "database \(id) is renamed to \(name)"
+    case .forcing(let key, let holders, let leftOut):
+      "with force, shard \(key) "
+        + (holders.isEmpty
+          ? "begins empty" : "goes on from the furthest copy among \(holders.names)")
+        + (holders.count > 1 ? ", which overwrites the others" : "")
+        + (leftOut.isEmpty ? "" : "; any copies on \(leftOut.names) are left out")
+        + (leftOut.isEmpty ? "" : ", and overwritten if the shard moves there")
+    case .consequence(let fate, let count):
+      "\(count) \(count == 1 ? "shard" : "shards") will \(fate.words)"
     case .split(let key, let start): "shard \(key) was split off at 0x\(start.hexadecimal)"
     case .notHeld(let key): "shard \(key) is held by no node"
     case .changed(let key, let now, let backup):
       "shard \(key) is held by \(now.nodes.names) at epoch \(now.epoch); the backup has "
         + "\(backup.nodes.names) at \(backup.epoch)"
+    }
+  }
+}
+
+extension RestoreComparison.Fate {
+  fileprivate var words: String {
+    switch self {
+    case .stops: "stop, or stay stopped, until adopted"
+    case .goesOn: "go on under the old leader until adopted, without lease or failover"
+    case .failsOver: "fail over, and pause for the longest TTL"
     }
   }
 }

@@ -61,10 +61,17 @@ extension ShardJudgement {
     }
     guard age < Limit.betterLeader else { return [] }
     let coming = silent.filter(answers).map(\.node)
-    // One more report may also lower the position that a leader needs.
     guard let chosen = nodes.first, tracked.wishedLeader == nil else { return coming }
     let others = coming + willingVoters.map(\.node)
     return others.contains { doubt(of: $0) < doubt(of: chosen) } ? coming : []
+  }
+
+  /// A voter that has given less trouble than the furthest one, which then only feeds it.
+  func betterLeader(than furthest: NodeID) -> NodeID? {
+    guard state.keepsCopies, furthest != favourite, elector.isUnstable(furthest, at: now) else {
+      return nil
+    }
+    return preferred(among: willingVoters).first { doubt(of: $0) < doubt(of: furthest) }
   }
 
   /// All replicas that are far enough decline. One of them gets the shard, to pass it on.

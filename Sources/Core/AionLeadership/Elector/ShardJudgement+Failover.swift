@@ -27,6 +27,9 @@ extension ShardJudgement {
       else {
         return feeding(from: replicas, alone: alone).map(Verdict.step) ?? .wait(.willingLeader)
       }
+      if !alone, let target = betterLeader(than: node) {
+        return .step(.feed(node, process: process, target: target))
+      }
       guard alone, shard.record.guards.floor != nil, let floor = replicas.compactMap(position).max()
       else { return .step(.grant(node, process: process, alone: alone)) }
       return .step(.regroup(node, process: process, voters: newVoters(under: node), floor: floor))
@@ -90,9 +93,10 @@ extension ShardJudgement {
           .majority(silent: intact.filter(silent.contains), lost: lostVoters.map(\.node)))
       }
       // An acknowledged write is on a majority, and two majorities share a voter. So a voter that
-      // is as far as each voter of some majority has the write. If three voters report 40, 41 and
-      // 42, the one at 41 may lead, too: entry 42 is on one voter, and was never acknowledged.
-      var needed = positions[majority - 1]
+      // is as far as each voter of some majority has the write, unless a disk has forgotten it
+      // unnoticed. The furthest voter has it even then.
+      let reachable = shard.voters.filter(mayPassOnEntries).compactMap(position).max()
+      var needed = max(positions[majority - 1], reachable ?? .zero)
       // A node without an inventory reports a lost copy as an empty one.
       if shard.voters.contains(where: {
         position(of: $0) == .zero && elector.process(of: $0.node)?.traits.hasInventory != true
@@ -109,6 +113,26 @@ extension ShardJudgement {
       return .replicas(
         shard.voters.filter { position(of: $0).map { $0 >= needed } == true }, alone: false)
     }
+  }
+
+  /// A leader that has failed is mostly the furthest, by the entries that it could not pass on.
+  /// Waiting for those would stop the shard for good.
+  private func mayPassOnEntries(_ voter: ShardReplica) -> Bool {
+    guard let position = position(of: voter), shard.present.contains(voter),
+      reporter(on: voter.node) != nil, state.keepsCopies || isWilling(voter.node),
+      voter != leader || tracked.wishedLeader == nil
+    else { return false }
+    return history?.failures[voter.node].map { position.epoch > $0.grant } ?? true
+  }
+
+  /// Whether the shard needs no force: the rule of its election holds, or would after a seal.
+  var electsSafely: Bool {
+    guard !shard.record.guards.isWithheld else { return false }
+    guard shard.kind == .granted else { return true }
+    guard case .sealed(_, let rule) = shard.record.stage else { return shard.isMajority(answers) }
+    guard case .replicas(let replicas, _) = candidates(by: rule == .survivor ? .majority : rule)
+    else { return false }
+    return replicas.contains(where: answers)
   }
 
   /// Whether no process can hold a lease for the last grant any more.

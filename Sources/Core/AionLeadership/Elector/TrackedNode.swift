@@ -18,6 +18,10 @@ struct TrackedNode: Sendable {
   /// When the reserved stop was first seen.
   var stop: (since: LogIndex, seen: Instant)?
 
+  /// No answer of this leader to the node has had a lower version.
+  var firstAnswer: LogIndex?
+  /// The highest that each of its disks has reported.
+  var stamps: [DiskID: DiskStamp] = [:]
   var health = NodeHealth()
 
   struct Process: Sendable {

@@ -107,13 +107,19 @@ extension Elector {
       let report = shards[key]?[event.leader]?.report
       let position = report?.stall == .unproven ? report?.position : nil
       histories[key, default: LeaderHistory(at: now)].noteStall(
-        of: event.leader, unprovenAt: position, at: now)
+        of: old.leader, unprovenAt: position, at: now)
       shards[key]?.unconfirmedSince = now
       nodes[event.leader]?.health.lastSlow = now
       nodes[event.leader]?.health.noteIncident(at: now)
     case .sealed(.engine), .sealed(.handOver):
-      histories[key, default: LeaderHistory(at: now)].noteFailure(of: event.leader, at: now)
+      histories[key, default: LeaderHistory(at: now)].noteFailure(of: old.leader, at: now)
       nodes[event.leader]?.health.noteIncident(at: now)
+    case .sealed(.newProcess), .sealed(.nodeDown):
+      // Each grant makes it the furthest voter again, so a crash loop would keep the shard.
+      guard old.record.isWithoutGrant || nodes[event.leader]?.health.restartLoopStart != nil else {
+        return
+      }
+      histories[key, default: LeaderHistory(at: now)].noteEnd(of: old.leader, at: now)
     case .failedOver:
       let refutes = shards[key]?.proposed?.refutesStall == true
       histories[key]?.noteGrant(refutesStall: refutes)

@@ -6,6 +6,7 @@ struct LeaderHistory: Sendable {
 
   struct Failure: Sendable {
     let time: Instant
+    let grant: PlacementEpoch
     /// How long the node is not granted the shard again, even if no other can be.
     let pause: Duration
   }
@@ -23,17 +24,25 @@ struct LeaderHistory: Sendable {
 
   init(at now: Instant) { lastTrouble = now }
 
-  mutating func noteFailure(of node: NodeID, at now: Instant) {
+  mutating func noteFailure(of leader: ShardPlacement, at now: Instant) {
+    let node = leader.node
     let before = failures[node].flatMap { now - $0.time < $0.pause + .seconds(10) ? $0.pause : nil }
     let pause = min(max((before ?? .zero) * 2, .seconds(1)), .seconds(30))
-    failures[node] = Failure(time: now, pause: pause)
+    failures[node] = Failure(time: now, grant: leader.leaseEpoch, pause: pause)
     lastTrouble = now
   }
 
-  mutating func noteStall(of node: NodeID, unprovenAt position: ReplicaPosition?, at now: Instant) {
-    failures[node] = Failure(time: now, pause: .zero)
+  mutating func noteStall(
+    of leader: ShardPlacement, unprovenAt position: ReplicaPosition?, at now: Instant
+  ) {
+    noteEnd(of: leader, at: now)
     stalls += 1
     unproven = position
+  }
+
+  /// A failure after which the node may lead again at once, if no other can.
+  mutating func noteEnd(of leader: ShardPlacement, at now: Instant) {
+    failures[leader.node] = Failure(time: now, grant: leader.leaseEpoch, pause: .zero)
     lastTrouble = now
   }
 

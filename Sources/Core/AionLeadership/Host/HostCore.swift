@@ -17,21 +17,17 @@ package struct HostCore: Sendable {
   /// As in `ShardHost.Configuration`.
   package var stallLimit: Duration? = .seconds(3)
   package var statusLimit: Duration?
-  private var template: HostRequest
-  private var replicas: [ShardKey: HostedReplica] = [:]
+  var template: HostRequest
+  var replicas: [ShardKey: HostedReplica] = [:]
   private var agenda = Agenda()
   private var rota = StatusRota()
   private var sizes = SizeReports()
   private var hasAcknowledgedWrites = false
-  private var unsent: Set<ShardKey> = []
+  var unsent: Set<ShardKey> = []
   private var stored: (replicas: [HeldCopy], isSent: Bool)?
   private var orphans: Set<ShardKey> = []
   private var condemned: Set<ShardKey> = []
-  private var unsaved: Set<ShardKey> = []
-  private var savedMark: ClusterMark?
-  private var saving: Inventory.Change?
-  /// After a save has failed: when to try again.
-  private var nextSave: Instant?
+  var writes: InventoryWrites
   /// The last request from before the host has heard of a restore. The old group may answer it.
   private var lastToOldGroup: UInt64 = 0
   private var probed: [NodeID] = []
@@ -39,19 +35,20 @@ package struct HostCore: Sendable {
   /// After a request has failed: when to send the next one.
   private var retry: Instant?
   private var hasNews = false
-  private var hasEnded = false
+  private(set) var hasEnded = false
 
   private var timeToLive: Duration { template.heartbeat.timeToLive.duration }
 
-  private var isGranted: Bool { template.leadership == .granted }
-  private var mark: ClusterMark? { template.inventory?.mark }
+  var isGranted: Bool { template.leadership == .granted }
+  var mark: ClusterMark? { template.inventory?.mark }
 
   /// - Parameter request: Names the node, its process and its disk.
   package init(_ request: HostRequest, holding copies: [StoredReplica], inventory: Inventory) {
     template = request
-    savedMark = inventory.mark
+    writes = InventoryWrites(after: inventory)
     var summary = HostRequest.InventorySummary()
     summary.mark = inventory.mark
+    summary.stamp = inventory.stamp
     let positions = Dictionary(copies.map { ($0.shard, $0.position) }) { $1 }
     for key in Set(positions.keys).union(inventory.entries.keys) {
       let replica = HostedReplica(saved: inventory.entries[key], at: positions[key], on: request)
@@ -102,7 +99,7 @@ package struct HostCore: Sendable {
   package var nextWake: Instant? {
     guard !hasEnded, lease.standing?.isFinal != true else { return nil }
     let nextRequest = inFlight.allSatisfy(\.request.waits) ? retry : nil
-    return [agenda.next, rota.next, nextSave, nextRequest].compactMap(\.self).min()
+    return [agenda.next, rota.next, writes.nextSave, nextRequest].compactMap(\.self).min()
   }
 }
 
@@ -173,7 +170,15 @@ extension HostCore {
     // Answers can overtake each other. An older one could bring back a revoked grant, and changes
     // since a version that the host lacks could omit a seal.
     if answer.version > version, answer.since ?? .zero <= version { take(answer, at: now) }
-    if answer.version == version { delete(answer.deletions, at: now) }
+    if answer.version == version {
+      delete(answer.deletions, at: now)
+      stop(answer.stops ?? [], at: now)
+    }
+    if isGranted, answer.featureLevel >= .seesRollbacks, mark != nil,
+      let registration = answer.heartbeat.registration
+    {
+      writes.raiseStamp(as: registration, every: timeToLive, at: now)
+    }
     lease.handle(answer.heartbeat, sent: sent)
     // Without assignments the answer vouches for no grant.
     if answer.version == .zero { lease.relinquish() }
@@ -210,6 +215,7 @@ extension HostCore {
       if mark == nil || removed.contains(key) && !replica.isOrphan {
         replicas[key]?.copy?.condemn()
       }
+      replicas[key]?.goesOn = answer.stops != nil && (replica.isUsable || replica.goesOn)
       replicas[key]?.want(nil, at: now)
       rota.set(key, to: nil)
       sizes.note(nil, of: key)
@@ -233,12 +239,20 @@ extension HostCore {
     }
   }
 
+  private mutating func stop(_ keys: [ShardKey], at now: Instant) {
+    for key in keys where replicas[key]?.goesOn == true {
+      replicas[key]?.goesOn = false
+      replicas[key]?.refresh(at: now)
+      review(key, at: now)
+    }
+  }
+
   /// Follows every change of a replica.
-  private mutating func review(_ key: ShardKey, at now: Instant) {
+  mutating func review(_ key: ShardKey, at now: Instant) {
     guard var replica = replicas.removeValue(forKey: key) else { return }
     if replica.review(in: version, hasEvidence: mark != nil) { unsent.insert(key) }
     if let sibling = replica.waitingSibling.take() { agenda.set(sibling, to: now, now: now) }
-    if replica.copy?.entry != replica.saved { unsaved.insert(key) }
+    if replica.copy?.entry != replica.saved { writes.unsaved.insert(key) }
     if replica.isOrphan != orphans.contains(key) {
       orphans.formSymmetricDifference([key])
       stored = nil
@@ -336,47 +350,12 @@ extension HostCore {
   package mutating func note(stored copies: [StoredReplica]) {
     let found = Dictionary(copies.map { ($0.shard, $0) }) { $1 }
     let keys = awaitsConfirmation ? Set(replicas.keys).subtracting(condemned) : orphans
-    let list = keys.sorted().compactMap {
-      replicas[$0]?.copy?.listed(as: $0, found[$0], on: template)
+    let list = keys.sorted().compactMap { key in
+      var held = replicas[key]?.copy?.listed(as: key, found[key], on: template)
+      held?.duty = replicas[key]?.dutyInForce
+      return held
     }
     stored = (list, false)
-  }
-}
-
-// MARK: - The inventory
-
-extension HostCore {
-  /// The next change to sync; one at a time, so that many shards share the next one.
-  package mutating func takeSave(at now: Instant) -> Inventory.Change? {
-    guard saving == nil, !hasEnded, nextSave ?? now <= now else { return nil }
-    nextSave = nil
-    guard !unsaved.isEmpty || mark != savedMark else { return nil }
-    var change = Inventory.Change(mark: mark)
-    change.entries = unsaved.sorted().map { ($0, replicas[$0]?.copy?.entry) }
-    unsaved = []
-    // Until the sync has ended, the disk may have either entry.
-    for (key, entry) in change.entries where replicas[key]?.saved?.facts != entry?.facts {
-      replicas[key]?.saved?.facts = nil
-    }
-    saving = change
-    return change
-  }
-
-  package mutating func finishSave(failure: String?, at now: Instant) {
-    guard let change = saving.take() else { return }
-    if failure == nil { savedMark = change.mark } else { nextSave = now + .milliseconds(500) }
-    let fresh = HostedReplica(isGranted: isGranted)
-    for (key, entry) in change.entries {
-      let waits = replicas[key]?.needsSave == true
-      if failure == nil {
-        replicas[key, default: fresh].saved = entry
-        if waits { replicas[key]?.refresh(at: now) }
-      } else if let failure, waits {
-        replicas[key]?.fail(failure)
-        unsent.insert(key)
-      }
-      review(key, at: now)
-    }
   }
 }
 

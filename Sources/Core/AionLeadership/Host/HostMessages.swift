@@ -40,6 +40,8 @@ package struct HostRequest: Hashable, Sendable {
     package var highest = LogIndex.zero
     /// The copies without an assignment, including those that are being deleted.
     package var unassigned = 0
+    /// The last one that is synced.
+    package var stamp: DiskStamp?
 
     package init() {}
   }
@@ -138,6 +140,11 @@ package struct HostAnswer: Hashable, Sendable {
   package var mark: ClusterMark?
   /// Whether this leader has not been told the sizes of all shards that the host leads.
   package var wantsSizes = false
+  /// After a restore, a replica whose assignment is omitted goes on without a lease, until its
+  /// listed copy is among these. Nil if it must stop at once.
+  package var stops: [ShardKey]?
+  /// Zero from releases before 0.5.0.
+  package var featureLevel = FeatureLevel.first
 
   package init(_ heartbeat: HeartbeatAnswer) { self.heartbeat = heartbeat }
 }

@@ -33,6 +33,8 @@ struct HostedReplica: Sendable {
   var saved: Inventory.Entry?
   /// The new shard of a split, while it waits to learn whether this copy is lost.
   var waitingSibling: ShardKey?
+  /// Whether the engine keeps its last assignment, although the host has none.
+  var goesOn = false
   /// The assignment that the engine has carried out last, and its position then.
   private var applied: (assignment: ShardAssignment, position: ReplicaPosition)?
   /// The epoch of the assignment that the engine may have in force; nil if it has none, or is
@@ -93,6 +95,7 @@ struct HostedReplica: Sendable {
   /// again.
   var isCondemned: Bool { copy.map { $0.fate != .kept } ?? (saved != nil) }
 
+  var dutyInForce: ShardAssignment.Duty? { copy?.loss == nil ? applied?.assignment.duty : nil }
   var isInCall: Bool { running != nil }
   var isAskedForStatus: Bool { if case .status? = running { true } else { false } }
   var isAtRest: Bool { running == nil && due == nil && applied != nil }
@@ -117,6 +120,7 @@ struct HostedReplica: Sendable {
   mutating func want(_ assignment: ShardAssignment?, at now: Instant) {
     guard assignment != wanted || assignment == nil else { return }
     wanted = assignment
+    if assignment != nil { goesOn = false }
     due = now
     pause = .zero
   }
@@ -160,7 +164,8 @@ struct HostedReplica: Sendable {
     }
     guard !needsSave else { return nil }
     guard isUsable, let wanted else {
-      guard isGranted, let activeEpoch, let facts = own.entry.facts else { return nil }
+      guard isGranted, !goesOn || own.loss != nil, let activeEpoch, let facts = own.entry.facts
+      else { return nil }
       return .assign(
         .parking(shard, on: node, routing: facts.routing, range: facts.range, at: activeEpoch))
     }

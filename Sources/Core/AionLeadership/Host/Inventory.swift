@@ -1,3 +1,4 @@
+package import AionCatalog
 package import AionModel
 
 /// What a host knows about the copies on its disk, apart from the engine
@@ -26,6 +27,7 @@ package struct Inventory: Hashable, Sendable {
   /// The part that one sync writes.
   package struct Change: Sendable {
     package var mark: ClusterMark?
+    package var stamp: DiskStamp?
     /// A nil entry is removed.
     package var entries: [(shard: ShardKey, entry: Entry?)] = []
 
@@ -34,12 +36,15 @@ package struct Inventory: Hashable, Sendable {
 
   /// Once it has one, the host deletes copies only on evidence.
   package var mark: ClusterMark?
+  /// Nil below feature level 4.
+  package var stamp: DiskStamp?
   package var entries: [ShardKey: Entry] = [:]
 
   package init() {}
 
   package mutating func apply(_ change: Change) {
     mark = change.mark
+    stamp = change.stamp
     for (shard, entry) in change.entries { entries[shard] = entry }
   }
 }
@@ -49,10 +54,24 @@ package struct ClusterMark: Hashable, Sendable {
   /// Nil for a disk whose copies are older than its first host.
   package var cluster: ClusterID?
   package var longestLease: TimeToLive?
+  /// From feature level 4 on: the last entry that has concerned the host.
+  package var point: HistoryPoint?
+  package var family: FamilyID?
 
   package init(cluster: ClusterID? = nil, longestLease: TimeToLive? = nil) {
     self.cluster = cluster
     self.longestLease = longestLease
+  }
+}
+
+/// One entry of one history of the log.
+package struct HistoryPoint: Hashable, Sendable {
+  package let timeline: TimelineID
+  package let index: LogIndex
+
+  package init(timeline: TimelineID, index: LogIndex) {
+    self.timeline = timeline
+    self.index = index
   }
 }
 
@@ -124,6 +143,8 @@ package struct HeldCopy: Hashable, Sendable {
   package var facts: CopyFacts?
   package var version = LogIndex.zero
   package var isLost = false
+  /// The one that its engine has in force, and keeps while the shard is withheld.
+  package var duty: ShardAssignment.Duty?
 
   package init(shard: ShardKey, position: ReplicaPosition, start: [UInt8]) {
     self.shard = shard

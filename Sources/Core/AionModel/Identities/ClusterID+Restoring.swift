@@ -9,6 +9,9 @@ extension ClusterID {
     ClusterID(rawValue << 64 | UInt128(random))
   }
 
+  /// Of a restored group: the second half of its origin's identity; nil if its backup named none.
+  package var origin: UInt64? { rawValue >> 64 == 0 ? nil : UInt64(rawValue >> 64) }
+
   /// Whether this group was restored from a backup or directory of the other one.
   package func wasRestored(from origin: ClusterID) -> Bool {
     self != origin && rawValue >> 64 == UInt128(UInt64(truncatingIfNeeded: origin.rawValue))

@@ -13,10 +13,12 @@ public struct FeatureLevel: Identity {
   /// The level that every release knows. Every log begins with it.
   public static let first: FeatureLevel = 0
   /// The highest level that this release knows.
-  public static let newest: FeatureLevel = 3
+  public static let newest: FeatureLevel = 4
 
   /// From this level on, copies are deleted only on evidence (Docs/Operating/Copies.md).
   package static let keepsCopies: FeatureLevel = 3
+  /// From this level on, the log has timelines, and disks have stamps (Docs/Operating/Backup.md).
+  package static let seesRollbacks: FeatureLevel = 4
 
   /// The features that the level adds, for people; nil for a level that this release does not know.
   public var summary: String? {
@@ -25,6 +27,7 @@ public struct FeatureLevel: Identity {
     case 1: "single shards can be removed, and databases restored under the ids that they had"
     case 2: "tables by name, stored policies and attributes of nodes, and the engine's metadata"
     case 3: "drops can be undone, lost copies are noticed, and a restore keeps newer tables"
+    case 4: "rollbacks of members and nodes are noticed, and routes follow shards after a restore"
     default: nil
     }
   }

@@ -79,12 +79,20 @@ public struct NodeLeadership: Hashable, Sendable {
   public var leader: ReplicaID?
   /// The term in which the role holds.
   public var term: Term
+  /// Of a leader: the index of its first entry. It follows from the term, and is not compared.
+  package var termStart = LogIndex.zero
 
   public init(role: RoleName, leader: ReplicaID?, term: Term) {
     self.role = role
     self.leader = leader
     self.term = term
   }
+
+  public static func == (left: Self, right: Self) -> Bool {
+    (left.role, left.leader, left.term) == (right.role, right.leader, right.term)
+  }
+
+  public func hash(into hasher: inout Hasher) { hasher.combine(term) }
 }
 
 /// An envelope that was refused.

@@ -27,6 +27,11 @@ extension Node {
   mutating func note(_ change: Output.Leadership, effects: inout Effects<Machine>) {
     let before = leadership
     leadership = NodeLeadership(role: change.role, leader: change.leader, term: raft.term)
+    if change.role == .leader {
+      var last = raft.lastPosition.index
+      while last > .zero, raft.term(at: last) == raft.term { last = last.previous }
+      leadership.termStart = last.next
+    }
     effects.leadership = leadership
     readmissions = []
     proposedLevel = .first

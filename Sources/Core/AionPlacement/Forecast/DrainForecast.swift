@@ -51,10 +51,14 @@ package struct DrainForecast: Equatable, Sendable {
         shards.append(Shard(from: start, to: end, obstacle: obstacles[start.key]))
       }
     }
-    self.shards = shards
+    for kept in state.keptShards() where isOnDrained(kept.shard) {
+      let obstacle = DrainObstacle.kept(state.keptNames(of: [kept.key]))
+      shards.append(Shard(from: kept.shard, to: kept.shard, obstacle: "\(obstacle)"))
+    }
+    self.shards = shards.sorted { $0.key < $1.key }
     let (end, takers) = (rehearsal.state, Set(shards.lazy.flatMap(\.to)))
     nodes = end.nodes().compactMap { node in
-      let (before, after) = (state.placementCount(on: node.id), end.placementCount(on: node.id))
+      let (before, after) = (state.copyCount(on: node.id), end.copyCount(on: node.id))
       guard node.isDraining || takers.contains(node.id) || before != after else { return nil }
       return Node(id: node.id, before: before, after: after)
     }

@@ -54,7 +54,7 @@ struct DrainRehearsal {
   mutating func play(
     _ group: [ShardDescriptor], _ checkCancellation: () throws(ClusterError) -> Void
   ) throws(ClusterError) {
-    var open = group
+    var open = group.filter { !original.hasUnknownPolicy($0.key.table) }
     var changeCounts: [ShardKey: Int] = [:]
     while !open.isEmpty {
       try checkCancellation()
@@ -74,7 +74,9 @@ struct DrainRehearsal {
       let judge = MoveJudge(group, in: state, options: options, observed: observed)
       for (index, shard) in group.shards.enumerated() {
         obstacles[shard.key] =
-          judge.obstacle(of: index) ?? "the planners find no safe change for it"
+          original.hasUnknownPolicy(shard.key.table)
+          ? ShardSurvey.policyNotice(about: shard.key.table)
+          : judge.obstacle(of: index) ?? "the planners find no safe change for it"
       }
     }
     return obstacles

@@ -4,7 +4,7 @@ package import AionModel
 /// The progress of a node's drain, and the obstacle that keeps replicas on the node.
 package struct DrainStatus: Equatable, Sendable {
   package let node: NodeID
-  /// Replicas that are still on the node, of all databases.
+  /// Replicas that are still on the node, of all databases, and of dropped tables that are kept.
   package let replicasLeft: Int
   /// nil while maintenance can continue the drain.
   package let obstacle: DrainObstacle?
@@ -37,11 +37,15 @@ package indirect enum DrainObstacle: Equatable, Sendable, CustomStringConvertibl
   case leadsUnreported(shards: Int)
   /// For this time no replica has left, and no learner has advanced.
   case noProgress(Duration)
+  /// Dropped tables are not moved. The text names them.
+  case kept(String)
+  /// Nor are tables that were adopted without their policies.
+  case unknownPolicy(TableKey)
 
   /// Whether an operator has chosen it, so that it is no fault.
   package var isManual: Bool {
     switch self {
-    case .maintenanceOff, .paused: true
+    case .maintenanceOff, .paused, .kept, .unknownPolicy: true
     case .withoutQuorum, .noNodeLeft, .noRoom, .noAgent, .leadsUnreported, .noProgress: false
     }
   }
@@ -68,6 +72,10 @@ package indirect enum DrainObstacle: Equatable, Sendable, CustomStringConvertibl
     case .leadsUnreported(let shards):
       "it leads \(shards) of its shards; promote a standby of PostgreSQL, and say so with aionctl "
         + "shards lead"
+    case .kept(let names):
+      "it keeps copies of the dropped \(names); wait for the purge, or run aionctl tables undrop "
+        + "or purge"
+    case .unknownPolicy(let table): ShardSurvey.policyNotice(about: table)
     case .noProgress(let time):
       "it has made no progress for \(time.components.seconds) s; aionctl shards list --node NODE "
         + "lists its shards, and aionctl shards why says what each waits for"
@@ -91,7 +99,7 @@ extension ReplicationTotals {
     withoutRoom: [NodeID: Int] = [:]
   ) -> [DrainStatus] {
     let nodes = snapshot.nodes()
-    let draining = nodes.filter { $0.isDraining && snapshot.placementCount(on: $0.id) > 0 }
+    let draining = nodes.filter { $0.isDraining && snapshot.copyCount(on: $0.id) > 0 }
     guard !draining.isEmpty else { return [] }
     let groups = byPolicy.values.map { totals in
       let takers = ReplicaTakers(
@@ -105,11 +113,11 @@ extension ReplicationTotals {
     return draining.map { node in
       var obstacle =
         self.obstacle(to: node.id, groups) ?? withoutRoom[node.id].map(DrainObstacle.noRoom)
-        ?? stalled[node.id].map(DrainObstacle.noProgress)
+        ?? snapshot.unmovableTables(on: node.id) ?? stalled[node.id].map(DrainObstacle.noProgress)
       if !canMaintain { obstacle = .maintenanceOff(other: obstacle) }
       if snapshot.isMaintenancePaused { obstacle = .paused(other: obstacle) }
       return DrainStatus(
-        node: node.id, replicasLeft: snapshot.placementCount(on: node.id), obstacle: obstacle)
+        node: node.id, replicasLeft: snapshot.copyCount(on: node.id), obstacle: obstacle)
     }
   }
 
@@ -139,6 +147,18 @@ extension ReplicationTotals {
     if withoutNode > 0 { return .noNodeLeft(shards: withoutNode) }
     if led > 0 { return .leadsUnreported(shards: led) }
     return nodeWithoutAgent.map { .noAgent(shards: withoutAgent, on: $0) }
+  }
+}
+
+extension ClusterSnapshot {
+  fileprivate func unmovableTables(on node: NodeID) -> DrainObstacle? {
+    if case let kept = keptShards(on: node), !kept.isEmpty {
+      return .kept(keptNames(of: kept.map(\.key)))
+    }
+    guard policy(named: PlacementPolicy.unknownName) != nil else { return nil }
+    return tables().map(\.key).first { table in
+      hasUnknownPolicy(table) && shards(of: table).contains { $0.placement(on: node) != nil }
+    }.map(DrainObstacle.unknownPolicy)
   }
 }
 

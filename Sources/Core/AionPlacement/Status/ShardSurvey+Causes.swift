@@ -128,23 +128,31 @@ extension ShardSurvey {
     let lost = examined.hosted?.lostDisks ?? []
     let absent = absentVoters(of: examined).map(\.node).filter { !lost.contains($0) }
     let force = "accept that writes may be lost: aionctl shards recover \(key) --force"
+    // Such a node may well be running.
+    let marked = absent.first { state.node($0)?.isHeldDown == true && state.host(of: $0) != nil }
+    let bringBack =
+      "bring back \(absent.names)" + (marked.map { " (aionctl nodes mark \($0) live)" } ?? "")
+    if [.underReplicated, .overReplicated, .badlySpread].contains(cause),
+      state.hasUnknownPolicy(key.table)
+    {
+      return Self.policyNotice(about: key.table)
+    }
     switch cause {
     case .sealed, .noQuorum, .noLeader:
       if examined.hosted?.needsForce == true {
         // Force chooses among the replicas that answer, and those may all be empty.
-        return absent.isEmpty ? force : "first bring back \(absent.names); then \(force)"
+        return absent.isEmpty ? force : "first \(bringBack); then \(force)"
       }
       guard !absent.isEmpty else { break }
       let mayForce = examined.group.kind == .granted && examined.known.has(.noQuorum)
-      return "bring back \(absent.names)"
-        + (mayForce ? ", or \(force)" : "")
+      return bringBack + (mayForce ? ", or \(force)" : "")
     case .stuck where examined.known.lacksNode: return "start another node that can take the shard"
     case .maintenanceOff:
       guard let setting = watch.rules.maintenanceOff, !state.isMaintenancePaused else {
         return "aionctl maintenance resume"
       }
       return "turn \(setting) on, or: aionctl maintenance \(key.database) --apply"
-    case .underReplicated where !absent.isEmpty: return "bring back \(absent.names)"
+    case .underReplicated where !absent.isEmpty: return bringBack
     case .unneededLearner: return "aionctl maintenance \(key.database) --drop-learners"
     case .change: return nil
     case .unconfirmedRestore, .stuck, .noRoom, .lostDisk, .failedEngine, .stalledLeader,

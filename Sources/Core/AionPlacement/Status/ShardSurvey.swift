@@ -18,6 +18,11 @@ package struct ShardSurvey {
   static let pauseNotice =
     "maintenance is paused, and only failover goes on; run aionctl maintenance resume"
 
+  static func policyNotice(about table: TableKey) -> String {
+    "table \(table) was adopted without its policy, so it is neither repaired nor moved; run "
+      + "aionctl policies attach or detach for it"
+  }
+
   /// - Parameter watch: The leader's; on another member, a new one.
   package init(of state: ClusterSnapshot, by watch: ClusterWatch) {
     self.state = state
@@ -178,9 +183,17 @@ extension ShardSurvey {
     }
     if state.cluster.isBehindHosts {
       health.warnings.append(Refusals.behindHosts(()).message)
+      if !state.forkWitnesses.isEmpty { health.warnings.append(state.forkAdvice) }
     } else if state.awaitsConfirmation {
       health.warnings.append(
         "the restore is not confirmed, so no shard is granted; run aionctl shards confirm")
+    }
+    if state.policy(named: PlacementPolicy.unknownName) != nil,
+      case let held = state.tables().map(\.key).filter(state.hasUnknownPolicy), !held.isEmpty
+    {
+      health.warnings.append(
+        Self.policyNotice(about: held[0])
+          + (held.count > 1 ? "; likewise \(held.count - 1) more" : ""))
     }
     if let failure = watch.stalled.passFailure {
       health.warnings.append("the last maintenance pass has failed: \(failure.message)")

@@ -15,11 +15,12 @@ extension Supervisor {
     }
     // The hosts first get the time to show that this catalog is an old copy.
     guard !state.keptRecords.isEmpty, let calendar,
-      now - calendar.at >= state.longestLease?.duration ?? .zero
+      calendar.steadyFor >= state.longestLease?.duration ?? .zero
     else { return }
-    let time = calendar.time.later(by: now - calendar.at)
     let expired = state.keptObjects().compactMap { kept -> Command? in
-      guard let target = kept.target, let until = kept.until, until <= time else { return nil }
+      guard let target = kept.target, let until = kept.until, calendar.hasPassed(until) else {
+        return nil
+      }
       return Command(.expire(target, dropped: kept.dropped))
     }
     if let batch = expired.inBatches.first { propose(batch, for: .purge) }

@@ -30,6 +30,9 @@ extension Supervisor {
           message: "the registration of \(node) keeps changing; send another heartbeat")
       }
     } catch {
+      if case Refusals.rolledBackDisk = error {
+        output.events.append(.oldDisk(admission.heartbeat.node))
+      }
       answer(id, .failure(error))
     }
   }
@@ -38,7 +41,9 @@ extension Supervisor {
     guard let admission = admissions.removeValue(forKey: id) else { return }
     let heartbeat = admission.heartbeat
     switch outcome {
-    case .success(let applied) where applied.index == state.cluster.restored:
+    case .success(let applied)
+    where [state.cluster.restored, state.diskEvidence(of: heartbeat.node).fork].contains(
+      applied.index):
       output.events.append(.wentBack(heartbeat.node))
     case .success(let applied) where applied.hasChanges && heartbeat.isGoodbye:
       output.events.append(.departed(heartbeat.node))

@@ -52,6 +52,8 @@ extension Supervisor {
     case confirmRestore(force: Bool, by: ChangeOrigin?)
     /// Lists the orphans of a table, or of all.
     case orphans(of: TableKey?, purge: Bool, by: ChangeOrigin?)
+    /// Changes nothing.
+    case risks(of: [Command])
   }
 
   package enum Answer: Sendable {
@@ -61,6 +63,7 @@ extension Supervisor {
     case sealed
     case restore(RestoreComparison)
     case orphans([Orphan])
+    case risks(Risks)
   }
 
   /// The time and the catalog when a request arrived.
@@ -77,6 +80,8 @@ extension Supervisor {
     case hopelessHeartbeat
     /// The host of this node has shown that the catalog went back in time.
     case wentBack(NodeID)
+    /// A host was refused, because its disk is an old copy.
+    case oldDisk(NodeID)
     /// All events of one kind that one input has shown; at least one.
     case shards(ShardEvent.Kind, [ShardEvent])
     /// A proposal for which no client waits has failed.
@@ -90,6 +95,7 @@ extension Supervisor {
       case obstacles([StopObstacle], beside: [NodeID])
       case leadersLeft(Int)
       case survey(RestoreSurvey)
+      case risks(Risks)
       case census(Census)
       case replicas(ReplicaReview)
     }

@@ -16,9 +16,6 @@ extension Supervisor {
   }
 
   mutating func beginRestore(_ id: RequestID, _ restore: PendingRestore) {
-    guard !state.cluster.isBehindHosts || restore.scope == .forced else {
-      return answer(id, .failure(Refusals.behindHosts(())))
-    }
     guard state.awaitsConfirmation || state.cluster.restored > .zero else {
       return answer(id, .success(.restore(RestoreComparison(.notRestored))))
     }
@@ -56,6 +53,12 @@ extension Supervisor {
   }
 
   private mutating func advanceRestore(_ id: RequestID, _ restore: PendingRestore) {
+    // Before each entry, because a host may show a fork while a confirmation is under way.
+    let witnesses = state.forkWitnesses
+    guard
+      !state.cluster.isBehindHosts || restore.scope == .forced
+        || restore.scope == .all && !witnesses.isEmpty && witnesses.allSatisfy(state.isBarred)
+    else { return answer(id, .failure(Refusals.behindHosts(()))) }
     var restore = restore
     if !state.awaitsConfirmation, restore.batches.isEmpty, var report = restore.report {
       report.stage = .confirmed

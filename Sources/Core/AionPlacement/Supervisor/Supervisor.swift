@@ -18,6 +18,8 @@ package struct Supervisor: Sendable {
     package var minimumTimeToLive = Duration.seconds(1)
     package var maximumTimeToLive = Duration.seconds(3_600)
     package var cluster: ClusterID?
+    /// The index of the first entry of this leadership.
+    package var termStart: LogIndex?
 
     package init(_ rules: MaintenanceRules) { self.rules = rules }
   }
@@ -53,8 +55,8 @@ package struct Supervisor: Sendable {
   var restores: [RequestID: PendingRestore] = [:]
   /// The answers that wait only for a proposal.
   var promised: [RequestID: Answer] = [:]
-  /// The wall time at an instant; nil if kept tables never expire.
-  let calendar: (time: WallTime, at: Instant)?
+  /// Nil if kept tables never expire.
+  private(set) var calendar: SteadyClock?
   var nextUpkeep: Instant
   private var proposals: [ProposalID: (purpose: Purpose, batch: CommandBatch)] = [:]
   private var lastProposal: ProposalID = 0
@@ -68,13 +70,13 @@ package struct Supervisor: Sendable {
   /// - Parameters:
   ///   - seed: Differs for each leadership, also of a restored group.
   ///   - start: When the leadership began, or later.
-  package init(_ settings: Settings, seed: UInt64, from start: Instant, wallTime: WallTime? = nil) {
+  package init(_ settings: Settings, seed: UInt64, from start: Instant) {
     self.settings = settings
-    calendar = wallTime.map { ($0, start) }
     nextUpkeep = start
     watch = ClusterWatch(
       settings.rules, from: start, longestLook: settings.lookInterval * 4, term: seed)
     watch.elector.cluster = settings.cluster
+    watch.elector.termStart = settings.termStart
     now = start
     output = Output(wake: start)
     stepsAllowed = start
@@ -82,13 +84,18 @@ package struct Supervisor: Sendable {
     nextPasses = settings.rules.passInterval.map { start + $0 }
   }
 
-  /// - Parameter newest: The leader's state. An older one than before is ignored, as an earlier
-  /// time is.
+  /// - Parameters:
+  ///   - newest: The leader's state. An older one than before is ignored, as an earlier time is.
+  ///   - wallTime: Without it, no kept table expires.
   package mutating func step(
-    _ input: Input, in newest: ClusterSnapshot, at time: Instant
+    _ input: Input, in newest: ClusterSnapshot, at time: Instant, wallTime: WallTime? = nil
   ) -> Output {
     if newest.applied >= state.applied { state = newest }
     now = max(now, time)
+    if let wallTime {
+      calendar = calendar ?? SteadyClock(wallTime, at: now)
+      calendar?.read(wallTime, at: now)
+    }
     watch.elector.follow(state, at: now)
     reportElections()
     switch input {
@@ -103,6 +110,7 @@ package struct Supervisor: Sendable {
     case .finished(let id, .obstacles(let found, let others)): reserve(id, found, beside: others)
     case .finished(let id, .leadersLeft(let count)): finishStop(id, leadersLeft: count)
     case .finished(let id, .survey(let survey)): continueRestore(id, with: survey)
+    case .finished(let id, .risks(let risks)): answer(id, .success(.risks(risks)))
     case .finished(_, .census(let census)): note(census)
     case .finished(_, .replicas(let review)): watch.note(review, in: state)
     case .planned(let outcomes, let pass): watch.note(outcomes, by: pass, in: state)
@@ -171,7 +179,9 @@ package struct Supervisor: Sendable {
     case .heartbeat(let heartbeat): admit(id, Admission(heartbeat: heartbeat, arrival: arrival))
     case .host(let request):
       let admission = Admission(heartbeat: request.heartbeat, host: request, arrival: arrival)
-      guard reports.delays(id, admission, limit: watch.elector.rules.workLimit) else {
+      guard !request.reports.isEmpty, watch.admits(request, in: state),
+        reports.delays(id, admission, limit: watch.elector.rules.workLimit)
+      else {
         return admit(id, admission)
       }
       // A host that has just found this leader sends nothing else, and must not expire meanwhile.
@@ -184,6 +194,11 @@ package struct Supervisor: Sendable {
         id, PendingRestore(confirms: true, scope: force ? .forced : .all, origin: origin))
     case .orphans(let table, let purges, let origin):
       listOrphans(id, of: table, purging: purges, by: origin)
+    case .risks(let commands):
+      let job = Job(request: id) { [elector = watch.elector, state, now] in
+        .risks(elector.viewing(state, at: now).risks(of: commands, at: now))
+      }
+      output.jobs.append(job)
     }
   }
 

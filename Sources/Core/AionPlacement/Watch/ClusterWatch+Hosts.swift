@@ -6,7 +6,7 @@ extension ClusterWatch {
 
   /// As `respond(to:arrival:in:)` for a heartbeat.
   ///
-  /// - Throws: `Refusals.foreignDisk`, `Refusals.behindHosts`, `Refusals.needsFeatureLevel`.
+  /// - Throws: As `HostAdmission.check`; `Refusals.needsFeatureLevel`.
   mutating func respond(
     to request: HostRequest, arrival: (time: Instant, state: ClusterSnapshot),
     in state: ClusterSnapshot, now: Instant
@@ -14,8 +14,9 @@ extension ClusterWatch {
     guard state.featureLevel >= HostRecord.kind.level else {
       throw .needsFeatureLevel(HostRecord.kind.level, current: state.featureLevel)
     }
-    if let warning = request.warning(to: state, of: elector.cluster) { return .propose([warning]) }
-    try request.checkDisk(in: state, of: elector.cluster)
+    if let first = try HostAdmission(of: request, to: state, by: elector).check() {
+      return .propose([first])
+    }
     var heartbeat = request.heartbeat
     // The node may have joined after the backup was made.
     let isOfOldGroup =
@@ -49,6 +50,10 @@ extension ClusterWatch {
 }
 
 extension ClusterWatch {
+  func admits(_ request: HostRequest, in state: ClusterSnapshot) -> Bool {
+    (try? HostAdmission(of: request, to: state, by: elector).check() == nil) == true
+  }
+
   /// As `Elector.answer`.
   func answer(
     to request: HostRequest, with heartbeat: HeartbeatAnswer, in state: ClusterSnapshot
@@ -69,8 +74,8 @@ extension ClusterSnapshot {
       : .changeShard(key, to: .placements(placements), expecting: expected)
   }
 
-  /// Whether planners must leave a hosted shard alone: it is changing, waits for its failover, or
-  /// has a replica on a node with a reserved stop.
+  /// Whether planners must leave a hosted shard alone: it is changing, waits for its failover, has
+  /// a replica on a node with a reserved stop, or has an unknown policy.
   func isClosedToPlanners(_ shard: ShardDescriptor) -> Bool {
     isClosedToPlanners(shard, isLive: isLive) { host(of: $0)?.stop != nil }
   }
@@ -92,6 +97,6 @@ extension ClusterSnapshot {
       return true
     }
     return awaitsConfirmation || shard.leader.map { !isLive($0.node) } ?? true
-      || shard.placements.contains { isStopping($0.node) }
+      || shard.placements.contains { isStopping($0.node) } || hasUnknownPolicy(shard.key.table)
   }
 }

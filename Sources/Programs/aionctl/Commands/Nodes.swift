@@ -141,17 +141,20 @@ struct Nodes: AsyncParsableCommand {
         node that is marked down stays down until it is marked live, even if its agent sends \
         heartbeats, and its replicas are replaced at once. A node that is down because heartbeats \
         were missing comes back by itself; its replicas are replaced after replace_after.
+        If down takes the quorum of a shard, it says so first, and asks at a terminal.
         """)
 
     @Argument(help: "Its name.", transform: { try NodeID($0) }) var node: NodeID
     @Argument(help: "live, down, draining or staying.") var mark: Mark
+    @Flag(name: .shortAndLong, help: "Do not ask.") var yes = false
     @OptionGroup var connection: Connection
 
     func run() async throws {
       try await connection.run { plane in
         switch mark {
         case .live: try await plane.markNode(node, live: true)
-        case .down: try await plane.markNode(node, live: false)
+        case .down:
+          try await plane.propose(dangerous: .markNode(node, live: false), isConfirmed: yes)
         case .draining: try await plane.markNode(node, draining: true)
         case .staying: try await plane.markNode(node, draining: false)
         }
@@ -167,14 +170,12 @@ struct Nodes: AsyncParsableCommand {
 
     @Argument(help: "Its name.", transform: { try NodeID($0) }) var node: NodeID
     @Flag(help: "Refuse its processes, until aionctl nodes add names it again.") var keepOut = false
+    @Flag(name: .shortAndLong, help: "Do not ask.") var yes = false
     @OptionGroup var connection: Connection
 
     func run() async throws {
       let command: Command = keepOut ? .barNode(node) : .removeNode(node)
-      try await connection.run { plane in
-        try await plane.caution(command, asks: false)
-        _ = try await plane.propose(command)
-      }
+      try await connection.run { try await $0.propose(dangerous: command, isConfirmed: yes) }
     }
   }
 }

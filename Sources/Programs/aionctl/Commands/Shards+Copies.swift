@@ -18,12 +18,14 @@ extension Shards {
     @Argument(help: ShardName.help) var shard: ShardName
     @Argument(help: "The node of the copy.", transform: { try NodeID($0) }) var node: NodeID
     @Flag(help: "Also if the other voters are no majority. Writes may be lost.") var force = false
+    @Flag(name: .shortAndLong, help: "Do not ask.") var yes = false
     @OptionGroup var connection: Connection
 
     func run() async throws {
       try await connection.run { plane in
         let key = try await plane.key(of: shard)
-        _ = try await plane.propose(.rebuildCopy(key, on: node, force: force))
+        try await plane.propose(
+          dangerous: .rebuildCopy(key, on: node, force: force), isConfirmed: yes)
         StandardError.print("aionctl: the rebuild has begun; see aionctl shards why \(key)")
       }
     }

@@ -16,27 +16,31 @@ extension Shards {
         after all, this is an ordinary failover. Without --force it only shows what the shard \
         waits for, and ends with 1.
 
-        For a table or a database it takes all their shards that are sealed or have no quorum.  \
-        WRITES says for each whether writes may be lost. \
+        For a table or a database it takes all their shards that are sealed or have no quorum. \
+        WRITES is safe if the ordinary election can go ahead; such a shard is not forced. For the \
+        others it first names the copies that it leaves out, and asks at a terminal. \
         After a restore, the live holders stay voters.
         """)
 
     @Argument(help: "A shard, shop.orders/7; a table, shop.orders; or a database, shop.") var shard:
       String
     @Flag(help: "Accept that writes may be lost.") var force = false
+    @Flag(name: .shortAndLong, help: "Do not ask.") var yes = false
     @OptionGroup var connection: Connection
 
     func run() async throws {
       try await connection.show { plane in
         let before = try await plane.snapshot()
-        let keys = try await keys(in: before, on: plane)
+        let (keys, risks) = try await blockedShards(in: before, on: plane)
+        let endangered = Set(risks.endangered)
         func sheet(in state: ClusterSnapshot) -> Sheet {
           let shards = keys.compactMap(state.shard)
           var sheet = Shards.sheet(of: shards)
           sheet.add(
-            column: "writes", shards.map { before.mayLoseWrites($0.key) ? "may be lost" : "safe" })
+            column: "writes", shards.map { endangered.contains($0.key) ? "may be lost" : "safe" })
           return sheet
         }
+        try Question.warn(of: risks.warnings, asks: force && !yes)
         guard force || keys.isEmpty else {
           for note in keys.count == 1 ? try await plane.forecast(.shard(keys[0])).notes : [] {
             StandardError.print(note.shown)
@@ -45,7 +49,13 @@ extension Shards {
           StandardError.print("aionctl: nothing was changed; --force may lose acknowledged writes")
           throw ExitCode(1)
         }
-        for batch in keys.map({ Command.changeShard($0, to: .survivor) }).inBatches {
+        // A voter may fail at any moment, so a safe shard stays safe only without force. Those that
+        // cannot be forced get their refusal.
+        let forced = keys.filter {
+          endangered.contains($0) || before.leadership(of: $0.table) != .granted
+            || before.awaitsConfirmation || before.shard($0) == nil
+        }
+        for batch in Self.forcing(forced).inBatches {
           _ = try await plane.propose(batch)
         }
         for key in keys { try await plane.waitUntilAtRest(key) }
@@ -55,24 +65,38 @@ extension Shards {
       }
     }
 
-    private func keys(
+    private static func forcing(_ keys: [ShardKey]) -> [Command] {
+      keys.map { .changeShard($0, to: .survivor) }
+    }
+
+    private func blockedShards(
+      in state: ClusterSnapshot, on plane: RemoteControlPlane
+    ) async throws -> ([ShardKey], Risks) {
+      let isSingle = ShardName(argument: shard) != nil
+      // A narrowed shard goes on once its sibling does.
+      let named = try await namedShards(in: state, on: plane).filter { key in
+        isSingle
+          || state.hostedShard(key).map { $0.record.sibling == nil || $0.record.guards.isWithheld }
+            == true
+      }
+      guard let risks = try await plane.risks(of: Self.forcing(named)) else {
+        // The catalog alone cannot show that a shard is safe.
+        var risks = Risks()
+        risks.endangered = named.filter { isSingle || state.isSealed($0) || state.lacksQuorum($0) }
+        return (risks.endangered, risks)
+      }
+      let endangered = Set(risks.endangered)
+      return (named.filter { isSingle || state.isSealed($0) || endangered.contains($0) }, risks)
+    }
+
+    private func namedShards(
       in state: ClusterSnapshot, on plane: RemoteControlPlane
     ) async throws -> [ShardKey] {
       if let one = ShardName(argument: shard) { return [try await plane.key(of: one)] }
-      // A narrowed shard goes on once its sibling does.
-      func isBlocked(_ key: ShardKey) -> Bool {
-        guard let shard = state.hostedShard(key),
-          shard.record.sibling == nil || shard.record.guards.isWithheld
-        else { return false }
-        // A leader that has outlived its followers keeps its grant, and can write nothing.
-        return shard.record.seal != nil
-          || shard.kind == .granted && !state.hasWorkingMajority(shard)
-      }
       if let name = TableName(argument: shard) {
-        return state.shards(of: try await plane.key(of: name)).map(\.key).filter(isBlocked)
+        return state.shards(of: try await plane.key(of: name)).map(\.key)
       }
-      let database = try await plane.id(of: DatabaseReference(argument: shard))
-      return state.shards(in: database).map(\.key).filter(isBlocked)
+      return state.shards(in: try await plane.id(of: DatabaseReference(argument: shard))).map(\.key)
     }
 
     private func warn(from old: ShardDescriptor?, to new: ShardDescriptor?) {
@@ -90,8 +114,8 @@ extension Shards {
       commandName: "confirm",
       abstract: "After a restore, compare the catalog with the hosts, and let it grant again.",
       discussion: """
-        Shows the nodes that are missing, and the shards that are held elsewhere or at newer \
-        epochs than in the backup. --apply adopts the tables, splits and moves since the backup. \
+        Shows how many shards will stop or go on, the nodes that are missing, and what differs \
+        from the backup. --apply adopts the tables, names, drops, splits and moves since then. \
         Each shard is granted once the nodes that may hold it have answered. Run it again for the \
         tables of nodes that come late.
         """)
@@ -99,6 +123,7 @@ extension Shards {
     @Flag(help: "Confirm the restore.") var apply = false
     @Flag(help: "Do not wait for nodes that are down. Writes may be lost.")
     var force = false
+    @Flag(name: .shortAndLong, help: "Do not ask.") var yes = false
     @OptionGroup var connection: Connection
 
     func validate() throws {
@@ -107,6 +132,7 @@ extension Shards {
 
     func run() async throws {
       try await connection.show { plane in
+        if force { try Question.warn(of: await costOfForce(on: plane), asks: !yes) }
         let answer = try await plane.ask(elector: apply ? .confirm(force: force) : .survey)
         var sheet = Sheet(columns: ["finding"], rows: answer.asLines.map { [.text($0)] })
         if case .restore(let report) = answer, connection.printing.format != .table {
@@ -115,6 +141,23 @@ extension Shards {
         return sheet
       }
     }
+
+    private func costOfForce(on plane: RemoteControlPlane) async throws(ClusterError) -> [String] {
+      do {
+        guard case .restore(let report) = try await plane.ask(elector: .survey) else { return [] }
+        let lines = report.findings.filter(\.isCostOfForce).map(\.line)
+        return lines + (lines.isEmpty || report.omitted == 0 ? [] : ["and there may be more"])
+      } catch Refusals.behindHosts {
+        return [Refusals.behindHosts(()).message]
+      }
+    }
+  }
+}
+
+extension RestoreComparison.Finding {
+  fileprivate var isCostOfForce: Bool {
+    if case .unknownShard = self { return true }
+    return if case .forcing = self { true } else { false }
   }
 }
 
@@ -176,16 +219,9 @@ extension RemoteControlPlane {
 }
 
 extension ClusterSnapshot {
-  /// Whether force would have to do without a majority of intact voters.
-  fileprivate func mayLoseWrites(_ key: ShardKey) -> Bool {
-    guard let shard = hostedShard(key) else { return false }
-    if case .sealed(_, .holders) = shard.record.stage { return true }
-    return shard.record.guards.isWithheld || shard.record.guards.floor != nil
-      || !hasWorkingMajority(shard)
-  }
-
-  fileprivate func hasWorkingMajority(_ shard: HostedShard) -> Bool {
-    shard.isMajority {
+  fileprivate func lacksQuorum(_ key: ShardKey) -> Bool {
+    guard let shard = hostedShard(key), shard.kind == .granted else { return false }
+    return !shard.isMajority {
       shard.present.contains($0) && !shard.suspects.contains($0) && hostProcess(of: $0.node) != nil
     }
   }

@@ -9,7 +9,7 @@ extension RestoreComparison {
     rows.append(["kind": .text("\(stage)")])
     let columns = [
       "kind", "node", "shard", "start", "holders", "epoch", "backupHolders", "backupEpoch", "count",
-      "table", "name", "nodes",
+      "table", "name", "nodes", "database",
     ]
     for column in columns { sheet.add(column: column, rows.map { $0[column] ?? Sheet.Cell.none }) }
   }
@@ -28,6 +28,19 @@ extension RestoreComparison.Finding {
     case .newTable(let key, let name):
       ["kind": "newTable", "table": .text("\(key)"), "name": .text(name)]
     case .undropped(let key): ["kind": "undropped", "table": .text("\(key)")]
+    case .dropped(let key): ["kind": "dropped", "table": .text("\(key)")]
+    case .disowned(let key): ["kind": "disowned", "table": .text("\(key)")]
+    case .renamed(let key, let name):
+      ["kind": "renamed", "table": .text("\(key)"), "name": .text(name)]
+    case .renamedDatabase(let id, let name):
+      ["kind": "renamedDatabase", "database": .text("\(id)"), "name": .text(name)]
+    case .forcing(let key, let holders, let leftOut):
+      [
+        "kind": "forcing", "shard": .text("\(key)"), "holders": .list(holders.map(\.name)),
+        "nodes": .list(leftOut.map(\.name)),
+      ]
+    case .consequence(let fate, let count):
+      ["kind": .text("\(fate)"), "count": .number(UInt64(count))]
     case .notHeld(let key): ["kind": "notHeld", "shard": .text("\(key)")]
     case .changed(let key, let now, let backup):
       [

@@ -29,12 +29,12 @@ extension Route {
         let answer = try await call.source.send(request, for: call.client)
         // A node must learn a new registration at once, to name it in its next call.
         guard waits, request.heartbeat.registration == answer.heartbeat.registration else {
-          return answer
+          return answer.fitted(to: request)
         }
       }
       // It takes none of the limited places: followers of changes must not cost a host its lease.
       return try await call.waiting.hold(call) { [held] in
-        try await call.source.send(held, for: call.client)
+        try await call.source.send(held, for: call.client).fitted(to: held)
       }
     }
   }
@@ -49,6 +49,16 @@ extension Route {
       try call.requireRight(for: [node])
       return try await call.source.send(.stop([node], for: limit), for: call.client).asLines
     }
+  }
+}
+
+extension HostAnswer {
+  /// With a point, the mark changes at every failover. A node that was written for release 0.4.0
+  /// may rewrite its whole inventory for each new mark, and end if its disk is full.
+  fileprivate func fitted(to request: HostRequest) -> HostAnswer {
+    var answer = self
+    if request.inventory?.stamp == nil { answer.mark?.point = nil }
+    return answer
   }
 }
 
@@ -168,12 +178,17 @@ extension Form<ClusterMark> {
 }
 
 extension Form<HostRequest.InventorySummary> {
+  private static let stamp = Form<DiskStamp>.object("Stamp") {
+    DiskStamp(registration: try $0.need("registration", .id), count: try $0.need("count", .long))
+  }
+
   fileprivate static let inventory = object("Inventory") { fields in
     var summary = HostRequest.InventorySummary()
     summary.mark = try fields.take(
       "mark", .mark, "The last one; empty for copies from before its first call.")
     summary.highest = try fields.need("highest", .id, "Of the versions and epochs on its disk.")
     summary.unassigned = try fields.need("unassigned", .count, "Its copies without an assignment.")
+    summary.stamp = try fields.take("stamp", stamp, "The last one that is synced; from level 4 on.")
     return summary
   }
 }
@@ -187,6 +202,9 @@ extension Form<HeldCopy> {
     copy.version =
       try fields.take("version", .id, "Of the answer that has brought the facts.") ?? .zero
     copy.isLost = try fields.take("isLost", .flag) ?? false
+    copy.duty = try fields.take(
+      "duty", .choice([ShardAssignment.Duty.lead, .feed, .follow]),
+      "That the engine has in force; from feature level 4 on.")
     if copy.isLost { copy.position = .zero }
     return copy
   }
@@ -277,6 +295,13 @@ extension Form<HostAnswer> {
     Property("wantsSizes", .flag, "Send the sizes of all shards that the node leads.") {
       $0.wantsSizes
     }
+    Property(maybe: "featureLevel", .count) {
+      $0.featureLevel == .first ? nil : Int($0.featureLevel.rawValue)
+    }
+    Property(
+      maybe: "stops", .list(of: .shard),
+      "If present, a replica whose assignment is omitted may go on until it is listed here."
+    ) { $0.stops }
     Property("deletions", .list(of: deletion), "The orphans to drop.") {
       $0.deletions.sorted { $0.key < $1.key }
     }

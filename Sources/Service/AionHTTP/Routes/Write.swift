@@ -1,4 +1,5 @@
 import AionCatalog
+import AionLeadership
 import AionModel
 import AionRPC
 import AionText
@@ -103,10 +104,15 @@ extension Call {
   /// Of the first commands that can have any: each may look at all shards.
   fileprivate func cautions(about batch: CommandBatch) async throws -> [String] {
     let queries = batch.commands.compactMap { CautionQuery($0) }.prefix(4)
-    guard !queries.isEmpty else { return [] }
+    let dangerous = Array(batch.commands.filter(Risks.concern).prefix(16))
+    // Without a leader, the write itself says so.
+    let answer =
+      dangerous.isEmpty ? nil : try? await source.send(.risks(of: dangerous), for: client)
+    let risks = answer?.asRisks?.warnings ?? []
+    guard !queries.isEmpty else { return risks }
     let state = try await state()
     return await withTaskExecutorPreference(BulkExecutor.shared) {
-      queries.flatMap { $0.answer(from: state) }
+      queries.flatMap { $0.answer(from: state) } + risks
     }
   }
 }

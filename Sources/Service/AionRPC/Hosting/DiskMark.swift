@@ -13,6 +13,7 @@ import AionModel
 /// keeps a second process out of the directory. A tab after the number, which release 0.3.0
 /// ignores, says that the disk has an inventory.
 final class DiskMark: Sendable {
+  /// As the file had it when it was opened.
   let id: DiskID
   private let directory: String
   private let isNew: Bool
@@ -63,12 +64,25 @@ final class DiskMark: Sendable {
       return file
     }
     try file.save(.init(mark: file.inventory.mark ?? (isNew && hasCopies ? ClusterMark() : nil)))
-    guard write(descriptor, "\t", 1) == 1, fsync(descriptor) == 0 else {
-      let reason = String(cString: strerror(errno))
-      throw .other(
-        sqlState: "58030", message: "\(directory.shown)/aion-disk cannot be written: \(reason)")
-    }
+    guard write(descriptor, "\t", 1) == 1, fsync(descriptor) == 0 else { throw writeFailure }
     return file
+  }
+
+  /// Makes it another disk, whose copies vote only once they have caught up.
+  func renew() throws(ClusterError) -> DiskID {
+    // With twenty digits it covers any earlier number, so one write within a sector replaces that.
+    let number = UInt64.random(in: 10_000_000_000_000_000_000...UInt64.max)
+    let text = "\(number)\n\t"
+    guard pwrite(descriptor, text, text.count, 0) == text.count,
+      ftruncate(descriptor, off_t(text.count)) == 0, fsync(descriptor) == 0
+    else { throw writeFailure }
+    return DiskID(number)
+  }
+
+  private var writeFailure: ClusterError {
+    let reason = String(cString: strerror(errno))
+    return .other(
+      sqlState: "58030", message: "\(directory.shown)/aion-disk cannot be written: \(reason)")
   }
 
   /// As `df` counts it: the blocks that only root may use are no part of the capacity. Nil if the

@@ -12,6 +12,7 @@ package enum ElectorAnswer: Hashable, Sendable {
   /// The first `orphanLimit` of them, and their number.
   case orphans([Orphan], total: Int)
   case space(SpaceReport)
+  case risks(Risks)
   /// None for a reserved stop. Release 0.3.0 sends and expects every answer as lines.
   case lines([String])
 
@@ -23,6 +24,7 @@ package enum ElectorAnswer: Hashable, Sendable {
     case .view(let status, let html): ["\(status)", html]
     case .lines(let lines): lines
     case .space: []
+    case .risks(let risks): risks.warnings
     case .orphans(let orphans, _): orphans.map { "\($0.copy.shard) on \($0.node)" }
     }
   }
@@ -30,12 +32,15 @@ package enum ElectorAnswer: Hashable, Sendable {
   /// Empty from a leader of release 0.3.0, which takes the request for a survey.
   package var asSpace: SpaceReport { if case .space(let report) = self { report } else { .init() } }
 
+  /// Nil from a leader before release 0.5.0.
+  package var asRisks: Risks? { if case .risks(let risks) = self { risks } else { nil } }
+
   /// Also from a leader of release 0.3.0.
   package var asView: (status: Int, html: String)? {
     switch self {
     case .view(let status, let html): (status, html)
     case .lines(let lines) where lines.count == 2: Int(lines[0]).map { ($0, lines[1]) }
-    case .lines, .restore, .orphans, .space: nil
+    case .lines, .restore, .orphans, .space, .risks: nil
     }
   }
 }
@@ -45,6 +50,11 @@ extension ElectorAnswer: WireMessage {
     switch self {
     case .lines(let lines): for line in lines { writer.string(2, line) }
     case .space(let report): writer.message(8) { report.encode(into: &$0) }
+    case .risks(let risks):
+      writer.message(9) { fields in
+        for line in risks.warnings { fields.string(1, line) }
+        for key in risks.endangered { fields.message(2) { key.encode(into: &$0) } }
+      }
     case .view(let status, let html):
       writer.message(5) { fields in
         fields.varint(1, UInt64(clamping: status))
@@ -75,6 +85,13 @@ extension ElectorAnswer: WireMessage {
       self = .view(status: try view.count(1), html: try view.text(2))
     } else if let report = try answer.message(8) {
       self = .space(try SpaceReport(report))
+    } else if let fields = try answer.message(9) {
+      var risks = Risks()
+      risks.warnings = try fields.texts(1)
+      for key in try fields.messages(2) {
+        risks.endangered.append(try ShardKey(MessageFields(key)))
+      }
+      self = .risks(risks)
     } else if let list = try answer.message(7) {
       let orphans = try list.messages(1).map { each throws(WireError) in
         Orphan(try HeldCopy(MessageFields(each).required(2)), on: try MessageFields(each).node(1))
@@ -127,6 +144,22 @@ extension RestoreComparison.Finding {
       head(8, ShardKey(table: table, shard: 0))
       writer.string(8, name)
     case .undropped(let table): head(9, ShardKey(table: table, shard: 0))
+    case .dropped(let table): head(10, ShardKey(table: table, shard: 0))
+    case .disowned(let table): head(11, ShardKey(table: table, shard: 0))
+    case .renamed(let table, let name):
+      head(12, ShardKey(table: table, shard: 0))
+      writer.string(8, name)
+    case .renamedDatabase(let id, let name):
+      head(13, ShardKey(database: id, relation: 0, shard: 0))
+      writer.string(8, name)
+    case .forcing(let key, let holders, let leftOut):
+      head(14, key)
+      writer.nodes(3, holders)
+      writer.nodes(9, leftOut)
+    case .consequence(let fate, let count):
+      head(15, nil)
+      writer.varint(10, UInt32(fate.rawValue))
+      writer.varint(11, UInt64(clamping: count))
     }
   }
 
@@ -145,6 +178,14 @@ extension RestoreComparison.Finding {
     case 7: self = .orphan(try fields.shard(2))
     case 8: self = .newTable(try fields.shard(2).table, name: try fields.text(8))
     case 9: self = .undropped(try fields.shard(2).table)
+    case 10: self = .dropped(try fields.shard(2).table)
+    case 11: self = .disowned(try fields.shard(2).table)
+    case 12: self = .renamed(try fields.shard(2).table, name: try fields.text(8))
+    case 13: self = .renamedDatabase(try fields.shard(2).database, name: try fields.text(8))
+    case 14:
+      self = .forcing(
+        try fields.shard(2), holders: try fields.nodes(3), leftOut: try fields.nodes(9))
+    case 15: self = .consequence(try fields.enumerated(10), shards: try fields.count(11))
     default: return nil
     }
   }

@@ -30,6 +30,8 @@ package enum ElectorRequest: Hashable, Sendable, GroupRequest {
   case orphans(of: TableKey?, purge: Bool)
   /// The disks of the nodes, and the sizes of the tables.
   case space
+  /// A leader before release 0.5.0 takes it for a survey.
+  case risks(of: [Command])
 
   package var mayBeRepeated: Bool { true }
   package var isShort: Bool { false }
@@ -48,6 +50,8 @@ package enum ElectorRequest: Hashable, Sendable, GroupRequest {
         fields.message(8) { shard.encode(into: &$0) }
       case .survey: break
       case .space: fields.bool(9, true)
+      case .risks(let commands):
+        fields.message(10) { CommandBatch(commands).encode(into: &$0) }
       case .confirm(let force): fields.alwaysVarint(3, force ? 1 : 0)
       case .view(let target): fields.string(4, target)
       case .orphans(let table, let purges):
@@ -76,6 +80,9 @@ package enum ElectorRequest: Hashable, Sendable, GroupRequest {
         purge: try fields.number(6) != 0)
     } else if try fields.number(9) != 0 {
       self = .space
+    } else if var batch = try fields.messages(10).last {
+      var names = NodeNames()
+      self = .risks(of: try CommandBatch(from: &batch, names: &names).commands)
     } else if try fields.has(4) {
       self = .view(try fields.text(4))
     } else {

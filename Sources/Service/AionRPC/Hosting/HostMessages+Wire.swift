@@ -118,6 +118,8 @@ extension HostAnswer {
     writer.bool(5, awaitsConfirmation)
     writer.message(8, of: mark)
     writer.bool(10, wantsSizes)
+    writer.varint(11, featureLevel.rawValue)
+    writer.bool(12, stops != nil)
     for assignment in assignments {
       writer.message(6) { assignment.encode(into: &$0) }
       if writer.count > 1 << 18 { pages.append(writer.take()) }
@@ -131,6 +133,10 @@ extension HostAnswer {
         key.encode(into: &fields)
         fields.varint(4, version.rawValue)
       }
+      if writer.count > 1 << 18 { pages.append(writer.take()) }
+    }
+    for key in stops ?? [] {
+      writer.message(13) { key.encode(into: &$0) }
       if writer.count > 1 << 18 { pages.append(writer.take()) }
     }
     return writer.count > 0 ? pages + [writer.take()] : pages
@@ -148,7 +154,10 @@ extension HostAnswer {
         awaitsConfirmation = try fields.number(5) != 0
         mark = try fields.decoded(8)
         wantsSizes = try fields.number(10) != 0
+        featureLevel = FeatureLevel(try fields.number32(11))
+        stops = try fields.number(12) != 0 ? [] : nil
       }
+      for each in try fields.messages(13) { stops?.append(try ShardKey(MessageFields(each))) }
       for each in try fields.messages(6) { assignments.append(try .init(MessageFields(each))) }
       for each in try fields.messages(9).map({ MessageFields($0) }) {
         deletions[try ShardKey(each)] = LogIndex(try each.number(4))

@@ -24,12 +24,22 @@ extension ClusterMark: WireMessage {
       writer.varint(2, UInt64(truncatingIfNeeded: id))
     }
     if let longestLease { writer.varint(3, longestLease.milliseconds) }
+    if let point {
+      writer.alwaysVarint(4, point.timeline.rawValue)
+      writer.varint(5, point.index.rawValue)
+    }
+    if let family { writer.alwaysVarint(6, family.rawValue) }
   }
 
   package init(from reader: inout WireReader) throws(WireError) {
     let fields = try MessageFields(consuming: &reader)
     let id = ClusterID(UInt128(try fields.number(1)) << 64 | UInt128(try fields.number(2)))
     self.init(cluster: try fields.has(1) ? id : nil, longestLease: try fields.timeToLive(3))
+    if try fields.has(4) {
+      point = HistoryPoint(
+        timeline: TimelineID(try fields.number(4)), index: LogIndex(try fields.number(5)))
+    }
+    if try fields.has(6) { family = FamilyID(try fields.number(6)) }
   }
 }
 
@@ -110,6 +120,7 @@ extension HeldCopy {
     writer.message(6, of: facts)
     writer.varint(7, version.rawValue)
     writer.bool(8, isLost)
+    if let duty { writer.varint(9, UInt32(duty.rawValue)) }
   }
 
   init(_ fields: MessageFields) throws(WireError) {
@@ -119,6 +130,7 @@ extension HeldCopy {
     facts = try fields.decoded(6)
     version = LogIndex(try fields.number(7))
     isLost = try fields.number(8) != 0
+    if try fields.has(9) { duty = try fields.enumerated(9) as ShardAssignment.Duty }
   }
 }
 
@@ -127,6 +139,7 @@ extension HostRequest.InventorySummary: WireMessage {
     writer.message(1, of: mark)
     writer.varint(2, highest.rawValue)
     writer.varint(3, UInt64(clamping: unassigned))
+    if let stamp { writer.message(4) { stamp.encode(into: &$0) } }
   }
 
   package init(from reader: inout WireReader) throws(WireError) {
@@ -135,6 +148,7 @@ extension HostRequest.InventorySummary: WireMessage {
     mark = try fields.decoded(1)
     highest = LogIndex(try fields.number(2))
     unassigned = try fields.count(3)
+    stamp = try fields.message(4).map(DiskStamp.init)
   }
 }
 
@@ -160,12 +174,14 @@ extension InventoryFrame: WireMessage {
         fields.bool(7, entry.state == .blank)
       }
     }
+    if let stamp = change.stamp { writer.message(4) { stamp.encode(into: &$0) } }
   }
 
   init(from reader: inout WireReader) throws(WireError) {
     let frame = try MessageFields(consuming: &reader)
     node = try frame.node(1)
     change = Inventory.Change(mark: try frame.decoded(2))
+    change.stamp = try frame.message(4).map(DiskStamp.init)
     for fields in try frame.messages(3).map({ MessageFields($0) }) {
       var entry = try fields.has(4) ? Inventory.Entry(try fields.enumerated(4)) : nil
       entry?.facts = try fields.decoded(5)

@@ -52,6 +52,7 @@ package struct InventoryFile: Sendable {
       return
     }
     var all = Inventory.Change(mark: inventory.mark)
+    all.stamp = inventory.stamp
     all.entries = inventory.entries.sorted { $0.key < $1.key }.map { ($0, $1) }
     let whole = frame(of: all)
     try write(whole, to: path + ".new", flags: O_CREAT | O_TRUNC)

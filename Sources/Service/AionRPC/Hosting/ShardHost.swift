@@ -110,11 +110,20 @@ public final class ShardHost: Sendable {
     hello.splits = configuration.splits
     hello.keepsLocalCopies = engine.keepsLocalCopies
     hello.space = await configuration.space(of: disk)
-    var core = HostCore(hello, holding: copies, inventory: file.inventory)
-    core.stallLimit = configuration.stallLimit
-    core.statusLimit = configuration.statusLimit
-    for request in core.takeRequests(at: .now) {
-      core.handle(try await plane.send(request), request: request.sequence, at: .now)
+    func introduce() async throws(ClusterError) -> HostCore {
+      var core = HostCore(hello, holding: copies, inventory: file.inventory)
+      core.stallLimit = configuration.stallLimit
+      core.statusLimit = configuration.statusLimit
+      for request in core.takeRequests(at: .now) {
+        core.handle(try await plane.send(request), request: request.sequence, at: .now)
+      }
+      return core
+    }
+    let core: HostCore
+    do { core = try await introduce() } catch {
+      guard case Refusals.rolledBackDisk = error else { throw error }
+      hello.disk = try disk.renew()
+      core = try await introduce()
     }
     if !configuration.attributes.isEmpty {
       try await plane.setOwnAttributes(of: configuration.node, to: configuration.attributes)

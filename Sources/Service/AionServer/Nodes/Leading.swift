@@ -1,5 +1,6 @@
 import AionCluster
 import AionModel
+import AionNode
 import AionRPC
 import AionRaft
 
@@ -7,11 +8,16 @@ import AionRaft
 struct Leading {
   let plane: ReplicatedControlPlane
   let term: Term
+  /// The index of its first entry.
+  let termStart: LogIndex
   private let switchboard: Switchboard
 
-  fileprivate init(_ plane: ReplicatedControlPlane, _ term: Term, _ switchboard: Switchboard) {
+  fileprivate init(
+    _ plane: ReplicatedControlPlane, _ leadership: NodeLeadership, _ switchboard: Switchboard
+  ) {
     self.plane = plane
-    self.term = term
+    term = leadership.term
+    termStart = leadership.termStart
     self.switchboard = switchboard
   }
 
@@ -38,7 +44,7 @@ extension Switchboard {
   func leading() throws(ClusterError) -> Leading {
     let leadership = leadership
     guard let plane, !isLeaving, leadership.role == .leader else { throw notLeader }
-    return Leading(plane, leadership.term, self)
+    return Leading(plane, leadership, self)
   }
 
   /// The refusal that redirects a client to the leader.

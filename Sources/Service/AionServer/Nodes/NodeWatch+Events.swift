@@ -26,6 +26,10 @@ extension NodeWatch {
       logger.error(
         "the catalog is older than a host; see aionctl shards confirm",
         metadata: ["node": "\(node)"])
+    case .oldDisk(let node):
+      logger.warning(
+        "the disk of a node was rolled back or cloned; it joins as a new disk",
+        metadata: ["node": "\(node)"])
     case .hopelessHeartbeat: meters.hopelessHeartbeats.add()
     case .shards(let kind, let events):
       meters.count(events)

@@ -68,7 +68,7 @@ final class NodeWatch: Sendable {
       }
       state.runtime?.end()
       let new = Runtime(
-        newSupervisor(of: leading.cluster), of: ServerSupervision(leading: leading, owner: self))
+        newSupervisor(of: leading), of: ServerSupervision(leading: leading, owner: self))
       new.start(passes: { await self.maintainAll(by: new) })
       state.runtime = new
       return new
@@ -77,11 +77,12 @@ final class NodeWatch: Sendable {
     return runtime
   }
 
-  private func newSupervisor(of cluster: ClusterID?) -> Supervisor {
+  private func newSupervisor(of leading: Leading?) -> Supervisor {
     var settings = settings
-    settings.cluster = cluster
+    settings.cluster = leading?.cluster
+    settings.termStart = leading?.termStart
     // A restored group counts its terms anew, so the term cannot tell the leaderships apart.
-    return Supervisor(settings, seed: .random(in: 0...UInt64.max), from: .now, wallTime: .now)
+    return Supervisor(settings, seed: .random(in: 0...UInt64.max), from: .now)
   }
 
   /// A copy of the watch, and the catalog that it has just looked at. Work on a million shards must

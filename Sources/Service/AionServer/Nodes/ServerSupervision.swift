@@ -11,6 +11,7 @@ struct ServerSupervision: SupervisedPlane {
   let owner: NodeWatch
 
   var isOver: Bool { leading.isOver }
+  var wallTime: WallTime? { .now }
   var jobExecutor: (any TaskExecutor)? { BulkExecutor.shared }
 
   func snapshot() -> ClusterSnapshot { leading.plane.snapshot() }

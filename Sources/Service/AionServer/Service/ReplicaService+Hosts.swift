@@ -14,7 +14,7 @@ extension ReplicaService: HostService {
     let runtime = try switchboard.watch.runtime(of: switchboard.leading())
     switch request {
     case .heartbeat, .host: switchboard.watch.meters.heartbeats.add()
-    case .stop, .failOver, .surveyRestore, .confirmRestore, .orphans: break
+    case .stop, .failOver, .surveyRestore, .confirmRestore, .orphans, .risks: break
     }
     return try await runtime.ask(request)
   }
@@ -39,6 +39,7 @@ extension ReplicaService: HostService {
     case .survey: asked = .surveyRestore
     case .confirm(let force): asked = .confirmRestore(force: force, by: origin)
     case .orphans(let table, let purge): asked = .orphans(of: table, purge: purge, by: origin)
+    case .risks(let commands): asked = .risks(of: commands)
     case .space:
       let (watch, state) = try switchboard.watch.current(under: switchboard.leading())
       return .space(watch.spaceReport(in: state))
@@ -47,6 +48,7 @@ extension ReplicaService: HostService {
     return switch try await supervise(asked) {
     case .restore(let report): .restore(report)
     case .orphans(let all): .orphans(Array(all.prefix(ElectorAnswer.orphanLimit)), total: all.count)
+    case .risks(let risks): .risks(risks)
     case .heartbeat, .host, .stopReserved, .sealed: .lines([])
     }
   }

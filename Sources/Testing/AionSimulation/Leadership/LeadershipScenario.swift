@@ -7,6 +7,7 @@ package struct LeadershipScenario: Sendable {
     case lostCopy, damage, rebuild, absentDisk, mistakenDrop
     case hang, objection, forcedLead
     case leaderChange, outage, restore, putBack
+    case rollback, clone, stranger, clockJump
     case drain, mark, transfer, place, split, stop
     case create, drop, policy, join, leave, hostlessNode
 
@@ -22,7 +23,7 @@ package struct LeadershipScenario: Sendable {
     func excludedFaults(
       of leadership: LeadershipKind, withFormerHosts hasFormerHosts: Bool, at level: FeatureLevel
     ) -> [Fault] {
-      let losses: [Fault] = [.lostCopy, .damage, .rebuild, .absentDisk]
+      let losses: [Fault] = [.lostCopy, .damage, .rebuild, .absentDisk, .rollback, .clone]
       var excluded: [Fault] = self == .restores ? [] : [.restore, .putBack]
       // Without inventories, a restored catalog cannot tell which disks and nodes it has missed.
       if self == .restores, hasFormerHosts {
@@ -30,7 +31,7 @@ package struct LeadershipScenario: Sendable {
       }
       if self == .restores, level == 2 { excluded += [.create, .drop] }
       if leadership != .granted { excluded += losses + [.objection, .forcedLead] }
-      if self == .elections { excluded += losses + [.mistakenDrop] }
+      if self == .elections { excluded += losses + [.mistakenDrop, .stranger, .clockJump] }
       return excluded
     }
 
@@ -42,12 +43,15 @@ package struct LeadershipScenario: Sendable {
       case (.copies, false):
         [
           .lossWhileOthersLag, .lossDuringSplit, .lossDuringSplit, .lossOfANewCopy,
-          .crashDuringCreation,
+          .crashDuringCreation, .drainUnderDrop,
         ]
       case (.restores, true): level == 2 ? [.restoreDuringSplit] : [.restoreDuringCreation, nil]
       case (.restores, false):
         [.forceWithoutLeader, .forceWithoutLeader, .restoreWithStaleDisk, .restoreAfterForce]
-          + [.restoreWithoutSibling] + Array(repeating: nil, count: 5)
+          + [
+            .restoreWithoutSibling, .restoreAfterMigration, .restoreAfterReuse,
+            .restoreWithDeadNode,
+          ] + Array(repeating: nil, count: 5)
       }
     }
   }
@@ -58,6 +62,7 @@ package struct LeadershipScenario: Sendable {
     case restoreDuringSplit, restoreDuringCreation, forceWithoutLeader
     case restoreWithStaleDisk, restoreAfterForce, restoreDuringPromotion
     case restoreWithoutSibling, cutWhileVotersChange
+    case restoreAfterMigration, restoreAfterReuse, restoreWithDeadNode, drainUnderDrop
   }
 
   /// A fault that never ends, of a node that stays alive.
@@ -99,6 +104,8 @@ package struct LeadershipScenario: Sendable {
   let isReckless: Bool
   /// How many hosts begin as those of release 0.3.0.
   let formerHosts: Odds
+  /// How many are of release 0.4.0.
+  let hostsOfLastRelease: Odds
   let level: FeatureLevel
   let keptEntries: UInt64
   let duration = Span.seconds(10)
@@ -116,6 +123,10 @@ package struct LeadershipScenario: Sendable {
   let ailments: [Ailment]
   /// Whether the limits for sick parts are so short that they pass among the random faults.
   let isImpatient: Bool
+  /// Whether the group and all hosts are of this release.
+  var isCurrent: Bool {
+    level == .newest && formerHosts.perMillion == 0 && hostsOfLastRelease.perMillion == 0
+  }
   /// Whether the disks have sizes and the shards grow. Such a run is wide.
   var fillsDisks: Bool { leadership == .granted && seed % 12 == 8 }
   /// Whether the leader treats two shards as too many for one step, as it does with thousands.
@@ -141,7 +152,8 @@ package struct LeadershipScenario: Sendable {
     if focus == .copies { chosen += [.lostCopy, .lostCopy, .absentDisk, .split] }
     if restores { chosen += [.restore, .place, .split] }
     formerHosts = .percent(hasFormerHosts ? random.one(of: [50, 100]) : 0)
-    level = hasFormerHosts && leadership == .granted && random.happens(.percent(35)) ? 2 : .newest
+    let level: FeatureLevel =
+      hasFormerHosts && leadership == .granted && random.happens(.percent(35)) ? 2 : .newest
     let excluded = focus.excludedFaults(of: leadership, withFormerHosts: hasFormerHosts, at: level)
     chosen.removeAll(where: excluded.contains)
     faults = chosen + [restores ? .restore : .crash]
@@ -170,6 +182,9 @@ package struct LeadershipScenario: Sendable {
       ? random.one(of: [.byHost, .byEngine]) : nil
     forcesInHaste =
       leadership == .granted && restores && !hasFormerHosts && random.happens(.percent(15))
+    let isUpgrading = opening == nil && focus != .elections && random.happens(.percent(25))
+    hostsOfLastRelease = .percent(isUpgrading ? 50 : 0)
+    self.level = isUpgrading && random.happens(.percent(40)) ? min(level, 3) : level
   }
 
   /// Every twelfth seed has some, and those seeds take the kinds in turn.

@@ -25,63 +25,14 @@ extension LeadershipWorld {
     for shard in shards where leaseEpoch(of: shard.key, in: process) != nil {
       for other in processes where other !== process && leaseEpoch(of: shard.key, in: other) != nil
       {
+        if hasTwoHistories(shard.key.table) { continue }
         fail("two leases: \(process.address) and \(other.address) hold \(shard.key)")
       }
     }
   }
 
-  /// Runs when an engine has become a leader.
-  func checkLog(of process: StoreProcess, leading assignment: ShardAssignment) {
-    let table = assignment.shard.table
-    guard !excused.contains(table), var copy = process.store.copy(of: assignment.shard) else {
-      return
-    }
-    // A later leader has completed the split, so the origin may have moved on and this copy may be
-    // empty. It never serves: a majority has an entry of the later epoch.
-    if assignment.origin != nil, let shard = state.snapshot.hostedShard(assignment.shard),
-      shard.record.origin == nil, shard.leader.leaseEpoch > assignment.epoch
-    {
-      return
-    }
-    copy.apply(through: copy.last.offset)
-    for key in keys(of: assignment.shard.table)
-    where assignment.range.contains(Array(key.utf8), by: assignment.routing) {
-      let needed = acknowledged[key]?.filter { $0.key < assignment.epoch }.values.max() ?? 0
-      guard case let own = copy.rows[key].flatMap({ Int64($0) }) ?? 0, own < needed else {
-        continue
-      }
-      if endangered.contains(table), !hasBetterCopy(than: copy, of: assignment, row: key) {
-        excused.insert(table)
-        note("excused loss", "row \(key)")
-        continue
-      }
-      fail(
-        "a lost write: \(process.address) leads \(assignment.shard) at \(assignment.epoch) "
-          + "with row \(key) at \(own), after \(needed)")
-    }
-  }
-
   func store(on disk: StoreDisk) -> StoreNode? {
     processes.first { $0.disk === disk }?.store ?? disk.store
-  }
-
-  /// Whether an intact replica is further than the new leader was, and has more of the row.
-  private func hasBetterCopy(
-    than own: ShardCopy, of assignment: ShardAssignment, row: String
-  ) -> Bool {
-    let before = own.position(at: own.last.offset - 1) ?? own.base
-    return assignment.addresses.keys.contains { node in
-      guard let disk = disks[node], !disk.hasLost(assignment.shard),
-        var other = store(on: disk)?.copy(of: assignment.shard), other.last > before
-      else { return false }
-      // An operator has removed the node, and so given up its copies of dropped tables. Without an
-      // inventory, the disk cannot show after an undone drop that it is of this cluster.
-      if disk.inventory == nil, disk.wasRemoved, state.snapshot.host(of: node) == nil {
-        return false
-      }
-      other.apply(through: other.last.offset)
-      return other.rows[row].flatMap { Int64($0) } ?? 0 > own.rows[row].flatMap { Int64($0) } ?? 0
-    }
   }
 
   func check(_ step: ShardStep, after before: ClusterSnapshot) {
@@ -102,14 +53,14 @@ extension LeadershipWorld {
   /// have every acknowledged write.
   func checkVoters(of key: ShardKey) {
     let catalog = state.snapshot
-    guard !endangered.contains(key.table), !excused.contains(key.table), !isPutBack,
+    guard !isPutBack,
       !catalog.awaitsConfirmation, let shard = catalog.hostedShard(key),
       shard.kind == .granted, !shard.record.guards.isWithheld,
-      let range = catalog.table(key.table)?.ranges.range(of: key.shard)
+      let table = catalog.table(key.table), let range = table.ranges.range(of: key.shard)
     else { return }
     // After a restore, all holders report.
     if case .sealed(_, .holders) = shard.record.stage { return }
-    let rows = keys(of: key.table).filter { range.contains(Array($0.utf8), by: .hash) }
+    let rows = rows(of: table.identity, in: range).filter { hazards(of: $0).isEmpty }
     var reports: [(position: ReplicaPosition, isWhole: Bool)] = []
     for voter in shard.voters where shard.present.contains(voter) {
       guard let disk = disks[voter.node], disk.id == catalog.host(of: voter.node)?.disk,
@@ -128,7 +79,7 @@ extension LeadershipWorld {
       var copy = store.copy(of: key) ?? parent ?? ShardCopy(routing: .hash, range: range)
       copy.apply(through: copy.last.offset)
       let isWhole = rows.allSatisfy {
-        copy.rows[$0].flatMap { Int64($0) } ?? 0 >= acknowledged[$0]?.values.max() ?? 0
+        copy.value(of: $0) >= ledger.newest(of: $0)?.value ?? 0
       }
       reports.append((copy.last, isWhole))
     }
@@ -141,21 +92,24 @@ extension LeadershipWorld {
   /// Runs after each acknowledged write. Clients soon leave a former leader, so a copy of it is
   /// asked.
   func checkFormerLeaders(
-    of shard: ShardKey, before epoch: PlacementEpoch, have value: Int64, at key: String
+    of shard: ShardKey, before epoch: PlacementEpoch, have value: Int64, at row: WriteLedger.Row
   ) {
-    for process in processes where !excused.contains(shard.table) {
-      guard let own = process.assigned[shard], own.duty == .lead, own.epoch < epoch else {
+    for process in processes {
+      guard let own = process.assigned[shard], own.duty == .lead, own.epoch < epoch,
+        own.table == row.table,
+        ledger.excuse(between: own.epoch, and: epoch, of: row) == nil
+      else {
         continue
       }
       var store = process.store
       let lease = leaseEpoch(of: shard, in: process)
-      store.submit(.get(key), to: shard, as: 0) { $0 == lease }
+      store.submit(.get(row.key), to: shard, as: 0) { $0 == lease }
       for case (0, .value(let text)) in store.takeEffects().replies
       where text.flatMap({ Int64($0) }) ?? 0 < value {
         fail(
           """
-          a stale read: \(process.address) would answer row \(key) with \(text ?? "nothing"), \
-          after \(value)
+          a stale read: \(process.address) would answer row \(row.key) with \
+          \(text ?? "nothing"), after \(value)
           """
         )
       }
@@ -183,13 +137,16 @@ extension LeadershipWorld {
     }
     for (node, disk) in disks.sorted(by: { $0.key < $1.key }) {
       let unknown = (disk.inventory?.entries ?? [:]).filter {
-        $1.facts != nil && state.snapshot.table($0.table) == nil && !excused.contains($0.table)
+        $1.facts != nil && state.snapshot.table($0.table) == nil
+          && !ledger.hasBreak(in: $0.table, for: [.purge, .logRollback])
       }
       if let key = unknown.keys.min() { return "\(node) has \(key), and its table is gone" }
     }
     let mayHaveOrphans =
       scenario.formerHosts.perMillion > 0
-      || scenario.faults.contains { [.restore, .absentDisk, .secondProcess].contains($0) }
+      || scenario.faults.contains {
+        [.restore, .absentDisk, .secondProcess, .rollback, .clone].contains($0)
+      }
     if !mayHaveOrphans, let orphan = leader?.supervisor.watch.elector.orphans().first {
       return "\(orphan.node) keeps \(orphan.copy.shard) without need"
     }

@@ -18,7 +18,7 @@ extension LeadershipWorld {
   /// No two tables have a key in common.
   func keys(of table: TableKey) -> [String] {
     if !scenario.ailments.isEmpty { return Self.keysOfAllShards }
-    return scenario.isWide
+    return scenario.isWide || table.relation != 16_384
       ? ["a", "b", "c"].map { "\($0)\(table.relation)" } : ["a", "b", "c", "d"]
   }
 
@@ -36,7 +36,7 @@ extension LeadershipWorld {
     var isOpen = true
     let next = { [self] (hasFailed: Bool) in
       guard exchange(&isOpen, with: false) else { return }
-      if hasFailed, leader != nil { client.catalog = state.snapshot }
+      if hasFailed || phase == .healing, leader != nil { client.catalog = state.snapshot }
       if phase == .healing, !scenario.isWide { isDone = areAllRowsWritten && unrest == nil }
       after(random.span(around: .milliseconds(25))) { [self] in ask(as: client) }
     }
@@ -54,22 +54,23 @@ extension LeadershipWorld {
     guard let route = try? catalog.route(of: row.table, key: Array(key.utf8)) else {
       return fail("row \(key) has no route")
     }
-    let ticket = history.begin(key, isWrite: isWrite)
+    let ticket = ledger.begin(key, isWrite: isWrite)
     let isAtEnd = phase == .healing && unrest == nil
     lastWrites[key] = lastWrites[key] ?? now
     after(delay()) { [self] in
       guard let process = processes.first(where: { $0.address == route.address }) else { return }
       submit(isWrite ? .add(key, 1) : .get(key), to: route.shard, on: process) {
-        [self] reply, epoch in
-        if let problem = history.end(ticket, with: reply), !excused.contains(row.table) {
-          fail(problem)
-        }
+        [self] reply, grant in
+        if reply == .notLeader, isWrite { ledger.refuseWrite(to: key) }
         guard case .value(let text) = reply else { return answered(true) }
         counts[isWrite ? "write" : "read", default: 0] += 1
-        let value = text.flatMap { Int64($0) } ?? 0
-        acknowledged[key, default: [:]][epoch] = max(value, acknowledged[key]?[epoch] ?? 0)
+        let own = WriteLedger.Row(
+          table: grant?.table ?? TableIdentity(row.table, created: .zero), key: key)
+        let answer = WriteLedger.Answer(
+          text.flatMap { Int64($0) } ?? 0, at: grant?.epoch ?? .zero, isWrite: isWrite)
+        if let problem = ledger.add(answer, to: own, begunAt: ticket) { fail(problem) }
         if isWrite {
-          checkFormerLeaders(of: route.shard, before: epoch, have: value, at: key)
+          checkFormerLeaders(of: route.shard, before: answer.epoch, have: answer.value, at: own)
           lastWrites[key] = now
           if isAtEnd { writtenAtEnd.insert(key) }
         }

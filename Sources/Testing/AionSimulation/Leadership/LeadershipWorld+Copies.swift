@@ -8,7 +8,7 @@ extension LeadershipWorld {
   /// Runs after each assignment. A voter must not go on without the entries that it had.
   func checkPromises(of process: StoreProcess, under assignment: ShardAssignment) {
     let key = assignment.shard
-    guard assignment.replica.placing > .zero else { return }
+    guard assignment.replica.placing > .zero, !hasTwoHistories(key.table) else { return }
     let earlier = placedDisks[key, default: [:]].updateValue(
       process.disk.id, forKey: assignment.replica)
     if let earlier, earlier != process.disk.id {
@@ -43,6 +43,7 @@ extension LeadershipWorld {
   func checkFloor(of sealed: HostedShard, against node: NodeID) {
     guard case .sealed(_, .majority) = sealed.record.stage, let floor = sealed.record.guards.floor,
       let id = state.snapshot.host(of: node)?.disk,
+      allDisks.count(where: { $0.id == id }) == 1,
       let disk = allDisks.first(where: { $0.id == id }),
       !disk.everVanished.contains(sealed.key),
       store(on: disk)?.copy(of: sealed.key)?.last ?? .zero < floor
@@ -50,19 +51,17 @@ extension LeadershipWorld {
     fail("a write at risk: \(node) is granted \(sealed.key), and is behind \(floor)")
   }
 
-  /// Runs before an engine drops a copy.
+  /// Runs before an engine drops a copy. It goes beyond `checkHolders`, in tables without excuses.
   func checkDrop(of key: ShardKey, by process: StoreProcess) {
-    guard scenario.leadership == .granted, !excused.contains(key.table),
-      !endangered.contains(key.table)
+    guard scenario.leadership == .granted, !ledger.hasBreak(in: key.table),
+      !hazards.contains(where: { $0.table == key.table })
     else { return }
     let holders = allDisks.filter {
       $0.everVanished.contains(key) || store(on: $0)?.copy(of: key)?.last ?? .zero > .zero
     }
     // A damaged copy may go if the others lack no acknowledged write. So may one that an engine
     // creates after its host, which has no inventory, has listed its copies.
-    let mayGo =
-      (process.disk.inventory == nil || process.disk.hasLost(key))
-      && !hasAcknowledgedWrites(key, on: process)
+    let mayGo = process.disk.inventory == nil || process.disk.hasLost(key)
     if holders.map(\.id) == [process.disk.id], !mayGo, !process.disk.everVanished.contains(key) {
       fail("the last copy: \(process.address) drops \(key)")
     }
@@ -73,12 +72,6 @@ extension LeadershipWorld {
       !shard.record.guards.renewals.contains(where: { $0.node == process.node })
     else { return }
     fail("a lost replica: \(process.address) drops \(key), and is a voter")
-  }
-
-  private func hasAcknowledgedWrites(_ key: ShardKey, on process: StoreProcess) -> Bool {
-    guard var copy = process.store.copy(of: key) else { return false }
-    copy.apply(through: copy.last.offset)
-    return copy.rows.keys.contains { acknowledged[$0]?.values.max() ?? 0 > 0 }
   }
 }
 
@@ -130,8 +123,8 @@ extension LeadershipWorld {
       guard late.isOnFormerHost, phase != .opening else {
         return fail("an overlooked copy: the restore is confirmed without \(key)")
       }
-      note("excused late copy", "\(key)")
-      excused.insert(key.table)
+      guard let table = disks[late.node]?.tables[key] else { continue }
+      giveUp(table, before: restoredAt, by: .lateCopy)
     }
   }
 }

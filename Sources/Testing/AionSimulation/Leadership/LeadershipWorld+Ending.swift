@@ -31,6 +31,7 @@ extension LeadershipWorld {
       if now - start > .seconds(120) { fail("unbounded work: the log grows while nothing changes") }
       guard isQuiet, now > start + grace + .seconds(4) else { return true }
       if scenario.fillsDisks { checkSpaceAtRest() }
+      checkVerdicts()
       heal()
       return false
     }
@@ -189,21 +190,22 @@ extension LeadershipWorld {
         record.guards.isWithheld || lacksFloor
           || (isReported ? isGroupLost(shard.key) : !hasMajority(shard.key))
       else { continue }
-      endangered.insert(shard.key.table)
       note(
         record.guards.isWithheld ? "forced adoption" : lacksFloor ? "forced floor" : "force",
         "\(shard.key)")
       // A Raft group cannot begin again without its founders.
       let isAdoptable =
         !isReported
-        || !excused.contains(shard.key.table)
+        || !ledger.hasBreak(in: shard.key.table)
           && disks.values.contains { $0.groups[shard.key]?.start != nil }
       let hasSurvivor =
         record.guards.isWithheld && isAdoptable
         || !isReported && shard.placements.contains { names.contains($0.node) }
-      propose(
-        CommandBatch(
-          hasSurvivor ? .changeShard(shard.key, to: .survivor) : .dropTable(shard.key.table)))
+      if hasSurvivor {
+        force(shard.key)
+      } else {
+        propose(CommandBatch(.dropTable(shard.key.table)))
+      }
     }
   }
 }

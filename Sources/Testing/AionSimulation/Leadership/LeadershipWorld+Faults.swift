@@ -79,8 +79,11 @@ extension LeadershipWorld {
     case .restore:
       guard !state.snapshot.awaitsConfirmation else { return }
       guard !scenario.forcesInHaste else { return restoreInHaste(without: node) }
-      restore(random.one(of: backups).state, after: span)
+      restore(random.one(of: backups), after: span)
     case .putBack: putBack()
+    case .rollback, .clone: rollBack(node, isClone: fault == .clone, after: span * 3)
+    case .stranger: callAsStranger()
+    case .clockJump: setClockAhead(for: span * 4)
     case .lostCopy, .damage: spoil(shard.key, on: node, vanishes: fault == .lostCopy, for: span)
     case .rebuild: propose(CommandBatch(.rebuildCopy(shard.key, on: node)))
     case .absentDisk: unmountDisk(of: node, for: span)
@@ -157,7 +160,7 @@ extension LeadershipWorld {
         guard let process = processes.last(where: { $0.node == node }), process.pausedUntil <= now
         else { return }
         let goodbye = process.host.end()
-        send(from: node.name, to: "") { [self] in serve(goodbye) { _ in } }
+        send(from: node.name, to: "") { [self] in serve(goodbye) { _, _ in } }
         restart(node, after: span)
       }
     }

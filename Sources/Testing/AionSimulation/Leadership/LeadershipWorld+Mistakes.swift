@@ -14,7 +14,7 @@ extension LeadershipWorld {
     else { return }
     disk.spoiled[key] = vanishes ? .missing : .damaged
     // If no sync has shown that it had entries, it is only doubtful.
-    if vanishes, disk.inventory?.entries[key]?.state == .new { endangered.insert(key.table) }
+    if vanishes, disk.inventory?.entries[key]?.state == .new { endanger(key, by: .lostCopies) }
     guard vanishes else {
       return act(process) { [self] in process.host.refresh(key, at: instant(drift: process.drift)) }
     }
@@ -37,7 +37,7 @@ extension LeadershipWorld {
     guard random.happens(.percent(40)) else { return }
     let target: DropTarget =
       scenario.hasOwnDatabase && random.happens(.percent(50)) ? .database(database) : .table(table)
-    propose(CommandBatch(.dropKeeping(target)))
+    propose(CommandBatch(.dropKeeping(target, until: trueTime.later(by: .seconds(86_400)))))
     after(span) { [self] in propose(CommandBatch(.undrop(target))) }
   }
 
@@ -45,14 +45,12 @@ extension LeadershipWorld {
   /// before others begin. Writes may be lost only if there are other faults, too.
   func restoreInHaste(without node: NodeID) {
     cut("", node.name, .seconds(1), false)
-    restore(random.one(of: backups).state, after: delay())
+    restore(random.one(of: backups), after: delay())
     after(.milliseconds(150)) { [self] in
       propose(CommandBatch(.markNode(node, live: false))) { [self] _ in
+        guard !isPutBack else { return }
         note("hasty force", "without \(node)")
-        if phase != .opening {
-          let held = allDisks.compactMap(\.inventory).flatMap(\.entries.keys)
-          excused.formUnion((held + shards.map(\.key)).map(\.table))
-        }
+        if phase != .opening { forcedGroup = cluster }
         leader?.ask(.confirmRestore(force: true, by: nil)) { _ in }
         after(.seconds(1)) { [self] in propose(CommandBatch(.markNode(node, live: true))) }
       }
@@ -60,54 +58,34 @@ extension LeadershipWorld {
   }
 
   /// Replaces the control plane by a group that is founded on a backup.
-  func restore(_ saved: ClusterSnapshot, after span: Span) {
+  func restore(_ backup: Backup, after span: Span) {
+    let saved = backup.state
     // The old group is stopped before the new one is founded.
     leader?.end()
     depose()
+    let second = Int64(secondOfNextRestore)
     term += 1
-    let second = Int64(1_800_000_000 + 10 * term)
     guard
       let restored = try? saved.refounded(
         at: WallTime(nanosecondsSince1970: second * 1_000_000_000), savedAt: nil)
     else { return fail("the backup cannot be restored") }
     state = ClusterState(restored)
     restoredAt = restored.applied
-    cluster = ClusterID(1).restored(random: term)
+    // Only timelines show that a node is of a more distant relative than a sibling.
+    let origin = scenario.isCurrent && saved.lastTimeline != nil ? backup.cluster : ClusterID(1)
+    cluster = origin.restored(random: term)
     note("restore", "of \(saved.applied)")
     after(span) { [self] in electLeader() }
     every(.milliseconds(200)) { [self, group = cluster] in
-      guard cluster == group else { return false }
+      guard cluster == group, !isPutBack else { return false }
       leader?.ask(.confirmRestore(force: false, by: nil)) { _ in }
       return state.snapshot.awaitsConfirmation || shards.isEmpty && phase == .faults
     }
   }
 
-  /// Starts the control plane on an old copy of its directory. It can tell only while its log is
-  /// behind the hosts, so the copy is well behind all of them.
-  func putBack() {
-    let saved = random.one(of: backups)
-    let limit = LogIndex(saved.state.applied.rawValue + 12)
-    guard saved.cluster == cluster, !state.snapshot.awaitsConfirmation,
-      processes.count == names.count, leaving.isEmpty,
-      processes.allSatisfy({
-        disks[$0.node] === $0.disk && $0.host.version > limit && $0.pausedUntil <= now
-      })
-    else { return }
-    leader?.end()
-    depose()
-    state = ClusterState(saved.state)
-    isPutBack = true
-    cuts = [:]
-    note("put back", "to \(saved.state.applied)")
-    electLeader()
-    after(.seconds(2)) { [self] in
-      guard state.snapshot.cluster.isBehindHosts else {
-        return fail("an old catalog: it serves hosts that are ahead of its log")
-      }
-      isPutBack = false
-      restore(state.snapshot, after: delay())
-    }
-  }
+  /// Each term takes ten seconds, by the clock from which a restore computes its indexes.
+  private var secondOfNextRestore: UInt64 { 1_800_000_000 + 10 * (term + 1) }
+  var startOfNextRestore: LogIndex { LogIndex(secondOfNextRestore << 20) }
 
   /// The operator brings back all tables, and removes the nodes that a restore has brought back.
   func mendCatalog() {
@@ -119,7 +97,11 @@ extension LeadershipWorld {
       propose(CommandBatch(.undrop(.database(database))))
     }
     for table in catalog.keptObjects().compactMap(\.table) {
-      propose(CommandBatch(.undrop(.table(table.key))))
+      let name = catalog.isTaken(table) ? "old\(table.key.relation)" : nil
+      propose(CommandBatch(.undrop(.table(table.key), as: name)))
+    }
+    for table in catalog.tables() where table.policy == PlacementPolicy.unknownName {
+      propose(CommandBatch(.attachPolicy(nil, to: .table(table.key))))
     }
     for node in catalog.nodes().map(\.id)
     where stopped.contains(node) && catalog.placementCount(on: node) == 0 {

@@ -7,7 +7,6 @@ extension LeadershipWorld {
   /// Starts a process on the node's disk, unless one runs there.
   func start(_ node: NodeID) {
     guard !stopped.contains(node) else { return }
-    guard !isPutBack else { return after(.milliseconds(100)) { [self] in start(node) } }
     let disk = disks[node] ?? newDisk(for: node)
     guard !processes.contains(where: { $0.disk === disk }),
       let timeToLive = TimeToLive(.seconds(random.one(of: scenario.timesToLive)))
@@ -29,6 +28,7 @@ extension LeadershipWorld {
       process.host.statusLimit = .milliseconds(300)
     }
     processes.append(process)
+    diskOfAgent[heartbeat.agent] = disk
     note("start", address)
     for (_, copy) in disk.groups.sorted(by: { $0.key < $1.key }) { restart(copy) }
     every(.milliseconds(50)) { [self] in
@@ -43,6 +43,7 @@ extension LeadershipWorld {
   private func newDisk(for node: NodeID) -> StoreDisk {
     let disk = StoreDisk(DiskID(random.next() | 1))
     if !random.happens(scenario.formerHosts) { disk.inventory = Inventory() }
+    disk.isOfLastRelease = random.happens(scenario.hostsOfLastRelease)
     disks[node] = disk
     owners[disk.id] = node
     allDisks.append(disk)
@@ -64,7 +65,7 @@ extension LeadershipWorld {
     }
     input()
     flush(process)
-    if onHost, scenario.leadership != .recorded { drive(process) }
+    if onHost, process.isRunning, scenario.leadership != .recorded { drive(process) }
   }
 
   func leaseEpoch(of shard: ShardKey, in process: StoreProcess) -> PlacementEpoch? {
@@ -77,7 +78,7 @@ extension LeadershipWorld {
 
   func submit(
     _ operation: RowOperation, to shard: ShardKey, on process: StoreProcess,
-    done: @escaping (RowReply, PlacementEpoch) -> Void
+    done: @escaping (RowReply, ShardAssignment?) -> Void
   ) {
     act(process, onHost: false) { [self] in
       guard works(shard, on: process) else { return }
@@ -106,8 +107,8 @@ extension LeadershipWorld {
     }
     for (request, reply) in effects.replies {
       guard let (shard, done) = process.waiting.removeValue(forKey: request) else { continue }
-      let epoch = process.assigned[shard]?.epoch ?? .zero
-      after(.microseconds(200)) { done(reply, epoch) }
+      let grant = process.led[shard]
+      after(.microseconds(200)) { done(reply, grant) }
     }
   }
 
@@ -130,9 +131,13 @@ extension LeadershipWorld {
   }
 
   private func save(_ change: Inventory.Change, of process: StoreProcess) {
+    let actedOn = process.actedOn
     after(delay()) { [self] in
       let fails = process.trouble.map { $0.throws && $0.until > now && phase == .faults } ?? false
-      if process.isRunning, !fails { process.disk.inventory?.apply(change) }
+      if process.isRunning, !fails {
+        process.disk.inventory?.apply(change)
+        process.disk.actedOn = actedOn
+      }
       after(delay()) { [self] in
         act(process) { [self] in
           process.host.finishSave(
@@ -157,6 +162,7 @@ extension LeadershipWorld {
       case .assign(let assignment): assign(assignment, on: process)
       case .status: break
       case .drop(let shard):
+        checkHolders(without: shard, on: process)
         checkDrop(of: shard, by: process)
         note("drop", "\(shard) on \(process.address)")
         process.store.drop(shard)
@@ -183,6 +189,10 @@ extension LeadershipWorld {
   private func assign(_ assignment: ShardAssignment, on process: StoreProcess) {
     let isNew = process.store.status(of: assignment.shard).position == .zero
     process.store.assign(assignment)
+    if assignment.replica.placing > .zero {
+      process.disk.tables[assignment.shard] = assignment.table
+    }
+    if assignment.duty != .follow { process.led[assignment.shard] = assignment }
     let before = process.assigned.updateValue(assignment, forKey: assignment.shard)
     note(
       "assignment",
@@ -193,13 +203,18 @@ extension LeadershipWorld {
     }
     checkPromises(of: process, under: assignment)
     if assignment.origin != nil { checkVoters(of: assignment.shard) }
-    if assignment.duty == .lead, before?.epoch != assignment.epoch {
+    if assignment.duty != .follow, before?.epoch != assignment.epoch {
       checkLog(of: process, leading: assignment)
     }
   }
 
   private func transmit(_ request: HostRequest, of process: StoreProcess) {
-    let request = process.disk.inventory == nil ? request.ofFormerHost : request
+    var request = process.disk.inventory == nil ? request.ofFormerHost : request
+    for place in process.disk.isOfLastRelease ? (request.stored ?? []).indices : 0..<0 {
+      request.stored?[place].duty = nil
+    }
+    let isWitness = isWitness(process)
+    let group = cluster
     let name = process.node.name
     let sequence = request.sequence
     after(.milliseconds(request.waits ? 900 : 600)) { [self] in
@@ -208,19 +223,31 @@ extension LeadershipWorld {
       }
     }
     send(from: name, to: "", mayRepeat: true) { [self] in
-      serve(request) { [self] answer in
+      serve(request, isWitness: isWitness && cluster == group) { [self] result, catalog in
         send(from: "", to: name) { [self] in
-          act(process) { [self] in handle(answer, to: sequence, in: process) }
+          act(process) { [self] in handle(result, from: catalog, to: sequence, in: process) }
         }
       }
     }
   }
 
-  private func handle(_ answer: HostAnswer?, to sequence: UInt64, in process: StoreProcess) {
+  private func handle(
+    _ result: Result<HostAnswer, ClusterError>, from catalog: ClusterSnapshot?, to sequence: UInt64,
+    in process: StoreProcess
+  ) {
     let time = instant(drift: process.drift)
-    guard var answer else { return process.host.fail(request: sequence, at: time) }
+    if case .failure(let error) = result, case Refusals.rolledBackDisk = error {
+      renewDisk(of: process)
+    }
+    guard var answer = try? result.get() else {
+      return process.host.fail(request: sequence, at: time)
+    }
+    let isReleased = process.disk.inventory == nil || process.disk.isOfLastRelease
+    if isReleased { answer = answer.ofReleasedHost }
     if process.disk.inventory == nil { process.disk.adapt(forFormerHost: &answer) }
+    let before = process.host.version
     process.host.handle(answer, request: sequence, at: time)
+    if process.host.version > before, !isReleased { process.actedOn = catalog }
     process.host.checkInvariants()
     checkLeases(of: process)
     guard answer.heartbeat.standing.isFinal else { return }

@@ -16,6 +16,10 @@ extension LeadershipWorld {
     case .restoreAfterForce: after(.milliseconds(200), restoreAfterForce)
     case .restoreDuringPromotion: after(.seconds(2), restoreDuringPromotion)
     case .restoreWithoutSibling: after(.milliseconds(300), restoreWithoutSibling)
+    case .restoreAfterMigration: after(.milliseconds(200), restoreAfterMigration)
+    case .restoreAfterReuse: after(.milliseconds(200), restoreAfterReuse)
+    case .restoreWithDeadNode: after(.milliseconds(200), restoreWithDeadNode)
+    case .drainUnderDrop: after(.milliseconds(200), drainUnderDrop)
     case .cutWhileVotersChange: after(.milliseconds(200), replaceVoter)
     case .lossDuringSplit, .restoreDuringSplit:
       after(.milliseconds(300)) { [self] in
@@ -67,7 +71,7 @@ extension LeadershipWorld {
     let shard = shards[0]
     let isInTime = random.happens(.percent(50))
     for process in processes { process.hungUntil = now + .milliseconds(isInTime ? 150 : 1_000) }
-    after(.milliseconds(20)) { [self] in restore(backups[0].state, after: delay()) }
+    after(.milliseconds(20)) { [self] in restore(backups[0], after: delay()) }
     after(.seconds(2)) { [self] in
       let first = processes.first { $0.node == shard.leader?.node }
       if first?.store.status(of: shard.key).position == .zero {
@@ -154,7 +158,7 @@ extension LeadershipWorld {
         restart(process.node, after: .milliseconds(1_150))
       }
     }
-    after(.milliseconds(20)) { [self] in restore(backups[0].state, after: delay()) }
+    after(.milliseconds(20)) { [self] in restore(backups[0], after: delay()) }
   }
 
   /// The copy vanishes before its node has heard that the shard is divided.
@@ -185,7 +189,7 @@ extension LeadershipWorld {
   /// The halves of a split move to one node each. The node of the new half misses the restore.
   private func restoreWithoutSibling() {
     let key = shards[0].key
-    let backup = state.snapshot
+    let backup = (state.snapshot, cluster)
     let nodes = shards[0].voters.map(\.node)
     let policy = PlacementPolicy(name: "single", voters: 1)
     propose(
@@ -215,9 +219,9 @@ extension LeadershipWorld {
       cut(first.name, node.name, .seconds(3), false)
       loseCopy(of: shard.key, on: node)
     }
-    restore(backups[0].state, after: delay())
+    restore(backups[0], after: delay())
     after(.milliseconds(300)) { [self] in
-      propose(CommandBatch(.changeShard(shard.key, to: .survivor)))
+      force(shard.key)
     }
     after(.milliseconds(2_500)) { [self] in restoreWithoutLeadersCopy(of: shard.key) }
   }
@@ -225,10 +229,9 @@ extension LeadershipWorld {
   /// The remaining copies lack writes, so the shard must wait until the operator forces.
   private func restoreWithoutLeadersCopy(of key: ShardKey) {
     loseCopy(of: key, on: state.snapshot.shard(key)?.leader?.node ?? names[0])
-    restore(backups[0].state, after: .milliseconds(50))
+    restore(backups[0], after: .milliseconds(50))
     after(.milliseconds(1_700)) { [self] in
-      endangered.insert(key.table)
-      propose(CommandBatch(.changeShard(key, to: .survivor)))
+      force(key)
       beginFaults()
     }
   }
@@ -247,7 +250,7 @@ extension LeadershipWorld {
     guard let node = names.first(where: { shard.placement(on: $0) == nil }) else {
       return beginFaults()
     }
-    let backup = state.snapshot
+    let backup = (state.snapshot, cluster)
     let new = ShardPlacement(shard: shard.key.shard, node: node, role: .follower)
     propose(CommandBatch(.changeShard(shard.key, to: .placements(shard.placements + [new]))))
     after(.milliseconds(15)) { [self] in

@@ -27,15 +27,7 @@ extension LeadershipWorld {
       if case .reconcile(let step) = command {
         kind = "step " + "\(step.action)".prefix { $0 != "(" }
       }
-      if case .dropTable(let table) = command { excused.insert(table) }
-      if case .removeNode(let node) = command { disks[node]?.wasRemoved = true }
-      // A new table with the id of a kept one purges that.
-      if case .createTable(let request, _) = command, let id = request.id,
-        case let table = TableKey(database: request.database, relation: id),
-        before.kept(.table(table)) != nil
-      {
-        excused.insert(table)
-      }
+      follow(command, after: before)
       note(kind, "\(state.snapshot.applied): \(command)")
       if case .confirmRestore = command { checkLateCopies() }
       guard case .advanceShard(let step) = command else { continue }
@@ -43,6 +35,31 @@ extension LeadershipWorld {
       if phase == .opening { continueOpening(after: step) } else { strike(step.shard) }
     }
     return outcome
+  }
+
+  /// Tells the judge of a command that was applied.
+  private func follow(_ command: Command, after before: ClusterSnapshot) {
+    var purged: TableDescriptor?
+    if case .dropTable(let table) = command { purged = before.table(table) }
+    // A new table with the id of a kept one purges that.
+    if case .createTable(let request, _) = command, let id = request.id {
+      purged = before.kept(.table(TableKey(database: request.database, relation: id)))?.table
+    }
+    if let purged { giveUp(purged.identity, before: state.snapshot.applied, by: .purge) }
+    if case .removeNode(let node) = command { disks[node]?.wasRemoved = true }
+    if case .registerHost(let host) = command { checkRegistration(of: host) }
+    if case .changeShard(let key, .survivor, _) = command { endanger(key, by: .force) }
+    if case .advanceShard(let step) = command { noteElection(of: step.shard, after: before) }
+    guard case .reconcile(let step) = command else { return }
+    if case .purgeOrphans(let table) = step.action { purgedOrphans.insert(table) }
+    if case .adoptShard(let key, let adoption) = step.action, !adoption.areVotersProven,
+      forcedGroup == cluster
+    {
+      endanger(key, by: .force)
+    }
+    if state.snapshot.cluster.isBehindHosts, !isPutBack {
+      fail("a false alarm: the catalog is discredited, and was not rolled back")
+    }
   }
 
   /// Ends the leadership. Some of its last entries are committed all the same. The old leader may
@@ -59,11 +76,18 @@ extension LeadershipWorld {
     guard leader == nil else { return }
     var settings = Supervisor.Settings(rules)
     settings.cluster = cluster
+    settings.termStart = state.snapshot.applied.next
     settings.lookInterval = .milliseconds(100)
     let drift = drift()
     let surroundings = SimulatedLeader.Surroundings(
-      clock: { [self] in instant(drift: drift) }, after: after, delay: delay, propose: propose,
-      runPasses: runPass, record: { _ in })
+      clock: { [self] in instant(drift: drift) }, after: after, delay: delay,
+      propose: { [self] batch, done in
+        checkProposal(batch)
+        propose(batch, done: done)
+      },
+      runPasses: runPass, record: { _ in }, wallTime: { [self] in trueTime.later(by: clockError) })
+    heard = [:]
+    heardStamps = [:]
     term += 1
     state.advance(to: state.snapshot.applied.next)
     leader = SimulatedLeader(settings, seed: term, state: state.snapshot, in: surroundings)
@@ -121,6 +145,11 @@ extension LeadershipWorld {
     while let step = pass.nextStep() {
       let changes = pass.plans(for: step, in: Topology(of: database, in: snapshot)).changes
       guard !changes.isEmpty else { continue }
+      if let held = changes.first(where: {
+        snapshot.table($0.shard.table)?.policy == PlacementPolicy.unknownName
+      }) {
+        fail("a move without a policy: \(held)")
+      }
       let commands = changes.map {
         snapshot.command(placing: $0.shard, on: $0.placements, expecting: $0.expected)
       }
@@ -137,14 +166,44 @@ extension LeadershipWorld {
     leader.step(.passesEnded(failure: nil))
   }
 
-  /// - Parameter reply: nil is an error.
-  func serve(_ request: HostRequest, reply: @escaping (HostAnswer?) -> Void) {
-    guard let server = leader else { return reply(nil) }
+  /// - Parameter reply: Also gets the catalog of the answer, if a host could later show that it has
+  ///   seen that.
+  func serve(
+    _ request: HostRequest, isWitness: Bool = false,
+    reply: @escaping (Result<HostAnswer, ClusterError>, ClusterSnapshot?) -> Void
+  ) {
+    guard let server = leader else { return reply(.failure(.closed), nil) }
     noteListedCopies(in: request)
+    let wasPutBack = isPutBack
     server.ask(.host(request)) { [self, unowned server] result in
-      guard case .success(.host(let draft)) = result else { return reply(nil) }
+      if case .failure(let error) = result {
+        if server === leader, !server.isDeposed {
+          checkAnswer(nil, to: request.node, isWitness: isWitness)
+        }
+        return reply(.failure(error), nil)
+      }
+      guard case .success(.host(let draft)) = result else { return }
+      let answer = draft.completed()
       if server.isDeposed { note("answer of a deposed leader", "to \(request.node)") }
-      reply(draft.completed())
+      if server === leader { noteHeard(request, with: answer) }
+      if wasPutBack { checkAnswer(answer, to: request.node, isWitness: isWitness) }
+      let hasTimeline = server.state.lastTimeline?.key == server.supervisor.watch.elector.termStart
+      reply(.success(answer), hasTimeline && !wasPutBack ? server.state : nil)
+    }
+  }
+
+  private func noteHeard(_ request: HostRequest, with answer: HostAnswer) {
+    guard case .live = answer.heartbeat.standing, let epoch = answer.heartbeat.registration else {
+      return
+    }
+    if let stamp = request.inventory?.stamp, stamp.registration == epoch {
+      heardStamps[request.disk] = max(stamp, heardStamps[request.disk] ?? stamp)
+    }
+    let process = Registration(at: epoch)
+    for report in request.reports {
+      let last = heard[report.shard]?[request.node]
+      guard last?.process != process || last?.sequence ?? 0 < request.sequence else { continue }
+      heard[report.shard, default: [:]][request.node] = (report, process, request.sequence)
     }
   }
 

@@ -10,7 +10,7 @@ import StoreEngine
 final class RaftCopy {
   var core: RaftCore
   var rows: [String: Int64] = [:]
-  var waiting: [LogPosition: (RowReply, PlacementEpoch) -> Void] = [:]
+  var waiting: [LogPosition: (RowReply, ShardAssignment?) -> Void] = [:]
   /// As the host was last told.
   var election: ShardElection?
 
@@ -100,13 +100,13 @@ extension LeadershipWorld {
 
   func write(
     _ row: String, toGroupOf key: ShardKey, on process: StoreProcess,
-    done: @escaping (RowReply, PlacementEpoch) -> Void
+    done: @escaping (RowReply, ShardAssignment?) -> Void
   ) {
     run(key, on: process) { copy in
       guard process.assigned[key]?.range.contains(Array(row.utf8), by: .hash) == true,
         (try? copy.core.propose([.command(Array(row.utf8))])) != nil
       else {
-        return done(.notLeader, .zero)
+        return done(.notLeader, nil)
       }
       copy.waiting[copy.core.lastPosition] = done
     }
@@ -130,7 +130,7 @@ extension LeadershipWorld {
         guard case .command(let bytes) = entry.payload else { continue }
         let row = String(decoding: bytes, as: UTF8.self)
         copy.rows[row, default: 0] += 1
-        copy.waiting.removeValue(forKey: entry.position)?(.value("\(copy.rows[row] ?? 0)"), .zero)
+        copy.waiting.removeValue(forKey: entry.position)?(.value("\(copy.rows[row] ?? 0)"), nil)
       }
     }
     let election = election(in: copy.core)
@@ -233,10 +233,10 @@ extension LeadershipWorld {
     let hasLostDisk = owners.contains { newest.contains($1) && disks[$1]?.id != $0 }
     // Without inventories or entries, force cannot tell which nodes have founded the group.
     let wasGuessed =
-      scenario.formerHosts.perMillion > 0 && endangered.contains(key.table)
+      scenario.formerHosts.perMillion > 0 && hazards.contains { $0.table == key.table }
       && copies.allSatisfy { $0.rows.isEmpty }
     return copies.allSatisfy { $0.election == nil }
-      && (hasLostDisk || wasGuessed || excused.contains(key.table)
+      && (hasLostDisk || wasGuessed || ledger.hasBreak(in: key.table)
         || sets.contains { !$0.isEmpty && $0.count(where: left.contains) <= $0.count / 2 })
   }
 }

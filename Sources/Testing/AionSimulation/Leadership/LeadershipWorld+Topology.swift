@@ -66,11 +66,13 @@ extension LeadershipWorld {
   }
 
   /// Replaces a node that has died, or is drained. It is removed once it has no replicas.
-  func takeOut(_ node: NodeID) {
+  func takeOut(_ node: NodeID, mayDie: Bool = true) {
     guard leaving.isEmpty, state.snapshot.host(of: node) != nil else { return }
     leaving.insert(node)
     join()
-    if random.happens(.percent(50)), shards.allSatisfy({ hasMajority($0.key, without: node) }) {
+    if mayDie, random.happens(.percent(50)),
+      shards.allSatisfy({ hasMajority($0.key, without: node) })
+    {
       scrap(node)
     }
     every(.milliseconds(500)) { [self] in
@@ -80,7 +82,11 @@ extension LeadershipWorld {
         leaving.remove(node)
         return false
       }
-      if state.snapshot.placementCount(on: node) == 0 {
+      // The operator does not wait for the kept copies of a node that is gone.
+      let catalog = state.snapshot
+      if (names.contains(node) ? catalog.copyCount(on: node) : catalog.placementCount(on: node))
+        == 0
+      {
         propose(CommandBatch(.removeNode(node)))
       } else if names.contains(node), !known.isDraining {
         propose(CommandBatch(.setNodeDraining(node, to: true)))

@@ -16,6 +16,8 @@ package final class LeadershipWorld {
     case healing
   }
 
+  typealias Backup = (state: ClusterSnapshot, cluster: ClusterID)
+
   let scenario: LeadershipScenario
   var random: SplitMix64
   private(set) var now = Moment.start
@@ -30,11 +32,11 @@ package final class LeadershipWorld {
   /// It has all the tables.
   var database = DatabaseID.default
   /// States of earlier moments, also of the groups that were replaced.
-  var backups: [(state: ClusterSnapshot, cluster: ClusterID)] = []
+  var backups: [Backup] = []
   /// Where the log of the last restored group begins.
   var restoredAt = LogIndex.zero
-  /// From the start on an old directory until the restore that mends it.
-  var isPutBack = false
+  var rollback: LogRollback?
+  var isPutBack: Bool { rollback != nil }
   var leader: SimulatedLeader?
   /// The entries of the leader that are not committed yet, in order.
   var proposed: [(batch: CommandBatch, done: (BatchOutcome) -> Void)] = []
@@ -69,13 +71,21 @@ package final class LeadershipWorld {
   /// When the log got its last entry.
   var lastEntry = Moment.start
 
-  var history = CounterHistory()
-  /// For each row, the highest value that a leader of each epoch has acknowledged.
-  var acknowledged: [String: [PlacementEpoch: Int64]] = [:]
-  /// The tables that may lose the writes of which no intact copy is left.
-  var endangered: Set<TableKey> = []
-  /// The tables that have lost writes for such a reason, or were purged.
-  var excused: Set<TableKey> = []
+  var ledger = WriteLedger()
+  var hazards: [Hazard] = []
+  /// The tables whose orphans the operator has purged.
+  var purgedOrphans: Set<TableIdentity> = []
+  /// The group whose restore the operator has forced.
+  var forcedGroup: ClusterID?
+  /// The last reports and stamps that the present leader has answered.
+  var heard:
+    [ShardKey: [NodeID: (report: ReplicaReport, process: Registration, sequence: UInt64)]] = [:]
+  var heardStamps: [DiskID: DiskStamp] = [:]
+  var lastGrants: [ShardKey: [NodeID: PlacementEpoch]] = [:]
+  var diskOfAgent: [AgentID: StoreDisk] = [:]
+  /// The first requests of the nodes of another cluster.
+  var strangers: [HostRequest]?
+  var clockError = Duration.zero
   var lateCopies: [LateCopy] = []
   var requests: UInt64 = 0
   /// The rows that were written since all is well again.
@@ -92,29 +102,48 @@ package final class LeadershipWorld {
   }
 
   package func run() -> LeadershipReport {
+    run(until: .start + scenario.duration + .seconds(scenario.isWide ? 400 : 90), then: open)
+    if !isDone {
+      fail("liveness: \(unrest ?? "some row takes no write, or the log does not come to rest")")
+    }
+    end()
+    for excuse in WriteLedger.Excuse.allCases where ledger.lostWrites(by: excuse) > 0 {
+      counts["excused writes: \(excuse.rawValue)"] = ledger.lostWrites(by: excuse)
+      counts["excused runs: \(excuse.rawValue)"] = 1
+    }
+    return LeadershipReport(violation: violation, duration: now - .start, counts: counts)
+  }
+
+  /// Creates the tables, and writes to them without any fault.
+  func runCalmly(for span: Span) {
+    phase = .opening
+    run(until: .start + span) {}
+    end()
+  }
+
+  /// - Parameter play: Called once the first tables exist.
+  private func run(until end: Moment, then play: @escaping () -> Void) {
     apply(CommandBatch([.raiseFeatureLevel(to: scenario.level), .bootstrapDefault(owner: "aion")]))
     if scenario.formerHosts.perMillion == 0 { backups = [(state.snapshot, cluster)] }
     if scenario.opening != nil || !scenario.ailments.isEmpty { phase = .opening }
     electLeader()
     for name in names { start(name) }
-    every(.milliseconds(20)) { [self] in !begin() }
-    let end = Moment.start + scenario.duration + .seconds(scenario.isWide ? 400 : 90)
+    every(.milliseconds(20)) { [self] in !begin(then: play) }
     while violation == nil, !isDone, now < end, let (time, event) = events.next() {
       now = time
       event()
     }
-    if !isDone {
-      fail("liveness: \(unrest ?? "some row takes no write, or the log does not come to rest")")
-    }
-    // The events and the waiting requests refer to the world.
+  }
+
+  /// The events and the waiting requests refer to the world.
+  private func end() {
     leader.take()?.end()
     events = EventQueue()
     proposed = []
     processes = []
-    return LeadershipReport(violation: violation, duration: now - .start, counts: counts)
   }
 
-  private func begin() -> Bool {
+  private func begin(then play: () -> Void) -> Bool {
     guard state.snapshot.liveNodes().count == names.count else { return false }
     if scenario.hasOwnDatabase {
       let request = CreateDatabaseRequest(name: "shop", owner: "aion")
@@ -133,7 +162,7 @@ package final class LeadershipWorld {
     backups.append((state.snapshot, cluster))
     for _ in 0..<3 { ask(as: StoreClient(state.snapshot)) }
     if scenario.fillsDisks { beginToFill() }
-    open()
+    play()
     return true
   }
 

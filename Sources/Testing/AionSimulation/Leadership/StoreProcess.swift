@@ -1,9 +1,10 @@
+import AionCatalog
 import AionLeadership
 import AionModel
 import StoreEngine
 
 final class StoreDisk {
-  let id: DiskID
+  var id: DiskID
   var records: [DiskRecord] = []
   /// What the records amount to, while no process runs on it.
   var store: StoreNode?
@@ -17,17 +18,42 @@ final class StoreDisk {
   /// Whether an operator has removed its node from the cluster.
   var wasRemoved = false
   var everVanished: Set<ShardKey> = []
+  private(set) var vanished: [(shard: ShardKey, copy: ShardCopy)] = []
+  /// The table of each copy.
+  var tables: [ShardKey: TableIdentity] = [:]
+  /// Whether its host is of release 0.4.0, which knows no timelines and no stamps.
+  var isOfLastRelease = false
+  /// The catalog of the last answer before its inventory was saved.
+  var actedOn: ClusterSnapshot?
+  /// The leader of this term has heard a later stamp than this old copy has.
+  var isKnownAsOldInTerm: UInt64?
   /// The replicas that had entries when their copies vanished.
   private(set) var forgetful: [ShardKey: (replica: ShardReplica, position: ReplicaPosition)] = [:]
   private var tablesCreated: [ShardKey: LogIndex] = [:]
 
   init(_ id: DiskID) { self.id = id }
 
+  /// A copy of the disk as it is now.
+  func image(with store: StoreNode?) -> StoreDisk {
+    let image = StoreDisk(id)
+    image.records = records
+    image.store = store
+    image.inventory = inventory
+    image.spoiled = spoiled
+    image.everVanished = everVanished
+    image.forgetful = forgetful
+    image.tables = tables
+    image.isOfLastRelease = isOfLastRelease
+    image.actedOn = actedOn
+    return image
+  }
+
   /// A host of release 0.3.0 keeps a copy for any assignment whose table is not newer.
   func adapt(forFormerHost answer: inout HostAnswer) {
     answer.mark = nil
     for (place, own) in answer.assignments.enumerated() {
-      if own.tableCreated > .zero { tablesCreated[own.shard] = own.tableCreated }
+      let isKept = tables[own.shard] != nil && own.tableCreated < tablesCreated[own.shard] ?? .zero
+      if own.tableCreated > .zero, !isKept { tablesCreated[own.shard] = own.tableCreated }
       answer.assignments[place].tableCreated = tablesCreated[own.shard] ?? .zero
     }
   }
@@ -37,6 +63,7 @@ final class StoreDisk {
     if let replica, let position = store?.copy(of: key)?.last, position > .zero {
       forgetful[key] = (replica, position)
     }
+    if let copy = store?.copy(of: key) { vanished.append((key, copy)) }
     records.append(.drop(key))
     store?.drop(key)
     everVanished.insert(key)
@@ -67,7 +94,11 @@ final class StoreProcess {
   /// The position at which each assignment was taken.
   var taken: [ShardKey: ReplicaPosition] = [:]
   var assigned: [ShardKey: ShardAssignment] = [:]
-  var waiting: [UInt64: (shard: ShardKey, done: (RowReply, PlacementEpoch) -> Void)] = [:]
+  /// The last assignment under which it has led each shard.
+  var led: [ShardKey: ShardAssignment] = [:]
+  /// The catalog of the last answer that its host has taken.
+  var actedOn: ClusterSnapshot?
+  var waiting: [UInt64: (shard: ShardKey, done: (RowReply, ShardAssignment?) -> Void)] = [:]
   /// With recorded leadership, in place of the host.
   var agent = (lease: AgentLease(), version: LogIndex.zero)
 
@@ -76,11 +107,24 @@ final class StoreProcess {
     address = hello.heartbeat.rpcEndpoint
     self.disk = disk
     self.drift = drift
+    actedOn = disk.actedOn
     store = StoreNode(records: disk.records, keptEntries: keptEntries)
     host = HostCore(
       hello, holding: store.storedReplicas() + disk.storedGroups,
       inventory: disk.inventory ?? Inventory())
     host.keepsItsListTrue = disk.inventory != nil
+  }
+}
+
+extension HostAnswer {
+  /// Without the fields that the hosts of releases 0.3.0 and 0.4.0 skip.
+  var ofReleasedHost: HostAnswer {
+    var answer = self
+    answer.mark?.point = nil
+    answer.mark?.family = nil
+    answer.stops = nil
+    answer.featureLevel = .first
+    return answer
   }
 }
 

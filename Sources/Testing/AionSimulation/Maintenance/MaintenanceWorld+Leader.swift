@@ -68,7 +68,7 @@ extension MaintenanceWorld {
     case .departed(let node): note("node departed", "\(node)")
     case .expired(let node): note("node expired", "\(node)")
     case .watchedAgain(let node): note("registration given back", "\(node)")
-    case .hopelessHeartbeat, .wentBack, .shards, .failed: break
+    case .hopelessHeartbeat, .wentBack, .oldDisk, .shards, .failed: break
     }
   }
 

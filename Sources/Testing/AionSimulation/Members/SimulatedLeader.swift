@@ -16,6 +16,7 @@ final class SimulatedLeader {
     /// Must end with `Supervisor.Input.passesEnded`.
     let runPasses: () -> Void
     let record: (Supervisor.Event) -> Void
+    var wallTime: () -> WallTime? = { nil }
   }
 
   private(set) var supervisor: Supervisor
@@ -59,7 +60,7 @@ final class SimulatedLeader {
 
   func step(_ input: Supervisor.Input) {
     guard !hasEnded else { return }
-    let output = supervisor.step(input, in: state, at: world.clock())
+    let output = supervisor.step(input, in: state, at: world.clock(), wallTime: world.wallTime())
     setAlarm(to: output.wake)
     for (id, batch) in output.proposals where !isDeposed {
       world.propose(batch) { [self] in step(.outcome(id, $0)) }

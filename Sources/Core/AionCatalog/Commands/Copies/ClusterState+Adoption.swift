@@ -1,4 +1,4 @@
-import AionModel
+package import AionModel
 
 // How a catalog that went back in time takes over what the hosts hold.
 extension ClusterState {
@@ -67,6 +67,32 @@ extension ClusterState {
     }
   }
 
+  mutating func disown(_ id: TableIdentity) {
+    guard let table = snapshot.table(id.table), table.created == id.created,
+      snapshot.isWithheld(table.key),
+      (try? requireDecidedTransactions { $0.table == table.key }) != nil
+    else { return }
+    remove(snapshot.run(of: table.key))
+    remove(table)
+  }
+
+  /// This is no grant: the shard stays withheld, so the node gets no assignment and no lease.
+  mutating func route(_ key: ShardKey, to node: NodeID, at epoch: PlacementEpoch) {
+    guard let shard = snapshot.hostedShard(key), shard.record.guards.isWithheld,
+      snapshot.node(node) != nil, epoch.index < snapshot.cluster.restored
+    else { return }
+    var placements = shard.shard.placements.filter { $0.node != node }
+    for place in placements.indices where placements[place].role == .leader {
+      placements[place].role = .follower
+    }
+    placements.append(
+      ShardPlacement(shard: key.shard, node: node, role: .leader, leaseEpoch: epoch))
+    guard (try? ShardDescriptor(key: key, placements: placements).checkPlacements()) != nil else {
+      return
+    }
+    store(shard.record, placements, after: shard)
+  }
+
   /// Only a shard that is withheld may be narrowed: another one may have taken writes.
   private func mayExtend(_ table: TableDescriptor, to ranges: TableRanges) -> Bool {
     let kept = ranges.filter { $0.shard.rawValue < table.ranges.count }
@@ -120,4 +146,21 @@ extension ClusterState {
     waiting.sibling = adoption.origin == nil ? nil : key.shard
     store(waiting, narrowed.shard.placements, after: narrowed)
   }
+}
+
+extension ClusterSnapshot {
+  /// Whether no shard of the table is adopted yet.
+  package func isWithheld(_ table: TableKey) -> Bool {
+    run(of: table).allSatisfy { leadershipRecords[$0.key]?.record.guards.isWithheld == true }
+  }
+
+  /// Whether planners leave the table where it is, until an operator gives it a policy or none.
+  package func hasUnknownPolicy(_ table: TableKey) -> Bool {
+    tableRecords.read(table) { $0.record.policy == PlacementPolicy.unknownName } ?? false
+  }
+}
+
+extension PlacementPolicy {
+  /// Of the tables that a restore has adopted from the hosts, which do not store policies.
+  package static let unknownName = "unknown_since_restore"
 }

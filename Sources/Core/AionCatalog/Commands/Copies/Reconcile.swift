@@ -9,7 +9,7 @@ struct Reconcile: CatalogCommand {
 
   let step: Reconciliation
 
-  var levels: CommandLevels { .since(.keepsCopies) }
+  var levels: CommandLevels { .since(step.level) }
   var subjects: CommandSubjects { step.subjects }
   var fields: JSONFields {
     [
@@ -55,6 +55,11 @@ struct Reconcile: CatalogCommand {
       guard cluster.lastTableID < last, last < RelationID(1 << 62) else { break }
       cluster.lastTableID = last
       state.put(cluster)
+    case .beginTimeline(let timeline): state.begin(timeline)
+    case .noteStamps(let disks): state.noteStamps(disks)
+    case .noteFork(let node): state.noteFork(shownBy: node)
+    case .disown(let table): state.disown(table)
+    case .route(let key, let node, let epoch): state.route(key, to: node, at: epoch)
     }
     return .done
   }

@@ -17,9 +17,27 @@ public struct Reconciliation: Hashable, Sendable, CustomStringConvertible {
     /// Purges a kept table or database, unless it was brought back since this drop.
     case expire(DropTarget, dropped: LogIndex)
     case skipTableIDs(through: RelationID)
+    case beginTimeline(Timeline)
+    /// For a node that was removed, it forgets them.
+    case noteStamps(DiskEvidence)
+    /// As `withhold`, and remembers the node.
+    case noteFork(NodeID)
+    /// Takes a withheld table out of the catalog. Unlike after a drop, its copies stay as orphans.
+    case disown(TableIdentity)
+    /// Routes a withheld shard to the node that the replaced group has made its leader.
+    case route(ShardKey, to: NodeID, PlacementEpoch)
   }
 
   package let action: Action
+
+  var level: FeatureLevel {
+    switch action {
+    case .withhold, .adoptTable, .adoptShard, .listOrphans, .purgeOrphans, .forgetPurges, .expire,
+      .skipTableIDs:
+      .keepsCopies
+    case .beginTimeline, .noteStamps, .noteFork, .disown, .route: .seesRollbacks
+    }
+  }
 
   public var description: String {
     switch action {
@@ -34,6 +52,12 @@ public struct Reconciliation: Hashable, Sendable, CustomStringConvertible {
     case .forgetPurges(let last): "forget the purges through \(last)"
     case .expire(let target, let dropped): "purge \(target), which was dropped at \(dropped)"
     case .skipTableIDs(let last): "skip the ids of tables through \(last)"
+    case .beginTimeline(let timeline): "begin the \(timeline.title)"
+    case .noteStamps(let disks): "note the stamps on the \(disks.title)"
+    case .noteFork(let node): "withhold all hosted shards: \(node) knows another history"
+    case .disown(let id):
+      "leave the copies from \(id.created) as orphans, and forget table \(id.table)"
+    case .route(let key, let node, let epoch): "route \(key) to \(node), which leads at \(epoch)"
     }
   }
 
@@ -46,7 +70,10 @@ public struct Reconciliation: Hashable, Sendable, CustomStringConvertible {
     case .purgeOrphans(let id): .init(table: id.table, movesNoVersion: true)
     case .expire(let target, _):
       .init(database: target.database, table: target.table, movesNoVersion: true, kept: target)
-    case .forgetPurges, .skipTableIDs: .init(movesNoVersion: true)
+    case .forgetPurges, .skipTableIDs, .beginTimeline, .noteStamps: .init(movesNoVersion: true)
+    case .noteFork(let node): .init(nodes: [node])
+    case .disown(let id): .init(replicas: .removedTable(id.table))
+    case .route(let key, let node, _): .init(nodes: [node], replicas: .stepped(key))
     case .withhold: .init()
     }
   }
@@ -109,6 +136,16 @@ extension Reconciliation {
         fields.varint(3, dropped.rawValue)
       }
     case .skipTableIDs(let last): writer.alwaysVarint(8, last.rawValue)
+    case .beginTimeline(let timeline): writer.message(9) { timeline.encode(into: &$0) }
+    case .noteStamps(let disks): writer.message(10) { disks.encode(into: &$0) }
+    case .noteFork(let node): writer.string(11, node.name)
+    case .disown(let table): writer.message(12) { table.encode(into: &$0) }
+    case .route(let key, let node, let epoch):
+      writer.message(13) { fields in
+        key.encode(into: &fields)
+        fields.string(4, node.name)
+        fields.varint(5, epoch.rawValue)
+      }
     }
   }
 
@@ -132,6 +169,17 @@ extension Reconciliation {
       action = .expire(try DropTarget(fields), dropped: LogIndex(try fields.number(3)))
     } else if try message.has(8) {
       action = .skipTableIDs(through: RelationID(try message.number(8)))
+    } else if let timeline: Timeline = try message.record(9) {
+      action = .beginTimeline(timeline)
+    } else if let disks: DiskEvidence = try message.record(10) {
+      action = .noteStamps(disks)
+    } else if let node = try message.nodes(11).last {
+      action = .noteFork(node)
+    } else if let fields = try message.message(12) {
+      action = .disown(try TableIdentity(fields))
+    } else if let fields = try message.message(13) {
+      action = .route(
+        try ShardKey(fields), to: try fields.node(4), PlacementEpoch(try fields.number(5)))
     } else {
       throw message.reader.missing(1)
     }

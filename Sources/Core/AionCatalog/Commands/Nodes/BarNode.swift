@@ -1,4 +1,4 @@
-import AionModel
+package import AionModel
 import AionText
 import AionWire
 
@@ -24,6 +24,13 @@ struct BarNode: CatalogCommand {
     if state.snapshot.node(id) != nil { _ = try RemoveNode(id: id).apply(to: &state) }
     state.setBarred(id, true)
     return .done
+  }
+}
+
+extension Command {
+  package var removedNode: NodeID? {
+    if case .removeNode(let node) = self { return node }
+    return if case .barNode(let node) = self { node } else { nil }
   }
 }
 

@@ -1,0 +1,59 @@
+package import AionCatalog
+import AionModel
+
+// The records by which `HostAdmission` sees that the log or a disk was rolled back.
+extension Elector {
+  /// The stamps of running nodes are logged so seldom that a log at rest hardly grows.
+  static let stampInterval = Duration.seconds(3_600)
+
+  func mark(for node: NodeID) -> ClusterMark {
+    var mark = ClusterMark(cluster: cluster, longestLease: longestLease)
+    if state.featureLevel >= .seesRollbacks { mark.family = cluster.map(state.family) }
+    guard let timeline = state.lastTimeline, let termStart else { return mark }
+    // Not the newest index: a host syncs each new mark, and most entries do not concern it.
+    var index = max(state.assignmentVersion(of: node), timeline.key)
+    if timeline.key < termStart { index = min(index, termStart.previous) }
+    mark.point = HistoryPoint(timeline: timeline.id, index: index)
+    return mark
+  }
+
+  /// Nil once this leadership has its timeline.
+  var newTimeline: Timeline? {
+    guard let termStart, let cluster, state.lastTimeline?.key ?? .zero < termStart,
+      state.applied.next >= termStart
+    else { return nil }
+    return Timeline(from: termStart, id: timelineID, family: state.family(of: cluster))
+  }
+
+  /// A disk is mostly rolled back while its node is down, so those stamps are logged at once.
+  mutating func takeStampsToLog(at now: Instant) -> [DiskEvidence] {
+    let areAllDue = now >= upkeep.nextStamps
+    if areAllDue { upkeep.nextStamps = now + Self.stampInterval }
+    let removed = areAllDue ? state.diskRecords.elements.map(\.key) : []
+    let changed = nodes.compactMap { node, tracked -> DiskEvidence? in
+      guard areAllDue || !state.isLive(node), let disk = state.host(of: node)?.disk,
+        let stamp = tracked.stamps[disk],
+        state.diskEvidence(of: node).stamps[disk].map({ $0 < stamp }) ?? true
+      else { return nil }
+      return DiskEvidence(of: node, stamps: tracked.stamps)
+    }
+    return changed.sorted { $0.key < $1.key }
+      + removed.filter { state.host(of: $0) == nil }.map { DiskEvidence(of: $0) }
+  }
+}
+
+extension ClusterSnapshot {
+  /// What to do while hosts have discredited the catalog.
+  package var forkAdvice: String {
+    let advice = "start aiond on its newest directory, or with --restore"
+    guard case let nodes = forkWitnesses, !nodes.isEmpty else { return advice }
+    return "\(advice); if the fault is with \(nodes.names), mark those nodes down, and run aionctl "
+      + "shards confirm --apply"
+  }
+
+  /// A backup from before the first timeline gives the same family as a later one.
+  func family(of cluster: ClusterID) -> FamilyID {
+    let origin = applied.isOfRestoredLog ? cluster.origin : nil
+    return lastTimeline?.family ?? FamilyID(origin ?? UInt64(truncatingIfNeeded: cluster.rawValue))
+  }
+}

@@ -1,0 +1,175 @@
+package import AionCatalog
+public import AionModel
+
+extension Refusals {
+  /// The engine's directory has copies of shards, and the catalog does not know it for this node.
+  public static let foreignDisk = NamedRefusal("ZA019") { (node: NodeID) in
+    "the directory of node \(node) has replicas that this cluster does not know for it; check the "
+      + "node's name and the control plane's address, or start with an empty directory"
+  }
+
+  /// A host has seen a later version than the log has. New grants would use old epochs again.
+  public static let behindHosts = NamedRefusal("ZA024") { (_: Void) in
+    "a host has seen a later version than the control plane's log has; start the control plane "
+      + "on its newest directory, or found it anew from this one with aiond --restore"
+  }
+
+  /// The host must take a new number for its disk, and call again. A `ShardHost` does that itself.
+  package static let rolledBackDisk = NamedRefusal("ZA025") { (node: NodeID) in
+    "the disk of node \(node) lacks what it has reported as synced, so it is an old copy; "
+      + "it can only join as a new disk"
+  }
+}
+
+/// The check of every request of a host, before anything else is done with it: is the host of this
+/// cluster, has it seen this history, and is its disk as new as it was?
+package struct HostAdmission {
+  private enum Kinship {
+    case own
+    /// Of a group that this one replaces. It is a witness of what has happened since the backup.
+    case ancestor
+    case stranger
+    /// Its disk names no cluster.
+    case unknown
+  }
+
+  private let request: HostRequest
+  private let state: ClusterSnapshot
+  private let group: ClusterID?
+  private let termStart: LogIndex?
+  private let tracked: TrackedNode?
+  private let host: HostRecord?
+
+  package init(of request: HostRequest, to state: ClusterSnapshot, by elector: borrowing Elector) {
+    self.request = request
+    self.state = state
+    group = elector.cluster
+    termStart = elector.termStart
+    tracked = elector.nodes[request.node]
+    host = state.host(of: request.node)
+  }
+
+  private var mark: ClusterMark? { request.inventory?.mark }
+  private var highest: LogIndex { max(request.known, request.inventory?.highest ?? .zero) }
+  private var hasKnownDisk: Bool { host?.disk == request.disk || host?.formerDisk == request.disk }
+  private var isRegistered: Bool { host?.agent == request.heartbeat.agent && hasKnownDisk }
+
+  /// - Returns: The command to apply before the request is checked again; nil if it is admitted.
+  package func check() throws(ClusterError) -> Command? {
+    let kinship = kinship
+    if kinship == .own || kinship == .unknown && hasKnownDisk, showsFork {
+      guard let alarm else { throw Refusals.behindHosts(()) }
+      return alarm
+    }
+    guard highest <= state.applied else { throw Refusals.foreignDisk(request.node) }
+    if isOlderThanFirstHost(as: kinship) { return Command(.withhold(isBehindHosts: false)) }
+    guard belongs(as: kinship) else { throw Refusals.foreignDisk(request.node) }
+    if isRolledBack { throw Refusals.rolledBackDisk(request.node) }
+    return nil
+  }
+
+  // MARK: The cluster
+
+  private var kinship: Kinship {
+    guard let marked = mark?.cluster, let group else { return .unknown }
+    if marked == group { return .own }
+    guard state.applied.isOfRestoredLog else { return .stranger }
+    if group.wasRestored(from: marked) || group.origin != nil && group.origin == marked.origin
+      || mark?.family == state.family(of: group)
+    {
+      return .ancestor
+    }
+    // The backup has not named its cluster, so the operator's confirmation has to decide.
+    if group.origin == nil, state.awaitsConfirmation { return .ancestor }
+    return hasKnownDisk && (mark?.family == nil || group.origin == nil) ? .ancestor : .stranger
+  }
+
+  /// A catalog that is not the host's own must never give it assignments: they would overwrite its
+  /// copies, and a host of release 0.3.0 drops all others.
+  private func belongs(as kinship: Kinship) -> Bool {
+    guard kinship != .stranger else {
+      // An empty disk may change its cluster, but takes no node's place. Below feature level 3 it
+      // then keeps its old mark.
+      let isEmpty = !request.bringsReplicas && request.known == .zero
+      return isRegistered || hasKnownDisk && !state.keepsCopies
+        || isEmpty && state.copyCount(on: request.node) == 0
+    }
+    let hasCopies =
+      request.bringsReplicas
+      || request.known > .zero && state.node(request.node) != nil && host == nil
+    return !hasCopies || hasKnownDisk || state.awaitsConfirmation
+      || state.keepsCopies && mark != nil
+  }
+
+  /// Whether the catalog was restored from a backup without hosts, and so awaits no confirmation.
+  private func isOlderThanFirstHost(as kinship: Kinship) -> Bool {
+    guard state.keepsCopies, state.applied.isOfRestoredLog, state.cluster.restored == .zero,
+      !state.awaitsConfirmation, highest > .zero || request.bringsReplicas && mark == nil
+    else { return false }
+    return kinship == .ancestor && !hasKnownDisk || kinship == .unknown && state.hostRecords.isEmpty
+  }
+
+  // MARK: The history
+
+  private var showsFork: Bool {
+    highest > state.applied || mark?.point.map(isInHistory) == false || namesUnsentVersion
+  }
+
+  private func isInHistory(_ point: HistoryPoint) -> Bool {
+    guard let timeline = state.timeline(at: point.index) else {
+      return state.timelines.count == Timeline.limit
+    }
+    // This leadership has ended the last timeline, even if its own is not logged yet.
+    let end = termStart.flatMap { timeline.key < $0 ? $0 : nil } ?? state.applied.next
+    return timeline.id == point.timeline && point.index < end
+  }
+
+  /// Only this leader gives out the versions of its term. That shows a fork without timelines.
+  private var namesUnsentVersion: Bool {
+    guard let termStart else { return false }
+    // A confirmation has settled all earlier versions.
+    let first = max(termStart, state.awaitsConfirmation ? .zero : state.cluster.restored)
+    func isUnsent(_ version: LogIndex) -> Bool {
+      version >= first && version < tracked?.firstAnswer ?? state.applied.next
+    }
+    return isUnsent(request.known) || request.stored?.contains { isUnsent($0.version) } == true
+  }
+
+  /// Nil if the catalog has noted the fork already, or an operator has decided against the node.
+  private var alarm: Command? {
+    guard state.keepsCopies, !state.cluster.barredNodes.contains(request.node) else { return nil }
+    guard state.featureLevel >= .seesRollbacks else {
+      return state.cluster.isBehindHosts ? nil : Command(.withhold(isBehindHosts: true))
+    }
+    let noted = state.diskEvidence(of: request.node).fork
+    let isKnown =
+      state.cluster.isBehindHosts && noted >= state.cluster.restored
+      || noted > .zero && state.isBarred(request.node)
+    return isKnown ? nil : Command(.noteFork(request.node))
+  }
+
+  // MARK: The disk
+
+  /// The request may be a late one of a process that has ended. So it is only refused, and the
+  /// catalog hears of the rollback when a live host comes with a new disk.
+  private var isRolledBack: Bool {
+    guard request.heartbeat.registration == nil, !isRegistered, let stamp = request.inventory?.stamp
+    else { return false }
+    let logged = state.diskEvidence(of: request.node).stamps[request.disk]
+    return stamp < tracked?.stamps[request.disk] ?? stamp || stamp < logged ?? stamp
+  }
+}
+
+extension HostRequest {
+  /// A command of feature level 3 makes clients of release 0.3.0 fetch the whole state, so an
+  /// ordinary restart has none.
+  package func introduction(in state: ClusterSnapshot) -> Command {
+    var identity = identity
+    let host = state.host(of: node)
+    if state.keepsCopies, host?.details.traits ?? HostTraits() != traits || host?.formerDisk == disk
+    {
+      identity.traits = traits
+    }
+    return .registerHost(identity)
+  }
+}

@@ -1,0 +1,168 @@
+import AionCatalog
+import AionLeadership
+import AionModel
+import AionPlacement
+import SupervisorSupport
+import Testing
+
+@Suite("The admission of hosts")
+struct AdmissionTests {
+  private let key = HostedCluster.key
+
+  /// The shard moves to d. Then all stop, and the member starts on a directory from before that.
+  private func rolledBack(level: FeatureLevel = .newest) throws -> HostedCluster {
+    let cluster = try HostedCluster(level: level)
+    let old = cluster.state
+    cluster.write(20, to: key, on: "a")
+    try cluster.place(on: "d")
+    cluster.hosts = [:]
+    cluster.changeLeader(restoring: old)
+    for _ in 0..<100 { try cluster.apply(.setMaintenancePaused(false)) }
+    return cluster
+  }
+
+  @Test("A former holder shows a fork, however far the log has grown", arguments: 0...2)
+  func fork(leaderships: Int) throws {
+    let cluster = try rolledBack()
+    for _ in 0..<leaderships {
+      try cluster.pass(.seconds(1))
+      cluster.changeLeader()
+    }
+    try cluster.start("b")
+    #expect(throws: Refusals.behindHosts(())) { try cluster.pass(.seconds(1)) }
+    #expect(cluster.state.forkWitnesses == ["b"])
+    #expect(cluster.why.joined().contains("if the fault is with b"))
+    for node in ["a", "b", "c", "d"] as [NodeID] { try cluster.start(node) }
+    try cluster.restore(cluster.state)
+    #expect(cluster.served() ?? 0 > 20)
+  }
+
+  @Test("Without timelines, the real holder shows the fork before it is told to delete")
+  func forkAtLevel3() throws {
+    let cluster = try rolledBack(level: 3)
+    for node in ["a", "b", "c"] as [NodeID] { try cluster.start(node) }
+    try cluster.pass(.seconds(6))
+    try cluster.start("d")
+    #expect(throws: Refusals.behindHosts(())) { try cluster.pass(.seconds(1)) }
+    #expect(cluster.state.cluster.isBehindHosts)
+    #expect(cluster.copies["d"]?[key]?.offset ?? 0 > 20)
+  }
+
+  @Test(
+    "An operator can decide against the node that has shown a fork",
+    arguments: [Command.barNode("d"), .markNode("d", live: false)])
+  func barring(by command: Command) throws {
+    let cluster = try HostedCluster()
+    cluster.inventories["d"]?.mark?.point = HistoryPoint(timeline: 1, index: cluster.state.applied)
+    func call() throws {
+      try cluster.start("d")
+      #expect(throws: Refusals.behindHosts(())) { try cluster.pass(.seconds(1)) }
+    }
+    try call()
+    #expect(cluster.served() == nil)
+    #expect(throws: Refusals.behindHosts(())) {
+      try cluster.ask(.confirmRestore(force: false, by: nil))
+    }
+    try cluster.apply(command)
+    _ = try cluster.ask(.confirmRestore(force: false, by: nil))
+    try call()
+    try cluster.pass(.seconds(6))
+    #expect(cluster.served() != nil)
+  }
+
+  @Test("A host that has missed more leaderships than are remembered is admitted")
+  func longAbsence() throws {
+    let cluster = try HostedCluster()
+    cluster.hosts = [:]
+    for _ in 0...Timeline.limit {
+      cluster.changeLeader()
+      cluster.plane.advance(by: .milliseconds(1))
+    }
+    #expect(cluster.state.timelines.count == Timeline.limit)
+    for node in cluster.voters { try cluster.start(node) }
+    try cluster.pass(.seconds(6))
+    #expect(cluster.served() != nil)
+  }
+
+  @Test(
+    "A node of another cluster is refused alone, also with a known disk and during a restore",
+    arguments: [false, true], [LogIndex(1), LogIndex(1 << 60)])
+  func stranger(isRestored: Bool, version: LogIndex) throws {
+    let cluster = try HostedCluster()
+    if isRestored { try cluster.beginRestore(cluster.state) }
+    cluster.inventories["c"]?.mark?.cluster = ClusterID(77 << 64 | 78)
+    cluster.inventories["c"]?.mark?.family = 78
+    cluster.inventories["c"]?.entries[key]?.version = version
+    let before = cluster.state.digest
+    try cluster.start("c")
+    #expect(throws: Refusals.foreignDisk("c")) { try cluster.pass(.seconds(1)) }
+    #expect(cluster.state.digest == before)
+  }
+
+  @Test(
+    "An old copy of a disk is refused, also by the next leader, and is refilled as a new disk",
+    arguments: [false, true])
+  func oldDisk(changesLeader: Bool) throws {
+    let cluster = try HostedCluster()
+    let image = (cluster.copies["b"], cluster.inventories["b"])
+    cluster.write(20, to: key, on: "a")
+    try cluster.pass(.seconds(6))
+    if changesLeader {
+      cluster.hosts["b"] = nil
+      try cluster.pass(.seconds(6))
+      cluster.changeLeader()
+    }
+    (cluster.copies["b"], cluster.inventories["b"]) = image
+    try cluster.start("b")
+    #expect(throws: Refusals.rolledBackDisk("b")) { try cluster.pass(.seconds(1)) }
+    cluster.lagging = ["b"]
+    cluster.disks["b"] = 2
+    try cluster.start("b")
+    try cluster.pass(.seconds(2))
+    #expect(cluster.state.hostedShard(key)?.lostVoters.map(\.node) == ["b"])
+    cluster.lagging = []
+    try cluster.pass(.seconds(3))
+    #expect(cluster.state.hostedShard(key)?.lostVoters == [])
+  }
+
+  @Test("Timelines and stamps survive a snapshot, and cost a cache of release 0.4.0 nothing")
+  func records() throws {
+    let cluster = try HostedCluster()
+    var cache = ClusterState(cluster.state.readable(at: 3))
+    var deliveries: [Change.Delivery] = []
+    cluster.onEntry = { [unowned cluster] batch in
+      let index = cluster.state.applied
+      let change = Change(at: index, batch: batch, outcome: .failure(.closed))
+      deliveries.append(change.delivery(knowing: 3, in: cluster.state))
+      if deliveries.last == .change { cache.apply(batch, at: index) }
+    }
+    cluster.changeLeader()
+    try cluster.pass(.seconds(1))
+    cluster.hosts["d"] = nil
+    try cluster.pass(.seconds(6))
+    #expect(deliveries == [.nothing, .change, .nothing])
+    #expect(cache.snapshot.digest == cluster.state.readable(at: 3).digest)
+    var decoder = SnapshotDecoder()
+    try decoder.read(cluster.state.encoded())
+    let decoded = try decoder.finish(appliedThrough: cluster.state.applied)
+    #expect(decoded.digest == cluster.state.digest)
+  }
+
+  @Test("The furthest voter wins against a clone that is not noticed, although it is unstable")
+  func furthest() throws {
+    let cluster = try HostedCluster()
+    for _ in 0..<4 {
+      try cluster.start("b")
+      try cluster.pass(.seconds(3))
+    }
+    try #require(cluster.watch.elector.unstableNodes(at: cluster.now) == ["b"])
+    let image = cluster.copies["a"]
+    cluster.lagging = ["c"]
+    cluster.write(20, to: key, on: "a")
+    cluster.copies["a"] = image
+    try cluster.start("a")
+    try cluster.pass(.seconds(8))
+    #expect(cluster.served() ?? 0 > 20)
+    #expect(cluster.leader == "a", "b has only fed it")
+  }
+}
