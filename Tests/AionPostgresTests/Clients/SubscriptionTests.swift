@@ -25,6 +25,8 @@ struct SubscriptionTests {
     try await database.wait(until: "SELECT count(*) = 1012 FROM replicas")
     try await database.wait(
       until: "SELECT count(*) = 5 AND every(srsubstate = 'r') FROM pg_subscription_rel")
+    // The subscriber commits asynchronously, so the crash could undo the end of the first copy.
+    try await database.query("CHECKPOINT")
 
     try source.apply(CommandBatch(.markNode("node-c", live: false)))
     try source.apply(CommandBatch(.transferLeadership(Self.shard, to: "node-b")))
