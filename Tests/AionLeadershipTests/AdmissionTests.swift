@@ -37,6 +37,20 @@ struct AdmissionTests {
     #expect(cluster.served() ?? 0 > 20)
   }
 
+  @Test("A witness from before a restore shows the next fork too, even if it is marked down")
+  func secondFork() throws {
+    let cluster = try rolledBack()
+    try cluster.start("b")
+    #expect(throws: Refusals.behindHosts(())) { try cluster.pass(.seconds(1)) }
+    for node in ["a", "b", "c", "d"] as [NodeID] { try cluster.start(node) }
+    try cluster.restore(cluster.state)
+    try cluster.apply(.markNode("b", live: false))
+    cluster.inventories["b"]?.mark?.point = HistoryPoint(timeline: 1, index: cluster.state.applied)
+    try cluster.start("b")
+    #expect(throws: Refusals.behindHosts(())) { try cluster.pass(.seconds(1)) }
+    #expect(cluster.state.forkWitnesses == ["b"])
+  }
+
   @Test("Without timelines, the real holder shows the fork before it is told to delete")
   func forkAtLevel3() throws {
     let cluster = try rolledBack(level: 3)

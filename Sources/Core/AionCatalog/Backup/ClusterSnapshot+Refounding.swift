@@ -34,6 +34,7 @@ extension ClusterSnapshot {
     restored.isBehindHosts = false
     if restored != cluster { state.put(restored) }
     state.keepDropsUntilPurged()
+    state.forgetForks()
     state.continueTableIDs(from: start)
     var founded = state.snapshot
     founded.applied = start

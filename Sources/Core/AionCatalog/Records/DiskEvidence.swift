@@ -119,6 +119,16 @@ extension ClusterState {
     if record != snapshot.diskEvidence(of: new.key) { put(record) }
   }
 
+  /// A restore has settled them. A witness that is later marked down for another reason would
+  /// otherwise count as overruled, and could show no fork of the new group.
+  mutating func forgetForks() {
+    for (_, stored) in snapshot.diskRecords.elements where stored.record.fork > .zero {
+      var record = stored.record
+      record.fork = .zero
+      put(record)
+    }
+  }
+
   mutating func noteFork(shownBy node: NodeID) {
     withholdShards(isBehindHosts: true)
     var record = snapshot.diskEvidence(of: node)

@@ -71,6 +71,12 @@ extension LeadershipWorld {
       shard.voters.contains(replica),
       !shard.record.guards.renewals.contains(where: { $0.node == process.node })
     else { return }
+    // The voters of a backup count for nothing until its holders have elected. A node that the old
+    // group had told to drop its copy is no holder.
+    if case .sealed(_, .holders(let holders)) = shard.record.stage, !holders.contains(process.node)
+    {
+      return
+    }
     fail("a lost replica: \(process.address) drops \(key), and is a voter")
   }
 }
