@@ -59,13 +59,10 @@ final class RelayTests {
     let leader = try await servers.leader()
     let follower = try #require(servers.first { $0 !== leader })
 
-    let lost = client(of: follower, isRelayed: false) {
-      ($0.token, $0.timeout) = ("scribe", .milliseconds(200))
-    }
-    await #expect(throws: ClusterError.self, "nobody is where the leader is said to be") {
-      try await lost.upsertRole(ClusterRoleDescriptor(name: "lost"))
-    }
-    await lost.close()
+    // Nobody is where the leader is said to be, so this client asks to be relayed by itself.
+    let direct = client(of: follower, isRelayed: false) { $0.token = "scribe" }
+    try await direct.upsertRole(ClusterRoleDescriptor(name: "direct"))
+    await direct.close()
 
     let writer = client(of: follower) { $0.token = "scribe" }
     try await use(writer)

@@ -53,6 +53,7 @@ public final class MemberServer: Sendable {
     pages = listeners.pages
     (postgres, api) = (listeners.postgres, listeners.api)
     opened.switchboard.memberStatuses.attach(client)
+    opened.switchboard.relay.attach(ownClient: client)
     self.tasks = tasks
     self.configuration = configuration
     self.logger = logger

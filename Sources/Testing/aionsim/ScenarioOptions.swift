@@ -25,6 +25,8 @@ struct ScenarioOptions: ParsableArguments {
       and are restored from older copies of their directories.
       """)
   var upkeep = false
+  @Flag(help: "In place of the faults, disks or links are slow for good, and progress is demanded.")
+  var slow = false
 
   private static func workload(_ name: String) throws -> BuiltInWorkload {
     guard let workload = BuiltInWorkload(rawValue: name) else {
@@ -51,11 +53,12 @@ struct ScenarioOptions: ParsableArguments {
 
   func scenario(_ seed: UInt64) -> Scenario {
     var scenario = Scenario(seed: seed, isLite: lite)
+    if slow { scenario.slowDown() }
     if let replicas { scenario.replicas = replicas }
     if let clients { scenario.clients = clients }
     if let seconds { scenario.duration = .seconds(seconds) }
     for kind in without { scenario.faults[kind] = .off }
-    scenario.upkeep = upkeep
+    scenario.upkeep = upkeep && !slow
     return scenario
   }
 
@@ -70,6 +73,7 @@ struct ScenarioOptions: ParsableArguments {
     if let seconds { words.append("--seconds \(seconds)") }
     for kind in without { words.append("--without \(kind.rawValue)") }
     if lite { words.append("--lite") }
+    if slow { words.append("--slow") }
     if upkeep { words.append("--upkeep") }
     return words.joined(separator: " ")
   }

@@ -8,7 +8,7 @@ import Testing
 @Suite("Snapshots that a leader sends to followers")
 struct GroupSnapshotTests {
   /// So small that a snapshot takes many chunks.
-  private static var options: NodeOptions {
+  static var options: NodeOptions {
     var options = NodeOptions.grouped
     options.snapshotChunk = 48
     options.snapshotWindow = 144
@@ -17,7 +17,7 @@ struct GroupSnapshotTests {
   }
 
   /// A group in which member 3 lags so far that it needs a snapshot.
-  private static func lagging(
+  static func lagging(
     seed: UInt64 = 42, options: NodeOptions = options
   ) throws -> Group {
     let group = try Group.founded(3, seed: seed, options: options)
@@ -35,7 +35,7 @@ struct GroupSnapshotTests {
   }
 
   private static func isChunk(_ envelope: Envelope) -> Bool {
-    if case .snapshotChunk = envelope.body { return true }
+    if case .snapshotChunk(let chunk) = envelope.body { return chunk.probe == nil }
     return false
   }
 
@@ -106,7 +106,7 @@ struct GroupSnapshotTests {
             continue
           case 1: group.network.append(group.network[0])
           case 2:
-            if case .snapshotChunk(var chunk) = group.network[0].body {
+            if case .snapshotChunk(var chunk) = group.network[0].body, chunk.probe == nil {
               chunk.bytes[0] ^= 1
               group.network[0].body = .snapshotChunk(chunk)
             }

@@ -32,6 +32,27 @@ struct ReplicaDirectoryTests {
     #expect(directory.next == first)
   }
 
+  @Test("A member that names a leader which is out of reach is asked to relay, until that answers")
+  func detour() {
+    directory.noteLeader(first, from: second)
+    #expect(!directory.isOnDetour)
+    directory.unreached(first)
+    directory.noteLeader(first, from: second)
+    #expect(directory.isOnDetour)
+    #expect(directory.next == second)
+    directory.endDetour(leader: first)
+    #expect(!directory.isOnDetour)
+    #expect(directory.next == first)
+  }
+
+  @Test("A member that does not relay is left for the leader")
+  func noRelay() {
+    directory.unreached(first)
+    directory.noteLeader(first, from: second)
+    directory.noteLeader(first, from: second)
+    #expect(directory.next == first)
+  }
+
   @Test("A member is asked again as soon as it has answered")
   func itAnswers() {
     directory.unanswered(first)

@@ -48,6 +48,15 @@ struct MemberHealthTests {
     return (health.problems.map(\.kind), health.problems.first?.text ?? "")
   }
 
+  @Test("Slow disks and links are problems, and the member stays ready")
+  func slow() {
+    var health = healthy
+    health.slowness = Slowness(sync: .milliseconds(700), roundTrip: .seconds(3))
+    #expect(health.problems.map(\.kind) == [.slowDisks, .slowLinks])
+    #expect(health.problems.first?.text.hasPrefix("slow disks: each fsync takes 700 ms") == true)
+    #expect(health.unreadiness == nil)
+  }
+
   @Test("One that follows and has applied everything has no problem")
   func well() {
     #expect(problems { _ in }.kinds.isEmpty)

@@ -154,14 +154,9 @@ extension SessionProposer {
     /// The outcome of an attempt that the caller has made itself.
     var unhandled: BatchOutcome?
 
-    /// The result for the caller. If an earlier attempt may have taken effect, the error of the
-    /// last one must not suggest that nothing has changed.
+    /// The result for the caller.
     func result(_ outcome: BatchOutcome) throws(ClusterError) -> Applied {
-      if case .failure(let error) = outcome, mayHaveTakenEffect, !error.leavesChangeOpen,
-        ClientSession.retry(after: error) != .never || error.mayPrecedeLog
-      {
-        throw .outcomeUnknown
-      }
+      if case .failure(let error) = outcome, mayHaveTakenEffect { throw error.afterUnknownOutcome }
       return try outcome.get()
     }
   }
@@ -294,5 +289,14 @@ extension SessionProposer: ServerClient where Base: ServerClient {}
 extension SessionProposer: ChangeSource where Base: ChangeSource {
   public func changePage(from index: LogIndex) async throws(ClusterError) -> ChangePage {
     try await base.changePage(from: index)
+  }
+}
+
+extension ClusterError {
+  /// If an earlier attempt may have taken effect, the error of the last one must not suggest that
+  /// nothing has changed.
+  package var afterUnknownOutcome: ClusterError {
+    !leavesChangeOpen && (ClientSession.retry(after: self) != .never || mayPrecedeLog)
+      ? .outcomeUnknown : self
   }
 }

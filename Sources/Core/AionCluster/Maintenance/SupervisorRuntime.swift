@@ -12,6 +12,9 @@ package final class SupervisorRuntime<Plane: SupervisedPlane>: Sendable {
     /// Nil once the leadership is over.
     var supervisor: Supervisor?
     var clients: [Supervisor.RequestID: AsyncStream<Reply>.Continuation] = [:]
+    /// The requests that wait for the confirmation, each with when it was last noted.
+    var unconfirmed:
+      [Supervisor.RequestID: (request: Supervisor.Request, noted: Supervisor.Instant)] = [:]
     var lastRequest: Supervisor.RequestID = 0
     /// The time of the next tick; nil while a tick is about to run.
     var alarm: (time: ContinuousClock.Instant, task: Task<Void, Never>)?
@@ -32,7 +35,7 @@ package final class SupervisorRuntime<Plane: SupervisedPlane>: Sendable {
       state.loops = [
         Task.detached {
           for await _ in self.ticks.stream {
-            await ContinuousClock().rest(after: { self.step(.tick) })
+            await ContinuousClock().rest(after: { self.tick() })
           }
         },
         Task.detached { await self.followCatalog() },
@@ -71,18 +74,39 @@ package final class SupervisorRuntime<Plane: SupervisedPlane>: Sendable {
 
   package func ask(_ request: Supervisor.Request) async throws(ClusterError) -> Supervisor.Answer {
     let arrival = (time: ContinuousClock.now, state: plane.snapshot())
-    try await plane.confirm()
-    let (replies, client) = AsyncStream<Reply>.makeStream()
     let id = state.withLock { state in
       state.lastRequest.rawValue += 1
-      state.clients[state.lastRequest] = client
+      state.unconfirmed[state.lastRequest] = (request, arrival.time)
       return state.lastRequest
+    }
+    do throws(ClusterError) { try await plane.confirm() } catch {
+      state.withLock { $0.unconfirmed[id] = nil }
+      throw error
+    }
+    let (replies, client) = AsyncStream<Reply>.makeStream()
+    state.withLock { state in
+      state.unconfirmed[id] = nil
+      state.clients[id] = client
     }
     step(.request(id, request, arrival))
     for await reply in replies { return try reply.get() }
     state.withLock { $0.clients[id] = nil }
     step(.cancel(id))
     throw .cancelled
+  }
+
+  /// A confirmation that takes longer is slow. It is well below the shortest usual time to live.
+  private static var slowConfirmation: Duration { .milliseconds(200) }
+
+  private func tick() {
+    let now = ContinuousClock.now
+    let waiting = state.withLock { state in
+      let slow = state.unconfirmed.filter { now - $0.value.noted >= Self.slowConfirmation }
+      for id in slow.keys { state.unconfirmed[id]?.noted = now }
+      return slow.values.map(\.request)
+    }
+    for request in waiting { step(.unconfirmed(request)) }
+    step(.tick)
   }
 
   /// - Parameter inspect: Called under the lock, after the step.

@@ -13,8 +13,6 @@ final class GroupState {
   private var diskChecks = TickSchedule(every: .seconds(5), from: SuspendingClock.now)
   /// The time limit of each of the two steps of leaving, in ticks.
   let leavingTicks: Int
-  /// Ticks after which a transfer of the leadership counts as failed.
-  let transferTicks: Int
 
   /// Received envelopes that the member has not handled yet.
   var envelopes: [Envelope] = []
@@ -53,7 +51,6 @@ final class GroupState {
     schedule = TickSchedule(every: configuration.tick, from: SuspendingClock.now)
     writers = ExpectedWriters(delay: configuration.commitDelay)
     leavingTicks = configuration.leavingTicks
-    transferTicks = configuration.electionTicks * 2
   }
 
   /// How long the thread may sleep when nothing is queued.
@@ -68,6 +65,10 @@ final class GroupState {
   /// - Parameter underWay: Writes in flight: proposed and not answered.
   func groupCommit(underWay: Int) -> GroupCommit {
     guard report.role == .leader else { return .none }
+    // The answers to the writes in flight would wait for a whole sync of the next batch.
+    if underWay > 0, let sync = report.slowness.sync {
+      return GroupCommit(count: GroupCommit.largestCount, delay: sync)
+    }
     return GroupCommit(underWay: underWay, writers: writers)
   }
 
@@ -111,9 +112,10 @@ final class GroupState {
     isLeading = isLeader
   }
 
-  func began(transferTo target: ReplicaID?, for waiter: Waiter<Void>) {
+  /// - Parameter ticks: After so many, the transfer counts as failed.
+  func began(transferTo target: ReplicaID?, for waiter: Waiter<Void>, ticks: Int) {
     transfers.append((waiter, target))
-    transferTicksLeft = transferTicks
+    transferTicksLeft = ticks
   }
 
   func beganLeaving() {

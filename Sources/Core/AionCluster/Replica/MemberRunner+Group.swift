@@ -143,6 +143,8 @@ extension MemberRunner {
     report.stalls = group?.stalls.durations(at: now) ?? [:]
     report.memberLevels = member.memberLevels
     report.unusedID = member.unusedID
+    report.slowness = member.slowness
+    report.electionTimeout = member.options.tick * member.electionTicks
     group?.report = report
     board.post(report, at: now)
   }
@@ -169,7 +171,7 @@ extension MemberRunner {
     }
     do throws(ClusterError) {
       try member.transferLeadership(to: target, effects: &effects)
-      group?.began(transferTo: named, for: waiter)
+      group?.began(transferTo: named, for: waiter, ticks: member.electionTicks * 2)
     } catch {
       waiter.resume(.failure(error))
     }

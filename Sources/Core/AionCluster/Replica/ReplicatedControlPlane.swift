@@ -37,8 +37,6 @@ public final class ReplicatedControlPlane: ControlPlane, ClusterCatalog, TxnCoor
   let board: StatusBoard
   let room: EnvelopeRoom
   let requestLimit: Int
-  /// How long the member's thread may be silent before it counts as stalled.
-  private let silenceLimit: Duration
   package let ending: Ending
 
   init(
@@ -57,7 +55,6 @@ public final class ReplicatedControlPlane: ControlPlane, ClusterCatalog, TxnCoor
     self.room = room
     self.syncs = syncs
     requestLimit = configuration.maximumQueuedRequests
-    silenceLimit = max(.seconds(2), configuration.tick * configuration.electionTicks * 2)
   }
 
   /// The identity in a directory; nil if the directory is missing or empty.
@@ -88,6 +85,7 @@ public final class ReplicatedControlPlane: ControlPlane, ClusterCatalog, TxnCoor
     options.raft.electionTicks = configuration.electionTicks
     options.raft.electionJitterTicks = configuration.electionTicks
     options.raft.maximumInflightSize = ReplicaConfiguration.window
+    options.tick = configuration.tick
     options.isMoved = configuration.isMoved
     options.markRenewal = Int(Duration.seconds(60) / max(configuration.tick, .milliseconds(1)))
     let setup = MemberSetup(
@@ -238,9 +236,16 @@ extension ReplicatedControlPlane {
       installedSnapshots: group.installedSnapshots, wonElections: group.wonElections,
       recoveringMembers: group.recoveringMembers, stalls: group.stalls,
       featureLevel: catalog.snapshot.featureLevel, memberLevels: group.memberLevels)
-    status.note(silence: board.silence(at: .now), limit: silenceLimit)
+    status.note(
+      silence: board.silence(at: .now), limit: max(.seconds(2), group.electionTimeout * 2))
     return status
   }
+
+  /// What makes this member slow, as of the last tick.
+  package var slowness: Slowness { board.group.slowness }
+
+  /// The election timeout, as far as it is stretched now.
+  package var electionTimeout: Duration { board.group.electionTimeout }
 }
 
 // MARK: Upkeep

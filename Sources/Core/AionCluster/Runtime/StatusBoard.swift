@@ -21,6 +21,9 @@ final class StatusBoard: Sendable {
     var stalls: [ReplicaID: Duration] = [:]
     var memberLevels: [MemberLevel] = []
     var unusedID = ReplicaID(0)
+    var slowness = Slowness()
+    /// As far as it is stretched now.
+    var electionTimeout = Duration.zero
   }
 
   private struct State {

@@ -50,6 +50,7 @@ extension Envelope {
     writer.varint(13, generation.rawValue)
     writer.bool(14, isRecovering)
     writer.varint(15, knownLevel.rawValue)
+    if let timing { writer.message(16) { timing.encode(into: &$0) } }
   }
 
   /// Reads fields to the end of the message.
@@ -62,6 +63,7 @@ extension Envelope {
     var (generation, isRecovering) = (Generation(0), false)
     var knownLevel = FeatureLevel.first
     var body: Body?
+    var timing: Timing?
     while let field = try reader.next() {
       switch field.number {
       case 1: from = ReplicaID(try reader.uint64(field))
@@ -73,6 +75,9 @@ extension Envelope {
       case 13: generation = Generation(try reader.uint64(field))
       case 14: isRecovering = try reader.bool(field)
       case 15: knownLevel = FeatureLevel(try reader.uint32(field))
+      case 16:
+        var nested = try reader.message(field)
+        timing = try Timing(from: &nested)
       default: try reader.skip(field)
       }
     }
@@ -82,6 +87,26 @@ extension Envelope {
     self.init(
       from: from, to: to, cluster: cluster.id, incarnation: incarnation, generation: generation,
       isRecovering: isRecovering, knownLevel: knownLevel, body)
+    self.timing = timing
+  }
+}
+
+extension Timing {
+  fileprivate func encode(into writer: inout WireWriter) {
+    writer.varint(1, UInt64(clamping: tick))
+    // Rounded up, because zero says that nothing was measured.
+    writer.varint(2, UInt32(clamping: Int((delay / .milliseconds(1)).rounded(.up))))
+  }
+
+  fileprivate init(from reader: inout WireReader) throws(WireError) {
+    self.init(tick: 0, delay: .zero)
+    while let field = try reader.next() {
+      switch field.number {
+      case 1: tick = Int(clamping: try reader.uint64(field))
+      case 2: delay = .milliseconds(try reader.uint32(field))
+      default: try reader.skip(field)
+      }
+    }
   }
 }
 
@@ -262,6 +287,7 @@ extension SnapshotChunk {
     writer.varint(2, UInt64(offset.bytes))
     writer.bytes(3, bytes)
     writer.fixed32(4, checksum)
+    if let probe { writer.alwaysVarint(5, UInt64(probe)) }
   }
 
   fileprivate init(from reader: inout WireReader) throws(WireError) {
@@ -269,6 +295,7 @@ extension SnapshotChunk {
     var offset = ByteCount.zero
     var bytes: [UInt8] = []
     var checksum: UInt32 = 0
+    var probe: UInt32?
     while let field = try reader.next() {
       switch field.number {
       case 1:
@@ -277,11 +304,13 @@ extension SnapshotChunk {
       case 2: offset = try reader.size(field)
       case 3: bytes = try reader.bytes(field)
       case 4: checksum = try reader.fixed32(field)
+      case 5: probe = try reader.uint32(field)
       default: try reader.skip(field)
       }
     }
     guard let file else { throw reader.missing(1) }
     self.init(file: file, offset: offset, bytes: bytes, checksum: checksum)
+    self.probe = probe
   }
 }
 
@@ -293,11 +322,13 @@ extension SnapshotProgress {
     case .done: writer.bool(3, true)
     case .refused: writer.bool(4, true)
     }
+    if let failedProbe { writer.alwaysVarint(5, UInt64(failedProbe)) }
   }
 
   fileprivate init(from reader: inout WireReader) throws(WireError) {
     var file: SnapshotFileID?
     var state: State?
+    var failedProbe: UInt32?
     while let field = try reader.next() {
       switch field.number {
       case 1:
@@ -306,11 +337,13 @@ extension SnapshotProgress {
       case 2: state = .wants(from: try reader.size(field))
       case 3: state = try reader.bool(field) ? .done : state
       case 4: state = try reader.bool(field) ? .refused : state
+      case 5: failedProbe = try reader.uint32(field)
       default: try reader.skip(field)
       }
     }
     guard let file else { throw reader.missing(1) }
     guard let state else { throw reader.missing(2) }
     self.init(file: file, state: state)
+    self.failedProbe = failedProbe
   }
 }

@@ -19,6 +19,8 @@ public struct Envelope: Hashable, Sendable {
   /// The highest feature level that the sender knows.
   public var knownLevel: FeatureLevel
   public var body: Body
+  /// Only with a heartbeat, its reply or a granted vote, since release 0.5.0.
+  package var timing: Timing?
 
   public init(
     from: ReplicaID, to: ReplicaID, cluster: ClusterID, incarnation: Incarnation,

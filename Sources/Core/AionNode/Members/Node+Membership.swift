@@ -70,7 +70,7 @@ extension Node {
     guard raft.membership.voters.contains(replica), !absent.isEmpty, live < needed else {
       return ConfigurationChange(steps: [.remove(replica)])
     }
-    guard ticks >= options.raft.electionTicks else { return nil }
+    guard ticks >= raft.electionTicks else { return nil }
     let reasons = absent.map { name(of: $0) + (isResponding($0) ? " is recovering" : " is down") }
     throw .other(
       sqlState: "55000",  // object_not_in_prerequisite_state

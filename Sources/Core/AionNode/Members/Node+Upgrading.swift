@@ -24,14 +24,14 @@ extension Node {
     raft.membership.members.map { replica in
       let level =
         replica == raft.id
-        ? options.knownLevel : knownLevels.level(of: replica, within: options.silenceTimeout)
+        ? options.knownLevel : knownLevels.level(of: replica, within: silenceTimeout)
       return MemberLevel(replica: replica, level: level)
     }
   }
 
   /// Whether a member has sent a message lately.
   func isResponding(_ replica: ReplicaID) -> Bool {
-    replica == raft.id || knownLevels.level(of: replica, within: options.silenceTimeout) != nil
+    replica == raft.id || knownLevels.level(of: replica, within: silenceTimeout) != nil
   }
 
   /// Checks whether a command may be proposed at the group's feature level.
@@ -69,9 +69,7 @@ extension Node {
     let name = group.contact(of: replica)?.name ?? names[replica]?.node.name
     return name.map { "replica \(replica) (\($0))" } ?? "replica \(replica)"
   }
-}
 
-extension NodeOptions {
   /// Ticks without a message after which a member counts as down.
-  fileprivate var silenceTimeout: Int { raft.electionTicks * 2 }
+  private var silenceTimeout: Int { raft.electionTicks * 2 }
 }

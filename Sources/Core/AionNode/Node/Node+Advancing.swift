@@ -39,7 +39,7 @@ extension Node {
     askForSnapshotIfDue(effects: &effects)
   }
 
-  private func flushEnvelopes(_ effects: inout Effects<Machine>) {
+  func flushEnvelopes(_ effects: inout Effects<Machine>) {
     guard let sendAtOnce, !effects.envelopes.isEmpty else { return }
     sendAtOnce(effects.envelopes)
     effects.envelopes.removeAll(keepingCapacity: true)
@@ -65,7 +65,7 @@ extension Node {
     guard output.requiresSync || changesMembership else { return }
     try log.append(hardState: unsavedHardState, entries: output.entries)
     unsavedHardState = nil
-    try log.sync()
+    try syncLog()
     shortage = nil
     syncedBatches += 1
     syncedEntries += output.entries.count

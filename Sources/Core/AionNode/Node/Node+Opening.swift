@@ -84,7 +84,8 @@ extension Node {
     snapshotAfter = options.snapshotAfter
     self.log = log
     self.group = group
-    reads = WaitingReads(first: generator.next(), timeout: options.readTimeout)
+    reads = WaitingReads(first: generator.next())
+    delays = GroupDelays(tickLength: options.tick)
     self.generator = generator
     recoveryReport = recovered.report
     machine = SharedMachine(state)

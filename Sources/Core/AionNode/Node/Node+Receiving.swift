@@ -11,10 +11,13 @@ extension Node {
     saveGroup(effects: &effects)
     renewMarkIfDue(effects: &effects)
     knownLevels.tick()
+    tickDelays(effects: &effects)
     step(.tick, effects: &effects)
     shareContacts(effects: &effects)
     askForReadmission(effects: &effects)
-    reads.tick(applied: applied, canStore: shortage == nil, notLeader, into: &effects.reads)
+    reads.tick(
+      applied: applied, timeout: raft.stretched(options.readTimeout), canStore: shortage == nil,
+      notLeader, into: &effects.reads)
     tickSnapshots(effects: &effects)
     advance(effects: &effects)
   }
@@ -49,6 +52,7 @@ extension Node {
     switch envelope.body {
     case .raft(let message):
       if case .heartbeat = message.body { heartbeatSender = envelope.from }
+      noteTiming(of: message, in: envelope)
       step(.message(message), effects: &effects)
     case .snapshotOffer(let offer): handle(offer, from: envelope.from, effects: &effects)
     case .snapshotChunk(let chunk): handle(chunk, from: envelope.from, effects: &effects)
@@ -123,10 +127,11 @@ extension Node {
   }
 
   func send(_ body: Envelope.Body, to replica: ReplicaID, effects: inout Effects<Machine>) {
-    effects.envelopes.append(
-      Envelope(
-        from: raft.id, to: replica, cluster: identity.cluster, incarnation: group.incarnation,
-        generation: group.generation, isRecovering: raft.isRecovering,
-        knownLevel: options.knownLevel, body))
+    var envelope = Envelope(
+      from: raft.id, to: replica, cluster: identity.cluster, incarnation: group.incarnation,
+      generation: group.generation, isRecovering: raft.isRecovering,
+      knownLevel: options.knownLevel, body)
+    envelope.timing = timing(for: body)
+    effects.envelopes.append(envelope)
   }
 }

@@ -31,6 +31,10 @@ public struct Node<Directory: LogDirectory, Machine: StateMachine>: ~Copyable {
   var reads: WaitingReads
   /// The snapshots that are being sent, by ascending follower.
   var outgoing: [OutgoingSnapshot<Directory.File>] = []
+  /// For each follower, the transfers in a row that have timed out.
+  var snapshotTimeouts: [ReplicaID: Int] = [:]
+  /// The followers that have installed a snapshot, and may still need the entries after it.
+  var catchingUp: Set<ReplicaID> = []
   /// The snapshot that a leader is sending.
   var received: ReceivedSnapshot<Directory, Machine>?
 
@@ -54,6 +58,10 @@ public struct Node<Directory: LogDirectory, Machine: StateMachine>: ~Copyable {
   var hasMarkFailed = false
   /// The sender of the last heartbeat, of any term.
   var heartbeatSender: ReplicaID?
+
+  var delays: GroupDelays
+  /// The time since any fixed moment, to measure syncs. Without it they count as instant.
+  package var stopwatch: (() -> Duration)?
 
   /// The feature levels that other members have reported.
   var knownLevels = KnownLevels()

@@ -24,8 +24,9 @@ public struct NodeOptions: Hashable, Sendable {
   public var snapshotChunk = ByteCount.kibibytes(256)
   /// The size of the chunks that are sent and not yet synced by the receiver.
   public var snapshotWindow = ByteCount.mebibytes(1)
-  /// Ticks without progress after which the receiver of a snapshot counts as unreachable. After a
-  /// snapshot that could not be written, a leader waits as long before it tries again.
+  /// Ticks without an answer after which the receiver of a snapshot counts as unreachable. They
+  /// double with each transfer that ends so. After a snapshot that could not be written, a leader
+  /// waits as long before it tries again.
   public var snapshotTimeout = 60
   /// Whether the directory was moved while no process had it open. It is not a copy then.
   public var isMoved = false
@@ -38,6 +39,12 @@ public struct NodeOptions: Hashable, Sendable {
   /// earlier release.
   public var knownLevel = FeatureLevel.newest
 
+  /// The length of a tick, by which measured times become timeouts.
+  package var tick = Duration.milliseconds(100)
+
+  /// By default an election timeout of 16 s, which is enough for syncs of 5 s.
+  private static let longestStretch = 16
+
   /// Ticks after which a read is given up: the request or its answer may have been lost.
   var readTimeout: Int { raft.electionTicks + raft.electionJitterTicks }
 
@@ -49,6 +56,7 @@ public struct NodeOptions: Hashable, Sendable {
   ) {
     self.raft = raft
     self.raft.forwardsProposals = false
+    self.raft.longestStretch = Self.longestStretch
     self.log = log
     self.batchSize = batchSize
     self.snapshotAfter = snapshotAfter

@@ -34,6 +34,7 @@ extension Node {
     }
     effects.leadership = leadership
     readmissions = []
+    delays.noteNewRole()
     proposedLevel = .first
     // Its entry may have been replaced. A new leader accepts no membership change before it has
     // applied those in its log.

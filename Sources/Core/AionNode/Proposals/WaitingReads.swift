@@ -16,18 +16,12 @@ struct WaitingReads {
 
   private var waiting: [Waiting] = []
   private var next: UInt64
-  /// Ticks after which an unconfirmed read is given up: the request or its answer may have been
-  /// lost.
-  private let timeout: Int
-  /// Ticks without progress after which a confirmed read is given up. The leader may first have to
+  /// How many times as long a confirmed read waits without progress. The leader may first have to
   /// write a snapshot, and this member to read it.
-  private var confirmedTimeout: Int { 30 * timeout }
+  private static let confirmedFactor = 30
   private var appliedAtLastTick = LogIndex.zero
 
-  init(first: UInt64, timeout: Int) {
-    next = first
-    self.timeout = timeout
-  }
+  init(first: UInt64) { next = first }
 
   /// Adds a read.
   ///
@@ -61,14 +55,19 @@ struct WaitingReads {
 
   /// Fails the reads that have timed out.
   ///
-  /// - Parameter canStore: If not, confirmed reads have the short timeout too.
+  /// - Parameters:
+  ///   - timeout: Ticks after which an unconfirmed read is given up.
+  ///   - canStore: If not, confirmed reads have the short timeout too.
   mutating func tick(
-    applied: LogIndex, canStore: Bool, _ error: ClusterError, into outcomes: inout [ReadOutcome]
+    applied: LogIndex, timeout: Int, canStore: Bool, _ error: ClusterError,
+    into outcomes: inout [ReadOutcome]
   ) {
     if applied > appliedAtLastTick { noteProgress() }
     appliedAtLastTick = applied
     for place in waiting.indices { waiting[place].age += 1 }
-    let limits = (unconfirmed: timeout, confirmed: canStore ? confirmedTimeout : timeout)
+    let limits = (
+      unconfirmed: timeout, confirmed: canStore ? timeout * Self.confirmedFactor : timeout
+    )
     fail(error, into: &outcomes) {
       $0.age > ($0.index == nil ? limits.unconfirmed : limits.confirmed)
     }

@@ -48,6 +48,14 @@ extension Node {
     guard let current = received, current.offer.file == chunk.file, current.from == leader,
       checksum(of: chunk.bytes) == chunk.checksum
     else { return }
+    if let probe = chunk.probe {
+      guard chunk.offset > current.file.synced else { return }
+      var progress = SnapshotProgress(file: chunk.file, state: .wants(from: current.file.synced))
+      progress.failedProbe = probe
+      return send(.snapshotProgress(progress), to: leader, effects: &effects)
+    }
+    // The answer to the last chunk must not wait for the sync of this one.
+    flushEnvelopes(&effects)
     do throws(LogFault) {
       guard try current.file.append(chunk.bytes, at: chunk.offset) else { return }
     } catch {

@@ -39,6 +39,8 @@ extension Node {
     case .done:
       // If this file fails later, it has a new damage.
       if replacementSnapshot == progress.file.position.index { replacementSnapshot = nil }
+      snapshotTimeouts[follower] = nil
+      catchingUp.insert(follower)
       endSnapshot(at: place, delivered: true, effects: &effects)
     case .refused:
       // A follower verifies the file once it has all of it.
@@ -48,7 +50,7 @@ extension Node {
       endSnapshot(at: place, delivered: false, effects: &effects)
     case .wants(let offset):
       guard offset <= progress.file.size else { return }
-      outgoing[place].acknowledge(offset)
+      outgoing[place].acknowledge(offset, failedProbe: progress.failedProbe)
       sendChunks(at: place, effects: &effects)
     }
   }
@@ -86,6 +88,9 @@ extension Node {
     endSnapshot(at: place, delivered: false, effects: &effects)
   }
 
+  /// By default a transfer then waits for 48 s. Until it ends, it keeps entries in memory.
+  private static var mostDoublings: Int { 3 }
+
   mutating func tickSnapshots(effects: inout Effects<Machine>) {
     snapshotPause = max(0, snapshotPause - 1)
     discardCoveredSnapshot()
@@ -94,11 +99,19 @@ extension Node {
     for follower in outgoing.map(\.follower) {
       guard let place = outgoing.firstIndex(where: { $0.follower == follower }) else { continue }
       let interval = options.raft.heartbeatTicks * 3
-      switch outgoing[place].tick(interval: interval, timeout: options.snapshotTimeout) {
+      let doublings = min(snapshotTimeouts[follower] ?? 0, Self.mostDoublings)
+      let level = knownLevels.level(of: follower, within: .max) ?? .first
+      switch outgoing[place].tick(
+        interval: interval, timeout: raft.stretched(options.snapshotTimeout) << doublings,
+        answersProbes: level >= .seesRollbacks)
+      {
       case .nothing: break
-      case .offer:
+      case .offer(let probe):
         send(.snapshotOffer(outgoing[place].offer), to: follower, effects: &effects)
-      case .end: endSnapshot(at: place, delivered: false, effects: &effects)
+        if let probe { send(.snapshotChunk(probe), to: follower, effects: &effects) }
+      case .end:
+        snapshotTimeouts[follower] = doublings + 1
+        endSnapshot(at: place, delivered: false, effects: &effects)
       }
     }
   }

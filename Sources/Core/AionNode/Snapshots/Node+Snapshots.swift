@@ -69,9 +69,7 @@ extension Node {
     raft.snapshotTaken(metadata)
     let oldest = LogIndex(index.rawValue - min(index.rawValue, keptEntries))
     let unkept = raft.newestEntries(through: index, after: oldest, within: options.keptSize)
-    // A follower that is receiving an older snapshot continues from these entries, and needs no
-    // second snapshot.
-    raft.compact(through: min(unkept, raft.oldestSnapshotOnItsWay ?? unkept))
+    raft.compact(through: lastUnneeded(upTo: unkept))
     do throws(LogFault) {
       // If the replaced snapshot is damaged, the one before it is the fallback: nothing is removed.
       if index == replacementSnapshot {
@@ -85,12 +83,25 @@ extension Node {
     }
   }
 
+  /// A follower that receives an older snapshot continues from the entries after it. Without them
+  /// it would need the next snapshot, and under writes it would never catch up. Once it has the
+  /// snapshot, they stay up to `keptSize`.
+  private mutating func lastUnneeded(upTo unkept: LogIndex) -> LogIndex {
+    let oldest = raft.newestEntries(through: unkept, after: .zero, within: options.keptSize)
+    let behind = progress.filter {
+      catchingUp.contains($0.replica) && isResponding($0.replica) && $0.match >= oldest
+        && $0.match < unkept
+    }
+    catchingUp = Set(behind.map(\.replica))
+    return (behind.map(\.match) + pinnedSnapshots).reduce(unkept, min)
+  }
+
   /// Removes applied entries from memory, except the newest `keptSize`. A leader also keeps those
   /// that a member lacks, while that member answers.
   mutating func forgetOldEntries(applied position: LogPosition) {
     kept.mark(
       SnapshotMetadata(position: position, membership: raft.membership),
-      stored: raft.storedByActive ?? position.index)
+      stored: pinnedSnapshots.reduce(raft.storedByActive ?? position.index, min))
     guard let start = kept.takeMark(limit: options.keptSize, first: raft.firstIndex) else { return }
     raft.forget(through: start)
   }

@@ -2,6 +2,9 @@ import AionLog
 import AionModel
 
 /// A snapshot that this leader is sending to a follower.
+///
+/// Time cannot tell a lost chunk from a slow one. So a probe follows the chunks on their
+/// connection, and they are sent again only if it arrives without them.
 struct OutgoingSnapshot<File: LogFile> {
   let follower: ReplicaID
   let offer: SnapshotOffer
@@ -13,7 +16,11 @@ struct OutgoingSnapshot<File: LogFile> {
   /// from.
   private(set) var sent: ByteCount?
   /// Ticks since the follower last made progress.
+  private var standstill = 0
+  /// Ticks since it last answered.
   private var silence = 0
+  /// How often chunks were sent again. Probes carry it, so that one loss is repaired once.
+  private var rewinds: UInt32 = 0
 
   init(_ offer: SnapshotOffer, _ file: SnapshotFile<File>, to follower: ReplicaID) {
     self.follower = follower
@@ -24,27 +31,35 @@ struct OutgoingSnapshot<File: LogFile> {
   /// The action after a tick.
   enum Due {
     case nothing
-    /// Ask the follower for its offset again: an answer may have been lost.
-    case offer
+    /// Send the offer again, because an answer may have been lost, and the probe if there is one.
+    case offer(probe: SnapshotChunk?)
     case end
   }
 
   /// - Parameters:
   ///   - interval: Ticks without progress after which the follower is asked again.
-  ///   - timeout: Ticks without progress after which the follower counts as unreachable.
-  mutating func tick(interval: Int, timeout: Int) -> Due {
+  ///   - timeout: Ticks without an answer after which the follower counts as unreachable.
+  ///   - answersProbes: False for a release before 0.5.0. Only its progress counts as an answer.
+  mutating func tick(interval: Int, timeout: Int, answersProbes: Bool) -> Due {
+    standstill += 1
     silence += 1
-    if silence >= timeout { return .end }
-    guard silence.isMultiple(of: interval) else { return .nothing }
-    sent = nil
-    return .offer
+    if (answersProbes ? silence : standstill) >= timeout { return .end }
+    guard standstill.isMultiple(of: interval) else { return .nothing }
+    guard answersProbes, let sent, sent > acknowledged else { return .offer(probe: nil) }
+    var probe = SnapshotChunk(file: offer.file, offset: sent, bytes: [], checksum: checksum(of: []))
+    probe.probe = rewinds
+    return .offer(probe: probe)
   }
 
   /// Records that the follower has synced everything before `offset`. Chunks after it are in
-  /// flight, unless the follower was asked for its offset again.
-  mutating func acknowledge(_ offset: ByteCount) {
-    if offset != acknowledged { silence = 0 }
-    if sent == nil || offset < acknowledged { sent = offset }
+  /// flight, unless a probe has failed.
+  mutating func acknowledge(_ offset: ByteCount, failedProbe: UInt32?) {
+    silence = 0
+    if offset != acknowledged { standstill = 0 }
+    if failedProbe == rewinds || offset < acknowledged {
+      rewinds &+= 1
+      sent = nil
+    }
     acknowledged = offset
     sent = max(sent ?? offset, offset)
   }

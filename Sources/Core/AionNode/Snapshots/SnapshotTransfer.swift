@@ -37,6 +37,8 @@ public struct SnapshotChunk: Hashable, Sendable {
   public var bytes: [UInt8]
   /// CRC-32C of `bytes`.
   public var checksum: UInt32
+  /// Set on an empty chunk that asks whether all chunks before it have arrived.
+  package var probe: UInt32?
 
   public init(
     file: SnapshotFileID, offset: ByteCount, bytes: [UInt8], checksum: UInt32
@@ -52,6 +54,8 @@ public struct SnapshotChunk: Hashable, Sendable {
 public struct SnapshotProgress: Hashable, Sendable {
   public var file: SnapshotFileID
   public var state: State
+  /// A chunk before this probe is missing.
+  package var failedProbe: UInt32?
 
   public init(file: SnapshotFileID, state: State) {
     self.file = file

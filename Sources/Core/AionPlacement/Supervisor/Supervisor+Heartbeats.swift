@@ -57,6 +57,14 @@ extension Supervisor {
     admit(id, admission)
   }
 
+  mutating func noteContact(by request: Request) {
+    if case .heartbeat(let heartbeat) = request {
+      watch.postponeExpiry(for: heartbeat, in: state, at: now)
+    } else if case .host(let host) = request, watch.admits(host, in: state) {
+      watch.postponeExpiry(for: host.heartbeat, in: state, at: now)
+    }
+  }
+
   /// Answers the request of the node that waits for news, if there is one.
   mutating func release(_ node: NodeID) {
     guard let own = held[node] else { return }

@@ -13,6 +13,9 @@ extension Supervisor {
     /// The caller must have confirmed its leadership after the request arrived. Then no later
     /// leader has begun to count the time of leases before the request was sent.
     case request(RequestID, Request, Arrival)
+    /// The request still waits for that confirmation. It gets no lease yet, but its node is not
+    /// silent: a slow control plane must not have it marked down.
+    case unconfirmed(Request)
     /// The client waits no longer. The request gets no answer.
     case cancel(RequestID)
     /// If the proposal was applied, the state includes it.

@@ -20,8 +20,13 @@ package struct Supervisor: Sendable {
     package var cluster: ClusterID?
     /// The index of the first entry of this leadership.
     package var termStart: LogIndex?
+    /// What this member has seen before it became the leader.
+    package var absences: Absences?
 
     package init(_ rules: MaintenanceRules) { self.rules = rules }
+
+    /// A longer time between two looks is a pause of the process.
+    package var longestLook: Duration { lookInterval * 4 }
   }
 
   /// What a proposal is for.
@@ -74,7 +79,8 @@ package struct Supervisor: Sendable {
     self.settings = settings
     nextUpkeep = start
     watch = ClusterWatch(
-      settings.rules, from: start, longestLook: settings.lookInterval * 4, term: seed)
+      settings.rules, from: start, longestLook: settings.longestLook, term: seed)
+    if let absences = settings.absences { watch.inherit(absences) }
     watch.elector.cluster = settings.cluster
     watch.elector.termStart = settings.termStart
     now = start
@@ -103,6 +109,7 @@ package struct Supervisor: Sendable {
     case .newState: break
     case .look: watch.look(at: state, now: now)
     case .request(let id, let request, let arrival): begin(request, as: id, arrival)
+    case .unconfirmed(let request): noteContact(by: request)
     case .cancel(let id):
       reports.remove(id)
       forget(id)

@@ -33,6 +33,7 @@ package struct ClusterWatch: Sendable {
   private(set) var hasLooked = false
   /// Until when the replicas of silent nodes stay after many nodes were silent.
   private(set) var outageEnd: Duration?
+  private var inherited: Absences?
   /// The agents that have said goodbye.
   private var departed: [NodeID: AgentID] = [:]
   /// The last registration of each node that `takeLostRegistrations` has returned.
@@ -60,6 +61,12 @@ package struct ClusterWatch: Sendable {
     self.longestLook = longestLook
     table = LivenessTable(from: start, longestLook: longestLook)
     clock = (start, .zero)
+  }
+
+  /// Call it before the first look.
+  mutating func inherit(_ absences: Absences) {
+    inherited = absences
+    outageEnd = absences.sinceOutage.map { min(rules.replaceAfter, rules.settlingTime) - $0 }
   }
 
   /// The time for which this leader has watched. Its own pauses do not count, because no node could
@@ -92,6 +99,7 @@ extension ClusterWatch {
     var current: [NodeID: Presence] = [:]
     for node in nodes { current[node.id] = presence(of: node) }
     presences = current
+    inherited = nil
     departed = departed.filter { current[$0.key] != nil }
     givenBack = givenBack.filter { current[$0.key] != nil }
     space.forgetNodes { current[$0] != nil }
@@ -158,7 +166,7 @@ extension ClusterWatch {
 
   private mutating func presence(of node: NodeDescriptor) -> Presence {
     let known = presences[node.id]
-    var presence = Presence(node: node, since: clock.time)
+    var presence = Presence(node: node, since: clock.time - (inherited?.time(of: node) ?? .zero))
     if let known, known.node.isLive == node.isLive, known.node.registration == node.registration {
       presence.since = known.since
     }
@@ -245,6 +253,15 @@ extension ClusterWatch {
       return .propose([.expireNode(heartbeat.node, registration: registration)])
     case .tell(let standing): return answer(standing)
     }
+  }
+
+  /// A later expiry is always safe, so this needs no confirmed leadership.
+  mutating func postponeExpiry(for heartbeat: Heartbeat, in state: ClusterSnapshot, at now: Instant)
+  {
+    guard
+      case .extend(let registration) = table.step(for: heartbeat, of: state.node(heartbeat.node))
+    else { return }
+    _ = table.extend(heartbeat.node, as: registration, received: now)
   }
 
   private mutating func noteReport(

@@ -89,7 +89,7 @@ extension RaftCore {
   /// Whether this member has heard from a leader within the election timeout. A quorum may still
   /// follow that leader, so requests for votes are ignored.
   var isInLease: Bool {
-    options.checkQuorum && leader != nil && ticksSinceContact < options.electionTicks
+    options.checkQuorum && leader != nil && ticksSinceContact < electionTicks
   }
 
   /// Learners vote too: the candidate may know of a promotion that the learner has not applied yet
@@ -118,6 +118,7 @@ extension RaftCore {
       return adoptCommit(committed)
     }
     sendAfterSync(.preVoteReply(asked, .granted), to: candidate)
+    giveWay(to: candidate, last: last)
   }
 
   var refusal: Message.VoteAnswer { .refused(committed: log.committedPosition) }
@@ -161,6 +162,7 @@ extension RaftCore {
   /// Begins a role. A new term clears the vote, and each new role draws a new election timeout.
   private mutating func enter(_ newTerm: Term) {
     if newTerm != term {
+      stretchIfTermWasFruitless()
       term = newTerm
       vote = nil
     }
@@ -177,6 +179,8 @@ extension RaftCore {
       electionTimeout += Int.random(in: 0..<options.electionJitterTicks, using: &generator)
     }
   }
+
+  var ticksBeforeCampaign: Int { isTimeoutShortened ? electionTimeout : stretched(electionTimeout) }
 
   /// Replaces the current election timeout. The next change of role draws a new one.
   package mutating func setElectionTimeout(ticks: Int) { electionTimeout = ticks }
@@ -211,7 +215,7 @@ extension RaftCore {
   /// leader.
   mutating func shortenElectionTimeout() {
     let wait = Int.random(in: 1...max(1, options.electionTicks / 3), using: &generator)
-    electionTimeout = min(electionTimeout, ticksSinceContact + wait)
+    electionTimeout = min(ticksBeforeCampaign, ticksSinceContact + wait)
     isTimeoutShortened = true
   }
 

@@ -21,11 +21,12 @@ extension RaftCore {
 
   private mutating func tick() {
     ticksSinceContact += 1
+    shrinkIfDue()
     if isLeader {
       tickAsLeader()
       return leaveJointIfDue()
     }
-    guard ticksSinceContact >= electionTimeout else { return }
+    guard ticksSinceContact >= ticksBeforeCampaign else { return }
     // A member that does not campaign, such as a learner, would name its last leader for ever.
     if case .follower = role { role = .follower(leader: nil) }
     guard isElectable else { return }
@@ -38,7 +39,7 @@ extension RaftCore {
       leader.ticksSinceHeartbeat += 1
       return leader.ticksSinceHeartbeat >= options.heartbeatTicks
     }
-    if ticksSinceContact >= options.electionTicks {
+    if ticksSinceContact >= electionTicks {
       ticksSinceContact = 0
       if options.checkQuorum { checkQuorum() }
       updateLeader { $0.transfer = nil }
@@ -86,6 +87,7 @@ extension RaftCore {
     }
     switch message.body {
     case .vote(_, _, _, isTransfer: true): break
+    case .preVote where awaitsSlowElection: return false
     case .vote, .preVote: if isInLease { return false }
     default: break
     }

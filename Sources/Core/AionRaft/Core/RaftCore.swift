@@ -6,7 +6,7 @@ public import AionModel
 /// the same inputs in the same order give the same outputs. A copy is an independent member.
 ///
 /// Each part of the protocol has a file: election, replication (the leader's side), following (the
-/// follower's side), commit, membership, snapshots, reads, transfer, recovery, restart,
+/// follower's side), commit, membership, snapshots, reads, transfer, recovery, restart, stretch,
 /// invariants.
 public struct RaftCore: Hashable, Sendable {
   /// The ID of this member; above 0.
@@ -28,6 +28,7 @@ public struct RaftCore: Hashable, Sendable {
   var electionTimeout: Int
   /// The election timeout was shortened, because the connection to the leader broke.
   var isTimeoutShortened = false
+  var stretch = Stretch()
   var generator: SplitMix64
 
   /// The newest snapshot that may be sent to a follower that needs one.

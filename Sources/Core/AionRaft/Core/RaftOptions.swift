@@ -38,6 +38,9 @@ public struct RaftOptions: Hashable, Sendable {
   /// The size of the unacknowledged appends to one follower.
   public var maximumInflightSize = ByteCount.mebibytes(64)
 
+  /// The factor by which the election timeout may grow on slow disks and links.
+  package var longestStretch = 1
+
   public init() {}
 
   /// How a leader makes sure, before it answers a read, that there is no other leader.

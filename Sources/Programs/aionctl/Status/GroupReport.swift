@@ -113,10 +113,11 @@ extension GroupReport {
     if isRemoved(status) { return "it was removed from its group; stop it" }
     if let leaderlessness { return leaderlessness }
     if status.role != .leader, status.leader == nil { return "it knows of no leader" }
-    if stuck.contains(server.address) {
+    // In a slow group, a member needs longer for an entry than it was watched.
+    if stuck.contains(server.address), (status.slowness ?? best?.slowness) == nil {
       return "it lags by \(lag(of: status) ?? 0) entries, and makes no progress"
     }
-    return status.lostFiles
+    return status.problems.first
   }
 
   /// Whether there is a leader, even if this client cannot reach it.

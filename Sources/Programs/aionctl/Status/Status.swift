@@ -11,8 +11,8 @@ struct Status: AsyncParsableCommand {
       REPLICA is the member's number. LAG is the number of committed entries that the member has \
       not applied yet. DISK is the size of its data directory, and FREE the space that is left for \
       it, in bytes with -o json. PROBLEM says that the member cannot be reached, was removed, is \
-      recovering, lags without progress, or belongs to another cluster than the others; or that \
-      there is no leader, and which members are missing.
+      recovering, lags without progress, has slow disks or links, or belongs to another cluster \
+      than the others; or that there is no leader, and which members are missing.
 
       A node of the database that is being drained has a line of its own, with the ROLE draining, \
       if replicas cannot move away from it, or if nothing moves them automatically; the latter is \

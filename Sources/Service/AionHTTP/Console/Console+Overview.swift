@@ -61,7 +61,7 @@ extension Console {
             command: "aionctl status"))
         continue
       }
-      found += ([own.problem ?? own.lostFiles].compactMap(\.self) + own.accessWarnings).map {
+      found += (own.problems.prefix(1) + own.accessWarnings).map {
         Finding(condition: .warn, text: "Member \(peer.name): \($0)")
       }
     }
@@ -133,7 +133,7 @@ extension Console {
     let rows = status.members.map { member -> (Condition, [HTML]) in
       let own = answering.first { $0.replica.replica == member.peer.replica }
       let condition: Condition =
-        own == nil ? .bad : (own?.problem ?? own?.lostFiles) == nil ? .good : .warn
+        own == nil ? .bad : own?.problems.first == nil ? .good : .warn
       let role =
         member.peer.replica == status.leader ? "leader" : member.votes ? "follower" : "learner"
       let lag = member.matched.map { Int(status.last.rawValue - min($0, status.last).rawValue) }

@@ -229,7 +229,7 @@ extension Form<ServiceStatus> {
     Property("applied", .id) { $0.applied }
     Property("catalogVersion", .id) { $0.catalogVersion }
     Property("placementEpoch", .id) { $0.placementEpoch }
-    Property("problems", .list(of: .text)) { [$0.problem, $0.lostFiles].compactMap(\.self) }
+    Property("problems", .list(of: .text)) { $0.problems }
     Property("members", .list(of: member)) { $0.members }
   }
 }

@@ -96,8 +96,20 @@ extension ClientConnection {
   public func call(
     _ request: Request, eachItem item: ([UInt8]) async -> Bool = { _ in true }
   ) async throws(RequestFailure) -> [UInt8] {
+    try await call(request, isMovable: false, eachItem: item)
+  }
+
+  /// Ends the requests that may safely be sent again, because the server leads no more. If it is
+  /// frozen, they would wait for all their time.
+  package func endMovableRequests() { requests.endMovable() }
+
+  /// - Parameter isMovable: Whether `endMovableRequests` ends it.
+  package func call(
+    _ request: Request, isMovable: Bool, eachItem item: ([UInt8]) async -> Bool
+  ) async throws(RequestFailure) -> [UInt8] {
     try await call(
-      encoded: request.encoded(), timeout: request.timeout, credit: request.credit, eachItem: item
+      encoded: request.encoded(), timeout: request.timeout, isMovable: isMovable,
+      credit: request.credit, eachItem: item
     ).bytes
   }
 
@@ -105,10 +117,11 @@ extension ClientConnection {
   ///
   /// - Parameter isRenewed: Whether the timeout begins anew whenever bytes of items arrive.
   nonisolated(nonsending) func call(
-    encoded request: [UInt8], timeout: Duration, isRenewed: Bool = false, credit: Int,
+    encoded request: [UInt8], timeout: Duration, isRenewed: Bool = false, isMovable: Bool = false,
+    credit: Int,
     eachItem item: ([UInt8]) async -> Bool
   ) async throws(RequestFailure) -> AnswerPayload {
-    let sent = send(encoded: request, timeout: timeout, isRenewed: isRenewed)
+    let sent = send(encoded: request, timeout: timeout, isRenewed: isRenewed, isMovable: isMovable)
     let outcome = await withTaskCancellationHandler {
       await self.outcome(from: sent.mailbox, sent.exchange, credit, item)
     } onCancel: {
@@ -125,9 +138,12 @@ extension ClientConnection {
   }
 
   /// Sends a request. If its outcome is a failure, the caller must call `giveUp`.
-  func send(encoded request: [UInt8], timeout: Duration, isRenewed: Bool = false) -> SentRequest {
+  func send(
+    encoded request: [UInt8], timeout: Duration, isRenewed: Bool = false, isMovable: Bool
+  ) -> SentRequest {
     let mailbox = Mailbox()
-    let exchange = requests.begin(mailbox, timeout: TimeAmount(timeout), isRenewed: isRenewed)
+    let exchange = requests.begin(
+      mailbox, timeout: TimeAmount(timeout), isRenewed: isRenewed, isMovable: isMovable)
     if !outbox.send(Frame(.request, exchange: exchange, payload: request)) {
       let end = requests.abandon(exchange) ?? .network("too much waits to be sent")
       mailbox.put(.failure(.disconnected(end)))

@@ -12,6 +12,7 @@ final class OpenRequests: Sendable {
     var deadline: NIODeadline
     /// The time from each sign of progress to the deadline; nil if the deadline is fixed.
     var silenceLimit: TimeAmount?
+    var isMovable: Bool
     /// Whether the caller had items left to take at the last look. The server may wait for credit.
     var hadBacklog = false
 
@@ -42,14 +43,19 @@ final class OpenRequests: Sendable {
 
   /// Names a new request. Once the connection has ended, the request is not kept.
   ///
-  /// - Parameter isRenewed: Whether the timeout begins anew whenever bytes of items arrive.
-  func begin(_ mailbox: Mailbox, timeout: TimeAmount, isRenewed: Bool) -> ExchangeID {
+  /// - Parameters:
+  ///   - isRenewed: Whether the timeout begins anew whenever bytes of items arrive.
+  ///   - isMovable: Whether `endMovable` ends it.
+  func begin(
+    _ mailbox: Mailbox, timeout: TimeAmount, isRenewed: Bool, isMovable: Bool
+  ) -> ExchangeID {
     let deadline = NIODeadline.now() + timeout
     return state.withLock { state in
       state.last.rawValue += 1
       guard case .none = state.end else { return state.last }
       state.mailboxes[state.last] = Waiting(
-        mailbox: mailbox, deadline: deadline, silenceLimit: isRenewed ? timeout : nil)
+        mailbox: mailbox, deadline: deadline, silenceLimit: isRenewed ? timeout : nil,
+        isMovable: isMovable)
       watch(deadline, &state)
       return state.last
     }
@@ -62,6 +68,12 @@ final class OpenRequests: Sendable {
     state.withLock { state in
       state.mailboxes[exchange] = nil
       return state.end
+    }
+  }
+
+  func endMovable() {
+    for waiting in state.withLock({ $0.mailboxes.values.filter(\.isMovable) }) {
+      waiting.mailbox.put(.failure(.disconnected(.network("another member leads now"))))
     }
   }
 

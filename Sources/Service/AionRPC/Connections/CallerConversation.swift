@@ -1,5 +1,6 @@
 import AionModel
 import NIOCore
+import NIOSSL
 
 /// The caller's side of a connection until it is accepted: sends the hello, and waits for the
 /// answer.
@@ -29,8 +30,11 @@ final class CallerConversation: Conversation {
 
   func began(on connection: Connection) {
     _ = connection.outbox.send(Frame(.hello, payload: hello.encoded()))
+    // The handshake of TLS comes first, and has as much time.
+    let pipeline = connection.channel.pipeline.syncOperations
+    let exchanges = (try? pipeline.handler(type: NIOSSLClientHandler.self)) == nil ? 1 : 2
     timeout = connection.channel.eventLoop.assumeIsolated().scheduleTask(
-      in: TimeAmount(connection.limits.helloTime)
+      in: TimeAmount(connection.limits.helloTime * exchanges)
     ) { connection.close(because: .fault(.silent)) }
   }
 

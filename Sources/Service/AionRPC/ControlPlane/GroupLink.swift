@@ -10,6 +10,7 @@ import Synchronization
 /// another one is safe.
 final class GroupLink: CommandProposer {
   let directory: ReplicaDirectory
+  let timeouts: AttemptTimeouts
   let nodes = RunningNodes()
   let configuration: RemoteConfiguration
   let time: @Sendable () -> ContinuousClock.Instant
@@ -27,6 +28,7 @@ final class GroupLink: CommandProposer {
     self.time = time
     self.sleep = sleep
     directory = ReplicaDirectory(configuration, now: time)
+    timeouts = AttemptTimeouts(configuration.attemptTimeout)
     generator = Mutex(SplitMix64(seed: configuration.seed))
   }
 
@@ -192,25 +194,16 @@ extension GroupLink {
     }
   }
 
-  /// Asks for the members of the group, in parallel with the current call.
-  func discover(at now: ContinuousClock.Instant) {
-    guard directory.isDiscoveryDue(at: now) else { return }
-    Task {
-      guard let status = try? await status(), !status.members.isEmpty else { return }
-      let members = status.members.compactMap { Address($0.peer.address) }
-      // A member without a leader may be cut off or removed, and its list may lack the newest ones.
-      directory.learn(members: status.leader == nil ? members + directory.addresses : members)
-    }
-  }
-
   private nonisolated(nonsending) func attempt(
     _ operation: some GroupRequest, at fixed: Address?, _ stream: StreamTime?, after attempts: Int,
     eachItem item: ([UInt8]) async -> Bool
   ) async -> Attempt {
     // Where another member can be asked, one member does not get all the time of the call.
     // A stream has no such limit: it has a time of its own, and only one attempt.
+    let isWrite = !operation.mayBeRepeated
+    let doubled = configuration.attemptTimeout * (1 << min(attempts, 10))
     let limit =
-      fixed == nil && stream == nil ? configuration.attemptTimeout * (1 << min(attempts, 10)) : nil
+      fixed == nil && stream == nil ? max(doubled, timeouts.current(isWrite: isWrite)) : nil
     if configuration.greetsAllBeforeWriting, !operation.mayBeRepeated,
       let refusal = await directory.cluster.disagreement()
     {
@@ -220,7 +213,9 @@ extension GroupLink {
     if fixed == nil, let connected = directory.connected {
       member = connected
     } else {
-      do throws(Attempt) { member = try await connect(to: fixed, within: limit) } catch {
+      do throws(Attempt) {
+        member = try await connect(to: fixed, within: limit.map { _ in doubled })
+      } catch {
         return error
       }
     }
@@ -228,12 +223,19 @@ extension GroupLink {
     let time = stream != nil ? StreamTime.day : operation.isShort ? min(left, limit ?? left) : left
     let silence: Duration? = if case .whileAlive(let silence) = stream { silence } else { nil }
     let request = request(within: time, isForAnyMember: fixed == nil)
+    let begun = limit != nil && operation.isShort ? self.time() : nil
     do throws(RequestFailure) {
       let payload = try await member.connection.call(
         encoded: request.encoded(with: operation), timeout: silence ?? time,
-        isRenewed: silence != nil, credit: request.credit, eachItem: item)
-      return .answered(try decode(payload, from: member))
+        isRenewed: silence != nil, isMovable: limit != nil && operation.isMovable,
+        credit: request.credit, eachItem: item)
+      let answer = try decode(payload, from: member)
+      // A redirect is quick also in a slow group.
+      if case .refused = answer { return .answered(answer) }
+      if let begun { timeouts.noteAnswer(after: self.time() - begun, isWrite: isWrite) }
+      return .answered(answer)
     } catch {
+      if begun != nil, error == .timedOut { timeouts.noteTimeout(after: time, isWrite: isWrite) }
       // The caller can use this member's state instead, so the member has not failed.
       if case .notUnderstood = error, operation is QueryRequest { return .notDone(.queryUnknown) }
       return attempt(at: member, failedBecause: error)
@@ -243,7 +245,7 @@ extension GroupLink {
   /// A request without its payload.
   func request(within timeout: Duration, isForAnyMember: Bool) -> Request {
     var request = Request([], timeout: timeout, credit: 64)
-    request.mayBePassedOn = configuration.isRelayed && isForAnyMember
+    request.mayBePassedOn = isForAnyMember && (configuration.isRelayed || directory.isOnDetour)
     return request
   }
 
@@ -266,7 +268,7 @@ extension GroupLink {
       throw .notReached(
         ClusterError(.network("no connection in time"), at: address), isHangUp: false)
     }
-    if end.isFinal { directory.refused(address) } else { directory.failed(address) }
+    if end.isFinal { directory.refused(address) } else { directory.unreached(address) }
     let failure = ClusterError(end, at: address)
     if case .refused(.cluster) = end { throw .otherCluster(failure, at: address) }
     throw end.isFinal ? .turnedAway(failure) : .notReached(failure, isHangUp: end.isHangUp)

@@ -1,3 +1,5 @@
+import AionCatalog
+
 /// A request to a group, with the properties that decide which member to ask, and whether to ask
 /// again.
 package protocol GroupRequest: WireMessage, Sendable {
@@ -6,6 +8,12 @@ package protocol GroupRequest: WireMessage, Sendable {
   /// Whether the answer is short and quick, and the request can be repeated: a write because of its
   /// session.
   var isShort: Bool { get }
+  /// Whether it may go to a new leader while the old one has not answered.
+  var isMovable: Bool { get }
+}
+
+extension GroupRequest {
+  package var isMovable: Bool { mayBeRepeated }
 }
 
 extension Operation: GroupRequest {
@@ -14,6 +22,10 @@ extension Operation: GroupRequest {
     case .read, .snapshot, .changes, .status, .heartbeat: true
     case .propose, .manage: false
     }
+  }
+
+  package var isMovable: Bool {
+    if case .propose(let batch) = self { batch.stamp != nil } else { mayBeRepeated }
   }
 
   package var isShort: Bool {

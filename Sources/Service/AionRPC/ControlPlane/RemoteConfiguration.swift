@@ -45,7 +45,8 @@ public struct RemoteConfiguration: Sendable {
   /// as its bytes never pause for this time.
   public var timeout = Duration.seconds(10)
   /// How long a member may take to answer before another is asked: a member that hangs, or whose
-  /// disk does, stays connected. Doubles with each further attempt at a read.
+  /// disk does, stays connected. It doubles when it has proved too short, and shrinks with the
+  /// next quick answer. `timeout` never grows.
   public var attemptTimeout = Duration.seconds(2)
   /// How often a client that makes calls or follows changes also asks for the members of the group:
   /// over time all members that it was given may be replaced.
@@ -53,7 +54,8 @@ public struct RemoteConfiguration: Sendable {
   /// Whether the client uses only the addresses that it was given, and the members there pass on,
   /// once, the requests that only the leader handles: for a forwarded port, or the one address of a
   /// load balancer. Members of earlier releases pass nothing on. Without it a client finds the
-  /// members by itself and asks the leader directly, which is faster.
+  /// members by itself and asks the leader directly, which is faster. It is then relayed only
+  /// while it cannot reach the leader.
   public var isRelayed = false
   /// A call fails after so many connections to each member that were closed without an answer; nil:
   /// when its time is over. If only one side speaks TLS, waiting does not help; a member without

@@ -7,6 +7,9 @@ extension RemoteControlPlane {
   /// Whether the client uses only the addresses that it was given.
   package var isRelayed: Bool { link.configuration.isRelayed }
 
+  /// For the client inside a member, which knows of a new leader before any request times out.
+  package func noteNewLeader(_ leader: ReplicaID) { link.directory.moveRequests(to: leader) }
+
   /// The cluster, if it was given or remembered, and not merely the first that has answered.
   package var knownCluster: ClusterID? {
     link.configuration.cluster == nil && link.configuration.remembered == nil ? nil : cluster

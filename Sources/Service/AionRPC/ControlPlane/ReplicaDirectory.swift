@@ -3,6 +3,9 @@ import Synchronization
 
 /// The addresses of a group's members as a client knows them, the leader among them, and the
 /// connections to those in use.
+///
+/// If a member names a leader that the client has just failed to reach, the client takes a detour:
+/// it has that member relay its requests.
 package final class ReplicaDirectory: Sendable {
   fileprivate struct State {
     /// First the configured ones, then those that members have named.
@@ -18,6 +21,8 @@ package final class ReplicaDirectory: Sendable {
     var position = 0 { didSet { current = nil } }
     /// The addresses that did not answer in time, and until when others are preferred.
     var silent: [Address: ContinuousClock.Instant] = [:] { didSet { current = nil } }
+    /// The addresses that took no connection, and until when that is a reason for a detour.
+    var unreached: [Address: ContinuousClock.Instant] = [:]
     /// The time of the next question for the members.
     var nextDiscovery: ContinuousClock.Instant
     var isClosed = false
@@ -32,6 +37,10 @@ package final class ReplicaDirectory: Sendable {
   private let configuration: RemoteConfiguration
   private let now: @Sendable () -> ContinuousClock.Instant
   private let state: Mutex<State>
+  private let detour = Atomic(false)
+
+  /// How often a client on a detour tries the direct way.
+  private static let detourCheck = Duration.seconds(2)
 
   /// A server that names more members is faulty or hostile. A client whose requests are relayed
   /// needs only the configured addresses.
@@ -80,10 +89,33 @@ package final class ReplicaDirectory: Sendable {
     if configuration.isRelayed { return failed(address, over: connection) }
     state.withLock { state in
       state.silent[address] = nil
+      if let leader { state.add([leader], limit: addressLimit) }
+      if let leader, leader != address, state.isOutOfReach(leader, at: now),
+        !detour.exchange(true, ordering: .relaxed)
+      {
+        state.leader = address
+        state.nextDiscovery = min(state.nextDiscovery, now + Self.detourCheck)
+        return
+      }
       state.leader = leader.flatMap { $0 == address || state.isSilent($0, at: now) ? nil : $0 }
       if state.leader == nil { state.leave(address) }
-      if let leader { state.add([leader], limit: addressLimit) }
     }
+  }
+
+  /// Whether requests ask to be relayed, because the leader was out of reach.
+  package var isOnDetour: Bool { detour.load(ordering: .relaxed) }
+
+  /// The leader has answered at its own address.
+  package func endDetour(leader: Address) {
+    led(leader)
+    detour.store(false, ordering: .relaxed)
+  }
+
+  /// The member of this process has a new leader. Requests that wait at the old one move on.
+  func moveRequests(to leader: ReplicaID) {
+    let former = state.withLock { state in state.leader.flatMap { state.open[$0] } }
+    guard let former, former.welcome.host.addressee != .replica(leader) else { return }
+    former.endMovableRequests()
   }
 
   /// Whether it is time to ask for the members; the caller that gets true must ask.
@@ -92,7 +124,7 @@ package final class ReplicaDirectory: Sendable {
       guard now >= state.nextDiscovery, !state.isClosed, !configuration.isRelayed else {
         return false
       }
-      state.nextDiscovery = now + configuration.discoveryInterval
+      state.nextDiscovery = now + (isOnDetour ? Self.detourCheck : configuration.discoveryInterval)
       return true
     }
   }
@@ -108,6 +140,7 @@ package final class ReplicaDirectory: Sendable {
       state.position = asked.flatMap { state.addresses.firstIndex(of: $0) } ?? 0
       state.add(configuration.addresses, limit: addressLimit)
       state.open = state.open.filter { state.addresses.contains($0.key) }
+      state.unreached = state.unreached.filter { state.addresses.contains($0.key) }
       state.silent = state.silent.filter { state.addresses.contains($0.key) }
     }
   }
@@ -136,6 +169,13 @@ package final class ReplicaDirectory: Sendable {
       guard !state.hasReplaced(connection, to: address) else { return }
       state.giveUp(address, isRelayed: configuration.isRelayed)
     }
+  }
+
+  /// No connection to the member could be made.
+  package func unreached(_ address: Address) {
+    let end = now() + configuration.attemptTimeout
+    state.withLock { $0.unreached[address] = end }
+    failed(address)
   }
 
   /// The server has answered, with a refusal that it will repeat.
@@ -175,6 +215,10 @@ extension ReplicaDirectory.State {
 
   fileprivate func isSilent(_ address: Address, at now: ContinuousClock.Instant) -> Bool {
     silent[address].map { now < $0 } ?? false
+  }
+
+  fileprivate func isOutOfReach(_ address: Address, at now: ContinuousClock.Instant) -> Bool {
+    isSilent(address, at: now) || now < unreached[address] ?? now
   }
 
   /// Whether there is a newer connection, about which a failure of this one says nothing.

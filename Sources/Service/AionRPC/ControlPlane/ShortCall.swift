@@ -12,6 +12,7 @@ struct ShortCall {
   let deadline: ContinuousClock.Instant
   private let link: GroupLink
   private let begun: ContinuousClock.Instant
+  private let isWrite: Bool
   private let member: ReplicaDirectory.Member
   private let sent: ClientConnection.SentRequest
 
@@ -25,9 +26,11 @@ struct ShortCall {
     self.link = link
     begun = link.time()
     deadline = CallDeadline.earlier(than: begun + timeout)
-    let time = min(max(.zero, deadline - begun), link.configuration.attemptTimeout)
+    isWrite = !operation.mayBeRepeated
+    let time = min(max(.zero, deadline - begun), link.timeouts.current(isWrite: isWrite))
     let request = link.request(within: time, isForAnyMember: true)
-    sent = member.connection.send(encoded: request.encoded(with: operation), timeout: time)
+    sent = member.connection.send(
+      encoded: request.encoded(with: operation), timeout: time, isMovable: true)
   }
 
   /// Waits until the attempt has ended. The other methods are for the time after that.
@@ -39,6 +42,7 @@ struct ShortCall {
   func readAnswer() -> ReadAnswer? {
     guard case .success(let payload) = sent.mailbox.outcome, let answer = payload.readAnswer
     else { return nil }
+    link.timeouts.noteAnswer(after: link.time() - begun, isWrite: isWrite)
     link.discover(at: begun)
     return answer
   }
@@ -49,6 +53,7 @@ struct ShortCall {
     guard case .success(let payload) = sent.mailbox.outcome, let applied = payload.applied
     else { return nil }
     link.directory.led(member.address)
+    link.timeouts.noteAnswer(after: link.time() - begun, isWrite: isWrite)
     link.discover(at: begun)
     return applied
   }
@@ -61,6 +66,9 @@ struct ShortCall {
     do throws(RequestFailure) {
       return .answered(try link.decode(try outcome.get(), from: member))
     } catch {
+      if error == .timedOut {
+        link.timeouts.noteTimeout(after: link.time() - begun, isWrite: isWrite)
+      }
       return link.attempt(at: member, failedBecause: error)
     }
   }

@@ -130,7 +130,7 @@ public enum HostIdentity: Hashable, Sendable {
   /// A node of the database, which executes fragments.
   case node(NodeID)
 
-  var addressee: Addressee {
+  package var addressee: Addressee {
     switch self {
     case .replica(let peer): .replica(peer.replica)
     case .node(let node): .node(node)

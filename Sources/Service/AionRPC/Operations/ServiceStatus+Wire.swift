@@ -33,6 +33,7 @@ extension ServiceStatus: WireMessage {
     for warning in accessWarnings { writer.string(26, warning) }
     writer.bool(27, isMaintenancePaused)
     if let lostFiles { writer.string(28, lostFiles) }
+    if let slowness { writer.string(29, slowness) }
   }
 
   package init(from reader: inout WireReader) throws(WireError) {
@@ -74,6 +75,7 @@ extension ServiceStatus: WireMessage {
       case 26: accessWarnings.append(try reader.string(field))
       case 27: isMaintenancePaused = try reader.bool(field)
       case 28: lostFiles = try reader.string(field)
+      case 29: slowness = try reader.string(field)
       default: try reader.skip(field)
       }
     }

@@ -116,6 +116,11 @@ public struct ServiceStatus: Hashable, Sendable, Codable {
   package var accessWarnings: [String] = []
   /// Files that were deleted under it. Unlike `problem`, this does not keep a leader from writing.
   package var lostFiles: String?
+  /// That its disks or links are slow, in words. This does not keep a leader from writing either.
+  package var slowness: String?
+
+  /// All that is wrong with the member, the worst first.
+  package var problems: [String] { [problem, lostFiles, slowness].compactMap(\.self) }
 
   /// The `problem` of a member that was removed begins with these words, also in release 0.2.0.
   package static let removalWords = "it was removed from its group"

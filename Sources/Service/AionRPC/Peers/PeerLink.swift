@@ -38,6 +38,8 @@ final class PeerLink: Sendable {
     var place = 0
     var backoff: Backoff
     var pace: Pace
+    /// The link shares its thread with the member, so a welcome may wait for some slow syncs.
+    var helloTime: AdaptiveTimeout
     var lastEnd: ConnectionEnd?
     var hasBeenOpen = false
     /// The member's certificate, and the authorities that have verified it.
@@ -63,7 +65,8 @@ final class PeerLink: Sendable {
     state = Mutex(
       State(
         addresses: addresses, backoff: Backoff(seed: seed, within: terms.limits.redialPauses),
-        pace: Pace(bytesPerSecond: terms.limits.snapshotBytesPerSecond)))
+        pace: Pace(bytesPerSecond: terms.limits.snapshotBytesPerSecond),
+        helloTime: AdaptiveTimeout(terms.limits.helloTime...terms.limits.helloTime * 4)))
   }
 
   /// Sends the message, or drops it. Chunks of snapshots are delayed to their pace.
@@ -152,7 +155,9 @@ extension PeerLink {
     hello.process = terms.process
     hello.settings = (terms.host as? any SettingsHost)?.settings ?? [:]
     let keys = terms.keyring.current
-    let dialer = Dialer(limits: terms.limits, keys: keys)
+    var limits = terms.limits
+    limits.helloTime = state.withLock { $0.helloTime.current }
+    let dialer = Dialer(limits: limits, keys: keys)
     dialer.dial(address, outbox: terms.limits.peerOutbox, on: loop) {
       [self, hello, revoked = dialer.revoked] in
       CallerConversation(hello, revoked: revoked) { self.settle($0, by: keys.authorities) }
@@ -197,6 +202,11 @@ extension PeerLink {
       }
       if !wasOpen { terms.meters.failedSessions.add() }
       state.phase = .resting
+      if !wasOpen, end == .fault(.silent) {
+        state.helloTime.noteTimeout(after: state.helloTime.current)
+      } else {
+        state.helloTime.noteAnswer(after: .zero)
+      }
       if !wasOpen {
         state.place = (state.place + 1) % state.addresses.count
         // A failed attempt is reported only after all addresses were tried.

@@ -142,20 +142,27 @@
     /// Does the work here if this member leads, and else passes the request on, until the time is
     /// over.
     private func atLeader<Answer>(
-      _ request: @autoclosure () -> some WireMessage, for client: ClientIdentity,
+      _ request: @autoclosure () -> some GroupRequest, for client: ClientIdentity,
       within limit: Duration = .seconds(10),
       here: () async throws(ClusterError) -> Answer,
       read: (OperationAnswer, [[UInt8]]) throws -> Answer?
     ) async throws(ClusterError) -> Answer {
       let end = ContinuousClock.now + limit
+      var mayHaveTakenEffect = false
+      func final(_ error: ClusterError) -> ClusterError {
+        mayHaveTakenEffect ? error.afterUnknownOutcome : error
+      }
       while true {
         do throws(ClusterError) { return try await here() } catch {
-          guard case .notLeader = error, .now < end, !switchboard.isLeaving else { throw error }
+          guard case .notLeader = error, .now < end, !switchboard.isLeaving else {
+            throw final(error)
+          }
         }
         switch await relay(request(), for: client, within: end - .now) {
         case nil, (.refused(.notLeader), _)?:
           guard (try? await Task.sleep(for: .milliseconds(20))) != nil else { throw .cancelled }
-        case (.refused(let error), _)?: throw error
+        case (.refused(.outcomeUnknown), _)? where request().isMovable: mayHaveTakenEffect = true
+        case (.refused(let error), _)?: throw final(error)
         case (let answer, let pages)?:
           guard let answer = try? read(answer, pages) else { throw .outcomeUnknown }
           return answer

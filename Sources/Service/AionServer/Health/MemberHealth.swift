@@ -26,6 +26,7 @@ package struct MemberHealth: Sendable {
   package var hasCaughtUp = true
   /// The certificate of its chain that has expired, in words; nil if none has.
   package var expired: String?
+  package var slowness = Slowness()
 
   package init(_ status: ReplicaStatus, identity: PeerIdentity) {
     self.status = status
@@ -42,7 +43,20 @@ package struct MemberHealth: Sendable {
       expired.map { MemberProblem(.certificateExpired, $0) }, introduction, membership, recovery,
       leader,
       progress, storage, status.storage.lostFiles.map { MemberProblem(.filesDeleted, $0) },
-    ].compactMap { $0 }
+    ].compactMap { $0 } + slowParts
+  }
+
+  /// The group takes writes despite these.
+  var slowParts: [MemberProblem] {
+    func shown(_ time: Duration) -> String { "\(Int(time / .milliseconds(1))) ms" }
+    let disks = slowness.sync.map {
+      MemberProblem(.slowDisks, "slow disks: each fsync takes \(shown($0)); look at its disk")
+    }
+    let links = slowness.roundTrip.map {
+      MemberProblem(
+        .slowLinks, "slow links: a round trip to a quorum takes \(shown($0)); look at the network")
+    }
+    return [disks, links].compactMap(\.self)
   }
 
   /// Why clients should use another member, and a rolling restart should wait; nil if this member

@@ -20,12 +20,15 @@ package struct MemberProblem: Equatable, Sendable {
     case certificateExpired = "certificate_expired"
     /// Another program has deleted files of the data directory. It lasts until a restart.
     case filesDeleted = "files_deleted"
+    case slowDisks = "slow_disks"
+    case slowLinks = "slow_links"
 
     /// Whether clients should use another member. A full disk only prevents writes, which only the
     /// leader does. Certificates tend to expire on all members at once: with none of them ready, a
     /// supervisor would refuse to roll out the repair.
     package var keepsClientsAway: Bool {
-      ![.diskFull, .readOnly, .certificateExpired, .filesDeleted].contains(self)
+      ![.diskFull, .readOnly, .certificateExpired, .filesDeleted, .slowDisks, .slowLinks].contains(
+        self)
     }
   }
 

@@ -29,8 +29,8 @@ final class ReadPulse: Sendable {
   var age: Duration? { lastBeat.withLock { $0 }.map { .now - $0 } }
 
   /// The time since the last confirmation; nil while it is not unusually long.
-  func silence(at now: ContinuousClock.Instant = .now) -> Duration? {
+  func silence(electionTimeout: Duration, at now: ContinuousClock.Instant = .now) -> Duration? {
     let silence = now - (lastBeat.withLock { $0 } ?? start)
-    return silence > Self.timeout ? silence : nil
+    return silence > max(Self.timeout, electionTimeout) ? silence : nil
   }
 }

@@ -14,7 +14,8 @@ extension Switchboard {
     health.fault = fault
     health.isLeaving = isLeaving
     health.wasRemoved = standing.wasRemoved
-    health.unconfirmed = pulse.silence()
+    health.unconfirmed = pulse.silence(electionTimeout: plane.electionTimeout)
+    health.slowness = plane.slowness
     health.hasCaughtUp = pulse.age != nil
     health.expired = reloads.value.expiry?.problem(at: .now)
     return health

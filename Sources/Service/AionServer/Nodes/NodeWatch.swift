@@ -1,6 +1,7 @@
 import AionCatalog
 import AionCluster
 import AionModel
+import AionNode
 import AionPlacement
 import Logging
 import Synchronization
@@ -25,6 +26,7 @@ final class NodeWatch: Sendable {
   let script = Mutex<MemberServer.HostScript?>(nil)
   private let settings: Supervisor.Settings
   private let state = Mutex(State())
+  private let absences: Mutex<Absences>
 
   init(_ configuration: ServerConfiguration, logger: Logger) {
     let sharding = configuration.sharding
@@ -44,6 +46,7 @@ final class NodeWatch: Sendable {
       ].first { !$0.0 }?.1
     self.settings = settings
     self.logger = logger
+    absences = Mutex(Absences(longestLook: settings.longestLook))
     keepDropped = configuration.nodes.keepDropped
   }
 
@@ -53,6 +56,10 @@ final class NodeWatch: Sendable {
   /// Supervises also while no request comes, until the task is cancelled.
   func run(on switchboard: Switchboard) async {
     while (try? await Task.sleep(for: settings.lookInterval)) != nil {
+      if let catalog = switchboard.plane?.snapshot() {
+        let isLed = switchboard.leadership.leader != nil
+        absences.withLock { $0.look(at: catalog, isLed: isLed, now: .now) }
+      }
       if (try? runtime(of: switchboard.leading())) == nil { await standbys?.rest() }
     }
     let last = state.withLock { exchange(&$0, with: State(isClosed: true)) }
@@ -81,6 +88,7 @@ final class NodeWatch: Sendable {
     var settings = settings
     settings.cluster = leading?.cluster
     settings.termStart = leading?.termStart
+    if leading != nil { settings.absences = absences.withLock { $0 } }
     // A restored group counts its terms anew, so the term cannot tell the leaderships apart.
     return Supervisor(settings, seed: .random(in: 0...UInt64.max), from: .now)
   }

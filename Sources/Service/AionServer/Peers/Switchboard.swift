@@ -301,6 +301,7 @@ extension Switchboard {
       state.leadership = leadership
       state.standing.follow(leadership.leader)
     }
+    if let leader = leadership.leader { relay.follow(leader) }
     logger.info(
       "leadership changed",
       metadata: [

@@ -17,12 +17,15 @@ final class LeaderRelay: Sendable {
     var generation = 0
     var complaints = LogThrottle(interval: .seconds(10))
     var isClosed = false
+    weak var ownClient: RemoteControlPlane?
   }
 
   /// The connection to the leader, which all clients share. It is open or being opened.
   private struct Connection {
     var leader: ReplicaID
     var opening: Task<ClientConnection?, Never>
+    /// Opens with the result of that task, or with nil as soon as another member leads.
+    var outcome: Latch<ClientConnection?>
   }
 
   private struct Opened { weak var connection: ClientConnection? }
@@ -77,6 +80,19 @@ final class LeaderRelay: Sendable {
     for connection in opened { connection.close() }
   }
 
+  func attach(ownClient: RemoteControlPlane) { state.withLock { $0.ownClient = ownClient } }
+
+  /// Lets the requests move on that wait for a former leader, which may be frozen.
+  func follow(_ leader: ReplicaID) {
+    let former = state.withLock { $0.connection?.leader == leader ? nil : $0.connection.take() }
+    former?.outcome.open(nil)
+    for connection in state.withLock({ $0.opened.compactMap(\.connection) })
+    where connection.welcome.host.addressee != .replica(leader) {
+      connection.endMovableRequests()
+    }
+    state.withLock { $0.ownClient }?.noteNewLeader(leader)
+  }
+
   /// Stops forwarding, and ends the requests in progress.
   func close() async {
     let connection = state.withLock { state in
@@ -101,7 +117,8 @@ final class LeaderRelay: Sendable {
     var passed = Request(request.payload, timeout: request.timeout, credit: request.credit)
     passed.author = client.origin.author
     do throws(RequestFailure) {
-      return .answer(try await connection.call(passed, eachItem: item))
+      return .answer(
+        try await connection.call(passed, isMovable: request.isMovable, eachItem: item))
     } catch {
       switch error {
       case .tooManyRequests, .answerTooLong: return .failure(error)
@@ -118,22 +135,26 @@ final class LeaderRelay: Sendable {
   private func connection(
     to leader: ReplicaID, at addresses: [Address]
   ) async -> ClientConnection? {
-    let (opening, isNew) = state.withLock { state -> (Task<ClientConnection?, Never>?, Bool) in
+    let (outcome, isNew) = state.withLock { state -> (Latch<ClientConnection?>?, Bool) in
       if state.isClosed { return (nil, false) }
       if let connection = state.connection, connection.leader == leader {
-        return (connection.opening, false)
+        return (connection.outcome, false)
       }
+      let outcome = Latch<ClientConnection?>()
       let opening = Task { [credentials = state.credentials, generation = state.generation] in
-        await open(to: leader, at: addresses, showing: credentials).flatMap { keep($0, generation) }
+        let opened = await open(to: leader, at: addresses, showing: credentials)
+          .flatMap { keep($0, generation) }
+        outcome.open(opened)
+        return opened
       }
-      state.connection = Connection(leader: leader, opening: opening)
-      return (opening, true)
+      state.connection = Connection(leader: leader, opening: opening, outcome: outcome)
+      return (outcome, true)
     }
-    guard let opening else { return nil }
-    if let open = await opening.value, open.isOpen { return open }
-    state.withLock { if $0.connection?.opening == opening { $0.connection = nil } }
+    guard let outcome, let opened = await outcome.wait() else { return nil }
+    if opened?.isOpen == true { return opened }
+    state.withLock { if $0.connection?.outcome === outcome { $0.connection = nil } }
     // The connection was open before and has ended.
-    return isNew ? nil : await connection(to: leader, at: addresses)
+    return isNew || opened == nil ? nil : await connection(to: leader, at: addresses)
   }
 
   /// - Returns: nil if `disconnect` was called while the connection was being opened.
@@ -173,6 +194,10 @@ extension Request {
   fileprivate var mayBeRepeated: Bool {
     if let operation = try? Operation(decoding: payload) { return operation.mayBeRepeated }
     return FurtherRequest(payload)?.mayBeRepeated ?? false
+  }
+
+  fileprivate var isMovable: Bool {
+    (try? Operation(decoding: payload))?.isMovable ?? mayBeRepeated
   }
 
   /// Whether this is a request for the group's status, of which the leader knows most.

@@ -117,10 +117,13 @@ struct ReplicaService: ControlPlaneService {
       return status
     }
     // Clients take a leader with a problem for one that takes no writes.
-    let harmless: [MemberProblem.Kind] = [.behind, .certificateExpired, .filesDeleted]
+    let harmless: [MemberProblem.Kind] = [
+      .behind, .certificateExpired, .filesDeleted, .slowDisks, .slowLinks,
+    ]
+    let health = switchboard.health
     var status = ServiceStatus(
       plane.status(), replica: switchboard.identity, book: switchboard.book,
-      problem: switchboard.health?.problems.first { !harmless.contains($0.kind) }?.text)
+      problem: health?.problems.first { !harmless.contains($0.kind) }?.text)
     status.drains = await drains(in: plane.snapshot())
     status.unfitNodes = await unfitNodes(in: plane.snapshot())
     status.isMaintenancePaused = plane.snapshot().isMaintenancePaused
@@ -128,6 +131,7 @@ struct ReplicaService: ControlPlaneService {
     status.differingSettings = switchboard.differingSettings
     status.accessWarnings = switchboard.reloads.warnings(at: .now)
     status.lostFiles = plane.status().storage.lostFiles
+    status.slowness = health?.slowParts.first?.text
     status.followers = switchboard.followers()
     status.postgres = switchboard.watch.standbys?.status
     return status

@@ -10,6 +10,7 @@ extension LeadershipWorld {
     let outcome = state.apply(batch, at: state.snapshot.applied.next)
     leader?.state = state.snapshot
     lastEntry = now
+    noteAbsences()
     guard state.snapshot.digest != before.digest else {
       note("entry without effect", "\(batch): \(outcome)")
       return outcome
@@ -65,6 +66,7 @@ extension LeadershipWorld {
   /// Ends the leadership. Some of its last entries are committed all the same. The old leader may
   /// not learn of that for a while, and goes on answering the requests that it has confirmed.
   func depose() {
+    noteAbsences()
     guard let old = leader.take() else { return }
     for entry in proposed.prefix(random.below(proposed.count + 1)) { apply(entry.batch) }
     proposed = []
@@ -77,6 +79,8 @@ extension LeadershipWorld {
     var settings = Supervisor.Settings(rules)
     settings.cluster = cluster
     settings.termStart = state.snapshot.applied.next
+    noteAbsences()
+    settings.absences = absences
     settings.lookInterval = .milliseconds(100)
     let drift = drift()
     let surroundings = SimulatedLeader.Surroundings(
@@ -91,6 +95,11 @@ extension LeadershipWorld {
     term += 1
     state.advance(to: state.snapshot.applied.next)
     leader = SimulatedLeader(settings, seed: term, state: state.snapshot, in: surroundings)
+  }
+
+  /// As the member that will lead next does.
+  private func noteAbsences() {
+    absences.look(at: state.snapshot, isLed: leader != nil, now: instant(drift: 0))
   }
 
   var rules: MaintenanceRules {

@@ -1,6 +1,7 @@
 import AionCatalog
 import AionLeadership
 import AionModel
+import AionPlacement
 import StoreEngine
 
 /// A sharded store on nodes with disks and drifting clocks, under the shipped hosts, supervisor,
@@ -38,6 +39,7 @@ package final class LeadershipWorld {
   var rollback: LogRollback?
   var isPutBack: Bool { rollback != nil }
   var leader: SimulatedLeader?
+  var absences = Absences(longestLook: .seconds(60))
   /// The entries of the leader that are not committed yet, in order.
   var proposed: [(batch: CommandBatch, done: (BatchOutcome) -> Void)] = []
   var term: UInt64 = 0

@@ -44,6 +44,7 @@ final class MemberProcess<Machine: StateMachine> {
     let early = EarlyEnvelopes()
     self.early = early
     self.node.sendAtOnce = { early.envelopes.append((disk.time, $0)) }
+    self.node.stopwatch = { .microseconds(disk.time.microseconds) }
   }
 
   /// Removes and returns the first write that waits.

@@ -22,6 +22,8 @@ package struct NetworkOdds {
   /// The longest time that a delayed message takes.
   var longestDelay = Span.seconds(1)
   var latency = Span.milliseconds(1)
+  /// What every message between members takes besides. Healing leaves it.
+  var distance = Span.zero
 
   package init() {}
 }
@@ -101,7 +103,7 @@ package struct SimulatedNetwork {
     let latency = Span(
       microseconds: odds.latency.microseconds / 2
         + latencies.below(odds.latency.microseconds + 1))
-    var arrival = now + latency
+    var arrival = now + latency + odds.distance
     if delays.happens(odds.delay) {
       tally.delayed += 1
       arrival += Span(microseconds: delays.below(odds.longestDelay.microseconds + 1))

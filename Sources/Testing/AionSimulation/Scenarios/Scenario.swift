@@ -25,6 +25,7 @@ public struct Scenario: Hashable, Sendable {
   /// find each other by address while their machines move, join by themselves, and are restored
   /// from older copies.
   public var upkeep = false
+  package var slowness: LastingSlowness?
 
   /// - Parameter isLite: Few members, few clients and little time, for a quick run.
   public init(seed: UInt64, isLite: Bool = false) {

@@ -53,7 +53,8 @@ extension World {
     if let arrival = clientPath() {
       queue.add(.request(client.id, attempt: client.attempt, to: client.target), at: arrival)
     }
-    queue.add(.alarm(client.id, attempt: client.attempt), at: now + scenario.tick * 40)
+    let timeout = max(scenario.tick * 40, (scenario.slowness?.delay ?? .zero) * 6)
+    queue.add(.alarm(client.id, attempt: client.attempt), at: now + timeout)
   }
 
   /// The time at which a message between a client and a member arrives; nil if it is lost.

@@ -34,6 +34,7 @@ extension World {
     noteFounding()
     switchOffRemoved()
     try doUpkeep()
+    try demandProgress()
     guard let leader, let process = leader.process, process.freeAt <= now else { return }
     let membership = process.node.membership
     if membership.isJoint {

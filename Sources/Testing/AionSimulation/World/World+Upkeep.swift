@@ -69,6 +69,7 @@ extension World {
   /// The options for the next start of a member, which may run another release.
   func nextOptions(of replica: SimulatedMember<Machine>) -> NodeOptions {
     var options = scenario.options
+    options.tick = .microseconds(scenario.tick.microseconds)
     guard scenario.upkeep else { return options }
     if upkeep.upgradingSince == nil {
       replica.knownLevel = upkeep.generator.one(of: Upkeep.levels)

@@ -42,6 +42,7 @@ public final class World<Load: Workload> {
   var lastRead = ReadID(0)
   var operators = Operators()
   var upkeep: Upkeep
+  var slowProgress: SlowProgress?
 
   static var cluster: ClusterID { 7 }
   static var mostReplicas: Int { 7 }

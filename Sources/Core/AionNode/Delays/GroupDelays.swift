@@ -1,0 +1,97 @@
+import AionModel
+
+/// What heartbeats, their replies and votes carry to measure a group's delays (aion.v1.Timing).
+package struct Timing: Hashable, Sendable {
+  /// The leader's count of ticks, which the reply repeats.
+  package var tick: Int
+  /// In the reply to a heartbeat, the time of the follower's syncs. Else the delay of a quorum.
+  package var delay: Duration
+
+  package init(tick: Int, delay: Duration) {
+    self.tick = tick
+    self.delay = delay
+  }
+}
+
+/// How long syncs and round trips take, as one member has measured it. Each figure is the least of
+/// its recent samples, so that one hiccup changes nothing, and one quick answer ends a slowness.
+struct GroupDelays {
+  /// What a leader knows of one follower.
+  struct Follower {
+    let replica: ReplicaID
+    var sync: Duration
+    /// The shortest round trips in ticks, of the last window and of this one.
+    fileprivate var shortest: (before: Int, now: Int)
+    fileprivate var windowStart: Int
+  }
+
+  /// From here on a disk or a link counts as slow: half of the default election timeout.
+  static let slow = Duration.milliseconds(500)
+  private static let syncSamples = 3
+  /// An idle member measures nothing, and its disk may have recovered since.
+  private static let syncMemory = Duration.seconds(120)
+  private static let windowTicks = 20
+
+  private let tickLength: Duration
+  /// Ticks are skipped while the member waits for its disk, so a round trip leaves that time out.
+  private(set) var now = 1
+  private var syncs = [Duration](repeating: .zero, count: syncSamples)
+  private var lastSync = 0
+  private(set) var followers: [Follower] = []
+  /// The slow syncs in a row, since this member's role last changed.
+  var slowSyncs = 0
+  /// How often this member has handed over because of its disk.
+  var handOvers = 0
+  /// The time for a quorum to answer with a sync, as the last leader has measured it.
+  var quorum = Duration.zero
+  /// `Timing.tick` of the last heartbeat; nil if it had none.
+  var leadersTick: Int?
+
+  init(tickLength: Duration) { self.tickLength = max(tickLength, .milliseconds(1)) }
+
+  var ownSync: Duration {
+    now - lastSync > ticks(in: Self.syncMemory) ? .zero : syncs.min() ?? .zero
+  }
+
+  var newestSync: Duration { syncs.last ?? .zero }
+
+  func ticks(in time: Duration) -> Int { Int(time / tickLength) }
+
+  func roundTrip(to follower: Follower) -> Duration {
+    tickLength * min(follower.shortest.before, follower.shortest.now)
+  }
+
+  func delay(of follower: Follower) -> Duration { follower.sync + roundTrip(to: follower) }
+
+  mutating func tick() { now += 1 }
+
+  mutating func noteSync(_ time: Duration) {
+    syncs.removeFirst()
+    syncs.append(time)
+    lastSync = now
+    slowSyncs = time >= Self.slow ? slowSyncs + 1 : 0
+  }
+
+  mutating func noteReply(_ timing: Timing, from replica: ReplicaID) {
+    // It may answer an earlier process of this member.
+    guard timing.tick <= now else { return }
+    let ticks = now - timing.tick
+    guard let place = followers.firstIndex(where: { $0.replica == replica }) else {
+      return followers.append(
+        Follower(replica: replica, sync: timing.delay, shortest: (ticks, ticks), windowStart: now))
+    }
+    var follower = followers[place]
+    follower.sync = timing.delay
+    if now - follower.windowStart >= Self.windowTicks {
+      follower.shortest = (before: follower.shortest.now, now: ticks)
+      follower.windowStart = now
+    }
+    follower.shortest.now = min(follower.shortest.now, ticks)
+    followers[place] = follower
+  }
+
+  mutating func noteNewRole() {
+    followers = []
+    slowSyncs = 0
+  }
+}
