@@ -23,7 +23,7 @@ extension HostedCluster {
   }
 
   /// The plans of the step `repair`.
-  fileprivate var repairs: [ShardChange] {
+  var repairs: [ShardChange] {
     var pass = watch.pass(over: 1, in: state)
     return pass.plans(for: .repair, in: Topology(of: 1, in: state)).changes
   }
@@ -78,12 +78,14 @@ struct HealthTests {
     #expect(cluster.leader == "b")
   }
 
-  @Test("An engine that never shows an acknowledged write costs two failovers, and no alarm")
+  @Test("An engine that never shows an acknowledged write costs two failovers, and stays listed")
   func staleStatus() throws {
     let cluster = try HostedCluster()
     cluster.editStatus { $1.acknowledged = .zero }
     try cluster.pass(.seconds(60))
-    #expect(cluster.steps("seal") == 2 && cluster.condition.state == .serving)
+    #expect(cluster.steps("seal") == 2)
+    #expect(cluster.condition.cause == .stalledLeader)
+    #expect(cluster.condition.advice?.contains("stallLimit") == true)
   }
 
   @Test("A failed follower is listed unasked, and is replaced after 30 s, learner first")

@@ -26,6 +26,19 @@ struct ElectorWireTests {
     #expect(try ElectorAnswer(decoding: released).asView?.status == answer.asView?.status)
   }
 
+  @Test("Progress, an opening copy and the age of a problem cross the wire")
+  func progress() throws {
+    let key = ShardKey(database: 1, relation: 2, shard: 3)
+    let heartbeat = Heartbeat(
+      node: "n", rpcEndpoint: "n:1", agent: 1, timeToLive: try #require(TimeToLive(.seconds(4))))
+    var request = HostRequest(heartbeat, disk: 1, leadership: .granted)
+    request.activities[key] = ShardActivity("copying", bytes: 3, of: 8)
+    request.reports = [ReplicaReport(shard: key, revision: 4, placing: 5)]
+    request.reports[0].isOpening = true
+    request.reports[0].troubledFor = .seconds(90)
+    #expect(try HostRequest(decoding: request.encoded()) == request)
+  }
+
   @Test("A request is found by its number, also behind a field of a later release")
   func numbers() {
     let released: [UInt8] = [15 << 3 | 2, 0]

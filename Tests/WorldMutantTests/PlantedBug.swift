@@ -150,6 +150,14 @@ extension PlantedBug {
     PlantedBug(.routesByTheBackup, .restoring, seeds: 150),
     PlantedBug(.movesWithoutAPolicy, .restoring, seeds: 100),
     PlantedBug(.callsLiveNodesSafe, .lasting, seeds: 100),
+    // Slowness
+    PlantedBug(.neverStretches, .slowing, seeds: 12),
+    PlantedBug(.keepsASlowLeader, .slowing, seeds: 40),
+    PlantedBug(.passesTheLeadAround, .slowing, seeds: 20),
+    PlantedBug(.discardsBusyLearners, .working, seeds: 8),
+    PlantedBug(.awaitsNoWork, .working, seeds: 8),
+    PlantedBug(.awaitsWorkForEver, .working, seeds: 8),
+    PlantedBug(.usesAnOpeningCopy, .granting, seeds: 40),
     // Space
     PlantedBug(.ignoresTheMarks, .filling, seeds: 40),
     PlantedBug(.forgetsCopiesUnderWay, .filling, seeds: 40),

@@ -37,6 +37,10 @@ package enum ScenarioFamily: String, Sendable, CaseIterable {
   case ailing
   /// Shards of a sharded store grow on disks of different sizes.
   case filling
+  /// The disks or links of the members are slow for good.
+  case slowing
+  /// The engines of a sharded store take long, and report their progress.
+  case working
 
   /// Runs one seed, with a mutant or without, and returns the violated safety property.
   package func violation(seed: UInt64, mutant: Mutant?) -> String? {
@@ -45,6 +49,7 @@ package enum ScenarioFamily: String, Sendable, CaseIterable {
       let offsets: [Self: UInt64] = [
         .granting: 1, .lasting: 6 * seed, .ailing: 6 * seed + 6, .reporting: seed % 6, .losing: 3,
         .restoring: seed.isMultiple(of: 4) ? 4 : 5, .filling: 6 * seed + 8,
+        .working: 54 * seed + 54,
       ]
       if let offset = offsets[self] {
         let scenario = LeadershipScenario(
@@ -117,7 +122,9 @@ package enum ScenarioFamily: String, Sendable, CaseIterable {
       scenario.upkeep = true
       set(.frequent, .membership, .crash)
       set(.rare, .wipe, .partition, .crashOfAll)
-    case .maintaining, .granting, .lasting, .reporting, .losing, .restoring, .ailing, .filling:
+    case .slowing: scenario.slowDown()
+    case .maintaining, .granting, .lasting, .reporting, .losing, .restoring, .ailing, .filling,
+      .working:
       break
     }
     return scenario

@@ -18,6 +18,8 @@ struct DrainFollower {
   private static let interval = Duration.milliseconds(500)
   /// After so long without progress, the leader is asked for learners that have stalled.
   private static let stall = Duration.seconds(30)
+  /// Between two lines about the progress of a copy.
+  private static let activityPause = Duration.seconds(10)
 
   init(of nodes: [NodeID], on plane: RemoteControlPlane) async throws(ClusterError) {
     (self.nodes, self.plane) = (nodes, plane)
@@ -57,6 +59,7 @@ struct DrainFollower {
     var drains = try await look()
     var total = drains.left + (try await movedReplicas())
     var (obstacles, movedAt) = ([String](), ContinuousClock.now)
+    var nextActivity = ContinuousClock.now
     defer { bar.end() }
     while true {
       let left = drains.left
@@ -64,6 +67,10 @@ struct DrainFollower {
       let current = drains.compactMap { drain in drain.obstacle.map { "\(drain.node): \($0)" } }
       for obstacle in current where !obstacles.contains(obstacle) { bar.say(obstacle) }
       obstacles = current
+      if nextActivity <= .now, let activity = drains.compactMap(\.activity).first {
+        bar.say(activity.shown)
+        nextActivity = .now + Self.activityPause
+      }
       bar.show(total - left, of: total, "replicas have left \(nodes.words)")
       if left == 0 { return drains }
       if let deadline, deadline <= .now {

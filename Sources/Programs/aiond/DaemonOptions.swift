@@ -98,6 +98,7 @@ struct ShardingOptions: SettingOptions {
   @Option(ShardingSettings.catchUpLag) var catchUpLag: GivenSetting?
   @Option(ShardingSettings.catchUpTimeout) var catchUpTimeout: GivenSetting?
   @Option(ShardingSettings.handOverTimeout) var handOverTimeout: GivenSetting?
+  @Option(ShardingSettings.busyTimeout) var busyTimeout: GivenSetting?
   @Option(ShardingSettings.replaceFailedAfter) var replaceFailedAfter: GivenSetting?
   @Option(ShardingSettings.fillMark) var fillMark: GivenSetting?
   @Option(ShardingSettings.shedMark) var shedMark: GivenSetting?

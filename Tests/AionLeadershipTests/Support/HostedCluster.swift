@@ -16,6 +16,8 @@ final class HostedCluster {
   var lagging: Set<NodeID> = []
   /// The nodes whose engines begin no call.
   var hung: Set<NodeID> = []
+  /// The nodes whose engines list their copies as opening.
+  var opening: Set<NodeID> = []
   /// The nodes whose processes are paused.
   var silent: Set<NodeID> = []
   /// Whether the engines have no logs, and answer with the epoch of the assignment.
@@ -44,6 +46,7 @@ final class HostedCluster {
   private var open: [NodeID: Set<UInt64>] = [:]
   private var refusal: ClusterError?
   private var id = ClusterID(1)
+  private var absences = Absences(longestLook: .seconds(1))
   private var term: UInt64 = 0
 
   static let key = ShardKey(database: 1, relation: 16_384, shard: 0)
@@ -113,7 +116,7 @@ final class HostedCluster {
     term += 1
     let log = restored.map { InMemoryLog($0) } ?? plane.log
     if restored?.applied.isOfRestoredLog == true { id = id.restored(random: term) }
-    plane = InstantLeader(rules, on: log, seed: term, cluster: id, from: now)
+    plane = InstantLeader(rules, on: log, seed: term, cluster: id, absences: absences, from: now)
     plane.onEntry = { [unowned self] batch in
       entries.append(batch.commands)
       onEntry(batch)
@@ -127,6 +130,7 @@ final class HostedCluster {
   func pass(_ time: Duration) throws {
     for _ in 0..<Int(time / .milliseconds(20)) {
       plane.advance(by: .milliseconds(20))
+      absences.look(at: state, isLed: true, now: now)
       for node in hosts.keys.sorted() where !silent.contains(node) { run(node) }
       if let error = refusal.take() { throw error }
     }
@@ -144,12 +148,16 @@ final class HostedCluster {
 
   private func stored(on node: NodeID) -> [StoredReplica] {
     (copies[node] ?? [:]).map {
-      StoredReplica(shard: $0, position: $1, start: assigned[node]?[$0]?.range.start ?? [])
+      opening.contains(node)
+        ? StoredReplica(opening: $0)
+        : StoredReplica(shard: $0, position: $1, start: assigned[node]?[$0]?.range.start ?? [])
     }
   }
 
   private func run(_ node: NodeID) {
-    if hosts[node]?.needsStoredReplicas == true { hosts[node]?.note(stored: stored(on: node)) }
+    if hosts[node]?.needsStoredReplicas == true {
+      hosts[node]?.note(stored: stored(on: node), at: now)
+    }
     if let change = hosts[node]?.takeSave(at: now) {
       if !full.contains(node) { inventories[node, default: Inventory()].apply(change) }
       hosts[node]?.finishSave(failure: full.contains(node) ? "the disk is full" : nil, at: now)

@@ -88,7 +88,7 @@ extension Elector {
 
   mutating func upkeepCommands(at now: Instant) -> [Command] {
     guard state.keepsCopies, now >= upkeep.next else { return [] }
-    upkeep.next = now + .milliseconds(250)
+    upkeep.next = now + ElectorTime.upkeep
     var actions =
       state.cluster.restored == .zero ? [] : nodes.keys.sorted().compactMap(newOrphanList)
     if upkeep.lastTableID > state.cluster.lastTableID {

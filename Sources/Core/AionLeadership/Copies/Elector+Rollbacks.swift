@@ -3,9 +3,6 @@ import AionModel
 
 // The records by which `HostAdmission` sees that the log or a disk was rolled back.
 extension Elector {
-  /// The stamps of running nodes are logged so seldom that a log at rest hardly grows.
-  static let stampInterval = Duration.seconds(3_600)
-
   func mark(for node: NodeID) -> ClusterMark {
     var mark = ClusterMark(cluster: cluster, longestLease: longestLease)
     if state.featureLevel >= .seesRollbacks { mark.family = cluster.map(state.family) }
@@ -28,7 +25,7 @@ extension Elector {
   /// A disk is mostly rolled back while its node is down, so those stamps are logged at once.
   mutating func takeStampsToLog(at now: Instant) -> [DiskEvidence] {
     let areAllDue = now >= upkeep.nextStamps
-    if areAllDue { upkeep.nextStamps = now + Self.stampInterval }
+    if areAllDue { upkeep.nextStamps = now + ElectorTime.stamps }
     let removed = areAllDue ? state.diskRecords.elements.map(\.key) : []
     let changed = nodes.compactMap { node, tracked -> DiskEvidence? in
       guard areAllDue || !state.isLive(node), let disk = state.host(of: node)?.disk,

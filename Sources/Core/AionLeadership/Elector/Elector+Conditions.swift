@@ -98,7 +98,10 @@ extension ShardJudgement {
       durations[node] = condition.duration
       found.conditions.append(condition)
     }
-    for last in problems where last.report.position == nil && last.report.loss == nil {
+    let sickReplicas = sickReplicas
+    let working = sickReplicas.filter(\.isAtWork).map(\.node)
+    for last in problems
+    where last.report.position == nil && last.report.loss == nil && !working.contains(last.node) {
       durations[last.node] = durations[last.node] ?? now - last.since
       found.conditions.append(
         ShardCondition(
@@ -106,7 +109,7 @@ extension ShardJudgement {
           for: now - last.since, advice: "mend \(last.node), or: aionctl nodes drain \(last.node)"))
     }
     for sick in sickReplicas where durations[sick.node] == nil {
-      if sick.kind == .behind { durations[sick.node] = sick.duration }
+      if sick.kind == .behind || sick.isAtWork { durations[sick.node] = sick.duration }
       found.conditions += [sick.condition].compactMap(\.self)
     }
     for node in shard.voters.map(\.node) where state.isLive(node) {
@@ -159,13 +162,21 @@ extension ShardJudgement {
       return ShardCondition(.noLeader, reason, for: age)
     }
     if let stall {
+      let awaited = isExplainedByWork(stalledFor: stall.duration) ? "that work" : "the failover"
       let advice =
         hasMajority(without: leader.node)
-        ? "wait for the failover, or: aionctl shards lead \(shard.key) NODE --force"
+        ? "wait for \(awaited), or: aionctl shards lead \(shard.key) NODE --force"
         : "look at the disks of \(shard.voters.map(\.node).names), and the network between them"
       return ShardCondition(.stalledLeader, stall.reason, for: stall.duration, advice: advice)
     }
-    if timeUnconfirmed >= Limit.pause {
+    if let doubtedStall {
+      return ShardCondition(
+        .stalledLeader, "its leader \(leader.node) shows no write as acknowledged",
+        for: doubtedStall,
+        advice: "look at the network to \(leader.node); if writes succeed, its engine must keep "
+          + "acknowledged current, or set stallLimit to nil")
+    }
+    if timeUnconfirmed >= ElectorTime.pause {
       return ShardCondition(
         .stalledLeader, "it waits \(Cause.confirmation(leader.node))", for: timeUnconfirmed)
     }
@@ -176,12 +187,12 @@ extension ShardJudgement {
       return shard.record.isBusy ? ShardCondition(.change, progress, for: age) : nil
     }
     guard shard.kind == .reported else {
-      return ShardCondition(pause < Limit.pause ? .change : .noLeader, progress, for: pause)
+      return ShardCondition(pause < ElectorTime.pause ? .change : .noLeader, progress, for: pause)
     }
     // A registered host that has not found this leader of the control plane yet does so, or
     // expires.
     let isOnItsWay = elector.hasHost(leader.node) && elector.nodes[leader.node]?.process == nil
-    let isKnown = pause >= Limit.pause && !isOnItsWay
+    let isKnown = pause >= ElectorTime.pause && !isOnItsWay
     return ShardCondition(
       isKnown ? .noLeader : .change, "no replica reports that it leads", for: pause,
       advice: isKnown ? "look at the engines on \(shard.voters.map(\.node).names)" : nil)
@@ -208,6 +219,10 @@ extension SickReplica {
       ShardCondition(
         .voterBehind, "\(node) is behind, and makes no progress", for: duration,
         advice: "look at the disk and the network of \(node)")
+    case .opening, .busy:
+      ShardCondition(
+        .voterBehind, "\(node) \(kind.rawValue)", for: duration,
+        advice: "wait: it counts again once it is done")
     case .restarting:
       ShardCondition(
         .unstableNode, "\(node) restarts or falls silent again and again", for: duration,

@@ -7,19 +7,17 @@ package struct HostedLearner: Sendable {
   package let node: NodeID
   package let offset: UInt64
   package let isCaughtUp: Bool
+  package let isBusy: Bool
 }
 
 extension Elector {
-  /// The time between two looks at all shards that are not at rest, unless they are many.
-  private static let reviewInterval = Duration.milliseconds(100)
-
   /// The next log entry, if there is a step to take. Call it again once that entry is applied or
   /// has failed.
   package mutating func takeSteps(at now: Instant) -> CommandBatch? {
     guard !state.awaitsConfirmation else { return nil }
     var commands: [Command] = []
     if now >= nextReview {
-      nextReview = now + Self.reviewInterval
+      nextReview = now + ElectorTime.review
       commands = reviewStops(at: now) + upkeepCommands(at: now)
       if sweep.beginIfDue(over: shards.count, at: now) { forgetOldHistories(at: now) }
       // Clients of earlier releases can skip these, unless they share an entry with steps.
@@ -132,7 +130,7 @@ extension Elector {
         let isSick = restartLoopStart(of: $0.node).map { now - $0 >= rules.replaceFailedAfter }
         return HostedLearner(
           shard: key, node: $0.node, offset: judge.report(of: $0)?.position?.offset ?? 0,
-          isCaughtUp: judge.isCaughtUp($0) && isSick != true)
+          isCaughtUp: judge.isCaughtUp($0) && isSick != true, isBusy: judge.isBusy($0.node))
       }
     }
   }

@@ -46,13 +46,14 @@ extension Elector {
         continue
       }
       var own = shards[shard.key] ?? TrackedShard(revision: shard.record.revision, at: now)
-      own.add(
-        TrackedShard.LastReport(report, from: node, as: registration, at: now),
-        isLeader: node == shard.leader.node, lag: rules.catchUpLag, at: now)
+      var last = TrackedShard.LastReport(report, from: node, as: registration, at: now)
+      last.earlier = max(.zero, report.troubledFor - (now - start))
+      own.add(last, isLeader: node == shard.leader.node, lag: rules.catchUpLag, at: now)
       own.follow(shard, in: state, at: now)
       shards[shard.key] = own
       dirty.insert(shard.key)
     }
+    if isNewest { noteProgress(in: request, by: registration, at: now) }
   }
 
   /// Whether the answer would tell the host something new.

@@ -18,7 +18,7 @@ extension Elector {
 
   /// Has the hosts report the positions of all shards on these nodes, for the next seconds.
   package mutating func probe(_ nodes: [NodeID], at now: Instant) {
-    for node in nodes { probeEnds[node] = now + .seconds(3) }
+    for node in nodes { probeEnds[node] = now + ElectorTime.probe }
     renewProbes(at: now)
   }
 

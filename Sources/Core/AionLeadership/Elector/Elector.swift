@@ -67,7 +67,7 @@ package struct Elector: Sendable {
     round = generator.next() >> 1
     listRound = round
     timelineID = TimelineID(generator.next())
-    upkeep = CopyUpkeep(next: start, nextStamps: start + Self.stampInterval)
+    upkeep = CopyUpkeep(next: start, nextStamps: start + ElectorTime.stamps)
   }
 
   /// The nodes whose waiting requests should be answered, ascending.

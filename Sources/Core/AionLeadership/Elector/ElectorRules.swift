@@ -6,7 +6,12 @@ package struct ElectorRules: Hashable, Sendable {
   package var catchUpTimeout = Duration.seconds(10)
   /// How long a leader may take to finish its writes in a hand-over.
   package var handOverTimeout = Duration.seconds(5)
+  /// How long a replica's engine may fail before the replica is replaced.
   package var replaceFailedAfter = Duration.seconds(30)
+  /// How long a shard may take no writes for the sake of a replica that reports progress.
+  package var busyTimeout = Duration.seconds(300)
+  /// As `MaintenanceRules.learnerTimeout`.
+  package var learnerTimeout = Duration.zero
   /// Whether a failed copy is rebuilt in place if no other node can take it.
   package var rebuildsFailedCopies = false
   /// The most shards that one call looks at, and so the most steps in one log entry. Heartbeats
@@ -15,6 +20,8 @@ package struct ElectorRules: Hashable, Sendable {
 
   package init() {}
 
+  /// How long a move waits for a learner that makes no progress.
+  var moveTimeout: Duration { max(learnerTimeout, ElectorTime.move) }
   /// The time for a replica that is caught up to get the last entries, and to report that.
   var lastEntries: Duration { catchUpLag * 2 }
   /// The time for both majorities to acknowledge an entry while the voters change.

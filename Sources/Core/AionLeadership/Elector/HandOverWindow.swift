@@ -7,7 +7,6 @@ struct HandOverWindow: Sendable {
 
   /// A node's window widens by one with each hand-over that is brief, and narrows with each other.
   private static let limits = 16...256
-  private static let brief = Duration.milliseconds(400)
 
   private var open: [ShardKey: (nodes: Set<NodeID>, start: Instant)] = [:]
   private var widths: [NodeID: Int] = [:]
@@ -35,7 +34,8 @@ struct HandOverWindow: Sendable {
     for (shard, own) in open where now - own.start >= limit || !isUnderWay(shard) {
       close(shard)
       for node in own.nodes {
-        widths[node, default: Self.limits.lowerBound] += now - own.start < Self.brief ? 1 : -1
+        widths[node, default: Self.limits.lowerBound] +=
+          now - own.start < ElectorTime.briefHandOver ? 1 : -1
       }
     }
     // Each burst begins narrow.

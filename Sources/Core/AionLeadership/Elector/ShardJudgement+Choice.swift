@@ -30,13 +30,16 @@ extension ShardJudgement {
   }
 
   private func doubt(of node: NodeID) -> (recency: Duration, instability: Int) {
-    let recency = history?.failures[node].map { max(.zero, LeaderHistory.memory - (now - $0.time)) }
+    let recency = history?.failures[node].map {
+      max(.zero, ElectorTime.failureMemory - (now - $0.time))
+    }
     return (recency ?? .zero, elector.isUnstable(node, at: now) ? 1 : 0)
   }
 
-  /// An operator's choice, or the old leader if it was only silent together with the others.
+  /// An operator's choice, the target of a failed hand-over, or the old leader if it was only
+  /// silent together with the others.
   private var favourite: NodeID? {
-    tracked.wishedLeader
+    tracked.wishedLeader ?? tracked.intendedLeader
       ?? (commonReturn != nil && history?.failures[leader.node] == nil ? leader.node : nil)
   }
 
@@ -55,19 +58,27 @@ extension ShardJudgement {
     if let favourite, nodes == [favourite] { return [] }
     let silent = shard.voters.filter { report(of: $0) == nil }
     if favourite == leader.node, silent.contains(leader), let commonReturn,
-      now - commonReturn < Limit.betterLeader
+      now - commonReturn < ElectorTime.betterLeader
     {
       return [leader.node]
     }
-    guard age < Limit.betterLeader else { return [] }
+    guard age < ElectorTime.betterLeader else { return [] }
     let coming = silent.filter(answers).map(\.node)
     guard let chosen = nodes.first, tracked.wishedLeader == nil else { return coming }
+    if let target = tracked.intendedLeader, coming.contains(target) { return [target] }
     let others = coming + willingVoters.map(\.node)
     return others.contains { doubt(of: $0) < doubt(of: chosen) } ? coming : []
   }
 
-  /// A voter that has given less trouble than the furthest one, which then only feeds it.
+  /// The target of a failed hand-over, or a voter that has given less trouble than the furthest
+  /// one. The furthest then only feeds it.
   func betterLeader(than furthest: NodeID) -> NodeID? {
+    if state.keepsCopies, let target = tracked.intendedLeader, target == favourite,
+      target != furthest,
+      history?.failures[furthest] == nil, willingVoters.contains(where: { $0.node == target })
+    {
+      return target
+    }
     guard state.keepsCopies, furthest != favourite, elector.isUnstable(furthest, at: now) else {
       return nil
     }

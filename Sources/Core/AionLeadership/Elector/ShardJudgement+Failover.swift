@@ -64,7 +64,8 @@ extension ShardJudgement {
     let positions = shard.voters.compactMap(position).sorted()
     let majority = shard.voters.count / 2 + 1
     let silent = shard.present.filter { position(of: $0) == nil && loss(of: $0) == nil }.map(\.node)
-    let awaited = age < Limit.survivors ? silent.filter { state.hostProcess(of: $0) != nil } : []
+    let awaited =
+      age < ElectorTime.survivors ? silent.filter { state.hostProcess(of: $0) != nil } : []
     let floor = shard.record.guards.floor
     let highest = shard.present.compactMap(position).max()
     let furthest = shard.present.filter { position(of: $0) == highest }

@@ -18,7 +18,7 @@ extension ShardJudgement {
       }
       if let splitRefusal { return .step(.cancel(reason: splitRefusal)) }
       let unheard = shard.present.filter { report(of: $0) == nil && elector.hasHost($0.node) }
-      if !unheard.isEmpty, age < Limit.report { return .wait(.reports(unheard.map(\.node))) }
+      if !unheard.isEmpty, age < ElectorTime.report { return .wait(.reports(unheard.map(\.node))) }
       return shard.isMajority(isCaughtUp)
         ? .step(.revoke(for: leader.node, returns: false))
         : wait(
@@ -91,7 +91,8 @@ extension ShardJudgement {
     case nil:
       guard let (node, returns) = successor(&choice) else { return returnOfLeader }
       return .step(.aim(at: node, returns: returns))
-    case .leader? where age < rules.catchUpTimeout, .placements? where age < Limit.learner:
+    case .leader? where idleTime(of: shard.voters.map(\.node), within: age) < rules.catchUpTimeout,
+      .placements? where standstill(of: shard.learners.map(\.node)) < rules.moveTimeout:
       return .wait(.engine)
     case .some: return .step(.cancel(reason: "its engine has not followed the wish"))
     }
@@ -167,7 +168,9 @@ extension ShardJudgement {
     let replicas = renewing(next)
     let late = replicas.filter { !isCaughtUp($0) }.map(\.node)
     let newcomers = late.filter { !voters.contains($0) }
-    guard newcomers.isEmpty else { return wait(for: newcomers, atMost: Limit.learner) }
+    guard newcomers.isEmpty else {
+      return wait(for: newcomers, since: standstill(of: newcomers), atMost: rules.moveTimeout)
+    }
     // Otherwise the shard could take no writes once the change has begun.
     guard late.count * 2 < replicas.count, shard.isMajority(isCaughtUp) else {
       return wait(for: late, atMost: rules.catchUpTimeout)
@@ -175,10 +178,14 @@ extension ShardJudgement {
     return .step(.beginVoters(replicas))
   }
 
-  private func wait(for nodes: [NodeID], atMost limit: Duration) -> Verdict {
+  /// The shard serves meanwhile, so progress extends the wait without limit.
+  private func wait(
+    for nodes: [NodeID], since time: Duration? = nil, atMost limit: Duration
+  ) -> Verdict {
     let cause = Cause.catchingUp(nodes.isEmpty ? shard.voters.map(\.node) : nodes)
     let isHopeless = !nodes.isEmpty && nodes.allSatisfy { state.hostProcess(of: $0) == nil }
-    let waited = min(age, tracked.lastQueued.map { now - $0 } ?? age)
+    let waited = min(
+      time ?? idleTime(of: nodes, within: age), tracked.lastQueued.map { now - $0 } ?? age)
     return waited < limit && !isHopeless
       ? .wait(cause) : .step(.cancel(reason: "it has waited \(cause)"))
   }

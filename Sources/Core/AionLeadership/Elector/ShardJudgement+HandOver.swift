@@ -10,7 +10,7 @@ extension ShardJudgement {
     guard let last = report(of: leader)?.position, let own = reporter(on: leader.node),
       let answered = tracked[leader.node]?.reached
     else {
-      return age < rules.handOverTimeout
+      return age < rules.handOverTimeout || awaitsWork(on: [leader.node], after: age)
         ? .wait(.reports([leader.node]))
         : .seal(.handOver, reason: "its leader \(leader.node) has not answered the hand-over")
     }
@@ -27,7 +27,8 @@ extension ShardJudgement {
     }
     if target != leader.node, !isWilling(leader.node) { return feed(target, through: last) }
     let late = target == leader.node ? shard.voters.filter { !hasAll($0) }.map(\.node) : [target]
-    return now - answered < rules.lastEntries
+    let isTargetBusy = target != leader.node && awaitsWork(on: [target], after: age)
+    return now - answered < rules.lastEntries || isTargetBusy
       ? .wait(.catchingUp(late)) : .step(.grant(leader.node, process: own, alone: false))
   }
 
@@ -40,7 +41,9 @@ extension ShardJudgement {
       }
     }
     let idle = willingVoters.compactMap { tracked[$0.node]?.reached }.max().map { now - $0 } ?? age
-    guard isFailoverDue(after: idle - rules.catchUpTimeout) else {
+    guard isFailoverDue(after: idle - rules.catchUpTimeout),
+      !awaitsWork(on: shard.voters.map(\.node), after: age)
+    else {
       return .wait(.catchingUp([target]))
     }
     return .seal(.stalled, reason: "no voter gets the entries of \(leader.node)")

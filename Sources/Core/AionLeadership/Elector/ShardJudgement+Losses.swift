@@ -53,7 +53,7 @@ extension ShardJudgement {
   /// Whether force has found no copy at all, so that the shard can only begin empty.
   private var isLastResort: Bool {
     guard case .sealed(_, .survivor) = shard.record.stage else { return false }
-    return age >= Limit.survivors && shard.present.allSatisfy { position(of: $0) == nil }
+    return age >= ElectorTime.survivors && shard.present.allSatisfy { position(of: $0) == nil }
   }
 
   /// Whether the leader can neither write nor replace the doubtful copies. Only an election can

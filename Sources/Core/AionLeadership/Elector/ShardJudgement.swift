@@ -45,20 +45,6 @@ struct ShardJudgement {
     }
   }
 
-  /// The times that depend neither on the engine nor on the distance; see `ElectorRules`.
-  enum Limit {
-    /// A host, before it is asked or passed over.
-    static let report = Duration.seconds(1)
-    /// A better leader than those that have answered a seal.
-    static let betterLeader = Duration.seconds(2)
-    /// The replicas that can answer, before force passes over them.
-    static let survivors = Duration.seconds(5)
-    /// A learner, before it votes; also an engine that elects.
-    static let learner = Duration.seconds(900)
-    /// A hand-over, a split or an election by the engine, before it counts as an outage.
-    static let pause = Duration.seconds(3)
-  }
-
   /// The elector, for many judgements. Copying it would take longer than most of them.
   final class Judging {
     let elector: Elector
@@ -104,7 +90,7 @@ struct ShardJudgement {
       // The confirmed entry is on a majority of the next voters, and with it all earlier writes.
       // Giving up is safe, too: each write meanwhile is also on a majority of the old voters.
       if report(of: leader)?.isConfirmed == true { return .step(.commitVoters) }
-      return age < rules.bothMajorities
+      return age < rules.bothMajorities || awaitsWork(on: [leader.node], after: age)
         ? .wait(.confirmation(leader.node))
         : .step(.cancel(reason: "no entry was acknowledged by both majorities in time"))
     case .serving where shard.record.guards.floor != nil:
@@ -152,8 +138,9 @@ struct ShardJudgement {
   /// Whether there is something to remember about an engine.
   var hasProblems: Bool {
     granteeReport?.report.isUnusual == true || !problems.isEmpty
-      || tracked.wishedLeader != nil && age < Limit.survivors
+      || tracked.wishedLeader != nil && age < ElectorTime.survivors
       || tracked.leaderlessSince != nil || tracked.unconfirmedSince != nil
+      || tracked.progress.keys.contains(where: isBusy)
   }
 
   /// The reports of running processes whose engines have failed or decline to lead, by node.
@@ -165,7 +152,7 @@ struct ShardJudgement {
 
   /// The node whose shards must report their positions before this one can go on.
   var nodeToProbe: NodeID? {
-    needsProbe || timeUnconfirmed >= Limit.report ? leader.node : voterToRebuild
+    needsProbe || timeUnconfirmed >= ElectorTime.report ? leader.node : voterToRebuild
   }
 
   /// Whether the leader of a reported shard has not said by itself whether it still leads. Nodes in
@@ -174,7 +161,7 @@ struct ShardJudgement {
     guard shard.kind == .reported, !shard.record.guards.isWithheld,
       let since = tracked.leaderlessSince
     else { return false }
-    return now - since >= Limit.report && reporter(on: leader.node) == nil
+    return now - since >= ElectorTime.report && reporter(on: leader.node) == nil
       && state.hostProcess(of: leader.node) != nil
   }
 

@@ -6,9 +6,6 @@ import AionModel
 struct Sweep: Sendable {
   typealias Instant = Elector.Instant
 
-  /// The time for each shard between two beginnings. It bounds the share of the processor.
-  private static let pace = Duration.microseconds(25)
-
   private(set) var isUnderWay = false
   /// Whether it includes the shards that rest, and the health of the nodes; once a second at most.
   private(set) var isThorough = false
@@ -27,8 +24,8 @@ struct Sweep: Sendable {
     isUnderWay = true
     isThorough = now >= nextThorough
     last = nil
-    next = now + Self.pace * count
-    if isThorough { nextThorough = now + .seconds(1) }
+    next = now + ElectorTime.reviewOfShard * count
+    if isThorough { nextThorough = now + ElectorTime.thoroughReview }
     return isThorough
   }
 

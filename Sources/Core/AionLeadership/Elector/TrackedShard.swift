@@ -13,7 +13,11 @@ struct TrackedShard: Sendable {
     var since: Instant
     /// When it first reported this position for this revision.
     var reached: Instant
+    /// When it last reported a higher position than before.
+    var advanced: Instant?
     var stalledSince: Instant?
+    /// The part of `ReplicaReport.troubledFor` that lies before this leadership.
+    var earlier = Duration.zero
 
     init(_ report: ReplicaReport, from node: NodeID, as process: Registration, at now: Instant) {
       self.node = node
@@ -26,6 +30,8 @@ struct TrackedShard: Sendable {
   }
 
   private(set) var reports: [LastReport] = []
+  /// The last progress of each replica.
+  var progress: [NodeID: (activity: ShardActivity, process: Registration, time: Instant)] = [:]
   /// The revision, and when it was first seen.
   var stage: (revision: LogIndex, seen: Instant)
   /// The newest position that the leader has reported, and some before it, the oldest first.
@@ -36,12 +42,15 @@ struct TrackedShard: Sendable {
   var leaderlessSince: Instant?
   /// Since when the leader says of each voter that it is behind.
   private(set) var accused: [NodeID: Instant] = [:]
-  /// From the failover of a stalled leader until the next one is known to commit, or to stall.
+  /// From the failover of a stalled leader until the next one is known to commit, or to stall; also
+  /// for a leader that is busy.
   var unconfirmedSince: Instant?
   /// When it was last ready for a hand-over, and had to wait for its turn.
   var lastQueued: Instant?
   /// An operator's choice for the next failover.
   var wishedLeader: NodeID?
+  /// The target of the hand-over that the present failover replaces.
+  var intendedLeader: NodeID?
   /// Whether it is tracked only for its complaints, so that one review a second is enough.
   var isResting = false {
     // Its hosts then report no positions, so the known ones become outdated.
@@ -64,6 +73,8 @@ struct TrackedShard: Sendable {
       let old = before.report
       let new = last.report
       if (old.position == nil) == (new.position == nil) { last.since = before.since }
+      last.advanced = before.advanced
+      if let from = old.position, let to = new.position, to > from { last.advanced = now }
       if old.position == new.position, old.revision == new.revision {
         last.reached = before.reached
       }

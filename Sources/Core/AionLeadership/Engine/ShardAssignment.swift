@@ -86,6 +86,10 @@ extension ShardAssignment {
       voters: [])
   }
 
+  func hasSameWork(as other: ShardAssignment) -> Bool {
+    epoch == other.epoch && duty == other.duty && replica == other.replica
+  }
+
   var isVoter: Bool { voters.contains(replica) || nextVoters.contains(replica) }
 }
 

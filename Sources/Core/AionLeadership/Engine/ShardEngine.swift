@@ -7,7 +7,7 @@ public import AionModel
 /// shown by `aionctl shards why`, the shard gets another leader, and the call is repeated.
 public protocol ShardEngine: Sendable {
   /// The copies on this node's disk. One that is damaged is left out, or says so in its status; it
-  /// is never listed as a shorter log.
+  /// is never listed as a shorter log. One that takes long to open may be listed as opening.
   func replicas() async throws -> [StoredReplica]
 
   /// Creates the replica if there is none, and puts the assignment in force. Returns without
@@ -39,7 +39,7 @@ public struct ShardStatus: Hashable, Sendable, Codable {
   /// Of a leader: the last entry that it has acknowledged, or could. A leader whose
   /// `acknowledged` stays behind its `position` without advancing is stalled, and is failed over.
   public var acknowledged: ReplicaPosition
-  /// Why the replica does not want to lead; nil if it is willing.
+  /// Why the replica does not want to lead, such as a failed write; nil if it is willing.
   public var objection: String?
   /// With reported leadership: set while this replica leads.
   public var election: ShardElection?
@@ -85,6 +85,18 @@ public struct StoredReplica: Hashable, Sendable, Codable {
   public var position: ReplicaPosition
   /// The start of its range. By it a restored control plane repeats the splits since its backup.
   public var start: [UInt8]
+  /// Optional, so that values which earlier releases have encoded still decode.
+  private var opening: Bool?
+
+  /// Whether the engine does not know the position yet.
+  public var isOpening: Bool { opening == true }
+
+  /// A copy that is still being opened, as in a crash recovery. It has no vote, and gets no
+  /// assignment. The host registers at once, and asks for the list again until the copy is open.
+  public init(opening shard: ShardKey) {
+    self.init(shard: shard, position: .zero, start: [])
+    opening = true
+  }
 
   public init(shard: ShardKey, position: ReplicaPosition, start: [UInt8]) {
     self.shard = shard

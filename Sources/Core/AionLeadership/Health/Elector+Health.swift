@@ -65,10 +65,10 @@ extension Elector {
       guard let judge = judge(of: key, at: now) else { continue }
       let known = (earlier[key] ?? []).filter { judge.shard.replica(on: $0) != nil }
       var found = Set(known.filter { process(of: $0)?.isYoung != false })
-      for sick in judge.sickReplicas where !(sick.isSlow && isOverloaded) {
+      for sick in judge.sickReplicas where sick.kind != .busy && !(sick.isSlow && isOverloaded) {
         let time = [.failed, .silent].contains(sick.kind) ? rules.replaceFailedAfter : limit
         let isVoter = judge.shard.voters.contains { $0.node == sick.node }
-        let isDue = sick.duration >= time * (isVoter ? 1 : 1 << min(attempts(key), 8))
+        let isDue = sick.standstill >= time * (isVoter ? 1 : 1 << min(attempts(key), 8))
         if isDue || known.contains(sick.node) { found.insert(sick.node) }
       }
       if !found.isEmpty { due[key] = found.sorted() }
@@ -83,9 +83,11 @@ extension Elector {
     var failing: Set<NodeID> = []
     for key in keys where shards[key]?.hasComplaints == true {
       guard let judge = judge(of: key, at: now) else { continue }
-      if judge.stall != nil { slow.insert(judge.leader.node) }
+      if let stall = judge.stall, !judge.isExplainedByWork(stalledFor: stall.duration) {
+        slow.insert(judge.leader.node)
+      }
       if judge.granteeReport?.stalledSince != nil { stalled.append(key) }
-      for sick in judge.sickReplicas {
+      for sick in judge.sickReplicas where !sick.isAtWork {
         if sick.isSlow { slow.insert(sick.node) }
         if sick.duration >= rules.replaceFailedAfter / 2 { failing.insert(sick.node) }
       }
@@ -96,12 +98,18 @@ extension Elector {
   }
 
   mutating func forgetOldHistories(at now: Instant) {
-    histories = histories.filter { now - $0.value.lastTrouble < LeaderHistory.memory }
+    histories = histories.filter { now - $0.value.lastTrouble < ElectorTime.failureMemory }
   }
 
   /// Only a committed change counts, because a step may be proposed many times.
   mutating func remember(_ event: ShardEvent, of old: HostedShard, at now: Instant) {
     let key = event.shard
+    // After a stall, it may be the target that takes no entries.
+    if case .sealed(let cause) = event.kind, case .revoked(let target) = old.record.stage,
+      cause != .stalled, target != old.leader.node
+    {
+      shards[key]?.intendedLeader = target
+    }
     switch event.kind {
     case .sealed(.stalled):
       let report = shards[key]?[event.leader]?.report
@@ -124,6 +132,7 @@ extension Elector {
       let refutes = shards[key]?.proposed?.refutesStall == true
       histories[key]?.noteGrant(refutesStall: refutes)
       shards[key]?.wishedLeader = nil
+      shards[key]?.intendedLeader = nil
       if shards[key]?.unconfirmedSince != nil { shards[key]?.unconfirmedSince = now }
     case .gaveUp:
       // Otherwise the planners would offer it the shard again at each pass.
@@ -169,5 +178,5 @@ extension Elector {
 }
 
 extension TrackedNode.Process {
-  fileprivate var isYoung: Bool { lastHeard - since < NodeHealth.shortLife }
+  fileprivate var isYoung: Bool { lastHeard - since < ElectorTime.shortLife }
 }

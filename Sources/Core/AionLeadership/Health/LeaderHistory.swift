@@ -11,9 +11,6 @@ struct LeaderHistory: Sendable {
     let pause: Duration
   }
 
-  /// It is forgotten after so long without trouble.
-  static let memory = Duration.seconds(600)
-
   private(set) var failures: [NodeID: Failure] = [:]
   var lastTrouble: Instant
   private var stalls = 0
@@ -26,8 +23,11 @@ struct LeaderHistory: Sendable {
 
   mutating func noteFailure(of leader: ShardPlacement, at now: Instant) {
     let node = leader.node
-    let before = failures[node].flatMap { now - $0.time < $0.pause + .seconds(10) ? $0.pause : nil }
-    let pause = min(max((before ?? .zero) * 2, .seconds(1)), .seconds(30))
+    let before = failures[node].flatMap {
+      now - $0.time < $0.pause + ElectorTime.provenLeader ? $0.pause : nil
+    }
+    let pauses = ElectorTime.regrantPauses
+    let pause = min(max((before ?? .zero) * 2, pauses.lowerBound), pauses.upperBound)
     failures[node] = Failure(time: now, grant: leader.leaseEpoch, pause: pause)
     lastTrouble = now
   }
@@ -53,10 +53,9 @@ struct LeaderHistory: Sendable {
   /// How long a stall must have been reported before the next failover. Once a majority of the
   /// voters has stalled as leaders, another leader is unlikely to help.
   func patience(among voters: Int) -> Duration {
-    let excess = stalls - voters / 2 - 1
-    return excess < 0 ? .zero : .seconds(15 << (2 * min(excess, 6)))
+    ElectorTime.stallBackoffs.prefix(max(0, stalls - voters / 2)).last ?? .zero
   }
 
-  /// False once the engine has shown that it does not keep `acknowledged` current.
+  /// False once the engine seems not to keep `acknowledged` current.
   func believesUnprovenStalls(among voters: Int) -> Bool { refuted <= voters / 2 }
 }

@@ -11,9 +11,6 @@ struct LeaderProgress: Sendable {
     let since: Instant
   }
 
-  /// How long a voter may make no progress before it is behind.
-  private static let patience = Duration.seconds(10)
-
   private var own: Wait?
   private var followers: [ShardReplica: Wait] = [:]
 
@@ -43,6 +40,6 @@ struct LeaderProgress: Sendable {
   }
 
   func votersBehind(at now: Instant) -> [NodeID] {
-    followers.compactMap { now - $1.since >= Self.patience ? $0.node : nil }.sorted()
+    followers.compactMap { now - $1.since >= HostTime.behind ? $0.node : nil }.sorted()
   }
 }

@@ -2,9 +2,6 @@
 struct NodeHealth: Sendable {
   typealias Instant = Elector.Instant
 
-  /// A process that is heard for less time has not come to work.
-  static let shortLife = Duration.seconds(10)
-  private static let penalties = Duration.seconds(60)...Duration.seconds(1_800)
   /// So many incidents or short lives are "again and again".
   private static let threshold = 3
 
@@ -24,20 +21,23 @@ struct NodeHealth: Sendable {
     return now - incidents.last < penalty.length
   }
 
-  func looksSlow(at now: Instant) -> Bool { lastSlow.map { now - $0 < .seconds(60) } ?? false }
+  func looksSlow(at now: Instant) -> Bool {
+    lastSlow.map { now - $0 < ElectorTime.slowMemory } ?? false
+  }
 
   mutating func noteRestart(after life: Duration, isPlanned: Bool, at now: Instant) {
     let before = shortLives.take()
     guard !isPlanned else { return }
-    if life < Self.shortLife { shortLives = ((before?.count ?? 0) + 1, before?.since ?? now) }
+    if life < ElectorTime.shortLife {
+      shortLives = ((before?.count ?? 0) + 1, before?.since ?? now)
+    }
     noteIncident(at: now)
   }
 
-  /// One fault hits many shards, so incidents within two seconds count as one.
   mutating func noteIncident(at now: Instant) {
     if let last = incidents?.last {
-      guard now - last >= .seconds(2) else { return }
-      if now - last >= (penalty?.length ?? .zero) + .seconds(600) {
+      guard now - last >= ElectorTime.sameIncident else { return }
+      if now - last >= (penalty?.length ?? .zero) + ElectorTime.incidentMemory {
         incidents = nil
         penalty = nil
       }
@@ -45,7 +45,9 @@ struct NodeHealth: Sendable {
     let count = (incidents?.count ?? 0) + 1
     incidents = (count, now)
     guard count >= Self.threshold else { return }
-    guard let (length, since) = penalty else { return penalty = (Self.penalties.lowerBound, now) }
-    if now - since >= length { penalty = (min(length * 2, Self.penalties.upperBound), now) }
+    guard let (length, since) = penalty else {
+      return penalty = (ElectorTime.penalties.lowerBound, now)
+    }
+    if now - since >= length { penalty = (min(length * 2, ElectorTime.penalties.upperBound), now) }
   }
 }

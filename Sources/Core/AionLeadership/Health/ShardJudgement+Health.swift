@@ -8,11 +8,18 @@ struct SickReplica {
     case silent = "does not answer"
     case behind = "is behind"
     case restarting = "keeps restarting"
+    case opening = "is opening its copy"
+    case busy = "is busy"
   }
 
   let node: NodeID
-  let kind: Kind
+  var kind: Kind
   let duration: Duration
+  /// The time that counts towards its replacement: since its last progress, also under earlier
+  /// leaders of the control plane.
+  var standstill = Duration.zero
+
+  var isAtWork: Bool { kind == .opening || kind == .busy }
 
   /// Whether load could explain it.
   var isSlow: Bool { kind == .silent || kind == .behind }
@@ -39,6 +46,13 @@ extension ShardJudgement {
     return ("its leader \(leader.node) is stalled: \(sign)", now - since)
   }
 
+  /// The time of a stall that causes no more failovers, because earlier ones were refuted. The
+  /// shard may take writes; but if its followers' answers are lost, it looks just the same.
+  var doubtedStall: Duration? {
+    guard !shard.record.isWithoutGrant, stall == nil else { return nil }
+    return granteeReport?.stalledSince.map { now - $0 }
+  }
+
   /// For how long the successor of a stalled leader has not shown that it does better.
   var timeUnconfirmed: Duration {
     shard.record.isWithoutGrant ? .zero : now - (tracked.unconfirmedSince ?? now)
@@ -53,6 +67,7 @@ extension ShardJudgement {
   /// The seal for a leader that runs, and does not work.
   var sickLeader: Verdict? {
     if let stall {
+      if isExplainedByWork(stalledFor: stall.duration) { return nil }
       return isFailoverDue(after: stall.duration) ? .seal(.stalled, reason: stall.reason) : nil
     }
     guard !shard.record.isWithoutGrant, let problem = granteeReport?.report.problem else {
@@ -80,6 +95,26 @@ extension ShardJudgement {
 
   /// One for each node at most, in the order of the placements.
   var sickReplicas: [SickReplica] {
+    complaints.map { complaint in
+      var sick = complaint
+      sick.standstill = sick.duration
+      guard sick.kind != .restarting else { return sick }
+      sick.standstill = idleTime(
+        of: [sick.node], within: sick.duration + timeBeforeElection(of: sick))
+      if isBusy(sick.node) { sick.kind = .busy }
+      return sick
+    }
+  }
+
+  /// It counts once this leader could have heard of progress, and not against a new process.
+  private func timeBeforeElection(of sick: SickReplica) -> Duration {
+    guard sick.duration >= ElectorTime.progress,
+      state.hostProcess(of: sick.node)?.isAfter(elector.firstVersion) == false
+    else { return .zero }
+    return tracked[sick.kind == .behind ? leader.node : sick.node]?.earlier ?? .zero
+  }
+
+  private var complaints: [SickReplica] {
     shard.present.compactMap { replica in
       let node = replica.node
       guard let process = elector.process(of: node) else { return nil }
@@ -89,12 +124,13 @@ extension ShardJudgement {
       if let last = tracked[node], last.report.position == nil, last.report.problem != nil,
         reporter(on: node) != nil
       {
-        let kind: SickReplica.Kind = last.report.stall == nil ? .failed : .silent
+        let kind: SickReplica.Kind =
+          last.report.isOpening ? .opening : last.report.stall == nil ? .failed : .silent
         return SickReplica(node: node, kind: kind, duration: now - last.since)
       }
       // A node that has just returned is still accused of its absence.
       guard let since = tracked.accused[node], granteeReport != nil,
-        now - process.since >= Limit.pause
+        now - process.since >= ElectorTime.pause
       else { return nil }
       return SickReplica(node: node, kind: .behind, duration: now - max(since, process.since))
     }
@@ -107,7 +143,7 @@ extension ShardJudgement {
       !problems.isEmpty, state.keepsCopies, !state.isMaintenancePaused, stall == nil
     else { return nil }
     return sickReplicas.first { sick in
-      sick.kind == .failed && sick.duration >= rules.replaceFailedAfter
+      sick.kind == .failed && sick.standstill >= rules.replaceFailedAfter
         && shard.replica(on: sick.node).map(shard.voters.contains) == true
         && elector.process(of: sick.node)?.traits.hasInventory == true
         && hasMajority(without: sick.node) && !hasSpareNode

@@ -24,9 +24,6 @@ struct StatusRota: Sendable {
     }
   }
 
-  /// The calls of one tick share a wake-up.
-  private static let tick = Duration.milliseconds(250)
-
   private var leaders = Queue(ticksPerTurn: 4, mostPerTick: 128)
   private var followers = Queue(ticksPerTurn: 32, mostPerTick: 40)
   private(set) var next: Instant?
@@ -43,7 +40,7 @@ struct StatusRota: Sendable {
 
   mutating func take(at now: Instant) -> ArraySlice<ShardKey> {
     guard next ?? now <= now else { return [] }
-    next = leaders.members.isEmpty && followers.members.isEmpty ? nil : now + Self.tick
+    next = leaders.members.isEmpty && followers.members.isEmpty ? nil : now + HostTime.rotaTick
     return leaders.take() + followers.take()
   }
 }

@@ -29,7 +29,7 @@ struct Agenda: Sendable {
   /// Removes the replicas whose time has come.
   mutating func take(at now: Instant) -> [ShardKey] {
     if let next, next <= now {
-      nextPass = now + .microseconds(10 * later.count)
+      nextPass = now + HostTime.passOfReplica * later.count
       for (shard, time) in later where time <= now { due.insert(shard) }
       later = later.filter { $0.value > now }
       self.next = later.values.min().map(wake)

@@ -53,7 +53,7 @@ extension HostCore {
       writes.savedMark = change.mark
       template.inventory?.stamp = change.stamp
     } else {
-      writes.nextSave = now + .milliseconds(500)
+      writes.nextSave = now + HostTime.savePause
     }
     let fresh = HostedReplica(isGranted: isGranted)
     for (key, entry) in change.entries {

@@ -15,18 +15,20 @@ package struct HostCore: Sendable {
   /// rule, so the simulator turns it off for those.
   package var keepsItsListTrue = true
   /// As in `ShardHost.Configuration`.
-  package var stallLimit: Duration? = .seconds(3)
+  package var stallLimit: Duration? = HostTime.stall
   package var statusLimit: Duration?
   var template: HostRequest
   var replicas: [ShardKey: HostedReplica] = [:]
   private var agenda = Agenda()
   private var rota = StatusRota()
   private var sizes = SizeReports()
+  private var activities = ActivityReports()
   private var hasAcknowledgedWrites = false
   var unsent: Set<ShardKey> = []
-  private var stored: (replicas: [HeldCopy], isSent: Bool)?
-  private var orphans: Set<ShardKey> = []
-  private var condemned: Set<ShardKey> = []
+  var stored: (replicas: [HeldCopy], isSent: Bool)?
+  private(set) var orphans: Set<ShardKey> = []
+  private(set) var condemned: Set<ShardKey> = []
+  private(set) var opening: Set<ShardKey> = []
   var writes: InventoryWrites
   /// The last request from before the host has heard of a restore. The old group may answer it.
   private var lastToOldGroup: UInt64 = 0
@@ -49,11 +51,12 @@ package struct HostCore: Sendable {
     var summary = HostRequest.InventorySummary()
     summary.mark = inventory.mark
     summary.stamp = inventory.stamp
-    let positions = Dictionary(copies.map { ($0.shard, $0.position) }) { $1 }
-    for key in Set(positions.keys).union(inventory.entries.keys) {
-      let replica = HostedReplica(saved: inventory.entries[key], at: positions[key], on: request)
+    let found = Dictionary(copies.map { ($0.shard, $0) }) { $1 }
+    for key in Set(found.keys).union(inventory.entries.keys) {
+      let replica = HostedReplica(saved: inventory.entries[key], as: found[key], on: request)
       replicas[key] = replica
-      let epoch = isGranted ? positions[key]?.epoch.index : nil
+      if replica.isOpening { opening.insert(key) }
+      let epoch = isGranted ? found[key]?.position.epoch.index : nil
       summary.highest = max(summary.highest, replica.saved?.version ?? .zero, epoch ?? .zero)
     }
     template.inventory = summary
@@ -98,7 +101,7 @@ package struct HostCore: Sendable {
   /// When `takeRequests` or `takeCalls` may have something again without another input.
   package var nextWake: Instant? {
     guard !hasEnded, lease.standing?.isFinal != true else { return nil }
-    let nextRequest = inFlight.allSatisfy(\.request.waits) ? retry : nil
+    let nextRequest = inFlight.allSatisfy(\.request.waits) ? retry ?? activities.next : nil
     return [agenda.next, rota.next, writes.nextSave, nextRequest].compactMap(\.self).min()
   }
 }
@@ -110,11 +113,15 @@ extension HostCore {
     guard !hasEnded, lease.standing?.isFinal != true, retry ?? now <= now else { return [] }
     let isInTouch = retry == nil && lease.standing != nil
     var requests: [HostRequest] = []
-    let hasReports = hasNews || !unsent.isEmpty || stored?.isSent == false
+    let hasReports =
+      hasNews || !unsent.isEmpty || stored?.isSent == false || activities.isDue(at: now)
     if !inFlight.contains(where: { !$0.request.waits }), !isInTouch || hasReports {
       var request = nextRequest()
+      request.activities = activities.take(at: now)
+      // By its report, the control plane sees whether a busy leader serves.
+      unsent.formUnion(request.activities.keys)
       let keys = unsent.sorted().prefix(HostRequest.reportLimit)
-      request.reports = keys.compactMap { replicas[$0]?.report }
+      request.reports = keys.compactMap { replicas[$0]?.reportToSend(at: now) }
       request.stored = stored?.isSent == false ? stored?.replicas : nil
       unsent.subtract(keys)
       stored = stored.map { ($0.replicas, true) }
@@ -146,7 +153,7 @@ extension HostCore {
     unsent.formUnion(request.reports.lazy.map(\.shard))
     if request.stored != nil { stored?.isSent = false }
     sizes.finish(request, with: nil)
-    retry = now + min(timeToLive / 30, .milliseconds(100))
+    retry = now + HostTime.retryPause(ttl: timeToLive)
   }
 
   /// Takes the assignments first, and only then extends the lease: they may revoke a grant.
@@ -161,7 +168,7 @@ extension HostCore {
       lease.handle(answer.heartbeat, sent: sent)
       unsent.formUnion(request.reports.lazy.map(\.shard))
       sizes.finish(request, with: nil)
-      retry = now + timeToLive / 4
+      retry = now + HostTime.longestWait(ttl: timeToLive)
       return
     }
     retry = nil
@@ -219,10 +226,14 @@ extension HostCore {
       replicas[key]?.want(nil, at: now)
       rota.set(key, to: nil)
       sizes.note(nil, of: key)
+      activities.beginAgain(key)
       review(key, at: now)
     }
     let fresh = HostedReplica(isGranted: isGranted)
     for assignment in answer.assignments {
+      if replicas[assignment.shard]?.wanted?.hasSameWork(as: assignment) == false {
+        activities.beginAgain(assignment.shard)
+      }
       replicas[assignment.shard, default: fresh].want(assignment, at: now)
       rota.set(assignment.shard, to: assignment.duty)
       sizes.note(nil, of: assignment.shard)
@@ -258,6 +269,7 @@ extension HostCore {
       stored = nil
     }
     if replica.isCondemned { condemned.insert(key) } else { condemned.remove(key) }
+    if !replica.isOpening { opening.remove(key) }
     if !replica.isGone { replicas[key] = replica }
     agenda.set(key, to: replica.due ?? replica.waitingSince, now: now)
   }
@@ -270,17 +282,16 @@ extension HostCore {
 // MARK: - The engine
 
 extension HostCore {
-
   package mutating func takeCalls(at now: Instant) -> [EngineCall] {
     var calls: [EngineCall] = []
     for key in rota.take(at: now) where replicas[key]?.isAtRest == true { refresh(key, at: now) }
     for key in hasEnded ? [] : agenda.take(at: now) {
       if isFrozen, replicas[key]?.awaitsCreation == true {
-        agenda.set(key, to: now + .milliseconds(100), now: now)
+        agenda.set(key, to: now + HostTime.frozenPause, now: now)
         continue
       }
       if let origin = replicas[key]?.pendingOrigin, let source = replicas[origin]?.copy {
-        if source.isUnverified {
+        if source.isUnverified || source.isOpening {
           replicas[origin]?.waitingSibling = key
           continue
         }
@@ -338,24 +349,9 @@ extension HostCore {
     agenda.set(shard, to: now, now: now)
   }
 
-  /// Whether the control plane needs the engine's list of copies.
-  package var needsStoredReplicas: Bool {
-    (awaitsConfirmation || !orphans.isEmpty) && stored == nil
-      && !(isFrozen && replicas.values.contains(where: \.isBeingCreated))
-  }
-
-  /// A restore would overlook a copy that the engine creates for the old group after the list.
-  private var isFrozen: Bool { awaitsConfirmation && keepsItsListTrue }
-
-  package mutating func note(stored copies: [StoredReplica]) {
-    let found = Dictionary(copies.map { ($0.shard, $0) }) { $1 }
-    let keys = awaitsConfirmation ? Set(replicas.keys).subtracting(condemned) : orphans
-    let list = keys.sorted().compactMap { key in
-      var held = replicas[key]?.copy?.listed(as: key, found[key], on: template)
-      held?.duty = replicas[key]?.dutyInForce
-      return held
-    }
-    stored = (list, false)
+  /// The engine reports progress of a replica, also while a call runs.
+  package mutating func note(_ activity: ShardActivity, of shard: ShardKey) {
+    if replicas[shard]?.wanted != nil { activities.note(activity, of: shard) }
   }
 }
 

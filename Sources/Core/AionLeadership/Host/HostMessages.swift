@@ -19,6 +19,8 @@ package struct HostRequest: Hashable, Sendable {
   /// Whether the engine had copies when the process started, and no catalog has accepted them yet.
   package var bringsReplicas = false
   package var reports: [ReplicaReport] = []
+  /// Of the replicas that have made progress since they were last named here.
+  package var activities: [ShardKey: ShardActivity] = [:]
   /// The copies without an assignment; all copies while a restore is not confirmed.
   package var stored: [HeldCopy]?
   /// Nil from a host of release 0.3.0.
@@ -46,7 +48,7 @@ package struct HostRequest: Hashable, Sendable {
     package init() {}
   }
 
-  /// The most reports in one request, and the most sizes.
+  /// The most reports in one request, and the most sizes and activities.
   package static let reportLimit = 8_192
 
   package init(_ heartbeat: Heartbeat, disk: DiskID, leadership: LeadershipKind) {
@@ -56,7 +58,9 @@ package struct HostRequest: Hashable, Sendable {
   }
 
   package var node: NodeID { heartbeat.node }
-  package var longestWait: Duration { waits ? heartbeat.timeToLive.duration / 4 : .zero }
+  package var longestWait: Duration {
+    waits ? HostTime.longestWait(ttl: heartbeat.timeToLive.duration) : .zero
+  }
 
   package var traits: HostTraits { HostTraits(hasInventory: inventory != nil, splits: splits) }
 
@@ -84,6 +88,11 @@ package struct ReplicaReport: Hashable, Sendable {
   package var stall: Stall?
   /// From a leader that commits: the voters that make no progress, ascending.
   package var behind: [NodeID] = []
+  /// Whether the problem is only that the copy is still being opened.
+  package var isOpening = false
+  /// For how long it has had no position, or these voters behind. So an election of the control
+  /// plane does not put off their replacement.
+  package var troubledFor = Duration.zero
 
   package init(shard: ShardKey, revision: LogIndex, placing: Placing) {
     self.shard = shard

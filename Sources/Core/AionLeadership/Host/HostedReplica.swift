@@ -49,6 +49,8 @@ struct HostedReplica: Sendable {
   /// Whether it reports again in each round. That includes a problem or a claim that is over,
   /// because a late request may have brought it to a new leader of the control plane.
   private(set) var isReportedAgain = false
+  /// What the reports that were sent have complained of, and since when.
+  private var trouble: (hasFailed: Bool, behind: [NodeID], since: Instant)?
   /// When to call the engine next, unless the assignment changes.
   private(set) var due: Instant?
   private var pause = Duration.zero
@@ -71,15 +73,16 @@ struct HostedReplica: Sendable {
   init(isGranted: Bool) { self.isGranted = isGranted }
 
   /// One that the inventory or the engine lists at the start of a process.
-  init(saved: Inventory.Entry?, at position: ReplicaPosition?, on host: HostRequest) {
+  init(saved: Inventory.Entry?, as stored: StoredReplica?, on host: HostRequest) {
     isGranted = host.leadership == .granted
     self.saved = saved
-    copy = LocalCopy(saved, at: position, on: host)
+    copy = LocalCopy(saved, as: stored, on: host)
   }
 
   var isOrphan: Bool { copy.map { $0.fate == .kept && wanted.map($0.belongs) != true } ?? false }
   /// Whether the engine may carry out the assignment with this copy.
-  var isUsable: Bool { copy?.fate == .kept && copy?.loss == nil && !isOrphan }
+  var isUsable: Bool { copy?.fate == .kept && copy?.loss == nil && !isOrphan && !isOpening }
+  var isOpening: Bool { copy?.isOpening == true }
   /// The shard from which this voter has yet to derive its copy.
   var pendingOrigin: ShardKey? {
     guard let origin = wanted?.origin, let wanted, wanted.isVoter, copy?.exists == false else {
@@ -142,7 +145,10 @@ struct HostedReplica: Sendable {
     guard let copy, copy.fate == .kept, !isUsable, !copy.mayRefill(as: wanted) else { return false }
     let before = report
     let loss = isOrphan ? nil : copy.loss
-    fail(loss?.reason ?? "an orphan is in the way; see aionctl shards orphans")
+    let obstacle =
+      isOpening ? "its copy is being opened" : "an orphan is in the way; see aionctl shards orphans"
+    fail(loss?.reason ?? obstacle)
+    report?.isOpening = copy.isOpening
     report?.loss = loss?.kind
     return report != before
   }
@@ -190,7 +196,7 @@ struct HostedReplica: Sendable {
       if case .status = call { hasStatusFailed = true }
       applied = nil
       fail(reason)
-      callAgain(after: Self.slowPauses, at: now)
+      callAgain(after: HostTime.slowPauses, at: now)
       return report != before
     case (.drop, .done):
       applied = nil
@@ -225,33 +231,27 @@ struct HostedReplica: Sendable {
         after: pauses(among: context.waiting, hasMoved: report?.position != before?.position),
         at: now)
     } else if progress.isWaiting {
-      let step = min((context.stallLimit ?? .seconds(3)) / 3, .seconds(1))
-      due = due ?? now + max(step, Self.share * context.waiting)
+      let step = min((context.stallLimit ?? HostTime.stall) / 3, HostTime.outstandingPause)
+      due = due ?? now + max(step, HostTime.share * context.waiting)
     } else if isNew {
-      callAgain(after: Self.slowPauses, at: now)
+      callAgain(after: HostTime.slowPauses, at: now)
     }
     // The control plane ignores reports while a shard is dropped or withheld.
     if case .assign = call, isWatched || isReportedAgain { return true }
     return isWatched ? report != before : report?.hasSameHealth(as: before) == false
   }
 
-  private static let shortPauses = Duration.milliseconds(2)...Duration.milliseconds(50)
-  private static let usualPauses = Duration.milliseconds(10)...Duration.milliseconds(250)
-  private static let slowPauses = Duration.milliseconds(100)...Duration.seconds(5)
-
   /// With more replicas that are not at rest, none is asked for its status in haste.
   private static let busyThreshold = 64
-  /// The replicas whose positions stand still share one call in this time.
-  private static let share = Duration.microseconds(700)
 
   private func pauses(among waiting: Int, hasMoved: Bool) -> ClosedRange<Duration> {
     let isUrgent = wanted?.isUrgent == true
     guard waiting > Self.busyThreshold else {
-      return isUrgent ? Self.shortPauses : Self.usualPauses
+      return isUrgent ? HostTime.urgentPauses : HostTime.usualPauses
     }
-    let longest = max(Self.usualPauses.upperBound, hasMoved ? .zero : Self.share * waiting)
+    let longest = max(HostTime.usualPauses.upperBound, hasMoved ? .zero : HostTime.share * waiting)
     // An assignment is mostly carried out at once, or not for long.
-    return (isUrgent ? min(max(pause * 4, .milliseconds(20)), longest) : longest)...longest
+    return (isUrgent ? min(max(pause * 4, HostTime.crowdedPause), longest) : longest)...longest
   }
 
   private mutating func callAgain(after pauses: ClosedRange<Duration>, at now: Instant) {
@@ -265,6 +265,17 @@ struct HostedReplica: Sendable {
       ReplicaReport(shard: $0.shard, revision: $0.revision, placing: Placing(of: $0.replica))
     }
     report?.problem = reason.cut(to: Self.problemLength)
+  }
+
+  mutating func reportToSend(at now: Instant) -> ReplicaReport? {
+    let before = trouble.take()
+    guard var report, report.position == nil || !report.behind.isEmpty else { return report }
+    let hasFailed = report.position == nil
+    let isSame = before?.hasFailed == hasFailed && before?.behind == report.behind
+    let since = isSame ? before?.since ?? now : now
+    trouble = (hasFailed, report.behind, since)
+    report.troubledFor = now - since
+    return report
   }
 
   /// Notes that a call or a sync takes too long.

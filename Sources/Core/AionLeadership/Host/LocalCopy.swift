@@ -12,6 +12,8 @@ struct LocalCopy: Sendable {
   /// Whether the engine has not listed it, but may have its rows on shared storage. The copy gets
   /// no duty and reports no position until `verify` has decided.
   private(set) var isUnverified = false
+  /// Whether the engine has yet to tell its position. It is neither lost nor empty meanwhile.
+  private(set) var isOpening = false
   /// Of the copy's last entry at the start; it tells the table of a copy without facts.
   private var epoch = PlacementEpoch.zero
   /// The placing of the first assignment since the loss.
@@ -25,10 +27,17 @@ struct LocalCopy: Sendable {
   /// Compares the inventory with the engine's list, at the start of a process.
   ///
   /// - Parameter host: Says how the engine works. One that elects has its own rules for losses.
-  init(_ listed: Inventory.Entry?, at position: ReplicaPosition?, on host: HostRequest) {
+  init(_ listed: Inventory.Entry?, as stored: StoredReplica?, on host: HostRequest) {
     entry = listed ?? Inventory.Entry(.new)
+    compare(with: stored, on: host)
+  }
+
+  /// The same with a later list, for a copy that was opening.
+  mutating func compare(with stored: StoredReplica?, on host: HostRequest) {
+    let position = stored?.position
     exists = position != nil
-    guard host.leadership == .granted else { return }
+    isOpening = stored?.isOpening == true && entry.state != .lost
+    guard host.leadership == .granted, !isOpening else { return }
     epoch = position?.epoch ?? .zero
     if position == nil, !host.keepsLocalCopies {
       if entry.state == .lost { entry.state = .filled }
@@ -62,6 +71,7 @@ struct LocalCopy: Sendable {
   mutating func lose(_ reason: String) {
     guard loss == nil else { return }
     isUnverified = false
+    isOpening = false
     loss = (exists ? .damaged : .missing, reason)
     entry.state = .lost
   }
@@ -71,6 +81,7 @@ struct LocalCopy: Sendable {
   /// False for the copy of a table that was purged, and created again with the same id.
   func belongs(to assignment: ShardAssignment) -> Bool {
     guard let facts = entry.facts else {
+      if isOpening { return false }
       return epoch == .zero || epoch.index >= assignment.tableCreated
     }
     return facts.tableCreated == assignment.tableCreated
@@ -81,7 +92,7 @@ struct LocalCopy: Sendable {
   mutating func follow(_ assignment: ShardAssignment, of version: LogIndex, hasEvidence: Bool) {
     guard fate != .beingDeleted else { return }
     guard belongs(to: assignment) else {
-      if !hasEvidence { fate = .condemned }
+      if !hasEvidence, !isOpening { fate = .condemned }
       return
     }
     fate = .kept

@@ -31,6 +31,7 @@ extension ShardingConfiguration {
     case .catchUpLag: time(elections.catchUpLag)
     case .catchUpTimeout: time(elections.catchUpTimeout)
     case .handOverTimeout: time(elections.handOverTimeout)
+    case .busyTimeout: time(elections.busyTimeout)
     case .replaceFailedAfter: time(elections.replaceFailedAfter)
     case .fillMark: "\(marks.fill)"
     case .shedMark: "\(marks.shed)"

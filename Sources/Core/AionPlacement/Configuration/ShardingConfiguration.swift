@@ -77,6 +77,7 @@ public struct ShardingConfiguration: Hashable, Sendable {
     reading.set(\.elections.catchUpLag, ShardingSettings.catchUpLag, in: &self)
     reading.set(\.elections.catchUpTimeout, ShardingSettings.catchUpTimeout, in: &self)
     reading.set(\.elections.handOverTimeout, ShardingSettings.handOverTimeout, in: &self)
+    reading.set(\.elections.busyTimeout, ShardingSettings.busyTimeout, in: &self)
     reading.set(\.elections.replaceFailedAfter, ShardingSettings.replaceFailedAfter, in: &self)
     reading.set(\.defaultShardCount, ShardingSettings.defaultShardCount, in: &self)
     reading.set(\.virtualNodesPerShard, ShardingSettings.virtualNodesPerShard, in: &self)

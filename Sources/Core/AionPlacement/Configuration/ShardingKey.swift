@@ -49,6 +49,7 @@ package enum MaintenanceKey: String, Hashable, Sendable, CaseIterable {
   case catchUpLag = "catch_up_lag"
   case catchUpTimeout = "catch_up_timeout"
   case handOverTimeout = "hand_over_timeout"
+  case busyTimeout = "busy_timeout"
   case replaceFailedAfter = "replace_failed_after"
   case fillMark = "fill_mark"
   case shedMark = "shed_mark"

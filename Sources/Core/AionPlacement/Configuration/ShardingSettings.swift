@@ -82,6 +82,10 @@ package enum ShardingSettings {
     name(.handOverTimeout), .duration(.milliseconds(100) ... .seconds(3_600)),
     standard: rules.elections.handOverTimeout,
     help: "How long a leader may finish its writes in a hand-over before it is failed over.")
+  package static let busyTimeout = Setting(
+    name(.busyTimeout), .duration(.zero ... .seconds(86_400)),
+    standard: rules.elections.busyTimeout,
+    help: "How long a shard may take no writes while a replica that it waits for reports progress.")
   package static let replaceFailedAfter = Setting(
     name(.replaceFailedAfter), .duration(.zero ... .seconds(30 * 86_400)),
     standard: rules.elections.replaceFailedAfter,
@@ -134,6 +138,7 @@ package enum ShardingSettings {
     case .catchUpLag: catchUpLag.summary
     case .catchUpTimeout: catchUpTimeout.summary
     case .handOverTimeout: handOverTimeout.summary
+    case .busyTimeout: busyTimeout.summary
     case .replaceFailedAfter: replaceFailedAfter.summary
     case .fillMark: fillMark.summary
     case .shedMark: shedMark.summary

@@ -120,7 +120,13 @@ extension ShardSurvey {
       .maintenanceOff,
       "not repaired: "
         + (watch.rules.maintenanceOff.map { "\($0) is off" } ?? "maintenance is paused"))
-    return causes + examined.observed
+    causes += examined.observed
+    if let worst = causes.lastIndex(where: { $0.cause == known.worstCause }) {
+      for activity in elector.activities(of: examined.shard.key, at: watch.lastLook) {
+        causes[worst].text += "; \(activity)"
+      }
+    }
+    return causes
   }
 
   private func advice(for cause: ShardCondition.Cause, of examined: ExaminedShard) -> String? {

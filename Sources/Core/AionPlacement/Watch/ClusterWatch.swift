@@ -55,6 +55,7 @@ package struct ClusterWatch: Sendable {
   ) {
     elector = Elector(term: term, settings: rules.policy, from: start)
     elector.rules = rules.elections
+    elector.rules.learnerTimeout = rules.learnerTimeout
     elector.rules.rebuildsFailedCopies = rules.maintenanceOff == nil
     self.rules = rules
     space = SpaceLedger(rules.marks)

@@ -101,7 +101,7 @@ struct LearnerTable: Sendable {
       // The review may be older than the learner.
       guard var learner = byNode[each.node]?[each.shard], learner.reported <= time else { continue }
       let position = ShardPosition.inOwnLog(ApplyPosition(each.offset))
-      let isWell = each.isCaughtUp || position.isBeyond(learner.position)
+      let isWell = each.isCaughtUp || each.isBusy || position.isBeyond(learner.position)
       learner.stalled = isWell ? .zero : learner.stalled + min(time - learner.reported, .seconds(1))
       learner.failing = learner.stalled
       learner.reported = time

@@ -24,7 +24,10 @@ extension Console {
     let steps = shown.map { kind, change -> [HTML] in
       let own = conditions.first { $0.shard.key == change.key }?.condition ?? ShardCondition()
       let wait = watch.elector.findings(about: change.key, at: .now)?.conditions.first?.text
-      return [link(change.key), Condition(own.state).badge(kind.word), "\(wait ?? change.summary)"]
+      let parts = [wait ?? change.summary] + watch.elector.activities(of: change.key, at: .now)
+      return [
+        link(change.key), Condition(own.state).badge(kind.word), "\(parts.joined(separator: "; "))",
+      ]
     }
     let learning = watch.shardsWithLearners.compactMap(state.shard)
     let learners = judged(Array(learning.prefix(30))).map { shard, condition, text -> [HTML] in
@@ -32,9 +35,10 @@ extension Console {
       let nodes = shard.learners.prefix(3).map {
         "\(HTML.link($0.node)) at \(positions[$0.node] ?? "no position") " as HTML
       }
+      let work = watch.elector.activities(of: shard.key, at: .now).first ?? "catching up"
       return [
         link(shard.key), "\(nodes)", "\(shard.leader.flatMap { positions[$0.node] } ?? "–")",
-        condition == .good ? Condition.busy.badge("catching up") : condition.badge(text),
+        condition == .good ? Condition.busy.badge(work) : condition.badge(text),
       ]
     }
     let stopping = state.stoppingNodes()
@@ -49,7 +53,10 @@ extension Console {
       $0.obstacle != nil && $1.obstacle == nil
     }
     let drains = draining.prefix(20).map {
-      [HTML.link($0.node), progress(of: $0), "\($0.obstacle ?? "new replicas to catch up")"]
+      [
+        HTML.link($0.node), progress(of: $0),
+        "\($0.obstacle ?? $0.activity ?? "new replicas to catch up")",
+      ]
     }
     let body: [HTML] = [
       .section(

@@ -23,9 +23,11 @@ extension Route {
       held.waits = true
       held.reports = []
       held.stored = nil
+      held.activities = [:]
       // The leader takes no reports from a request that waits. So a call with both becomes two
       // requests: one for the reports, and then one that waits.
-      if !waits || !request.reports.isEmpty || request.stored != nil {
+      if !waits || !request.reports.isEmpty || request.stored != nil || !request.activities.isEmpty
+      {
         let answer = try await call.source.send(request, for: call.client)
         // A node must learn a new registration at once, to name it in its next call.
         guard waits, request.heartbeat.registration == answer.heartbeat.registration else {
@@ -82,6 +84,9 @@ extension Fields {
     request.bringsReplicas =
       try take("bringsReplicas", .flag, "It has copies, and has had no assignments yet.") ?? false
     request.reports = try take("reports", .list(of: .report)) ?? []
+    let activities = try take(
+      "activities", .list(of: .activity), "Those whose counters have risen; from level 4 on.")
+    request.activities = Dictionary(activities ?? []) { $1 }
     request.stored = try take(
       "stored", .list(of: .stored),
       "Its orphans; all copies while the answer has awaitsConfirmation.")
@@ -99,6 +104,9 @@ extension Fields {
     guard max(request.reports.count, request.sizes.count) <= HostRequest.reportLimit else {
       throw Problem(
         400, "54000", "a call may have \(HostRequest.reportLimit) reports, and as many sizes")
+    }
+    guard request.activities.count <= HostRequest.reportLimit else {
+      throw Problem(400, "54000", "a call may have \(HostRequest.reportLimit) activities")
     }
     return request
   }
@@ -148,12 +156,29 @@ extension Form<ReplicaReport> {
     report.behind =
       try fields.take(
         "behind", .list(of: .node), "From a leader that commits: voters without progress.") ?? []
-    if report.loss != nil {
-      // A lost copy must never count in an election, whatever else the node has sent.
+    report.isOpening =
+      try fields.take("isOpening", .flag, "Its position is not known yet; from level 4 on.")
+      ?? false
+    let seconds = try fields.take(
+      "troubledSeconds", .count, "Without a position, or with these behind; from level 4 on.")
+    report.troubledFor = .seconds(UInt32(clamping: seconds ?? 0))
+    if report.loss != nil || report.isOpening {
+      // Such a copy must never count in an election, whatever else the node has sent.
       report.position = nil
-      report.problem = report.problem ?? "its copy is lost"
+      report.problem = report.problem ?? "its copy is \(report.isOpening ? "being opened" : "lost")"
     }
     return report
+  }
+}
+
+extension Form<(ShardKey, ShardActivity)> {
+  fileprivate static let activity = object("Activity") { fields in
+    let shard = try fields.need("shard", .shard)
+    let activity = ShardActivity(
+      try fields.need("name", .text, "Such as copying."), done: try fields.need("done", .long),
+      of: try fields.take("total", .long),
+      countsBytes: try fields.take("countsBytes", .flag) ?? false)
+    return (shard, activity)
   }
 }
 

@@ -40,6 +40,15 @@ extension HostRequest: GroupRequest {
       }
       fields.bool(16, hasSentAllSizes)
       fields.bool(17, !keepsLocalCopies)
+      for (shard, activity) in activities.sorted(by: { $0.key < $1.key }) {
+        fields.message(18) { each in
+          shard.encode(into: &each)
+          each.string(4, activity.name)
+          each.varint(5, activity.done)
+          if let total = activity.total { each.alwaysVarint(6, total) }
+          each.bool(7, activity.countsBytes)
+        }
+      }
     }
   }
 
@@ -69,6 +78,11 @@ extension HostRequest: GroupRequest {
     }
     hasSentAllSizes = try fields.number(16) != 0
     keepsLocalCopies = try fields.number(17) == 0
+    for each in try fields.messages(18).map({ MessageFields($0) }) {
+      activities[try ShardKey(each)] = ShardActivity(
+        try each.text(4), done: try each.number(5), of: try each.has(6) ? try each.number(6) : nil,
+        countsBytes: try each.number(7) != 0)
+    }
   }
 }
 
@@ -88,6 +102,8 @@ extension ReplicaReport {
     if let splitRefusal { writer.alwaysString(12, splitRefusal) }
     if let stall { writer.varint(13, UInt32(stall.rawValue)) }
     writer.nodes(14, behind)
+    writer.bool(15, isOpening)
+    writer.varint(16, UInt32(clamping: troubledFor.components.seconds))
   }
 
   fileprivate init(_ fields: MessageFields) throws(WireError) {
@@ -101,6 +117,8 @@ extension ReplicaReport {
     splitRefusal = try fields.texts(12).last?.cut(to: ByteCount(512))
     stall = try fields.has(13) ? try fields.enumerated(13) as Stall : nil
     behind = try fields.nodes(14)
+    isOpening = try fields.number(15) != 0
+    troubledFor = .seconds(try fields.number32(16))
     guard try fields.has(9) else { return }
     election = ShardElection(term: try fields.number(9), voters: try fields.nodes(10))
   }

@@ -35,7 +35,7 @@ public final class ShardHost: Sendable {
     public var splits = true
     /// How long a leader's writes may wait with none acknowledged, before it is failed over.
     /// Nil for an engine that does not keep `ShardStatus.acknowledged` current.
-    public var stallLimit: Duration? = .seconds(3)
+    public var stallLimit: Duration? = HostTime.stall
     /// How long `ShardEngine.status` may take before the replica counts as failed; nil for the time
     /// to live, which also limits the other calls.
     public var statusLimit: Duration?
@@ -64,6 +64,7 @@ public final class ShardHost: Sendable {
   private let ending = Latch<NodeStanding?>()
   private let isListing = Atomic(false)
   private let refusal = Mutex<ClusterError?>(nil)
+  private let answerTime: Mutex<AdaptiveTimeout>
 
   private init(
     _ configuration: Configuration, _ engine: any ShardEngine, _ plane: RemoteControlPlane,
@@ -75,6 +76,7 @@ public final class ShardHost: Sendable {
     self.disk = disk
     self.inventory = Mutex(inventory)
     self.core = Mutex(core)
+    answerTime = Mutex(AdaptiveTimeout(HostTime.answer(ttl: configuration.timeToLive)))
   }
 
   /// Registers the node, and returns once it has its assignments. The host runs until `stop`.
@@ -144,6 +146,15 @@ public final class ShardHost: Sendable {
   /// an election, or changes its mind about leading.
   public func statusChanged(of shard: ShardKey) { change { $0.refresh(shard, at: .now) } }
 
+  /// Says that a replica is busy, and advancing. Call it about once a second during work that the
+  /// shard waits for, also from within `ShardEngine.assign`. An activity needs no end.
+  ///
+  /// While the counter rises, a copy has no time limit, and a shard that takes no writes is not
+  /// failed over before `busy_timeout`. Five seconds after the last rise, the usual limits hold.
+  public func report(_ activity: ShardActivity, of shard: ShardKey) {
+    change { $0.note(activity, of: shard) }
+  }
+
   /// Why the last request to the control plane failed; nil if it was answered.
   public var lastFailure: ClusterError? { refusal.withLock { $0 } }
 
@@ -181,7 +192,7 @@ public final class ShardHost: Sendable {
     {}
     let (left, goodbye) = core.withLock { ($0.leaderCount, $0.end()) }
     inputs.continuation.finish()
-    let rest = max(end - .now, .milliseconds(500))
+    let rest = max(end - .now, HostTime.goodbye)
     async let isHeard = FirstOf.wait(atMost: rest) { [self] in
       (try? await plane.within(configuration.timeToLive / 2).send(goodbye)) != nil
     }
@@ -208,7 +219,7 @@ extension ShardHost {
   private func work() async {
     await withDiscardingTaskGroup { group in
       var alarm: ContinuousClock.Instant?
-      var listed = ContinuousClock.now - .seconds(1)
+      var listed = ContinuousClock.now - HostTime.listPause
       inputs.continuation.yield()
       group.addTask { await self.keepMeasuringSpace() }
       for await _ in inputs.stream {
@@ -225,11 +236,11 @@ extension ShardHost {
         for request in requests { group.addTask { await self.send(request) } }
         for call in calls { group.addTask { await self.perform(call) } }
         if let save { group.addTask { await self.save(save) } }
-        if needsList, now - listed >= .milliseconds(200) {
+        if needsList, now - listed >= HostTime.listPause {
           listed = now
           group.addTask { await self.listReplicas() }
         }
-        let times = [core.withLock { $0.nextWake }, needsList ? listed + .milliseconds(200) : nil]
+        let times = [core.withLock { $0.nextWake }, needsList ? listed + HostTime.listPause : nil]
         guard let wake = times.compactMap(\.self).min(),
           alarm.map({ wake < $0 || $0 <= now }) ?? true
         else { continue }
@@ -244,19 +255,22 @@ extension ShardHost {
   }
 
   private func keepMeasuringSpace() async {
-    while (try? await Task.sleep(for: .seconds(1))) != nil {
+    while (try? await Task.sleep(for: HostTime.spacePause)) != nil {
       let space = await configuration.space(of: disk)
       core.withLock { $0.note(space) }
     }
   }
 
   private func send(_ request: HostRequest) async {
-    let limit = request.longestWait + configuration.timeToLive / 3
+    let limit = request.longestWait + answerTime.withLock { $0.current }
+    let endOfWait = ContinuousClock.now + request.longestWait
     do throws(ClusterError) {
       let answer = try await plane.within(limit).send(request)
+      answerTime.withLock { $0.noteAnswer(after: .now - endOfWait) }
       refusal.withLock { $0 = nil }
       change { $0.handle(answer, request: request.sequence, at: .now) }
     } catch {
+      answerTime.withLock { $0.noteTimeout(after: .now - endOfWait) }
       refusal.withLock { $0 = error }
       change { $0.fail(request: request.sequence, at: .now) }
     }
@@ -291,11 +305,13 @@ extension ShardHost {
   private func listReplicas() async {
     guard !isListing.exchange(true, ordering: .acquiring) else { return }
     defer { isListing.store(false, ordering: .releasing) }
-    let isForRestore = core.withLock { $0.awaitsConfirmation }
+    let (isForRestore, isDue) = core.withLock { ($0.awaitsConfirmation, $0.isListDue) }
     guard core.withLock({ $0.needsStoredReplicas }), let copies = try? await engine.replicas()
     else { return }
     // A list that was begun before a restore may lack a new copy.
-    change { if $0.awaitsConfirmation == isForRestore { $0.note(stored: copies) } }
+    change {
+      $0.note(stored: copies, isCurrent: isDue && $0.awaitsConfirmation == isForRestore, at: .now)
+    }
   }
 }
 

@@ -103,6 +103,7 @@ extension ServiceStatus.Drain {
     writer.varint(2, UInt64(clamping: replicasLeft))
     writer.string(3, obstacle ?? "")
     writer.bool(4, isManual)
+    writer.string(5, activity ?? "")
   }
 
   fileprivate init(_ fields: MessageFields) throws(WireError) {
@@ -111,6 +112,7 @@ extension ServiceStatus.Drain {
       node: try fields.node(1), replicasLeft: Int(clamping: try fields.number(2)),
       obstacle: obstacle.isEmpty ? nil : obstacle)
     isManual = try fields.number(4) != 0
+    activity = try fields.texts(5).last
   }
 }
 

@@ -40,6 +40,8 @@ public struct ServiceStatus: Hashable, Sendable, Codable {
     /// Whether the obstacle is only that the leader moves no replicas automatically. The engine or
     /// an operator may be moving them.
     public var isManual = false
+    /// The progress of one of its shards' copies, in words. Only the leader knows it.
+    package var activity: String?
 
     /// Whether the node cannot become empty before somebody removes the obstacle.
     public var isBlocked: Bool { obstacle != nil && !isManual }

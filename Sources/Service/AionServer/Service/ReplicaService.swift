@@ -1,5 +1,6 @@
 import AionCatalog
 import AionCluster
+import AionLeadership
 import AionLog
 import AionModel
 import AionPlacement
@@ -162,6 +163,7 @@ struct ReplicaService: ControlPlaneService {
         node: node.id, replicasLeft: drain?.replicasLeft ?? 0,
         obstacle: drain?.obstacle?.description)
       shown.isManual = drain?.obstacle?.isManual == true
+      shown.activity = switchboard.watch.latest.elector.activity(near: node.id, at: .now)
       return shown
     }
   }

@@ -71,6 +71,12 @@ package struct LeadershipScenario: Sendable {
     case slowEngine, distance, objection
     /// These hit all nodes. The last is an engine that does not keep `acknowledged` current.
     case overload, firewall, staleStatus
+    /// The node is drained, and all engines take long for that, and report their progress.
+    case longCopy, longHandOver
+    /// Its calls hang, and it reports a counter that stands still, or rises for ever.
+    case stuckCounter, endlessWork
+
+    var isSlowWork: Bool { [.longCopy, .longHandOver, .stuckCounter, .endlessWork].contains(self) }
 
     var isCommon: Bool { [.overload, .firewall, .staleStatus].contains(self) }
   }
@@ -131,6 +137,8 @@ package struct LeadershipScenario: Sendable {
   var fillsDisks: Bool { leadership == .granted && seed % 12 == 8 }
   /// Whether the leader treats two shards as too many for one step, as it does with thousands.
   var isCrowded: Bool { seed % 5 == 2 }
+  /// Whether engines list some copies as opening when they start.
+  var opensSlowly: Bool { leadership == .granted && seed % 7 == 3 }
 
   package init(seed: UInt64, leadership: LeadershipKind = .granted) {
     var random = SplitMix64(seed: seed, concern: 46)
@@ -187,14 +195,16 @@ package struct LeadershipScenario: Sendable {
     self.level = isUpgrading && random.happens(.percent(40)) ? min(level, 3) : level
   }
 
-  /// Every twelfth seed has some, and those seeds take the kinds in turn.
+  /// Every twelfth seed has some, and those seeds take the kinds in turn. A fifth has slow work.
   private static func ailments(
     of seed: UInt64, among voters: Int, _ random: inout SplitMix64
   ) -> [Ailment] {
     guard seed % 12 == 6 else { return [] }
-    let first = Ailment.allCases[Int(seed / 12 % UInt64(Ailment.allCases.count))]
-    guard voters == 5, !first.isCommon else { return [first] }
-    let other = random.one(of: Ailment.allCases.filter { !$0.isCommon })
+    let isSlowWork = seed % 60 == 54
+    let kinds = Ailment.allCases.filter { $0.isSlowWork == isSlowWork }
+    let first = kinds[Int(seed / (isSlowWork ? 60 : 12) % UInt64(kinds.count))]
+    guard voters == 5, !first.isCommon, !first.isSlowWork else { return [first] }
+    let other = random.one(of: Ailment.allCases.filter { !$0.isCommon && !$0.isSlowWork })
     return [first, random.one(of: [first, other])]
   }
 }

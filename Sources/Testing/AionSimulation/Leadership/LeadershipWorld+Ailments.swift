@@ -26,7 +26,9 @@ extension LeadershipWorld {
   private func begin(_ ailment: LeadershipScenario.Ailment, on node: NodeID) {
     note("ailment: \(ailment)", "\(node)")
     ailing[node] = ailment
-    if ailment == .slowEngine { propose(CommandBatch(.setNodeDraining(node, to: true))) }
+    if [.slowEngine, .longCopy, .longHandOver].contains(ailment) {
+      propose(CommandBatch(.setNodeDraining(node, to: true)))
+    }
     guard ailment == .restartLoop else { return }
     let pause = Span.milliseconds(random.one(of: [100, 4_000]))
     every(.microseconds(pause.microseconds + 1_200_000)) { [self] in
@@ -41,10 +43,13 @@ extension LeadershipWorld {
   func works(_ key: ShardKey, on process: StoreProcess) -> Bool {
     !broken.contains(process.node) && !hangs(key, on: process) && !fails(.status(key), on: process)
       && ailing[process.node] != .restartLoop && ailing[process.node] != .fullDisk
+      && process.copyEnds[key] ?? now <= now
   }
 
   func hangs(_ key: ShardKey, on process: StoreProcess) -> Bool {
-    ailing[process.node] == .hungDisk || ailing[process.node] == .deadlock && key.shard == 0
+    guard let ailment = ailing[process.node] else { return false }
+    return [.hungDisk, .stuckCounter, .endlessWork].contains(ailment)
+      || ailment == .deadlock && key.shard == 0
   }
 
   func fails(_ call: EngineCall, on process: StoreProcess) -> Bool {
@@ -56,6 +61,7 @@ extension LeadershipWorld {
   }
 
   func duration(of call: EngineCall, on process: StoreProcess) -> Span {
+    if let time = beginSlowWork(call, on: process) { return time }
     if ailing[process.node] == .slowEngine, case .assign = call { return .milliseconds(2_300) }
     return ailing[process.node] == .overload ? .milliseconds(random.below(4_000)) : delay()
   }
@@ -77,7 +83,7 @@ extension LeadershipWorld {
     if scenario.ailments.allSatisfy({ [.brokenEngine, .hungDisk, .deadlock].contains($0) }) {
       status.followers = nil
     }
-    guard scenario.ailments == [.staleStatus] else { return }
+    guard scenario.ailments == [.staleStatus], phase != .healing else { return }
     if case .assign = call { process.taken[call.shard] = status.position }
     status.acknowledged = min(status.acknowledged, process.taken[call.shard] ?? .zero)
     status.followers = nil
@@ -104,10 +110,11 @@ extension LeadershipWorld {
   /// - Parameter count: How often something has happened since the ailments began.
   private func checkWork(_ count: (String) -> Int) {
     let isCommon = scenario.ailments[0].isCommon
+    let isOnlySlow = [[.slowEngine], [.longCopy], [.longHandOver]].contains(scenario.ailments)
     let limits = [
       ("step grant", scenario.voters + 2), ("step beginVoters", isCommon ? 0 : 4),
       ("changeShard", 12),
-      ("step seal", scenario.ailments == [.slowEngine] ? 0 : scenario.voters + 1),
+      ("step seal", isOnlySlow ? 0 : scenario.voters + 1),
     ]
     for (kind, limit) in limits where count(kind) > limit * shards.count {
       fail("unbounded work: \(count(kind)) times \(kind), with \(scenario.ailments)")
@@ -128,7 +135,7 @@ extension LeadershipWorld {
     for shard in shards {
       for node in shard.voters.map(\.node) {
         guard let ailment = ailing[node], !ailment.isCommon,
-          ![.distance, .objection].contains(ailment),
+          ![.distance, .objection, .endlessWork].contains(ailment),
           shard.key.shard == 0 || ![.deadlock, .corruptCopy].contains(ailment)
         else { continue }
         fail("no repair: \(node) still votes for \(shard.key), with \(scenario.ailments)")

@@ -22,7 +22,9 @@ extension LeadershipWorld {
       node: node, rpcEndpoint: address, agent: AgentID(random.next()), timeToLive: timeToLive)
     var hello = HostRequest(heartbeat, disk: disk.id, leadership: scenario.leadership)
     if scenario.splitRefusal == .byHost { hello.splits = false }
-    let process = StoreProcess(hello, disk: disk, drift: drift(), keptEntries: scenario.keptEntries)
+    let process = StoreProcess(
+      hello, disk: disk, drift: drift(), keptEntries: scenario.keptEntries,
+      opening: slowCopies(on: disk))
     if scenario.isImpatient, disk.inventory != nil {
       process.host.stallLimit = .milliseconds(300)
       process.host.statusLimit = .milliseconds(300)
@@ -30,6 +32,7 @@ extension LeadershipWorld {
     processes.append(process)
     diskOfAgent[heartbeat.agent] = disk
     note("start", address)
+    beginOpening(process)
     for (_, copy) in disk.groups.sorted(by: { $0.key < $1.key }) { restart(copy) }
     every(.milliseconds(50)) { [self] in
       if process.pausedUntil <= now { act(process, onHost: false) { process.store.tick() } }
@@ -115,7 +118,8 @@ extension LeadershipWorld {
   private func drive(_ process: StoreProcess) {
     let time = instant(drift: process.drift)
     if process.host.needsStoredReplicas {
-      process.host.note(stored: process.store.storedReplicas() + process.disk.storedGroups)
+      let copies = process.store.storedReplicas(opening: process.opening)
+      process.host.note(stored: copies + process.disk.storedGroups, at: time)
     }
     for call in process.host.takeCalls(at: time) {
       let span = process.hungUntil > now ? process.hungUntil - now : duration(of: call, on: process)
@@ -149,6 +153,7 @@ extension LeadershipWorld {
 
   private func perform(_ call: EngineCall, on process: StoreProcess) {
     guard !hangs(call.shard, on: process) else {
+      claimProgress(of: call.shard, on: process)
       return after(.seconds(1)) { [self] in act(process) { [self] in perform(call, on: process) } }
     }
     let trouble = process.trouble.flatMap { $0.until > now && phase == .faults ? $0 : nil }
@@ -166,6 +171,7 @@ extension LeadershipWorld {
         checkDrop(of: shard, by: process)
         note("drop", "\(shard) on \(process.address)")
         process.store.drop(shard)
+        process.opening.remove(shard)
         process.assigned[shard] = nil
         process.disk.spoiled[shard] = nil
         if ailing[process.node] == .corruptCopy, shard.shard == 0 { ailing[process.node] = nil }
@@ -187,6 +193,9 @@ extension LeadershipWorld {
   }
 
   private func assign(_ assignment: ShardAssignment, on process: StoreProcess) {
+    if process.opening.contains(assignment.shard) {
+      fail("an assignment for a copy that is still opening: \(assignment.shard) on \(process.node)")
+    }
     let isNew = process.store.status(of: assignment.shard).position == .zero
     process.store.assign(assignment)
     if assignment.replica.placing > .zero {

@@ -111,6 +111,7 @@ extension LeadershipWorld {
     rules.settlingTime = .milliseconds(500)
     rules.passInterval = .seconds(1)
     if !scenario.ailments.isEmpty { rules.learnerTimeout = .seconds(30) }
+    if scenario.ailments == [.endlessWork] { rules.elections.busyTimeout = .seconds(8) }
     if scenario.isImpatient {
       rules.elections.replaceFailedAfter = .milliseconds(500)
       rules.elections.catchUpLag = .milliseconds(250)

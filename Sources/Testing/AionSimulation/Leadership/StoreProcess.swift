@@ -87,6 +87,10 @@ final class StoreProcess {
   /// Until then the calls of its engine wait.
   var hungUntil = Moment.start
   var wake: Moment?
+  /// The copies whose positions its engine does not know yet.
+  var opening: Set<ShardKey>
+  /// Until then a new copy takes no entries.
+  var copyEnds: [ShardKey: Moment] = [:]
   /// Until then its engine throws, or declines to lead.
   var trouble: (until: Moment, throws: Bool)?
   /// Until then its engine declines to lead, although it works.
@@ -102,7 +106,11 @@ final class StoreProcess {
   /// With recorded leadership, in place of the host.
   var agent = (lease: AgentLease(), version: LogIndex.zero)
 
-  init(_ hello: HostRequest, disk: StoreDisk, drift: Int, keptEntries: UInt64) {
+  init(
+    _ hello: HostRequest, disk: StoreDisk, drift: Int, keptEntries: UInt64,
+    opening: Set<ShardKey> = []
+  ) {
+    self.opening = opening
     node = hello.node
     address = hello.heartbeat.rpcEndpoint
     self.disk = disk
@@ -110,9 +118,15 @@ final class StoreProcess {
     actedOn = disk.actedOn
     store = StoreNode(records: disk.records, keptEntries: keptEntries)
     host = HostCore(
-      hello, holding: store.storedReplicas() + disk.storedGroups,
+      hello, holding: store.storedReplicas(opening: opening) + disk.storedGroups,
       inventory: disk.inventory ?? Inventory())
     host.keepsItsListTrue = disk.inventory != nil
+  }
+}
+
+extension StoreNode {
+  func storedReplicas(opening: Set<ShardKey>) -> [StoredReplica] {
+    storedReplicas().map { opening.contains($0.shard) ? StoredReplica(opening: $0.shard) : $0 }
   }
 }
 
