@@ -229,7 +229,7 @@ let examples: [Target] = [
     name: "sharded-store",
     dependencies: [
       "AionRPC", "AionServer", "AionOutput", "ClusterRig", "StoreRig", "StoreEngine",
-      "StoreService", "AionEngineChecks", "aiond", argumentParser,
+      "StoreService", "AionEngineChecks", "AionText", "aiond", argumentParser,
     ], swiftSettings: driver),
   .target(
     name: "PostgresCapture", dependencies: ["AionText", "AionCluster"], swiftSettings: driver),

@@ -11,9 +11,11 @@ import fcntl
 import functools
 import http.client
 import json
+import logging
 import os
 import random
 import shutil
+import ssl
 import threading
 import time
 import urllib.error
@@ -27,6 +29,14 @@ Json = dict[str, Any]
 Position = tuple[int, int]  # the epoch and the offset of an entry
 T = TypeVar("T")
 ZERO: Position = (0, 0)
+log = logging.getLogger("aion_host")
+
+# Times in seconds, as HostTime in Swift.
+BEHIND = 10  # a voter without progress, before it is behind; no write waits for it
+PROGRESS_PAUSE = 0.5  # between two calls with progress, however often the engine reports
+LIST_PAUSE = 0.2  # between two lists of the engine's copies, while one is opening
+RETRY_PAUSE = 0.05  # after a failed call; it doubles with each round, up to a tenth of the TTL
+COMPLAINT_PAUSE = 10  # between two log lines about one member
 
 
 @dataclass
@@ -36,10 +46,21 @@ class Status:
     position: Position
     acknowledged: Position = ZERO  # of a leader; it must be current
     followers: dict[str, Position] = field(default_factory=dict)  # of a leader, by node
-    objection: str | None = None
+    objection: str | None = None  # why it does not want to lead, such as a failed write
     damage: str | None = None
     split_refusal: str | None = None
     size: int | None = None  # of a leader: the bytes of its copy on the disk
+    is_opening: bool = False  # only from replicas: the position is not known yet
+
+
+@dataclass
+class Activity:
+    """Slow work with a counter of its progress, as ShardActivity in Swift."""
+
+    name: str
+    done: int
+    total: int | None = None
+    counts_bytes: bool = False
 
 
 class Engine(Protocol):
@@ -63,6 +84,10 @@ class Settings:
     stall_limit: float = 3
     status_limit: float | None = None
     keeps_local_copies: bool = True  # False if the rows are on storage that all nodes share
+    authority: Path | None = None  # the CA of the members' certificates; it turns TLS on
+    certificate: Path | None = None  # of the node, with its key
+    key: Path | None = None
+    token: str | None = field(default=None, repr=False)  # in place of a certificate
 
 
 class HostEnded(Exception):
@@ -125,6 +150,39 @@ async def in_thread(work: Callable[[], T]) -> T:
     return await asyncio.wrap_future(done)
 
 
+class NoRedirects(urllib.request.HTTPRedirectHandler):
+    """Members never redirect, and the token must not follow a proxy to another address."""
+
+    def redirect_request(self, *_: Any, **__: Any) -> None:
+        return None
+
+
+def opener_for(settings: Settings) -> urllib.request.OpenerDirector:
+    if settings.token and not (settings.token.isascii() and settings.token.isprintable()):
+        raise HostEnded("the token must be one line of ASCII")
+    if not settings.authority:
+        if settings.certificate:
+            raise HostEnded("a certificate needs an authority, because only TLS has certificates")
+        return urllib.request.build_opener(NoRedirects)
+    files = f"{settings.authority}"
+    try:
+        context = ssl.create_default_context(cafile=settings.authority)
+        if settings.certificate:
+            files = f"{settings.certificate} with the key {settings.key}"
+            context.load_cert_chain(settings.certificate, settings.key)
+    except OSError as error:
+        raise HostEnded(f"{files} cannot be read: {error}") from None
+    return urllib.request.build_opener(NoRedirects, urllib.request.HTTPSHandler(context=context))
+
+
+def parsed(body: bytes, *keys: str) -> Json:
+    """Empty unless the body has these keys. A proxy may answer anything."""
+    with contextlib.suppress(ValueError):
+        if isinstance(value := json.loads(body), dict) and value.keys() >= set(keys):
+            return value
+    return {}
+
+
 def written(position: Position) -> Json:
     return {"epoch": str(position[0]), "offset": str(position[1])}
 
@@ -138,7 +196,8 @@ class Copy:
         self.is_local = is_local
         self.entry: Json = entry or {"state": "new", "version": "0"}  # in the inventory
         self.saved = dict(entry or {})
-        self.epoch = found.position[0] if found else 0
+        self.epoch, self.is_opening = 0, False
+        self.counters: dict[str, int] = {}  # the highest of each activity, in this epoch and duty
         self.loss: str | None = None
         self.lost_placing = 0  # of the first assignment since the loss
         self.is_condemned = self.is_being_created = False
@@ -146,10 +205,19 @@ class Copy:
         self.active: Json | None = None  # the assignment that the engine may have in force
         self.taken_at: Position | None = None  # its position then; None if the call has failed
         self.waits: dict[str, tuple[Position, float]] = {}
+        if entry or found:
+            self.compare(found)
+
+    def compare(self, found: Status | None) -> None:
+        """With the engine's list at the start, and again while the copy is opening."""
+        self.is_opening = bool(found and found.is_opening and self.entry["state"] != "lost")
+        if self.is_opening:
+            return
         if found:
+            self.epoch = found.position[0]
             self.note(found)
-        elif entry and is_local:
-            self.loss = "doubtful" if entry["state"] == "new" else "missing"
+        elif self.is_local:
+            self.loss = "doubtful" if self.entry["state"] == "new" else "missing"
         elif self.entry["state"] == "lost":
             self.entry["state"] = "filled"
 
@@ -164,13 +232,14 @@ class Copy:
     def lose(self, kind: str) -> None:
         if not self.loss:
             self.loss, self.entry["state"] = kind, "lost"
+        self.is_opening = False
 
     def belongs_to(self, own: Json | None) -> bool:
         if own is None:
             return False
         if "table" in self.entry:
             return bool(self.entry["table"] == [own["tableCreated"], own["start"]])
-        return not 0 < self.epoch < int(own["tableCreated"])
+        return not self.is_opening and not 0 < self.epoch < int(own["tableCreated"])
 
     def follow(self, own: Json, version: str, has_mark: bool) -> None:
         if self.entry.get("facts") != own["facts"]:
@@ -206,7 +275,8 @@ class Copy:
             report["stall"] = "unacknowledged"
         elif report["isConfirmed"]:
             nodes = [one["node"] for one in own["voters"] if one["node"] in status.followers]
-            report["behind"] = [n for n in nodes if self.waited(n, status.followers[n], done) >= 10]
+            waits = {node: self.waited(node, status.followers[node], done) for node in nodes}
+            report["behind"] = [node for node in nodes if waits[node] >= BEHIND]
         return report
 
     def listed(self, shard: str, found: Status | None, level: int) -> Json:
@@ -225,6 +295,7 @@ class Host:
 
     def __init__(self, settings: Settings, engine: Engine) -> None:
         """Locks the directory until run ends. Let the engine open its copies only after this."""
+        self._opener = opener_for(settings)
         self._lock = contextlib.ExitStack()
         self._lock.enter_context(locked(settings.directory))
         self._settings, self._engine = settings, engine
@@ -235,6 +306,10 @@ class Host:
         self._unsent: set[str] = set()
         self._unforgotten: set[str] = set()  # dropped, and still in the inventory on disk
         self._troubled: set[str] = set()  # the shards that have ever had a problem
+        self._troubled_since: dict[str, float] = {}  # without a position, or with voters behind
+        self._activities: dict[str, Activity] = {}  # written by any thread
+        self._unsent_activities: dict[str, Json] = {}
+        self._complaints: dict[str, float] = {}  # when each member may next be logged
         self._sizes: dict[str, int] = {}  # as last reported, of the shards that it leads
         self._unsent_sizes: set[str] = set()
         self._is_sending_all_sizes = False
@@ -257,6 +332,11 @@ class Host:
         end = self._lease_end  # first, because it is extended after a grant is revoked
         own = self._wanted.get(shard)
         return bool(own and own["duty"] == "lead" and int(own["epoch"]) == epoch and now() < end)
+
+    def report(self, shard: str, activity: Activity) -> None:
+        """Says that a replica is busy, and advancing. Call it about once a second during work that
+        the shard waits for, from any thread, also within assign. An activity needs no end."""
+        self._activities[shard] = activity
 
     def leave(self) -> None:
         """Has the shards handed over. The engine must go on until run returns."""
@@ -373,11 +453,24 @@ class Host:
             if not (self._awaits_confirmation or self._orphans()):
                 continue
             found = await self._on_engine(self._engine.replicas())
-            if not self._needs_list.is_set():
-                shards = self._copies if self._awaits_confirmation else self._orphans()
-                kept = [s for s in shards if not self._copies[s].is_condemned]
+            shards = self._copies if self._awaits_confirmation else self._orphans()
+            kept = [s for s in shards if not self._copies[s].is_condemned]
+            # A restore would take a copy without a position for an empty one, so it has to wait.
+            if not self._needs_list.is_set() and not any(self._copies[s].is_opening for s in kept):
                 self._stored = [self._copies[s].listed(s, found.get(s), self._level) for s in kept]
                 self._news.set()
+
+    async def _await_openings(self) -> None:
+        while any(copy.is_opening for copy in self._copies.values()):
+            await asyncio.sleep(LIST_PAUSE)
+            found = await self._on_engine(self._engine.replicas())
+            for shard, copy in [one for one in self._copies.items() if one[1].is_opening]:
+                copy.compare(found.get(shard))
+                if not copy.is_opening:
+                    self._highest = max(self._highest, copy.epoch)
+                    self._follow(shard)
+                    self._wake(shard)
+                    self._list_again()
 
     # The control plane
 
@@ -387,6 +480,8 @@ class Host:
                 for work in (self._keep_reporting, self._keep_waiting, self._keep_listing):
                     self._tasks.create_task(work())
                 for work in (self._keep_measuring, self._keep_marking, self._keep_stamping):
+                    self._tasks.create_task(work())
+                for work in (self._await_openings, self._keep_noting_progress):
                     self._tasks.create_task(work())
                 await self._hand_over_when_asked()
                 for task in asyncio.all_tasks():
@@ -435,13 +530,42 @@ class Host:
             self._sizes[shard] = size
             self._unsent_sizes.add(shard)
 
+    async def _keep_noting_progress(self) -> None:
+        """Work that fails and begins again makes no progress until it has come further."""
+        while True:
+            await asyncio.sleep(PROGRESS_PAUSE)
+            for shard in list(self._activities):
+                work, copy = self._activities.pop(shard), self._copies.get(shard)
+                if self._level < 4 or not copy or work.done <= copy.counters.get(work.name, 0):
+                    continue
+                copy.counters[work.name] = work.done
+                self._unsent_activities[shard] = {
+                    "shard": shard,
+                    "name": work.name,
+                    "done": str(int(work.done)),
+                    "total": None if work.total is None else str(max(0, int(work.total))),
+                    "countsBytes": work.counts_bytes,
+                }
+                self._unsent.add(shard)
+                self._news.set()
+
+    def _dated_report(self, shard: str) -> Json:
+        """So an election of the control plane does not put off the replacement of a replica."""
+        report = self._reports[shard]
+        if self._level < 4 or "position" in report and "behind" not in report:
+            return report
+        return report | {"troubledSeconds": int(now() - self._troubled_since[shard])}
+
     async def _keep_reporting(self) -> None:
         while await self._news.wait():
             self._news.clear()
             shards, stored = set(list(self._unsent)[:8192]), self._stored
             self._unsent -= shards
-            reports = [self._reports[shard] for shard in shards if shard in self._reports]
-            if not await self._call({"reports": reports, "stored": stored}):
+            reports = [self._dated_report(shard) for shard in shards if shard in self._reports]
+            fields: Json = {"reports": reports, "stored": stored}
+            if busy := shards & self._unsent_activities.keys():
+                fields["activities"] = [self._unsent_activities.pop(shard) for shard in busy]
+            if not await self._call(fields):
                 self._unsent |= shards
             elif self._stored is stored:
                 self._stored = None
@@ -451,29 +575,48 @@ class Host:
     def _post(self, request: Json) -> Json | None:
         """After a failure the next call goes to another member."""
         members = self._settings.api
-        url = f"http://{members[0]}/v1/nodes/{self._settings.name}/host"
-        body, headers = json.dumps(request).encode(), {"Content-Type": "application/json"}
-        if self._cluster:
-            headers["Aion-Cluster"] = self._cluster
         try:
-            asked = urllib.request.Request(url, body, headers)
-            with urllib.request.urlopen(asked, timeout=self._settings.ttl * 0.6) as answer:
-                self._cluster = self._cluster or answer.headers["Aion-Cluster"]
+            status, cluster, body = self._exchange(members[0], request)
+        except (OSError, ValueError, http.client.HTTPException) as error:
+            reason = repr(error)
+        else:
+            if status == 200 and (answer := parsed(body, "standing", "leaseMilliseconds")):
+                self._cluster = self._cluster or cluster
                 self._failures = 0
-                return dict(json.load(answer))
-        except urllib.error.HTTPError as refusal:
-            problem: Json = json.load(refusal) if refusal.code < 500 else {"sqlState": "40001"}
-            if problem["sqlState"] == "ZA025":
+                return answer
+            problem = parsed(body, "sqlState", "detail")
+            state = problem.get("sqlState")
+            if state == "ZA025":
                 return {"standing": "rolledBack"}
-            if problem["sqlState"] == "08004":
-                self._consider(refusal.headers.get("Aion-Cluster", ""))
-            elif problem["sqlState"] != "40001":
-                raise HostEnded(f"{self._settings.name}: {problem['detail']}") from None
-        except (OSError, http.client.HTTPException):
-            pass
+            if state == "08004":
+                self._consider(cluster)
+            elif state not in (None, "40001") and status < 500 and "round" not in self._request:
+                # Later on the shards depend on this process, so no refusal may end it.
+                raise HostEnded(f"{self._settings.name}: {problem['detail']}")
+            reason = f"status {status}, {problem.get('detail', body[:80])!r}"
+        if now() >= self._complaints.get(members[0], 0):
+            self._complaints[members[0]] = now() + COMPLAINT_PAUSE
+            log.warning("a call to %s has failed, and is retried: %s", members[0], reason)
         self._settings.api = members[1:] + members[:1]
         self._failures += 1
         return None
+
+    def _exchange(self, member: str, request: Json) -> tuple[int, str, bytes]:
+        """Returns the status, the cluster and the body of the answer."""
+        scheme = "https" if self._settings.authority else "http"
+        url = f"{scheme}://{member}/v1/nodes/{self._settings.name}/host"
+        headers = {"Content-Type": "application/json"}
+        if self._cluster:
+            headers["Aion-Cluster"] = self._cluster
+        if self._settings.token:
+            headers["Authorization"] = f"Bearer {self._settings.token}"
+        asked = urllib.request.Request(url, json.dumps(request).encode(), headers)
+        try:
+            answer = self._opener.open(asked, timeout=self._settings.ttl * 0.6)
+        except urllib.error.HTTPError as refusal:
+            answer = refusal
+        with answer:
+            return answer.status, answer.headers.get("Aion-Cluster", ""), answer.read()
 
     def _consider(self, other: str) -> None:
         """Moves to a restored group once no old member answers. Its name begins with its origin."""
@@ -503,7 +646,9 @@ class Host:
         if answer and sent > self._answered:  # after the assignments, which may revoke a grant
             self._answered, self._lease_end = sent, sent + answer["leaseMilliseconds"] / 1000
         is_taken = bool(answer and answer["standing"] == "live")
-        await asyncio.sleep(0.002 if is_taken else 0.05)
+        rounds = min(self._failures // max(1, 2 * len(self._settings.api)), 4)
+        pause = min(RETRY_PAUSE * 2**rounds, self._settings.ttl / 10)
+        await asyncio.sleep(0.002 if is_taken else pause)
         return is_taken
 
     def _handle(self, answer: Json) -> None:
@@ -546,10 +691,15 @@ class Host:
         before = self._orphans()
         new = {own["shard"]: own for own in answer["assignments"]}
         removed = set(answer["removed"])
+        for shard in new.keys() & self._wanted.keys() & self._copies.keys():
+            if any(new[shard][k] != self._wanted[shard][k] for k in ("epoch", "duty", "replica")):
+                self._copies[shard].counters = {}
         kept = {} if answer["isComplete"] else self._wanted
         self._wanted = {shard: own for shard, own in kept.items() if shard not in removed} | new
         orphans = self._orphans()
         for shard in orphans:
+            if self._copies[shard].is_opening and shard in self._wanted:
+                continue  # its table may be known only once it is open
             # The end of an assignment is evidence. That a catalog does not list a copy is none.
             if self._mark is None or shard in removed and shard not in before:
                 self._copies[shard].is_condemned = True
@@ -581,6 +731,9 @@ class Host:
         new = {"shard": shard, "revision": own["revision"], "placing": own["replica"]["placing"]}
         new |= {key: value for key, value in facts.items() if value}
         old, self._reports[shard] = self._reports.get(shard, {}), new
+        is_same = ("position" in old, old.get("behind")) == ("position" in new, new.get("behind"))
+        if not (old and is_same):
+            self._troubled_since[shard] = now()
         complaints = {"problem", "stall", "behind"} & (old.keys() | new.keys())
         if complaints:
             self._troubled.add(shard)
@@ -620,6 +773,7 @@ class Host:
                 async with asyncio.timeout(pause):
                     await waker.wait()
         del self._wakers[shard]
+        self._troubled_since.pop(shard, None)
         self._reports.pop(shard, None)
 
     async def _tend(self, shard: str, copy: Copy) -> float:
@@ -633,6 +787,14 @@ class Host:
             self._unforgotten.add(shard)
             await self._timed(shard, self._save())
             return 0
+        if copy.is_opening:
+            self._report(own, {"problem": "its copy is being opened", "isOpening": self._level >= 4})
+            return 8
+        origin = self._copies.get(own.get("origin", "")) if own else None
+        if origin and not copy.saved:
+            self._follow(shard)  # the origin may have turned out to be lost
+            if origin.is_opening:
+                return LIST_PAUSE
         if copy.entry != copy.saved:
             await self._timed(shard, self._save(copy))
             return 0

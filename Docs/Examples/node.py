@@ -7,6 +7,7 @@ The numbers in the comments are those of the engine's promises in EnginePromises
 
 import argparse
 import asyncio
+import contextlib
 import json
 import os
 import struct
@@ -35,6 +36,7 @@ class Replica:
         self.node, self.path = node, node.folder / f"{shard.replace('/', '_')}.copy"
         self.position, self.rows = ZERO, dict[str, str]()
         self.damage = self.load() if self.path.exists() else None
+        self.objection: str | None = None
         self.assignment: Json | None = None
         self.epoch = 0  # the highest that it has been told, or has followed
         self.is_leading = False
@@ -54,8 +56,12 @@ class Replica:
         return f"{self.path} is damaged"
 
     def store(self, position: Position, rows: dict[str, str]) -> None:
-        save(self.path, [position, rows, checksum([position, rows])])
-        self.position, self.rows = position, rows
+        try:
+            save(self.path, [position, rows, checksum([position, rows])])
+        except OSError as error:
+            self.objection = f"its copy cannot be written: {error}"  # (8)
+            raise
+        self.position, self.rows, self.objection = position, rows, None
 
     def assign(self, new: Json) -> None:
         old, self.assignment = self.assignment or {}, new
@@ -128,7 +134,8 @@ class Replica:
         learners = self.assignment["learners"] if self.assignment else []
         followers = {one["node"]: self.reached(one)[1] for one in voters + learners}
         size = self.path.stat().st_size if self.path.exists() else 0
-        return Status(self.position, self.confirmed()[1], followers, damage=self.damage, size=size)
+        done = self.confirmed()[1]
+        return Status(self.position, done, followers, self.objection, self.damage, size=size)
 
     async def perform(self, kind: int, key: str, argument: bytes) -> bytes:
         """Carries out a client's request."""
@@ -159,6 +166,8 @@ class Node:
     def __init__(self, options: argparse.Namespace) -> None:
         self.folder = Path(options.directory)
         settings = Settings(options.name, self.folder, options.api, options.ttl, status_limit=3)
+        settings.authority, settings.token = options.authority, options.token_file
+        settings.certificate, settings.key = options.certificate, options.key
         self.host = Host(settings, self)
         shards = [path.stem.replace("_", "/") for path in self.folder.glob("*.copy")]
         self.copies = {shard: Replica(self, shard) for shard in shards}
@@ -178,7 +187,11 @@ class Node:
         return self.copies[shard].status()
 
     async def status(self, shard: str) -> Status:
-        return self.copies[shard].status()
+        replica = self.copies[shard]
+        if replica.objection and not replica.is_leading:
+            with contextlib.suppress(OSError):
+                replica.store(replica.position, replica.rows)  # the disk may have room again
+        return replica.status()
 
     async def drop(self, shard: str) -> None:
         if replica := self.copies.get(shard):
@@ -189,7 +202,10 @@ class Node:
 
     async def perform(self, shard: str, kind: int, key: str, argument: bytes) -> bytes:
         replica = self.copies.get(shard)
-        return await replica.perform(kind, key, argument) if replica else NOT_LEADER
+        try:
+            return await replica.perform(kind, key, argument) if replica else NOT_LEADER
+        except OSError:
+            return UNKNOWN
 
     def post(self, address: str, message: Json) -> None:
         """Sends a message to another node if there is a connection, and else makes one."""
@@ -222,7 +238,8 @@ class Node:
                     elif not self.is_cut_off:
                         message = json.loads(packet[1:])
                         if replica := self.copies.get(message["shard"]):
-                            replica.receive(message)
+                            with contextlib.suppress(OSError):  # its status has the cause
+                                replica.receive(message)
         except* (EOFError, OSError, asyncio.CancelledError):
             writer.close()
 
@@ -262,6 +279,17 @@ class Node:
         await hosting
 
 
+def token_in(path: str) -> str:
+    try:
+        lines = Path(path).read_text("utf-8-sig").splitlines()
+    except (OSError, UnicodeError) as error:
+        raise argparse.ArgumentTypeError(f"{path} cannot be read as UTF-8: {error}") from None
+    words = [word for line in lines if not line.lstrip().startswith("#") for word in line.split()]
+    if len(words) != 1:
+        raise argparse.ArgumentTypeError(f"{path} must have one token, and has {len(words)} words")
+    return words[0]
+
+
 if __name__ == "__main__":
     parser = argparse.ArgumentParser(description="Run one node until standard input ends.")
     parser.add_argument("--name", required=True)
@@ -269,6 +297,10 @@ if __name__ == "__main__":
     parser.add_argument("--listen", default="127.0.0.1:0")
     parser.add_argument("--api", action="append", required=True, help="host:port of aiond --api")
     parser.add_argument("--ttl", type=int, default=10, help="its time to live, in seconds")
+    parser.add_argument("--authority", type=Path, help="the members' CA; it turns TLS on")
+    parser.add_argument("--certificate", type=Path, help="from aionctl certs node")
+    parser.add_argument("--key", type=Path, help="of that certificate")
+    parser.add_argument("--token-file", type=token_in, help="in place of a certificate")
     arguments = parser.parse_args()
     try:
         asyncio.run(Node(arguments).run(arguments.listen))

@@ -36,7 +36,7 @@ struct EngineCheckTests {
     (.reportsToldEpoch, .positions),
     (.skipsMissedRows, .equalCopies), (.readsAtOnce, .firstEntry), (.writesWhileFeeding, .feeding),
     (.readsUnacknowledged, .dirtyRead), (.readsWithoutLease, .endOfLease),
-    (.derivesAnywhere, .split), (.cutsDamageOff, .damage),
+    (.derivesAnywhere, .split), (.cutsDamageOff, .damage), (.hidesFailedWrites, .failedWrite),
   ]
 
   @Test("Each story has a planted mistake")

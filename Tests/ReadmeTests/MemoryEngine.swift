@@ -36,6 +36,7 @@ actor MemoryEngine: CheckedEngine {
     case ignoresNextVoters, ignoresOldVoters, resumesItsAssignment, ignoresSeals, forgetsEpochs
     case keepsItsTail, reportsToldEpoch, skipsMissedRows, readsAtOnce, writesWhileFeeding
     case needsNoFollower, readsUnacknowledged, readsWithoutLease, derivesAnywhere, cutsDamageOff
+    case hidesFailedWrites
   }
 
   private struct NotDone: Error {}
@@ -47,6 +48,7 @@ actor MemoryEngine: CheckedEngine {
   private var node: StoreNode
   private var host: ShardHost?
   private var isCutOff = false
+  private var isDiskFull = false
   private var waiting: [UInt64: CheckedContinuation<RowReply, Never>] = [:]
   private var requests: UInt64 = 0
   private var written: [String: String] = [:]
@@ -75,6 +77,7 @@ actor MemoryEngine: CheckedEngine {
 
   func status(of shard: ShardKey) -> ShardStatus {
     var status = node.status(of: shard)
+    if isDiskFull, flaw != .hidesFailedWrites { status.objection = "the disk is full" }
     if flaw == .reportsToldEpoch, let own = lastAssigned {
       status.position = ReplicaPosition(epoch: own.epoch, offset: status.position.offset)
     }
@@ -115,6 +118,11 @@ actor MemoryEngine: CheckedEngine {
     await network.resend()
   }
 
+  func failDiskWrites() async -> Bool {
+    isDiskFull = true
+    return true
+  }
+
   func close() {
     (isCutOff, host) = (true, nil)
     if let file { try? Data(records.map { "\($0)\n" }.joined().utf8).write(to: file) }
@@ -122,6 +130,7 @@ actor MemoryEngine: CheckedEngine {
   }
 
   func write(_ value: String, forKey key: String, in shard: ShardKey) async throws {
+    if isDiskFull { throw NotDone() }
     if lastAssigned?.duty == .lead { written[key] = value }
     if flaw == .acknowledgesAlone, isCutOff { return }
     _ = try await perform(.put(key, value), in: shard)

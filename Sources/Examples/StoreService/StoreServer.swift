@@ -44,14 +44,16 @@ struct Engine: ShardEngine {
   func replicas() async throws -> [StoredReplica] { try await synced { $0.storedReplicas() } }
 
   func assign(_ assignment: ShardAssignment) async throws -> ShardStatus {
-    try await synced(for: assignment.shard) { node in
+    // Following promises only to refuse entries, which needs no disk.
+    try await synced(for: assignment.shard, objecting: { assignment.duty == .follow ? $0 : nil }) {
+      node in
       node.assign(assignment)
       return node.status(of: assignment.shard)
     }
   }
 
   func status(of shard: ShardKey) async throws -> ShardStatus {
-    try await synced(for: shard) { node in
+    try await synced(for: shard, objecting: { $0 }) { node in
       var status = node.status(of: shard)
       status.size = node.copy(of: shard)?.estimatedSize
       return status
@@ -61,8 +63,12 @@ struct Engine: ShardEngine {
   func drop(_ shard: ShardKey) async throws { try await synced(for: shard) { $0.drop(shard) } }
 
   /// Returns once everything that the answer rests on is on disk.
+  ///
+  /// - Parameter objecting: The answer if the disk takes no writes; with nil, the call throws.
   private func synced<Answer: Sendable>(
-    for shard: ShardKey? = nil, _ body: @escaping @Sendable (inout StoreNode) -> Answer
+    for shard: ShardKey? = nil,
+    objecting: @escaping @Sendable (ShardStatus) -> Answer? = { _ in nil },
+    _ body: @escaping @Sendable (inout StoreNode) -> Answer
   ) async throws -> Answer {
     try await withCheckedThrowingContinuation { continuation in
       loop.execute {
@@ -71,7 +77,13 @@ struct Engine: ShardEngine {
             return continuation.resume(throwing: Sickness.Failure())
           }
           let answer = runner.value.change(body)
-          runner.value.afterSync.append { continuation.resume(returning: answer) }
+          runner.value.afterSync.append {
+            guard let error = runner.value.failure?.error else {
+              return continuation.resume(returning: answer)
+            }
+            let objection = shard.flatMap(runner.value.objection).flatMap(objecting)
+            continuation.resume(with: objection.map { .success($0) } ?? .failure(error))
+          }
         }
       }
     }

@@ -55,6 +55,14 @@ final class NodeProgram: StagedNode {
     }
   }
 
+  /// Limits the size of the program's files to zero.
+  func failDiskWrites() -> Bool {
+    let words = ["prlimit", "--pid", "\(process.processIdentifier)", "--fsize=0"]
+    let limiting = try? Process.run(URL(filePath: "/usr/bin/env"), arguments: words)
+    limiting?.waitUntilExit()
+    return limiting?.terminationStatus == 0
+  }
+
   func close() async {
     if process.isRunning { kill(process.processIdentifier, SIGKILL) }
     try? input.fileHandleForWriting.close()

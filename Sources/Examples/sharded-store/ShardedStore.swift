@@ -1,6 +1,7 @@
 import AionOutput
 import AionRPC
 import AionServer
+import AionText
 import ArgumentParser
 import ClusterRig
 import Foundation
@@ -139,6 +140,19 @@ struct NodeCommand: AsyncParsableCommand {
   var founders: String?
   @Option(help: "host:port at which that member serves the console.") var api: String?
   @Option(help: "Its time to live, in seconds.") var ttl = 10
+  @Option(help: "The CA of the members' certificates. It turns TLS on.") var authority: String?
+  @Option(help: "The node's certificate, from aionctl certs node.") var certificate: String?
+  @Option(help: "The key of that certificate.") var key: String?
+  @Option(help: "A file with a token, in place of a certificate.") var tokenFile: String?
+
+  func validate() throws {
+    guard (certificate == nil) == (key == nil), certificate == nil || authority != nil else {
+      throw ValidationError("--certificate and --key go together, and need --authority")
+    }
+    guard founders == nil || authority == nil && tokenFile == nil else {
+      throw ValidationError("--authority and --token-file go with --server")
+    }
+  }
 
   func run() async throws {
     let addresses = server.compactMap { Address($0) }
@@ -151,6 +165,12 @@ struct NodeCommand: AsyncParsableCommand {
       var remote = RemoteConfiguration(addresses: addresses, name: name)
       // `tools/chaos` can replace all members within the default of 30 s.
       remote.discoveryInterval = .seconds(ttl) / 2
+      remote.token = try tokenFile.map { try TextFile.tokenLine(of: $0).words(atMost: 1)[0] }
+      if let authority, let certificate, let key {
+        remote.security = .tls(TLSFiles(certificate: certificate, key: key, authority: authority))
+      } else if let authority {
+        remote.security = .tls(TLSFiles(identity: nil, authority: authority))
+      }
       return try await serve(on: RemoteControlPlane(remote))
     }
     var member = try ServerConfiguration(
@@ -166,6 +186,8 @@ struct NodeCommand: AsyncParsableCommand {
     var settings = ShardHost.Configuration(
       node: try NodeID(name), address: listen, directory: directory)
     settings.timeToLive = .seconds(ttl)
+    // A write past a limit on file sizes then fails as on a full disk.
+    signal(SIGXFSZ, SIG_IGN)
     let node = try await StoreServer.start(settings, on: plane.within(.seconds(60)))
     Task {
       guard let end = await node.host.untilEnded() else { return }

@@ -21,6 +21,16 @@ public protocol CheckedEngine: ShardEngine {
   /// Drops all messages from and to the other engines, or ends that.
   func setCutOff(_ isCutOff: Bool) async
 
+  /// Has every write to the engine's disk fail from now on, as on a full disk.
+  ///
+  /// - Returns: False if the test cannot arrange that. The story is then skipped.
+  func failDiskWrites() async -> Bool
+
   /// Ends the engine. Another one may open its directory afterwards.
   func close() async
+}
+
+extension CheckedEngine {
+  /// By default, failed writes are not tried.
+  public func failDiskWrites() async -> Bool { false }
 }

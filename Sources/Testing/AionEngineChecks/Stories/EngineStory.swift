@@ -21,6 +21,7 @@ package enum EngineStory: String, CaseIterable, Sendable, CustomStringConvertibl
   case endOfLease
   case split
   case damage
+  case failedWrite
 
   package var description: String {
     switch self {
@@ -43,6 +44,7 @@ package enum EngineStory: String, CaseIterable, Sendable, CustomStringConvertibl
     case .endOfLease: "promise 5: without the lease, a read needs a majority"
     case .split: "promise 6: a split derives at one position, and keeps to its ranges"
     case .damage: "promise 7: a damaged copy is never read as a shorter log"
+    case .failedWrite: "promise 8: a leader that cannot write says so"
     }
   }
 
@@ -50,7 +52,7 @@ package enum EngineStory: String, CaseIterable, Sendable, CustomStringConvertibl
   var promise: EnginePromise {
     switch self {
     case .majority, .learners, .placings, .dirtyRead: .majority
-    case .followersStore, .leaderStores, .damage: .restart
+    case .followersStore, .leaderStores, .damage, .failedWrite: .restart
     case .nextVoters, .entryForNextVoters: .newVoter
     case .unassigned, .seal, .followedEpoch: .seal
     case .tail, .positions, .equalCopies: .tail

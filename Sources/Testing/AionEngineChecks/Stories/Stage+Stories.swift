@@ -24,6 +24,7 @@ extension Stage {
     case .endOfLease: try await probeEndOfLease()
     case .split: try await probeSplit()
     case .damage: try await probeDamage()
+    case .failedWrite: try await probeFailedWrite()
     }
   }
 
@@ -220,6 +221,22 @@ extension Stage {
     let isTaken = await isAcknowledged(moved, at: "n1")
     let answer = await read(moved, at: "n1")
     try require(!isTaken && answer == nil, else: "n1 serves a key outside of its range")
+  }
+
+  private func probeFailedWrite() async throws {
+    let skip = NotApplicable(reason: "its writes could not be made to fail")
+    guard await nodes["n1"]?.failDiskWrites() == true else { throw skip }
+    // A host asks a leader each second, and sees a stall after three.
+    let end = ContinuousClock.now + min(patience, .seconds(15))
+    while nodes["n1"]?.hasEnded == false, report(of: "n1")?.problem == nil,
+      report(of: "n1")?.stall == nil
+    {
+      if await isAcknowledged("unwritten", at: "n1") { throw skip }
+      try require(.now < end, else: "n1 fails every write, and its status does not show it")
+      try await Task.sleep(for: .milliseconds(50))
+    }
+    await kill(["n1"])
+    try await failOver(among: "n2", "n3")
   }
 
   private func probeDamage() async throws {

@@ -12,6 +12,7 @@ package protocol StagedNode: Sendable {
   func write(_ value: String, forKey key: String, in shard: ShardKey) async throws
   func read(key: String, in shard: ShardKey) async throws -> String?
   func setCutOff(_ isCutOff: Bool) async throws
+  func failDiskWrites() async -> Bool
   func close() async
 }
 
@@ -43,6 +44,7 @@ struct HostedEngine: StagedNode {
     try await engine.read(key: key, in: shard)
   }
   func setCutOff(_ isCutOff: Bool) async { await engine.setCutOff(isCutOff) }
+  func failDiskWrites() async -> Bool { await engine.failDiskWrites() }
 
   func close() async {
     await host.stop(within: .zero)
