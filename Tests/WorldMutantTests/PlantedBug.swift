@@ -29,7 +29,7 @@ extension PlantedBug {
     PlantedBug(.countsOldTerms, .electing, seeds: 300),
     PlantedBug(.truncatesWhatMatches, .torn, seeds: 25),
     PlantedBug(.acknowledgesWhatItHasNot, .electing, seeds: 15),
-    PlantedBug(.answersReadsUnconfirmed, .torn, seeds: 50),
+    PlantedBug(.answersReadsUnconfirmed, .torn, seeds: 115),
     PlantedBug(.answersReadsInANewTerm, .electing, seeds: 75),
     // Recovery
     PlantedBug(.votesWhileItRecovers, .mending, seeds: 110),
@@ -119,7 +119,7 @@ extension PlantedBug {
     PlantedBug(.parksOnlyListedCopies, .restoring, seeds: 150),
     PlantedBug(.doubtsForEver, .losing, seeds: 60),
     PlantedBug(.ignoresLeasesOfTheOldGroup, .restoring, seeds: 150),
-    PlantedBug(.dropsLearnersUnasked, .reporting, seeds: 200),
+    PlantedBug(.dropsLearnersUnasked, .reporting, seeds: 400),
     // Conditions, and plans for hosted shards
     PlantedBug(.countsLiveNodesOnly, .lasting, seeds: 9),
     PlantedBug(.plansForHostlessNodes, .lasting, seeds: 15),

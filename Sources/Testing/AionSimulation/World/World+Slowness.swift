@@ -21,7 +21,13 @@ extension Scenario {
   package mutating func slowDown() {
     var generator = SplitMix64(seed: seed, concern: 2)
     let part = generator.one(of: LastingSlowness.Part.allCases)
-    let delays = part == .links ? [700, 1_400, 3_000] : [1_200, 2_500, 5_000]
+    let delays =
+      switch part {
+      case .links: [700, 1_400, 3_000]
+      case .disks: [1_200, 2_500, 5_000]
+      // With a longer sync the followers elect another leader anyway.
+      case .leadersDisk: [700, 800, 5_000]
+      }
     let slowness = LastingSlowness(part: part, delay: .milliseconds(generator.one(of: delays)))
     self.slowness = slowness
     replicas = generator.one(of: [3, 3, 5])
