@@ -14,7 +14,6 @@ import json
 import logging
 import os
 import random
-import shutil
 import ssl
 import threading
 import time
@@ -517,9 +516,12 @@ class Host:
     async def _keep_measuring(self) -> None:
         while True:
             with contextlib.suppress(OSError):
-                disk = await in_thread(lambda: shutil.disk_usage(self._settings.directory))
-                space = {"capacity": str(disk.used + disk.free), "free": str(disk.free)}
-                self._request["space"] = space
+                disk = await in_thread(lambda: os.statvfs(self._settings.directory))
+                free = disk.f_bavail * disk.f_frsize
+                capacity = (disk.f_blocks - disk.f_bfree) * disk.f_frsize + free
+                if disk.f_favail < disk.f_files // 2:  # Without inodes, free bytes are of no use.
+                    free = min(free, capacity * disk.f_favail // disk.f_files)
+                self._request["space"] = {"capacity": str(capacity), "free": str(free)}
             await asyncio.sleep(1)
 
     def _note_size(self, shard: str, size: int | None) -> None:

@@ -17,6 +17,16 @@ public struct DiskSpace: Hashable, Sendable, Codable {
   /// Rounded up, as `df` does it.
   package var percentUsed: Int { (used.bytes * 100 + capacity.bytes - 1) / capacity.bytes }
 
+  /// A disk that is out of inodes takes no copy either, so it is as full as the scarcer of the two.
+  ///
+  /// - Parameter total: Zero if the file system has no such limit.
+  package func limited(toInodes left: UInt64, of total: UInt64) -> DiskSpace {
+    // Until then the bytes say more about how many copies fit.
+    guard left < total / 2 else { return self }
+    let share = ByteCount(Int(Double(capacity.bytes) * Double(left) / Double(total)))
+    return DiskSpace(capacity: capacity, free: min(free, share))
+  }
+
   /// Decodes it, and clamps the values as the other initializer does.
   public init(from decoder: any Decoder) throws {
     let values = try decoder.container(keyedBy: CodingKeys.self)

@@ -86,15 +86,16 @@ final class DiskMark: Sendable {
   }
 
   /// As `df` counts it: the blocks that only root may use are no part of the capacity. Nil if the
-  /// file system does not say.
+  /// file system does not say. XFS shows a project's quota only for a directory, not for a file.
   func measureSpace() -> DiskSpace? {
     var status = statvfs()
-    guard fstatvfs(descriptor, &status) == 0, status.f_blocks > 0 else { return nil }
+    guard statvfs(directory, &status) == 0, status.f_blocks > 0 else { return nil }
     func bytes(_ blocks: some BinaryInteger) -> ByteCount {
       ByteCount(Int(min(Double(blocks) * Double(status.f_frsize), 0x1p56)))
     }
     let free = bytes(status.f_bavail)
     return DiskSpace(capacity: bytes(status.f_blocks) - bytes(status.f_bfree) + free, free: free)
+      .limited(toInodes: UInt64(status.f_favail), of: UInt64(status.f_files))
   }
 
   func unlock() { flock(descriptor, LOCK_UN) }
