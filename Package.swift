@@ -207,13 +207,15 @@ let development: [Target] = [
       argumentParser,
     ],
     swiftSettings: driver),
+  .target(
+    name: "HostsRig", dependencies: ["AionModel", "AionCatalog", "AionLeadership", "AionPlacement"]),
   .executableTarget(
     name: "aionbench",
     dependencies: [
       "AionModel", "AionWire", "AionRaft", "AionCatalog", "AionPlacement", "AionCluster", "AionRPC",
       "AionPostgres", "AionOutput", "AionServer", "ClusterRig", "aiond", argumentParser, nioCore,
       nioEmbedded, nioSSL, .target(name: "CEpoll", condition: .when(platforms: [.linux])),
-      "AionText", "AionLeadership", "StoreRig", "StoreEngine", "StoreService",
+      "AionText", "AionLeadership", "HostsRig", "StoreRig", "StoreEngine", "StoreService",
     ]),
 ]
 
@@ -288,7 +290,7 @@ let tests: [Target] = [
     name: "AionLeadershipTests",
     dependencies: [
       "AionModel", "AionCatalog", "AionLeadership", "AionPlacement", "AionRaftTranscript",
-      "SupervisorSupport",
+      "SupervisorSupport", "HostsRig",
     ]),
   .testTarget(
     name: "AionPlacementTests",

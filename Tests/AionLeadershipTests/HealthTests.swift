@@ -208,9 +208,9 @@ struct HealthTests {
       try cluster.start("d")
       try cluster.pass(.seconds(3))
     }
-    #expect(cluster.watch.elector.learners(at: cluster.now).map(\.isCaughtUp) == [false])
+    #expect(cluster.watch.pass(over: 1, in: cluster.state).caughtUp.isEmpty)
     try cluster.pass(.seconds(10))
-    #expect(cluster.watch.elector.learners(at: cluster.now).map(\.isCaughtUp) == [true])
+    #expect(cluster.watch.pass(over: 1, in: cluster.state).caughtUp.map(\.node) == ["d"])
   }
 
   @Test("The calls of a host with many idle replicas stay within its budget, and reach all")

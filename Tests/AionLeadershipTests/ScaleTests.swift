@@ -72,7 +72,7 @@ struct ScaleTests {
       let report = ReplicaReport(shard: key, revision: .zero, placing: Placing(of: replica))
       request.waits = false
       request.reports = Array(repeating: report, count: reports)
-      return answered(.request(id, .host(request), (cluster.now, cluster.state)))
+      return answered(.request(id, .host(request), .init(at: cluster.now, in: cluster.state)))
     }
     #expect(try send(1, from: "a", reports: 4) == [1])
     #expect(try send(2, from: "b", reports: 4) + send(3, from: "c", reports: 4) == [])

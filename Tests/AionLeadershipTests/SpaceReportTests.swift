@@ -6,9 +6,9 @@ import SupervisorSupport
 import Testing
 
 extension HostedCluster {
-  /// Each disk has 100 GiB, and each shard has 10.
-  fileprivate func fill(_ percents: [NodeID: Int]) throws {
-    editStatus { $1.size = .gibibytes(10) }
+  /// Each disk has 100 GiB.
+  func fill(_ percents: [NodeID: Int], shardSize: ByteCount = .gibibytes(10)) throws {
+    editStatus { $1.size = shardSize }
     for (node, percent) in percents {
       hosts[node]?.note(DiskSpace(capacity: .gibibytes(100), free: .gibibytes(100 - percent)))
     }
@@ -120,6 +120,41 @@ struct SpaceReportTests {
       shedding.append(cluster.watch.space(in: cluster.state).sheddingNodes == ["a"])
     }
     #expect(shedding == [false, true, true, false, false])
+  }
+
+  @Test("A node whose engine frees space late sheds only what brings it to the fill mark")
+  func lateSpace() async throws {
+    let cluster = try HostedCluster(shards: 12)
+    try cluster.fill(["a": 30, "b": 30, "c": 91, "d": 5], shardSize: .gibibytes(2))
+    try await cluster.maintain(for: .seconds(40))
+    #expect(cluster.state.placementCount(on: "c") == 9)
+    // Other files grow, so the credit is not enough.
+    try cluster.fill(["c": 93], shardSize: .gibibytes(2))
+    try await cluster.maintain(for: .seconds(20))
+    #expect(cluster.state.placementCount(on: "c") == 8)
+  }
+
+  @Test("Space that never comes back is named, until it does")
+  func spaceNeverComes() async throws {
+    let cluster = try HostedCluster(shards: 2)
+    func isNamed() -> Bool {
+      cluster.health.warnings.contains { $0.contains("not freed their 10 GiB") }
+    }
+    try cluster.fill(["a": 30, "b": 30, "c": 91, "d": 5])
+    try await cluster.maintain(for: .seconds(20))
+    #expect(!isNamed())
+    try cluster.pass(.seconds(900))
+    #expect(isNamed())
+    try cluster.fill(["c": 81])
+    #expect(!isNamed())
+  }
+
+  @Test(
+    "A disk that runs out of inodes is as full as they are",
+    arguments: [(0, 0, 20), (60, 100, 20), (5, 100, 95), (0, 100, 100)] as [(UInt64, UInt64, Int)])
+  func inodes(left: UInt64, total: UInt64, percent: Int) {
+    let disk = DiskSpace(capacity: 1_000, free: 800)
+    #expect(disk.limited(toInodes: left, of: total).percentUsed == percent)
   }
 
   @Test("A full node sheds a shard that has no other replica, and loses its copy only afterwards")

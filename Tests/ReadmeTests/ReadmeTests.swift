@@ -23,7 +23,8 @@ struct ReadmeTests {
       (files(in: "Tests/ReadmeTests", ending: ".swift") + ["tools/lib/outside/Package.swift.in"])
       .map { code(try Checkout.text(of: $0)) }
     let pages =
-      try ["README.md"] + files(in: "Docs/Building", ending: ".md")
+      try ["README.md", "Docs/Operating/Nodes.md", "Docs/Reference/Placement.md"]
+      + files(in: "Docs/Building", ending: ".md")
       + files(in: "Sources", ending: ".md")
     var count = 0
     for page in pages {

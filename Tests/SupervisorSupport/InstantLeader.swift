@@ -63,7 +63,7 @@ package final class InstantLeader {
     lastRequest.rawValue += 1
     let id = lastRequest
     clients[id] = reply
-    step(.request(id, request, (now, log.snapshot())))
+    step(.request(id, request, .init(at: now, in: log.snapshot())))
     return id
   }
 
@@ -80,11 +80,32 @@ package final class InstantLeader {
   ) async throws -> [String] {
     var pass = look().pass(over: .default, in: log.snapshot())
     change(&pass)
+    return try await run(&pass).map(\.description)
+  }
+
+  private func run(_ pass: inout MaintenancePass) async throws -> [ShardChange] {
     var outcomes: [ShardChangeOutcome] = []
     try await pass.run(on: InMemoryControlPlane(log: log)) { outcomes += $0 }
     step(.planned(outcomes, by: pass))
     step(.passEnded(pass))
-    return outcomes.filter(\.isApplied).map(\.change.description)
+    return outcomes.filter(\.isApplied).map(\.change)
+  }
+
+  /// Runs the rounds that the supervisor asks for, and returns the plans that were applied.
+  @discardableResult
+  package func runRounds() async throws -> [ShardChange] {
+    var applied: [ShardChange] = []
+    look()
+    while exchange(&wantsPasses, with: false) {
+      var round = MaintenanceRound(by: look(), in: log.snapshot())
+      precondition(round.missed.isEmpty, "the queue lacks \(round.missed)")
+      while var pass = round.nextPass(after: { (look(), log.snapshot()) }) {
+        applied += try await run(&pass)
+        round.end(pass)
+      }
+      step(.passesEnded(round, failure: nil))
+    }
+    return applied
   }
 
   package func step(_ input: Supervisor.Input) {

@@ -53,12 +53,14 @@ enum ElectorTime {
 
   // MARK: Periodic work
 
-  /// Between two looks at the shards that are not at rest; the limits above are this precise.
+  /// Shards whose limits end within this time share one wake-up, and one log entry.
+  static let alarm = Duration.milliseconds(10)
+  /// Between two looks at stops and probes, and before a step without effect is proposed again.
   static let review = Duration.milliseconds(100)
-  /// Between two looks that include the shards with lasting complaints, which change seldom.
-  static let thoroughReview = Duration.seconds(1)
-  /// The time for each shard between two looks. It bounds the share of the CPU.
-  static let reviewOfShard = Duration.microseconds(25)
+  /// Between two looks at a shard with lasting complaints. They count against its nodes' health.
+  static let checkUp = Duration.seconds(1)
+  /// The time for each such shard between two looks. It bounds the share of the CPU.
+  static let checkUpOfShard = Duration.microseconds(100)
   /// Between two looks for purges and timelines to record. No shard waits for those.
   static let upkeep = Duration.milliseconds(250)
   /// Between two entries with the disks' stamps, so that the log of an idle cluster hardly grows.
@@ -90,6 +92,8 @@ package enum HostTime {
   static let share = Duration.microseconds(700)
   /// The calls for replicas at rest share one wake-up in this time.
   static let rotaTick = Duration.milliseconds(250)
+  /// A call for many statuses, before each replica is asked singly. One of them may hang.
+  package static let statuses = Duration.milliseconds(250)
   /// The time for each waiting replica between two passes. It bounds the share of the CPU.
   static let passOfReplica = Duration.microseconds(10)
   /// Between two lists of the engine's copies, each of which may read the disk.

@@ -100,6 +100,8 @@ struct ShardingOptions: SettingOptions {
   @Option(ShardingSettings.handOverTimeout) var handOverTimeout: GivenSetting?
   @Option(ShardingSettings.busyTimeout) var busyTimeout: GivenSetting?
   @Option(ShardingSettings.replaceFailedAfter) var replaceFailedAfter: GivenSetting?
+  @Option(ShardingSettings.maxLargeCopies) var maxLargeCopies: GivenSetting?
+  @Option(ShardingSettings.leadershipPaced) var leadershipPaced: GivenSetting?
   @Option(ShardingSettings.fillMark) var fillMark: GivenSetting?
   @Option(ShardingSettings.shedMark) var shedMark: GivenSetting?
   @Option(ShardingSettings.repairMark) var repairMark: GivenSetting?

@@ -135,7 +135,21 @@ final class HostedCluster {
       if let error = refusal.take() { throw error }
     }
     plane.supervisor.checkInvariants()
+    #expect(plane.supervisor.watch.elector.oversleepingShards(at: now) == [])
     for host in hosts.values { host.checkInvariants() }
+  }
+
+  /// As `pass`, with maintenance on.
+  ///
+  /// - Returns: The plans that were applied.
+  @discardableResult
+  func maintain(for time: Duration) async throws -> [ShardChange] {
+    var plans: [ShardChange] = []
+    for _ in 0..<Int(time / .milliseconds(200)) {
+      try pass(.milliseconds(200))
+      plans += try await plane.runRounds()
+    }
+    return plans
   }
 
   /// Lets time pass until the request is answered.

@@ -74,12 +74,13 @@ struct LeadershipWorldTests {
     #expect(["removeNode", "undrop", "force"].allSatisfy { report.counts[$0] != nil })
   }
 
-  @Test("A full node that has begun enough moves may wait for them, and their failure is listed")
-  func sheddingToBrokenNode() {
-    let report = LeadershipWorld(LeadershipScenario(seed: 12_005_456)).run()
-    #expect(report.violation == nil, "tools/aionsim shards --seed 12005456")
-    #expect(
-      ["copy to a known disk", "listed: failedEngine"].allSatisfy { report.counts[$0] != nil })
+  @Test(
+    "A full node that has begun enough moves may wait for them, and their failure is listed",
+    arguments: [(164, "listed: failedEngine"), (12_005_456, "copy to a known disk")])
+  func sheddingToBrokenNode(seed: UInt64, event: String) {
+    let report = LeadershipWorld(LeadershipScenario(seed: seed)).run()
+    #expect(report.violation == nil, "tools/aionsim shards --seed \(seed)")
+    #expect(["copy to a known disk", event].allSatisfy { report.counts[$0] != nil })
   }
 
   @Test("With a Raft group for each shard, the catalog and the status follow the groups")

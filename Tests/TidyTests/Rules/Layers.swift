@@ -54,7 +54,7 @@ enum Layers {
       name: "program support",
       modules: [
         "AionRaftTranscript", "AionRaftExplorer", "CrashRig", "PostgresCapture", "ClusterRig",
-        "ProgramRig", "StoreRig",
+        "ProgramRig", "StoreRig", "HostsRig",
       ],
       outside: pure.union(system)),
   ]

@@ -33,7 +33,7 @@ package struct OrderedTree<Key: Comparable & Sendable, Value: Sendable>: Sendabl
 
   /// A part of the value under `key`. The value is not copied for it.
   @inlinable
-  func read<Part>(_ key: Key, _ part: (Value) -> Part) -> Part? { root.read(key, part) }
+  package func read<Part>(_ key: Key, _ part: (Value) -> Part) -> Part? { root.read(key, part) }
 }
 
 extension OrderedTree {

@@ -150,8 +150,10 @@ extension ClusterSnapshot {
 
   /// The registration of a node that is live and runs a host.
   package func hostProcess(of node: NodeID) -> Registration? {
-    guard let found = self.node(node), found.isLive, let registration = found.registration,
-      host(of: node)?.agent == registration.agent
+    guard
+      case let registration?? = nodeRecords.read(
+        node, { $0.record.isLive ? $0.record.registration : nil }),
+      hostRecords.read(node, { $0.record.agent }) == registration.agent
     else { return nil }
     return Registration(at: registration.epoch)
   }

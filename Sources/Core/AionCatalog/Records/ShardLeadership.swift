@@ -116,11 +116,16 @@ extension ClusterSnapshot {
         node: $0.node,
         placing: max($0.leaseEpoch, since ?? .zero, record.guards.renewal(on: $0.node)))
     }
+    // Mostly they are the same, and can share their memory.
+    let areAllVoters = zip(shard.placements, present).allSatisfy {
+      $0.role.isVoting && $0.leaseEpoch == $1.placing
+    }
     return HostedShard(
       shard: shard, kind: kind,
       record: record,
       leader: leader,
-      voters: shard.voters.map { ShardReplica(node: $0.node, placing: $0.leaseEpoch) },
+      voters: areAllVoters
+        ? present : shard.voters.map { ShardReplica(node: $0.node, placing: $0.leaseEpoch) },
       present: present)
   }
 

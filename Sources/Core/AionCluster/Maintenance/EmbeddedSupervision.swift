@@ -21,11 +21,9 @@ struct EmbeddedSupervision: SupervisedPlane {
     defer { runtime.end() }
     await runtime.runPasses {
       let learners = await caughtUp()
-      return await runtime.forEachDatabase { database throws(ClusterError) in
-        guard let (watch, state) = runtime.look() else { return }
-        var pass = watch.pass(over: database, in: state)
+      await runtime.runRound { pass throws(ClusterError) in
         pass.caughtUp = learners
-        try await runtime.carryOut(pass, on: plane)
+        try await runtime.carryOut(&pass, on: plane)
       }
     }
   }

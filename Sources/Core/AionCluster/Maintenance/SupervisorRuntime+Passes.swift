@@ -2,25 +2,27 @@ package import AionModel
 package import AionPlacement
 
 extension SupervisorRuntime {
-  /// Calls `maintain` for each database that is maintained. An error ends only its own pass.
+  /// Runs the passes of one round, and tells the supervisor. An error ends only its own pass.
   ///
-  /// - Returns: The error of the last pass that has failed.
-  package func forEachDatabase(
-    _ maintain: (DatabaseID) async throws(ClusterError) -> Void
-  ) async -> ClusterError? {
+  /// - Parameter run: Completes a pass, and calls `carryOut`.
+  package func runRound(
+    _ run: (inout MaintenancePass) async throws(ClusterError) -> Void
+  ) async {
+    guard var round = look().map(MaintenanceRound.init) else { return }
+    if let first = round.missed.first {
+      let facts = ["count": "\(round.missed.count)", "first": "\(first)"]
+      plane.log(PlaneEvent(.warning, "the patrol has corrected the queue of repairs", facts))
+    }
     var failure: ClusterError?
-    let databases = read { $0 }?.databasesToMaintain(in: plane.snapshot()) ?? []
-    for database in databases where !plane.isOver && !Task.isCancelled {
-      do throws(ClusterError) { try await maintain(database) } catch {
+    while !Task.isCancelled, var pass = round.nextPass(after: look) {
+      do throws(ClusterError) { try await run(&pass) } catch {
         failure = error
         if error == .cancelled || error == .closed { break }
-        plane.log(
-          PlaneEvent(
-            .warning, "a maintenance pass failed",
-            ["database": "\(database)", "reason": error.message]))
+        plane.log(PlaneEvent(.warning, "a maintenance pass failed", ["reason": error.message]))
       }
+      round.end(pass)
     }
-    return failure
+    step(.passesEnded(round, failure: failure))
   }
 
   /// Carries out a pass, logs its plans, and lets the supervisor remember the learners that it has
@@ -28,18 +30,19 @@ extension SupervisorRuntime {
   ///
   /// - Parameter progress: Called with the outcomes of each log entry.
   package func carryOut(
-    _ pass: MaintenancePass, on target: some ControlPlane,
+    _ running: inout MaintenancePass, on target: some ControlPlane,
     progress: ([ShardChangeOutcome]) async throws(ClusterError) -> Void = { _ in }
   ) async throws(ClusterError) {
-    var running = pass
+    let pass = running
     try await running.run(on: target) { outcomes throws(ClusterError) in
       for outcome in outcomes {
         let plan = "\(outcome.change) -> \(outcome.status)"
-        plane.log(PlaneEvent(.info, "maintenance", ["database": "\(pass.database)", "plan": plan]))
+        let database = outcome.change.shard.database
+        plane.log(PlaneEvent(.info, "maintenance", ["database": "\(database)", "plan": plan]))
       }
       step(.planned(outcomes, by: pass))
       try await progress(outcomes)
     }
-    if pass.steps.contains(.repair) { step(.passEnded(running)) }
+    step(.passEnded(running))
   }
 }

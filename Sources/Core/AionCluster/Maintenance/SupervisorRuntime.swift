@@ -45,16 +45,16 @@ package final class SupervisorRuntime<Plane: SupervisedPlane>: Sendable {
 
   /// Calls `body` whenever the supervisor asks for maintenance passes, until the leadership ends.
   ///
-  /// - Parameter body: Returns the error of the last pass that has failed.
-  package func runPasses(_ body: () async -> ClusterError?) async {
+  /// - Parameter body: Must call `runRound`.
+  package func runPasses(_ body: () async -> Void) async {
     for await _ in passes.stream where !hasEnded && !Task.isCancelled {
-      step(.passesEnded(failure: await body()))
+      await body()
       await Task.yield()
     }
   }
 
   /// As `runPasses`, in a task that is cancelled when the leadership is over.
-  package func start(passes body: @escaping @Sendable () async -> ClusterError?) {
+  package func start(passes body: @escaping @Sendable () async -> Void) {
     state.withLock { $0.loops.append(Task.detached { await self.runPasses(body) }) }
   }
 
@@ -73,7 +73,7 @@ package final class SupervisorRuntime<Plane: SupervisedPlane>: Sendable {
   }
 
   package func ask(_ request: Supervisor.Request) async throws(ClusterError) -> Supervisor.Answer {
-    let arrival = (time: ContinuousClock.now, state: plane.snapshot())
+    let arrival = Supervisor.Arrival(at: .now, in: plane.snapshot())
     let id = state.withLock { state in
       state.lastRequest.rawValue += 1
       state.unconfirmed[state.lastRequest] = (request, arrival.time)

@@ -145,7 +145,7 @@ extension AdoptionPlanner {
     let named =
       evidence.voters + evidence.held.compactMap(\.copy.facts).flatMap { $0.voters + $0.nextVoters }
     let candidates = evidence.facts?.quorum.candidates ?? []
-    let silent = Set(named + candidates).subtracting(listed).sorted()
+    let silent = Set((named + candidates).filter { !listed.contains($0) }).sorted()
     guard silent.isEmpty else { return silent }
     // The engine's own election finds the newest copy.
     if evidence.shard.kind == .reported, evidence.facts != nil { return nil }

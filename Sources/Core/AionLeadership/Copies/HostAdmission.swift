@@ -37,7 +37,8 @@ package struct HostAdmission {
   private let state: ClusterSnapshot
   private let group: ClusterID?
   private let termStart: LogIndex?
-  private let tracked: TrackedNode?
+  /// As in `TrackedNode`.
+  private let tracked: (firstAnswer: LogIndex?, stamps: [DiskID: DiskStamp])?
   private let host: HostRecord?
 
   package init(of request: HostRequest, to state: ClusterSnapshot, by elector: borrowing Elector) {
@@ -45,7 +46,7 @@ package struct HostAdmission {
     self.state = state
     group = elector.cluster
     termStart = elector.termStart
-    tracked = elector.nodes[request.node]
+    tracked = elector.nodes[request.node].map { ($0.firstAnswer, $0.stamps) }
     host = state.host(of: request.node)
   }
 

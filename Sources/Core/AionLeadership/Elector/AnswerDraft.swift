@@ -10,7 +10,22 @@ package struct AnswerDraft: Sendable {
   }
 
   package var answer: HostAnswer
-  private var rest: (shards: Shards, stored: [HeldCopy], node: NodeID, state: ClusterSnapshot)?
+  private var rest: Rest?
+
+  /// A class, because a draft is passed on often.
+  private final class Rest: Sendable {
+    let shards: Shards
+    let stored: [HeldCopy]
+    let node: NodeID
+    let state: ClusterSnapshot
+
+    init(_ shards: Shards, _ stored: [HeldCopy], _ node: NodeID, _ state: ClusterSnapshot) {
+      self.shards = shards
+      self.stored = stored
+      self.node = node
+      self.state = state
+    }
+  }
 
   /// One that has no assignments.
   init(_ answer: HostAnswer) { self.answer = answer }
@@ -21,7 +36,7 @@ package struct AnswerDraft: Sendable {
     in state: ClusterSnapshot
   ) {
     self.answer = answer
-    rest = (shards, stored, node, state)
+    rest = Rest(shards, stored, node, state)
   }
 
   /// Whether completing it takes more than about a millisecond.
@@ -36,7 +51,13 @@ package struct AnswerDraft: Sendable {
   }
 
   package func completed() -> HostAnswer {
-    guard let (shards, stored, node, state) = rest else { return answer }
+    guard let rest else { return answer }
+    return completed(with: rest.shards, rest.stored, on: rest.node, in: rest.state)
+  }
+
+  private func completed(
+    with shards: Shards, _ stored: [HeldCopy], on node: NodeID, in state: ClusterSnapshot
+  ) -> HostAnswer {
     var answer = answer
     let parked = state.parkedOrphans(on: node)
     let keys =

@@ -13,6 +13,9 @@ struct Backlog: Sendable {
     static let awaitClaim = Chores(rawValue: 1)
     /// Its hosts must hear that it is probed.
     static let wakeHosts = Chores(rawValue: 2)
+    /// If it is at rest, it stays so unless the node leads it.
+    static let skipFollowers = Chores(rawValue: 4)
+    static let noteRestartLoop = Chores(rawValue: 8)
   }
 
   struct Item: Sendable {
@@ -28,6 +31,7 @@ struct Backlog: Sendable {
   fileprivate var taken = 0
 
   var isEmpty: Bool { items.isEmpty }
+  var nodeCount: Int { items.count }
 
   mutating func add(_ shards: ShardSet) {
     items.append(Item(node: nil, chores: .awaitClaim, rest: (shards, 0)))
@@ -52,7 +56,7 @@ struct Backlog: Sendable {
 
 extension Sequence {
   /// Unlike `prefix` of a tree's elements, it does not search for each of them.
-  func first(_ count: Int) -> [Element] {
+  package func first(_ count: Int) -> [Element] {
     var rest = makeIterator()
     var taken: [Element] = []
     while taken.count < count, let next = rest.next() { taken.append(next) }
@@ -77,12 +81,21 @@ extension Elector {
       let (item, keys) = backlog.take(atMost: limit - backlog.taken, by: index)
     {
       backlog.taken += keys.count
-      for key in keys {
-        if item.chores.contains(.awaitClaim) { awaitClaim(to: key, by: item.node, at: now) }
-        consider(key, at: now)
-        if item.chores.contains(.wakeHosts) { woken.formUnion(state.assignedNodes(of: key)) }
-      }
+      for key in keys { look(at: key, for: item, at: now) }
     }
+  }
+
+  private mutating func look(at key: ShardKey, for item: Backlog.Item, at now: Instant) {
+    if item.chores.contains(.skipFollowers), !shards.contains(key),
+      state.shard(key)?.leader?.node != item.node
+    {
+      return work.read += 1
+    }
+    if item.chores.contains(.awaitClaim) { awaitClaim(to: key, by: item.node, at: now) }
+    if item.chores.contains(.wakeHosts) { woken.formUnion(state.assignedNodes(of: key)) }
+    guard let shard = state.hostedShard(key) else { return }
+    if item.chores.contains(.noteRestartLoop) { track(shard, at: now) { $0.noteRestartLoop() } }
+    consider(shard, at: now)
   }
 
   /// A copy for reading that has looked at all shards, and judges a newer state by the reports so

@@ -52,15 +52,22 @@ extension Elector {
   ///
   /// All voters of a reported shard are idle while no replica says that it leads. Its engine may
   /// have promoted a learner since the last report, so no plan is safe.
-  package func idleVoters(in database: DatabaseID, at now: Instant) -> [ShardKey: [NodeID]] {
+  package func idleVoters(among keys: [ShardKey], at now: Instant) -> [ShardKey: [NodeID]] {
+    guard let index, !state.awaitsConfirmation else { return [:] }
+    let hostless = Set(index.byNode.keys.filter { state.isLive($0) && !hasHost($0) })
+    let judging = ShardJudgement.Judging(self)
     var idle: [ShardKey: [NodeID]] = [:]
-    for key in unusualShards where key.database == database && !state.awaitsConfirmation {
-      guard let judge = judge(of: key, at: now), !judge.shard.record.isWithoutGrant else {
+    for key in keys
+    where shards.contains(key)
+      || !hostless.isEmpty && !hostless.isDisjoint(with: state.assignedNodes(of: key))
+    {
+      guard let judge = judge(of: key, by: judging, at: now), !judge.shard.record.isWithoutGrant
+      else {
         continue
       }
       let isLeaderless = judge.tracked.leaderlessSince != nil
       let nodes =
-        isLeaderless ? judge.shard.voters.map(\.node) : judge.findings.idleVoters.map(\.node)
+        isLeaderless ? judge.shard.voters.map(\.node) : judge.replicaFindings.idleVoters.map(\.node)
       if !nodes.isEmpty { idle[key] = nodes }
     }
     return idle
@@ -76,12 +83,10 @@ extension Elector {
 
 extension ShardJudgement {
   fileprivate var findings: HostedFindings {
-    var found = HostedFindings()
     guard !shard.record.guards.isWithheld else {
-      found.conditions = [leadership].compactMap(\.self)
-      return found
+      return HostedFindings(conditions: [leadership].compactMap(\.self))
     }
-    found.lostDisks = lostVoters.map(\.node)
+    var found = replicaFindings
     found.needsForce = !shard.isMajority {
       shard.present.contains($0) && loss(of: $0) ?? .doubtful == .doubtful
         || state.keepsCopies && hasRowsElsewhere($0.node)
@@ -91,7 +96,13 @@ extension ShardJudgement {
       found.needsForce = false
     }
     if shard.record.guards.floor != nil, case .floor? = wait { found.needsForce = true }
-    found.conditions = [leadership].compactMap(\.self)
+    if let leadership { found.conditions.insert(leadership, at: 0) }
+    return found
+  }
+
+  /// Without those about its leadership.
+  fileprivate var replicaFindings: HostedFindings {
+    var found = HostedFindings(lostDisks: lostVoters.map(\.node))
     var durations: [NodeID: Duration] = [:]
     for node in found.lostDisks {
       let condition = lostCopy(on: node)

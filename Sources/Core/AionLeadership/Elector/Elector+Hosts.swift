@@ -10,7 +10,6 @@ extension Elector {
   ) {
     let node = request.node
     let end = arrival + request.heartbeat.timeToLive.duration
-    let state = state
     var tracked = nodes.removeValue(forKey: node) ?? TrackedNode(floor: state.applied)
     // An earlier leader may have given it a version that this one has skipped.
     if tracked.process == nil, request.known > firstVersion {
@@ -22,13 +21,18 @@ extension Elector {
       tracked.stamps[request.disk] = max(stamp, tracked.stamps[request.disk] ?? stamp)
     }
     tracked.formerLeaseEnd = tracked.leaseEnd(before: registration)
+    let isNew = tracked.process?.registration != registration
     var process = tracked.process(for: request, as: registration, leaseEnd: end, at: now)
-    process.hasReservedStop = state.host(of: node)?.stop != nil
+    if isNew, tracked.health.restartLoopStart != nil {
+      backlog.addShards(on: node, .noteRestartLoop)
+    }
+    process.hasReservedStop = stopping.contains(node)
     process.leaseEnd = max(process.leaseEnd, end)
     // A version of a group that a restore has replaced is below all of this one.
     let hasTaken = request.known > process.known && request.known <= state.applied
     if hasTaken {
       process.known = request.known
+      schedule.noteWord(of: node)
       tracked.changed = tracked.changed.filter { $0.value > request.known }
     }
     let isNewest = !request.waits && request.sequence > process.sequence
@@ -36,6 +40,8 @@ extension Elector {
     if request.isLeaving, !process.isLeaving {
       process.isLeaving = true
       nextReview = now
+      announced.insert(node)
+      backlog.addShards(on: node, .skipFollowers)
     }
     noteCopies(of: request, in: &process)
     askForNewList(ifOutdatedBy: request, of: &process)
@@ -45,15 +51,28 @@ extension Elector {
       guard let shard = state.hostedShard(report.shard), shard.replica(on: node) != nil else {
         continue
       }
-      var own = shards[shard.key] ?? TrackedShard(revision: shard.record.revision, at: now)
       var last = TrackedShard.LastReport(report, from: node, as: registration, at: now)
       last.earlier = max(.zero, report.troubledFor - (now - start))
-      own.add(last, isLeader: node == shard.leader.node, lag: rules.catchUpLag, at: now)
-      own.follow(shard, in: state, at: now)
-      shards[shard.key] = own
-      dirty.insert(shard.key)
+      let lag = rules.catchUpLag
+      func add(to tracked: inout TrackedShard) {
+        tracked.add(last, isLeader: node == shard.leader.node, lag: lag, at: now)
+      }
+      if !report.isUnusual, isOnlyProbed(shard) {
+        shards.changeValue(forKey: shard.key, add)
+      } else {
+        track(shard, at: now, add)
+      }
     }
     if isNewest { noteProgress(in: request, by: registration, at: now) }
+  }
+
+  /// Whether no new position can give the shard a step, so that it needs no judgement.
+  private func isOnlyProbed(_ shard: HostedShard) -> Bool {
+    guard !probed.isEmpty, shard.kind == .granted, !shard.isWatched, shard.record.home == nil,
+      shard.voters.contains(where: { probed.contains($0.node) }),
+      !isLeaving(shard.leader.node) || window.holdsBack(shard)
+    else { return false }
+    return shards.read(shard.key) { !$0.hasComplaints && $0.unconfirmedSince == nil } == true
   }
 
   /// Whether the answer would tell the host something new.

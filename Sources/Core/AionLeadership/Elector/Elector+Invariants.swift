@@ -28,3 +28,23 @@ extension Elector {
     }
   }
 }
+
+extension Elector {
+  /// The shards that have a step to take, and that nothing is about to wake. There should be none.
+  /// A wait for a better leader also depends on the health of nodes, and has that long to end.
+  package func oversleepingShards(at now: Instant) -> [String] {
+    guard isReady, !state.awaitsConfirmation else { return [] }
+    let end = now + ElectorTime.betterLeader + ElectorTime.alarm
+    var choice = LeaderRanking(state, settings: settings)
+    return shards.elements.compactMap { key, _ in
+      guard schedule.isAsleep(key, through: end), let judge = judge(of: key, at: now),
+        !window.holdsBack(judge.shard)
+      else { return nil }
+      return switch judge.verdict(choosing: &choice) {
+      case .step(let action): "\(key): \(action)"
+      case .seal(_, let reason): "\(key): \(reason)"
+      case .wait, .rest: nil
+      }
+    }
+  }
+}

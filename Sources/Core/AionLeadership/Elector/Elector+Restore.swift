@@ -31,9 +31,6 @@ package struct RestoreSurvey: Sendable {
 }
 
 extension Elector {
-  func hasOutlastedAllLeases(at now: Instant) -> Bool {
-    state.hostRecords.elements.allSatisfy { now >= start + $0.value.record.longestLease.duration }
-  }
 
   /// A host of release 0.3.0 lists its copies once in a round, and goes on creating those that the
   /// old group has assigned. Its report about such a copy begins another round, once.

@@ -24,10 +24,15 @@ extension Elector {
 
   /// The shards that forbid a stop of the nodes, by the reports since `probe`. A shard with fewer
   /// than three voters never allows one.
-  package func obstacles(toStopOf stopping: [NodeID], at now: Instant) -> [StopObstacle] {
-    let keys = Set(stopping.flatMap { shards(on: $0) }).sorted()
+  ///
+  /// - Parameter keys: Nil for all shards on the nodes.
+  package func obstacles(
+    toStopOf stopping: [NodeID], among keys: [ShardKey]? = nil, at now: Instant
+  ) -> [StopObstacle] {
+    let keys = keys ?? Set(stopping.flatMap { shards(on: $0) }).sorted()
+    let judging = ShardJudgement.Judging(self)
     return keys.compactMap { key in
-      guard let judge = judge(of: key, at: now), case let shard = judge.shard,
+      guard let judge = judge(of: key, by: judging, at: now), case let shard = judge.shard,
         shard.shard.placements.contains(where: { stopping.contains($0.node) })
       else { return nil }
       // The voters of tomorrow must keep their majority, too.
@@ -60,7 +65,7 @@ extension Elector {
   /// - Returns: The command that ends the reservations whose time is over, if there are any.
   mutating func reviewStops(at now: Instant) -> [Command] {
     var over: [NodeID] = []
-    for node in state.stoppingNodes() {
+    for node in stopping {
       guard let stop = state.host(of: node)?.stop else { continue }
       let known = nodes[node]?.stop
       let seen = known.flatMap { $0.since == stop.since ? $0.seen : nil } ?? now
@@ -74,12 +79,13 @@ extension Elector {
 
   private mutating func renewProbes(at now: Instant) {
     probeEnds = probeEnds.filter { $0.value > now }
-    let announced = nodes.keys.filter { nodes[$0]?.process?.isLeaving == true }
-    let leaving = (state.stoppingNodes().filter(nodes.keys.contains) + announced).filter {
+    announced = announced.filter { nodes[$0]?.process?.isLeaving == true }
+    let leaving = (stopping.filter(nodes.keys.contains) + announced).filter {
       isLeaving($0) && state.isLive($0) && state.replicaCounts(on: $0).leaders > 0
     }
     let before = probed
     probed = Set(leaving + probeEnds.keys).sorted()
+    for node in before where !probed.contains(node) { backlog.addShards(on: node, .skipFollowers) }
     let added = probed.filter { !before.contains($0) }
     guard !added.isEmpty else { return }
     round += 1

@@ -20,10 +20,13 @@ package struct Elector: Sendable {
   private(set) var firstVersion = LogIndex.zero
   /// Only for shards that are not at rest, or were not a moment ago.
   var shards = OrderedTree<ShardKey, TrackedShard>()
-  /// The shards with news since their last judgement.
-  var dirty = ShardSet()
-  /// The next judgements begin after it, so that each shard with news gets its turn.
-  var lastJudged: ShardKey?
+  var schedule: ShardSchedule
+  /// The shards that it has looked at, and its judgements.
+  package internal(set) var work = (read: 0, judged: 0)
+  /// As `ClusterSnapshot.stoppingNodes`.
+  private(set) var stopping: [NodeID] = []
+  /// Includes the nodes whose hosts are about to stop.
+  var announced: Set<NodeID> = []
   /// The nodes whose shards report their positions, ascending.
   var probed: [NodeID] = []
   /// The nodes whose stop is being checked, and until when their shards report.
@@ -39,14 +42,15 @@ package struct Elector: Sendable {
   /// The first index of this leadership. Without it, there are no timelines.
   package var termStart: LogIndex?
   let timelineID: TimelineID
-  /// Whether a withheld shard was seen since this was last cleared.
-  package var hasWithheldShards = false
+  var withheld = ShardSet()
   /// The nodes with news since `takeWoken`.
   var woken: Set<NodeID> = []
   var events: [ShardEvent] = []
   /// When stops and purges are reviewed next.
   var nextReview: Instant
-  var sweep: Sweep
+  var nextCheckUp: Instant
+  /// Whether there were `overloadedNodes` at the last check-up.
+  var isOverloaded = false
   let start: Instant
   let settings: ReplicaPlacementPolicy
   package var rules = ElectorRules()
@@ -54,6 +58,13 @@ package struct Elector: Sendable {
   var window = HandOverWindow()
   /// Whether the voters or learners of a shard have changed, so that planners may go on.
   package var hasNewsForPlanners = false
+  /// Whether a hand-over has ended since this was last cleared.
+  package var hasHandedOver = false
+  /// The sick replicas that the planners are to replace.
+  package internal(set) var replicasToReplace: [ShardKey: [NodeID]] = [:]
+  /// The nodes on which the planners have given up a learner of the shard.
+  package var failedLearners: [ShardKey: [NodeID]] = [:]
+  var learnerNews: [ShardKey: [HostedLearner]] = [:]
 
   /// - Parameters:
   ///   - term: Differs for each leadership of the control plane.
@@ -62,7 +73,8 @@ package struct Elector: Sendable {
     self.settings = settings
     self.start = start
     nextReview = start
-    sweep = Sweep(from: start)
+    nextCheckUp = start
+    schedule = ShardSchedule(from: start)
     var generator = SplitMix64(seed: term)
     round = generator.next() >> 1
     listRound = round
@@ -76,18 +88,32 @@ package struct Elector: Sendable {
     return woken.sorted()
   }
 
+  package mutating func wake(_ node: NodeID) { woken.insert(node) }
+
+  /// Whether so many shards wait for it that more entries of steps are about to follow.
+  package var isFlooded: Bool {
+    !state.awaitsConfirmation && (schedule.newsCount >= rules.workLimit || backlog.nodeCount > 1)
+  }
+
   /// Ascending; none until the census has come.
   package func shards(on node: NodeID) -> [ShardKey] { Array((index?[node] ?? ShardSet()).keys) }
 
   /// Whether it can answer every host, and has looked at every shard.
   package var isReady: Bool { index != nil && backlog.isEmpty }
 
+  /// Whether it has yet to look at some shards.
+  package var isBehind: Bool {
+    if case .some = census { return true }
+    return hasBacklog
+  }
+
   package func hasHost(_ node: NodeID) -> Bool { state.hostProcess(of: node) != nil }
 
   /// When `takeSteps` may have something; nil in a cluster without hosts.
   package func nextDecision(after now: Instant) -> Instant? {
     guard state.applied > .zero, !state.awaitsConfirmation else { return nil }
-    return dirty.isEmpty && !sweep.isUnderWay ? nextReview : now
+    guard let due = schedule.next(after: now) else { return nextReview }
+    return min(nextReview, due)
   }
 }
 
@@ -107,6 +133,7 @@ extension Elector {
     // Every shard has changed, and every host gets all its assignments anyway.
     if old.cluster.restored != new.cluster.restored, new.shardCount > rules.workLimit {
       shards = OrderedTree()
+      replicasToReplace = [:]
       orderCensus(since: old, at: now)
       return followNodes(since: old, at: now)
     }
@@ -124,6 +151,7 @@ extension Elector {
     let stepped = new.differences(of: ShardLeadership.self, since: old).compactMap {
       ($1 ?? $0)?.key
     }
+    let isStepped = Set(stepped)
     for key in stepped {
       guard let before = old.hostedShard(key), let after = new.hostedShard(key),
         let event = event(from: before, to: after, at: now)
@@ -138,13 +166,15 @@ extension Elector {
       else { continue }
       if before?.voters.map(\.node) != after?.voters.map(\.node) { hasNewsForPlanners = true }
       for placement in before?.placements ?? [] { touch(key, on: placement.node) }
-      place(key, at: now)
+      if !isStepped.contains(key) { place(key, at: now) }
       if before == nil { awaitClaim(to: key, at: now) }
     }
     for key in stepped {
       place(key, at: now)
       // An adoption only guesses the leader.
-      if old.hostedShard(key)?.record.guards.isWithheld == true { awaitClaim(to: key, at: now) }
+      if old.leadershipRecords[key]?.record.guards.isWithheld == true {
+        awaitClaim(to: key, at: now)
+      }
     }
     for (before, after) in new.differences(of: TableDescriptor.self, since: old) {
       // Shards that existed have become a table, or a restored catalog has repeated a split.
@@ -196,6 +226,7 @@ extension Elector {
 
   private mutating func begin(at now: Instant) {
     longestLease = state.longestLease
+    stopping = state.stoppingNodes()
     firstVersion = state.applied
     for (node, _) in state.hostRecords.elements {
       nodes[node] = TrackedNode(floor: state.assignmentVersion(of: node))
@@ -206,7 +237,10 @@ extension Elector {
   private mutating func followNodes(since old: ClusterSnapshot, at now: Instant) {
     let described = state.differences(of: NodeDescriptor.self, since: old).map { ($1 ?? $0)?.id }
     let hosts = state.differences(of: HostRecord.self, since: old).map { ($1 ?? $0)?.key }
-    if !hosts.isEmpty { longestLease = state.longestLease }
+    if !hosts.isEmpty {
+      longestLease = state.longestLease
+      stopping = state.stoppingNodes()
+    }
     for node in Set((described + hosts).compactMap(\.self)).sorted() {
       woken.insert(node)
       if old.host(of: node)?.stop != state.host(of: node)?.stop { hasNewsForPlanners = true }
@@ -219,12 +253,13 @@ extension Elector {
         nodes[node]?.floor = state.applied
       }
       if old.host(of: node)?.disk != state.host(of: node)?.disk { nodes[node]?.diskSeen = now }
-      if old.node(node)?.rpcEndpoint != state.node(node)?.rpcEndpoint
-        || old.host(of: node)?.diskSince != state.host(of: node)?.diskSince
-      {
+      let hasOtherDisk = old.host(of: node)?.diskSince != state.host(of: node)?.diskSince
+      if hasOtherDisk || old.node(node)?.rpcEndpoint != state.node(node)?.rpcEndpoint {
         tellPeers(of: node)
       }
-      backlog.addShards(on: node, hasOtherProcess ? .awaitClaim : [])
+      var chores: Backlog.Chores = hasOtherProcess ? .awaitClaim : []
+      if !hasOtherDisk { chores.insert(.skipFollowers) }
+      backlog.addShards(on: node, chores)
     }
   }
 
@@ -243,12 +278,14 @@ extension Elector {
 
   /// Tells the nodes of a shard that its assignments have changed.
   private mutating func place(_ key: ShardKey, at now: Instant) {
-    if state.leadership(of: key.table) == .recorded || state.shard(key) == nil {
-      shards[key] = nil
+    guard let shard = state.hostedShard(key) else {
+      forget(key, at: now)
       histories[key] = nil
+      for node in state.assignedNodes(of: key) { touch(key, on: node) }
+      return
     }
-    for node in state.assignedNodes(of: key) { touch(key, on: node) }
-    consider(key, at: now)
+    for replica in shard.present { touch(key, on: replica.node) }
+    consider(shard, at: now)
   }
 
   private mutating func touch(_ key: ShardKey, on node: NodeID) {
@@ -258,16 +295,31 @@ extension Elector {
   }
 
   /// Begins to track a shard that is not at rest.
-  mutating func consider(_ key: ShardKey, at now: Instant) {
-    let known = shards[key]
-    guard let shard = state.hostedShard(key), known != nil || needsTracking(shard) else { return }
-    let revision = shard.record.revision
-    var tracked = known ?? TrackedShard(revision: revision, at: now)
-    if tracked.stage.revision != revision { tracked.stage = (revision, now) }
-    tracked.isResting = false
-    tracked.follow(shard, in: state, at: now)
-    shards[key] = tracked
-    dirty.insert(key)
+  mutating func consider(_ shard: HostedShard, at now: Instant) {
+    work.read += 1
+    if shards.contains(shard.key) || needsTracking(shard) { track(shard, at: now) { _ in } }
+  }
+
+  /// Changes what is known about a shard, in place, and has the shard judged.
+  mutating func track(_ shard: HostedShard, at now: Instant, _ change: (inout TrackedShard) -> Void)
+  {
+    let key = shard.key
+    let leader = shard.kind == .reported ? state.hostProcess(of: shard.leader.node) : nil
+    var awaitsReports = false
+    func update(_ tracked: inout TrackedShard) {
+      change(&tracked)
+      awaitsReports = tracked.hasJustBeenSealed(as: shard)
+      tracked.follow(shard, ledBy: leader, at: now)
+    }
+    if !shards.changeValue(forKey: key, update) {
+      var tracked = TrackedShard(revision: shard.record.revision, at: now)
+      update(&tracked)
+      shards[key] = tracked
+    }
+    guard !awaitsReports else {
+      return schedule.sleep(key, until: .init(after: ElectorTime.report), at: now)
+    }
+    schedule.noteNews(of: key, isLeaderless: shard.record.isWithoutGrant)
   }
 
   /// A reported shard counts as leaderless until the process on its leader's node says that it
@@ -278,10 +330,7 @@ extension Elector {
     guard state.leadership(of: key.table) == .reported, let shard = state.hostedShard(key),
       node ?? shard.leader.node == shard.leader.node, needsHost(shard.leader.node, for: key)
     else { return }
-    var tracked = shards[key] ?? TrackedShard(revision: shard.record.revision, at: now)
-    tracked.leaderlessSince = tracked.leaderlessSince ?? now
-    tracked.follow(shard, in: state, at: now)
-    shards[key] = tracked
+    track(shard, at: now) { $0.awaitClaim(to: shard, at: now) }
   }
 
   func needsTracking(_ shard: HostedShard) -> Bool {

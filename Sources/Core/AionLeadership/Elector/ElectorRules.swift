@@ -10,6 +10,8 @@ package struct ElectorRules: Hashable, Sendable {
   package var replaceFailedAfter = Duration.seconds(30)
   /// How long a shard may take no writes for the sake of a replica that reports progress.
   package var busyTimeout = Duration.seconds(300)
+  /// As `MaintenanceRules.replaceAfter`, for replicas that are behind or keep restarting.
+  package var replaceAfter = Duration.zero
   /// As `MaintenanceRules.learnerTimeout`.
   package var learnerTimeout = Duration.zero
   /// Whether a failed copy is rebuilt in place if no other node can take it.

@@ -1,3 +1,4 @@
+import AionCatalog
 import AionModel
 
 /// Limits the hand-overs in which one node takes part at a time. A shard takes no writes during its
@@ -11,13 +12,20 @@ struct HandOverWindow: Sendable {
   private var open: [ShardKey: (nodes: Set<NodeID>, start: Instant)] = [:]
   private var widths: [NodeID: Int] = [:]
   private var counts: [NodeID: Int] = [:]
-  private var waiting: [Set<NodeID>: Set<ShardKey>] = [:]
+  /// By their leaders, each with its target.
+  private var waiting: [NodeID: OrderedTree<ShardKey, NodeID>] = [:]
+
+  /// The shards that were told of a place, and have not been judged since.
+  private var invited: [ShardKey: Set<NodeID>] = [:]
 
   /// Returns false if the shard has to wait.
-  mutating func admit(_ shard: ShardKey, between nodes: Set<NodeID>, at now: Instant) -> Bool {
+  mutating func admit(
+    _ shard: ShardKey, from leader: NodeID, to target: NodeID, at now: Instant
+  ) -> Bool {
+    let nodes: Set = [leader, target]
     close(shard)
-    guard room(on: nodes) > 0 else {
-      waiting[nodes, default: []].insert(shard)
+    guard nodes.allSatisfy({ room(on: $0) > 0 }) else {
+      waiting[leader, default: OrderedTree()][shard] = target
       return false
     }
     open[shard] = (nodes, now)
@@ -42,17 +50,39 @@ struct HandOverWindow: Sendable {
     widths =
       waiting.isEmpty
       ? [:] : widths.mapValues { min(max($0, Self.limits.lowerBound), Self.limits.upperBound) }
+    return takeWaiting()
+  }
+
+  mutating func noteJudged(_ shards: [ShardKey]) {
+    for shard in invited.isEmpty ? [] : shards { invited[shard] = nil }
+  }
+
+  /// No more than fit, so that no shard is judged again only to go on waiting.
+  private mutating func takeWaiting() -> [ShardKey] {
     var next: [ShardKey] = []
-    for (nodes, shards) in waiting where room(on: nodes) > 0 {
-      let first = shards.sorted().prefix(room(on: nodes))
-      waiting[nodes] = first.count == shards.count ? nil : shards.subtracting(first)
-      next += first
+    var promised: [NodeID: Int] = [:]
+    for node in invited.values.joined() { promised[node, default: 0] += 1 }
+    func hasRoom(_ node: NodeID) -> Bool { room(on: node) > promised[node] ?? 0 }
+    for (leader, shards) in waiting.sorted(by: { $0.key < $1.key }) {
+      for (shard, target) in shards.elements {
+        guard hasRoom(leader) else { break }
+        guard hasRoom(target) else { continue }
+        for node in Set([leader, target]) { promised[node, default: 0] += 1 }
+        waiting[leader]?[shard] = nil
+        invited[shard] = [leader, target]
+        next.append(shard)
+      }
+      if waiting[leader]?.isEmpty == true { waiting[leader] = nil }
     }
     return next
   }
 
-  private func room(on nodes: Set<NodeID>) -> Int {
-    nodes.map { widths[$0, default: Self.limits.lowerBound] - counts[$0, default: 0] }.min() ?? 0
+  func holdsBack(_ shard: HostedShard) -> Bool {
+    waiting[shard.leader.node]?.contains(shard.key) == true
+  }
+
+  private func room(on node: NodeID) -> Int {
+    widths[node, default: Self.limits.lowerBound] - counts[node, default: 0]
   }
 
   private mutating func close(_ shard: ShardKey) {

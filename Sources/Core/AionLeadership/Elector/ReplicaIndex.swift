@@ -1,13 +1,13 @@
-import AionCatalog
-import AionModel
+package import AionCatalog
+package import AionModel
 
 /// Shards in the order of their keys. A copy costs nothing, also when the original changes later.
-typealias ShardSet = OrderedTree<ShardKey, Void>
+package typealias ShardSet = OrderedTree<ShardKey, Void>
 
 extension ShardSet {
-  var keys: some Sequence<ShardKey> { elements.lazy.map(\.key) }
+  package var keys: some Sequence<ShardKey> { elements.lazy.map(\.key) }
 
-  mutating func insert(_ key: ShardKey) { updateValue((), forKey: key) }
+  package mutating func insert(_ key: ShardKey) { updateValue((), forKey: key) }
 }
 
 /// The hosted shards with a replica on each node, kept and withheld ones included.

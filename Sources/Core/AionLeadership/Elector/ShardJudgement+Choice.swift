@@ -15,7 +15,7 @@ extension ShardJudgement {
     let willing = replicas.filter { isWilling($0.node) && shard.present.contains($0) }
     if let favourite, willing.contains(where: { $0.node == favourite }) { return [favourite] }
     let rested = willing.map(\.node).filter {
-      history?.failures[$0].map { now - $0.time >= $0.pause } ?? true
+      history?.failures[$0].map { hasLasted(now - $0.time, $0.pause) } ?? true
     }
     let trusted = leastDoubted(among: rested)
     let best = willing.filter { trusted.contains($0.node) }
@@ -33,7 +33,7 @@ extension ShardJudgement {
     let recency = history?.failures[node].map {
       max(.zero, ElectorTime.failureMemory - (now - $0.time))
     }
-    return (recency ?? .zero, elector.isUnstable(node, at: now) ? 1 : 0)
+    return (recency ?? .zero, facts(about: node).isUnstable ? 1 : 0)
   }
 
   /// An operator's choice, the target of a failed hand-over, or the old leader if it was only
@@ -45,12 +45,12 @@ extension ShardJudgement {
 
   /// When the last follower came back, if a majority needs some that were silent since the seal.
   private var commonReturn: Elector.Instant? {
-    let returns = willingVoters.filter { $0 != leader }.compactMap { voter in
-      elector.process(of: voter.node).flatMap {
-        $0.hasResumed && now - $0.since <= age ? $0.since : nil
-      }
+    let returns = shard.voters.compactMap { voter -> Duration? in
+      guard let time = facts(about: voter.node).timeSinceResuming, time <= age, voter != leader
+      else { return nil }
+      return willingVoters.contains(voter) ? time : nil
     }
-    return returns.max()
+    return returns.min().map { now - $0 }
   }
 
   /// The voters whose reports are worth a moment, because they may allow a better leader.
@@ -58,11 +58,11 @@ extension ShardJudgement {
     if let favourite, nodes == [favourite] { return [] }
     let silent = shard.voters.filter { report(of: $0) == nil }
     if favourite == leader.node, silent.contains(leader), let commonReturn,
-      now - commonReturn < ElectorTime.betterLeader
+      !hasLasted(now - commonReturn, ElectorTime.betterLeader)
     {
       return [leader.node]
     }
-    guard age < ElectorTime.betterLeader else { return [] }
+    guard !hasLasted(age, ElectorTime.betterLeader) else { return [] }
     let coming = silent.filter(answers).map(\.node)
     guard let chosen = nodes.first, tracked.wishedLeader == nil else { return coming }
     if let target = tracked.intendedLeader, coming.contains(target) { return [target] }
@@ -79,7 +79,7 @@ extension ShardJudgement {
     {
       return target
     }
-    guard state.keepsCopies, furthest != favourite, elector.isUnstable(furthest, at: now) else {
+    guard state.keepsCopies, furthest != favourite, facts(about: furthest).isUnstable else {
       return nil
     }
     return preferred(among: willingVoters).first { doubt(of: $0) < doubt(of: furthest) }
@@ -91,7 +91,7 @@ extension ShardJudgement {
       let source = replicas.first(where: {
         shard.present.contains($0) && reporter(on: $0.node) != nil
       }),
-      history?.failures[source.node].map({ now - $0.time >= $0.pause }) ?? true,
+      history?.failures[source.node].map({ hasLasted(now - $0.time, $0.pause) }) ?? true,
       let process = reporter(on: source.node), let floor = position(of: source)
     else { return nil }
     guard alone else {

@@ -65,7 +65,8 @@ extension ShardJudgement {
     let majority = shard.voters.count / 2 + 1
     let silent = shard.present.filter { position(of: $0) == nil && loss(of: $0) == nil }.map(\.node)
     let awaited =
-      age < ElectorTime.survivors ? silent.filter { state.hostProcess(of: $0) != nil } : []
+      hasLasted(age, ElectorTime.survivors)
+      ? [] : silent.filter { facts(about: $0).process != nil }
     let floor = shard.record.guards.floor
     let highest = shard.present.compactMap(position).max()
     let furthest = shard.present.filter { position(of: $0) == highest }
@@ -144,30 +145,31 @@ extension ShardJudgement {
     sealedAt epoch: GrantEpoch, _ rule: ShardLeadership.SealRule
   ) -> Bool {
     // That lease was given before the seal: by a replaced group, or for a table that was dropped.
-    if let foreign = shard.record.guards.foreignLease { return age >= foreign.duration }
+    if let foreign = shard.record.guards.foreignLease { return hasLasted(age, foreign.duration) }
     // After a restore, any node may hold a lease from the old group. That group has stopped before
     // this leader began.
     if case .holders = rule, shard.record.guards.floor == nil {
-      return elector.hasOutlastedAllLeases(at: now)
+      return hasLasted(now - elector.start, state.longestLease?.duration ?? .zero)
     }
     // Only hosts get leases, and a node with a replica keeps the record of its host.
     guard let longest = state.host(of: leader.node)?.longestLease.duration else { return true }
     // Each answer since the seal includes the seal, and a host takes that before it extends its
     // lease. So the last lease is from a request that was sent before the seal.
-    if age >= longest { return true }
+    if hasLasted(age, longest) { return true }
     let node = state.node(leader.node)
     let contact = elector.nodes[leader.node]
     let current = node?.registration.map { Registration(at: $0.epoch) }
     guard current?.holds(shard.grant) == true else {
       // The grantee was replaced or marked down. It may still run, but gets no new lease. Earlier
       // leaders gave their leases before this one began, and this one knows when its own end.
-      return now >= elector.start + longest
-        && now >= contact?.leaseEnd(before: current) ?? now
+      return hasLasted(now - elector.start, longest)
+        && hasLasted(now - (contact?.leaseEnd(before: current) ?? now), .zero)
     }
     // A node is down and keeps its registration only after a time to live of silence, or after
     // a goodbye, with which the process has given up its leases.
     if node?.isLive == false { return true }
     // The grantee itself says that it has taken the seal, which ends its lease for this shard.
+    judging.wake.node = leader.node
     guard let process = contact?.process, process.registration == current else { return false }
     return epoch.isIncluded(in: process.known)
   }

@@ -18,7 +18,9 @@ extension ShardJudgement {
       }
       if let splitRefusal { return .step(.cancel(reason: splitRefusal)) }
       let unheard = shard.present.filter { report(of: $0) == nil && elector.hasHost($0.node) }
-      if !unheard.isEmpty, age < ElectorTime.report { return .wait(.reports(unheard.map(\.node))) }
+      if !unheard.isEmpty, !hasLasted(age, ElectorTime.report) {
+        return .wait(.reports(unheard.map(\.node)))
+      }
       return shard.isMajority(isCaughtUp)
         ? .step(.revoke(for: leader.node, returns: false))
         : wait(
@@ -45,7 +47,7 @@ extension ShardJudgement {
   /// The caught-up learners that were placed with their table while their nodes were away, as far
   /// as the shard lacks voters. They are promoted also where no maintenance runs.
   private var returnedLearners: [ShardReplica] {
-    guard shard.shard.placements.count > shard.voters.count, !state.isMaintenancePaused,
+    guard shard.shard.placements.count > shard.voters.count,
       let created = state.table(shard.key.table)?.created
     else { return [] }
     let wanted =
@@ -58,7 +60,9 @@ extension ShardJudgement {
         && process.isAfter(created)
         && isCaughtUp(learner)
     }
-    return Array(returned.prefix(max(0, wanted - shard.voters.count)))
+    if !returned.isEmpty { checkUpLater() }
+    return state.isMaintenancePaused
+      ? [] : Array(returned.prefix(max(0, wanted - shard.voters.count)))
   }
 
   /// For a shard whose engine elects. A term has one leader, so the claim of the highest term is
@@ -77,6 +81,7 @@ extension ShardJudgement {
       let step = ShardStep.Action.elected(node, voters: voters, term: election.term)
       return state.allows(step, of: shard) ? .step(step) : .wait(.validElection(node))
     }
+    if !state.keepsCopies, !shard.unwantedLearners.isEmpty { checkUpLater() }
     // The leader knows the wish, and has not promoted them.
     if state.keepsCopies, !shard.unwantedLearners.isEmpty,
       report(of: leader)?.election?.term == shard.record.term
@@ -91,8 +96,9 @@ extension ShardJudgement {
     case nil:
       guard let (node, returns) = successor(&choice) else { return returnOfLeader }
       return .step(.aim(at: node, returns: returns))
-    case .leader? where idleTime(of: shard.voters.map(\.node), within: age) < rules.catchUpTimeout,
-      .placements? where standstill(of: shard.learners.map(\.node)) < rules.moveTimeout:
+    case .leader?
+    where !hasLasted(idleTime(of: shard.voters.map(\.node), within: age), rules.catchUpTimeout),
+      .placements? where !hasLasted(standstill(of: shard.learners.map(\.node)), rules.moveTimeout):
       return .wait(.engine)
     case .some: return .step(.cancel(reason: "its engine has not followed the wish"))
     }
@@ -127,7 +133,9 @@ extension ShardJudgement {
   }
 
   private var returnOfLeader: Verdict {
-    guard let home = shard.record.home, !elector.isLeaving(home) else { return .rest }
+    guard let home = shard.record.home else { return .rest }
+    if shard.replica(on: home) == nil { checkUpLater() }
+    guard !elector.isLeaving(home) else { return .rest }
     return state.hostProcess(of: home) != nil && shard.voters.contains { $0.node == home }
       ? .step(.aim(at: home, returns: false))
       : .step(.cancel(reason: "\(home) has not returned from its stop"))
@@ -185,8 +193,8 @@ extension ShardJudgement {
     let cause = Cause.catchingUp(nodes.isEmpty ? shard.voters.map(\.node) : nodes)
     let isHopeless = !nodes.isEmpty && nodes.allSatisfy { state.hostProcess(of: $0) == nil }
     let waited = min(
-      time ?? idleTime(of: nodes, within: age), tracked.lastQueued.map { now - $0 } ?? age)
-    return waited < limit && !isHopeless
+      time ?? idleTime(of: nodes, within: age), tracked.timeSinceQueued(at: now) ?? age)
+    return !hasLasted(waited, limit) && !isHopeless
       ? .wait(cause) : .step(.cancel(reason: "it has waited \(cause)"))
   }
 }

@@ -10,7 +10,7 @@ extension ShardJudgement {
     guard let last = report(of: leader)?.position, let own = reporter(on: leader.node),
       let answered = tracked[leader.node]?.reached
     else {
-      return age < rules.handOverTimeout || awaitsWork(on: [leader.node], after: age)
+      return !hasLasted(age, rules.handOverTimeout) || awaitsWork(on: [leader.node], after: age)
         ? .wait(.reports([leader.node]))
         : .seal(.handOver, reason: "its leader \(leader.node) has not answered the hand-over")
     }
@@ -28,7 +28,7 @@ extension ShardJudgement {
     if target != leader.node, !isWilling(leader.node) { return feed(target, through: last) }
     let late = target == leader.node ? shard.voters.filter { !hasAll($0) }.map(\.node) : [target]
     let isTargetBusy = target != leader.node && awaitsWork(on: [target], after: age)
-    return now - answered < rules.lastEntries || isTargetBusy
+    return !hasLasted(now - answered, rules.lastEntries) || isTargetBusy
       ? .wait(.catchingUp(late)) : .step(.grant(leader.node, process: own, alone: false))
   }
 

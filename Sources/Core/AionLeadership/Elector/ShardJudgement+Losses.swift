@@ -4,7 +4,8 @@ import AionModel
 extension ShardJudgement {
   /// A loss holds for its placing, whatever has happened to the shard since.
   func loss(of replica: ShardReplica) -> CopyLoss? {
-    guard let report = tracked[replica.node]?.report, report.loss != nil,
+    guard let place = tracked.place(of: replica.node), tracked.reports[place].report.loss != nil,
+      case let report = tracked.reports[place].report,
       report.placing == Placing(of: replica), reporter(on: replica.node) != nil
     else { return nil }
     return report.loss
@@ -47,13 +48,14 @@ extension ShardJudgement {
     guard shard.record.stage == .serving, report(of: leader)?.isConfirmed == true,
       let since = tracked[replica.node]?.since
     else { return false }
-    return now - since >= rules.lastEntries && shard.isMajority(isCaughtUp)
+    return hasLasted(now - since, rules.lastEntries) && shard.isMajority(isCaughtUp)
   }
 
   /// Whether force has found no copy at all, so that the shard can only begin empty.
   private var isLastResort: Bool {
     guard case .sealed(_, .survivor) = shard.record.stage else { return false }
-    return age >= ElectorTime.survivors && shard.present.allSatisfy { position(of: $0) == nil }
+    return hasLasted(age, ElectorTime.survivors)
+      && shard.present.allSatisfy { position(of: $0) == nil }
   }
 
   /// Whether the leader can neither write nor replace the doubtful copies. Only an election can

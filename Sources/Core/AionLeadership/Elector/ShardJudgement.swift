@@ -45,11 +45,23 @@ struct ShardJudgement {
     }
   }
 
-  /// The elector, for many judgements. Copying it would take longer than most of them.
+  /// The elector, for many judgements at one time. Copying it takes longer than most of them.
   final class Judging {
     let elector: Elector
+    /// What could change the answers that were given since it was last reset.
+    var wake = ShardSchedule.Wake()
+
+    /// Of the nodes that were asked about last. One judgement asks dozens of times.
+    private var recent: [NodeFacts] = []
 
     init(_ elector: Elector) { self.elector = elector }
+
+    func facts(about node: NodeID, at now: Elector.Instant) -> NodeFacts {
+      if let known = recent.last(where: { $0.node == node }) { return known }
+      if recent.count == 8 { recent.removeFirst() }
+      recent.append(elector.facts(about: node, at: now))
+      return recent[recent.count - 1]
+    }
   }
 
   let shard: HostedShard
@@ -57,16 +69,41 @@ struct ShardJudgement {
   let judging: Judging
   let now: Elector.Instant
 
-  var elector: Elector { judging.elector }
-  var state: ClusterSnapshot { judging.elector.state }
+  // A getter would copy them.
+  var elector: Elector { _read { yield judging.elector } }
+  var state: ClusterSnapshot { _read { yield judging.elector.state } }
   var rules: ElectorRules { judging.elector.rules }
-  var catchUpTarget: ReplicaPosition? { tracked.catchUpTarget(lag: rules.catchUpLag, at: now) }
+  var catchUpTarget: ReplicaPosition? {
+    // A replica that falls behind by waiting matters only to a goal, or as a learner.
+    if let time = tracked.lastAdvance, shard.record.goal != nil || shard.present != shard.voters {
+      _ = hasLasted(now - time, rules.catchUpLag)
+    }
+    return tracked.catchUpTarget(lag: rules.catchUpLag, at: now)
+  }
   var leader: ShardReplica {
     ShardReplica(node: shard.leader.node, placing: shard.leader.leaseEpoch)
   }
   /// For how long the shard has been as it is.
   var age: Duration {
     tracked.stage.revision == shard.record.revision ? now - tracked.stage.seen : .zero
+  }
+
+  func facts(about node: NodeID) -> NodeFacts { judging.facts(about: node, at: now) }
+
+  /// Every time limit is asked this way, so that the shard is judged again when the limit ends.
+  func hasLasted(_ time: Duration, _ limit: Duration) -> Bool {
+    if time < limit { judgeAgain(after: limit - time) }
+    return time >= limit
+  }
+
+  func judgeAgain(after time: Duration) {
+    judging.wake.after = min(judging.wake.after ?? time, time)
+  }
+
+  /// For an answer that depends on more than the shard and its nodes.
+  func checkUpLater() {
+    judgeAgain(
+      after: max(ElectorTime.checkUp, ElectorTime.checkUpOfShard * elector.schedule.alarmCount))
   }
 
   func verdict(choosing choice: inout LeaderRanking) -> Verdict {
@@ -90,7 +127,7 @@ struct ShardJudgement {
       // The confirmed entry is on a majority of the next voters, and with it all earlier writes.
       // Giving up is safe, too: each write meanwhile is also on a majority of the old voters.
       if report(of: leader)?.isConfirmed == true { return .step(.commitVoters) }
-      return age < rules.bothMajorities || awaitsWork(on: [leader.node], after: age)
+      return !hasLasted(age, rules.bothMajorities) || awaitsWork(on: [leader.node], after: age)
         ? .wait(.confirmation(leader.node))
         : .step(.cancel(reason: "no entry was acknowledged by both majorities in time"))
     case .serving where shard.record.guards.floor != nil:
@@ -120,7 +157,9 @@ struct ShardJudgement {
 
   /// The registration of the process that has sent the node's report, if that still runs.
   func reporter(on node: NodeID) -> Registration? {
-    state.hostProcess(of: node).flatMap { $0 == tracked[node]?.process ? $0 : nil }
+    guard let place = tracked.place(of: node) else { return nil }
+    let process = tracked.reports[place].process
+    return facts(about: node).process == process ? process : nil
   }
 
   func isCaughtUp(_ replica: ShardReplica) -> Bool {
@@ -132,13 +171,14 @@ struct ShardJudgement {
   }
 
   func isWilling(_ node: NodeID) -> Bool {
-    reporter(on: node) != nil && tracked[node]?.report.problem == nil
+    guard reporter(on: node) != nil, let place = tracked.place(of: node) else { return false }
+    return tracked.reports[place].report.problem == nil
   }
 
   /// Whether there is something to remember about an engine.
   var hasProblems: Bool {
     granteeReport?.report.isUnusual == true || !problems.isEmpty
-      || tracked.wishedLeader != nil && age < ElectorTime.survivors
+      || tracked.wishedLeader != nil && !hasLasted(age, ElectorTime.survivors)
       || tracked.leaderlessSince != nil || tracked.unconfirmedSince != nil
       || tracked.progress.keys.contains(where: isBusy)
   }
@@ -152,7 +192,9 @@ struct ShardJudgement {
 
   /// The node whose shards must report their positions before this one can go on.
   var nodeToProbe: NodeID? {
-    needsProbe || timeUnconfirmed >= ElectorTime.report ? leader.node : voterToRebuild
+    let awaitsProof = tracked.unconfirmedSince != nil && !shard.record.isWithoutGrant
+    return needsProbe || awaitsProof && hasLasted(timeUnconfirmed, ElectorTime.report)
+      ? leader.node : voterToRebuild
   }
 
   /// Whether the leader of a reported shard has not said by itself whether it still leads. Nodes in
@@ -161,7 +203,7 @@ struct ShardJudgement {
     guard shard.kind == .reported, !shard.record.guards.isWithheld,
       let since = tracked.leaderlessSince
     else { return false }
-    return now - since >= ElectorTime.report && reporter(on: leader.node) == nil
+    return hasLasted(now - since, ElectorTime.report) && reporter(on: leader.node) == nil
       && state.hostProcess(of: leader.node) != nil
   }
 

@@ -73,3 +73,27 @@ struct TrackedNode: Sendable {
       .compactMap(\.self).max()
   }
 }
+
+/// What judgements ask most often about a node.
+struct NodeFacts {
+  let node: NodeID
+  /// As `ClusterSnapshot.hostProcess`.
+  let process: Registration?
+  var isUnstable = false
+  /// Nil unless that process `hasResumed`.
+  var timeSinceResuming: Duration?
+}
+
+extension Elector {
+  // Inlined, it would copy the elector.
+  @inline(never)
+  func facts(about node: NodeID, at now: Instant) -> NodeFacts {
+    var facts = NodeFacts(node: node, process: state.hostProcess(of: node))
+    guard let tracked = nodes[node] else { return facts }
+    facts.isUnstable = tracked.health.isUnstable(at: now)
+    if let process = tracked.process, process.hasResumed, process.registration == facts.process {
+      facts.timeSinceResuming = now - process.since
+    }
+    return facts
+  }
+}

@@ -60,7 +60,7 @@ extension ShardJudgement {
 
   /// Whether a failover is worth trying for a leader that has been stalled for so long.
   func isFailoverDue(after time: Duration) -> Bool {
-    time >= history?.patience(among: shard.voters.count) ?? .zero
+    hasLasted(time, history?.patience(among: shard.voters.count) ?? .zero)
       && hasMajority(without: leader.node)
   }
 
@@ -79,7 +79,7 @@ extension ShardJudgement {
   /// Whether the replica would report a position if the shard were sealed.
   func answers(_ replica: ShardReplica) -> Bool {
     shard.present.contains(replica) && !shard.suspects.contains(replica)
-      && elector.hasHost(replica.node)
+      && facts(about: replica.node).process != nil
       && (reporter(on: replica.node) == nil || tracked[replica.node]?.report.position != nil)
   }
 
@@ -143,7 +143,7 @@ extension ShardJudgement {
       !problems.isEmpty, state.keepsCopies, !state.isMaintenancePaused, stall == nil
     else { return nil }
     return sickReplicas.first { sick in
-      sick.kind == .failed && sick.standstill >= rules.replaceFailedAfter
+      sick.kind == .failed && hasLasted(sick.standstill, rules.replaceFailedAfter)
         && shard.replica(on: sick.node).map(shard.voters.contains) == true
         && elector.process(of: sick.node)?.traits.hasInventory == true
         && hasMajority(without: sick.node) && !hasSpareNode

@@ -15,12 +15,12 @@ extension ShardJudgement {
   }
 
   func isBusy(_ node: NodeID) -> Bool {
-    idleTime(of: [node], within: ElectorTime.progress) < ElectorTime.progress
+    !hasLasted(idleTime(of: [node], within: ElectorTime.progress), ElectorTime.progress)
   }
 
   /// Whether a shard that has taken no writes for so long goes on waiting for these nodes.
   func awaitsWork(on nodes: [NodeID], after outage: Duration) -> Bool {
-    outage < rules.busyTimeout && nodes.contains(where: isBusy)
+    nodes.contains(where: isBusy) && !hasLasted(outage, rules.busyTimeout)
   }
 
   /// Whether a stall is explained by work of the leader, or of voters that a successor would need
@@ -51,16 +51,7 @@ extension Elector {
       guard let shard = state.hostedShard(key), shard.replica(on: request.node) != nil else {
         continue
       }
-      var tracked = shards[key] ?? TrackedShard(revision: shard.record.revision, at: now)
-      // A host in another language may send a counter that stands still.
-      if tracked.progress[request.node]?.activity == activity { continue }
-      tracked.progress[request.node] = (activity, process, now)
-      // A leader that is still being promoted takes no writes, and no report says so.
-      if shard.kind == .granted, shard.leader.node == request.node, !shard.record.isWithoutGrant {
-        tracked.unconfirmedSince = tracked.unconfirmedSince ?? now
-        tracked.follow(shard, in: state, at: now)
-      }
-      shards[key] = tracked
+      track(shard, at: now) { $0.note(activity, on: request.node, by: process, of: shard, at: now) }
     }
   }
 

@@ -284,7 +284,14 @@ extension HostCore {
 extension HostCore {
   package mutating func takeCalls(at now: Instant) -> [EngineCall] {
     var calls: [EngineCall] = []
-    for key in rota.take(at: now) where replicas[key]?.isAtRest == true { refresh(key, at: now) }
+    for key in hasEnded ? [] : rota.take(at: now) {
+      if replicas[key]?.beginRoutineCall(for: key, at: now) == true {
+        calls.append(.status(key))
+        agenda.set(key, to: now + (statusLimit ?? timeToLive), now: now)
+      } else if replicas[key]?.isAtRest == true {
+        refresh(key, at: now)
+      }
+    }
     for key in hasEnded ? [] : agenda.take(at: now) {
       if isFrozen, replicas[key]?.awaitsCreation == true {
         agenda.set(key, to: now + HostTime.frozenPause, now: now)
@@ -337,6 +344,7 @@ extension HostCore {
     if replica.finish(outcome, at: now, context) { unsent.insert(shard) }
     // Most calls only confirm that all is well, and a review costs more than such a call.
     let needsReview = routine == nil || routine != replica.copy?.entry.state
+    replica.isWell = !needsReview && replica.isAtRest
     if !needsReview { agenda.set(shard, to: replica.due, now: now) }
     replicas[shard] = consume replica
     if needsReview { review(shard, at: now) }
@@ -347,6 +355,13 @@ extension HostCore {
     guard replicas[shard]?.wanted != nil else { return }
     replicas[shard]?.refresh(at: now)
     agenda.set(shard, to: now, now: now)
+  }
+
+  /// - Returns: Whether the engine is to be asked for it.
+  package mutating func noteNewPosition(of shard: ShardKey, at now: Instant) -> Bool {
+    guard replicas[shard]?.takePush() == true else { return false }
+    refresh(shard, at: now)
+    return true
   }
 
   /// The engine reports progress of a replica, also while a call runs.

@@ -14,6 +14,8 @@ package enum EngineCall: Hashable, Sendable {
     }
   }
 
+  package var isStatus: Bool { if case .status = self { true } else { false } }
+
   package enum Outcome: Sendable {
     /// nil after a drop.
     case done(ShardStatus?)
@@ -55,6 +57,10 @@ struct HostedReplica: Sendable {
   private(set) var due: Instant?
   private var pause = Duration.zero
   private var isRefreshing = false
+  /// Whether its last call was for the status, and nothing has changed since.
+  var isWell = false
+  /// How many more new positions are asked for at once. A step that takes longer is not in haste.
+  private var pushesLeft = 0
   private var progress = LeaderProgress()
   /// An engine whose `status` throws is not well only because its `assign` returns.
   private var hasStatusFailed = false
@@ -123,6 +129,7 @@ struct HostedReplica: Sendable {
   mutating func want(_ assignment: ShardAssignment?, at now: Instant) {
     guard assignment != wanted || assignment == nil else { return }
     wanted = assignment
+    pushesLeft = assignment?.isUrgent == true ? 16 : 0
     if assignment != nil { goesOn = false }
     due = now
     pause = .zero
@@ -135,10 +142,18 @@ struct HostedReplica: Sendable {
     isRefreshing = running != nil
   }
 
+  /// Whether a new position is worth a call now.
+  mutating func takePush() -> Bool {
+    guard pushesLeft > 0 else { return false }
+    pushesLeft -= 1
+    return true
+  }
+
   /// Brings the copy in line with the assignment.
   ///
   /// - Returns: Whether the control plane needs the report.
   mutating func review(in version: LogIndex, hasEvidence: Bool) -> Bool {
+    isWell = false
     guard let wanted else { return false }
     if copy == nil { copy = LocalCopy() }
     copy?.follow(wanted, of: version, hasEvidence: hasEvidence)
@@ -160,6 +175,15 @@ struct HostedReplica: Sendable {
     running = nextCall(for: shard, on: node)
     waitingSince = running != nil ? now : isUsable ? waitingSince ?? now : nil
     return running
+  }
+
+  /// As `refresh` and `beginCall`, for a replica at rest with which all is well.
+  mutating func beginRoutineCall(for shard: ShardKey, at now: Instant) -> Bool {
+    guard isWell, running == nil, due == nil, waitingSince == nil else { return false }
+    pause = .zero
+    running = .status(shard)
+    waitingSince = now
+    return true
   }
 
   private mutating func nextCall(for shard: ShardKey, on node: NodeID) -> EngineCall? {

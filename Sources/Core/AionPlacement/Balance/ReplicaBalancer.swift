@@ -33,11 +33,13 @@ struct ReplicaBalancer {
     }
   }
 
-  mutating func plans() -> [ReplicaRepairPlan] {
+  /// - Parameter beginsMoves: False to finish only the moves that are under way.
+  mutating func plans(beginsMoves: Bool = true) -> [ReplicaRepairPlan] {
     guard !pass.nodes.awaitsReports else { return [] }
     letLearnersTakeOver()
     dropFullVoters()
     if pass.goals.contains(.noSurplus) { dropSurplus() }
+    guard beginsMoves else { return pass.plans }
     shed()
     widenSpread()
     guard pass.goals.contains(.load), !pass.nodes.observed.awaitsSizes else { return pass.plans }

@@ -33,6 +33,8 @@ extension ShardingConfiguration {
     case .handOverTimeout: time(elections.handOverTimeout)
     case .busyTimeout: time(elections.busyTimeout)
     case .replaceFailedAfter: time(elections.replaceFailedAfter)
+    case .maxLargeCopies: "\(largeCopies)"
+    case .leadershipPaced: "\(pacesLeaders)"
     case .fillMark: "\(marks.fill)"
     case .shedMark: "\(marks.shed)"
     case .repairMark: "\(marks.repair)"

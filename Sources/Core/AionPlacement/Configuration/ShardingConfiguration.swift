@@ -42,6 +42,8 @@ public struct ShardingConfiguration: Hashable, Sendable {
   /// How long a learner may make no progress before a server tries another node.
   package private(set) var learnerTimeout = ShardingSettings.learnerTimeout.standard
   private(set) var elections = ElectorRules()
+  private(set) var largeCopies = ShardingSettings.maxLargeCopies.standard
+  private(set) var pacesLeaders = ShardingSettings.leadershipPaced.standard
   /// How full placement lets a disk become.
   public var marks = SpaceMarks()
   /// The number of shards of a new table (`planNewTable`).
@@ -81,6 +83,8 @@ public struct ShardingConfiguration: Hashable, Sendable {
     reading.set(\.elections.replaceFailedAfter, ShardingSettings.replaceFailedAfter, in: &self)
     reading.set(\.defaultShardCount, ShardingSettings.defaultShardCount, in: &self)
     reading.set(\.virtualNodesPerShard, ShardingSettings.virtualNodesPerShard, in: &self)
+    reading.set(\.largeCopies, ShardingSettings.maxLargeCopies, in: &self)
+    reading.set(\.pacesLeaders, ShardingSettings.leadershipPaced, in: &self)
     reading.set(\.marks.fill, ShardingSettings.fillMark, in: &self)
     reading.set(\.marks.shed, ShardingSettings.shedMark, in: &self)
     reading.set(\.marks.repair, ShardingSettings.repairMark, in: &self)
@@ -162,6 +166,8 @@ public struct ShardingConfiguration: Hashable, Sendable {
     rules.learnerTimeout = learnerTimeout
     rules.elections = elections
     rules.marks = marks
+    rules.largeCopies = largeCopies
+    rules.pacesLeaders = pacesLeaders
     return rules
   }
 }

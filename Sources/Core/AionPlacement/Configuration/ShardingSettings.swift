@@ -91,6 +91,17 @@ package enum ShardingSettings {
     standard: rules.elections.replaceFailedAfter,
     help: "How long a replica's engine may fail before the replica is replaced.")
 
+  package static let maxLargeCopies = Setting(
+    name(.maxLargeCopies), .number(0...1_000_000), standard: rules.largeCopies,
+    help: """
+      Copies of 256 MiB or more that a node sends at a time, and that it receives; smaller ones \
+      count by their size, and 0 means no limit.
+      """)
+  package static let leadershipPaced = Setting(
+    name(.leadershipPaced), .flag, standard: rules.pacesLeaders,
+    help: "Whether the leaders of granted shards are rebalanced as fast as their hand-overs finish."
+  )
+
   package static let fillMark = Setting(
     name(.fillMark), .number(1...100), standard: rules.marks.fill,
     help: "Percent of a node's disk up to which it gets replicas.")
@@ -140,6 +151,8 @@ package enum ShardingSettings {
     case .handOverTimeout: handOverTimeout.summary
     case .busyTimeout: busyTimeout.summary
     case .replaceFailedAfter: replaceFailedAfter.summary
+    case .maxLargeCopies: maxLargeCopies.summary
+    case .leadershipPaced: leadershipPaced.summary
     case .fillMark: fillMark.summary
     case .shedMark: shedMark.summary
     case .repairMark: repairMark.summary

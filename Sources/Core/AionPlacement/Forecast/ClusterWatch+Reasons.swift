@@ -28,6 +28,7 @@ extension ClusterWatch {
       reasons.append("the next pass has a plan for \(next)")
       guard next.isTransfer else { return reasons }
     }
+    pass.observed.learners.copies.places = 0
     // Load can be evened with any shard, so such a plan need not come.
     if let later = pass.change(of: key, in: state.limited(to: [key])), later.plan.loadMove == nil,
       next == nil || !later.isTransfer
@@ -45,7 +46,8 @@ extension ClusterWatch {
   private var limits: String {
     let options = rules.options
     let moves = options.replicaBalance?.maxMoves ?? options.maxSpreadMoves
-    return "the limits (learners on a node: \(options.repair.maxLearnersPerNode); in a pass, "
+    return "the limits (learners on a node: \(options.repair.maxLearnersPerNode); "
+      + (space.known.sizes.isEmpty ? "" : "large copies: \(rules.largeCopies); ") + "in a pass, "
       + "repairs: \(options.repair.maxRepairs), moves: \(moves), transfers of leadership: "
       + "\(options.leadership.maxTransfers))"
   }
@@ -55,7 +57,7 @@ extension MaintenancePass {
   /// The plan of this pass for a shard. All steps plan for the same state.
   fileprivate func change(of shard: ShardKey, in state: ClusterSnapshot) -> ShardChange? {
     var pass = self
-    let topology = Topology(of: database, in: state)
+    let topology = topology(in: state)
     while let step = pass.nextStep() {
       let changes = pass.plans(for: step, in: topology).changes
       if let own = changes.first(where: { $0.shard == shard }) { return own }
@@ -63,9 +65,4 @@ extension MaintenancePass {
     }
     return nil
   }
-}
-
-extension ShardChange {
-  /// Whether the change moves only the leadership, and no replica.
-  var isTransfer: Bool { plan is LeadershipTransferPlan }
 }

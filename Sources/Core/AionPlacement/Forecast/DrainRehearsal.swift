@@ -90,7 +90,8 @@ struct DrainRehearsal {
   private mutating func pass(over shards: [ShardDescriptor]) throws(ClusterError) -> [ShardKey] {
     let keys = shards.map(\.key)
     let database = keys[0].database
-    var pass = MaintenancePass(over: database, policy: policy, options: options, observed: observed)
+    var pass = MaintenancePass(
+      over: .database(database), policy: policy, options: options, observed: observed)
     pass.rehearse(for: original)
     // That step changes no shard that has a replica on a draining node.
     pass.steps.removeAll { $0 == .move }

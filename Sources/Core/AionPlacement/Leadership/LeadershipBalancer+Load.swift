@@ -2,6 +2,10 @@ extension LeadershipBalancer {
   /// Transfers leadership from the nodes with the most leaders to those with the fewest that have a
   /// voter of the shard. A shard moves at most once in a pass.
   mutating func moveToCold() {
+    let fewest = leaders.indices.lazy.filter { [ranks] in ranks[$0] != .max }.map { [leaders] in
+      leaders[$0]
+    }.min()
+    guard let fewest, let most = leaders.max(), most - fewest >= delta else { return }
     var led = shardsByLeader()
     var hot = MinimumHeap<Hot>()
     for node in table.nodes.ids.indices where leaders[node] > 0 {

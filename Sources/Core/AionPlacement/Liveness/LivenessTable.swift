@@ -74,7 +74,7 @@ extension LivenessTable {
       for node in Array(entries.keys) { entries[node]?.postpone(by: missed, now: now) }
     }
     lastLook = max(lastLook, now)
-    var watched: [NodeID: Entry] = [:]
+    var watched = [NodeID: Entry](minimumCapacity: nodes.count)
     for node in nodes where node.isLive {
       guard let registration = node.registration else { continue }
       let known = entries[node.id]

@@ -36,6 +36,8 @@ struct NodeReports: Sendable {
   private var gaps: [ReplicatedLog: PositionGap] = [:]
   /// Whether the last heartbeat was set aside as overtaken.
   private var hasSkipped = false
+  /// Set while the last two reports of this registration have no position, and none is missed.
+  private var blank: NodeRegistration?
   /// The highest number of a report, and its agent.
   private var counted: (agent: AgentID, report: UInt64)?
   /// A report of which some turns have arrived.
@@ -46,6 +48,9 @@ struct NodeReports: Sendable {
     if let newest, newest.time <= time { return newest }
     return earlier.flatMap { $0.time <= time ? $0 : nil }
   }
+
+  /// Whether another report without positions would change nothing.
+  func isBlank(for registration: NodeRegistration) -> Bool { blank == registration }
 
   /// Whether the node is suspect in the log of a shard.
   func isSuspect(in shard: ShardKey) -> Bool {
@@ -91,6 +96,7 @@ extension NodeReports {
     _ heartbeat: Heartbeat, as registration: NodeRegistration, at time: LivenessTable.Instant,
     in state: ClusterSnapshot?
   ) -> News? {
+    blank = nil
     let part = Report(
       progress: heartbeat.progress, time: time, registration: registration,
       epoch: state?.placementEpoch)
@@ -113,6 +119,9 @@ extension NodeReports {
     newest = report
     fallenFrom.forEachPosition { log, before in
       if let position = report.progress[log], position >= before { trust(log) }
+    }
+    if earlier?.progress.isEmpty == true, report.progress.isEmpty, gaps.isEmpty {
+      blank = registration
     }
     return news
   }

@@ -14,7 +14,7 @@ extension MaintenancePass {
   ) async throws(ClusterError) -> ReplicationMaintenanceOutcome {
     var outcome = ReplicationMaintenanceOutcome()
     while let step = nextStep() {
-      switch plans(for: step, in: try await Topology(of: database, on: plane)).kind {
+      switch plans(for: step, in: try await topology(on: plane)).kind {
       case .repairs(let plans):
         let outcomes = try await apply(plans, of: step, on: plane, progress)
           .map(ReplicaRepairOutcome.init)
@@ -28,6 +28,14 @@ extension MaintenancePass {
       }
     }
     return outcome
+  }
+
+  private func topology(on plane: some ControlPlane) async throws(ClusterError) -> Topology {
+    if case .database(let database) = scope { return try await Topology(of: database, on: plane) }
+    guard let proposer = plane as? any CommandProposer else {
+      preconditionFailure("a supervisor runs on a control plane without snapshots")
+    }
+    return topology(in: try await proposer.snapshot())
   }
 
   private mutating func apply<Plan: PlacementPlan>(

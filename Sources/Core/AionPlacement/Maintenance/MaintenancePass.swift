@@ -1,8 +1,8 @@
 package import AionCatalog
-package import AionModel
+import AionModel
 
-/// One maintenance pass over a database, as a value: it names its steps, and plans each for the
-/// state that it is given. Its caller reads the state and carries out the plans.
+/// One maintenance pass, as a value: it names its steps, and plans each for the state that it is
+/// given. Its caller reads the state and carries out the plans.
 package struct MaintenancePass: Sendable {
   /// The steps, in their order.
   package enum Step: String, CaseIterable, Sendable { case promote, repair, remove, move, lead }
@@ -14,13 +14,17 @@ package struct MaintenancePass: Sendable {
   /// The steps that are left.
   package var steps = Step.allCases
 
-  package let database: DatabaseID
+  let scope: Scope
+  /// How many granted shards may be on their way to another leader, whatever `maxTransfers` says.
+  var handOvers = 0
+  /// Whether it has done something for balance whose end is the time for more.
+  private(set) var hasBalanced = false
   var observed: ClusterObservations
-  /// The shards for which the repairs have found no room.
-  private(set) var withoutRoom: [ShardKey] = []
+  /// The shards for which the repairs have found no room; nil before that step.
+  private(set) var withoutRoom: [ShardKey]?
   /// The catalog to which the observations belong; nil if that is not known.
   var observedIn: (epoch: PlacementEpoch, nodes: [NodeDescriptor])?
-  /// The shards of other databases that have learners.
+  /// The shards outside its scope that have learners.
   var othersWithLearners: [ShardDescriptor] = []
   /// The stored rules in the state that the pass has seen last.
   var stored = StoredRules()
@@ -32,13 +36,20 @@ package struct MaintenancePass: Sendable {
   private var hasRepairs = false
 
   init(
-    over database: DatabaseID, policy: ReplicaPlacementPolicy,
+    over scope: Scope, policy: ReplicaPlacementPolicy,
     options: ReplicationMaintenanceOptions, observed: ClusterObservations
   ) {
-    self.database = database
+    self.scope = scope
+    if case .balance? = scope.slice?.purpose { steps = [.move, .lead] }
     self.policy = policy
     self.options = options
     self.observed = observed
+  }
+
+  /// Goes on after an earlier pass of the same round.
+  mutating func follow(_ earlier: MaintenancePass) {
+    changed = earlier.changed
+    hasRepairs = earlier.hasRepairs
   }
 
   /// For a pass on `state.withRecordedLeadership()`, which does not say what hosts a table needs.
@@ -66,14 +77,23 @@ package struct MaintenancePass: Sendable {
   /// have not heard of the change yet, and their reports do not show it.
   package mutating func note(_ applied: [ShardChange]) {
     changed.formUnion(applied.lazy.map(\.shard))
-    for change in applied { observed.space.note(change) }
+    for change in applied {
+      observed.space.note(change)
+      let isPaced = handOvers > 0 && stored.hosts.kind(of: change.shard.table) == .granted
+      if change.endsMoveForBalance || change.isTransfer && isPaced && needs == nil {
+        hasBalanced = true
+      }
+    }
   }
+
+  private var needs: [ShardKey: RepairNeed]? { scope.slice?.needs }
 
   /// While maintenance is paused, there are no plans but failovers.
   package mutating func plans(for step: Step, in topology: Topology) -> StepPlans {
     var topology = topology
     if let realHosts { topology.rules.hosts = realHosts }
     stored = topology.rules
+    if step == .repair { withoutRoom = [] }
     guard step == .lead || !stored.isPaused else { return StepPlans(.repairs([])) }
     let shards =
       changed.isEmpty ? topology.shards : topology.shards.filter { !changed.contains($0.key) }
@@ -81,9 +101,8 @@ package struct MaintenancePass: Sendable {
       topology: topology, settings: policy, options: options,
       observed: observations(for: topology.nodes),
       load: topology.load ?? replicaCounts(of: topology.shards))
-    if step == .repair || step == .move {
-      turns.observed.learners.idle = turns.idleLearners(
-        among: othersWithLearners + topology.shards.filter(\.hasLearners))
+    if step == .repair || step == .move && needs == nil {
+      turns.countLearners(among: othersWithLearners + topology.withLearners, caughtUp: caughtUp)
     }
     let limit = options.repair.maxRepairs
     switch step {
@@ -97,11 +116,14 @@ package struct MaintenancePass: Sendable {
       return repairs(plans)
     case .repair:
       let live = LiveNodes(topology.nodes)
-      let plans = turns.plans(for: shards, atMost: limit, rank: live.margin) { pass in
+      turns.alwaysRanks = needs != nil
+      let rank = needs.map { needs in { (shard: ShardDescriptor) in needs[shard.key]?.rank ?? .max }
+      }
+      let plans = turns.plans(for: shards, atMost: limit, rank: rank ?? live.margin) { pass in
         var planner = RepairPlanner(pass)
         defer {
           pass = planner.pass
-          withoutRoom += planner.withoutRoom
+          withoutRoom? += planner.withoutRoom
         }
         return planner.plans()
       }
@@ -111,11 +133,13 @@ package struct MaintenancePass: Sendable {
         $0.removals(all: dropsLearners)
       }
       return StepPlans(.removals(plans))
-    case .move: return StepPlans(.repairs(moves(of: shards, by: turns)))
+    case .move:
+      let sound = needs.map { needs in shards.filter { needs[$0.key]?.cause == .spareReplica } }
+      return StepPlans(.repairs(moves(of: sound ?? shards, by: turns)))
     case .lead:
-      let plans = turns.transfers(for: shards)
+      let evensLoad = needs == nil && !topology.isLoadMoving
       return StepPlans(
-        .transfers(topology.isLoadMoving ? plans.filter { $0.loadMove == nil } : plans))
+        .transfers(turns.transfers(for: shards, evensLoad: evensLoad, handOvers: handOvers)))
     }
   }
 
@@ -129,7 +153,7 @@ package struct MaintenancePass: Sendable {
       if hasRepairs || turns.topology.isLoadMoving { pass.goals.remove(.load) }
       var balancer = ReplicaBalancer(pass, caughtUp: caughtUp, minLoadDelta: limits.minLoadDelta)
       defer { pass = balancer.pass }
-      return balancer.plans()
+      return balancer.plans(beginsMoves: needs == nil)
     }
   }
 

@@ -35,6 +35,18 @@ package struct ShardChange: Sendable, CustomStringConvertible {
     (plan as? ReplicaRepairPlan)?.reason.cause.isUrgent == true
   }
   package var description: String { plan.description }
+
+  /// Whether the change moves only the leadership, and no replica.
+  var isTransfer: Bool { plan is LeadershipTransferPlan }
+
+  var endsMoveForBalance: Bool {
+    guard let reason = (plan as? ReplicaRepairPlan)?.reason else { return false }
+    if case .stageLearner = reason { return false }
+    return switch reason.cause {
+    case .unevenLoad, .narrowSpread: true
+    case .missingVoter, .downVoter, .drainingVoter, .drainingLearner: false
+    }
+  }
 }
 
 /// A plan of any kind, and its outcome.

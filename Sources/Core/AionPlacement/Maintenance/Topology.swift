@@ -5,6 +5,8 @@ package import AionModel
 /// are from one version.
 package struct Topology {
   let shards: [ShardDescriptor]
+  /// Also those that the planners must leave alone for now.
+  let withLearners: [ShardDescriptor]
   let nodes: [NodeDescriptor]
   /// The load of each node by shards of all databases; nil if the control plane does not count it.
   let load: [NodeID: ReplicaCounts]?
@@ -15,10 +17,22 @@ package struct Topology {
   private(set) var epoch = PlacementEpoch.zero
 
   package init(of database: DatabaseID, in snapshot: ClusterSnapshot) {
-    let all = snapshot.shards(in: database)
+    let isLoadMoving = snapshot.shardChanges().contains(where: \.movesLoad)
+    self.init(of: snapshot.shards(in: database), in: snapshot, isLoadMoving: isLoadMoving)
+  }
+
+  init(of slice: MaintenancePass.Slice, in snapshot: ClusterSnapshot) {
+    let isLoadMoving =
+      slice.changing > 0
+      || slice.keys.contains { snapshot.leadershipRecords[$0]?.record.movesLoad == true }
+    self.init(of: slice.keys.compactMap(snapshot.shard), in: snapshot, isLoadMoving: isLoadMoving)
+  }
+
+  private init(of all: [ShardDescriptor], in snapshot: ClusterSnapshot, isLoadMoving: Bool) {
     let hasHosts = !snapshot.hostRecords.isEmpty || !snapshot.leadershipRecords.isEmpty
     shards = hasHosts ? snapshot.openToPlanners(among: all) : all
-    isLoadMoving = snapshot.shardChanges().contains { $0.goal != nil && $0.term == 0 }
+    self.isLoadMoving = isLoadMoving
+    withLearners = all.filter(\.hasLearners)
     nodes = snapshot.nodes()
     load = Dictionary(uniqueKeysWithValues: snapshot.replicaCounts())
     (rules, epoch) = (StoredRules(snapshot), snapshot.placementEpoch)
@@ -26,6 +40,7 @@ package struct Topology {
 
   init(shards: [ShardDescriptor], nodes: [NodeDescriptor]) {
     self.shards = shards
+    withLearners = shards.filter(\.hasLearners)
     self.nodes = nodes
     load = nil
   }
@@ -34,4 +49,8 @@ package struct Topology {
     if let load { return load[node]?.total ?? 0 }
     return shards.count { $0.placement(on: node) != nil }
   }
+}
+
+extension ShardLeadership {
+  var movesLoad: Bool { goal != nil && term == 0 }
 }

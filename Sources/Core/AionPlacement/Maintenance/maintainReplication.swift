@@ -23,7 +23,8 @@ public func maintainReplication(
   options: ReplicationMaintenanceOptions = ReplicationMaintenanceOptions(),
   observed: ClusterObservations = ClusterObservations()
 ) async throws(ClusterError) -> ReplicationMaintenanceOutcome {
-  var pass = MaintenancePass(over: database, policy: policy, options: options, observed: observed)
+  var pass = MaintenancePass(
+    over: .database(database), policy: policy, options: options, observed: observed)
   pass.caughtUp = caughtUpLearners
   return try await pass.run(on: plane)
 }

@@ -1,8 +1,8 @@
 public import AionModel
 
 /// The facts about a cluster that are not in the catalog: how far each node is, and for how long it
-/// has been live or down (Docs/Building/Placement.md). Without them the planners know no positions,
-/// and replace the replicas of a node as soon as it is down.
+/// has been live or down (Docs/Reference/Placement.md). Without them the planners know no
+/// positions, and replace the replicas of a node as soon as it is down.
 public struct ClusterObservations: Hashable, Sendable {
   /// A node that is missing here has no positions, and has been live or down for ever.
   public var nodes: [NodeID: NodeObservation]
@@ -116,6 +116,7 @@ package struct LearnerObservations: Hashable, Sendable {
   package var failed: [ShardKey: [NodeID]] = [:]
   /// The learners of each node that no promotion waits for. They do not count against its limit.
   var idle: [NodeID: Int] = [:]
+  var copies = CopyBudget()
 }
 
 /// The log that a position belongs to.

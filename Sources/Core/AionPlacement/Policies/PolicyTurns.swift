@@ -8,6 +8,8 @@ struct PolicyTurns {
   let options: ReplicationMaintenanceOptions
   var observed: ClusterObservations
   let load: [NodeID: ReplicaCounts]
+  /// Whether ranks also order the shards of a single policy, which its planner does otherwise.
+  var alwaysRanks = false
 
   /// - Parameter rank: Shards of a lower rank are planned first, whatever their policy.
   func plans<Plan>(
@@ -15,7 +17,7 @@ struct PolicyTurns {
     rank: (ShardDescriptor) -> Int = { _ in 0 }, _ plan: (inout ReplicaPass) -> [Plan]
   ) -> [Plan] {
     var groups = groups(of: shards)
-    if groups.count > 1 {
+    if groups.count > 1 || alwaysRanks {
       let ranked = groups.map { Dictionary(grouping: $0.shards, by: rank) }
       groups = Set(ranked.flatMap(\.keys)).sorted().flatMap { level in
         zip(groups, ranked).compactMap { group, own in
@@ -33,42 +35,50 @@ struct PolicyTurns {
       guard turn + 1 < groups.count else { break }
       pass.load.write(to: &load, on: pass.nodes)
       pass.space.write(to: &observed.space, on: pass.nodes)
+      observed.learners.copies = pass.copies
     }
     return plans
   }
 
   /// All failovers, then the other transfers. A pause allows none of those.
-  func transfers(for shards: [ShardDescriptor]) -> [LeadershipTransferPlan] {
+  ///
+  /// - Parameter handOvers: A higher limit for granted shards.
+  func transfers(
+    for shards: [ShardDescriptor], evensLoad: Bool, handOvers: Int
+  ) -> [LeadershipTransferPlan] {
     var (load, limits) = (load, options.leadership)
-    if topology.rules.isPaused { limits.maxTransfers = 0 }
+    let limit = topology.rules.isPaused ? 0 : limits.maxTransfers
+    if !evensLoad { limits.minLoadDelta = .max }
     var plans: [LeadershipTransferPlan] = []
     for group in groups(of: shards) {
+      limits.maxTransfers =
+        limit > 0 && group.kind == .granted ? max(limit, handOvers) : max(limit, 0)
+      limits.maxTransfers -= plans.count { !$0.isFailover }
       let own = planLeadershipBalance(
         of: group.shards, on: topology.nodes, load: load, policy: group.rules, options: limits,
         observed: observed)
       for plan in own {
         load[plan.from]?.count(.leader, by: -1)
         load[plan.to]?.count(.leader, by: 1)
-        if !plan.isFailover { limits.maxTransfers -= 1 }
       }
       plans += own
     }
     return plans.filter(\.isFailover) + plans.filter { !$0.isFailover }
   }
 
-  /// As `ReplicaPass.idleLearners`.
-  func idleLearners(among shards: [ShardDescriptor]) -> [NodeID: Int] {
-    groups(of: shards).reduce(into: [:]) { idle, group in
+  /// As `ReplicaPass.countLearners`.
+  mutating func countLearners(among shards: [ShardDescriptor], caughtUp: Set<ReplicaCatchupKey>) {
+    for group in groups(of: shards) {
       var pass = ReplicaPass(
         group, on: topology.nodes, load: load, options: options, observed: observed)
-      idle.merge(pass.idleLearners(), uniquingKeysWith: +)
+      pass.countLearners(into: &observed.learners, caughtUp: caughtUp)
     }
   }
 
   /// The policy that begins depends on a hash of the epoch, so that none waits for all the work of
   /// another. The epoch itself might advance in step with their number.
   private func groups(of shards: [ShardDescriptor]) -> [PolicyGroup] {
-    let groups = topology.rules.groups(of: shards, settings)
+    let groups = shards.isEmpty ? [] : topology.rules.groups(of: shards, settings)
     guard groups.count > 1 else { return groups }
     var hash = SplitMix64(seed: topology.epoch.rawValue)
     let first = Int(hash.next() % UInt64(groups.count))

@@ -48,17 +48,27 @@ extension ReplicaPass {
     return learners.map(\.node).filter { !needed.contains($0) }
   }
 
-  /// Counts, by node, the learners that no promotion waits for: the unneeded ones, and those of
-  /// shards that cannot change.
-  mutating func idleLearners() -> [NodeID: Int] {
-    var idle: [NodeID: Int] = [:]
+  /// Counts the copies under way, and the learners that no promotion waits for: the unneeded ones,
+  /// and those of shards that cannot change.
+  mutating func countLearners(
+    into counts: inout LearnerObservations, caughtUp: Set<ReplicaCatchupKey>
+  ) {
     for shard in table.shards.indices {
-      let learners =
-        table.tally(shard).hasLiveQuorum
-        ? unneededLearners(of: shard) : table[shard].filter { !$0.isVoting }.map(\.node)
-      for learner in learners { idle[nodes.ids[learner], default: 0] += 1 }
+      let learners = table[shard].filter { !$0.isVoting }.map(\.node)
+      var idle = learners
+      if table.tally(shard).hasLiveQuorum {
+        // One that relieves a disk looks unneeded where its effect is anticipated.
+        idle = unneededLearners(of: shard).filter { space.isEmpty || !isStaged($0, in: shard) }
+      }
+      for learner in idle { counts.idle[nodes.ids[learner], default: 0] += 1 }
+      guard let size = size(of: shard), let source = source(of: shard) else { continue }
+      for learner in learners
+      where !idle.contains(learner) && nodes.isLive[learner] && !isOverdue(learner, in: shard)
+        && !caughtUp.contains(key(of: learner, in: shard))
+      {
+        counts.copies.count(size, from: source, to: nodes.ids[learner])
+      }
     }
-    return idle
   }
 
   /// The learner that is to replace a voter: one that widens the spread, else one that relieves a

@@ -10,6 +10,7 @@ struct ReplicaPass {
   private(set) var load: NodeLoad
   var space: SpaceTable
   var chooser: NodeChooser
+  var copies: CopyBudget
   private(set) var plans: [ReplicaRepairPlan] = []
   /// By node: the learners that do not count against its limit.
   private let idle: [Int]
@@ -22,6 +23,7 @@ struct ReplicaPass {
     table = ReplicaTable(shards, on: nodes, policy: policy, load: totals, observed: observed)
     idle = table.nodes.ids.map { observed.learners.idle[$0] ?? 0 }
     self.options = options
+    copies = observed.learners.copies
     factor = options.factor(under: policy)
     load = table.load
     let nodes = table.nodes
@@ -65,8 +67,8 @@ struct ReplicaPass {
   }
 
   /// The best node that has room, and no replica of the shard; nil also if the move must wait,
-  /// because that node has too many learners. Nodes on which a learner of the shard has failed come
-  /// last.
+  /// because that node or the leader has too many copies under way. Nodes on which a learner of the
+  /// shard has failed come last.
   ///
   /// - Parameters:
   ///   - moving: A node whose replica is to go and so does not count.
@@ -76,6 +78,10 @@ struct ReplicaPass {
     for shard: Int, apartFrom neighbours: Neighbours, moving: Int? = nil,
     conflictsBelow bound: NodeChooser.Conflicts = .max, isUrgent: Bool = false
   ) -> NodeChooser.Choice? {
+    let isEndangered = isUrgent && hasNoMargin(shard)
+    if let source = source(of: shard), !copies.maySend(source, isEndangered: isEndangered) {
+      return nil
+    }
     for replica in table[shard] {
       chooser.withdraw(replica.node)
       if replica.node != moving, counts(replica, of: shard, as: neighbours) {
@@ -97,7 +103,18 @@ struct ReplicaPass {
     }
     // A move that is no repair can wait until the node is stable.
     if moving != nil, let choice, nodes.isUnstable(choice.node) { return nil }
-    return choice.flatMap { $0.conflicts < bound && !isFullOfLearners($0.node) ? $0 : nil }
+    guard let choice, choice.conflicts < bound else { return nil }
+    return isFullOfLearners(choice.node, isEndangered: isEndangered) ? nil : choice
+  }
+
+  /// The node that fills new copies.
+  func source(of shard: Int) -> NodeID? {
+    table[shard].first(where: \.isLeader).map { table.nodes.ids[$0.node] }
+  }
+
+  private func hasNoMargin(_ shard: Int) -> Bool {
+    table[shard].count { $0.isVoting && !$0.isSick && table.nodes.isLive[$0.node] }
+      <= quorum(of: table[shard].count(where: \.isVoting))
   }
 
   /// nil if no learner of the shard has failed, or no other node is left.
@@ -199,6 +216,8 @@ struct ReplicaPass {
     }
     for replica in new where !space.isEmpty && !old.contains(where: { $0.node == replica.node }) {
       space.gain(size(of: shard), on: replica.node)
+      guard let source = new.first(where: \.isLeader), !replica.isVoting else { continue }
+      copies.count(size(of: shard), from: nodes.ids[source.node], to: nodes.ids[replica.node])
     }
     for replica in old { load.count(replica.role, on: replica.node, by: -1) }
     for replica in new { load.count(replica.role, on: replica.node, by: 1) }
@@ -206,16 +225,19 @@ struct ReplicaPass {
     for replica in new { offer(replica.node) }
   }
 
-  private func isFullOfLearners(_ node: Int) -> Bool {
-    options.repairMode == .learnerFirst
-      && load.learners[node] - idle[node] >= options.maxLearnersPerNode
+  private func isFullOfLearners(_ node: Int, isEndangered: Bool = false) -> Bool {
+    guard options.repairMode == .learnerFirst else { return false }
+    return load.learners[node] - idle[node] >= options.maxLearnersPerNode
+      || !copies.mayReceive(table.nodes.ids[node], isEndangered: isEndangered)
   }
 
   /// A node that is full of learners stays a candidate, behind all others of the same spread. So
   /// the limit never sends a replica to a node that is closer to the other voters.
   mutating func offer(_ node: Int) {
-    let handicap =
-      (table.nodes.isUnstable(node) ? 1 << 30 : 0) + (isFullOfLearners(node) ? 1 << 29 : 0)
+    var handicap = table.nodes.isUnstable(node) ? 1 << 30 : 0
+    if isFullOfLearners(node) {
+      handicap += isFullOfLearners(node, isEndangered: true) ? 3 << 28 : 2 << 28
+    }
     chooser.offer(node, load: burden(of: node) + handicap)
   }
 }

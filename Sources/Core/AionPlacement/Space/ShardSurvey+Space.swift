@@ -5,12 +5,23 @@ package import AionModel
 extension ShardSurvey {
   func observeSpace(of examined: inout ExaminedShard) {
     let key = examined.shard.key
-    guard let since = watch.space.waiting[key.database]?[key] else { return }
+    guard let since = watch.space.waiting[key] else { return }
     let size = watch.space.known.sizes[key].map { "its \($0)" } ?? "another replica"
     examined.add(
       ShardCondition(
         .noRoom, "it waits for room: no node can take \(size)", for: watch.lookedAt - since,
         advice: ShardCondition.roomAdvice))
+  }
+
+  /// The full nodes whose disks do not show that replicas have left, in words.
+  var unfreedSpace: [String] {
+    let overdue = watch.space.credits.filter {
+      state.isLive($0.key) && $0.value.isOverdue(at: watch.lookedAt)
+    }
+    return overdue.sorted { $0.key < $1.key }.map { node, credit in
+      "\(node) has given replicas away, and has not freed their \(ByteCount(credit.bytes)); "
+        + "make its engine compact, or look for other files on its disk"
+    }
   }
 
   func addSpace(to health: inout ShardHealth) {
@@ -98,7 +109,7 @@ extension ClusterWatch {
   /// For each node, the number of its shards that wait for room.
   package func shardsWithoutRoom(in state: ClusterSnapshot) -> [NodeID: Int] {
     var counts: [NodeID: Int] = [:]
-    for key in space.waiting.values.flatMap(\.keys) {
+    for key in space.waiting.keys {
       for placement in state.shard(key)?.placements ?? [] {
         counts[placement.node, default: 0] += 1
       }

@@ -12,8 +12,9 @@ struct SpaceLedger: Sendable {
   private var newest: [NodeID: (process: Registration, sequence: UInt64)] = [:]
   /// The sum of the known sizes of each table's shards, and their number.
   private(set) var tables = OrderedTree<TableKey, (bytes: ByteCount, shards: Int)>()
-  /// Since when each shard waits for room, by the last pass over its database.
-  private(set) var waiting: [DatabaseID: [ShardKey: Duration]] = [:]
+  /// Since when each shard waits for room, by the last pass that has planned for it.
+  private(set) var waiting: [ShardKey: Duration] = [:]
+  private(set) var credits: [NodeID: SpaceCredit] = [:]
   /// When a replica was last moved for even load.
   var lastBalanced: Duration?
 
@@ -24,10 +25,10 @@ struct SpaceLedger: Sendable {
 
   init(_ marks: SpaceMarks) { known.marks = marks }
 
-  /// - Parameter state: The catalog that `note(from:to:)` has followed.
+  /// - Parameter state: The catalog that the ledger has followed.
   /// - Returns: Whether the planners may now do something else.
   mutating func note(
-    _ request: HostRequest, of process: Registration, in state: ClusterSnapshot
+    _ request: HostRequest, of process: Registration, in state: ClusterSnapshot, at time: Duration
   ) -> Bool {
     let node = request.node
     if !request.sizes.isEmpty {
@@ -41,6 +42,9 @@ struct SpaceLedger: Sendable {
     }
     if request.hasSentAllSizes { complete[node] = process }
     guard known.disks[node] != request.space else { return false }
+    if let old = known.disks[node]?.used, let new = request.space?.used, new < old {
+      credits[node]?.noteFreed(old - new, at: time)
+    }
     known.disks[node] = request.space
     let percent = request.space?.percentUsed ?? 0
     if percent <= known.marks.fill { known.sheddingNodes.remove(node) }
@@ -76,14 +80,33 @@ struct SpaceLedger: Sendable {
   }
 
   /// Follows a change of a shard. A descriptor is nil if there is no such shard.
-  mutating func note(from old: ShardDescriptor?, to new: ShardDescriptor?) {
+  mutating func note(
+    from old: ShardDescriptor?, to new: ShardDescriptor?, in state: ClusterSnapshot,
+    at time: Duration
+  ) {
     guard let old else { return }
+    // A dropped table may be kept, and the copy of a learner may have been empty.
+    for voter in known.sheddingNodes.isEmpty || new == nil ? [] : old.voters
+    where known.sheddingNodes.contains(voter.node) && new?.placement(on: voter.node) == nil {
+      let mean =
+        (known.disks[voter.node]?.used.bytes ?? 0) / (state.placementCount(on: voter.node) + 1)
+      credits[voter.node, default: SpaceCredit(at: time)].add(
+        known.sizes[old.key], or: ByteCount(mean))
+    }
     if new == nil { count(old.key, by: -1) }
     if new?.placements.hasSameTopology(as: old.placements) != true {
-      waiting[old.key.database]?[old.key] = nil
+      waiting[old.key] = nil
     }
     known.note(from: old, to: new)
   }
+
+  mutating func review(at time: Duration) {
+    credits = credits.filter {
+      known.sheddingNodes.contains($0.key) && !$0.value.isSettled(at: time)
+    }
+  }
+
+  mutating func endWaiting(of keys: [ShardKey]) { for key in keys { waiting[key] = nil } }
 
   mutating func forgetNodes(except isKnown: (NodeID) -> Bool) {
     for node in newest.keys.filter({ !isKnown($0) }) { newest[node] = nil }
@@ -95,9 +118,10 @@ struct SpaceLedger: Sendable {
   }
 
   mutating func noteShardsWithoutRoom(in pass: MaintenancePass, at time: Duration) {
-    let before = waiting.removeValue(forKey: pass.database) ?? [:]
-    guard !pass.withoutRoom.isEmpty else { return }
-    waiting[pass.database] = Dictionary(pass.withoutRoom.map { ($0, before[$0] ?? time) }) { $1 }
+    guard let found = pass.withoutRoom.map(Set.init) else { return }
+    let planned = pass.scope.slice?.keys ?? waiting.keys.filter(pass.scope.contains)
+    endWaiting(of: planned.filter { !found.contains($0) })
+    for key in found where waiting[key] == nil { waiting[key] = time }
   }
 
   private mutating func count(_ key: ShardKey, by change: Int) {
@@ -120,20 +144,25 @@ extension ClusterWatch {
 
   /// The space for planners, with the copies under way.
   ///
-  /// - Parameter database: The balancer itself anticipates the moves of the shards that it sees.
-  package func space(in state: ClusterSnapshot, for database: DatabaseID? = nil) -> ClusterSpace {
+  /// - Parameter isUnseen: The balancer itself anticipates the moves of the shards that it sees.
+  package func space(
+    in state: ClusterSnapshot, anticipating isUnseen: (ShardKey) -> Bool = { _ in false }
+  ) -> ClusterSpace {
     var known = space.known
     guard !known.isEmpty else { return known }
     known.expectCopies(
       of: learners.shards(in: state), except: learners.hosted,
       among: Dictionary(uniqueKeysWithValues: state.replicaCounts()))
+    for (node, credit) in space.credits {
+      known.holdings[node, default: Holding()].outgoing += credit.bytes
+    }
     let pause = max(Self.balancingPause, (rules.passInterval ?? .zero) * 3)
     known.isBalancing = space.lastBalanced.map { lookedAt - $0 < pause } ?? false
     for own in learners.byNode.values {
       for (shard, learner) in own {
         guard let source = learner.relieves else { continue }
         if space.lastBalanced != nil { known.isBalancing = true }
-        if let database, shard.database != database {
+        if isUnseen(shard) {
           known.anticipateLeave(of: shard, from: source)
         }
       }

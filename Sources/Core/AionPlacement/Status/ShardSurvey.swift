@@ -148,7 +148,7 @@ extension ShardSurvey {
     health.conditions?.longestGrantedOutageSeconds = outages[.granted] ?? 0
     addWarnings(to: &health)
     addSpace(to: &health)
-    health.warnings += stuck
+    health.warnings += unfreedSpace + stuck
     return (health, totals)
   }
 
@@ -221,7 +221,7 @@ extension ShardSurvey {
   private func watchedShards() -> [ShardDescriptor] {
     var keys = elector.unusualShards
     keys.formUnion(watch.learners.byNode.values.flatMap(\.keys) + watch.stalled.stuckShards)
-    keys.formUnion(watch.space.waiting.values.flatMap(\.keys))
+    keys.formUnion(watch.space.waiting.keys)
     var fallen: Set<NodeID> = []
     for (id, node) in observed.nodes {
       keys.formUnion(node.fallenFrom.shards.keys)

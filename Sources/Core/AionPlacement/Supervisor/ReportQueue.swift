@@ -12,17 +12,16 @@ struct ReportQueue: Sendable {
 
   var isEmpty: Bool { items.isEmpty }
 
-  /// - Returns: False if the request is to be admitted at once.
-  mutating func delays(
-    _ id: Supervisor.RequestID, _ admission: Supervisor.Admission, limit: Int
-  ) -> Bool {
-    guard admission.reportCount > 0 else { return false }
-    guard items.isEmpty, admitted < limit else {
-      items.append((id, admission))
-      return true
-    }
-    admitted += admission.reportCount
-    return false
+  /// Whether the request fits into this turn. It then counts against it.
+  mutating func admitsAtOnce(_ admission: Supervisor.Admission, limit: Int) -> Bool {
+    let count = admission.reportCount
+    guard count == 0 || items.isEmpty && admitted < limit else { return false }
+    admitted += count
+    return true
+  }
+
+  mutating func add(_ id: Supervisor.RequestID, _ admission: Supervisor.Admission) {
+    items.append((id, admission))
   }
 
   /// - Returns: The requests to admit now.

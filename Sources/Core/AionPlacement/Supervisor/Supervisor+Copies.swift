@@ -10,7 +10,7 @@ extension Supervisor {
   mutating func keepUp() {
     nextUpkeep = now + .seconds(1)
     guard !state.awaitsConfirmation else { return }
-    if restores.isEmpty, exchange(&watch.elector.hasWithheldShards, with: false) {
+    if restores.isEmpty, watch.elector.hasWithheldShards {
       beginRestore(Self.ownRequest, PendingRestore(confirms: true, scope: .withheld))
     }
     // The hosts first get the time to show that this catalog is an old copy.

@@ -99,8 +99,11 @@ extension Supervisor {
     guard let request = admission.host else { return answer(id, .success(.heartbeat(heartbeat))) }
     let own = HeldRequests.Held(
       id: id, request: request, heartbeat: heartbeat, end: now + request.longestWait)
-    guard request.waits, case .live = heartbeat.standing, !watch.elector.hasNews(for: request)
-    else { return answer(own) }
+    guard request.waits, case .live = heartbeat.standing else { return answer(own) }
+    if watch.elector.hasNews(for: request) {
+      guard gathersUntil != nil else { return answer(own) }
+      watch.elector.wake(request.node)
+    }
     release(request.node)
     held.add(own)
   }

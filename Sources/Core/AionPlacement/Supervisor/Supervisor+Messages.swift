@@ -26,7 +26,7 @@ extension Supervisor {
     /// A pass has run all its steps.
     case passEnded(MaintenancePass)
     /// The passes that `Output.wantsPasses` has asked for are over.
-    case passesEnded(failure: ClusterError?)
+    case passesEnded(MaintenanceRound? = nil, failure: ClusterError?)
     /// An operator says that the replicas of a database on these nodes are caught up.
     case vouch([NodeID], in: DatabaseID)
   }
@@ -37,7 +37,7 @@ extension Supervisor {
     package var answers: [(id: RequestID, answer: Result<Answer, ClusterError>)] = []
     package var events: [Event] = []
     package var jobs: [Job] = []
-    /// Whether to run a maintenance pass over each of `ClusterWatch.databasesToMaintain`.
+    /// Whether to run a `MaintenanceRound`.
     package var wantsPasses = false
     /// When the next tick is due. That may be now.
     package var wake: Instant
@@ -69,8 +69,16 @@ extension Supervisor {
     case risks(Risks)
   }
 
-  /// The time and the catalog when a request arrived.
-  package typealias Arrival = (time: Instant, state: ClusterSnapshot)
+  /// The time and the catalog when a request arrived. It is a class, because it is passed on often.
+  package final class Arrival: Sendable {
+    package let time: Instant
+    let state: ClusterSnapshot
+
+    package init(at time: Instant, in state: ClusterSnapshot) {
+      self.time = time
+      self.state = state
+    }
+  }
 
   /// For logs and metrics.
   package enum Event: Sendable {
@@ -96,11 +104,12 @@ extension Supervisor {
     package enum Finding: Sendable {
       /// `beside`: the stops that were reserved at that moment.
       case obstacles([StopObstacle], beside: [NodeID])
-      case leadersLeft(Int)
+      /// `recorded`: the other shards that the nodes lead, which no stop moves.
+      case leadersLeft(Int, recorded: Int)
       case survey(RestoreSurvey)
       case risks(Risks)
       case census(Census)
-      case replicas(ReplicaReview)
+
     }
 
     let request: RequestID

@@ -40,6 +40,7 @@ package struct Supervisor: Sendable {
 
   /// The pause after steps have failed, so that a full disk does not make the leader spin.
   private static let retryInterval = Duration.milliseconds(100)
+  private static let gathering = Duration.milliseconds(150)
 
   /// What the leader knows beyond the catalog. Reports and passes work on a copy of it.
   package internal(set) var watch: ClusterWatch
@@ -51,6 +52,8 @@ package struct Supervisor: Sendable {
   /// The heartbeats that wait for their registration or goodbye to be applied.
   var admissions: [RequestID: Admission] = [:]
   var held = HeldRequests()
+  /// While full entries of steps follow each other, hosts get the changes of many in one answer.
+  private(set) var gathersUntil: Instant?
   /// The requests of hosts that need all their assignments.
   var awaitingCensus: [RequestID: HeldRequests.Held] = [:]
   /// When all hosts report at once, their requests are admitted a few in each tick. So a heartbeat
@@ -96,7 +99,7 @@ package struct Supervisor: Sendable {
   package mutating func step(
     _ input: Input, in newest: ClusterSnapshot, at time: Instant, wallTime: WallTime? = nil
   ) -> Output {
-    if newest.applied >= state.applied { state = newest }
+    if newest.applied > state.applied || state.applied == .zero { state = newest }
     now = max(now, time)
     if let wallTime {
       calendar = calendar ?? SteadyClock(wallTime, at: now)
@@ -115,22 +118,22 @@ package struct Supervisor: Sendable {
       forget(id)
     case .outcome(let id, let outcome): finish(id, with: outcome)
     case .finished(let id, .obstacles(let found, let others)): reserve(id, found, beside: others)
-    case .finished(let id, .leadersLeft(let count)): finishStop(id, leadersLeft: count)
+    case .finished(let id, .leadersLeft(let count, let recorded)):
+      finishStop(id, leadersLeft: count, beside: recorded)
     case .finished(let id, .survey(let survey)): continueRestore(id, with: survey)
     case .finished(let id, .risks(let risks)): answer(id, .success(.risks(risks)))
     case .finished(_, .census(let census)): note(census)
-    case .finished(_, .replicas(let review)): watch.note(review, in: state)
     case .planned(let outcomes, let pass): watch.note(outcomes, by: pass, in: state)
     case .passEnded(let pass): watch.space.noteShardsWithoutRoom(in: pass, at: watch.lookedAt)
-    case .passesEnded(let failure):
+    case .passesEnded(let round, let failure):
       arePassesRunning = false
-      watch.stalled.endPasses(failure: failure, in: state)
+      watch.end(round, failure: failure, in: state)
     case .vouch(let nodes, let database): watch.vouch(for: nodes, in: database)
     }
-    for node in watch.elector.takeWoken() { release(node) }
+    if gathersUntil == nil { for node in watch.elector.takeWoken() { release(node) } }
     startJobs()
     askForPasses()
-    output.wake = nextWake
+    output.wake = nextWake()
     return exchange(&output, with: Output(wake: now))
   }
 
@@ -143,10 +146,12 @@ package struct Supervisor: Sendable {
     watch.elector.workOffBacklog(at: now)
     watch.noteQueuedSizes(in: state)
     if nextUpkeep <= now { keepUp() }
-    if let due = nextSteps, due <= now, let steps = watch.elector.takeSteps(at: now) {
+    if let due = nextSteps(), due <= now, let steps = watch.elector.takeSteps(at: now) {
       stepsAllowed = nil
       propose(steps, for: .steps)
     }
+    let end = gathersUntil ?? now + Self.gathering
+    gathersUntil = end > now && watch.elector.isFlooded ? end : nil
     for node in held.due(at: now) { release(node) }
     for id in stops.keys.sorted() { checkStopIfDue(id) }
   }
@@ -155,9 +160,7 @@ package struct Supervisor: Sendable {
     if let order = watch.elector.takeCensusOrder() {
       output.jobs.append(Job(request: Self.ownRequest) { .census(order.take()) })
     }
-    if let review = watch.takeReviewOrder() {
-      output.jobs.append(Job(request: Self.ownRequest) { .replicas(review()) })
-    }
+
   }
 
   private mutating func note(_ census: Census) {
@@ -186,11 +189,10 @@ package struct Supervisor: Sendable {
     case .heartbeat(let heartbeat): admit(id, Admission(heartbeat: heartbeat, arrival: arrival))
     case .host(let request):
       let admission = Admission(heartbeat: request.heartbeat, host: request, arrival: arrival)
-      guard !request.reports.isEmpty, watch.admits(request, in: state),
-        reports.delays(id, admission, limit: watch.elector.rules.workLimit)
-      else {
-        return admit(id, admission)
-      }
+      guard !reports.admitsAtOnce(admission, limit: watch.elector.rules.workLimit),
+        watch.admits(request, in: state)
+      else { return admit(id, admission) }
+      reports.add(id, admission)
       // A host that has just found this leader sends nothing else, and must not expire meanwhile.
       _ = watch.respond(to: request.heartbeat, arrival: arrival, in: state)
     case .stop(let nodes, let limit, let origin): beginStop(id, of: nodes, for: limit, by: origin)
@@ -260,28 +262,36 @@ package struct Supervisor: Sendable {
     }
   }
 
+  /// Elections come first, and the planners need to know what the elector finds.
+  private mutating func mayBeginPasses() -> Bool { !arePassesRunning && !watch.elector.isBehind }
+
   private mutating func askForPasses() {
-    guard !arePassesRunning, let interval = settings.rules.passInterval, let due = nextPasses,
+    guard mayBeginPasses(), let interval = settings.rules.passInterval, let due = nextPasses,
       watch.takePassDue() || due <= now
     else { return }
-    if due <= now { nextPasses = now + interval }
+    if due <= now {
+      nextPasses = now + interval
+      watch.prompts.timer += 1
+    }
     arePassesRunning = true
     output.wantsPasses = true
   }
 
-  private var nextSteps: Instant? {
+  private mutating func nextSteps() -> Instant? {
     guard settings.rules.getsHeartbeats else { return nil }
     guard let stepsAllowed, let due = watch.elector.nextDecision(after: now) else { return nil }
     return max(stepsAllowed, due)
   }
 
-  private var nextWake: Instant {
+  /// It is mutating, like its helpers, because a getter would copy the supervisor in each step.
+  private mutating func nextWake() -> Instant {
     guard !watch.elector.hasBacklog, reports.isEmpty, !watch.space.hasQueuedSizes else {
       return now
     }
-    var wake = min(nextLook, nextSteps ?? nextLook, held.nextEnd ?? nextLook)
-    if !arePassesRunning, let nextPasses { wake = min(wake, nextPasses) }
-    for stop in stops.values { wake = min(wake, stop.nextCheck ?? wake) }
+    var wake = min(
+      gathersUntil ?? nextLook, nextLook, nextSteps() ?? nextLook, held.nextEnd ?? nextLook)
+    if mayBeginPasses(), let nextPasses { wake = min(wake, nextPasses) }
+    for stop in stops.values { wake = min(wake, stop.nextCheck(after: now) ?? wake) }
     return wake
   }
 

@@ -8,7 +8,7 @@ extension ClusterWatch {
   ///
   /// - Throws: As `HostAdmission.check`; `Refusals.needsFeatureLevel`.
   mutating func respond(
-    to request: HostRequest, arrival: (time: Instant, state: ClusterSnapshot),
+    to request: HostRequest, arrival: Supervisor.Arrival,
     in state: ClusterSnapshot, now: Instant
   ) throws(ClusterError) -> Response {
     guard state.featureLevel >= HostRecord.kind.level else {
@@ -42,8 +42,10 @@ extension ClusterWatch {
       }
 
       elector.handle(request, as: registration, arrival: arrival.time, now: now)
-      if !request.sizes.isEmpty { followShards(in: state) }
-      if space.note(request, of: registration, in: state) { makePassDue() }
+      if !request.sizes.isEmpty || space.known.sheddingNodes.contains(request.node) {
+        followShards(in: state)
+      }
+      if space.note(request, of: registration, in: state, at: lookedAt) { makePassDue() }
       return .answer(answer)
     }
   }

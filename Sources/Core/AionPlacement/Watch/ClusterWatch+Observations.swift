@@ -3,10 +3,6 @@ import AionLeadership
 package import AionModel
 
 extension ClusterWatch {
-  /// The databases with shards, ascending; none while maintenance is off.
-  package func databasesToMaintain(in state: ClusterSnapshot) -> [DatabaseID] {
-    rules.maintenanceOff == nil ? Set(state.shards().lazy.map(\.key.database)).sorted() : []
-  }
 
   /// A copy that takes an operator's word as `Supervisor.Input.vouch` does, for a dry run.
   package func vouching(for nodes: [NodeID], in database: DatabaseID) -> ClusterWatch {
@@ -19,22 +15,35 @@ extension ClusterWatch {
   ///
   /// - Parameter state: The catalog of the last call of `look`.
   package func pass(over database: DatabaseID, in state: ClusterSnapshot) -> MaintenancePass {
+    pass(over: .database(database), in: state)
+  }
+
+  func pass(over scope: MaintenancePass.Scope, in state: ClusterSnapshot) -> MaintenancePass {
     var observed = observations(in: state)
     observed.idleVoters = elector.viewing(state, at: lastLook).idleVoters(
-      in: database, at: lastLook)
-    observed.space = space(in: state, for: database)
+      among: scope.keys(in: state), at: lastLook)
+    observed.space = space(
+      in: state,
+      anticipating: { key in
+        !scope.contains(key) || state.shard(key).map(state.isClosedToPlanners) == true
+      })
     observed.awaitsSizes = space.awaitsSizes(in: state, at: lookedAt)
     observed.spreadsTables = true
+    observed.learners.copies.places = rules.largeCopies
     var pass = MaintenancePass(
-      over: database, policy: rules.policy, options: rules.options,
-      observed: observed)
+      over: scope, policy: rules.policy, options: rules.options, observed: observed)
     pass.observedIn = (state.placementEpoch, state.nodes())
     pass.stored = StoredRules(state)
-    let shards = learners.shards(in: state)
-    pass.othersWithLearners = shards.filter { $0.key.database != database }
-    pass.caughtUp = table.caughtUpLearners(among: shards.filter { $0.key.database == database })
-    pass.caughtUp.formUnion(learners.hosted)
+    pass.othersWithLearners = learners.shards(in: state).filter { !scope.contains($0.key) }
+    pass.caughtUp = caughtUpLearners(in: state)
+    if rules.pacesLeaders, let slice = scope.slice {
+      pass.handOvers = rules.sliceLimit - slice.changing
+    }
     return pass
+  }
+
+  func caughtUpLearners(in state: ClusterSnapshot) -> Set<ReplicaCatchupKey> {
+    learners.hosted.union(table.caughtUpLearners(among: learners.shards(in: state)))
   }
 
   /// The facts by which a new table is placed.
@@ -89,8 +98,8 @@ extension ClusterWatch {
       observed.nodes[id] = observation
     }
     observed.unstable = elector.avoidedNodes(at: lastLook)
-    observed.sickReplicas = sickReplicas
-    for (key, nodes) in sickReplicas {
+    observed.sickReplicas = elector.replicasToReplace
+    for (key, nodes) in observed.sickReplicas {
       for node in nodes where learners.byNode[node]?[key] != nil {
         observed.learners.overdue.insert(ReplicaCatchupKey(shard: key, node: node))
       }
@@ -113,13 +122,19 @@ extension ClusterWatch {
 
   func stalls(in state: ClusterSnapshot) -> [ReplicaCatchupKey: Stall] {
     var stalls: [ReplicaCatchupKey: Stall] = [:]
-    for (node, own) in learners.byNode {
+    for (node, all) in learners.byNode {
       guard let presence = presences[node], presence.node.isLive else { continue }
-      for (key, learner) in own {
+      for (key, learner) in all {
         // Of a node with an agent, only a report can show that there is no progress.
         let hasAgent = presence.node.registration != nil
-        let duration = hasAgent ? learner.stalled : lookedAt - max(learner.reported, presence.since)
-        guard duration >= rules.stuckAfter, let shard = state.shard(key) else { continue }
+        let own =
+          hasAgent
+          ? learner.stalled(at: lookedAt) : lookedAt - max(learner.reported, presence.since)
+        guard own >= rules.stuckAfter, let shard = state.shard(key) else { continue }
+        let turn = learners.lastWork(before: learner, on: node, of: shard).map { lookedAt - $0 }
+        guard case let duration = min(own, turn ?? own), duration >= rules.stuckAfter else {
+          continue
+        }
         let hasMeasure =
           table.measure(of: shard) != nil || state.leadership(of: key.table) != .recorded
         // Another source, such as a PostgreSQL primary, knows how far this learner is.
@@ -127,7 +142,8 @@ extension ClusterWatch {
         let timeout = rules.learnerTimeout * (1 << min(learners.failed[key]?.count ?? 0, 8))
         stalls[ReplicaCatchupKey(shard: key, node: node)] = Stall(
           duration: duration, isReported: hasMeasure && hasAgent,
-          isOverdue: hasMeasure && (hasAgent ? learner.failing : duration) >= timeout)
+          isOverdue: hasMeasure && min(hasAgent ? learner.failing ?? own : own, duration) >= timeout
+        )
       }
     }
     return stalls

@@ -26,9 +26,8 @@ package struct ClusterWatch: Sendable {
   var learners = LearnerTable()
   var stalled = StalledWork()
   var space: SpaceLedger
-  /// The sick replicas that are due for replacement.
-  var sickReplicas: [ShardKey: [NodeID]] = [:]
-  var reviews = ReplicaReview.Schedule()
+  var rounds = MaintenanceRound.Memory()
+  var prompts = Prompts()
   /// False on a member that does not lead.
   private(set) var hasLooked = false
   /// Until when the replicas of silent nodes stay after many nodes were silent.
@@ -41,7 +40,8 @@ package struct ClusterWatch: Sendable {
   /// The shards that `learners` and the reports know of; nil until there are any.
   private var followed: (shards: ShardVersion, epoch: PlacementEpoch)?
   private var stored = StoredRules()
-  private var isPassDue = false
+  /// Whether some shard has news for the planners.
+  var isPassDue = false
   /// Whether a node that is down or suspect leads a shard. A report may allow its failover.
   private var isFailoverOpen = false
   private var clock: (lastLook: Instant, time: Duration)
@@ -55,6 +55,7 @@ package struct ClusterWatch: Sendable {
   ) {
     elector = Elector(term: term, settings: rules.policy, from: start)
     elector.rules = rules.elections
+    elector.rules.replaceAfter = rules.replaceAfter
     elector.rules.learnerTimeout = rules.learnerTimeout
     elector.rules.rebuildsFailedCopies = rules.maintenanceOff == nil
     self.rules = rules
@@ -80,7 +81,11 @@ package struct ClusterWatch: Sendable {
   var lookedAt: Duration { clock.time }
   var lastLook: Instant { clock.lastLook }
 
-  mutating func makePassDue() { isPassDue = true }
+  /// For news that may concern any shard.
+  mutating func makePassDue() {
+    prompts.others += 1
+    isPassDue = true
+  }
 
   /// Whether something has happened since the last call that a maintenance pass should act on.
   mutating func takePassDue() -> Bool {
@@ -97,7 +102,7 @@ extension ClusterWatch {
     clock = (max(clock.lastLook, now), time(at: now))
     let nodes = state.nodes()
     table.look(at: nodes, now: now)
-    var current: [NodeID: Presence] = [:]
+    var current = [NodeID: Presence](minimumCapacity: nodes.count)
     for node in nodes { current[node.id] = presence(of: node) }
     presences = current
     inherited = nil
@@ -108,18 +113,25 @@ extension ClusterWatch {
       outageEnd = clock.time + min(rules.replaceAfter, rules.settlingTime)
     } else if let end = outageEnd, end <= clock.time {
       outageEnd = nil
-      isPassDue = true
+      makePassDue()
     }
     isFailoverOpen = nodes.contains { node in
       (!node.isLive || table.reports[node.id]?.fallenFrom.isEmpty == false)
         && state.replicaCounts(on: node.id).leaders > 0
     }
     let newest = StoredRules(state)
-    if newest.differs(from: stored) { isPassDue = true }
+    if newest.differs(from: stored) { makePassDue() }
     stored = newest
     followShards(in: state)
 
-    reviewReplicas(in: state)
+    for (key, judged) in elector.takeLearnerNews().sorted(by: { $0.key < $1.key }) {
+      if let shard = state.shard(key), learners.note(judged, of: shard, at: clock.time) {
+        isPassDue = true
+      }
+    }
+    elector.failedLearners = learners.failed
+    if isBalancing, exchange(&elector.hasHandedOver, with: false) { isPassDue = true }
+    space.review(at: clock.time)
     if exchange(&elector.hasNewsForPlanners, with: false) { isPassDue = true }
     followDrains(of: nodes.filter(\.isDraining).map(\.id), in: state)
     hasLooked = true
@@ -127,14 +139,18 @@ extension ClusterWatch {
 
   /// A large shard takes long to copy, so a learner that advances is progress, too.
   private mutating func followDrains(of nodes: [NodeID], in state: ClusterSnapshot) {
-    var copying: Set<NodeID> = []
-    for (node, own) in learners.byNode where !nodes.isEmpty && state.isLive(node) {
-      for (key, learner) in own where learner.stalled == .zero && learner.caughtUpAt == nil {
-        copying.formUnion(state.shard(key)?.placements.map(\.node) ?? [])
-      }
-    }
     let isHalted = isHalted(in: state)
-    stalled.followDrains(of: nodes, in: state, at: clock.time) { isHalted || copying.contains($0) }
+    stalled.followDrains(of: nodes, in: state, at: clock.time) {
+      [learners, time = clock.time] drained in
+      isHalted
+        || learners.byNode.contains { node, own in
+          state.isLive(node)
+            && own.contains { key, learner in
+              learner.stalled(at: time) == .zero && learner.caughtUpAt == nil
+                && state.shard(key)?.placement(on: drained) != nil
+            }
+        }
+    }
   }
 
   func isHalted(in state: ClusterSnapshot) -> Bool {
@@ -173,7 +189,7 @@ extension ClusterWatch {
     }
     presence.isMature =
       clock.time - presence.since >= (node.isLive ? rules.settlingTime : rules.replaceAfter)
-    if known?.node != node || known?.isMature != presence.isMature { isPassDue = true }
+    if known?.node != node || known?.isMature != presence.isMature { makePassDue() }
     return presence
   }
 
@@ -195,7 +211,7 @@ extension ClusterWatch {
     state.forEachShardChanged(since: version) { old, new in
       guard old != new else { return }
       learners.note(from: old, to: new, at: clock.time)
-      space.note(from: old, to: new)
+      space.note(from: old, to: new, in: state, at: clock.time)
       guard let old else { return }
       for placement in old.placements where new?.placement(on: placement.node) == nil {
         table.reports[placement.node]?.forget(old.key)
@@ -219,7 +235,7 @@ extension ClusterWatch {
   ///   - arrival: The time and the catalog when the heartbeat arrived.
   ///   - state: The catalog after a linearizable read that began after the heartbeat arrived.
   mutating func respond(
-    to heartbeat: Heartbeat, arrival: (time: Instant, state: ClusterSnapshot),
+    to heartbeat: Heartbeat, arrival: Supervisor.Arrival,
     in state: ClusterSnapshot
   ) -> Response {
     let node = state.node(heartbeat.node)
@@ -267,9 +283,15 @@ extension ClusterWatch {
 
   private mutating func noteReport(
     in heartbeat: Heartbeat, as registration: NodeRegistration,
-    arrival: (time: Instant, state: ClusterSnapshot), in state: ClusterSnapshot
+    arrival: Supervisor.Arrival, in state: ClusterSnapshot
   ) {
     let node = heartbeat.node
+    // A host sends no positions here, and calls far more often than an agent.
+    if heartbeat.progress.isEmpty, heartbeat.turn.report == 0, learners.byNode[node] == nil,
+      table.reports[node]?.isBlank(for: registration) == true
+    {
+      return
+    }
     let isFirst = table.reports[node]?.newest?.registration != registration
     if table.reports[node] == nil { table.reports[node] = NodeReports() }
     followShards(in: state)
@@ -279,9 +301,9 @@ extension ClusterWatch {
     else { return }
     let isTrustedAgain = table.review(node, in: state)
     let caughtUp = learners.noteReport(of: node, in: table, state, at: time(at: arrival.time))
-    if isFirst || news.hasFallen || isTrustedAgain || (isFailoverOpen && news.hasNewPosition)
-      || caughtUp.contains(where: { isWaiting($0, for: node, in: state) })
-    {
+    if isFirst || news.hasFallen || isTrustedAgain || (isFailoverOpen && news.hasNewPosition) {
+      makePassDue()
+    } else if caughtUp.contains(where: { isWaiting($0, for: node, in: state) }) {
       isPassDue = true
     }
   }

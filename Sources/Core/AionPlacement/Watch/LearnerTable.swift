@@ -6,12 +6,17 @@ import AionModel
 /// `ClusterWatch.time`.
 struct LearnerTable: Sendable {
   struct Learner: Sendable {
+    let firstSeen: Duration
     /// When its node last reported, or else when it was first seen.
     var reported: Duration
     /// For how long its reports have shown no progress.
-    var stalled = Duration.zero
-    /// The part of that time since it last had no leader to catch up with.
-    var failing = Duration.zero
+    fileprivate var stalled = Duration.zero
+    /// Whether that time runs on. A host reports only what has changed.
+    fileprivate var isStalling = false
+    /// Whether it has ever made progress. Until then it may be waiting for its turn.
+    fileprivate var hasBegun = false
+    /// The part of that time since it last had no leader to catch up with; nil for all of it.
+    var failing: Duration?
     /// The highest one that it has reported.
     var position: ShardPosition?
     var isStaged = false
@@ -19,7 +24,14 @@ struct LearnerTable: Sendable {
     var relieves: NodeID?
     /// The epoch of its placement when it was found caught up; nil while it is not.
     var caughtUpAt: PlacementEpoch?
+
+    func stalled(at time: Duration) -> Duration { isStalling ? stalled + time - reported : stalled }
   }
+
+  /// When a copy to each node last made progress.
+  private var received: [NodeID: Duration] = [:]
+  /// The same for the copies that it sends, by their age. Both times ascend.
+  private var sent: [NodeID: [(firstSeen: Duration, time: Duration)]] = [:]
 
   private(set) var byNode: [NodeID: [ShardKey: Learner]] = [:]
   /// The nodes on which a learner of the shard was given up, since its voters last changed.
@@ -37,15 +49,17 @@ struct LearnerTable: Sendable {
     if let old {
       for learner in old.learners where new?.placement(on: learner.node)?.role != .learner {
         byNode[learner.node]?[old.key] = nil
+        hosted.remove(ReplicaCatchupKey(shard: old.key, node: learner.node))
         if byNode[learner.node]?.isEmpty == true { byNode[learner.node] = nil }
       }
       if failed[old.key] != nil, old.voters.map(\.node) != new?.voters.map(\.node) {
         failed[old.key] = nil
       }
     }
+    if byNode.isEmpty { (received, sent) = ([:], [:]) }
     guard let new else { return }
     for learner in new.learners where byNode[learner.node]?[new.key] == nil {
-      byNode[learner.node, default: [:]][new.key] = Learner(reported: time)
+      byNode[learner.node, default: [:]][new.key] = Learner(firstSeen: time, reported: time)
     }
   }
 
@@ -80,40 +94,69 @@ struct LearnerTable: Sendable {
       learner.caughtUpAt = table.isCaughtUp(placement, shard) ? placement.leaseEpoch : nil
       let isWell = hasAdvanced || learner.caughtUpAt != nil
       learner.stalled = isWell ? .zero : before.stalled + elapsed
-      learner.failing = isWell || table.measure(of: shard) == nil ? .zero : before.failing + elapsed
+      learner.failing =
+        isWell || table.measure(of: shard) == nil ? .zero : (before.failing ?? .zero) + elapsed
       if learner.caughtUpAt != nil, learner.caughtUpAt != before.caughtUpAt {
         caughtUp.append(shard)
+      }
+      if isWell, before.caughtUpAt == nil {
+        noteProgress(of: &learner, on: node, of: shard, at: time)
       }
       byNode[node]?[key] = learner
     }
     return caughtUp
   }
 
-  /// Follows the learners of hosted shards.
+  /// Follows a judgement of a hosted shard. The time stands for the learners that it omits.
   ///
   /// - Returns: Whether one has just caught up.
   mutating func note(
-    _ hosted: [HostedLearner], in state: ClusterSnapshot, at time: Duration
+    _ judged: [HostedLearner], of shard: ShardDescriptor, at time: Duration
   ) -> Bool {
     var hasCaughtUp = false
-    self.hosted = []
-    for each in hosted {
-      // The review may be older than the learner.
-      guard var learner = byNode[each.node]?[each.shard], learner.reported <= time else { continue }
-      let position = ShardPosition.inOwnLog(ApplyPosition(each.offset))
-      let isWell = each.isCaughtUp || each.isBusy || position.isBeyond(learner.position)
-      learner.stalled = isWell ? .zero : learner.stalled + min(time - learner.reported, .seconds(1))
-      learner.failing = learner.stalled
+    for placement in shard.learners {
+      let key = ReplicaCatchupKey(shard: shard.key, node: placement.node)
+      guard var learner = byNode[key.node]?[key.shard] else { continue }
+      defer { byNode[key.node]?[key.shard] = learner }
+      learner.stalled = learner.stalled(at: time)
       learner.reported = time
-      learner.position = position
-      if each.isCaughtUp {
-        self.hosted.insert(ReplicaCatchupKey(shard: each.shard, node: each.node))
-        hasCaughtUp = hasCaughtUp || learner.caughtUpAt == nil
-        learner.caughtUpAt = state.placementEpoch
+      learner.isStalling = false
+      hosted.remove(key)
+      guard let each = judged.first(where: { $0.node == key.node }) else { continue }
+      let position = ShardPosition.inOwnLog(ApplyPosition(each.offset))
+      let isWell = each.isCaughtUp || each.isBusy
+      if isWell || position.isBeyond(learner.position) {
+        learner.stalled = .zero
+        if learner.caughtUpAt == nil {
+          noteProgress(of: &learner, on: key.node, of: shard, at: time)
+        }
       }
-      byNode[each.node]?[each.shard] = learner
+      learner.isStalling = !isWell
+      learner.position = position
+      guard each.isCaughtUp else { continue }
+      hosted.insert(key)
+      hasCaughtUp = hasCaughtUp || learner.caughtUpAt == nil
+      learner.caughtUpAt = placement.leaseEpoch
     }
     return hasCaughtUp
+  }
+
+  /// When a copy last made progress behind which this one may be waiting for its turn. At the
+  /// source only older copies count, or a broken target would be excused throughout a drain.
+  func lastWork(before learner: Learner, on node: NodeID, of shard: ShardDescriptor) -> Duration? {
+    guard !learner.hasBegun else { return nil }
+    let source = shard.leader.flatMap { sent[$0.node] }?.last { $0.firstSeen <= learner.firstSeen }
+    return [received[node], source?.time].compactMap(\.self).max()
+  }
+
+  private mutating func noteProgress(
+    of learner: inout Learner, on node: NodeID, of shard: ShardDescriptor, at time: Duration
+  ) {
+    learner.hasBegun = true
+    received[node] = time
+    guard let source = shard.leader?.node else { return }
+    let older = (sent[source] ?? []).prefix { $0.firstSeen < learner.firstSeen }
+    sent[source] = older.suffix(63) + [(learner.firstSeen, time)]
   }
 }
 

@@ -24,6 +24,15 @@ package struct MaintenanceRules: Sendable {
   /// The setting that keeps the leader from moving replicas by itself; nil if there is none.
   package var maintenanceOff: String?
 
+  /// As `CopyBudget.places`.
+  package var largeCopies = 4
+  /// Whether granted shards change their leaders for balance as fast as the hand-overs finish.
+  package var pacesLeaders = false
+  /// The most shards with news that one pass takes from the queue, and the most hand-overs.
+  package var sliceLimit = 1_024
+  /// The shards that the patrol reads at each interval. A million take ten minutes.
+  package var patrolLimit = 16_384
+
   package init() {}
 
   /// How long a learner may make no progress before its shard counts as stuck.

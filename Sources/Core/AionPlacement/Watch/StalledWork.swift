@@ -41,12 +41,16 @@ struct StalledWork: Sendable {
   }
 
   /// Forgets the shards that the planners no longer want to change.
-  mutating func endPasses(failure: ClusterError?, in state: ClusterSnapshot) {
+  ///
+  /// - Parameter wasSeen: Whether the passes would have planned for the shard if they wanted to.
+  mutating func endPasses(
+    failure: ClusterError?, in state: ClusterSnapshot, wasSeen: (ShardKey) -> Bool
+  ) {
     passFailure = failure
-    setbacks = setbacks.filter {
-      $0.value.isCurrent || state.hostedShard($0.key)?.record.isBusy == true
+    for (key, own) in setbacks where wasSeen(key) || state.shard(key) == nil {
+      setbacks[key]?.isCurrent = false
+      if !own.isCurrent, state.hostedShard(key)?.record.isBusy != true { setbacks[key] = nil }
     }
-    for key in Array(setbacks.keys) { setbacks[key]?.isCurrent = false }
   }
 
   /// - Parameter isExcused: Whether the drain of a node may take its time.

@@ -66,17 +66,11 @@ struct PlacementWorkload {
   /// The processor time of a pass. A pass is one thread that only computes, and other work on the
   /// machine should not count.
   func seconds(of pass: PlacementPass) throws -> Double {
-    let start = processorNanoseconds()
+    let start = ProcessorTime.own()
     let planned = try plans(of: pass)
-    let elapsed = processorNanoseconds() - start
+    let elapsed = ProcessorTime.own() - start
     guard planned > 0 else { throw PlacementWorkloadIdle(pass: pass) }
-    return Double(elapsed) / 1e9
-  }
-
-  private func processorNanoseconds() -> UInt64 {
-    var time = timespec()
-    clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &time)
-    return UInt64(time.tv_sec) * 1_000_000_000 + UInt64(time.tv_nsec)
+    return elapsed / .seconds(1)
   }
 
   /// The number of plans that the pass makes.

@@ -2,6 +2,13 @@ import Foundation
 
 /// The processor time of processes.
 enum ProcessorTime {
+  /// Of this process. Other work on the machine hardly changes it.
+  static func own() -> Duration {
+    var time = timespec()
+    clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &time)
+    return .seconds(time.tv_sec) + .nanoseconds(time.tv_nsec)
+  }
+
   /// User and system time in seconds (proc(5): `utime` and `stime`).
   static func used(by process: Int32) throws -> Double {
     guard let text = try? String(contentsOfFile: "/proc/\(process)/stat", encoding: .utf8),

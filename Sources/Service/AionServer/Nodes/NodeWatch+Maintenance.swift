@@ -8,9 +8,7 @@ import Logging
 
 extension NodeWatch {
   /// Runs the passes that the supervisor has asked for.
-  ///
-  /// - Returns: The error of the last pass that has failed.
-  func maintainAll(by runtime: Runtime) async -> ClusterError? {
+  func maintainAll(by runtime: Runtime) async {
     let leading = runtime.plane.leading
     await standbys?.read(in: leading.plane.snapshot())
     await followPrimary(under: leading)
@@ -18,9 +16,15 @@ extension NodeWatch {
       logger.warning(
         "no shard is granted", metadata: ["reason": "\(Refusals.unconfirmed(()).message)"])
     }
-    return await runtime.forEachDatabase { database throws(ClusterError) in
+    await runtime.runRound { pass throws(ClusterError) in
+      if let standbys {
+        let state = leading.plane.snapshot()
+        pass.caughtUp = standbys.caughtUp(
+          adding: pass.caughtUp, among: pass.shards(in: state), on: state.nodes())
+      }
       do throws(ClusterError) {
-        try await maintain(MaintenanceRequest(database: database, isDryRun: false), under: leading)
+        try await runtime.carryOut(&pass, on: leading.plane) { meters.count($0) }
+        meters.passes.add()
       } catch {
         meters.failedPasses.add()
         throw error
@@ -51,7 +55,7 @@ extension NodeWatch {
     _ request: MaintenanceRequest, under leading: Leading, for origin: ChangeOrigin? = nil,
     steps: ([MaintenanceStep]) async -> Bool = { _ in true }
   ) async throws(ClusterError) {
-    let (pass, state) = try pass(for: request, under: leading)
+    var (pass, state) = try pass(for: request, under: leading)
     func record(_ outcomes: [ShardChangeOutcome]) async throws(ClusterError) {
       if !request.isDryRun { meters.count(outcomes) }
       guard await steps(outcomes.map { MaintenanceStep($0, isDryRun: request.isDryRun) }) else {
@@ -59,17 +63,16 @@ extension NodeWatch {
       }
     }
     guard !request.isDryRun else {
-      var running = pass
       let copy = InMemoryLog(state.withRecordedLeadership())
-      try await running.run(on: InMemoryControlPlane(log: copy), progress: record)
+      try await pass.run(on: InMemoryControlPlane(log: copy), progress: record)
       return
     }
     let runtime = try runtime(of: leading)
     if let origin {
       try await runtime.carryOut(
-        pass, on: RequestedPlane(leading.plane, by: origin), progress: record)
+        &pass, on: RequestedPlane(leading.plane, by: origin), progress: record)
     } else {
-      try await runtime.carryOut(pass, on: leading.plane, progress: record)
+      try await runtime.carryOut(&pass, on: leading.plane, progress: record)
     }
     meters.passes.add()
   }

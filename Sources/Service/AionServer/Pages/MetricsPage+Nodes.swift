@@ -68,7 +68,7 @@ extension MetricsPage {
     page.single(
       prefix + "paused", .gauge, "1 while maintenance is paused, else 0.", isPaused ? 1 : 0)
     page.single(
-      prefix + "passes_total", .counter, "Maintenance passes completed, one database each.",
+      prefix + "passes_total", .counter, "Maintenance passes completed.",
       meters.passes.value)
     page.single(
       prefix + "failed_passes_total", .counter, "Maintenance passes that failed.",

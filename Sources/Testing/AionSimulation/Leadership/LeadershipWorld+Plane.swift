@@ -118,7 +118,13 @@ extension LeadershipWorld {
       rules.elections.handOverTimeout = .seconds(1)
     }
     if scenario.fillsDisks { rules.options.replicaBalance = ReplicaBalanceOptions() }
-    if scenario.isCrowded { rules.elections.workLimit = 1 }
+    if scenario.isCrowded {
+      rules.elections.workLimit = 1
+      rules.sliceLimit = 1
+      rules.patrolLimit = 2
+      rules.largeCopies = 1
+    }
+    rules.pacesLeaders = scenario.seed % 3 == 1
     if !scenario.maintains, phase != .healing { rules.maintenanceOff = "maintenance" }
     return rules
   }
@@ -138,22 +144,28 @@ extension LeadershipWorld {
 
   private func runPass() {
     guard let leader else { return }
-    let watch = leader.look()
-    var pass = watch.pass(over: database, in: state.snapshot)
+    continueRound(
+      leader.beginRound(over: [database]) { fail("a shard is overlooked: \($0)") }, as: leader)
+  }
+
+  private func continueRound(_ round: MaintenanceRound, as leader: SimulatedLeader) {
+    var round = round
+    guard var pass = leader.nextPass(of: &round) else { return }
     pass.dropsLearners = phase == .healing
-    if watch.databasesToMaintain(in: state.snapshot).isEmpty { pass.steps = [] }
+    let watch = leader.supervisor.watch
     var copies: [NodeID: Int] = [:]
-    proceed(pass, as: leader) { [self] in checkMarks(of: $0, by: watch, after: &copies) }
+    proceed(pass, of: round, as: leader) { [self] in checkMarks(of: $0, by: watch, after: &copies) }
   }
 
   /// - Parameter check: Called with the plans of each entry that is applied.
   private func proceed(
-    _ pass: MaintenancePass, as leader: SimulatedLeader, check: @escaping ([ShardChange]) -> Void
+    _ pass: MaintenancePass, of round: MaintenanceRound, as leader: SimulatedLeader,
+    check: @escaping ([ShardChange]) -> Void
   ) {
     var pass = pass
     let snapshot = state.snapshot
     while let step = pass.nextStep() {
-      let changes = pass.plans(for: step, in: Topology(of: database, in: snapshot)).changes
+      let changes = pass.plans(for: step, in: pass.topology(in: snapshot)).changes
       guard !changes.isEmpty else { continue }
       if let held = changes.first(where: {
         snapshot.table($0.shard.table)?.policy == PlacementPolicy.unknownName
@@ -169,11 +181,13 @@ extension LeadershipWorld {
           check(changes)
         }
         leader.step(.planned(outcome.outcomes(of: changes, in: step), by: pass))
-        proceed(pass, as: leader, check: check)
+        proceed(pass, of: round, as: leader, check: check)
       }
     }
     leader.step(.passEnded(pass))
-    leader.step(.passesEnded(failure: nil))
+    var round = round
+    round.end(pass)
+    continueRound(round, as: leader)
   }
 
   /// - Parameter reply: Also gets the catalog of the answer, if a host could later show that it has

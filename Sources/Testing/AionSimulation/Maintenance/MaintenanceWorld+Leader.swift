@@ -23,10 +23,12 @@ extension MaintenanceWorld {
   func electLeader() {
     var settings = Supervisor.Settings(scenario.rules)
     settings.rules.passInterval = .seconds(5)
+    // As in a cluster that is too large for one pass.
+    if scenario.seed % 4 == 1 { (settings.rules.sliceLimit, settings.rules.patrolLimit) = (2, 8) }
     let surroundings = SimulatedLeader.Surroundings(
       clock: { [self] in instant(now) }, after: after,
       delay: { [self] in generator.span(around: .milliseconds(1)) }, propose: propose,
-      runPasses: { [self] in if let leader { beginPass(over: 2, as: leader) } }, record: record)
+      runPasses: { [self] in if let leader { beginRound(as: leader) } }, record: record)
     leader?.runtime.end()
     leader = Leader(
       SimulatedLeader(settings, seed: 0, state: state.snapshot, in: surroundings), since: now)
@@ -92,25 +94,28 @@ extension MaintenanceWorld {
   /// A pass in progress.
   struct Pass {
     var value: MaintenancePass
-    let database: DatabaseID
+    var round: MaintenanceRound
     /// The leader's knowledge when the pass began.
     let ledger: ReportLedger
     var changed: Set<ShardKey> = []
   }
 
-  private func beginPass(over database: DatabaseID, as leader: Leader) {
-    guard database <= 3 else {
-      return leader.runtime.step(.passesEnded(failure: nil))
-    }
-    let value = leader.runtime.look().pass(over: database, in: state.snapshot)
-    proceed(Pass(value: value, database: database, ledger: leader.ledger), as: leader)
+  private func beginRound(as leader: Leader) {
+    beginPass(
+      of: leader.runtime.beginRound(over: [2, 3]) { fail("a shard is overlooked", $0) }, as: leader)
+  }
+
+  private func beginPass(of round: MaintenanceRound, as leader: Leader) {
+    var round = round
+    guard let value = leader.runtime.nextPass(of: &round) else { return }
+    proceed(Pass(value: value, round: round, ledger: leader.ledger), as: leader)
   }
 
   private func proceed(_ pass: Pass, as leader: Leader) {
     var pass = pass
     let snapshot = state.snapshot
     while let step = pass.value.nextStep() {
-      let topology = Topology(of: pass.database, in: snapshot)
+      let topology = pass.value.topology(in: snapshot)
       let changes = pass.value.plans(for: step, in: topology).changes
       guard !changes.isEmpty else { continue }
       for change in changes { check(change, of: step, in: pass, as: leader) }
@@ -126,7 +131,8 @@ extension MaintenanceWorld {
         proceed(pass, as: leader)
       }
     }
-    beginPass(over: DatabaseID(pass.database.rawValue + 1), as: leader)
+    pass.round.end(pass.value)
+    beginPass(of: pass.round, as: leader)
   }
 
   private func finish(

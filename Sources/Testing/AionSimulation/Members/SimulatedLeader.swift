@@ -1,4 +1,5 @@
 import AionCatalog
+import AionLeadership
 import AionModel
 import AionPlacement
 
@@ -45,8 +46,29 @@ final class SimulatedLeader {
     return supervisor.watch
   }
 
+  /// - Parameter fail: Called if the queue or the elector's timers have overlooked a shard.
+  func beginRound(over databases: [DatabaseID], fail: (String) -> Void) -> MaintenanceRound {
+    let watch = look()
+    let round = MaintenanceRound(by: watch, in: state)
+    for key in round.missed { fail("the patrol has found \(key)") }
+    for plan in databases.flatMap({ round.overlookedPlans(in: $0, by: watch, state) }) {
+      fail("the queue lacks \(plan)")
+    }
+    for step in watch.elector.oversleepingShards(at: world.clock()) {
+      fail("nothing wakes \(step)")
+    }
+    return round
+  }
+
+  /// Ends the round if it has no more.
+  func nextPass(of round: inout MaintenanceRound) -> MaintenancePass? {
+    if let pass = round.nextPass(after: { (look(), state) }) { return pass }
+    step(.passesEnded(round, failure: nil))
+    return nil
+  }
+
   func ask(_ request: Supervisor.Request, reply: @escaping Reply) {
-    let arrival = (time: world.clock(), state: state)
+    let arrival = Supervisor.Arrival(at: world.clock(), in: state)
     lastRequest.rawValue += 1
     let id = lastRequest
     clients[id] = reply

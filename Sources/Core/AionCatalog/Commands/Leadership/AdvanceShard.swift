@@ -40,12 +40,15 @@ extension ClusterSnapshot {
     change(of: shard, by: action) != nil
   }
 
-  fileprivate func change(of shard: HostedShard, by action: ShardStep.Action) -> ShardSteps? {
+  /// The result holds no copy of this state, so that storing it changes the trees in place.
+  fileprivate func change(
+    of shard: HostedShard, by action: ShardStep.Action
+  ) -> (record: ShardLeadership, placements: [ShardPlacement])? {
     var change = ShardSteps(shard, in: self)
     guard !shard.record.guards.isWithheld, change.take(action),
       (try? ShardDescriptor(key: shard.key, placements: change.placements).checkPlacements()) != nil
     else { return nil }
-    return change
+    return (change.record, change.placements)
   }
 }
 

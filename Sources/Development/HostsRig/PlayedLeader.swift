@@ -5,13 +5,18 @@ import AionPlacement
 
 /// Drives a `Supervisor` as a server does, in one thread. Its clock advances by the leader's work,
 /// and leaps when there is none.
-final class HostsRig {
-  struct Figures {
+package final class PlayedLeader {
+  package struct Figures {
     /// Of the supervisor, its jobs and passes, the answers, and the state machine.
-    var work = Duration.zero
+    package var work = Duration.zero
     /// The longest time from the arrival of a heartbeat until it was taken.
-    var longest = Duration.zero
-    var assignments = 0
+    package var longest = Duration.zero
+    package var assignments = 0
+    /// By the leader's clock, with all waiting.
+    package var elapsed = Duration.zero
+    /// As `ClusterWatch.work`.
+    package var read = 0
+    package var judged = 0
   }
 
   private typealias Reply = Result<Supervisor.Answer, ClusterError>
@@ -20,7 +25,9 @@ final class HostsRig {
   var state: ClusterState
   var hosts: [PlayedHost]
   var figures = Figures()
-  var runsPasses = false
+  private let processorTime: () -> Duration
+  /// Passes run beside the other work, and go on when their time has passed.
+  private var nextOfRound: (time: Supervisor.Instant, chore: () -> Void)?
   private(set) var supervisor: Supervisor
   private(set) var now = ContinuousClock.now
   private var wake: Supervisor.Instant
@@ -32,7 +39,9 @@ final class HostsRig {
   /// A node that the leader has marked down although its host runs.
   private var wronglyExpired: NodeID?
 
-  init(_ cluster: PlayedCluster) {
+  /// - Parameter processorTime: If it stands still, each run is the same.
+  package init(_ cluster: PlayedCluster, processorTime: @escaping () -> Duration) {
+    self.processorTime = processorTime
     self.cluster = cluster
     state = cluster.state
     hosts = cluster.hosts
@@ -47,9 +56,13 @@ final class HostsRig {
     var last = (entry: state.snapshot.applied, time: now)
     while !isOver() {
       if last.entry != state.snapshot.applied { last = (state.snapshot.applied, now) }
-      guard now - last.time < .seconds(120) else { throw BenchmarkFailure(standstill) }
-      if let wronglyExpired { throw BenchmarkFailure("\(wronglyExpired) runs, and has expired") }
-      if chores.isEmpty { now = max(now, wake) }
+      guard now - last.time < .seconds(120) else { throw PlayFailure(standstill) }
+      if let wronglyExpired { throw PlayFailure("\(wronglyExpired) runs, and has expired") }
+      if chores.isEmpty { now = max(now, min(wake, nextOfRound?.time ?? wake)) }
+      if let next = nextOfRound, next.time <= now {
+        nextOfRound = nil
+        chores.append(next.chore)
+      }
       queueTickIfDue()
       for chore in exchange(&chores, with: []) { try chore() }
     }
@@ -70,7 +83,7 @@ final class HostsRig {
     }
   }
 
-  private func queueRequests(of place: Int) {
+  func queueRequests(of place: Int) {
     for request in hosts[place].takeRequests() {
       chores.append { [unowned self, arrival = now] in
         if request.waits { figures.longest = max(figures.longest, now - arrival) }
@@ -104,7 +117,7 @@ final class HostsRig {
   private func begin(_ request: Supervisor.Request, reply: @escaping (Reply) throws -> Void) {
     lastRequest.rawValue += 1
     clients[lastRequest] = reply
-    step(.request(lastRequest, request, (now, state.snapshot)))
+    step(.request(lastRequest, request, .init(at: now, in: state.snapshot)))
   }
 
   private func step(_ input: Supervisor.Input) {
@@ -122,39 +135,73 @@ final class HostsRig {
     for job in output.jobs {
       chores.append { [unowned self] in step(timed(isExclusive: false, job.run)) }
     }
-    if output.wantsPasses { chores.append { [unowned self] in runPass() } }
+    if output.wantsPasses { chores.append { [unowned self] in beginRound() } }
   }
 
-  private func runPass() {
-    defer { step(.passesEnded(failure: nil)) }
-    guard runsPasses else { return }
+  private func beginRound() {
     step(.look)
-    var pass = timed(isExclusive: false) {
-      supervisor.watch.pass(over: .default, in: state.snapshot)
+    beside(
+      { MaintenanceRound(by: supervisor.watch, in: state.snapshot) },
+      then: { [unowned self] in beginPass(of: $0) })
+  }
+
+  private func beginPass(of round: MaintenanceRound) {
+    var round = round
+    step(.look)
+    beside(
+      { round.nextPass { (supervisor.watch, state.snapshot) } },
+      then: { [unowned self] pass in
+        guard let pass else { return step(.passesEnded(round, failure: nil)) }
+        proceed(pass, of: round)
+      })
+  }
+
+  private func proceed(_ pass: MaintenancePass, of round: MaintenanceRound) {
+    var (pass, round) = (pass, round)
+    guard let kind = pass.nextStep() else {
+      step(.passEnded(pass))
+      round.end(pass)
+      return beginPass(of: round)
     }
-    while let kind = pass.nextStep() {
-      let snapshot = state.snapshot
-      let changes = timed(isExclusive: false) {
-        pass.plans(for: kind, in: Topology(of: .default, in: snapshot)).changes
-      }
-      guard !changes.isEmpty else { continue }
-      let commands = changes.map {
-        snapshot.command(placing: $0.shard, on: $0.placements, expecting: $0.expected)
-      }
-      guard case .success = apply(CommandBatch(commands)) else { continue }
+    beside(
+      { pass.plans(for: kind, in: pass.topology(in: state.snapshot)).changes },
+      then: { [unowned self] in
+        carryOut($0[...], of: kind, pass, round)
+      })
+  }
+
+  /// In entries of a server's size.
+  private func carryOut(
+    _ plans: ArraySlice<ShardChange>, of kind: MaintenancePass.Step, _ pass: MaintenancePass,
+    _ round: MaintenanceRound
+  ) {
+    guard !plans.isEmpty else { return proceed(pass, of: round) }
+    var pass = pass
+    let changes = Array(plans.prefix(256))
+    let commands = changes.map {
+      state.snapshot.command(placing: $0.shard, on: $0.placements, expecting: $0.expected)
+    }
+    if case .success = apply(CommandBatch(commands)) {
       pass.note(changes)
       let outcomes = changes.map {
         ShardChangeOutcome(step: kind, change: $0, isApplied: true, status: "")
       }
       step(.planned(outcomes, by: pass))
     }
+    nextOfRound = (now, { [unowned self] in carryOut(plans.dropFirst(256), of: kind, pass, round) })
+  }
+
+  private func beside<Value>(_ work: () -> Value, then next: @escaping (Value) -> Void) {
+    let before = figures.work
+    let value = timed(isExclusive: false, work)
+    nextOfRound = (now + (figures.work - before), { next(value) })
   }
 
   /// - Parameter isExclusive: Whether heartbeats wait for it.
   private func timed<Value>(isExclusive: Bool, _ work: () -> Value) -> Value {
-    let start = ContinuousClock.now
+    let start = processorTime()
     let value = work()
-    let time = ContinuousClock.now - start
+    let time = processorTime() - start
     figures.work += time
     // Other work runs beside the heartbeats, so it must not make them late.
     if isExclusive { now += time }

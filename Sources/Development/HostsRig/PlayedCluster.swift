@@ -1,35 +1,64 @@
 import AionCatalog
 import AionLeadership
 import AionModel
-import AionPlacement
+package import AionPlacement
 
 /// A catalog of granted shards at rest, placed by the shipped planner, and the hosts of its nodes.
-struct PlayedCluster {
+package struct PlayedCluster {
   private(set) var state = ClusterState()
   private(set) var hosts: [PlayedHost] = []
-  private(set) var rules = ShardingConfiguration().rules
+  package var rules = ShardingConfiguration().rules
 
   static let identity = ClusterID(1)
 
-  /// Tables of 1,000 shards, each shard with one voter in each of three zones.
-  init(hosts count: Int, shards: Int) throws {
+  /// Each shard has one voter in each of three zones. The settings are those of a new installation.
+  ///
+  /// - Parameter width: The shards of each table.
+  package init(hosts count: Int, shards: Int, inTablesOf width: Int = 1_000) throws {
+    rules.pacesLeaders = true
     try apply(.raiseFeatureLevel(to: .newest), .bootstrapDefault(owner: "aion"))
     rules.policy.spreadAttributes = ["zone"]
-    for number in 0..<count {
-      let host = try PlayedHost(NodeID("node-\(number)"))
-      let heartbeat = host.request.heartbeat
-      rules.policy.nodeAttributes[heartbeat.node] = [.init(key: "zone", value: "\(number % 3)")]
-      try apply(
-        .registerNode(
-          heartbeat.node, rpcEndpoint: heartbeat.rpcEndpoint, agent: heartbeat.agent,
-          timeToLive: heartbeat.timeToLive), host.request.introduction(in: state.snapshot))
-      hosts.append(host)
-    }
-    for number in 0..<shards / 1_000 {
+    for number in 0..<count { try addHost("node-\(number)", inZone: number % 3) }
+    for number in 0..<shards / width {
       let request = CreateTableRequest(name: "t\(number)", database: .default)
-      let placements = request.placements(ofShards: 1_000, in: state.snapshot, by: rules.policy)
+      let placements = request.placements(ofShards: width, in: state.snapshot, by: rules.policy)
       try apply(.createTable(request, placements: placements))
     }
+    noteShards()
+  }
+
+  /// Adds a table on three hosts of its own, which no event of one node touches. Their disks are
+  /// too full for other replicas.
+  package mutating func addBystanders(_ shards: Int) throws {
+    guard shards > 0 else { return }
+    for zone in 0..<3 {
+      try addHost("other-\(zone)", inZone: zone)
+      hosts[hosts.count - 1].request.space = DiskSpace(
+        capacity: .gibibytes(100), free: .gibibytes(15))
+    }
+    let placements = (0..<UInt32(shards)).map { id in
+      hosts.suffix(3).enumerated().map {
+        ShardPlacement(shard: ShardID(id), node: $1.node, role: $0 == id % 3 ? .leader : .follower)
+      }
+    }
+    try apply(
+      .createTable(CreateTableRequest(name: "other", database: .default), placements: placements))
+    noteShards()
+  }
+
+  private mutating func addHost(_ name: String, inZone zone: Int) throws {
+    let host = try PlayedHost(NodeID(name))
+    let heartbeat = host.request.heartbeat
+    rules.policy.nodeAttributes[heartbeat.node] = [.init(key: "zone", value: "\(zone)")]
+    try apply(
+      .registerNode(
+        heartbeat.node, rpcEndpoint: heartbeat.rpcEndpoint, agent: heartbeat.agent,
+        timeToLive: heartbeat.timeToLive), host.request.introduction(in: state.snapshot))
+    hosts.append(host)
+  }
+
+  private mutating func noteShards() {
+    for place in hosts.indices { (hosts[place].shards, hosts[place].led) = ([], []) }
     let places = Dictionary(uniqueKeysWithValues: hosts.indices.map { (hosts[$0].node, $0) })
     for shard in state.snapshot.shards() {
       for placement in shard.placements {
@@ -60,7 +89,7 @@ struct PlayedHost {
   private var owesSizes = false
 
   init(_ node: NodeID) throws {
-    guard let timeToLive = TimeToLive(.seconds(10)) else { throw BenchmarkFailure("no such time") }
+    guard let timeToLive = TimeToLive(.seconds(10)) else { throw PlayFailure("no such time") }
     let heartbeat = Heartbeat(
       node: node, rpcEndpoint: "\(node):1", agent: 1, timeToLive: timeToLive)
     request = HostRequest(heartbeat, disk: 1, leadership: .granted)
@@ -138,4 +167,10 @@ struct PlayedHost {
   private static func position(under assignment: ShardAssignment) -> ReplicaPosition {
     ReplicaPosition(epoch: PlacementEpoch(assignment.tableCreated), offset: 1)
   }
+}
+
+struct PlayFailure: Error, CustomStringConvertible {
+  let description: String
+
+  init(_ description: String) { self.description = description }
 }

@@ -1,0 +1,31 @@
+import AionModel
+
+/// The copies that are being sent by each node, and to it. A disk fills one large copy as fast as
+/// many side by side, and the shard that gets the first is safe sooner.
+struct CopyBudget: Hashable, Sendable {
+  /// A smaller copy takes its part of a place. One of unknown size takes none.
+  static let largeCopy = ByteCount.mebibytes(256)
+
+  /// For large copies, in each direction; zero for no limit.
+  var places = 0
+  private var sent: [NodeID: Int] = [:]
+  private var received: [NodeID: Int] = [:]
+
+  mutating func count(_ size: ByteCount?, from source: NodeID, to target: NodeID) {
+    guard places > 0, let size else { return }
+    sent[source, default: 0] += min(size, Self.largeCopy).bytes
+    received[target, default: 0] += min(size, Self.largeCopy).bytes
+  }
+
+  /// - Parameter isEndangered: Whether one more failure would stop the shard. A further place is
+  ///   kept for such shards.
+  func maySend(_ node: NodeID, isEndangered: Bool) -> Bool { hasRoom(sent[node], isEndangered) }
+
+  func mayReceive(_ node: NodeID, isEndangered: Bool) -> Bool {
+    hasRoom(received[node], isEndangered)
+  }
+
+  private func hasRoom(_ used: Int?, _ isEndangered: Bool) -> Bool {
+    used.map { $0 < (places + (isEndangered ? 1 : 0)) * Self.largeCopy.bytes } ?? true
+  }
+}

@@ -1,0 +1,37 @@
+import AionModel
+
+/// The bytes of the replicas that have left a full node, and that its disk does not show as free
+/// yet. Many engines free them only at their next compaction. Times are those of
+/// `ClusterWatch.time`.
+struct SpaceCredit: Sendable {
+  static let patience = Duration.seconds(900)
+
+  private var known = 0
+  /// For replicas without a size.
+  private var guessed = 0
+  private var freed = 0
+  /// When the first replica left, or the disk last gave back a good part.
+  private(set) var since: Duration
+
+  init(at time: Duration) { since = time }
+
+  var bytes: Int { max(0, known + guessed - freed) }
+
+  mutating func add(_ size: ByteCount?, or guess: ByteCount) {
+    if let size { known += size.bytes } else { guessed += guess.bytes }
+  }
+
+  mutating func noteFreed(_ count: ByteCount, at time: Duration) {
+    if count.bytes * 8 >= bytes { since = time }
+    freed += count.bytes
+    // The guess includes all other files on the disk, so the rest of it may never come.
+    guessed = 0
+  }
+
+  func isOverdue(at time: Duration) -> Bool { time - since >= Self.patience }
+
+  /// If the engine has freed a good part, the sizes were only too high.
+  func isSettled(at time: Duration) -> Bool {
+    bytes == 0 || isOverdue(at: time) && freed * 4 >= known && freed > 0
+  }
+}
