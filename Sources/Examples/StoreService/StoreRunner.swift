@@ -51,13 +51,14 @@ final class StoreRunner {
     hungCalls.append { self.unlessHung(shard, call) }
   }
 
-  private func works(_ shard: ShardKey) -> Bool { !sickness.hasFailed && !sickness.isHung(shard) }
+  func works(_ shard: ShardKey) -> Bool { !sickness.hasFailed && !sickness.isHung(shard) }
 
   func receive(_ packet: Packet, on channel: any Channel) {
     switch packet {
     case .peers(let messages):
       for message in messages where !isCutOff && failure == nil && works(message.shard) {
         change { $0.receive(message) }
+        host?.positionChanged(of: message.shard)
       }
     case .request(let id, let shard, let operation):
       guard works(shard) else { return }

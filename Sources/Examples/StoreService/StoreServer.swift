@@ -53,11 +53,14 @@ struct Engine: ShardEngine {
   }
 
   func status(of shard: ShardKey) async throws -> ShardStatus {
-    try await synced(for: shard, objecting: { $0 }) { node in
-      var status = node.status(of: shard)
-      status.size = node.copy(of: shard)?.estimatedSize
-      return status
+    try await synced(for: shard, objecting: { $0 }) { $0.statusWithSize(of: shard) }
+  }
+
+  func statuses(of shards: [ShardKey]) async -> [ShardKey: ShardStatus] {
+    let found = try? await synced { node in
+      shards.filter(runner.value.works).map { ($0, node.statusWithSize(of: $0)) }
     }
+    return Dictionary(uniqueKeysWithValues: found ?? [])
   }
 
   func drop(_ shard: ShardKey) async throws { try await synced(for: shard) { $0.drop(shard) } }
@@ -87,6 +90,14 @@ struct Engine: ShardEngine {
         }
       }
     }
+  }
+}
+
+extension StoreNode {
+  fileprivate func statusWithSize(of shard: ShardKey) -> ShardStatus {
+    var status = status(of: shard)
+    status.size = copy(of: shard)?.estimatedSize
+    return status
   }
 }
 

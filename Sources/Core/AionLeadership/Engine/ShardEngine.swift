@@ -18,6 +18,11 @@ public protocol ShardEngine: Sendable {
   /// while the control plane waits for the replica. It should hang if the replica does.
   func status(of shard: ShardKey) async throws -> ShardStatus
 
+  /// The statuses of many replicas at once, which costs a node with thousands of them less. Leave
+  /// out each replica for which `status` would throw or hang; the host then asks for it singly. It
+  /// does so for all if this takes over 250 ms, so other calls may overlap with this one.
+  func statuses(of shards: [ShardKey]) async -> [ShardKey: ShardStatus]
+
   /// Stops the replica and deletes its copy. There may be none.
   func drop(_ shard: ShardKey) async throws
 
@@ -30,6 +35,9 @@ public protocol ShardEngine: Sendable {
 extension ShardEngine {
   /// By default the rows are on this node's disk, and can be lost with it.
   public var keepsLocalCopies: Bool { true }
+
+  /// By default each replica is asked singly.
+  public func statuses(of shards: [ShardKey]) async -> [ShardKey: ShardStatus] { [:] }
 }
 
 /// The state of a replica, as its engine knows it.

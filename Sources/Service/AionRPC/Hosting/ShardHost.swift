@@ -146,6 +146,13 @@ public final class ShardHost: Sendable {
   /// an election, or changes its mind about leading.
   public func statusChanged(of shard: ShardKey) { change { $0.refresh(shard, at: .now) } }
 
+  /// Says that a replica has stored or acknowledged entries. It is cheap enough for each write: the
+  /// host asks for the status only if a hand-over or a change of voters is waiting for it. Without
+  /// this call the host polls, and such a step takes some milliseconds longer.
+  public func positionChanged(of shard: ShardKey) {
+    if core.withLock({ $0.noteNewPosition(of: shard, at: .now) }) { inputs.continuation.yield() }
+  }
+
   /// Says that a replica is busy, and advancing. Call it about once a second during work that the
   /// shard waits for, also from within `ShardEngine.assign`. An activity needs no end.
   ///
@@ -234,7 +241,7 @@ extension ShardHost {
           break
         }
         for request in requests { group.addTask { await self.send(request) } }
-        for call in calls { group.addTask { await self.perform(call) } }
+        perform(calls, in: &group)
         if let save { group.addTask { await self.save(save) } }
         if needsList, now - listed >= HostTime.listPause {
           listed = now
@@ -273,6 +280,31 @@ extension ShardHost {
       answerTime.withLock { $0.noteTimeout(after: .now - endOfWait) }
       refusal.withLock { $0 = error }
       change { $0.fail(request: request.sequence, at: .now) }
+    }
+  }
+
+  private func perform(_ calls: [EngineCall], in group: inout DiscardingTaskGroup) {
+    let asked = calls.filter(\.isStatus).map(\.shard)
+    for call in calls where asked.count == 1 || !call.isStatus {
+      group.addTask { await self.perform(call) }
+    }
+    if asked.count > 1 { group.addTask { await self.askForStatuses(of: asked) } }
+  }
+
+  private func askForStatuses(of shards: [ShardKey]) async {
+    let found =
+      await FirstOf.wait(atMost: HostTime.statuses) { await self.engine.statuses(of: shards) }
+      ?? [:]
+    change { core in
+      let now = ContinuousClock.now
+      for shard in shards {
+        if let status = found[shard] { core.finish(shard, .done(status), at: now) }
+      }
+    }
+    await withDiscardingTaskGroup { group in
+      for shard in shards where found[shard] == nil {
+        group.addTask { await self.perform(.status(shard)) }
+      }
     }
   }
 
