@@ -12,6 +12,7 @@ x-member: &member
     AIOND_INITIAL_CLUSTER: a=a:7400,b=b:7400,c=c:7400
     AIOND_INSECURE_BEYOND_LOOPBACK: "true"
     AIONDB_SHARDING_ENABLED: "true"
+    AIONDB_SHARDING_LEADERSHIP_PACED: "true"
   healthcheck:
     test: [CMD, aionctl, status]
 
