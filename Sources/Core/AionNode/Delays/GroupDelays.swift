@@ -27,6 +27,7 @@ struct GroupDelays {
 
   /// From here on a disk or a link counts as slow: half of the default election timeout.
   static let slow = Duration.milliseconds(500)
+  private static let mostSlowSyncs = 256
   private static let syncSamples = 3
   /// An idle member measures nothing, and its disk may have recovered since.
   private static let syncMemory = Duration.seconds(120)
@@ -38,7 +39,8 @@ struct GroupDelays {
   private var syncs = [Duration](repeating: .zero, count: syncSamples)
   private var lastSync = 0
   private(set) var followers: [Follower] = []
-  /// The slow syncs in a row, since this member's role last changed.
+  /// The slow syncs less the quick ones, since this member's role last changed. A slow disk has
+  /// some quick syncs, too.
   var slowSyncs = 0
   /// How often this member has handed over because of its disk.
   var handOvers = 0
@@ -69,7 +71,7 @@ struct GroupDelays {
     syncs.removeFirst()
     syncs.append(time)
     lastSync = now
-    slowSyncs = time >= Self.slow ? slowSyncs + 1 : 0
+    slowSyncs = time >= Self.slow ? min(slowSyncs + 1, Self.mostSlowSyncs) : max(slowSyncs - 1, 0)
   }
 
   mutating func noteReply(_ timing: Timing, from replica: ReplicaID) {

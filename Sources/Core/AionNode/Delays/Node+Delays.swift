@@ -22,7 +22,7 @@ extension Node {
   private static var delaysPerTimeout: Int { 3 }
   /// A successor must be so many times as fast. Members that are alike never pass the lead around.
   private static var handOverGain: Int { 4 }
-  /// The slow syncs in a row before a hand-over. They double with each one, up to 256, in case it
+  /// The slow syncs before a hand-over. They double with each one, up to 256, in case it
   /// is leading that makes a disk slow.
   private var syncsBeforeHandOver: Int { 4 << min(delays.handOvers, 6) }
 
@@ -54,7 +54,9 @@ extension Node {
     delays.tick()
     if let quorum = timeOfQuorum(own: delays.ownSync, delays.delay(of:)) { delays.quorum = quorum }
     raft.stretchElectionTimeout(to: delays.ticks(in: expectedDelay * Self.delaysPerTimeout))
-    guard delays.slowSyncs >= syncsBeforeHandOver, let successor = fasterVoter else { return }
+    guard delays.slowSyncs >= syncsBeforeHandOver, delays.ownSync >= GroupDelays.slow,
+      let successor = fasterVoter
+    else { return }
     delays.slowSyncs = 0
     delays.handOvers += 1
     step(.transferLeadership(to: successor), effects: &effects)
