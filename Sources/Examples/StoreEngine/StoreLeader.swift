@@ -90,6 +90,13 @@ struct StoreLeader: Sendable {
     followers[place].next = [last, applied].first(where: copy.contains)?.offset
   }
 
+  /// Has each follower say once more that it has the last entry.
+  mutating func askAgain(for last: UInt64) {
+    for place in followers.indices where followers[place].match == last {
+      followers[place].match -= 1
+    }
+  }
+
   /// A message that has had no answer for too long is replaced by a short one.
   ///
   /// - Returns: Whether there is something to send.

@@ -10,6 +10,7 @@ public struct StoreNode: Sendable {
   /// The leaders that wait for an answer.
   private var busy: Set<ShardKey> = []
   private var effects = StoreEffects()
+  private var ticks = 0
   private let keptEntries: UInt64
 
   /// - Parameters:
@@ -101,6 +102,13 @@ public struct StoreNode: Sendable {
 
   /// Call it about every 50 ms, so that lost messages are sent again.
   public mutating func tick() {
+    ticks += 1
+    // Once a minute. Without writes, a leader would not learn that a follower's disk has gone back.
+    for shard in ticks.isMultiple(of: 1_200) ? Array(replicas.keys) : [] {
+      guard let last = replicas[shard]?.copy.last.offset else { continue }
+      replicas[shard]?.leading?.askAgain(for: last)
+      touched.insert(shard)
+    }
     for shard in busy {
       guard let last = replicas[shard]?.copy.last.offset else { continue }
       if replicas[shard]?.leading?.tick(at: last) == true { touched.insert(shard) }

@@ -67,6 +67,13 @@ struct LeadershipWorldTests {
     #expect(report.counts["splitShard"] != nil && report.counts["restore"] != nil)
   }
 
+  @Test("A follower whose disk has gone back unseen catches up, although nothing is written")
+  func idleFollowerWentBack() {
+    let report = LeadershipWorld(LeadershipScenario(seed: 1_601)).run()
+    #expect(report.violation == nil, "tools/aionsim shards --seed 1601")
+    #expect(report.counts["clone"] != nil)
+  }
+
   @Test("Force cannot choose the copy of a 0.3.0 host that was removed while its table was dropped")
   func removedWhileDropped() {
     let report = LeadershipWorld(LeadershipScenario(seed: 9_003_464)).run()
