@@ -35,10 +35,11 @@ extension Console {
       let nodes = shard.learners.prefix(3).map {
         "\(HTML.link($0.node)) at \(positions[$0.node] ?? "no position") " as HTML
       }
-      let work = watch.elector.activities(of: shard.key, at: .now).first ?? "catching up"
+      let work = watch.elector.activities(of: shard.key, at: .now).first
+      let state = work.map { text.contains($0) ? text : "\(text); \($0)" } ?? text
       return [
         link(shard.key), "\(nodes)", "\(shard.leader.flatMap { positions[$0.node] } ?? "–")",
-        condition == .good ? Condition.busy.badge(work) : condition.badge(text),
+        condition == .good ? Condition.busy.badge(work ?? "catching up") : condition.badge(state),
       ]
     }
     let stopping = state.stoppingNodes()
