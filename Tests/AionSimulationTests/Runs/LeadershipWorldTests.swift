@@ -83,7 +83,7 @@ struct LeadershipWorldTests {
 
   @Test(
     "A full node that has begun enough moves may wait for them, and their failure is listed",
-    arguments: [(164, "listed: failedEngine"), (12_005_456, "copy to a known disk")])
+    arguments: [(30_000_008, "listed: failedEngine"), (12_005_456, "copy to a known disk")])
   func sheddingToBrokenNode(seed: UInt64, event: String) {
     let report = LeadershipWorld(LeadershipScenario(seed: seed)).run()
     #expect(report.violation == nil, "tools/aionsim shards --seed \(seed)")
