@@ -134,6 +134,17 @@ struct SpaceReportTests {
     #expect(cluster.state.placementCount(on: "c") == 8)
   }
 
+  @Test("A disk that stays all but full sheds four more times, because writes may hide the effect")
+  func hiddenEffect() async throws {
+    let cluster = try HostedCluster(shards: 8) {
+      $0.marks.fill = 90
+      $0.passInterval = .seconds(1)
+    }
+    try cluster.fill(["a": 85, "b": 85, "c": 100, "d": 5])
+    try await cluster.maintain(for: .seconds(150))
+    #expect(cluster.state.placementCount(on: "c") == 3)
+  }
+
   @Test("Space that never comes back is named, until it does")
   func spaceNeverComes() async throws {
     let cluster = try HostedCluster(shards: 2)

@@ -28,6 +28,12 @@ struct SpaceCredit: Sendable {
     guessed = 0
   }
 
+  /// For a disk that is all but full. Writes may have taken the freed space before any report
+  /// showed it, and such a node cannot wait long. Each wait is twice the last.
+  func lapses(after earlier: Int, at time: Duration) -> Bool {
+    earlier < 4 && time - since >= .seconds(4 << earlier)
+  }
+
   func isOverdue(at time: Duration) -> Bool { time - since >= Self.patience }
 
   /// If the engine has freed a good part, the sizes were only too high.

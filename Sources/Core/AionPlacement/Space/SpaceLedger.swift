@@ -15,6 +15,8 @@ struct SpaceLedger: Sendable {
   /// Since when each shard waits for room, by the last pass that has planned for it.
   private(set) var waiting: [ShardKey: Duration] = [:]
   private(set) var credits: [NodeID: SpaceCredit] = [:]
+  /// How often the credit of a node has lapsed since it began to shed.
+  private var lapses: [NodeID: Int] = [:]
   /// When a replica was last moved for even load.
   var lastBalanced: Duration?
 
@@ -101,6 +103,14 @@ struct SpaceLedger: Sendable {
   }
 
   mutating func review(at time: Duration) {
+    lapses = lapses.filter { known.sheddingNodes.contains($0.key) }
+    for (node, credit) in credits
+    where known.disks[node]?.percentUsed ?? 0 > known.marks.repair
+      && credit.lapses(after: lapses[node] ?? 0, at: time)
+    {
+      credits[node] = nil
+      lapses[node, default: 0] += 1
+    }
     credits = credits.filter {
       known.sheddingNodes.contains($0.key) && !$0.value.isSettled(at: time)
     }
