@@ -455,6 +455,9 @@ while let next = pending.popLast() {
   for case .byNameItem(let name, _) in target.dependencies { pending.append(name) }
   for case .targetItem(let name, _) in target.dependencies { pending.append(name) }
   for case .plugin(let name, _) in target.plugins ?? [] { pending.append(name) }
+  // Mutants copy the sources of modules that they do not link.
+  if next == "WorldMutants" { pending.append("AionSimulation") }
+  if next == "RaftMutantTests" { pending.append("AionRaftExplorer") }
 }
 package.targets.removeAll { !needed.contains($0.name) }
 package.products.removeAll { !needed.isSuperset(of: ($0 as? Product.Library)?.targets ?? []) }
