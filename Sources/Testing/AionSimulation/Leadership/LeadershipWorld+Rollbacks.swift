@@ -117,6 +117,14 @@ extension LeadershipWorld {
       && hazard.original !== disk
     {
       hazards[place].since = state.snapshot.applied
+      // The original of a clone has gone on until now, also in tables that are newer than the clone.
+      for table in Set(hazard.original?.tables.keys.map(\.table) ?? []).sorted()
+      where !hazards.contains(where: { $0.table == table && $0.original === hazard.original }) {
+        hazards.append(
+          Hazard(
+            table: table, range: nil, since: state.snapshot.applied, excuse: .diskRollback,
+            original: hazard.original))
+      }
     }
   }
 
