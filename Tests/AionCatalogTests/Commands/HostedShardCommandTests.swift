@@ -175,6 +175,7 @@ extension CommandRow {
       .step(.settle, "trust the voters of \(key)")
       .step(.dropLearners, "remove the learners that \(key) does not need")
       .step(.feed("a", process: 4, target: "b"), "have a feed \(key) to b", #"a","b"#)
+      .step(.include("a"), "include the newer copy of \(key) on a in the election", "a")
       .step(.commitVoters, "complete the change of voters of \(key)")
       .step(.divide(at: ReplicaPosition(epoch: 4, offset: 8)), "divide \(key) at position 4:8")
       .step(.finishSplit, "complete the split that made \(key)")

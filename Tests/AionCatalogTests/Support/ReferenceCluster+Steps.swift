@@ -105,7 +105,7 @@ extension ReferenceCluster {
       draft.addLearners(holders)
       draft.seal(holders.isEmpty ? .majority : .holders(holders))
       draft.aim(at: old.placements)
-    case .suspect, .renew, .reopen, .regroup, .settle, .dropLearners, .feed: return false
+    case .suspect, .renew, .reopen, .regroup, .settle, .dropLearners, .feed, .include: return false
     }
     store(draft)
     return true
@@ -137,7 +137,7 @@ extension ReferenceCluster {
         && (term > draft.change.term || term == draft.change.term && node == draft.leader)
     case .recover: return kind(of: draft.key) == .granted && extras.awaitsConfirmation
     // Hosted runs with the reference stay at feature level 2.
-    case .suspect, .renew, .reopen, .regroup, .settle, .dropLearners, .feed: return false
+    case .suspect, .renew, .reopen, .regroup, .settle, .dropLearners, .feed, .include: return false
     }
   }
 

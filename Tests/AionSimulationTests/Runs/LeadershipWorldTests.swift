@@ -90,6 +90,14 @@ struct LeadershipWorldTests {
     #expect(["copy to a known disk", event].allSatisfy { report.counts[$0] != nil })
   }
 
+  @Test(
+    "A newer copy that shows between the adoption and the first grant takes part in the election")
+  func lateCopy() {
+    let report = LeadershipWorld(LeadershipScenario(seed: 30_000_364)).run()
+    #expect(report.violation == nil, "tools/aionsim shards --seed 30000364")
+    #expect(report.counts["step include"] != nil)
+  }
+
   @Test("With a Raft group for each shard, the catalog and the status follow the groups")
   func reported() {
     var counts: [String: Int] = [:]

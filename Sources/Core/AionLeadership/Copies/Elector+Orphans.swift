@@ -29,6 +29,8 @@ struct CopyUpkeep: Sendable {
   var purges: (through: LogIndex, leaseEnd: Elector.Instant)?
   /// The highest id of a listed table that the catalog's counter could reach.
   var lastTableID = RelationID(0)
+  /// For each shard that awaits its first grant after a restore, the newest copy that is no replica.
+  var lateCopies: [ShardKey: (node: NodeID, process: Registration, epoch: PlacementEpoch)] = [:]
 }
 
 extension Elector {
@@ -66,6 +68,7 @@ extension Elector {
       request.inventory == nil || (listRound...round).contains(request.round)
     {
       process.stored = stored
+      noteLateCopies(stored, on: request.node, by: process.registration)
       let reach = state.cluster.lastTableID.rawValue + 1 << 32
       for copy in stored
       where copy.shard.table.relation.rawValue < reach && state.run(of: copy.shard.table).isEmpty {

@@ -59,6 +59,22 @@ extension Elector {
     round += 1
   }
 
+  /// A node that the backup does not know, or that force has left out, may call after the adoption.
+  mutating func noteLateCopies(_ copies: [HeldCopy], on node: NodeID, by process: Registration) {
+    guard state.featureLevel >= .seesRollbacks, !state.awaitsConfirmation else { return }
+    for copy in copies where copy.version < state.cluster.restored {
+      guard let shard = state.hostedShard(copy.shard), shard.record.guards.foreignLease != nil,
+        shard.replica(on: node) == nil, let table = state.table(copy.shard.table),
+        copy.isOfTable(created: table.created),
+        !copy.isLost, case let range = table.ranges.range(of: copy.shard.shard),
+        copy.facts.map({ $0.range.start == range?.start ?? [] && $0.range.end == range?.end })
+          != false,
+        copy.position.epoch >= upkeep.lateCopies[copy.shard]?.epoch ?? .zero
+      else { continue }
+      upkeep.lateCopies[copy.shard] = (node, process, copy.position.epoch)
+    }
+  }
+
   package func restoreSurvey(_ scope: RestoreSurvey.Scope) -> RestoreSurvey {
     state.keepsCopies ? AdoptionPlanner(self, scope).survey() : surveyWithoutAdoption()
   }

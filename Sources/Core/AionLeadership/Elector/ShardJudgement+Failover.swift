@@ -18,6 +18,7 @@ extension ShardJudgement {
     case .unknown(let cause): return .wait(cause)
     case .replicas(let replicas, let alone):
       guard isOldLeaseOver(sealedAt: epoch, rule) else { return .wait(.lease(leader.node)) }
+      if let lateHolder { return .step(.include(lateHolder)) }
       let nodes = preferred(among: replicas)
       if case let better = awaitedLeaders(before: nodes), !better.isEmpty {
         return .wait(.reports(better))
@@ -34,6 +35,16 @@ extension ShardJudgement {
       else { return .step(.grant(node, process: process, alone: alone)) }
       return .step(.regroup(node, process: process, voters: newVoters(under: node), floor: floor))
     }
+  }
+
+  /// A node with the writes of a later leader than any that the adopted copies know.
+  private var lateHolder: NodeID? {
+    guard shard.record.guards.foreignLease != nil, let floor = shard.record.guards.floor,
+      let late = elector.upkeep.lateCopies[shard.key], shard.replica(on: late.node) == nil,
+      facts(about: late.node).process == late.process,
+      (shard.present.compactMap(position) + [floor]).allSatisfy({ $0.epoch < late.epoch })
+    else { return nil }
+    return late.node
   }
 
   /// The voters that have answered, and other replicas in place of those that have not. They may

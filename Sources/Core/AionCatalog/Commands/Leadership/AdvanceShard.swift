@@ -179,6 +179,7 @@ private struct ShardSteps {
     case .dropLearners:
       placements.removeAll { shard.unwantedLearners.contains($0.node) }
       return shard.kind == .reported
+    case .include(let node): return isGranted && include(node)
     case .recover(let holders):
       recover(on: holders)
       return shard.kind == .granted && state.awaitsConfirmation
@@ -225,6 +226,15 @@ private struct ShardSteps {
     for node in doubtful { record.guards.renew(ShardReplica(node: node, placing: epoch)) }
     record.stage = .sealed(seal, .holders(shard.voters.map(\.node)))
     record.guards.floor = record.guards.floor ?? .zero
+    return true
+  }
+
+  private mutating func include(_ node: NodeID) -> Bool {
+    guard let seal = record.seal, record.guards.floor != nil, shard.replica(on: node) == nil,
+      state.node(node) != nil
+    else { return false }
+    add([node])
+    record.stage = .sealed(seal, .holders(shard.present.map(\.node) + [node]))
     return true
   }
 

@@ -48,6 +48,10 @@ public struct ShardStep: Hashable, Sendable, CustomStringConvertible {
     case dropLearners
     /// A grant that is revoked from the start: the node only brings `target` up to date.
     case feed(NodeID, process: Registration, target: NodeID)
+
+    /// Lets the first election after a restore hear a copy that the adoption did not know. It needs
+    /// feature level 4.
+    case include(NodeID)
   }
 
   package init(_ action: Action, of shard: ShardKey, at revision: LogIndex) {
@@ -78,6 +82,7 @@ public struct ShardStep: Hashable, Sendable, CustomStringConvertible {
     case .regroup(let node, _, let voters, let floor):
       "grant \(shard) to \(node) at \(floor), with the voters \(voters.listed)"
     case .settle: "trust the voters of \(shard)"
+    case .include(let node): "include the newer copy of \(shard) on \(node) in the election"
     case .dropLearners: "remove the learners that \(shard) does not need"
     case .feed(let node, _, let target): "have \(node) feed \(shard) to \(target)"
     }
@@ -90,6 +95,7 @@ public struct ShardStep: Hashable, Sendable, CustomStringConvertible {
       .renew(let node):
       [node]
     case .feed(let node, _, let target): [node, target]
+    case .include(let node): [node]
     case .beginVoters(let next): next.map(\.node)
     case .elected(_, let nodes, _), .recover(let nodes), .reopen(let nodes),
       .regroup(_, _, let nodes, _):
@@ -148,6 +154,7 @@ extension ShardStep {
     case .feed(let node, let process, let target):
       head(18, node, false, process.rawValue)
       writer.nodes(12, [target])
+    case .include(let node): head(19, node)
     }
   }
 
@@ -178,6 +185,7 @@ extension ShardStep {
       case 17: .dropLearners
       case 18:
         .feed(try message.node(6), process: Registration(number), target: try message.node(12))
+      case 19: .include(try message.node(6))
       // A member that skipped an unknown step would have another state than the others.
       default: throw message.reader.missing(5)
       }
@@ -206,6 +214,7 @@ extension ShardStep.Action {
     case .regroup: "regroup"
     case .settle: "settle"
     case .dropLearners: "dropLearners"
+    case .include: "include"
     case .feed: "feed"
     }
   }
@@ -216,6 +225,7 @@ extension ShardStep.Action {
       .elected, .recover:
       2
     case .suspect, .renew, .reopen, .regroup, .settle, .dropLearners, .feed: .keepsCopies
+    case .include: .seesRollbacks
     }
   }
 
@@ -225,7 +235,7 @@ extension ShardStep.Action {
       .feed(let node, _, _):
       node
     case .seal, .revoke, .beginVoters, .commitVoters, .divide, .finishSplit, .aim, .cancel,
-      .recover, .suspect, .renew, .reopen, .settle, .dropLearners:
+      .recover, .suspect, .renew, .reopen, .settle, .dropLearners, .include:
       nil
     }
   }
