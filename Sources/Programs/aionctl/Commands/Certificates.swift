@@ -13,7 +13,7 @@ struct Certificates: AsyncParsableCommand {
       owner can read keys, and no key is overwritten. Keep ca.key away from the servers: with it, \
       anybody can make a certificate for any role.
 
-      See Docs/Operating/Certificates.md.
+      See Docs/Operating/Security.md.
       """,
     subcommands: [
       CA.self, Replica.self, Node.self, Client.self, Renew.self, Revoke.self, List.self,
