@@ -156,7 +156,7 @@ extension ReplicatedControlPlane {
   ///
   /// - Returns: The index that it had to apply.
   /// - Throws: `notLeader` when no leader answers, or when this member cannot catch up
-  ///   (Docs/Reference/Server.md); `busy`, `storageFailed`, `closed`, `cancelled`.
+  ///   (Docs/Reference/Settings.md); `busy`, `storageFailed`, `closed`, `cancelled`.
   @discardableResult
   public func confirmRead() async throws(ClusterError) -> LogIndex {
     if Task.isCancelled { throw .cancelled }

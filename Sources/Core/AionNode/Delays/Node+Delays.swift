@@ -2,7 +2,7 @@ import AionLog
 import AionModel
 import AionRaft
 
-// Docs/Reference/Server.md, "Slow disks and links".
+// Docs/Reference/Settings.md, "Slow disks and links".
 
 /// What makes a member slow, for its status.
 package struct Slowness: Hashable, Sendable, Codable {

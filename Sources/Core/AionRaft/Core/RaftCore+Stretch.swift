@@ -1,6 +1,6 @@
 import AionModel
 
-// Timeouts that grow on slow disks and links (Docs/Reference/Server.md, "Slow disks and links").
+// Timeouts that grow on slow disks and links (Docs/Reference/Settings.md, "Slow disks and links").
 // No rule of safety depends on them, except the lease of `ReadMode.lease`.
 
 /// The two reasons for a longer election timeout. The larger one counts.

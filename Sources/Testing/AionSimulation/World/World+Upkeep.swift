@@ -129,7 +129,7 @@ extension World {
   func backUp() {
     guard isHostile, isEverywhereKnown else { return }
     if upkeep.generator.below(20) == 0 {
-      // A copy that cannot be recognised must not be restored (Docs/Reference/Server.md).
+      // A copy that cannot be recognised must not be restored (Docs/Operating/Members.md).
       let telling = replicas.filter { $0.process?.node.canRecogniseCopies == true }
       guard !telling.isEmpty else { return }
       let replica = upkeep.generator.one(of: telling)
@@ -156,7 +156,7 @@ extension World {
     crash(replica, .synced)
     budget.damage(replica.id)
     // In place, only a copy that is older than the newest mark is noticed
-    // (Docs/Reference/Server.md).
+    // (Docs/Operating/Members.md).
     let isOlder = copy.isMarked && copy.disk.marks.isDisjoint(with: replica.disk.marks)
     let tool = isOlder ? upkeep.generator.one(of: [nil, "rsync", "cp"]) : nil
     say(
