@@ -25,7 +25,7 @@ package protocol ConsoleSource: Sendable {
   func forecast(_ request: ForecastRequest) async throws(ClusterError) -> ForecastPage
 }
 
-/// Renders one view (Docs/Operating/Console.md).
+/// Renders one view (Docs/Operating/Monitoring.md).
 package struct Console {
   /// A view before it gets its frame.
   struct Content {
