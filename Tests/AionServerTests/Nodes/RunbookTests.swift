@@ -20,7 +20,8 @@ private struct Runbook {
   private let rig: ClusterRig
 
   init(_ heading: String, on rig: ClusterRig) throws {
-    let pages = try [Self.page, "Docs/Operating/Backup.md"].map { try Checkout.text(of: $0) }
+    let pages = try [Self.page, "Docs/Operating/Backup.md", "Docs/Operating/Nodes.md"]
+      .map { try Checkout.text(of: $0) }
     let sections = pages.joined().components(separatedBy: "\n## ")
     let section = try #require(sections.first { $0.hasPrefix("\(heading)\n") })
     let steps = section.split(separator: "\n").filter { $0.first?.isNumber == true }
@@ -46,7 +47,7 @@ private struct Runbook {
   }
 }
 
-@Suite("The steps of When something is wrong work", .serialized, .timeLimit(.minutes(10)))
+@Suite("The steps of Troubleshooting work", .serialized, .timeLimit(.minutes(10)))
 struct RunbookTests {
   @Test("The page has each cause of a shard's condition, and each alert")
   func isComplete() throws {
@@ -72,7 +73,7 @@ struct RunbookTests {
 
   @Test("A shard without a quorum is forced", .processGroup, arguments: [true, false])
   func sealed(losesLeader: Bool) async throws {
-    try await follow("A shard is sealed, or has no quorum") { book, store, _ in
+    try await follow("A shard has no quorum") { book, store, _ in
       // Each of the two has then had the row.
       let key = store.shards[0].key
       for node in ["n1", "n2"] as [NodeID] {
@@ -89,7 +90,7 @@ struct RunbookTests {
 
   @Test("A shard is taken from a sick node", .processGroup)
   func sick() async throws {
-    try await follow("A node is alive, and does not work") { book, store, _ in
+    try await follow("A node is unhealthy") { book, store, _ in
       try await store.plane.insist(on: .leader("n1"), of: store.shards[0].key)
       store.tell("n3", "fail")
       try await book.next(showing: "the engine on n3 has failed")
@@ -100,7 +101,7 @@ struct RunbookTests {
 
   @Test("A damaged copy is rebuilt", .processGroup)
   func damaged() async throws {
-    try await follow("A copy is lost or damaged") { book, store, _ in
+    try await follow("A copy is lost or corrupt") { book, store, _ in
       let key = store.shards[0].key
       func placing() async throws -> PlacementEpoch? {
         try await store.plane.snapshot().hostedShard(key)?.replica(on: "n2")?.placing
@@ -115,7 +116,7 @@ struct RunbookTests {
 
   @Test("A drop is undone", .processGroup)
   func drop() async throws {
-    try await follow("Undo a mistaken drop") { book, store, _ in
+    try await follow("Undo a drop") { book, store, _ in
       try await store.plane.dropKeeping(.table(store.table))
       try await book.next(showing: "public.rows")
       try await book.next()

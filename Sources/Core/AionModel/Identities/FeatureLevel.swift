@@ -15,7 +15,7 @@ public struct FeatureLevel: Identity {
   /// The highest level that this release knows.
   public static let newest: FeatureLevel = 4
 
-  /// From this level on, copies are deleted only on evidence (Docs/Operating/Copies.md).
+  /// From this level on, copies are deleted only on evidence (Docs/Internals/Safety.md).
   package static let keepsCopies: FeatureLevel = 3
   /// From this level on, the log has timelines, and disks have stamps (Docs/Operating/Backup.md).
   package static let seesRollbacks: FeatureLevel = 4

@@ -1,5 +1,5 @@
 /// Whether a shard takes writes and, if something is wrong with it, why, since when, and what to do
-/// (Docs/Operating/Shards.md).
+/// (Docs/Operating/Monitoring.md).
 package struct ShardCondition: Hashable, Sendable, CustomStringConvertible {
   /// The worst first.
   package enum State: String, CaseIterable, Sendable {

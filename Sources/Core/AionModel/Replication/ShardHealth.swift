@@ -1,4 +1,4 @@
-/// The numbers of shards with each kind of problem (Docs/Operating/Shards.md).
+/// The numbers of shards with each kind of problem (Docs/Operating/Monitoring.md).
 package struct ShardHealth: Hashable, Sendable, Codable {
   package var total = 0
   /// The shard is sealed, or its leader is down, does not lead, or may have lost data.
