@@ -11,7 +11,7 @@ import ArgumentParser
 #endif
 
 /// A user's contexts, which are connection settings by name, in one file
-/// (Docs/Operating/Aionctl.md).
+/// (Docs/Reference/Aionctl.md).
 struct ContextFile {
   private struct Contents: Encodable {
     var current: String?
