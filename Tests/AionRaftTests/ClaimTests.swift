@@ -2,7 +2,7 @@ import AionModel
 import AionRaft
 import Testing
 
-/// Claims of the Raft paper that no other suite tests. Docs/Internals/RaftClaims.md lists all
+/// Claims of the Raft paper that no other suite tests. Docs/Internals/Safety.md lists all
 /// claims.
 @Suite("What Raft claims")
 struct ClaimTests {

@@ -40,8 +40,9 @@ struct RepositoryTests {
 
   @Test("Every claim of Raft has tests, and they exist")
   func claims() throws {
-    let page = "Docs/Internals/RaftClaims.md"
-    let (rule, text) = (NamedTestRule(tests: try tests), try repository.text(of: page))
+    let page = "Docs/Internals/Safety.md"
+    let rule = NamedTestRule(tests: try tests)
+    let text = try section("Raft", of: page)
     let rows = rule.rows(inPage: text)
     #expect(rows.count > 50 && rows.allSatisfy { !$0.tests.isEmpty })
     report(rule.findings(inPage: page, text: text))
@@ -49,8 +50,9 @@ struct RepositoryTests {
 
   @Test("Every claim of granted leadership has tests, and they exist")
   func leadershipClaims() throws {
-    let page = "Docs/Internals/LeadershipClaims.md"
-    let (rule, text) = (NamedTestRule(tests: try tests), try repository.text(of: page))
+    let page = "Docs/Internals/Safety.md"
+    let rule = NamedTestRule(tests: try tests)
+    let text = try section("Granted leadership", of: page)
     let rows = rule.rows(inPage: text)
     #expect(rows.count > 10 && rows.allSatisfy { !$0.tests.isEmpty })
     report(rule.findings(inPage: page, text: text))
@@ -58,8 +60,9 @@ struct RepositoryTests {
 
   @Test("The checklist and the names of the tests have the same rules")
   func checklist() throws {
-    let page = "Docs/Internals/Checklist.md"
-    let (rule, text) = (NamedTestRule(tests: try tests), try repository.text(of: page))
+    let page = "Docs/Internals/Safety.md"
+    let rule = NamedTestRule(tests: try tests)
+    let text = try section("Checklist", of: page)
     let rules = rule.rows(inPage: text).compactMap { Int($0.subject) }
     let tested = try Repository.swiftFiles.get().filter(\.isTest).flatMap(\.lines)
       .filter { $0.contains("\"Checklist ") }
@@ -224,6 +227,17 @@ struct RepositoryTests {
     for name in try repository.topLevel where !allowed.contains(name) {
       Issue.record("\(name): the top level stays small; move it under one of \(allowed.sorted()).")
     }
+  }
+
+  /// One section of a page. All other lines are empty, so that findings keep their line numbers.
+  private func section(_ heading: String, of page: String) throws -> String {
+    var isInside = false
+    var lines: [String] = []
+    for line in try repository.text(of: page).linesKeepingEmpty {
+      if line.hasPrefix("## ") { isInside = String(line) == "## \(heading)" }
+      lines.append(isInside ? String(line) : "")
+    }
+    return lines.joined(separator: "\n")
   }
 
   private func pages(under folder: String) -> [String] {
