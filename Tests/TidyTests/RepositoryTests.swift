@@ -158,13 +158,14 @@ struct RepositoryTests {
 
   @Test("The page of specified names has types and functions that are there")
   func contracts() throws {
-    let page = "Docs/Reference/Specification.md"
+    let page = "Docs/Reference/Placement.md"
     let declaration = /\b(?:func|struct|class|enum|protocol|typealias|case|let|var) `?(\w+)/
     let declared = Set(
       try Repository.swiftFiles.get().filter { !$0.isTest }
         .flatMap(\.code).flatMap { $0.matches(of: declaration).map { String($0.1) } })
     // The first cell of a row, such as | `TxnScope.validateFragment(label:)` | … |
-    let cells = try repository.text(of: page).linesKeepingEmpty.filter { $0.hasPrefix("| `") }
+    let text = try section("Names in Swift", of: page)
+    let cells = text.linesKeepingEmpty.filter { $0.hasPrefix("| `") }
       .compactMap { $0.split(separator: "|").first }
     #expect(cells.count > 5)
     for name in cells.flatMap({ $0.matches(of: /`(\w+)[`.\x28]/).map { String($0.1) } })

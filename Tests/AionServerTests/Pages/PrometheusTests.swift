@@ -11,7 +11,7 @@ import Testing
 
 @Suite("Prometheus reads the metrics", .serialized, .timeLimit(.minutes(5)))
 struct PrometheusTests {
-  /// Docs/Reference/Specification.md names them; so do the dashboards of those who come from there.
+  /// Docs/Reference/Metrics.md names them; so do the dashboards of those who come from there.
   private static let contract =
     [
       "control_plane_catalog_version", "control_plane_placement_epoch", "control_plane_nodes",

@@ -3,7 +3,7 @@ import AionModel
 import AionPlacement
 import AionRPC
 
-/// Metrics of the control plane (Docs/Reference/Specification.md).
+/// Metrics of the control plane (Docs/Reference/Metrics.md).
 extension MetricsPage {
   mutating func add(_ summary: ControlPlaneSnapshot) {
     let prefix = "aiondb_distributed_control_plane_"
