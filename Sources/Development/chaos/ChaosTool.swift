@@ -53,7 +53,7 @@ struct ChaosTool: AsyncParsableCommand {
   @Option(help: "Milliseconds between heartbeats.")
   var heartbeat = 100
 
-  @Option(help: "Write the history there (Docs/Reference/History.md).")
+  @Option(help: "Write the history there (Docs/Internals/Testing.md).")
   var history: String?
 
   @Flag(help: "Use TLS, with certificates that aionctl makes for this run.")

@@ -9,7 +9,7 @@ public struct LinearizabilityChecker: Sendable {
 
   public init() {}
 
-  /// Checks every object by the model of its kind (Docs/Reference/History.md).
+  /// Checks every object by the model of its kind (Docs/Internals/Testing.md).
   ///
   /// - Throws: `HistoryFault` if a kind has no model, or if the model does not have an operation.
   public func check(_ history: History) throws(HistoryFault) -> LinearizabilityReport {

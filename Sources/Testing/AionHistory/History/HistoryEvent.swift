@@ -1,6 +1,6 @@
 public import AionModel
 
-/// One line of a history (Docs/Reference/History.md): a client invokes an operation, or learns its
+/// One line of a history (Docs/Internals/Testing.md): a client invokes an operation, or learns its
 /// outcome.
 public struct HistoryEvent: Hashable, Sendable {
   /// The kind of the event.

@@ -5,7 +5,7 @@ import AionPlacement
 import StoreEngine
 
 /// A sharded store on nodes with disks and drifting clocks, under the shipped hosts, supervisor,
-/// planners and catalog (Docs/Internals/Simulation.md). The control plane's log is one state that
+/// planners and catalog (Docs/Internals/Testing.md). The control plane's log is one state that
 /// entries reach late or never; `World` tests the Raft group below it.
 package final class LeadershipWorld {
   enum Phase {

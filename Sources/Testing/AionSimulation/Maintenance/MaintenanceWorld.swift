@@ -3,7 +3,7 @@ package import AionModel
 import AionPlacement
 
 /// Nodes with agents, and the leader of a control plane that watches them and maintains their
-/// shards, in virtual time (Docs/Internals/Simulation.md).
+/// shards, in virtual time (Docs/Internals/Testing.md).
 ///
 /// The catalog, `Supervisor`, `MaintenancePass` and `AgentLease` are the shipped code. The group
 /// is reduced to a log that takes time to commit, and to leaders that end and begin.
