@@ -13,7 +13,7 @@ let optimized = strict + [ownIndex]
 // For code that only drives other programs. The second flag saves a second type check.
 let driver = strict + [.unsafeFlags(["-Onone", "-no-emit-module-separately-wmo"])]
 // For test modules that compute little themselves
-// (Docs/Internals/Decisions/0001-debug-first.md).
+// (Docs/Internals/Decisions.md, 1).
 let unoptimized = driver + [ownIndex]
 // For copies with planted mistakes. The tests of the originals check exclusive access.
 let mutated = [SwiftSetting.unsafeFlags(["-enforce-exclusivity=unchecked"])]
@@ -265,7 +265,7 @@ let tests: [Target] = [
     name: "AionRaftExplorerTests",
     dependencies: ["AionModel", "AionRaft", "AionRaftExplorer", "AionRaftTranscript"],
     swiftSettings: optimized),
-  // Copies of modules with mistakes in them: Docs/Internals/Decisions/0006-mutants.md
+  // Copies of modules with mistakes in them: Docs/Internals/Decisions.md, 6
   .executableTarget(name: "mutate", path: "Tests/Mutation/Tool", swiftSettings: driver),
   .plugin(
     name: "Mutants", capability: .buildTool(), dependencies: ["mutate"],

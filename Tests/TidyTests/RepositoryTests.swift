@@ -25,11 +25,7 @@ struct RepositoryTests {
 
   @Test("Pages and comments name only files that are there")
   func references() throws {
-    let records = repository.files(under: "Docs/Internals/Decisions")
-    let rule = DeadReferenceRule { path in
-      // A decision may go by its number: Docs/Internals/Decisions/0001.
-      repository.contains(path) || records.contains { $0.hasPrefix(path + "-") }
-    }
+    let rule = DeadReferenceRule(exists: repository.contains)
     for page in ["README.md"] + pages(under: "Docs") + pages(under: "fixtures") {
       report(rule.findings(inPage: page, text: try repository.text(of: page)))
     }
@@ -132,13 +128,12 @@ struct RepositoryTests {
     #expect(stale.isEmpty, "\(page) lists \(stale), which no source gives")
   }
 
-  @Test("The index links to every page, and the index of decisions to every record")
+  @Test("The index links to every page")
   func index() throws {
     let rule = DeadReferenceRule(exists: repository.contains)
-    var linked: Set<String> = ["Docs/README.md"]
-    for index in ["Docs/README.md", "Docs/Internals/Decisions/README.md"] {
-      linked.formUnion(rule.links(in: try repository.text(of: index), of: index).map { $0.file })
-    }
+    let index = "Docs/README.md"
+    var linked: Set<String> = [index]
+    linked.formUnion(rule.links(in: try repository.text(of: index), of: index).map { $0.file })
     for page in pages(under: "Docs") {
       #expect(linked.contains(page), "add \(page) to its index")
     }
@@ -235,8 +230,8 @@ struct RepositoryTests {
     var isInside = false
     var lines: [String] = []
     for line in try repository.text(of: page).linesKeepingEmpty {
-      if line.hasPrefix("## ") { isInside = String(line) == "## \(heading)" }
-      lines.append(isInside ? String(line) : "")
+      if line.hasPrefix("## ") { isInside = line == "## \(heading)" }
+      lines.append(isInside ? line : "")
     }
     return lines.joined(separator: "\n")
   }

@@ -3,7 +3,7 @@
 #endif
 
 /// The memory allocator of the process: jemalloc if it was installed when the program was built,
-/// otherwise the system's (Docs/Internals/Decisions/0028-jemalloc.md).
+/// otherwise the system's (Docs/Internals/Decisions.md, 28).
 enum Allocator {
   /// A description for people. This reference also keeps the library linked, so that it replaces
   /// `malloc`.

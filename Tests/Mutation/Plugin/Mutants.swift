@@ -2,7 +2,7 @@ import Foundation
 import PackagePlugin
 
 /// Gives a target a copy of the modules that its `Mutants.txt` names, in which the mutants that it
-/// lists can be switched on (Docs/Internals/Decisions/0006-mutants.md). What the package ships is
+/// lists can be switched on (Docs/Internals/Decisions.md, 6). What the package ships is
 /// not touched.
 @main
 struct Mutants: BuildToolPlugin {

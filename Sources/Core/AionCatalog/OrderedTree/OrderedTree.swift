@@ -3,7 +3,7 @@
 /// Copying costs one reference count. A change happens in place if no copy shares the nodes; if one
 /// does, the nodes on one path are copied. Every subtree knows its size, so finding the k-th
 /// element or the rank of a key is as fast as finding a key.
-/// Docs/Internals/Decisions/0002-one-ordered-tree.md says why we have our own tree.
+/// Decision 2 in Docs/Internals/Decisions.md says why we have our own tree.
 ///
 /// `n` is the number of elements: lookup, insertion, removal, rank and selection are O(log n).
 /// Its functions are inlinable, because they take ten times as long unless they are specialized.

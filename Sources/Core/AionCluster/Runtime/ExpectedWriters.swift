@@ -8,7 +8,7 @@ package import AionNode
 /// few writers there is no such delay, because it would cost them more than it saves.
 ///
 /// If large batches take long, the processors are overloaded, and even larger batches save work.
-/// The delay is then longer (Docs/Internals/Decisions/0030-gathering.md).
+/// The delay is then longer (Docs/Internals/Decisions.md, 30).
 package struct ExpectedWriters: Sendable {
   package typealias Instant = SuspendingClock.Instant
 

@@ -5,7 +5,7 @@
 /// flight, new ones wait until they are twice as many as those. With many concurrent writers, new
 /// writes wait until all writers that were just answered have written again. The first write after
 /// a pause is not delayed, and a single writer never waits
-/// (Docs/Internals/Decisions/0030-gathering.md).
+/// (Docs/Internals/Decisions.md, 30).
 package struct GroupCommit: Sendable {
   /// When so many writes wait, they are proposed without delay.
   package var count: Int

@@ -3,7 +3,7 @@ package import AionModel
 
 /// Runs the elections of all hosted shards, for one leader of the control plane. Its inputs are the
 /// catalog and the requests of hosts; its outputs are their assignments, and commands to propose
-/// (Docs/Internals/Decisions/0036-granted-leadership.md).
+/// (Docs/Internals/Decisions.md, 36).
 ///
 /// It is not replicated, and reads no clock. The states that it is given must not go back.
 package struct Elector: Sendable {

@@ -1,6 +1,6 @@
 import AionModel
 
-// Recovery of a damaged member in a group of several (Docs/Internals/Decisions/0011-recovery.md).
+// Recovery of a damaged member in a group of several (Docs/Internals/Decisions.md, 11).
 // First the group record states that this member has lost data. Then damaged files are set aside,
 // newest first, until the rest can be opened. After a crash in between, the next opening continues
 // from there.

@@ -104,7 +104,7 @@ public struct Incarnation: Identity {
 }
 
 /// Counts the recoveries of a data directory. It increases each time the directory has lost
-/// acknowledged data and begins to recover (Docs/Internals/Decisions/0011-recovery.md). A new
+/// acknowledged data and begins to recover (Docs/Internals/Decisions.md, 11). A new
 /// directory has 0.
 @frozen
 public struct Generation: Identity {

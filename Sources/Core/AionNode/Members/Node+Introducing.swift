@@ -2,7 +2,7 @@ import AionLog
 import AionModel
 import AionRaft
 
-// How members learn each other's incarnations (Docs/Internals/Decisions/0007-incarnations.md).
+// How members learn each other's incarnations (Docs/Internals/Decisions.md, 7).
 // Founders exchange introductions before any of them votes or acknowledges anything. Every other
 // member, and every member that recovers (Node+Recovering.swift), is introduced by an entry of the
 // log, before its votes and acknowledgements count.

@@ -2,7 +2,7 @@ public import AionLog
 import AionModel
 import AionRaft
 
-// The recovery of a member from data loss (Docs/Internals/Decisions/0011-recovery.md).
+// The recovery of a member from data loss (Docs/Internals/Decisions.md, 11).
 //
 // The disk has lost entries or votes that the group counts on. The member draws a new incarnation,
 // accepts entries from the leader, and asks for a log entry that names the new incarnation. The

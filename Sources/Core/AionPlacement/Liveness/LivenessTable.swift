@@ -2,7 +2,7 @@ public import AionCatalog
 public import AionModel
 
 /// The last contact with each node that has an agent, and its progress, as the leader of a control
-/// plane knows them (Docs/Internals/Decisions/0020-liveness.md).
+/// plane knows them (Docs/Internals/Decisions.md, 20).
 ///
 /// A new leader begins with an empty table. The table is not replicated, reads no clock, and its
 /// decisions take effect through the log. When it first sees a node in the catalog, the node's time

@@ -4,7 +4,7 @@ package import AionModel
 
 /// The supervision of nodes and shards by one leader of the control plane: it answers heartbeats,
 /// marks silent nodes down, runs elections, reserves stops, confirms a restore, and asks for
-/// maintenance passes (Docs/Internals/Decisions/0037-one-supervisor.md).
+/// maintenance passes (Docs/Internals/Decisions.md, 37).
 ///
 /// It is not replicated, and reads no clock. Each leadership begins with a new one.
 package struct Supervisor: Sendable {

@@ -53,7 +53,7 @@ extension RaftCore {
   /// membership change is among the entries to commit.
   ///
   /// Without a leader, a committed membership change that some members do not know of can keep a
-  /// leader from being elected (Docs/Internals/Decisions/0008). Other entries wait for a leader.
+  /// leader from being elected (Docs/Internals/Decisions.md, 8). Other entries wait for a leader.
   mutating func adoptCommit(_ reported: LogPosition) {
     guard !isLeader, reported.index > log.committed, log.entries.matches(reported),
       log.hasConfiguration(in: log.committed.next..<reported.index.next)

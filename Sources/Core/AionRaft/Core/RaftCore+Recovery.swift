@@ -1,7 +1,7 @@
 public import AionModel
 
 // A member whose disk has lost its term, its vote or entries
-// (Docs/Internals/Decisions/0011-recovery.md). It accepts entries and snapshots like any follower,
+// (Docs/Internals/Decisions.md, 11). It accepts entries and snapshots like any follower,
 // and so the others repair it. The caller must keep its acknowledgements from members that do not
 // know of the loss.
 

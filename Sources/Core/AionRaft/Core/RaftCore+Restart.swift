@@ -1,6 +1,6 @@
 package import AionModel
 
-// Docs/Internals/Decisions/0004-a-full-disk-is-a-restart-in-place.md
+// Docs/Internals/Decisions.md, 4
 
 extension RaftCore {
   /// The core after a restart from the disk, for a process that keeps its state machine.

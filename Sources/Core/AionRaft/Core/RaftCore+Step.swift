@@ -132,7 +132,7 @@ extension RaftCore {
     case .preVote: sendAfterSync(.preVoteReply(term, refusal), to: message.from)
     case .preVoteReply(_, .refused(let committed)), .voteReply(_, .refused(let committed)):
       // A committed entry stays committed, whatever the term of the message
-      // (Docs/Internals/Decisions/0008).
+      // (Docs/Internals/Decisions.md, 8).
       adoptCommit(committed)
     default: break
     }

@@ -3,7 +3,7 @@ import NIOCore
 import NIOHTTP1
 import NIOPosix
 
-/// Serves HTTP/1.1 at one address, on a thread of its own (Docs/Internals/Decisions/0014-http.md).
+/// Serves HTTP/1.1 at one address, on a thread of its own (Docs/Internals/Decisions.md, 14).
 package final class WebServer: Sendable {
   package let address: Address
   package let meters = WebMeters()

@@ -53,7 +53,7 @@ package struct CertificateClaims: Hashable, Sendable {
   /// The owner's role as a client, also where it follows from another claim; nil: none.
   ///
   /// A member may be elected, and a leader can write anything, so a lower role for it as a client
-  /// would protect nothing (Docs/Internals/Decisions/0021-who-may-join.md). The role `node` is
+  /// would protect nothing (Docs/Internals/Decisions.md, 21). The role `node` is
   /// a reader's with `ClientIdentity.isNode`, because the released `ClientRole` gets no new case.
   var clientRole: ClientRole? {
     let ofNode: ClientRole? = nodeNames.isEmpty ? nil : isNodeOnly ? .reader : .writer

@@ -1,7 +1,7 @@
 package import AionCatalog
 package import AionModel
 
-// Whether a plan still holds: Docs/Internals/Decisions/0024-fragments.md.
+// Whether a plan still holds: Docs/Internals/Decisions.md, 24.
 
 extension ClusterSnapshot {
   /// Checks a fragment against a node's catalog, which must not be older than the plan.
