@@ -161,7 +161,7 @@ struct RunbookTests {
 
   @Test("A restore under running nodes keeps a newer table", .processGroup)
   func restore() async throws {
-    try await follow("Found a new group") { book, store, rig in
+    try await follow("Bootstrap a new cluster") { book, store, rig in
       let backup = "\(rig.folder)/backup"
       #expect(
         try await Ended("aionctl", ["snapshot", "save", backup] + rig.clientOptions).status == 0)
