@@ -115,7 +115,7 @@ extension LeadershipWorld {
   }
 
   /// Runs when a restore is confirmed. It must have found the late copies, with one known limit
-  /// (Docs/Operating/Upgrading.md): a host of release 0.3.0 may tell of one too late, or never. In an
+  /// (Docs/Operating/Upgrading.md): a host of 0.3.0 may tell of one too late, or never. In an
   /// opening it tells in time.
   func checkLateCopies() {
     for late in exchange(&lateCopies, with: []) {
