@@ -13,6 +13,7 @@ x-member: &member
     AIOND_INSECURE_BEYOND_LOOPBACK: "true"
     AIONDB_SHARDING_ENABLED: "true"
     AIONDB_SHARDING_LEADERSHIP_PACED: "true"
+    AIONDB_SHARDING_PLACEMENT_SPREAD_ATTRIBUTES: zone
   healthcheck:
     test: [CMD, aionctl, status]
 

@@ -96,6 +96,7 @@ spec:
             - { name: AIOND_HTTP, value: "0.0.0.0:7480" }
             - { name: AIONDB_SHARDING_ENABLED, value: "true" }
             - { name: AIONDB_SHARDING_LEADERSHIP_PACED, value: "true" }
+            - { name: AIONDB_SHARDING_PLACEMENT_SPREAD_ATTRIBUTES, value: zone }
             - { name: AIOND_TLS_CERTIFICATE, value: /certificates/replica-$(POD).pem }
             - { name: AIOND_TLS_KEY, value: /certificates/replica-$(POD).key }
             - { name: AIOND_TLS_AUTHORITY, value: /certificates/ca.pem }

@@ -44,7 +44,9 @@ package final class StoreCluster {
   }
 
   /// The settings that the members of its rig need.
-  package static let settings = ["AIONDB_SHARDING_ENABLED": "true"]
+  package static let settings = [
+    "AIONDB_SHARDING_ENABLED": "true", "AIONDB_SHARDING_PLACEMENT_SPREAD_ATTRIBUTES": "zone",
+  ]
 
   /// - Parameters:
   ///   - rig: Its members are started here. nil: the nodes carry the control plane.

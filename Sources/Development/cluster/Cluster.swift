@@ -53,7 +53,9 @@ struct Cluster: AsyncParsableCommand {
     do {
       let rig = try ClusterRig(
         program: program, folder: folder, founders: nodes, heartbeat: .milliseconds(heartbeat),
-        settings: ["AIONDB_SHARDING_ENABLED": "true"],
+        settings: [
+          "AIONDB_SHARDING_ENABLED": "true", "AIONDB_SHARDING_PLACEMENT_SPREAD_ATTRIBUTES": "zone",
+        ],
         certificates: tls ? try DevelopmentCertificates(in: "\(folder)/certs") : nil,
         hostility: hostile ? [.network, .system] : [], hasAPI: true)
       RigInterruption.close(rig)

@@ -176,6 +176,7 @@ struct NodeCommand: AsyncParsableCommand {
     var member = try ServerConfiguration(
       directory: "\(directory)-member", name: try NodeID(name), founders: founders)
     member.sharding.isEnabled = true
+    member.sharding.spreadAttributes = ["zone"]
     member.api = api.flatMap { Address($0) }
     try await withMemberServer(member, logger: .lines(.text, from: .error, as: name)) {
       try await serve(on: $0.client)

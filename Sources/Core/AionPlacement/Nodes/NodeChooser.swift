@@ -39,6 +39,7 @@ struct NodeChooser {
     self.spread = spread
     leaves = Array(repeating: -1, count: nodeCount)
     taken = Array(repeating: 0, count: spread.slotCount)
+    for slot in spread.doubted { taken[slot] = 1 }
     build(candidates)
   }
 
@@ -77,9 +78,12 @@ struct NodeChooser {
     return Choice(node: found.node, conflicts: found.conflicts)
   }
 
+  /// Of a replica that is on the node already. A missing label is no reason to leave.
   func conflicts(of node: Int) -> Conflicts {
     spread.attributes.indices.reduce(0) { conflicts, level in
-      conflicts + UInt64(taken[spread.slot(of: node, at: level)]) << Self.shift(of: level)
+      let slot = spread.slot(of: node, at: level)
+      let others = taken[slot] &- (spread.doubted.contains(slot) ? 1 : 0)
+      return conflicts + UInt64(others) << Self.shift(of: level)
     }
   }
 

@@ -52,6 +52,7 @@ struct NodeTable {
       isWithheld[count - 1] = withholds
     }
     registeredCount = ids.count
+    if observed.doubtsUnlabelled { spread.doubtUnlabelled(among: registeredCount) }
     lacksHost = ids.map(observed.withoutHost.contains)
     isVacating = ids.indices.map { isDraining[$0] || !satisfiesRequired[$0] }
     if !observed.nodes.isEmpty { observations = ids.map { observed.nodes[$0] } }

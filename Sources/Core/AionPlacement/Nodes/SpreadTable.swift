@@ -9,6 +9,9 @@ struct SpreadTable {
   /// Node-major: the slot of node `n` for attribute `a` is at `n * attributes.count + a`.
   private var slots: [Int32] = []
   private var known: [[String?: Int32]]
+  /// The slots of nodes that lack an attribute which most nodes have. Such a node is new, and may
+  /// be anywhere, so a replica gains no spread by going there.
+  private(set) var doubted: [Int] = []
 
   init(attributes: [String]) {
     self.attributes = Array(attributes.prefix(PlacementLimits.spreadAttributes))
@@ -26,6 +29,18 @@ struct SpreadTable {
         slotCount += 1
       }
     }
+  }
+
+  mutating func doubtUnlabelled(among count: Int) {
+    doubted = attributes.indices.compactMap { level in
+      guard let unknown = known[level][nil].map({ Int($0) }) else { return nil }
+      return (0..<count).count { slot(of: $0, at: level) == unknown } * 2 < count ? unknown : nil
+    }
+  }
+
+  /// The first attribute that the node lacks, and most others have.
+  func doubtedAttribute(of node: Int) -> String? {
+    attributes.indices.first { doubted.contains(slot(of: node, at: $0)) }.map { attributes[$0] }
   }
 
   @inline(__always)

@@ -19,6 +19,8 @@ public struct ClusterObservations: Hashable, Sendable {
   /// Whether balancing keeps the replicas and leaders of each table spread. Released calls take the
   /// lowest keys first.
   package var spreadsTables = false
+  /// See `SpreadTable.doubted`. Released calls take a missing attribute for one more place.
+  package var doubtsUnlabelled = false
   /// Whether a shard keeps its leader, even one that is down, if none of its nodes reports a
   /// position.
   var keepsUnreportedLeaders = false

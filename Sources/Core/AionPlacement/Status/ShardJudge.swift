@@ -32,6 +32,7 @@ struct ShardJudge {
   init(_ facts: Facts, policy: ReplicaPlacementPolicy, withoutHost: Set<NodeID>) {
     var observed = ClusterObservations()
     observed.withoutHost = withoutHost
+    observed.doubtsUnlabelled = true
     isHalted = facts.isHalted
     let nodes = NodeTable(facts.nodes, policy: policy, observed: observed)
     self.nodes = nodes
@@ -39,7 +40,8 @@ struct ShardJudge {
     candidateCount = nodes.ids.indices.count(where: nodes.isCandidate)
     let named = policy.nodeAttributes.keys.map { NodeDescriptor(id: $0, rpcEndpoint: "") }
     let places = NodeTable(
-      policy.spreadAttributes.isEmpty ? [] : facts.nodes + named, policy: policy)
+      policy.spreadAttributes.isEmpty ? [] : facts.nodes + named, policy: policy, observed: observed
+    )
     self.places = places
     let fit = places.ids.indices.filter {
       places.satisfiesRequired[$0] && !withoutHost.contains(places.ids[$0])

@@ -49,6 +49,7 @@ extension ClusterWatch {
   /// The facts by which a new table is placed.
   package func observationsForNewTables(in state: ClusterSnapshot) -> ClusterObservations {
     var observed = ClusterObservations()
+    observed.doubtsUnlabelled = true
     observed.unstable = elector.avoidedNodes(at: lastLook)
     observed.space = space(in: state)
     return observed
@@ -87,6 +88,7 @@ extension ClusterWatch {
     var observed = ClusterObservations(
       replaceAfter: rules.replaceAfter, settlingTime: rules.settlingTime)
     observed.keepsUnreportedLeaders = rules.keepsUnreportedLeaders
+    observed.doubtsUnlabelled = true
     observed.followsOutage = outageEnd != nil
     observed.space = space.known
     // Without heartbeats there are no reports to wait for, and the application judges the nodes.
