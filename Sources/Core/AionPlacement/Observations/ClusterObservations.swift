@@ -66,6 +66,9 @@ public struct NodeObservation: Hashable, Sendable {
   var reportsFollowers = false
   /// Whether the node has an agent that has not reported to this leader of the control plane yet.
   var isUnheard = false
+  /// Whether it may share an outage with a silent leader: it has missed a heartbeat itself, or has
+  /// only just returned from an outage of many nodes.
+  var sharesOutage = false
 
   /// Creates the observation of a node, by default without reported positions.
   public init(

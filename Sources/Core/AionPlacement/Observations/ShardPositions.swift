@@ -12,6 +12,7 @@ struct ShardPositions {
     var fallenFrom: ApplyPosition?
     var isSettled = true
     var isUnheard = false
+    var sharesOutage = false
     /// Whether its node has reported any position at all.
     var isReporting = false
     /// Whether its engine is known to report it as a follower, although it does not now.
@@ -41,6 +42,7 @@ struct ShardPositions {
   private let keepsUnreportedLeader: Bool
   private let awaitsReports: Bool
   private let isLeaderLeaving: Bool
+  private let isLeaderSilent: Bool
   private let settlingTime: Duration
 
   init(_ key: ShardKey, _ replicas: ArraySlice<Replica>, on nodes: NodeTable) {
@@ -54,6 +56,7 @@ struct ShardPositions {
       report.fallenFrom = observed.fallenFrom[log]
       report.isSettled = observed.age >= nodes.observed.settlingTime
       report.isUnheard = observed.isUnheard
+      report.sharesOutage = observed.sharesOutage
       report.isReporting = !observed.progress.isEmpty || !observed.gaps.isEmpty
       report.wasFollowed =
         report.gap?.isTemporary
@@ -71,6 +74,9 @@ struct ShardPositions {
       nodes.observed.keepsUnreportedLeaders
       && reports.allSatisfy { $0.lastKnown == nil }
     isLeaderLeaving = replicas.contains { $0.isLeader && nodes.isVacating[$0.node] }
+    isLeaderSilent = replicas.contains {
+      $0.isLeader && !nodes.isLive[$0.node] && !nodes.isLost[$0.node]
+    }
     settlingTime = nodes.observed.settlingTime
     awaitsReports = nodes.awaitsReports
   }
@@ -112,6 +118,8 @@ extension ShardPositions {
   /// The voters that may replace a leader that is down or suspect; none while the shard must wait.
   var successors: [Replica] {
     guard !followers.contains(where: { $0.isUnheard && !$0.isSettled }) else { return [] }
+    // If all nodes are away together, the leader is only the first to expire or the last to return.
+    if isLeaderSilent, followers.allSatisfy(\.sharesOutage) { return [] }
     guard areFollowersReported else { return unreportedSuccessors }
     guard let furthest = followers.compactMap(\.trusted).max() else { return emptySuccessors }
     let isFurtherOneStarting = followers.contains { follower in

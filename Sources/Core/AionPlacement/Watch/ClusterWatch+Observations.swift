@@ -97,6 +97,12 @@ extension ClusterWatch {
       let reports = table.reports[id] ?? NodeReports()
       var observation = reports.observation(of: node, age: lookedAt - presence.since)
       observation.isUnheard = node.isLive && node.registration != nil && reports.newest == nil
+      if node.isLive, let life = node.registration?.timeToLive.duration {
+        // Agents call three times in a time to live.
+        let isLate = table.silence(of: id, at: lastLook) ?? .zero > life / 2
+        observation.sharesOutage =
+          isLate || presence.hasReturned && observed.followsOutage && observation.age < life
+      }
       observed.nodes[id] = observation
     }
     observed.unstable = elector.avoidedNodes(at: lastLook)

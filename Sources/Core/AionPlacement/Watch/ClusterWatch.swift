@@ -17,6 +17,7 @@ package struct ClusterWatch: Sendable {
     var since: Duration
     /// Whether it has settled or, if it is down, is lost.
     var isMature = false
+    var hasReturned = false
   }
 
   package private(set) var table: LivenessTable
@@ -186,6 +187,9 @@ extension ClusterWatch {
     var presence = Presence(node: node, since: clock.time - (inherited?.time(of: node) ?? .zero))
     if let known, known.node.isLive == node.isLive, known.node.registration == node.registration {
       presence.since = known.since
+      presence.hasReturned = known.hasReturned
+    } else {
+      presence.hasReturned = known?.node.isSilent == true
     }
     presence.isMature =
       clock.time - presence.since >= (node.isLive ? rules.settlingTime : rules.replaceAfter)
