@@ -24,6 +24,10 @@ package struct ShardHealth: Hashable, Sendable, Codable {
   package var conditions: Conditions?
   /// Nil unless a live node reports its disk.
   package var space: SpaceHealth?
+  /// Nil without shards, and where `conditions` is.
+  package var tolerance: LossTolerance?
+  /// About the whole cluster; nil from releases up to 0.4.0.
+  package var verdict: ClusterVerdict.Level?
 
   package init() {}
 

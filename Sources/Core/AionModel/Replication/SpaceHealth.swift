@@ -9,7 +9,8 @@ package struct SpaceHealth: Hashable, Sendable, Codable {
   package var largestNode = ""
   /// Its shards for which other nodes could take a replica, and none has room.
   package var shardsWithoutRoom = 0
-  /// Its shards of which every node that could take them has a replica.
+  /// Its shards that would lack a quorum, or of which every node that could take them has a
+  /// replica.
   package var shardsWithoutNode = 0
 
   package init(disks: DiskSpace) { self.disks = disks }
@@ -19,17 +20,15 @@ package struct SpaceHealth: Hashable, Sendable, Codable {
   /// One line, for people.
   package var summary: String {
     let use = "disks: \(disks.used) of \(disks.capacity) used (\(disks.percentUsed) %)"
-    return largestNode.isEmpty ? use : "\(use); \(verdict)"
+    // Three nodes with three voters each have no spare node, and need none to outlive a failure.
+    return largestNode.isEmpty || shardsWithoutRoom == 0 && shardsWithoutNode > 0
+      ? use : "\(use); \(verdict)"
   }
 
   package var verdict: String {
     let subject = "room to lose the largest node, \(largestNode)"
-    if shardsWithoutRoom > 0 {
-      return "no \(subject): \(shardsWithoutRoom) of its shards fit nowhere"
-    }
-    return shardsWithoutNode > 0
-      ? "no \(subject): \(shardsWithoutNode) of its shards need one more node"
-      : "there is \(subject)"
+    return shardsWithoutRoom > 0
+      ? "no \(subject): \(shardsWithoutRoom) of its shards fit nowhere" : "there is \(subject)"
   }
 }
 

@@ -145,6 +145,12 @@ struct MoveJudge {
       return "the positions that its replicas report do not allow removing one yet"
     }
     if nodes.awaitsReports { return Self.unheardAgents }
+    let space = nodes.observed.space
+    for id in pass.table[shard].map({ nodes.ids[$0.node] }) {
+      guard let used = space.disks[id]?.percentUsed, used > space.marks.shed else { continue }
+      return "the disk of \(id) is \(used) % full, and no move of this replica is possible or due; "
+        + ShardCondition.roomAdvice
+    }
     if tally.voters > pass.factor, !pass.goals.contains(.noSurplus) {
       return "surplus voters stay while distributed.sharding.replica_balance is off"
     }

@@ -84,6 +84,10 @@ extension ReplicaPass {
     of shard: Int, size: ByteCount, without lost: NodeID
   ) -> Spare {
     let others = table[shard].filter { nodes.ids[$0.node] != lost }
+    let voters = table[shard].count(where: \.isVoting)
+    guard others.count(where: { $0.isVoting && nodes.isLive[$0.node] }) >= quorum(of: voters) else {
+      return .noNode
+    }
     guard others.count < factor else { return .placed }
     for replica in table[shard] { chooser.withdraw(replica.node) }
     defer { for replica in table[shard] { offer(replica.node) } }

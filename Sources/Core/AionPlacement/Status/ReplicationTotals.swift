@@ -32,6 +32,8 @@ package struct ReplicationTotals: Sendable {
     package fileprivate(set) var badlySpread = 0
     package fileprivate(set) var stuck = 0
     fileprivate(set) var conditions = ShardHealth.Conditions()
+    fileprivate(set) var tolerance = LossTolerance()
+    fileprivate(set) var ignoringZones = 0
 
     package init() {}
 
@@ -54,6 +56,9 @@ package struct ReplicationTotals: Sendable {
       if findings.has(.failedEngine) { conditions.withFailedEngine += change }
       if findings.has(.maintenanceOff) { conditions.waitingForMaintenance += change }
       if findings.has(.noRoom) { conditions.waitingForRoom += change }
+      if findings.tolerance == .nothing { tolerance.shardsNeedingNode += change }
+      if findings.tolerance != .zone { tolerance.shardsNeedingZone += change }
+      if findings.ignoresZones { ignoringZones += change }
       switch findings.worstCause?.state {
       case .unavailable: conditions.unavailable += change
       case .degraded: conditions.degraded += change

@@ -16,6 +16,10 @@ struct ShardFindings {
   var isNarrow = false
   /// Whether a live voter satisfies a more important lease preference than the leader.
   var prefersOtherLeader = false
+  /// The working voters that outlive the loss of any one node, and of any one zone.
+  var survivors = (ofNode: 0, ofZone: 0)
+  /// Whether one zone has its quorum, only because its policy does not spread by zone.
+  var ignoresZones = false
   /// A bit for each cause that does not follow from the nodes of the replicas.
   private var observed: UInt32 = 0
 
@@ -46,6 +50,12 @@ struct ShardFindings {
 
   /// The cause of the shard's condition. Every count and every list goes by it.
   var worstCause: ShardCondition.Cause? { Self.causes.first(where: has) }
+
+  var tolerance: LossTolerance.Level {
+    let needed = quorum(of: tally.voters)
+    guard tally.isLeaderLive, survivors.ofNode >= needed else { return .nothing }
+    return survivors.ofZone >= needed ? .zone : .node
+  }
 
   private static let causes = ShardCondition.Cause.allCases
 }

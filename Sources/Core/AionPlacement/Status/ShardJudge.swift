@@ -28,6 +28,9 @@ struct ShardJudge {
   /// The registered nodes, and those that only the policy names.
   private let places: NodeTable
   private var chooser: NodeChooser
+  let zones: ZoneMap
+  /// Whether a spread by zone would let shards outlive a zone, and the policy has none.
+  private let hasUnusedZones: Bool
 
   init(_ facts: Facts, policy: ReplicaPlacementPolicy, withoutHost: Set<NodeID>) {
     var observed = ClusterObservations()
@@ -38,6 +41,10 @@ struct ShardJudge {
     self.nodes = nodes
     isLost = nodes.ids.map(facts.lost.contains)
     candidateCount = nodes.ids.indices.count(where: nodes.isCandidate)
+    zones = ZoneMap(nodes.ids, policy)
+    hasUnusedZones =
+      zones.count(among: nodes.ids.indices.filter(nodes.isFit).map { nodes.ids[$0] }) >= 3
+      && policy.replicationFactor >= 3 && !policy.spreadAttributes.contains(ZoneMap.attribute)
     let named = policy.nodeAttributes.keys.map { NodeDescriptor(id: $0, rpcEndpoint: "") }
     let places = NodeTable(
       policy.spreadAttributes.isEmpty ? [] : facts.nodes + named, policy: policy, observed: observed
@@ -75,6 +82,13 @@ struct ShardJudge {
     let needsVoter = staying < findings.wantedVoters && findings.tally.hasLiveQuorum
     findings.lacksNode = needsVoter && onCandidates == candidateCount
     findings.awaitsMaintenance = needsVoter && !findings.lacksNode && isHalted
+    let apart = zones.survivors(among: replicas.voters)
+    findings.ignoresZones = hasUnusedZones && apart < quorum(of: replicas.voters.count)
+    findings.survivors = (findings.tally.liveVoters - 1, apart)
+    if apart > 0, findings.tally.downVoters > 0 {
+      findings.survivors.ofZone = zones.survivors(
+        among: replicas.voters.filter { nodes.number(of: $0).map { nodes.isLive[$0] } == true })
+    }
     if places.count > 0 { judgeSpread(of: replicas.voters, &findings) }
     return findings
   }

@@ -12,6 +12,8 @@ struct ExaminedShard {
   /// The causes that `plain` lacks.
   private(set) var observed: [ShardCondition] = []
   fileprivate var hosted: HostedFindings?
+  /// The replicas that may have lost data.
+  fileprivate var suspects: [NodeID] = []
 
   init(_ shard: ShardDescriptor, in group: PolicyGroup.Key, _ plain: ShardFindings) {
     self.shard = shard
@@ -46,8 +48,17 @@ extension ShardSurvey {
     where report.isSuspect || (report.replica.isLeader && positions.isLeaderSuspect) {
       guard let fall = report.fall else { continue }
       let node = pass.nodes.ids[report.replica.node]
+      examined.suspects.append(node)
       examined.add(ShardCondition(.suspectReplica, "\(node) may have lost data: \(fall)"))
     }
+  }
+
+  /// A voter on a live node is no reserve if it does not work.
+  func countSurvivors(of examined: inout ExaminedShard, in zones: ZoneMap) {
+    guard examined.hosted != nil || !examined.suspects.isEmpty else { return }
+    let useless = absentVoters(of: examined).map(\.node) + examined.suspects
+    let working = examined.shard.voters.map(\.node).filter { !useless.contains($0) }
+    examined.known.survivors = (working.count - 1, zones.survivors(among: working))
   }
 
   func observeMaintenance(
@@ -135,9 +146,15 @@ extension ShardSurvey {
     let absent = absentVoters(of: examined).map(\.node).filter { !lost.contains($0) }
     let force = "accept that writes may be lost: aionctl shards recover \(key) --force"
     // Such a node may well be running.
-    let marked = absent.first { state.node($0)?.isHeldDown == true && state.host(of: $0) != nil }
-    let bringBack =
-      "bring back \(absent.names)" + (marked.map { " (aionctl nodes mark \($0) live)" } ?? "")
+    let marked = absent.first { state.node($0)?.isHeldDown == true }
+    let running = absent.filter(elector.hasHost)
+    let away = absent.filter { !running.contains($0) }
+    let bringBack = [
+      away.isEmpty
+        ? nil
+        : "bring back \(away.names)" + (marked.map { " (aionctl nodes mark \($0) live)" } ?? ""),
+      running.isEmpty ? nil : "check the engine and the disk of \(running.names)",
+    ].compactMap(\.self).joined(separator: ", and ")
     if [.underReplicated, .overReplicated, .badlySpread].contains(cause),
       state.hasUnknownPolicy(key.table)
     {

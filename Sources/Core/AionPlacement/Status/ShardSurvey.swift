@@ -18,6 +18,9 @@ package struct ShardSurvey {
   static let pauseNotice =
     "maintenance is paused, and only failover goes on; run aionctl maintenance resume"
 
+  package static let restoreNotice =
+    "the restore is not confirmed, so no shard is granted; run aionctl shards confirm"
+
   static func policyNotice(about table: TableKey) -> String {
     "table \(table) was adopted without its policy, so it is neither repaired nor moved; run "
       + "aionctl policies attach or detach for it"
@@ -87,7 +90,7 @@ package struct ShardSurvey {
     return reports.sorted { $0.shard.key < $1.shard.key }
   }
 
-  private func examine(_ shards: [ShardDescriptor], _ body: (ExaminedShard) -> Void) {
+  func examine(_ shards: [ShardDescriptor], _ body: (ExaminedShard) -> Void) {
     let load = Dictionary(uniqueKeysWithValues: state.replicaCounts())
     // On another member than the leader, a lost disk shows only in the records of each shard.
     let unusual = watch.hasLooked ? elector.unusualShards : nil
@@ -104,6 +107,7 @@ package struct ShardSurvey {
         observePositions(of: &examined, at: index, in: pass)
         observeMaintenance(of: &examined, at: index, in: &pass)
         observeSpace(of: &examined)
+        countSurvivors(of: &examined, in: judge.zones)
         body(examined)
       }
     }
@@ -147,9 +151,30 @@ extension ShardSurvey {
     health.conditions?.longestOutageSeconds = outages.values.max() ?? 0
     health.conditions?.longestGrantedOutageSeconds = outages[.granted] ?? 0
     addWarnings(to: &health)
+    health.warnings += Self.findings(aboutNodesOf: state).map(\.text)
+    addTolerance(to: &health, by: totals)
     addSpace(to: &health)
-    health.warnings += unfreedSpace + stuck
+    health.warnings = (health.warnings + unfreedSpace + stuck).map(state.withTableNames)
     return (health, totals)
+  }
+
+  /// The first nodes with replicas that are down, or about to stop.
+  package static func findings(aboutNodesOf state: ClusterSnapshot) -> [ClusterVerdict.Finding] {
+    let all = state.nodes().compactMap { node -> ClusterVerdict.Finding? in
+      let count = state.placementCount(on: node.id)
+      let stop = state.host(of: node.id)?.stop
+      guard count > 0, stop != nil || !node.isLive else { return nil }
+      let condition =
+        stop.map { "has a reserved stop of at most \($0.limit)" }
+        ?? (node.isHeldDown ? "is marked down" : "is down")
+      return .init(
+        "node \(node.id) \(condition), with \(count) \(count == 1 ? "replica" : "replicas")",
+        about: .node(node.id))
+    }
+    guard all.count > namedLimit + 1 else { return all }
+    return all.prefix(namedLimit) + [
+      .init("\(all.count - namedLimit) more nodes are down or stopping; see aionctl nodes")
+    ]
   }
 
   private func addWarnings(to health: inout ShardHealth) {
@@ -185,8 +210,7 @@ extension ShardSurvey {
       health.warnings.append(Refusals.behindHosts(()).message)
       if !state.forkWitnesses.isEmpty { health.warnings.append(state.forkAdvice) }
     } else if state.awaitsConfirmation {
-      health.warnings.append(
-        "the restore is not confirmed, so no shard is granted; run aionctl shards confirm")
+      health.warnings.append(Self.restoreNotice)
     }
     if state.policy(named: PlacementPolicy.unknownName) != nil,
       case let held = state.tables().map(\.key).filter(state.hasUnknownPolicy), !held.isEmpty
@@ -194,6 +218,11 @@ extension ShardSurvey {
       health.warnings.append(
         Self.policyNotice(about: held[0])
           + (held.count > 1 ? "; likewise \(held.count - 1) more" : ""))
+    }
+    if state.metadataLength.bytes >= Limits.metadataLength.bytes / 10 * 9 {
+      health.warnings.append(
+        "metadata takes \(state.metadataLength) of \(Limits.metadataLength), and more is refused; "
+          + "delete some with aionctl metadata")
     }
     if let failure = watch.stalled.passFailure {
       health.warnings.append("the last maintenance pass has failed: \(failure.message)")
@@ -218,7 +247,7 @@ extension ShardSurvey {
     return outages
   }
 
-  private func watchedShards() -> [ShardDescriptor] {
+  func watchedShards() -> [ShardDescriptor] {
     var keys = elector.unusualShards
     keys.formUnion(watch.learners.byNode.values.flatMap(\.keys) + watch.stalled.stuckShards)
     keys.formUnion(watch.space.waiting.keys)

@@ -82,6 +82,15 @@ struct GroupReport {
   /// The nodes of the database that have voters although they lack a required attribute.
   var unfitNodes: [ServiceStatus.UnfitNode] { best?.unfitNodes ?? [] }
 
+  /// The leader's verdict, unless this client sees worse; nil if the leader has given none.
+  var overall: ClusterVerdict.Level? {
+    switch verdict {
+    case .down: .critical
+    case .impaired: shards?.verdict == .critical ? .critical : .warning
+    case .well: shards?.verdict
+    }
+  }
+
   var verdict: Verdict {
     // A former leader that is stalled may not know of its successor, which has a later term.
     if !isLed || best?.role == .leader && best?.problem != nil { return .down }

@@ -47,9 +47,13 @@ extension ShardHealth {
     }
     let known = conditions.map { known in Conditions.all.map { ($0.name, known[keyPath: $0.count]) }
     }
-    return .object(
-      cells(counts) + (known.map { [("conditions", .object(cells($0)))] } ?? [])
-        + (space.map { [("space", $0.cell)] } ?? []))
+    let further: [(String, Sheet.Cell?)] = [
+      ("conditions", known.map { .object(cells($0)) }), ("space", space?.cell),
+      ("canLose", tolerance.map { .text($0.level.rawValue) }),
+      ("limitedBy", tolerance.map { .list($0.obstacles) }),
+      ("verdict", verdict.map { .text($0.rawValue) }),
+    ]
+    return .object(cells(counts) + further.compactMap { name, cell in cell.map { (name, $0) } })
   }
 }
 

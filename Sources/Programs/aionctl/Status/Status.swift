@@ -20,7 +20,8 @@ struct Status: AsyncParsableCommand {
       it lacks a required attribute has a line with the ROLE unfit, which is no problem for \
       --check either.
 
-      Below the table stand the numbers of shards with problems, which aionctl shards list \
+      Below the table stand the verdict, and what you can lose: any one zone, any one node, or \
+      nothing. Then come the numbers of shards with problems, which aionctl shards list \
       --problems lists, and warnings: that too many nodes are silent to be replaced, that a \
       learner makes no progress, that members differ in their settings of placement, that a \
       certificate expires soon, or that a reload has failed.
@@ -36,13 +37,17 @@ struct Status: AsyncParsableCommand {
   @Flag(help: "Report problems by the exit code.") var check = false
   @Flag(help: "With --check, also end with 3 as soon as any shard is unavailable.")
   var shards = false
+  @Flag(help: "As --check, and exit with 3 unless the verdict is that all is well.")
+  var strict = false
   @OptionGroup var connection: Connection
 
   func run() async throws {
     var failure: ClusterError?
     let report = try await connection.run { plane in
       var report = try await Self.report(on: plane)
-      guard report.verdict != .down, shards || report.leaderAddress != nil else { return report }
+      guard report.verdict != .down, shards || strict || report.leaderAddress != nil else {
+        return report
+      }
       let leader = plane.isRelayed ? nil : report.leaderAddress
       do throws(ClusterError) {
         report.shards = try await plane.shardHealth(at: leader).health
@@ -56,8 +61,9 @@ struct Status: AsyncParsableCommand {
     if let failure, shards || failure.sqlState != "0A000" {
       StandardError.print("aionctl: the state of the shards is not known: \(failure)")
     }
-    guard check else { return }
+    guard check || strict else { return }
     if report.verdict != .well { throw ExitCode(report.verdict.rawValue) }
+    if strict, report.overall != .well { throw ExitCode(GroupReport.Verdict.impaired.rawValue) }
     if shards
       ? report.shards?.hasUnavailableShards != false : report.shards?.hasLastingOutage == true
     {
@@ -95,7 +101,10 @@ struct Status: AsyncParsableCommand {
     }
     let outage = report.shards?.outage.map { [$0] } ?? []
     let space = report.shards?.space.map { [$0.summary] } ?? []
-    let notes = (counts + space + outage + warnings + own).map(\.shown)
+    let answers = [report.overall?.headline, report.shards?.tolerance?.summary].compactMap(\.self)
+    let details = counts + space + outage + warnings + own
+    // A group without shards is judged by its table alone.
+    let notes = details.isEmpty ? [] : (answers + details).map(\.shown)
     StandardOutput.print(
       ([sheet.table] + (notes.isEmpty ? [] : [""] + notes)).joined(separator: "\n"))
   }

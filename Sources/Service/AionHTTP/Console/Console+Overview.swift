@@ -4,29 +4,17 @@ import AionPlacement
 import AionRPC
 
 extension Console {
-  /// Something that is wrong, and what to type.
-  private struct Finding {
-    let condition: Condition
-    let text: HTML
-    var command: String?
-  }
-
   func overview() async -> Content {
-    let (health, nodes) = (source.health(of: state, by: watch), state.nodes())
-    let members = await source.statuses(of: status.members.map(\.peer))
-    let findings = (findings(ofMembers: members) + findings(of: nodes) + findings(of: health))
-      .sorted { $0.condition < $1.condition }
-    let worst = findings.first?.condition ?? .good
-    let verdict =
-      worst == .bad
-      ? "Something needs you now"
-      : worst == .good ? "All is well" : "Working, with warnings"
-    let rows = findings.prefix(20).map { finding -> HTML in
-      """
-      <li class="\(finding.condition)">\(finding.condition.mark)<span>\(finding.text)</span>\
-      \(finding.command.map(HTML.command) ?? "")</li>
-      """
+    var health = source.health(of: state, by: watch)
+    if health.total <= Self.refreshedShardLimit {
+      ShardSurvey(of: state, by: watch).nameObstacles(in: &health)
     }
+    let nodes = state.nodes()
+    let members = await source.statusesOfMembers()
+    let verdict = source.verdict(on: state, with: health)
+    let worst = Condition(verdict.level)
+    let rows = verdict.findings.prefix(20).map(row)
+    let tolerance: HTML = health.tolerance.map { "<small>\($0.summary.asSentence)</small>" } ?? ""
     let totals = HTML.facts([
       "Members": "\(members.count) of \(status.members.count)",
       "Nodes live":
@@ -37,7 +25,7 @@ extension Console {
       "Changing": "<a href=\"/console/moving\">\(state.shardChanges().count)</a>",
     ])
     let body: [HTML] = [
-      "<p class=\"verdict \(worst)\">\(worst.mark)\(verdict)</p>",
+      "<p class=\"verdict \(worst)\">\(worst.mark)\(verdict.level.headline)\(tolerance)</p>",
       rows.isEmpty ? "" : "<ul class=\"findings\">\(rows)</ul>",
       "<div class=\"totals\">\(totals)</div>",
       .section("Nodes by zone", map(of: nodes)), .section("Members", table(of: members)),
@@ -45,88 +33,25 @@ extension Console {
     return Content(title: "Overview", body: "\(body)")
   }
 
-  private func findings(ofMembers answering: [ServiceStatus]) -> [Finding] {
-    var found: [Finding] = []
-    if status.leader == nil {
-      found.append(
-        Finding(
-          condition: .bad, text: "The control plane has no leader, and takes no writes.",
-          command: "aionctl status"))
+  private func row(of finding: ClusterVerdict.Finding) -> HTML {
+    var text: HTML = "\(finding.text.asSentence)"
+    var command: String?
+    switch finding.subject {
+    case .members: command = "aionctl status"
+    case .restore: command = "aionctl shards confirm"
+    case .node(let node):
+      text = "<a href=\"/console/node?name=\(query: node)\">\(text)</a>"
+      command = "aionctl shards list --node \(node.name.forShell)"
+    case .shards(let cause):
+      text = "<a href=\"/console/problems\(cause.map { "?cause=\($0)" } ?? "")\">\(text)</a>"
+      command = "aionctl shards list --problems"
+    case .other: break
     }
-    for peer in status.members.map(\.peer) {
-      guard let own = answering.first(where: { $0.replica.replica == peer.replica }) else {
-        found.append(
-          Finding(
-            condition: .warn, text: "Member \(peer.name) does not answer.",
-            command: "aionctl status"))
-        continue
-      }
-      found += (own.problems.prefix(1) + own.accessWarnings).map {
-        Finding(condition: .warn, text: "Member \(peer.name): \($0)")
-      }
-    }
-    if state.awaitsConfirmation {
-      found.append(
-        Finding(
-          condition: .bad, text: "The restore is not confirmed, so no shard is granted.",
-          command: "aionctl shards confirm"))
-    }
-    if let differing = status.differingSettings {
-      found.append(Finding(condition: .warn, text: "\(differing)"))
-    }
-    return found
-  }
-
-  private func findings(of nodes: [NodeDescriptor]) -> [Finding] {
-    let down = nodes.filter { !$0.isLive && state.placementCount(on: $0.id) > 0 }
-    var found = down.prefix(3).map { node in
-      Finding(
-        condition: .warn,
-        text:
-          "Node \(HTML.link(node.id)) is down, with \(state.placementCount(on: node.id)) replicas.",
-        command: "aionctl shards list --node \(node.id.name.forShell)")
-    }
-    if down.count > 3 {
-      found.append(
-        Finding(
-          condition: .warn,
-          text: "<a href=\"/console/nodes\">\(down.count - 3) more nodes</a> are down.",
-          command: "aionctl nodes"))
-    }
-    for drain in status.drains.filter({ $0.obstacle != nil }).prefix(3) {
-      found.append(
-        Finding(
-          condition: .warn,
-          text: "The drain of \(HTML.link(drain.node)) is stuck: \(drain.obstacle ?? "")"))
-    }
-    return found
-  }
-
-  private func findings(of health: ShardHealth) -> [Finding] {
-    let known = health.conditions ?? ShardHealth.Conditions()
-    let counts: [(cause: ShardCondition.Cause, count: Int)] = [
-      (.sealed, known.sealed), (.noQuorum, health.withoutQuorum), (.noLeader, health.withoutLeader),
-      (.stuck, health.stuck), (.noRoom, known.waitingForRoom),
-      (.maintenanceOff, known.waitingForMaintenance),
-      (.lostDisk, known.withLostDisk), (.failedEngine, known.withFailedEngine),
-      (.suspectReplica, health.suspectReplicas), (.underReplicated, health.underReplicated),
-      (.badlySpread, health.badlySpread),
-    ]
-    var found = counts.filter { $0.count > 0 }.map { cause, count in
-      let start: HTML = "<a href=\"/console/problems?cause=\(String(describing: cause))\">"
-      return Finding(
-        condition: Condition(cause.state),
-        text: "\(start)Shards \(cause.heading): <b>\(count)</b></a>",
-        command: "aionctl shards list --problems")
-    }
-    if let space = health.space, space.shardsWithoutRoom > 0 {
-      found.append(
-        Finding(condition: .warn, text: "There is \(space.verdict).", command: "aionctl nodes"))
-    }
-    if health.conditions == nil {
-      found.append(Finding(condition: .warn, text: "Only the leader knows all problems of shards."))
-    }
-    return found + health.warnings.map { Finding(condition: .warn, text: "\(withNames($0))") }
+    let condition = Condition(finding.level)
+    return """
+      <li class="\(condition)">\(condition.mark)<span>\(text)</span>\
+      \(command.map(HTML.command) ?? "")</li>
+      """
   }
 
   private func table(of answering: [ServiceStatus]) -> HTML {
@@ -192,5 +117,24 @@ extension Console {
       <div class="map \(isSmall ? "tiles" : "dots")">\(groups)</div>\
       \(HTML.note("A larger node has more replicas.\(rest)"))
       """
+  }
+}
+
+extension Condition {
+  fileprivate init(_ level: ClusterVerdict.Level) {
+    self =
+      switch level {
+      case .critical: .bad
+      case .warning: .warn
+      case .well: .good
+      }
+  }
+}
+
+extension String {
+  /// With a capital, unless it begins with a name.
+  fileprivate var asSentence: String {
+    let words = ["member", "node", "only", "shards", "the", "there", "you"]
+    return words.contains { hasPrefix("\($0) ") } ? prefix(1).uppercased() + dropFirst() : self
   }
 }

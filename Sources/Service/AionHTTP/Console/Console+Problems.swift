@@ -14,32 +14,6 @@ extension Condition {
   }
 }
 
-extension ShardCondition.Cause {
-  /// The end of a heading that begins with "Shards".
-  var heading: String {
-    switch self {
-    case .unconfirmedRestore: "that wait for the confirmation of a restore"
-    case .sealed: "that are sealed"
-    case .noQuorum: "without a live majority"
-    case .noLeader: "without a live leader"
-    case .stalledLeader: "whose leader is stalled"
-    case .voterBehind: "with a voter that makes no progress"
-    case .unstableNode: "with a node that keeps restarting"
-    case .stuck: "that are stuck"
-    case .noRoom: "that wait for room on a disk"
-    case .maintenanceOff: "that wait for maintenance"
-    case .lostDisk: "with a lost disk"
-    case .failedEngine: "with a failed engine"
-    case .suspectReplica: "with a replica that may have lost data"
-    case .underReplicated: "with too few live voters"
-    case .badlySpread: "that are badly spread"
-    case .change: "that are changing"
-    case .overReplicated: "with too many voters"
-    case .unneededLearner: "with a learner that they do not need"
-    }
-  }
-}
-
 extension Console {
   /// The shards with their conditions, the worst first.
   func judged(

@@ -20,7 +20,8 @@ package protocol ConsoleSource: Sendable {
   /// Those in the catalog, and those of the settings.
   func attributes(of node: NodeID, in state: ClusterSnapshot) -> [NodeAttributeConstraint]
   /// The recent statuses of the members that answer.
-  func statuses(of members: [PeerIdentity]) async -> [ServiceStatus]
+  func statusesOfMembers() async -> [ServiceStatus]
+  func verdict(on state: ClusterSnapshot, with shards: ShardHealth) -> ClusterVerdict
   func newestChanges(in range: Range<LogIndex>) throws(ClusterError) -> RecentChanges
   func forecast(_ request: ForecastRequest) async throws(ClusterError) -> ForecastPage
 }
@@ -34,6 +35,9 @@ package struct Console {
     /// False if making it takes long.
     var isRefreshed = true
   }
+
+  /// A view that goes through more shards than these takes too long to be made again and again.
+  static let refreshedShardLimit = 100_000
 
   let source: any ConsoleSource
   let target: Target

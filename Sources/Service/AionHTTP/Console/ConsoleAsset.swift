@@ -87,6 +87,7 @@ struct ConsoleAsset {
     i { font-style: normal; font-weight: 700; margin-right: .4em; color: var(--tone) }
     .verdict { margin: 0 0 1rem; padding: .9rem 1.2rem; border-radius: 10px; font-weight: 600;
       font-size: 1.1rem; background: var(--tint); border: 1px solid var(--tone) }
+    .verdict small { display: block; font-size: .95rem; font-weight: 400; overflow-wrap: anywhere }
     #stale { margin: 1rem }
     .findings { margin: 0 0 1rem; padding: 0; list-style: none }
     .findings li { display: flex; flex-wrap: wrap; align-items: baseline; gap: .3rem;

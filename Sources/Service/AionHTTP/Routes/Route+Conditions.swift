@@ -69,6 +69,17 @@ extension Form<JudgedShard> {
 
 extension Form<Survey> {
   fileprivate static let survey = shape("Problems") {
+    Property(
+      maybe: "verdict", .choice(ClusterVerdict.Level.allCases.map(\.rawValue)),
+      "About members, nodes and shards."
+    ) { $0.health.verdict?.rawValue }
+    Property(
+      maybe: "canLose", .choice(LossTolerance.Level.allCases.map(\.rawValue)),
+      "All shards keep a quorum without any one of these."
+    ) { $0.health.tolerance?.level.rawValue }
+    Property(maybe: "limitedBy", .list(of: .text), "The first 100 shards that prevent more.") {
+      $0.health.tolerance?.obstacles
+    }
     Property("total", .count) { $0.health.total }
     Property("unavailable", .count) { $0.counts.unavailable }
     Property("degraded", .count) { $0.counts.degraded }

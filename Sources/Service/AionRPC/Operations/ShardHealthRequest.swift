@@ -110,6 +110,15 @@ extension ShardHealth {
     }
     for warning in warnings { writer.string(11, warning) }
     if let space { writer.message(13) { space.encode(into: &$0) } }
+    if let tolerance {
+      writer.message(14) { fields in
+        fields.varint(1, UInt64(clamping: tolerance.shardsNeedingNode))
+        fields.varint(2, UInt64(clamping: tolerance.shardsNeedingZone))
+        fields.varint(3, UInt64(clamping: tolerance.zones))
+        for name in tolerance.obstacles { fields.string(4, name) }
+      }
+    }
+    if let verdict { writer.string(15, verdict.rawValue) }
     guard let conditions else { return }
     writer.message(12) { fields in
       for (number, each) in zip((1 as UInt32)..., Conditions.all) {
@@ -125,6 +134,14 @@ extension ShardHealth {
     }
     warnings = try message.strings(11)
     if let fields = try MessageFields(message).message(13) { space = try SpaceHealth(fields) }
+    if let fields = try MessageFields(message).message(14) {
+      tolerance = LossTolerance()
+      tolerance?.shardsNeedingNode = try fields.count(1)
+      tolerance?.shardsNeedingZone = try fields.count(2)
+      tolerance?.zones = try fields.count(3)
+      tolerance?.obstacles = try fields.texts(4)
+    }
+    verdict = try message.strings(15).last.flatMap(ClusterVerdict.Level.init(rawValue:))
     guard let fields = try MessageFields(message).message(12) else { return }
     conditions = Conditions()
     for (number, each) in zip((1 as UInt32)..., Conditions.all) {

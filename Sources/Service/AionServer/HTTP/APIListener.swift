@@ -211,12 +211,14 @@
         }
     }
 
-    func statuses(of members: [PeerIdentity]) async -> [ServiceStatus] {
-      let own = await status()
-      let others = members.filter { $0.replica != own.replica.replica }.compactMap {
-        Address($0.address)
-      }
-      return [own] + (await switchboard.memberStatuses.recent(at: others))
+    func verdict(on state: ClusterSnapshot, with shards: ShardHealth) -> ClusterVerdict {
+      switchboard.verdict(on: state, with: shards)
+    }
+
+    func statusesOfMembers() async -> [ServiceStatus] {
+      let others = switchboard.answeringAddresses
+      await switchboard.memberStatuses.refresh(at: others)
+      return [await status()] + switchboard.memberStatuses.latest(at: others)
     }
   }
 #endif

@@ -23,6 +23,11 @@ package struct MemberProblem: Equatable, Sendable {
     case slowDisks = "slow_disks"
     case slowLinks = "slow_links"
 
+    /// Whether a leader with this problem takes no writes.
+    var stopsWrites: Bool {
+      ![.behind, .certificateExpired, .filesDeleted, .slowDisks, .slowLinks].contains(self)
+    }
+
     /// Whether clients should use another member. A full disk only prevents writes, which only the
     /// leader does. Certificates tend to expire on all members at once: with none of them ready, a
     /// supervisor would refuse to roll out the repair.

@@ -28,6 +28,18 @@ extension MetricsPage {
     }
   }
 
+  mutating func add(_ verdict: ClusterVerdict?, _ tolerance: LossTolerance?) {
+    page.family("aion_verdict", .gauge, "1 for the verdict on the cluster, else 0; leader only.")
+    for level in verdict == nil ? [] : ClusterVerdict.Level.allCases {
+      page.sample("aion_verdict", [("verdict", level.rawValue)], level == verdict?.level ? 1 : 0)
+    }
+    let name = "aion_shards_at_risk"
+    page.family(name, .gauge, "Shards that the loss of one node or zone could stop; leader only.")
+    guard let tolerance else { return }
+    page.sample(name, [("loss", "node")], tolerance.shardsNeedingNode)
+    page.sample(name, [("loss", "zone")], tolerance.shardsNeedingZone)
+  }
+
   mutating func addSettings(differ: Bool) {
     page.single(
       "aion_maintenance_settings_differ", .gauge,

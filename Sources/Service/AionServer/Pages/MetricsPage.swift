@@ -16,8 +16,11 @@ struct MetricsPage {
 
   init(
     of plane: ReplicatedControlPlane, _ health: MemberHealth, over transport: TransportMeters,
-    watch: NodeWatch, reloads: ReloadRecord, replication: ReplicationRecord
+    _ switchboard: Switchboard
   ) {
+    let watch = switchboard.watch
+    let reloads = switchboard.reloads
+    let replication = switchboard.replication
     let status = health.status
     let snapshot = plane.snapshot()
     page.family(
@@ -33,6 +36,10 @@ struct MetricsPage {
     addReplication(counts.totals)
     add(counts.health)
     addConditions(counts.health)
+    let isJudge = counts.health.conditions != nil
+    add(
+      isJudge ? switchboard.verdict(on: snapshot, with: counts.health) : nil,
+      counts.health.tolerance)
     add(watch.latest.spaceReport(in: snapshot), counts.health.space)
     addReplication(of: NodeReplicationStatus.all(in: snapshot).prefix(Self.sampleLimit))
     addReplication(of: replication.shards(of: snapshot, atMost: Self.sampleLimit))

@@ -1,4 +1,5 @@
 import AionCluster
+import AionModel
 import AionRPC
 
 /// The four HTTP pages of a process.
@@ -83,6 +84,9 @@ struct ServerPages: Sendable {
       page.followers = postgres.followers(of: plane.snapshot().applied)
       page.followerSessions = StatusPage.Sessions(postgres.streams)
     }
+    if let shards = page.shards, shards.conditions != nil {
+      page.shards?.verdict = switchboard.verdict(on: plane.snapshot(), with: shards).level
+    }
     page.differingSettings = switchboard.differingSettings
     page.postgres = switchboard.watch.standbys.map { StatusPage.Primary($0.status) }
     return Page(type: "application/json", body: page.json)
@@ -93,9 +97,7 @@ struct ServerPages: Sendable {
     guard let plane = switchboard.plane, let health = switchboard.health,
       let endpoint = switchboard.endpoint
     else { return nil }
-    var page = MetricsPage(
-      of: plane, health, over: endpoint.meters, watch: switchboard.watch,
-      reloads: switchboard.reloads, replication: replication)
+    var page = MetricsPage(of: plane, health, over: endpoint.meters, switchboard)
     for door in [postgres, api] { door?.addMetrics(to: &page, of: plane.snapshot().applied) }
     page.addSettings(differ: switchboard.differingSettings != nil)
     page.add(switchboard.watch.standbys?.status ?? .init())

@@ -6,8 +6,9 @@ import Synchronization
 final class MemberStatuses: Sendable {
   private struct State {
     var client: RemoteControlPlane?
-    var asked: [Address: (time: ContinuousClock.Instant, answer: Task<ServiceStatus?, Never>)] = [:]
-    var known: [Address: (time: ContinuousClock.Instant, status: ServiceStatus)] = [:]
+    var asked: [Address: (time: ContinuousClock.Instant, answer: Task<Void, Never>)] = [:]
+    /// The outcome of the last request that has ended; nil for no answer.
+    var known: [Address: (time: ContinuousClock.Instant, status: ServiceStatus?)] = [:]
   }
 
   private let state = Mutex(State())
@@ -16,28 +17,37 @@ final class MemberStatuses: Sendable {
     state.withLock { $0.client = client.within(.seconds(1)) }
   }
 
-  /// Asks each once a second at most, and waits a tenth of a second. An answer counts for five.
-  func recent(at addresses: [Address]) async -> [ServiceStatus] {
-    let answers = state.withLock { state in
+  /// Returns once the statuses are at most five seconds old. Only a member that has no such outcome
+  /// is waited for until its request ends, so a member that hangs delays only the first page.
+  func refresh(at addresses: [Address]) async {
+    let answers = ask(addresses)
+    let isRecent = state.withLock { state in
+      addresses.allSatisfy { state.known[$0].map { .now - $0.time < .seconds(5) } == true }
+    }
+    _ = await FirstOf.wait(atMost: isRecent ? .milliseconds(100) : .seconds(1)) {
+      for answer in answers { await answer.value }
+    }
+  }
+
+  /// The last answers. It asks for new ones, and does not wait.
+  func latest(at addresses: [Address]) -> [ServiceStatus] {
+    _ = ask(addresses)
+    return state.withLock { state in addresses.compactMap { state.known[$0]?.status } }
+  }
+
+  /// Asks each once a second at most.
+  private func ask(_ addresses: [Address]) -> [Task<Void, Never>] {
+    state.withLock { state in
+      state.known = state.known.filter { addresses.contains($0.key) }
       state.asked = state.asked.filter { .now - $0.value.time < .seconds(1) }
       for address in addresses where state.asked[address] == nil {
-        state.asked[address] = (
-          .now,
-          Task { [client = state.client] in
-            let status = try? await client?.statuses(at: [address]).first?.get()
-            self.state.withLock { $0.known[address] = status.map { (.now, $0) } }
-            return status
-          }
-        )
+        let answer = Task { [client = state.client] in
+          let status = try? await client?.statuses(at: [address]).first?.get()
+          self.state.withLock { $0.known[address] = (.now, status) }
+        }
+        state.asked[address] = (.now, answer)
       }
-      return state.asked.values.map(\.answer)
-    }
-    _ = await FirstOf.wait(atMost: .milliseconds(100)) {
-      for answer in answers { _ = await answer.value }
-    }
-    return state.withLock { state in
-      state.known = state.known.filter { .now - $0.value.time < .seconds(5) }
-      return addresses.compactMap { state.known[$0]?.status }
+      return addresses.compactMap { state.asked[$0]?.answer }
     }
   }
 }

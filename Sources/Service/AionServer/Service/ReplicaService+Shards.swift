@@ -38,11 +38,15 @@ extension ReplicaService: ShardService {
 
   func shardHealth(_ request: ShardHealthRequest) async throws(ClusterError) -> ShardHealthPage {
     let leading = try switchboard.leading()
-    // Like a status, the counts wait for no other member.
+    await switchboard.memberStatuses.refresh(at: switchboard.answeringAddresses)
+    // Like a status, the counts need no quorum.
     if request.listsShards || request.shard != nil { try await leading.confirm() }
     let (watch, state) = try switchboard.watch.current(under: leading)
-    var page = ShardHealthPage(health: switchboard.replication.count(state, by: watch).health)
+    var health = switchboard.replication.count(state, by: watch).health
+    health.verdict = switchboard.verdict(on: state, with: health).level
     let survey = ShardSurvey(of: state, by: watch)
+    if request.shard == nil { survey.nameObstacles(in: &health) }
+    var page = ShardHealthPage(health: health)
     if let key = request.shard {
       guard let shard = state.shard(key) else { throw .unknownShard(.key(key)) }
       page.shards = survey.conditions(of: [shard])

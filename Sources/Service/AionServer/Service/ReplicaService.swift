@@ -118,13 +118,11 @@ struct ReplicaService: ControlPlaneService {
       return status
     }
     // Clients take a leader with a problem for one that takes no writes.
-    let harmless: [MemberProblem.Kind] = [
-      .behind, .certificateExpired, .filesDeleted, .slowDisks, .slowLinks,
-    ]
+
     let health = switchboard.health
     var status = ServiceStatus(
       plane.status(), replica: switchboard.identity, book: switchboard.book,
-      problem: health?.problems.first { !harmless.contains($0.kind) }?.text)
+      problem: health?.problems.first(where: \.kind.stopsWrites)?.text)
     status.drains = await drains(in: plane.snapshot())
     status.unfitNodes = await unfitNodes(in: plane.snapshot())
     status.isMaintenancePaused = plane.snapshot().isMaintenancePaused

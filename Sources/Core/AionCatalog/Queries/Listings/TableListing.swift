@@ -34,15 +34,3 @@ package struct TableListing: CatalogListing {
     }.sorted { $0.name.compareByBytes($1.name) < 0 }
   }
 }
-
-extension ClusterSnapshot {
-  /// `shop.orders` or `shop.sales.orders`, as `aionctl` reads it.
-  package func name(of table: TableDescriptor) -> String {
-    let database = database(table.key.database)?.name ?? "\(table.key.database)"
-    let schema = table.schema == TableDescriptor.defaultSchema ? [] : [table.schema]
-    return ([database] + schema + [table.name]).map { part in
-      guard part.utf8.contains(where: "./\"".utf8.contains) else { return part }
-      return "\"" + part.unicodeScalars.map { $0 == "\"" ? "\"\"" : String($0) }.joined() + "\""
-    }.joined(separator: ".")
-  }
-}

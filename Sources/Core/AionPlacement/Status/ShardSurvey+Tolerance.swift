@@ -1,0 +1,62 @@
+import AionCatalog
+import AionLeadership
+package import AionModel
+
+extension ShardSurvey {
+  private static let obstacleLimit = 100
+
+  private var zones: ZoneMap {
+    ZoneMap(state.nodes().map(\.id), watch.rules.policy.overridden(by: nil, in: state))
+  }
+
+  func addTolerance(to health: inout ShardHealth, by totals: ReplicationTotals) {
+    guard watch.hasLooked, health.total > 0 else { return }
+    health.tolerance = totals.shards.tolerance
+    health.tolerance?.zones = zones.count(among: state.nodes().map(\.id))
+    if case let count = totals.shards.ignoringZones, count > 0 {
+      health.warnings.append(
+        "the loss of one zone could stop \(count) of the shards, because nothing spreads them; set "
+          + "placement_spread_attributes to zone, or attach a policy with --spread zone")
+    }
+    var unlabelled: [String: Set<NodeID>] = [:]
+    for nodes in totals.byPolicy.values.map(\.judge.nodes) {
+      for node in nodes.ids.indices where nodes.isCandidate(node) {
+        guard let attribute = nodes.spread.doubtedAttribute(of: node) else { continue }
+        unlabelled[attribute, default: []].insert(nodes.ids[node])
+      }
+    }
+    for (attribute, nodes) in unlabelled.sorted(by: { $0.key < $1.key }) {
+      health.warnings.append(
+        "without a \(attribute), and so the last choice for replicas: "
+          + "\(Array(nodes.sorted().prefix(8)).names); run aionctl nodes set NODE \(attribute)=NAME"
+      )
+    }
+  }
+
+  /// Names the first shards that prevent the next level. It may have to go through all shards.
+  package func nameObstacles(in health: inout ShardHealth) {
+    guard let tolerance = health.tolerance, tolerance.level != .zone,
+      tolerance.level == .nothing || tolerance.zones > 0
+    else { return }
+    var keys: Set<ShardKey> = []
+    examine(watchedShards()) {
+      if $0.known.tolerance == tolerance.level { keys.insert($0.shard.key) }
+    }
+    let count =
+      tolerance.level == .nothing ? tolerance.shardsNeedingNode : tolerance.shardsNeedingZone
+    // The tolerance of a shard does not depend on its policy, so one judge serves for all.
+    let attributes = watch.rules.policy.overridden(by: nil, in: state).nodeAttributes
+    var judge = ShardJudge(
+      watch.facts(in: state), policy: ReplicaPlacementPolicy(nodeAttributes: attributes),
+      withoutHost: [])
+    for shard in state.shards() {
+      guard keys.count < min(count, Self.obstacleLimit) else { break }
+      if judge.findings(of: ReplicaNodes(shard.placements)).tolerance == tolerance.level {
+        keys.insert(shard.key)
+      }
+    }
+    health.tolerance?.obstacles = keys.sorted().prefix(Self.obstacleLimit).map {
+      state.withTableNames("\($0)")
+    }
+  }
+}
