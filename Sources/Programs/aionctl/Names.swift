@@ -61,22 +61,12 @@ struct PlacementName {
 /// A node's address, as `host:port`.
 struct NodeEndpoint {
   let text: String
-  private let address: Address
 
   /// - Throws: What is wrong with it.
   init(_ text: String) throws {
     try NameRule.endpoint.check(text)
-    guard let address = Address(text), address.port > 0,
-      !address.host.contains(where: { $0.isWhitespace || $0 == "/" })
-    else { throw ValidationError("write host:port, such as 10.0.0.7:5433 or [::1]:5433") }
+    guard text.nodeAddress != nil else { throw ValidationError(NodeDescriptor.addressAdvice) }
     self.text = text
-    self.address = address
-  }
-
-  func isSame(as other: String) -> Bool {
-    guard let other = Address(other) else { return false }
-    return other.port == address.port
-      && other.host.asciiLowercased == address.host.asciiLowercased
   }
 }
 

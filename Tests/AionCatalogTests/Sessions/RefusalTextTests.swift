@@ -252,6 +252,7 @@ struct RefusalTextTests {
     "AionCatalog/Backup/ClusterSnapshot+Refounding.swift",
     "AionCatalog/Backup/DatabaseRestoration.swift",
     "AionCatalog/Encoding/ClusterError+Decoding.swift",
+    "AionCatalog/Queries/Objections.swift",
     "AionCatalog/Planes/CommandProposer+Restoring.swift",
     "AionModel/Identities/Identities+Codable.swift",
   ]

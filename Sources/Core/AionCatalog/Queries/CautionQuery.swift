@@ -11,7 +11,9 @@ package struct CautionQuery: StateQuery {
   /// Nil for a command that never has any.
   package init?(_ command: Command) {
     self.command = command
-    guard mayLeaveOneCopy || command.removedNode != nil || splitShard != nil || reusedTable != nil
+    guard
+      mayLeaveOneCopy || command.removedNode != nil || splitShard != nil || reusedTable != nil
+        || finalDrop != nil || downNode != nil
     else {
       return nil
     }
@@ -36,6 +38,10 @@ package struct CautionQuery: StateQuery {
   }
 
   package func answer(from state: ClusterSnapshot) -> [String] {
+    if let finalDrop { return cautions(dropping: finalDrop, from: state) }
+    if let downNode {
+      return ["node \(downNode) is marked down, until aionctl nodes mark \(downNode) live"]
+    }
     var future = ClusterState(state)
     // The leader has not placed the table yet, so the command cannot be tried.
     if let table = reusedTable {
@@ -81,6 +87,25 @@ package struct CautionQuery: StateQuery {
   private var splitShard: ShardKey? {
     if case .changeShard(let key, .split, _) = command { return key }
     return if case .splitShard(let key, _) = command { key } else { nil }
+  }
+
+  private var downNode: NodeID? {
+    if case .upsertNode(let node) = command, !node.isLive { node.id } else { nil }
+  }
+
+  private var finalDrop: DropTarget? {
+    if case .dropTable(let key) = command { return .table(key) }
+    if case .dropDatabase(let id) = command { return .database(id) }
+    return if case .dropIdleDatabase(let id) = command { .database(id) } else { nil }
+  }
+
+  private func cautions(dropping target: DropTarget, from state: ClusterSnapshot) -> [String] {
+    let count = target.table.map { state.run(of: $0).count } ?? state.run(in: target.database).count
+    guard count > 0 else { return [] }
+    let shards = count == 1 ? "shard" : "\(count) shards"
+    return [
+      state.withTableNames("the drop of \(target) is final: no undrop brings its \(shards) back")
+    ]
   }
 
   private var reusedTable: TableKey? {

@@ -18,6 +18,7 @@ extension CommandBatch {
   ) throws(ClusterError) -> CommandBatch {
     guard commands.count <= Limits.commandsPerBatch else { return self }
     try checkHosts(in: snapshot)
+    try checkExistingTables(in: snapshot)
     var length = 0
     _ = placing(in: snapshot) { request, state in
       var sample = request
@@ -38,6 +39,20 @@ extension CommandBatch {
         $0,
         placements: $0.placements(
           ofShards: $0.shardCount(by: settings), in: $1, by: settings.policy, observed: observed))
+    }
+  }
+
+  /// The caller would wait for ever for the leases of a table whose leaders are only recorded.
+  private func checkExistingTables(in state: ClusterSnapshot) throws(ClusterError) {
+    // After another kind of command, the name may be free.
+    for request in commands.prefix(while: { $0.unplacedTable != nil }).compactMap(\.unplacedTable) {
+      guard request.ifNotExists, let kind = request.leadership, kind != .recorded,
+        let table = state.table(named: request.name, in: request.database, schema: request.schema),
+        table.leadership == .recorded
+      else { continue }
+      throw Refusals.invalidArgument(
+        "\(table.title) exists already, and its leadership is recorded, not \(kind); "
+          + "drop it, or choose another name")
     }
   }
 

@@ -80,6 +80,7 @@ struct Databases: AsyncParsableCommand {
         if !purge, try await plane.supports(.keepsCopies) {
           return try await plane.dropKeeping(.database(id))
         }
+        try await plane.caution(.dropDatabase(id), asks: false)
         try await plane.propose(.dropIdleDatabase(id), orBelowItsLevel: .dropDatabase(id))
       }
     }
@@ -113,12 +114,6 @@ extension RemoteControlPlane {
   func checkNew(
     databaseName name: String, of id: DatabaseID? = nil
   ) async throws(ClusterError) {
-    guard name.first?.isWhitespace != true, name.last?.isWhitespace != true else {
-      throw .invalidName(.database, name, .surroundingSpace)
-    }
-    // Swift compares strings by their characters, the catalog by their bytes.
-    if let twin = try await databases().first(where: { $0.name == name && $0.id != id }) {
-      throw .databaseExists(name: twin.name)
-    }
+    if let objection = try await databases().objection(toName: name, of: id) { throw objection }
   }
 }

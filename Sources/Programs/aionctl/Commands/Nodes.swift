@@ -84,21 +84,10 @@ struct Nodes: AsyncParsableCommand {
     func run() async throws {
       try await connection.run { plane in
         let nodes = try await plane.nodes()
-        let others = nodes.filter { $0.id != node }
-        let isNew = others.count == nodes.count
-        // Swift compares strings by their characters, and node ids by their bytes.
-        if isNew, let twin = others.first(where: { $0.id.name == node.name }) {
-          throw ClusterError.other(
-            sqlState: "42710",
-            message: "node \(twin.id) has a name that looks the same; choose another name")
-        }
-        if let other = others.first(where: { $0.isLive && endpoint.isSame(as: $0.rpcEndpoint) }) {
-          throw ClusterError.other(
-            sqlState: "42710",
-            message: "node \(other.id) is reached at \(other.rpcEndpoint); correct the address, or "
-              + "mark that node down if it is gone")
-        }
-        try await plane.upsertNode(NodeDescriptor(id: node, rpcEndpoint: endpoint.text))
+        let new = NodeDescriptor(node, at: endpoint.text, replacing: nodes.first { $0.id == node })
+        if let objection = nodes.objection(to: new) { throw objection }
+        try await plane.caution(.upsertNode(new), asks: false)
+        try await plane.upsertNode(new)
       }
     }
   }

@@ -227,6 +227,7 @@ struct Tables: AsyncParsableCommand {
         let database = try await plane.database(table.key.database)?.name ?? ""
         let rows =
           table.leadership == .recorded ? "" : keeps ? ", and its rows" : ", and its rows for ever"
+        if !keeps { try await plane.caution(.dropTable(table.key), asks: false) }
         try Question.confirmDrop(of: "\(subject) in \(database.shown)\(rows)", isConfirmed: yes)
         _ = try await plane.propose(keeps ? .dropKeeping(.table(table.key)) : .dropTable(table.key))
         StandardError.print("aionctl: dropped \(subject)")

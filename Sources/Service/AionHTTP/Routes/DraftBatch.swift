@@ -9,7 +9,17 @@ struct DraftBatch {
   /// The places of the commands that replace a role and keep its password.
   private var keepers: Set<Int> = []
 
+  private var state: ClusterSnapshot?
+
   init(_ batch: CommandBatch) { self.batch = batch }
+
+  /// The catalog before the batch. It is read once for all commands.
+  mutating func state(in call: Call) async throws -> ClusterSnapshot {
+    if let state { return state }
+    let read = try await call.state()
+    state = read
+    return read
+  }
 
   mutating func append(_ command: Command) { batch.commands.append(command) }
 

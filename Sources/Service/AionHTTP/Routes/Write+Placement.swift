@@ -17,9 +17,17 @@ extension Write {
   static let nodes: [Write] = [
     Write(
       "upsertNode", .PUT, "/nodes/{node}", "Register a node without a host, or change its address.",
-      command: {
-        .upsertNode(
-          NodeDescriptor(id: try $0.node(), rpcEndpoint: try $0.need("rpcEndpoint", .text)))
+      draft: { fields in
+        let id = try fields.node()
+        let address = try fields.need("rpcEndpoint", .text)
+        return { call, draft in
+          // An earlier command of the batch may have marked or removed it.
+          let isTouched = draft.batch.commands.contains {
+            $0 == .markNode(id, live: true) || $0.removedNode == id
+          }
+          let present = isTouched ? nil : try await draft.state(in: call).node(id)
+          draft.append(.upsertNode(NodeDescriptor(id, at: address, replacing: present)))
+        }
       }),
     Write(
       "markNode", .PUT, "/nodes/{node}/live", "Mark it live or down.",

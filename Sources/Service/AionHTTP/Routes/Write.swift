@@ -101,18 +101,21 @@ extension Route {
 }
 
 extension Call {
-  /// Of the first commands that can have any: each may look at all shards.
+  /// Of the first commands that can have any: a `CautionQuery` may look at all shards.
   fileprivate func cautions(about batch: CommandBatch) async throws -> [String] {
-    let queries = batch.commands.compactMap { CautionQuery($0) }.prefix(4)
+    let doubtful = batch.commands.filter(\.mayHaveCautions)
+    let commands =
+      doubtful.filter { CautionQuery($0) != nil }.prefix(4)
+      + doubtful.filter { CautionQuery($0) == nil }.prefix(100)
     let dangerous = Array(batch.commands.filter(Risks.concern).prefix(16))
     // Without a leader, the write itself says so.
     let answer =
       dangerous.isEmpty ? nil : try? await source.send(.risks(of: dangerous), for: client)
     let risks = answer?.asRisks?.warnings ?? []
-    guard !queries.isEmpty else { return risks }
+    guard !commands.isEmpty else { return risks }
     let state = try await state()
     return await withTaskExecutorPreference(BulkExecutor.shared) {
-      queries.flatMap { $0.answer(from: state) } + risks
+      commands.flatMap { state.cautions(about: $0, settings: source.settings) } + risks
     }
   }
 }

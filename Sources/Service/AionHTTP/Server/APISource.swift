@@ -6,6 +6,7 @@ package import AionRPC
 /// What the interface needs of its member. Requests that need the leader are passed on to it.
 package protocol APISource: Sendable {
   var cluster: ClusterID { get }
+  var settings: ReplicaPlacementPolicy { get }
 
   func snapshot(_ freshness: Freshness) async throws(ClusterError) -> ClusterSnapshot
   func changes(from index: LogIndex) async throws(ClusterError) -> ChangePage

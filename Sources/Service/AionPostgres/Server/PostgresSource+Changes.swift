@@ -39,6 +39,11 @@ extension PostgresSource {
       var batch = CommandBatch(commands, expecting: state.catalogVersion)
       batch.origin = origin
       let applied = try await propose(batch)
+      if let caution = commands.filter(\.mayHaveCautions).flatMap({ state.cautions(about: $0) })
+        .first
+      {
+        return .changedWithWarning(PostgresError("01000", caution))
+      }
       // Scripts create and drop empty databases, and expect PostgreSQL's answers.
       guard case .dropKeeping(let target, _) = commands[0],
         !ShardDescriptor.run(in: target.database, of: state).isEmpty,

@@ -66,6 +66,8 @@
   }
 
   extension ReplicaService: APISource {
+    var settings: ReplicaPlacementPolicy { switchboard.replication.sharding.policy }
+
     func propose(
       _ batch: CommandBatch, for client: ClientIdentity
     ) async throws(ClusterError) -> Applied {
