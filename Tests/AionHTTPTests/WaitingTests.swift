@@ -60,7 +60,8 @@ struct WaitingTests {
       } else {
         await server.close()
       }
-      #expect(await answer?.status == status)
+      // A watcher that has passed entries gets an empty page, which says how far it has come.
+      #expect(await answer?.status == (kind == .changes && status == 503 ? 200 : status))
     }
   }
 

@@ -69,10 +69,13 @@ extension Call {
     // Only now, so that a request whose changes are there is never refused for lack of a place.
     try waiting.enter()
     defer { waiting.leave() }
-    while found.changes.isEmpty, case let next = found.through.next,
-      let page = try await page(from: next, until: end)
-    {
-      take(page)
+    do {
+      while found.changes.isEmpty, case let next = found.through.next,
+        let page = try await page(from: next, until: end)
+      { take(page) }
+    } catch  where Problem(error).status == 503 && found.through >= start {
+      // The member closes. After its restart it may lack the entries that this request has passed.
+      return found
     }
     // A member that is cut off from its group has no changes either. The read then fails with 503,
     // so the client asks another member, and does not take the silence for an idle catalog.

@@ -37,6 +37,16 @@ struct Call: Sendable {
     return state
   }
 
+  /// The standard puts the key into quotes, and many clients do not.
+  func idempotencyKey(in header: String) async throws -> [UInt8] {
+    let whole = Array(header.utf8)
+    guard whole.count > 2, header.hasPrefix("\""), header.hasSuffix("\"") else { return whole }
+    // Earlier releases keep the quotes, and a retry may follow a request to one of them.
+    let state = try await state()
+    let keepsQuotes = state.featureLevel < .seesRollbacks || state.hasApplied(key: whole)
+    return keepsQuotes ? whole : Array(whole.dropFirst().dropLast())
+  }
+
   func requireRight(for route: Route) throws {
     guard client.role < route.role, !(client.isNode && route.isOpenToNodes) else { return }
     throw Problem(

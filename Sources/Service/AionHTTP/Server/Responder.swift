@@ -114,9 +114,9 @@ final class Responder: Sendable {
       try fields.finish()
       var call = call
       // The hash tells a repeated request from another one that uses the same key by mistake.
-      call.once = head[header: "idempotency-key"].map {
-        (
-          Array($0.utf8),
+      if let header = head[header: "idempotency-key"] {
+        call.once = (
+          try await call.idempotencyKey(in: header),
           TableRouting.hash(of: Array("\(route.method.rawValue) \(target.text) ".utf8) + body)
         )
       }

@@ -25,7 +25,8 @@ extension Operation: GroupRequest {
   }
 
   package var isMovable: Bool {
-    if case .propose(let batch) = self { batch.stamp != nil } else { mayBeRepeated }
+    guard case .propose(let batch) = self else { return mayBeRepeated }
+    return if case .applyOnce? = batch.commands.first { true } else { batch.stamp != nil }
   }
 
   package var isShort: Bool {

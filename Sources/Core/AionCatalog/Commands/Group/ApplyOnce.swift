@@ -62,6 +62,12 @@ extension ClusterState {
   }
 }
 
+extension ClusterSnapshot {
+  package func hasApplied(key: [UInt8]) -> Bool {
+    keyedWrites[MetadataKey(database: .cluster, bytes: key)] != nil
+  }
+}
+
 extension Refusals {
   /// Another request was applied under this idempotency key.
   public static let keyReused = NamedRefusal("ZA021") { (index: LogIndex) in
