@@ -167,6 +167,29 @@ struct KeptRowsTests {
     }
   }
 
+  @Test(
+    "A tear in the head of the last frame of the inventory costs only that frame", arguments: 1..<12
+  )
+  func tornHead(place: Int) throws {
+    let folder = try LoopbackMembers()
+    defer { folder.remove() }
+    let url = URL(fileURLWithPath: "\(folder.folder)/aion-inventory")
+    let whole = try Data(contentsOf: Checkout.file("fixtures/releases/0.4.0/node/aion-inventory"))
+    func read(_ bytes: Data) throws -> Inventory {
+      try bytes.write(to: url)
+      return try InventoryFile(in: folder.folder, of: "z").inventory
+    }
+    let frame = whole.prefix(12 + whole.prefix(4).reduce(0) { $0 << 8 | Int($1) })
+    let halves = [
+      frame.prefix(place) + Data(count: frame.count - place),
+      Data(count: max(place, 4)) + frame.dropFirst(max(place, 4)),
+    ]
+    for torn in halves {
+      #expect(try read(whole + torn) == read(whole))
+      #expect(throws: ClusterError.self) { try read(whole + torn + frame) }
+    }
+  }
+
   @Test("A changed or cut inventory is refused, or lacks only its last frame")
   func inventory() throws {
     let folder = try LoopbackMembers()

@@ -83,7 +83,10 @@ package struct InventoryFile: Sendable {
       let (length, headSum, sum) = rest.readMultipleIntegers(as: (UInt32, UInt32, UInt32).self)
     else { return nil }
     guard ByteBuffer(integer: length).withUnsafeReadableBytes(checksum) == headSum else {
-      throw damage("is damaged")
+      // A tear in the head leaves zeros on one side of it, and no frame after it.
+      let isTorn = rest.readableBytesView.allSatisfy { $0 == 0 } || length == 0 && !hasHead(rest)
+      guard isTorn else { throw damage("is damaged") }
+      return nil
     }
     guard let message = rest.readBytes(length: Int(length)) else { return nil }
     let isWhole = message.withUnsafeBytes(checksum) == sum
@@ -92,6 +95,13 @@ package struct InventoryFile: Sendable {
       throw damage("is damaged")
     }
     return frame
+  }
+
+  private func hasHead(_ bytes: ByteBuffer) -> Bool {
+    bytes.readableBytesView.indices.dropLast(7).contains { start in
+      bytes.getSlice(at: start, length: 4)?.withUnsafeReadableBytes(checksum)
+        == bytes.getInteger(at: start + 4, as: UInt32.self)
+    }
   }
 
   private func contents() throws(ClusterError) -> ByteBuffer? {
