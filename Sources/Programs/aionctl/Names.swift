@@ -1,18 +1,9 @@
 import AionModel
 import AionOutput
-public import AionRPC
-public import ArgumentParser
+import AionRPC
+import ArgumentParser
 
 // The forms in which people write names on the command line.
-
-extension ClientRole: ExpressibleByArgument {
-  public init?(argument: String) {
-    guard let role = ClientRole.allCases.first(where: { "\($0)" == argument }) else { return nil }
-    self = role
-  }
-
-  public static var allValueStrings: [String] { allCases.map { "\($0)" } }
-}
 
 extension DatabaseReference {
   /// A number is an id, as in the names of shards, but see `id(of:)`. Everything else is a name.

@@ -11,10 +11,13 @@ extension AccessToken {
   /// written to the log.
   init?(_ line: TextLine) {
     let words = line.words()
-    guard (2...3).contains(words.count), let role = AnonymousRole(rawValue: words[0])?.role else {
-      return nil
+    guard (2...3).contains(words.count) else { return nil }
+    if words[0] == "monitor" {
+      self.init(monitor: words[1])
+    } else {
+      guard let role = AnonymousRole(rawValue: words[0])?.role else { return nil }
+      self.init(words[1], role: role)
     }
-    self.init(words[1], role: role)
     self.line = line.number
     guard words.count == 3 else { return }
     let name = words[2].dropFirst("name=".count)

@@ -7,11 +7,12 @@ struct CertificateOrder {
     case authority
     /// The member of the group with this name.
     case replica
-    case client(ClientRole)
+    case client(Role)
     /// The node of the database with this name.
     case node(NodeRole)
   }
 
+  enum Role: String, CaseIterable { case monitor, reader, writer, admin }
   enum NodeRole: String, CaseIterable { case node, writer }
 
   var holder: Holder
@@ -32,7 +33,9 @@ struct CertificateOrder {
     switch holder {
     case .authority: CertificateClaims()
     case .replica: CertificateClaims(replicaNames: [name])
-    case .client(let role): CertificateClaims(role: role)
+    case .client(let role):
+      CertificateClaims(
+        role: ClientRole.allCases.first { "\($0)" == role.rawValue }, isMonitor: role == .monitor)
     case .node(let role): CertificateClaims(nodeNames: [name], isNodeOnly: role == .node)
     }
   }

@@ -91,6 +91,7 @@ struct Certificates: AsyncParsableCommand {
 }
 
 extension CertificateOrder.KeyType: ExpressibleByArgument {}
+extension CertificateOrder.Role: ExpressibleByArgument {}
 extension CertificateOrder.NodeRole: ExpressibleByArgument {}
 
 // MARK: - Making
@@ -153,8 +154,8 @@ extension Certificates {
         """)
 
     @Argument(help: "The node's name.") var name: CertificateName
-    @Option(help: "Its role, which says what it may do.") var role = CertificateOrder.NodeRole
-      .writer
+    @Option(help: "Its role, which says what it may do. (default: writer)")
+    var role: CertificateOrder.NodeRole?
 
     @Option(
       help: ArgumentHelp(
@@ -164,7 +165,12 @@ extension Certificates {
     @Option(help: "Days for which it is valid.") var days = 365
     @OptionGroup var making: Making
 
-    func run() async throws { try making.make(.node(role), named: name.text, at: host, days: days) }
+    func run() async throws {
+      try making.make(.node(role ?? .writer), named: name.text, at: host, days: days)
+      guard role == nil else { return }
+      StandardError.print(
+        "aionctl: warning: this node is a writer, and may drop databases; prefer --role node")
+    }
   }
 
   struct Client: AsyncParsableCommand {
@@ -173,7 +179,8 @@ extension Certificates {
       abstract: "Make a certificate for a client: for aionctl, or an application.")
 
     @Argument(help: "The client's name.") var name: CertificateName
-    @Option(help: "Its role, which says what it may do.") var role: ClientRole
+    @Option(help: "Its role. A monitor is a reader without the hashes of passwords.")
+    var role: CertificateOrder.Role
     @Option(help: "Days for which it is valid.") var days = 365
     @OptionGroup var making: Making
 

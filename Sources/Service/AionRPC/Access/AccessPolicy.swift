@@ -35,10 +35,18 @@ public struct AccessToken: Sendable {
   /// The token's line in its file, which the log records if there is no name.
   package var line: Int?
   let secret: [UInt8]
+  /// As `ClientIdentity.isMonitor`.
+  fileprivate var isMonitor = false
 
   public init(_ secret: String, role: ClientRole) {
     self.secret = [UInt8](secret.utf8)
     self.role = role
+  }
+
+  /// A token with the role `monitor`: a reader that gets no hashes of passwords, and no backup.
+  public init(monitor secret: String) {
+    self.init(secret, role: .reader)
+    isMonitor = true
   }
 }
 
@@ -93,6 +101,8 @@ extension AccessPolicy {
       return role
     }
   }
+
+  func isMonitor(_ token: String) -> Bool { place(of: token).map { tokens[$0].isMonitor } == true }
 
   /// Words that tell a token from the others, and reveal nothing of its secret.
   func credential(of token: String) -> String {

@@ -13,16 +13,19 @@ package struct CertificateClaims: Hashable, Sendable {
   package var isNodeOnly = false
   /// The owner's role as a client; nil: the certificate names none.
   package var role: ClientRole?
+  /// Whether it has the role `monitor` in place of that.
+  package var isMonitor = false
 
   package init(
     isAnyReplica: Bool = false, replicaNames: [String] = [], nodeNames: [String] = [],
-    isNodeOnly: Bool = false, role: ClientRole? = nil
+    isNodeOnly: Bool = false, role: ClientRole? = nil, isMonitor: Bool = false
   ) {
     self.isAnyReplica = isAnyReplica
     self.replicaNames = replicaNames
     self.nodeNames = nodeNames
     self.isNodeOnly = isNodeOnly
     self.role = role
+    self.isMonitor = isMonitor
   }
 
   init(uris: [String]) {
@@ -34,6 +37,7 @@ package struct CertificateClaims: Hashable, Sendable {
       isNodeOnly = !nodeNames.isEmpty
     }
     role = uris.compactMap(Self.role).max()
+    isMonitor = role == nil && uris.contains(Self.monitor)
   }
 
   init(_ certificate: NIOSSLCertificate) {
@@ -57,7 +61,7 @@ package struct CertificateClaims: Hashable, Sendable {
   /// a reader's with `ClientIdentity.isNode`, because the released `ClientRole` gets no new case.
   var clientRole: ClientRole? {
     let ofNode: ClientRole? = nodeNames.isEmpty ? nil : isNodeOnly ? .reader : .writer
-    return isReplica ? .admin : [role, ofNode].compactMap { $0 }.max()
+    return isReplica ? .admin : [isMonitor ? .reader : role, ofNode].compactMap { $0 }.max()
   }
 }
 
@@ -65,6 +69,7 @@ package struct CertificateClaims: Hashable, Sendable {
 
 extension CertificateClaims {
   private static let anyReplica = "aion:replica"
+  private static let monitor = "aion:monitor"
   private static let node = "aion:node"
   /// A URI of its own, so that an earlier release does not take its holder for a writer.
   private static let nodeOnly = "aion:node-only"
@@ -73,7 +78,7 @@ extension CertificateClaims {
   package var uris: [String] {
     (isAnyReplica ? [Self.anyReplica] : []) + replicaNames.map { "\(Self.anyReplica):\($0)" }
       + nodeNames.map { "\(isNodeOnly ? Self.nodeOnly : Self.node):\($0)" }
-      + (role.map { ["aion:\($0)"] } ?? [])
+      + (role.map { ["aion:\($0)"] } ?? (isMonitor ? [Self.monitor] : []))
   }
 
   /// `aion:replica:NAME`, `aion:node:NAME`
@@ -96,6 +101,7 @@ extension CertificateClaims: CustomStringConvertible {
     if isAnyReplica { parts.append("any replica") }
     parts += nodeNames.map { "node \($0)" + (isNodeOnly ? " (role node)" : "") }
     if let role { parts.append("client \(role)") }
+    if isMonitor { parts.append("client monitor") }
     return parts.isEmpty ? "nobody" : parts.joined(separator: ", ")
   }
 }

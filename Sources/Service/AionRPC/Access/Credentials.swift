@@ -11,6 +11,10 @@ struct Credentials: Sendable {
     var mayAskForOthers = false
     /// As `ClientIdentity.isNode`.
     var isNode = false
+    var isMonitor = false
+
+    /// The name of a role that `ClientRole` has no case for.
+    var narrowRole: String? { isNode ? "node" : isMonitor ? "monitor" : nil }
   }
 
   var caller: Hello.Caller
@@ -25,6 +29,11 @@ struct Credentials: Sendable {
     guard let role = try policy.role(of: caller, certificate: claims) else { return Rights() }
     if case .client(_, token: nil) = caller, role == .reader, let claims, claims.isNodeOnly {
       return Rights(role: role, nodes: .only(claims.nodeNames), isNode: true)
+    }
+    if case .client(_, let token) = caller, role == .reader,
+      token.map(policy.isMonitor) ?? (claims?.isMonitor == true)
+    {
+      return Rights(role: role, nodes: .only([]), isMonitor: true)
     }
     return Rights(
       role: role, nodes: policy.nodes(of: role, certificate: claims),

@@ -306,7 +306,11 @@ extension GroupLink {
       directory.unanswered(address, over: connection)
       return .notKnown(.unreachable(reason: "\(address): \(failure)"))
     case .tooManyRequests(let limit): return .notDone(.busy(.queueFull(limit: limit)))
-    case .forbidden, .foreignNode:
+    case .forbidden(let needs, let has):
+      let message = RequestFailure.words(
+        needs: needs, has: connection.welcome.narrowRole ?? "\(has)")
+      return .notDone(.other(sqlState: "42501", message: message))
+    case .foreignNode:
       return .notDone(.other(sqlState: "42501", message: failure.description))
     case .notUnderstood:
       // In a group that is being upgraded another member may know it.

@@ -132,6 +132,7 @@ extension Welcome: WireMessage {
     writer.varint(6, UInt64(frameLimit.bytes))
     for peer in peers { writer.message(7) { peer.encode(into: &$0) } }
     if case .node(let node) = host { writer.string(8, node.name) }
+    if let narrowRole { writer.string(9, narrowRole) }
   }
 
   package init(from reader: inout WireReader) throws(WireError) {
@@ -139,6 +140,7 @@ extension Welcome: WireMessage {
     var version: ProtocolVersion?
     var host: HostIdentity?
     var role: ClientRole?
+    var narrowRole: String?
     var frameLimit = ByteCount.zero
     var peers: [PeerIdentity] = []
     while let field = try reader.next() {
@@ -156,6 +158,7 @@ extension Welcome: WireMessage {
         var nested = try reader.message(field)
         peers.append(try PeerIdentity(from: &nested))
       case 8: host = .node(try reader.node(field))
+      case 9: narrowRole = try reader.string(field)
       default: try reader.skip(field)
       }
     }
@@ -165,6 +168,7 @@ extension Welcome: WireMessage {
     self.init(
       version: version, cluster: cluster, host: host, role: role, frameLimit: frameLimit,
       peers: peers)
+    self.narrowRole = narrowRole
   }
 }
 

@@ -72,6 +72,8 @@ public struct Welcome: Hashable, Sendable {
   public var host: HostIdentity
   /// The caller's role; nil on a connection between members.
   public var role: ClientRole?
+  /// `node` or `monitor`, for a reader that has such a role.
+  var narrowRole: String?
   /// The longest frame that the host takes.
   public var frameLimit: ByteCount
   /// The members that the server knows, itself included, by ascending id.

@@ -63,7 +63,9 @@ public struct OperationServer<Service: ControlPlaneService>: Sendable {
       answer { .failure(error) }
       return true
     }
-    guard operation.isBrief, !(client.isNode && operation.readsPasswords) else { return false }
+    guard operation.isBrief, client.readsPasswords || !operation.readsPasswords else {
+      return false
+    }
     switch operation {
     case .propose(let batch):
       do throws(ClusterError) {
@@ -166,7 +168,7 @@ extension OperationServer {
         let state = try await service.snapshot(.local(atLeast: page.through))
         try page.limit(to: level, in: state, asked: next)
       }
-      if client.isNode { page.changes = page.changes.compactMap { $0.hidingPasswords() } }
+      if !client.readsPasswords { page.changes = page.changes.compactMap { $0.hidingPasswords() } }
       page.contact = member?.contact
       try await send(page, asked: next, through: items)
       next = max(next, page.through.next)
@@ -217,7 +219,7 @@ extension OperationServer {
 extension ReadAnswer {
   fileprivate func shown(to client: ClientIdentity) -> ReadAnswer {
     var answer = self
-    if client.isNode { answer.roles = roles.map { $0.hidingPassword(at: index) } }
+    if !client.readsPasswords { answer.roles = roles.map { $0.hidingPassword(at: index) } }
     return answer
   }
 }
@@ -229,12 +231,13 @@ extension ClusterSnapshot {
   ///   earlier releases do not say so, or notice that something is missing.
   fileprivate func shown(to client: ClientIdentity) throws(ClusterError) -> ClusterSnapshot {
     let known = readable(at: client.knownLevel)
-    let shown = client.isNode ? known.hidingPasswords() : known
+    let shown = client.readsPasswords ? known : known.hidingPasswords()
     guard client.name == "aionctl", !shown.hasSameRecords(as: self) else { return shown }
-    guard !client.isNode else {
+    guard client.readsPasswords else {
       throw .other(
         sqlState: "42501",
-        message: "the role node may not read the complete state; use a reader's certificate")
+        message: "the role \(client.roleName) may not read the complete state; "
+          + "use a reader's certificate")
     }
     throw .other(
       sqlState: "55000",

@@ -51,7 +51,7 @@ public enum RequestFailure: Error, Hashable, Sendable, CustomStringConvertible {
   public var description: String {
     switch self {
     case .forbidden(let needs, let has):
-      "this needs the role \(needs), the client has \(has); use another certificate or token"
+      Self.words(needs: needs, has: "\(has)")
     case .foreignNode(let node):
       "only node \(node) itself, by its certificate (aionctl certs node \(node)), and admins speak "
         + "for it"
@@ -63,5 +63,11 @@ public enum RequestFailure: Error, Hashable, Sendable, CustomStringConvertible {
     case .disconnected(let end): "the connection ended: \(end)"
     case .cancelled: "the caller stopped waiting"
     }
+  }
+}
+
+extension RequestFailure {
+  static func words(needs: ClientRole, has: String) -> String {
+    "this needs the role \(needs), the client has \(has); use another certificate or token"
   }
 }

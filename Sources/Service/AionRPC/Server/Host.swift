@@ -112,6 +112,10 @@ public struct ClientIdentity: Hashable, Sendable {
   /// Whether it has the role `node`: a reader that is shown no hashes of passwords, and may send
   /// the heartbeats, reports, attributes and stops of its own `nodes`.
   package var isNode = false
+  /// Whether it has the role `monitor`: a reader that is shown no hashes of passwords.
+  var isMonitor = false
+
+  package var readsPasswords: Bool { !isNode && !isMonitor }
 
   /// The client that a request is made for: another than this one when a member passes it on.
   func asking(_ request: Request) -> ClientIdentity {
@@ -129,9 +133,9 @@ extension ClientIdentity {
   ) {
     self.init(
       name: name, role: role, nodes: rights.nodes, mayAskForOthers: rights.mayAskForOthers,
-      isNode: rights.isNode)
+      isNode: rights.isNode, isMonitor: rights.isMonitor)
     origin = ChangeOrigin(author: .init(role: roleName, credential: credential, address: address))
   }
 
-  package var roleName: String { isNode ? "node" : "\(role)" }
+  package var roleName: String { isNode ? "node" : isMonitor ? "monitor" : "\(role)" }
 }

@@ -148,9 +148,10 @@ final class HostConversation: Conversation {
     let credentials = Credentials(
       caller: hello.caller, certificate: connection.peerCertificate, authorities: authorities)
     let rights = try credentials.rights(under: keyring.current)
-    let welcome = Welcome(
+    var welcome = Welcome(
       version: version, cluster: host.cluster, host: host.introduction, role: rights.role,
       frameLimit: connection.limits.frame, peers: host.replicaHost?.peers ?? [])
+    welcome.narrowRole = rights.narrowRole
     return Admitted(hello: hello, welcome: welcome, rights: rights) {
       [host, keyring, callerAddress] in
       let refusal = credentials.objection(to: rights, under: keyring.current)

@@ -230,7 +230,7 @@ extension Switchboard {
       leader != identity.replica, response.isForLeader || request.asksForStatus
     else { return response }
     // The leader would answer by this member's rights and feature level, and not by the client's.
-    if client.isNode || client.knownLevel < .newest,
+    if !client.readsPasswords || client.knownLevel < .newest,
       (try? Operation(decoding: request.payload))?.readsPasswords == true
     {
       return response
