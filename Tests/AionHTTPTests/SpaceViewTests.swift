@@ -30,7 +30,8 @@ struct SpaceViewTests {
       let space = try await web.ok("GET /v1/space")
       #expect(space["nodes.0.free"] == "4096" && space["tables.0.bytes"] == "2048")
       try await servers[0].untilMetric(#"aion_nodes_disk_free_bytes{node="a"} 4096"#)
-      try await servers[0].untilMetric(#"aion_table_size_bytes{table="\#(table)"} 2048"#)
+      try await servers[0].untilMetric(
+        #"aion_table_size_bytes{table="\#(table)",name="shop.orders"} 2048"#)
       try await servers[0].untilMetric("aion_nodes_full 1")
       #expect(try await web.ok("GET /console/nodes").raw.text.contains("96 % of 100 KiB"))
       #expect(try await web.ok("GET /console/table?id=shop.orders").raw.text.contains("2 KiB"))
@@ -48,7 +49,7 @@ struct SpaceViewTests {
 
   private func expectFullNode(byAionctlAt address: Address) async throws {
     let expectations = [
-      ("status", "no room to lose the largest node, a: 1 of its shards need one more node"),
+      ("status", "used (66 %)\n"), ("shards why shop.orders/0 --now", "the disk of a is 96 % full"),
       ("status", "disks above 90 %: a (96 %)"), ("status --json", #""canLoseLargestNode":false"#),
       ("nodes --json", #""free":4096"#), ("nodes --json", #""percent":96"#),
       ("tables", "2 KiB"),

@@ -13,6 +13,8 @@ protocol Door: AnyObject, Sendable {
 
 /// A listener for clients of the catalog.
 protocol APIDoor: Door {
+  /// As `Keyring.nodeExpiries`.
+  var nodeExpiries: [String: WallTime] { get }
   func serve(_ service: ReplicaService)
   func addMetrics(to page: inout MetricsPage, of applied: LogIndex)
 }
@@ -23,6 +25,10 @@ protocol PostgresDoor: APIDoor {
   var streams: ServiceStatus.Streams { get }
 
   func followers(of applied: LogIndex) -> [StatusPage.Follower]
+}
+
+extension PostgresDoor {
+  var nodeExpiries: [String: WallTime] { [:] }
 }
 
 extension ServerConfiguration {

@@ -19,7 +19,7 @@ struct MetricsPageTests {
     let file = Checkout.file("Docs/Reference/Metrics.md")
     let documented = Dictionary(
       try String(contentsOf: file, encoding: .utf8)
-        .matches(of: /\n(\| `(aion\w+)` \| \w+ \| [^|\n]+ \|)/)
+        .matches(of: /\n(\| `((?:aion|process)\w+)` \| \w+ \| [^|\n]+ \|)/)
         .map { (String($0.2), String($0.1)) },
       uniquingKeysWith: { first, _ in "\(first), and a second row" })
     let options = ["--postgres", "127.0.0.1:0", "--api", "127.0.0.1:0"]

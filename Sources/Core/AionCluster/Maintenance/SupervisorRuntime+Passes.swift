@@ -36,9 +36,12 @@ extension SupervisorRuntime {
     let pass = running
     try await running.run(on: target) { outcomes throws(ClusterError) in
       for outcome in outcomes {
-        let plan = "\(outcome.change) -> \(outcome.status)"
-        let database = outcome.change.shard.database
-        plane.log(PlaneEvent(.info, "maintenance", ["database": "\(database)", "plan": plan]))
+        let table = outcome.change.shard.table
+        var fields = [
+          "database": "\(table.database)", "plan": "\(outcome.change) -> \(outcome.status)",
+        ]
+        fields["table"] = plane.snapshot().name(ofTable: table)
+        plane.log(PlaneEvent(.info, "maintenance", fields))
       }
       step(.planned(outcomes, by: pass))
       try await progress(outcomes)

@@ -30,6 +30,8 @@ public final class ReplicatedControlPlane: ControlPlane, ClusterCatalog, TxnCoor
   public let recoveryReport: RecoveryReport
   /// The durations of disk syncs.
   public let syncs: SyncHistogram
+  /// The durations of the writes that have succeeded, from the call until they are applied.
+  package let commits = SyncHistogram()
 
   let catalog: SharedCatalog
   let queue: MemberQueue
@@ -119,7 +121,10 @@ extension ReplicatedControlPlane {
   ///   the change may still be applied.
   @discardableResult
   public func propose(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
-    try await queue.propose(batch)
+    let start = ContinuousClock.now
+    let applied = try await queue.propose(batch)
+    commits.add(.now - start)
+    return applied
   }
 
   /// Does the same as `propose(_:)`, with a callback, for callers without a task.
@@ -128,7 +133,10 @@ extension ReplicatedControlPlane {
   package func propose(
     _ batch: CommandBatch, done: @escaping @Sendable (Result<Applied, ClusterError>) -> Void
   ) {
-    let caller = Waiter(done)
+    let caller = Waiter<Applied> { [commits, start = ContinuousClock.now] outcome in
+      if case .success = outcome { commits.add(.now - start) }
+      done(outcome)
+    }
     do throws(ClusterError) { try queue.propose(Submission(batch), from: caller) } catch {
       caller.resume(.failure(error))
     }

@@ -46,11 +46,16 @@ struct Snapshot: AsyncParsableCommand {
         .number(snapshot.applied.rawValue), .number(snapshot.catalogVersion.rawValue),
         .number(snapshot.placementEpoch.rawValue), .text("\(snapshot.digest)"),
         .number(UInt64(bytes.count)))
-      guard file != "-" else {
+      if file == "-" {
         StandardOutput.write(bytes)
-        return StandardError.print(connection.printing.text(of: sheet))
+      } else {
+        try NamedFile.write(bytes, to: file, isSecret: true)
       }
-      try NamedFile.write(bytes, to: file, isSecret: true)
+      // Only now, so that monitoring does not count a backup that could not be written.
+      if !backup.isUnconfirmed {
+        try await connection.run { _ = try? await $0.ask(elector: .noteBackup) }
+      }
+      guard file != "-" else { return StandardError.print(connection.printing.text(of: sheet)) }
       connection.printing.print(sheet)
     }
 

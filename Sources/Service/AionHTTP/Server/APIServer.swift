@@ -1,5 +1,6 @@
-import AionModel
+package import AionModel
 package import AionRPC
+import Synchronization
 
 /// Serves the HTTP interface and the console (Docs/Building/HTTP.md).
 package final class APIServer: Sendable {
@@ -23,6 +24,8 @@ package final class APIServer: Sendable {
   private let server: WebServer
 
   package var address: Address { server.address }
+  package var latencies: [String: LatencyCounts] { responder.latencies.withLock { $0 } }
+  package var nodeExpiries: [String: WallTime] { responder.keyring.nodeExpiries }
   package var meters: WebMeters { server.meters }
   /// The number of requests that wait for changes or for assignments.
   package var waitingRequests: Int { responder.waiting.count }

@@ -10,6 +10,8 @@ import Synchronization
 final class Responder: Sendable {
   let keyring: Keyring
   let waiting: WaitingRoom
+  /// By the name of the route.
+  let latencies = Mutex<[String: LatencyCounts]>([:])
   private let roleWrites = WriteQueue()
   private let hosts: Set<String>
   private let loginFailed: @Sendable (String, String) -> Void
@@ -54,6 +56,7 @@ final class Responder: Sendable {
       loginFailed(login.address, error.message)
       throw error
     }
+    keyring.noteAccepted(login.certificate)
     guard let source = source.withLock({ $0 }) else { throw Problem.unavailable }
     // Another cluster may have taken over this address, and must not get the client's writes.
     if let wanted = head[header: "aion-cluster"], wanted.lowercased() != "\(source.cluster)" {
@@ -93,6 +96,10 @@ final class Responder: Sendable {
       return reply
     }
     let match = try Route.find(method, target.path)
+    let start = ContinuousClock.now
+    defer {
+      latencies.withLock { $0[match.route.name, default: LatencyCounts()].add(.now - start) }
+    }
     do { return try await answer(head, to: target, by: match, body: body, in: call) } catch {
       // These are the errors of a request that has reached the wrong route; see
       // `Match.wrongMethod`.

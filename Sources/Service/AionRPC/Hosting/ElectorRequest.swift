@@ -32,6 +32,8 @@ package enum ElectorRequest: Hashable, Sendable, GroupRequest {
   case space
   /// A leader before release 0.5.0 takes it for a survey.
   case risks(of: [Command])
+  /// Tells any member that a backup was saved. Before release 0.5.0 it is a survey, too.
+  case noteBackup
 
   package var mayBeRepeated: Bool { true }
   package var isShort: Bool { false }
@@ -49,6 +51,7 @@ package enum ElectorRequest: Hashable, Sendable, GroupRequest {
         fields.nodes(1, [node])
         fields.message(8) { shard.encode(into: &$0) }
       case .survey: break
+      case .noteBackup: fields.bool(11, true)
       case .space: fields.bool(9, true)
       case .risks(let commands):
         fields.message(10) { CommandBatch(commands).encode(into: &$0) }
@@ -83,6 +86,8 @@ package enum ElectorRequest: Hashable, Sendable, GroupRequest {
     } else if var batch = try fields.messages(10).last {
       var names = NodeNames()
       self = .risks(of: try CommandBatch(from: &batch, names: &names).commands)
+    } else if try fields.number(11) != 0 {
+      self = .noteBackup
     } else if try fields.has(4) {
       self = .view(try fields.text(4))
     } else {
@@ -107,6 +112,9 @@ extension OperationServer {
     _ request: ElectorRequest, isTyped: Bool, of client: ClientIdentity, through items: ItemStream
   ) async throws(ClusterError) {
     guard let service = service as? any HostService else { throw .watchesNoShards }
+    guard request != .noteBackup || client.readsPasswords else {
+      throw .other(sqlState: "42501", message: "the role \(client.roleName) saves no backups")
+    }
     let answer = try await service.answer(elector: request, author: client.origin.author)
     let page = isTyped ? answer : .lines(answer.asLines)
     guard await items.send(page.encoded()) else { throw .cancelled }

@@ -47,7 +47,8 @@ package enum FurtherRequest: Sendable {
     switch self {
     case .maintain(let request): request.neededRole
     case .policies, .health, .query, .forecast, .elector(.survey, _), .elector(.view, _),
-      .elector(.orphans(_, false), _), .elector(.space, _), .elector(.risks, _):
+      .elector(.orphans(_, false), _), .elector(.space, _), .elector(.risks, _),
+      .elector(.noteBackup, _):
       .reader
     case .host, .elector(.stop, _): .writer
     case .elector(.confirm, _), .elector(.failOver, _), .elector(.orphans(_, true), _): .admin

@@ -148,6 +148,7 @@ final class HostConversation: Conversation {
     let credentials = Credentials(
       caller: hello.caller, certificate: connection.peerCertificate, authorities: authorities)
     let rights = try credentials.rights(under: keyring.current)
+    keyring.noteAccepted(credentials.certificate)
     var welcome = Welcome(
       version: version, cluster: host.cluster, host: host.introduction, role: rights.role,
       frameLimit: connection.limits.frame, peers: host.replicaHost?.peers ?? [])

@@ -1,11 +1,13 @@
 import AionModel
 import AionWire
 import NIOCore
+import Synchronization
 
 /// The server's side of a client's connection. Each request is handled in its own task, unless it
 /// needs none.
 final class RequestConversation: Conversation {
   private struct Work {
+    var start: NIODeadline
     var deadline: NIODeadline
     /// nil until it has begun, and for requests without a task.
     var task: Task<Void, Never>?
@@ -69,8 +71,9 @@ final class RequestConversation: Conversation {
     guard work.count < limit else {
       return answer(exchange, .failure(.tooManyRequests(limit: limit)), on: connection)
     }
-    let deadline = NIODeadline.now() + TimeAmount(request.timeout)
-    work[exchange] = Work(deadline: deadline)
+    let start = NIODeadline.now()
+    let deadline = start + TimeAmount(request.timeout)
+    work[exchange] = Work(start: start, deadline: deadline)
     let answer = PendingAnswer(to: exchange, of: self, on: loop)
     let isBrief = host.servesOnEventLoops && request.payload.count <= Self.briefLength
     if !(isBrief && host.begin(request, for: client, answer: answer)) {
@@ -107,6 +110,7 @@ final class RequestConversation: Conversation {
     timer.fired()
     let now = NIODeadline.now()
     for (exchange, one) in work where one.deadline <= now {
+      measure(one)
       stop(exchange)
       answer(exchange, .failure(.timedOut), on: connection)
     }
@@ -133,7 +137,15 @@ final class RequestConversation: Conversation {
   private func end(_ exchange: ExchangeID) -> Connection? {
     guard let done = work.removeValue(forKey: exchange) else { return nil }
     done.items?.end()
+    measure(done)
     return connection
+  }
+
+  /// Requests with a task include the watches and heartbeats that wait on purpose.
+  private func measure(_ done: Work) {
+    guard done.items == nil else { return }
+    let time = Duration.nanoseconds((NIODeadline.now() - done.start).nanoseconds)
+    meters.latencies.withLock { $0.add(time) }
   }
 
   private func stop(_ exchange: ExchangeID) {

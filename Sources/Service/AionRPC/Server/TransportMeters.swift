@@ -1,4 +1,5 @@
-import Synchronization
+package import AionModel
+package import Synchronization
 
 /// Counts of a process's transport since it was started. They are for people only, and nothing
 /// depends on them.
@@ -39,6 +40,9 @@ public final class TransportMeters: Sendable {
   public let requests = Meter()
   /// Requests that the client's role does not allow.
   public let forbiddenRequests = Meter()
+
+  /// Of the writes and short reads, which need no task.
+  package let latencies = Mutex(LatencyCounts())
 
   public init() {}
 

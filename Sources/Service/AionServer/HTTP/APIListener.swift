@@ -36,6 +36,7 @@
     }
 
     var address: Address { server.address }
+    var nodeExpiries: [String: WallTime] { server.nodeExpiries }
 
     func serve(_ service: ReplicaService) { server.serve(service) }
     func close() async { await server.close() }
@@ -46,6 +47,11 @@
         answers, .counter, "Answers of the HTTP interface, by status code; 401 is a failed login.")
       for (status, count) in server.meters.answers {
         metrics.page.sample(answers, [("code", "\(status)")], count)
+      }
+      let latency = "aion_http_request_seconds"
+      metrics.page.family(latency, .histogram, "Latency of the HTTP interface, by operation.")
+      for (name, counts) in server.latencies.sorted(by: { $0.key < $1.key }) {
+        metrics.page.samples(latency, [("operation", name)], counts)
       }
       metrics.page.single(
         "aion_http_connections", .gauge, "Open connections to the HTTP interface.",

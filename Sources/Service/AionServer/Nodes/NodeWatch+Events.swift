@@ -9,7 +9,7 @@ import Synchronization
 
 extension NodeWatch {
   /// Counts and logs an event of the supervisor.
-  func record(_ event: Supervisor.Event) {
+  func record(_ event: Supervisor.Event, of plane: ReplicatedControlPlane) {
     switch event {
     case .registered(let node, let endpoint):
       meters.registrations.add()
@@ -33,17 +33,18 @@ extension NodeWatch {
     case .hopelessHeartbeat: meters.hopelessHeartbeats.add()
     case .shards(let kind, let events):
       meters.count(events)
-      log(events, of: kind)
+      log(events, of: kind, in: plane.snapshot())
     case .failed(let batch, let error): recordFailure(of: batch, error)
     }
   }
 
   /// One line, with the shard that has waited longest as the example.
-  private func log(_ events: [ShardEvent], of kind: ShardEvent.Kind) {
+  private func log(_ events: [ShardEvent], of kind: ShardEvent.Kind, in state: ClusterSnapshot) {
     guard let example = events.max(by: { $0.pause < $1.pause }) else { return }
     var fields: Logger.Metadata = [
       "count": "\(events.count)", "shard": "\(example.shard)", "leader": "\(example.leader)",
     ]
+    fields["table"] = state.name(ofTable: example.shard.table).map { "\($0)" }
     fields[kind == .failedOver ? "positions" : "reason"] = "\(example.reason)"
     if example.pause > .zero { fields["pause_ms"] = "\(Int(example.pause / .milliseconds(1)))" }
     switch kind {

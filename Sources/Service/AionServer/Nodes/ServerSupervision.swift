@@ -25,6 +25,6 @@ struct ServerSupervision: SupervisedPlane {
     _ = try await leading.plane.snapshot(atLeast: index)
   }
 
-  func record(_ event: Supervisor.Event) { owner.record(event) }
+  func record(_ event: Supervisor.Event) { owner.record(event, of: leading.plane) }
   func log(_ event: PlaneEvent) { owner.logger.log(event) }
 }

@@ -27,7 +27,10 @@ extension MetricsPage {
       prefix + "shards_total", .untyped, "Shards of all tables, as \(prefix)shards.",
       summary.totalShards)
     page.family(prefix + "node_live", .gauge, "1 if the node is live, 0 if it is down.")
-    for node in summary.nodes.prefix(Self.sampleLimit) {
+    // Beyond the limit, the nodes that are down must keep their samples.
+    let isCut = summary.nodes.count > Self.sampleLimit
+    let nodes = isCut ? summary.nodes.sorted { !$0.isLive && $1.isLive } : summary.nodes
+    for node in nodes.prefix(Self.sampleLimit) {
       page.sample(
         prefix + "node_live",
         [("node", node.id.name), ("node_id", node.id.name), ("endpoint", node.rpcEndpoint)],

@@ -1,3 +1,4 @@
+import AionCatalog
 import AionLeadership
 import AionModel
 import AionPlacement
@@ -31,6 +32,17 @@ extension MetricsPage {
     for node in table.nodes.prefix(Self.sampleLimit) {
       guard let silence = table.silence(of: node, at: now) else { continue }
       page.sample(prefix + "silence_seconds", [("node", node.name)], silence.seconds)
+    }
+  }
+
+  mutating func add(certificateEnds: [String: WallTime], of nodes: [NodeDescriptor]) {
+    let name = "aion_nodes_certificate_expiry_seconds"
+    page.family(
+      name, .gauge, "Expiry of the last certificate that a node has shown here, in Unix time.")
+    let known = nodes.compactMap { node in certificateEnds[node.id.name].map { ($0, node.id.name) }
+    }
+    for (end, node) in known.sorted(by: <).prefix(Self.sampleLimit) {
+      page.sample(name, [("node", node)], end.nanosecondsSince1970 / 1_000_000_000)
     }
   }
 
@@ -84,7 +96,7 @@ extension MetricsPage {
 }
 
 extension MetricsPage {
-  mutating func add(_ report: SpaceReport, _ health: SpaceHealth?) {
+  mutating func add(_ report: SpaceReport, _ health: SpaceHealth?, in state: ClusterSnapshot) {
     let ofNodes = [
       (
         "disk_capacity", "Size of the disk that has a node's copies",
@@ -103,7 +115,8 @@ extension MetricsPage {
     page.family(tables, .gauge, "One copy of each shard of the largest tables; leader only.")
     let largest = report.tables.sorted { ($1.value, $0.key) < ($0.value, $1.key) }
     for (table, size) in largest.prefix(Self.sampleLimit) {
-      page.sample(tables, [("table", "\(table)")], size.bytes)
+      page.sample(
+        tables, [("table", "\(table)"), ("name", state.name(ofTable: table) ?? "")], size.bytes)
     }
     let gauges = [
       ("aion_nodes_full", "Live nodes above the shed mark", health?.fullNodes),

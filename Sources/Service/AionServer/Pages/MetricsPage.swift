@@ -3,6 +3,7 @@ import AionModel
 import AionPlacement
 import AionRPC
 import AionRaft
+import Synchronization
 
 /// The metrics that `/metrics` shows. All are declared in this type; its extensions are in
 /// `MetricsPage+….swift`, `FollowerPages.swift` and `Standbys.swift`. Until the process has opened
@@ -40,7 +41,7 @@ struct MetricsPage {
     add(
       isJudge ? switchboard.verdict(on: snapshot, with: counts.health) : nil,
       counts.health.tolerance)
-    add(watch.latest.spaceReport(in: snapshot), counts.health.space)
+    add(watch.latest.spaceReport(in: snapshot), counts.health.space, in: snapshot)
     addReplication(of: NodeReplicationStatus.all(in: snapshot).prefix(Self.sampleLimit))
     addReplication(of: replication.shards(of: snapshot, atMost: Self.sampleLimit))
     add(replication.misplacedVoters(in: snapshot).prefix(Self.sampleLimit))
@@ -49,6 +50,16 @@ struct MetricsPage {
     addTwins(health.twins)
     addRaft(status)
     addLog(status, plane.syncs)
+    page.histogram(
+      "aion_commit_seconds", "Time from the proposal of a write until it is committed and applied.",
+      plane.commits.latencies)
+    page.histogram(
+      "aion_request_seconds", "Latency of clients' writes and short reads.",
+      transport.latencies.withLock { $0 })
+    page.single(
+      "aion_backup_timestamp_seconds", .gauge,
+      "The last backup that this member was told of, in Unix time; 0 if none.",
+      switchboard.backups.lastSecond)
     add(transport)
     if let expiry = reloads.value.expiry { add(expiry.time) }
     add(reloads.value)
@@ -135,22 +146,8 @@ extension MetricsPage {
     page.single(
       "aion_snapshots_installed_total", .counter, "Snapshots received from a leader and installed.",
       status.installedSnapshots)
-    addSyncs(syncs)
-  }
-
-  private mutating func addSyncs(_ syncs: SyncHistogram) {
-    let name = "aion_log_sync_seconds"
-    let (counts, total) = syncs.contents
-    page.family(name, .histogram, "Duration of file syncs in the data directory.")
-    var sum: UInt64 = 0
-    for (bound, count) in zip(SyncHistogram.bounds, counts) {
-      sum += count
-      page.sample(name + "_bucket", [("le", "\(bound.seconds)")], sum)
-    }
-    sum += counts.last ?? 0
-    page.sample(name + "_bucket", [("le", "+Inf")], sum)
-    page.sample(name + "_sum", [], total.seconds)
-    page.sample(name + "_count", [], sum)
+    page.histogram(
+      "aion_log_sync_seconds", "Duration of file syncs in the data directory.", syncs.latencies)
   }
 
   private mutating func add(_ meters: TransportMeters) {

@@ -1,3 +1,5 @@
+import AionModel
+
 /// A page of metrics in Prometheus' text format, version 0.0.4.
 struct MetricsText {
   /// The type of a metric, as Prometheus calls it.
@@ -47,6 +49,26 @@ struct MetricsText {
   ) {
     family(name, kind, help)
     sample(name, [], value)
+  }
+
+  mutating func histogram(_ name: String, _ help: String, _ latencies: LatencyCounts) {
+    family(name, .histogram, help)
+    samples(name, [], latencies)
+  }
+
+  /// The buckets, the sum and the count of one histogram.
+  mutating func samples(
+    _ name: String, _ labels: [(name: String, value: String)], _ latencies: LatencyCounts
+  ) {
+    var sum: UInt64 = 0
+    for (bound, count) in zip(
+      LatencyCounts.bounds.map { "\($0.seconds)" } + ["+Inf"], latencies.counts)
+    {
+      sum += count
+      sample(name + "_bucket", labels + [("le", bound)], sum)
+    }
+    sample(name + "_sum", labels, latencies.total.seconds)
+    sample(name + "_count", labels, sum)
   }
 
   /// Escapes by code points: a quotation mark followed by a combining mark is one `Character`.

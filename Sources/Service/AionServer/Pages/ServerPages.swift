@@ -1,3 +1,4 @@
+import AionCatalog
 import AionCluster
 import AionModel
 import AionRPC
@@ -28,7 +29,9 @@ struct ServerPages: Sendable {
     case "/readyz": readiness
     case "/status": status
     case "/metrics":
-      metrics.map { Page(type: MetricsText.contentType, body: $0.text) }
+      metrics.map {
+        Page(type: MetricsText.contentType, body: $0.text + MetricsText.ofProcess.text)
+      }
         ?? Page(status: .serviceUnavailable, body: "it is starting\n")
     default:
       Page(status: .notFound, body: "there are /healthz, /readyz, /status and /metrics\n")
@@ -99,6 +102,9 @@ struct ServerPages: Sendable {
     else { return nil }
     var page = MetricsPage(of: plane, health, over: endpoint.meters, switchboard)
     for door in [postgres, api] { door?.addMetrics(to: &page, of: plane.snapshot().applied) }
+    page.add(
+      certificateEnds: endpoint.nodeExpiries.merging(
+        api?.nodeExpiries ?? [:], uniquingKeysWith: max), of: plane.snapshot().nodes())
     page.addSettings(differ: switchboard.differingSettings != nil)
     page.add(switchboard.watch.standbys?.status ?? .init())
     return page.page

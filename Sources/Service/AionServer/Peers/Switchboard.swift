@@ -40,6 +40,7 @@ final class Switchboard: Host, ReplicaDelegate {
   let isFounded = Atomic(false)
   let relay: LeaderRelay
   let replication: ReplicationRecord
+  let backups: BackupRecord
   /// Counters of PostgreSQL clients that follow the catalog; nil if there is no address for them.
   let followers: @Sendable () -> ServiceStatus.Streams?
   private let directory: String
@@ -56,6 +57,7 @@ final class Switchboard: Host, ReplicaDelegate {
     self.directory = directory
     (self.watch, peerSettings) = (watch, settings)
     (self.relay, self.replication, self.followers) = (relay, replication, followers)
+    backups = BackupRecord(in: directory)
     self.logger = logger
     state = Mutex(
       State(identity: identity, book: book, standing: OwnMembership(identity.replica)))
@@ -379,8 +381,7 @@ extension Switchboard {
 extension Switchboard.State {
   /// Removes former members if the book is full, so that there is room for new ones.
   fileprivate mutating func makeRoomInBook() {
-    let needed = book.peers.map(\.replica).filter { needs($0) }
-    book.makeRoom { needed.contains($0) }
+    book.makeRoom { [before = self] in before.needs($0) }
   }
 
   fileprivate var group: GroupView {

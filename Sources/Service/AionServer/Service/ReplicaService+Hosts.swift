@@ -40,6 +40,9 @@ extension ReplicaService: HostService {
     case .confirm(let force): asked = .confirmRestore(force: force, by: origin)
     case .orphans(let table, let purge): asked = .orphans(of: table, purge: purge, by: origin)
     case .risks(let commands): asked = .risks(of: commands)
+    case .noteBackup:
+      switchboard.backups.note()
+      return .lines([])
     case .space:
       let (watch, state) = try switchboard.watch.current(under: switchboard.leading())
       return .space(watch.spaceReport(in: state))
