@@ -45,12 +45,14 @@ struct ConsoleTests {
         for link in page.text.matches(of: /(?:href|src)="([^"#]+)"/).map({
           $0.1.replacing("&amp;", with: "&")
         }) {
-          try #require(link.hasPrefix("/console"))
-          if seen.insert(String(link)).inserted { open.append(String(link)) }
+          // Relative, so that it also works under a proxy's prefix.
+          try #require(link.hasPrefix(target == "/console" ? "console" : "../console"))
+          let path = "/" + link.trimmingPrefix("../")
+          if seen.insert(String(path)).inserted { open.append(String(path)) }
         }
       }
       let views = Set(seen.map { $0.prefix { $0 != "?" } })
-      #expect(views.count == 13, "\(views.sorted())")
+      #expect(views.count == 15, "\(views.sorted())")
       #expect(
         try await web("GET /console/node?name=%3Cb+x").description.contains(
           /^404.*&#60;b x/.dotMatchesNewlines()))
@@ -67,7 +69,7 @@ struct ConsoleTests {
       let page = try await web.ok("GET /console").raw.text
       #expect(
         page.contains(
-          /needs you now.*without a live majority: <b>2<.*--problems.*is down.*--node n1/),
+          /needs you now.*without a live majority: 2<.*--problems.*is marked down.*--node n1/),
         "\(page)")
       #expect(
         try await web.ok("GET /console/changes?node=n2&text=down").raw.text.matches(of: /<time/)

@@ -21,6 +21,8 @@ VIEWS = {
     "table": "/table?id=2/16384",
     "shard": "/shard?id=2/16384/shard-0",
     "problems": "/problems",
+    "policies": "/policies",
+    "dropped": "/dropped",
     "moving": "/moving",
     "changes": "/changes",
 }
@@ -68,6 +70,22 @@ def look_at_all(browser: WebDriver, console: str, folder: Path) -> None:
     assert not (log := browser.execute("getLog", {"type": "browser"})["value"]), log
 
 
+def look_at_outage(browser: WebDriver, program: str, shards: int, folder: Path) -> None:
+    store, console = start_store(program, "--nodes", "3", "--shards", str(shards), "--ttl", "8")
+    try:
+        browser.get(console + "/problems")
+        print("kill n1\nkill n2", file=store.stdin, flush=True)
+        WebDriverWait(browser, 120).until(lambda _: "--force" in browser.page_source)
+        for width in [1300, 390]:
+            dress(browser, "light", width)
+            browser.get(console + "/problems")
+            for command in browser.find_elements(By.TAG_NAME, "code"):
+                assert command.rect["x"] + command.rect["width"] <= width, command.text
+            browser.save_screenshot(str(folder / f"problems-of-{shards}-{width}.png"))
+    finally:
+        store.terminate()
+
+
 def use_keyboard_without_scripts(browser: WebDriver, console: str) -> None:
     browser.execute_cdp_cmd("Emulation.setScriptExecutionDisabled", {"value": True})
     browser.get(console)
@@ -101,6 +119,8 @@ def main(program: str, folder: Path) -> None:
             use_keyboard_without_scripts(browser, console)
         finally:
             store.terminate()
+        for shards in [1, 1000]:
+            look_at_outage(browser, program, shards, folder)
     print(f"The console works. Its screenshots are in {folder}")
 
 

@@ -8,19 +8,7 @@ extension Console {
     return "\(database).\(table.schema == "public" ? table.name : table.qualifiedName)"
   }
 
-  /// The text with `shop.orders/0` for each `2/16384/shard-0`, and `shop.orders` for `2/16384`.
-  func withNames(_ text: String) -> String {
-    text.cut(to: ByteCount(400)).split(separator: " ", omittingEmptySubsequences: false).map {
-      word in
-      let ids = word.prefix { !":,;".contains($0) }
-      guard ids.first?.isNumber == true, ids.contains("/") else { return String(word) }
-      let shard = self.shard(ids)
-      guard let key = shard?.table ?? table(ids), state.table(key) != nil else {
-        return String(word)
-      }
-      return name(of: key) + (shard.map { "/\($0.shard.rawValue)" } ?? "") + word[ids.endIndex...]
-    }.joined(separator: " ")
-  }
+  func withNames(_ text: String) -> String { state.withTableNames(text.cut(to: ByteCount(400))) }
 
   /// The table in a parameter; nil if that is not given.
   func table(named parameter: String) throws -> TableKey? {

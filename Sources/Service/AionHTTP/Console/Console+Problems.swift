@@ -34,20 +34,62 @@ extension Console {
     let shards = (try table(named: "table").map { state.shards(of: $0) } ?? Array(state.shards()))
       .filter { shard in node.map { shard.placement(on: $0) != nil } ?? true }
     let found = ShardSurvey(of: state, by: watch).problems(among: shards, with: cause).worstFirst
-    let rows = found.lazy.map { entry -> [HTML] in
-      let own = entry.condition ?? ShardCondition()
-      return [
-        link(entry.shard.key), Condition(own.state).badge(own.description), "\(own.text)",
-        own.advice.map(HTML.command) ?? "–",
-      ]
+    let groups = Dictionary(grouping: found) { $0.condition?.cause }
+    let sections = causes.compactMap { own in
+      groups[own].map { section(of: own, $0, isOnly: cause != nil || groups.count == 1) }
     }
     let kept: HTML = name.map { "<input type=\"hidden\" name=\"cause\" value=\"\($0)\">" } ?? ""
     let inputs = [("table", "Table"), ("node", "Node")].map(input)
-    let table = HTML.table(
-      ["Shard", "Condition", "Why", "What to do"], rows, of: found.count, else: "None.")
+    let none: HTML = found.isEmpty ? "<section>\(HTML.note("None."))</section>" : ""
     return Content(
       title: "Shards \(cause?.heading ?? "with problems")",
-      body: "<section><form>\(kept)\(inputs)<button>Filter</button></form>\(table)</section>",
-      isRefreshed: shards.count <= 100_000)
+      body: "<form>\(kept)\(inputs)<button>Filter</button></form>\(sections)\(none)",
+      isRefreshed: shards.count <= Self.refreshedShardLimit)
+  }
+
+  /// The shards with one cause, the oldest first. Those that need the same are explained once.
+  private func section(
+    of cause: ShardCondition.Cause, _ entries: [ShardProblems], isOnly: Bool
+  ) -> HTML {
+    let remedies = Dictionary(grouping: entries) { entry in
+      entry.condition?.advice?.split(separator: " ").filter { $0.leadingTable == nil }
+    }.values.sorted { ($1.count, $0[0].shard.key) < ($0.count, $1[0].shard.key) }
+    let shown = remedies.prefix(isOnly ? 10 : 3)
+    let blocks = shown.map { block(of: $0, naming: isOnly ? 24 : 8) }
+    let others = remedies.dropFirst(shown.count).joined().count
+    let rest: HTML =
+      others == 0
+      ? ""
+      : .note(
+        """
+        <a href="/console/problems?cause=\(String(describing: cause))">\(others) more</a> need \
+        something else. \(HTML.command("aionctl shards list --problems")) lists all.
+        """)
+    let oldest = entries[0].condition ?? ShardCondition()
+    return """
+      <section><h2>Shards \(cause.heading): \(entries.count) \
+      \(Condition(oldest.state).badge(oldest.description)) \
+      \(HTML.command(String(describing: cause)))</h2>\(blocks)\(rest)</section>
+      """
+  }
+
+  private func block(of entries: [ShardProblems], naming limit: Int) -> HTML {
+    let first = entries[0].condition ?? ShardCondition()
+    let links = entries.prefix(limit).map { "\(link($0.shard.key)) " as HTML }
+    let more: HTML = entries.count > limit ? "and \(entries.count - limit) more" : ""
+    let example: HTML = entries.count > 1 ? " <span class=\"note\">(the first shard)</span>" : ""
+    let facts = HTML.facts([
+      "Why": "\(withNames(first.text))\(example)",
+      "What to do": first.advice.map { advice(withNames($0)) },
+      "Shards": "<span class=\"links\">\(links)\(more)</span>",
+    ])
+    return "<div class=\"remedy\">\(facts)</div>"
+  }
+
+  /// A command at its end is set off, so that a click selects it.
+  private func advice(_ text: String) -> HTML {
+    if text.hasPrefix("aionctl ") { return .command(text) }
+    guard let start = text.ranges(of: ": aionctl ").last?.lowerBound else { return "\(text)" }
+    return "\(text[...start]) \(HTML.command(String(text[start...].dropFirst(2))))"
   }
 }

@@ -26,7 +26,12 @@ extension Console {
         databases</a>
         """
       ) : ""
-    return Content(title: "Databases", body: "<section>\(table)\(more)</section>")
+    let others = HTML.note(
+      """
+      <a href="/console/policies">Policies</a> · \
+      <a href="/console/dropped">Dropped tables and databases</a>
+      """)
+    return Content(title: "Databases", body: "<section>\(table)\(more)\(others)</section>")
   }
 
   func database(_ id: DatabaseID) throws -> Content {
@@ -199,7 +204,7 @@ extension Console {
       state.hostedShard(key) == nil
       ? "" : .note("Hosts report positions only while a shard changes.")
     let body: [HTML] = [
-      "<section>\(facts)\(HTML.list(reasons))\(ask)</section>",
+      "<section>\(facts)\(HTML.list(reasons.map(withNames)))\(ask)</section>",
       .section(
         "Replicas",
         .table(["Node", "Role", "State", "Zone", "Position", "Why it is there"], rows, else: ""),

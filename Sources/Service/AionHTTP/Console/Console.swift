@@ -71,6 +71,8 @@ package struct Console {
     case "/console/table": try table(table(named: "id") ?? need("id", .table))
     case "/console/shard": try await shard(shard(named: "id") ?? need("id", .shard))
     case "/console/problems": try problems()
+    case "/console/policies": policies()
+    case "/console/dropped": dropped()
     case "/console/moving": moving()
     case "/console/changes": try changes()
     default: throw Problem.missing("such view")
@@ -87,7 +89,10 @@ package struct Console {
 
   private static let tabs = [
     ("", "Overview", ["", "/"]), ("/nodes", "Nodes", ["/nodes", "/node"]),
-    ("/databases", "Databases", ["/databases", "/database", "/table", "/shard"]),
+    (
+      "/databases", "Databases",
+      ["/databases", "/database", "/table", "/shard", "/policies", "/dropped"]
+    ),
     ("/problems", "Problems", ["/problems"]), ("/moving", "Moving now", ["/moving"]),
     ("/changes", "Changes", ["/changes"]),
   ]
@@ -116,6 +121,8 @@ package struct Console {
       <label id="live" hidden><input type="checkbox" checked> Refresh</label></header>
       <p id="stale" class="verdict warn" role="status" hidden>\(Condition.warn.mark)\
       This member does not answer. The page is out of date.</p>
+      <p id="refused" class="verdict warn" role="status" hidden>\(Condition.warn.mark)\
+      Your login is no longer accepted. The page is out of date; reload it to log in.</p>
       <main id="main" data-refresh="\(content.isRefreshed)"><h1>\(content.title)</h1>\
       \(caution)\(content.body)
       <footer>Cluster \(status.cluster) · index \(state.applied) · \

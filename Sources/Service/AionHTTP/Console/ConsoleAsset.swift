@@ -33,7 +33,8 @@ struct ConsoleAsset {
       const answer = await fetch(address, { signal: AbortSignal.timeout(10000) });
       const page = new DOMParser().parseFromString(await answer.text(), "text/html");
       const next = page.getElementById("main");
-      stale.hidden = next !== null;
+      stale.hidden = next !== null || answer.status === 401;
+      document.getElementById("refused").hidden = answer.status !== 401;
       if (next === null || next.innerHTML === main.innerHTML || isInUse(main)) return;
       const scrolled = [...main.querySelectorAll(".rows")].map((rows) => rows.scrollLeft);
       main.replaceWith(next);
@@ -88,7 +89,7 @@ struct ConsoleAsset {
     .verdict { margin: 0 0 1rem; padding: .9rem 1.2rem; border-radius: 10px; font-weight: 600;
       font-size: 1.1rem; background: var(--tint); border: 1px solid var(--tone) }
     .verdict small { display: block; font-size: .95rem; font-weight: 400; overflow-wrap: anywhere }
-    #stale { margin: 1rem }
+    #stale, #refused { margin: 1rem }
     .findings { margin: 0 0 1rem; padding: 0; list-style: none }
     .findings li { display: flex; flex-wrap: wrap; align-items: baseline; gap: .3rem;
       padding: .6rem 1.2rem; overflow-wrap: anywhere }
@@ -99,6 +100,10 @@ struct ConsoleAsset {
     dl { display: flex; flex-wrap: wrap; gap: .8rem 2.5rem; margin: 0 } dd { margin: 0 }
     .totals dl { gap: .8rem } .totals dl div { flex: 1 1 8rem; padding: .8rem 1.2rem }
     .totals dd { font-size: 1.5rem; font-weight: 600 } .totals a { color: inherit }
+    .remedy { padding: .7rem 0; border-top: 1px solid var(--line) }
+    .remedy dl { display: grid; gap: .3rem } h2 .badge, h2 code { font-weight: 400 }
+    .remedy dl div { display: grid; grid-template-columns: 5.5rem 1fr; align-items: baseline }
+    .links { display: flex; flex-wrap: wrap; gap: 0 1.2rem } .remedy code { display: inline-block }
     .badge { display: inline-block; padding: 0 .6rem; border-radius: .8rem; font-size: .85rem;
       color: var(--tone); background: var(--tint); width: max-content; max-width: 24rem }
     .rows { overflow-x: auto } table { width: 100%; border-collapse: collapse }

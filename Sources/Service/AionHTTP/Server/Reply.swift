@@ -85,6 +85,18 @@ struct Problem: Error {
     Property("detail", .text, "The message, for people.") { $0.message }
   }
 
+  /// For a person at a browser, which may have no right to the style sheet.
+  var page: Reply {
+    let advice = status == 401 ? "Reload the page, and give your token as the password." : ""
+    let html: HTML = """
+      <!DOCTYPE html><html lang="en"><head><meta charset="utf-8"><title>aion-cluster</title></head>
+      <body><h1>The console cannot be shown</h1><p>\(message)</p><p>\(advice)</p></body></html>
+      """
+    var reply = Reply(status, type: "text/html; charset=utf-8", Array(html.text.utf8))
+    reply.headers.add(contentsOf: headers)
+    return reply
+  }
+
   var reply: Reply {
     var reply = Reply(status, type: "application/problem+json", json: Self.form.write(self))
     reply.headers.add(contentsOf: headers)

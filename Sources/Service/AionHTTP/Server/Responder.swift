@@ -41,7 +41,9 @@ final class Responder: Sendable {
       login.authorization = head[header: "authorization"]
       login.isOfBrowser = !head.uri.hasPrefix("/v1/")
       do { return .accepted(try admit(head, login, isEncrypted: tls != nil)) } catch {
-        return .refused(namingCluster(Problem(error).reply))
+        let problem = Problem(error)
+        let isPage = login.isOfBrowser && head[header: "accept"]?.contains("text/html") == true
+        return .refused(namingCluster(isPage ? problem.page : problem.reply))
       }
     }
   }
@@ -136,7 +138,7 @@ final class Responder: Sendable {
   ) async -> Reply? {
     if target.path == "/" {
       var reply = Reply(303, type: "text/plain", Array("see /console and /v1/openapi.json\n".utf8))
-      reply.headers.add(name: "location", value: "/console")
+      reply.headers.add(name: "location", value: "console")
       return reply
     }
     if target.path == "/v1/openapi.json" {
@@ -151,7 +153,10 @@ final class Responder: Sendable {
     let view = await source.view(
       target.text, within: .seconds(target["forecast"] ?? target["plan"] == nil ? 3 : 60),
       for: client)
-    return Reply(view.status, type: "text/html; charset=utf-8", Array(view.html.utf8))
+    // Relative links also work under a proxy's prefix. Quotes in users' text are escaped.
+    let root = String(repeating: "../", count: min(target.path.count { $0 == "/" } - 1, 8))
+    let html = view.html.replacing("=\"/console", with: "=\"\(root)console")
+    return Reply(view.status, type: "text/html; charset=utf-8", Array(html.utf8))
   }
 
 }
