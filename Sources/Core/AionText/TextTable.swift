@@ -43,3 +43,49 @@ package struct TextTable {
     return String(decoding: text, as: UTF8.self)
   }
 }
+
+extension TextTable {
+  /// A cell of more columns than these is taken for prose.
+  private static let proseWidth = 40
+
+  /// The table within a width. Columns that do not fit stand below each row, with their headings:
+  /// first those that are empty, then prose, then the last ones. Empty cells are left out there.
+  package func text(within width: Int?) -> String {
+    guard let width else { return text() }
+    let rows = lines.dropFirst()
+    func cell(_ row: [String], _ column: Int) -> String? {
+      row.dropFirst(column).first.flatMap { $0.isEmpty || $0 == "-" ? nil : $0 }
+    }
+    let others = widths.indices.dropFirst().reversed()
+    let empty = others.filter { column in rows.allSatisfy { cell($0, column) == nil } }
+    var kept = Array(widths.indices)
+    for column in empty + others.filter({ widths[$0] > Self.proseWidth }) + others
+    where kept.reduce(0, { $0 + widths[$1] + 2 }) - 2 > width {
+      kept.removeAll { $0 == column }
+    }
+    var narrow = TextTable(
+      kept.map { (lines[0][$0], alignments[$0]) }, widths: kept.map { widths[$0] })
+    narrow.lines = lines.map { row in kept.filter { $0 < row.count }.map { row[$0] } }
+    let heads = narrow.text().split(separator: "\n", omittingEmptySubsequences: false)
+    var output = [String(heads[0])]
+    for (head, row) in zip(heads.dropFirst(), rows) {
+      var notes: [String] = []
+      var wasShort = false
+      for column in widths.indices where !kept.contains(column) {
+        guard let note = cell(row, column).map({ "  \(lines[0][column].lowercased()): \($0)" })
+        else { continue }
+        let isShort = widths[column] <= Self.proseWidth
+        defer { wasShort = isShort }
+        if let last = notes.last, isShort, wasShort,
+          last.columns + note.columns <= width
+        {
+          notes[notes.count - 1] += note
+        } else {
+          notes.append(note)
+        }
+      }
+      output += [String(head)] + notes.map { $0.wrapped(to: width) }
+    }
+    return output.joined(separator: "\n")
+  }
+}

@@ -24,7 +24,8 @@ struct AionCtl: AsyncParsableCommand {
       Exit codes: 0 done; 1 refused, with the reason on standard error; 2 no server can be \
       reached, or the outcome of a change is not known; 3 and 4 there is a problem with the group \
       (status --check), or 3 a node cannot be emptied (nodes drain --forecast); 5 done in part \
-      (maintenance, databases restore, nodes drain --wait); 64 wrong options, variables or \
+      (maintenance, databases restore, nodes drain --wait), or the change of a shard goes on; \
+      64 wrong options, variables or \
       context; 74 done, but the output could not be written.
 
       Completion: aionctl --generate-completion-script bash|zsh|fish
@@ -45,7 +46,7 @@ struct AionCtl: AsyncParsableCommand {
       let arguments = try LeadingOptions.moved(
         Array(CommandLine.arguments.dropFirst()), in: Self.self)
       try checkSubcommand(in: arguments)
-      var command = try parseAsRoot(arguments)
+      var command = try await asyncParseAsRoot(arguments)
       if var command = command as? any AsyncParsableCommand {
         try await command.run()
       } else {

@@ -39,6 +39,11 @@ enum LeadingOptions {
     return Array(arguments[start..<rest.startIndex] + options + rest)
   }
 
+  /// These options with their values, wherever they stand.
+  static func picked(from words: [String]) -> [String] {
+    words.indices.flatMap { words[$0...].prefix(length(of: words[$0]) ?? 0) }
+  }
+
   /// The number of arguments that an option takes, with itself; nil if it is another argument.
   private static func length(of argument: String) -> Int? {
     if flags.contains(argument) { return 1 }
@@ -52,6 +57,10 @@ extension ParsableCommand {
   /// Refuses a word that is no subcommand. The parser would pass it to the default subcommand, and
   /// show the usage of that one.
   static func checkSubcommand(in arguments: [String]) throws {
+    if let word = arguments.first, subcommand(named: word) == nil, let meant = suggestion(for: word)
+    {
+      throw ValidationError("'\(word.shown)' is no command; did you mean aionctl \(meant)?")
+    }
     guard arguments.count > 1, let command = subcommand(named: arguments[0]),
       command.configuration.defaultSubcommand != nil, !arguments[1].hasPrefix("-"),
       command.subcommand(named: arguments[1]) == nil
@@ -63,6 +72,21 @@ extension ParsableCommand {
         "'\(arguments[1].shown)' is no subcommand of \(arguments[0]); there are "
           + names.joined(separator: ", "))
     }
+  }
+
+  /// For the words of etcdctl, for singulars, and for slips after the first three letters.
+  private static func suggestion(for word: String) -> String? {
+    let known = [
+      "watch": "changes --follow", "get": "metadata get", "put": "metadata put",
+      "del": "metadata delete",
+      "endpoint": "status", "health": "status --check", "alarm": "status",
+      "backup": "snapshot save", "defrag": "compact",
+      "move-leader": "members transfer", "user": "roles", "version": "--version",
+    ]
+    let names = configuration.subcommands.map { $0._commandName }
+    let start = word.lowercased()
+    return known[start] ?? names.first { $0.hasPrefix(start) && !start.isEmpty }
+      ?? names.first { $0.prefix(3) == start.prefix(3) }
   }
 
   fileprivate static func subcommand(named name: String) -> (any ParsableCommand.Type)? {

@@ -1,4 +1,5 @@
 import AionModel
+import AionOutput
 import AionText
 
 /// Rows with named columns. Printed as a table for people, or as JSON objects for programs.
@@ -30,6 +31,19 @@ struct Sheet {
     rows.append(row)
   }
 
+  /// Nil for each cell that is no text; none if there is no such column.
+  func texts(in column: String) -> [String?] {
+    guard let place = columns.firstIndex(of: column) else { return [] }
+    return rows.map { if case .text(let text) = $0[place] { text } else { nil } }
+  }
+
+  mutating func rewrite(column: String, by change: (String) -> String) {
+    guard let place = columns.firstIndex(of: column) else { return }
+    for case (let row, let text?) in texts(in: column).enumerated() {
+      rows[row][place] = .text(change(text))
+    }
+  }
+
   /// Adds a column, with a cell for each row.
   mutating func add(column: String, _ cells: [Cell]) {
     precondition(cells.count == rows.count, "\(cells.count) cells beside \(rows.count) rows")
@@ -42,21 +56,27 @@ struct Sheet {
 
 extension Sheet {
   /// A table with aligned columns. Numbers are aligned to the right.
-  var table: String { table(atLeast: nil, hasHeader: true) }
+  var table: String { textTable(atLeast: nil).text(within: StandardOutput.width) }
 
   /// A part of a table that is printed while it grows.
   ///
   /// - Parameter least: The minimum width of each column.
   func table(atLeast least: [Int]?, hasHeader: Bool) -> String {
+    textTable(atLeast: least).text(hasHeader: hasHeader)
+  }
+
+  private func textTable(atLeast least: [Int]?) -> TextTable {
     let header = columns.indices.map { column -> (String, TextTable.Alignment) in
       // Unknown values do not matter for the alignment.
       let known = rows.lazy.map { $0[column] }.filter { !$0.isNone }
       let isNumber = !known.isEmpty && known.allSatisfy(\.isNumber)
-      return (columns[column].uppercased(), isNumber ? .right : .left)
+      // JSON keeps the released word for a member.
+      let heading = columns[column] == "replica" ? "member" : columns[column]
+      return (heading.uppercased(), isNumber ? .right : .left)
     }
     var table = TextTable(header, widths: least)
     for row in rows { table.add(row.map(\.shown)) }
-    return table.text(hasHeader: hasHeader)
+    return table
   }
 }
 
@@ -103,6 +123,7 @@ extension Sheet {
     switch column {
     case "replicas": columns.contains("shard") ? "placements" : nil
     case "id": columns.contains("owner") ? "database" : nil
+    case "name": columns.contains("routing") ? "fullName" : nil
     case "shards": columns.contains("routing") ? "shardCount" : nil
     default: Self.commonNames[column]
     }

@@ -69,13 +69,13 @@ extension RemoteControlPlane {
     switch table.relation {
     case .id(let relation):
       let key = TableKey(database: database, relation: relation)
-      guard let found = try await self.table(key) else { throw Refusals.unknownTable("\(key)") }
+      guard let found = try await self.table(key) else { throw await unknown(table, as: "\(key)") }
       return found
     case .named(let name, let schema):
       if let found = try await self.table(named: name, in: database, schema: schema) {
         return found
       }
-      throw Refusals.unknownTable("\(schema).\(name) of database \(database)".shown)
+      throw await unknown(table, as: "\(schema).\(name) of database \(database)".shown)
     }
   }
 }

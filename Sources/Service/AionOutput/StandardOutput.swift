@@ -19,6 +19,13 @@ public enum StandardOutput {
 
   package static var isUsed: Bool { lock.withLock { $0 } }
 
+  /// The columns of the terminal; nil for a pipe or a file, where a record must stay on one line.
+  package static let width: Int? = {
+    var size = winsize()
+    guard ioctl(STDOUT_FILENO, UInt(TIOCGWINSZ), &size) == 0 else { return nil }
+    return size.ws_col == 0 ? 80 : max(Int(size.ws_col), 40)
+  }()
+
   /// Writes a text and its terminator without interruption by other threads.
   public static func print(_ text: String, terminator: String = "\n") {
     write(Array((text + terminator).utf8))

@@ -48,7 +48,8 @@ struct AionCtlOptionsTests {
     "Without a command after them, the mistake is named",
     arguments: [
       (["-s"], "Missing value for '-s <address>'"), (["-s", "status"], "'status' is invalid"),
-      (["-s", "h:1", "nodez"], "Unexpected argument 'nodez'"),
+      (["-s", "h:1", "nodez"], "did you mean aionctl nodes?"),
+      (["-s", "h:1", "frob"], "Unexpected argument 'frob'"),
       (["-s", "h:1", "--frob", "status"], "Unknown option '--frob'"),
       (["roles", "frob", "anna"], "'frob' is no subcommand of roles; there are list, create"),
       (["--timeout", "5 apples", "status"], "write a number of seconds, or a time"),

@@ -38,7 +38,7 @@ struct AionCtlTransferTests {
     let rows = ended.output.split(separator: "\n").dropFirst().map {
       $0.split(separator: " ").map(String.init)
     }
-    // REPLICA, NAME, ADDRESS, VOTES, LEADS
+    // MEMBER, NAME, ADDRESS, VOTES, LEADS
     #expect(rows.map { $0[4] } == ["no", "yes"], "\(ended)")
   }
 

@@ -13,6 +13,8 @@ struct ChangeFilter {
   private var shardDatabases: DatabaseSubject?
   private var node: NodeShards?
   private var database: DatabaseSubject?
+  var table: TableKey?
+  var since: WallTime?
 
   init(
     shard: ShardName?, node: NodeID? = nil, database: DatabaseReference? = nil,
@@ -38,7 +40,8 @@ struct ChangeFilter {
 
   /// Whether the change is selected. Also learns from the change.
   mutating func accepts(_ change: Change) -> Bool {
-    guard shard != nil || node != nil || database != nil else { return true }
+    let isRecent = since.map { change.proposedAt >= $0 } ?? true
+    guard shard != nil || node != nil || database != nil || table != nil else { return isRecent }
     database?.learn(from: change)
     shardDatabases?.learn(from: change)
     let keys = shardKeys
@@ -47,13 +50,16 @@ struct ChangeFilter {
     for (place, command) in change.batch.commands.enumerated() {
       let outcome = change.outcome.ofCommand(at: place)
       if shard == nil || keys.contains(where: { command.concerns($0, outcome: outcome) }),
+        table.map({
+          command.concerns($0, outcome: outcome) || command.subjects.changedShard?.table == $0
+        }) ?? true,
         node?.isConcerned(by: command) ?? true, database.map({ command.concerns($0) }) ?? true
       {
         isSelected = true
       }
       if isApplied { node?.apply(command, outcome: outcome) }
     }
-    return isSelected
+    return isSelected && isRecent
   }
 
   /// The key that the selected shard has in a change; nil if the change does not concern it.

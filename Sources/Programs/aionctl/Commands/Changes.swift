@@ -10,11 +10,11 @@ struct Changes: AsyncParsableCommand {
     commandName: "changes",
     abstract: "List changes, one line each.",
     discussion: """
-      Without --from the list begins with the next change, so it needs --follow. A server keeps a \
-      limited number of changes. --from 0 begins with the oldest of them, and prints its index to \
-      standard error if older ones are gone; any other index before it is refused. Opening and \
-      closing a client's session are changes, too; a table leaves them out. In JSON a change has \
-      its commands both as text and as fields.
+      Without --from or --since the list begins with the next change, so it needs --follow. \
+      A server keeps a limited number of changes. --from 0 begins with the oldest of them, and \
+      prints its index to standard error if older ones are gone; any other index before it is \
+      refused. Opening and closing a client's session are changes, too; a table leaves them out. \
+      In JSON a change has its commands both as text and as fields.
 
       A dropped database is found by its name while the server keeps the change that gave it the \
       name. With --from, --node shows that a replica has left the node if that change names the \
@@ -22,9 +22,20 @@ struct Changes: AsyncParsableCommand {
       """)
 
   @Option(help: "The first index; 0 for the oldest change that is kept.") var from: UInt64?
+  @Option(
+    help: "Only changes since this time: 2026-03-01T12:30 in UTC, or 90s, 10m, 2h, 3d ago.",
+    transform: { text in
+      guard let time = WallTime(text, now: .now) else {
+        throw ValidationError("write a time such as 2026-03-01T12:30, or a span such as 10m")
+      }
+      return time
+    })
+  var since: WallTime?
+  @Option(help: "Only changes of this table and of its shards.") var table: TableName?
   @Option(help: "Only changes of this shard, table/number.") var shard: ShardName?
   @Option(
-    help: "Only changes of this node and of shards on it.", transform: { try NodeID($0) })
+    help: "Only changes of this node and of shards on it.", completion: .nodes,
+    transform: { try NodeID($0) })
   var node: NodeID?
   @Option(
     help: "Only changes of this database, by name or id, and of its shards.",
@@ -37,11 +48,15 @@ struct Changes: AsyncParsableCommand {
   var sessions: Bool?
   @OptionGroup var connection: Connection
 
+  private var first: UInt64? { from ?? since.map { _ in 0 } }
+
   func run() async throws {
     try await connection.run { plane in
       let now = try await plane.answer(to: .versions).index
       var filter = try await ChangeFilter(shard: shard, node: node, database: database, on: plane)
-      guard let from else { return try await listNew(after: now, &filter, on: plane) }
+      filter.since = since
+      if let table { filter.table = try await plane.key(ofLiveOrKept: table) }
+      guard let from = first else { return try await listNew(after: now, &filter, on: plane) }
       // Indexes begin at 1.
       let start = LogIndex(max(from, 1))
       if filter.learns {
@@ -80,14 +95,15 @@ struct Changes: AsyncParsableCommand {
   ) async throws {
     func isWanted(_ index: LogIndex) -> Bool { last.map { index <= $0 } ?? true }
     // Only the beginning may be missing: a gap in the list is refused.
-    var (next, maySkip) = (start, from == 0)
+    var (next, maySkip) = (start, first == 0)
     var hasLeft = false
+    let names = connection.printing.format == .table ? await TableNames(on: plane) : nil
     while isWanted(next) {
       do throws(ClusterError) {
         let reason = try await plane.followWhileCurrent(from: next) { page in
           var lines: [UInt8] = []
           for change in page.changes where isWanted(change.index) {
-            if filter.accepts(change), let line = line(for: change) {
+            if filter.accepts(change), let line = line(for: change, names) {
               lines += line.utf8
               lines.append(UInt8(ascii: "\n"))
             }
@@ -126,7 +142,7 @@ struct Changes: AsyncParsableCommand {
         + "reads those that are still in the log")
   }
 
-  private func line(for change: Change) -> String? {
+  private func line(for change: Change, _ names: TableNames?) -> String? {
     let showsSessions = sessions ?? (connection.printing.format == .json)
     guard showsSessions || !change.isOfSession else { return nil }
     switch connection.printing.format {
@@ -134,7 +150,10 @@ struct Changes: AsyncParsableCommand {
       let refusal =
         if case .failure(let error) = change.outcome { "  refused: \(error.message)" } else { "" }
       let time = change.isTimeKnown ? "  \(change.proposedAt)" : ""
-      return "\(change.index)\(time)  \(change.batch)\(refusal)\(change.origin)"
+      var batch = change.batch
+      if !showsSessions { batch.stamp = nil }
+      let words = "\(batch)\(refusal)"
+      return "\(change.index)\(time)  \(names?.put(into: words) ?? words)\(change.origin)".fitted
     case .json:
       return json(change)
     }

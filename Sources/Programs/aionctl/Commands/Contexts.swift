@@ -47,7 +47,7 @@ struct Contexts: AsyncParsableCommand {
         --key anna.key
         """)
 
-    @Argument(help: "Its name.") var name: String
+    @Argument(help: "Its name.", completion: .contexts) var name: String
     @OptionGroup var connection: Connection
 
     func run() throws {
@@ -68,7 +68,7 @@ struct Contexts: AsyncParsableCommand {
       commandName: "use",
       abstract: "Choose the default context.", discussion: "Without a name, there is no default.")
 
-    @Argument(help: "Its name.") var name: String?
+    @Argument(help: "Its name.", completion: .contexts) var name: String?
     // Scripts pass --json to every command, also to those that print nothing.
     @OptionGroup var printing: Printing
 
@@ -85,7 +85,7 @@ struct Contexts: AsyncParsableCommand {
       commandName: "remove",
       abstract: "Delete a context.")
 
-    @Argument(help: "Its name.") var name: String
+    @Argument(help: "Its name.", completion: .contexts) var name: String
     @OptionGroup var printing: Printing
 
     func run() throws {

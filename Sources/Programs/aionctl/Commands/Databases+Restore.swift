@@ -44,7 +44,7 @@ extension Databases {
     var takesNewID = false
     @Option(
       help: "The node that becomes the leader of shards whose voters' nodes are all gone.",
-      transform: { try NodeID($0) })
+      completion: .nodes, transform: { try NodeID($0) })
     var substitute: NodeID?
     @Flag(help: "Only show what would be restored.") var dryRun = false
     @OptionGroup var connection: Connection

@@ -10,12 +10,16 @@ extension Tables {
       commandName: "dropped",
       abstract: "List the dropped tables and databases that can be brought back.",
       discussion:
-        "DROPPED is the log index of the drop. Without UNTIL it is kept until you purge it.")
+        """
+        DROPPED is the log index of the drop, and TIME its time, while the server keeps that \
+        change. Without UNTIL it is kept until you purge it.
+        """)
 
+    @OptionGroup var reading: Reading
     @OptionGroup var connection: Connection
 
     func run() async throws {
-      try await connection.show { plane in
+      try await connection.show(reading) { plane in
         let all = try await plane.ask(KeptQuery())
         let databases = try await plane.databases() + all.compactMap(\.database)
         let names = Dictionary(databases.map { ($0.id, $0.name) }) { $1 }
@@ -29,6 +33,11 @@ extension Tables {
             Sheet.Cell(kept.table?.qualifiedName), .number(kept.dropped.rawValue),
             Sheet.Cell((kept.until ?? ends[id] ?? nil)?.description))
         }
+        var times: [LogIndex: WallTime] = [:]
+        _ = try? await plane.forEachKeptChange(through: all.map(\.dropped).max() ?? .zero) {
+          times[$0.index] = $0.proposedAt
+        }
+        sheet.add(column: "time", all.map { Sheet.Cell(times[$0.dropped]) })
         return sheet
       }
     }
@@ -45,7 +54,7 @@ extension Tables {
     @OptionGroup var connection: Connection
 
     func run() async throws {
-      try await connection.run { try await $0.undrop($0.kept(table), as: newName) }
+      try await connection.run { try await $0.bringBack($0.kept(table), as: newName) }
     }
   }
 
@@ -77,7 +86,7 @@ extension Databases {
     @OptionGroup var connection: Connection
 
     func run() async throws {
-      try await connection.run { try await $0.undrop($0.kept(database), as: newName) }
+      try await connection.run { try await $0.bringBack($0.kept(database), as: newName) }
     }
   }
 
@@ -97,6 +106,31 @@ extension Databases {
 }
 
 extension RemoteControlPlane {
+  func key(ofLiveOrKept table: TableName) async throws -> TableKey {
+    do { return try await key(of: table) } catch {
+      guard let key = try? await kept(table).table else { throw error }
+      return key
+    }
+  }
+
+  /// The refusal of a table that does not exist, with the way back if it was dropped and is kept.
+  func unknown(_ table: TableName, as name: String) async -> ClusterError {
+    let refusal = Refusals.unknownTable(name)
+    guard (try? await supports(.keepsCopies)) == true, let key = try? await kept(table).table,
+      (try? await ask(KeptQuery()).contains { $0.table?.key == key }) == true
+    else { return refusal }
+    return refusal.adding("It was dropped, and aionctl tables undrop \(key) brings it back")
+  }
+
+  fileprivate func bringBack(_ target: DropTarget, as name: String?) async throws {
+    do throws(ClusterError) { try await undrop(target, as: name) } catch {
+      let taken = [
+        Refusals.tableExists("").sqlState, ClusterError.databaseExists(name: "").sqlState,
+      ]
+      throw taken.contains(error.sqlState) ? error.adding("--as NAME gives it another name") : error
+    }
+  }
+
   fileprivate func kept(_ table: TableName) async throws -> DropTarget {
     let database = try await id(of: table.database)
     switch table.relation {
@@ -129,5 +163,11 @@ extension RemoteControlPlane {
   fileprivate func purge(_ target: DropTarget, isConfirmed: Bool) async throws {
     try Question.confirmDrop(of: "the rows of \(target) for ever", isConfirmed: isConfirmed)
     try await purge(target)
+  }
+}
+
+extension ClusterError {
+  fileprivate func adding(_ advice: String) -> ClusterError {
+    .other(sqlState: sqlState, message: "\(message). \(advice)")
   }
 }

@@ -10,10 +10,13 @@ struct ListingCommand<Listing: CatalogListing>: AsyncParsableCommand {
     )
   }
 
+  @OptionGroup var reading: Reading
   @OptionGroup var connection: Connection
 
   func run() async throws {
-    try await connection.show { Sheet(Listing.self, rows: try await $0.answer(to: Listing())) }
+    try await connection.show(reading) {
+      Sheet(Listing.self, rows: try await $0.answer(to: Listing()))
+    }
   }
 }
 

@@ -33,7 +33,7 @@ struct Maintenance: AsyncParsableCommand {
       longer suspected of having lost data. If that is not true, writes may be lost. May be \
       repeated.
       """, valueName: "node"),
-    transform: { try NodeID($0) })
+    completion: .nodes, transform: { try NodeID($0) })
   var caughtUp: [NodeID] = []
   @Flag(
     help: """

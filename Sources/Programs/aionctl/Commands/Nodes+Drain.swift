@@ -22,7 +22,8 @@ extension Nodes {
         cancelled, 5 the time of --within is over.
         """)
 
-    @Argument(help: "Their names.", transform: { try NodeID($0) }) var nodes: [NodeID]
+    @Argument(help: "Their names.", completion: .nodes, transform: { try NodeID($0) }) var nodes:
+      [NodeID]
     @Flag(help: "Only show what would move where, and what cannot.") var forecast = false
     @Flag(help: "With --forecast, list each shard.") var shards = false
     @Flag(help: "Show the progress until the nodes are empty.") var wait = false

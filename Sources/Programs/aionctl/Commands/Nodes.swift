@@ -9,7 +9,8 @@ struct Nodes: AsyncParsableCommand {
     commandName: "nodes",
     abstract: "Show and change the nodes that host shards.",
     subcommands: [
-      List.self, Add.self, SetAttributes.self, Mark.self, Drain.self, StopOK.self, Remove.self,
+      List.self, Show.self, Add.self, SetAttributes.self, Mark.self, Drain.self, StopOK.self,
+      Remove.self,
     ],
     defaultSubcommand: List.self)
 
@@ -32,37 +33,87 @@ struct Nodes: AsyncParsableCommand {
 
         CAPACITY, FREE and PERCENT (used) appear if a host reports its disk. SIZE is that of the \
         node's replicas, as far as their engines report sizes.
+
+        STOP appears while a stop is reserved by nodes stop-ok.
         """)
 
+    @OptionGroup var reading: Reading
     @OptionGroup var connection: Connection
 
     func run() async throws {
-      try await connection.show { plane in
-        let nodes = try await plane.nodes()
-        let isDraining = nodes.contains(where: \.isDraining)
-        let status = isDraining ? try await plane.leadersStatus() : try? await plane.leadersStatus()
-        if !nodes.isEmpty { status?.warnIfNothingMoves() }
-        // Only SQL shows the counts.
-        var sheet = Sheet(NodeListing.self, rows: nodes.map { NodeListing.row(of: ($0, .init())) })
-        // The leader knows these two columns; the state does not have them.
-        let drains = nodes.map { node in status?.drains.first { $0.node == node.id } }
+      try await connection.show(reading) {
+        try await Self.sheet(on: $0, reading, connection.printing)
+      }
+    }
+
+    static func sheet(
+      on plane: RemoteControlPlane, _ reading: Reading, _ printing: Printing
+    ) async throws -> Sheet {
+      let nodes = try await plane.nodes()
+      let isDraining = nodes.contains(where: \.isDraining)
+      let status = isDraining ? try await plane.leadersStatus() : try? await plane.leadersStatus()
+      if !nodes.isEmpty { status?.warnIfNothingMoves() }
+
+      var sheet = Sheet(NodeListing.self, rows: nodes.map { NodeListing.row(of: ($0, .init())) })
+      // The leader knows these two columns; the state does not have them.
+      let drains = nodes.map { node in status?.drains.first { $0.node == node.id } }
+      sheet.add(
+        column: "left", drains.map { $0.map { .number(UInt64($0.replicasLeft)) } ?? .none })
+      sheet.add(column: "obstacle", drains.map { Sheet.Cell($0?.obstacle) })
+      // Below that level there are none, and an earlier release would send its complete state.
+      let hasAttributes = status.map { $0.featureLevel >= NodeAttributes.kind.level } ?? true
+      let records = hasAttributes ? try await plane.ask(AttributeQuery(of: nil)) : []
+      let attributes = Dictionary(records.map { ($0.key, $0.attributes) }) { $1 }
+      sheet.add(
+        column: "attributes", nodes.map { .list((attributes[$0.id] ?? []).map(\.description)) })
+      let hosts =
+        status?.featureLevel ?? .first >= .keepsCopies ? try await plane.ask(HostQuery()) : []
+      let kinds = Dictionary(
+        hosts.map { ($0.key, $0.details.traits.hasInventory ? "inventory" : "basic") }
+      ) { $1 }
+      if !hosts.isEmpty { sheet.add(column: "host", nodes.map { Sheet.Cell(kinds[$0.id]) }) }
+      if status != nil, !reading.local { sheet.add(await plane.space(), of: nodes.map(\.id)) }
+      let counts =
+        hasAttributes ? NodeListing.counts(in: try await plane.answer(to: NodeListing())) : [:]
+      let own = nodes.map { counts[$0.id.name] }
+      sheet.add(column: "replicas", own.map { $0.map { .number($0.replicas) } ?? .none })
+      sheet.add(column: "leaders", own.map { $0.map { .number($0.leaders) } ?? .none })
+      let stops = Dictionary(hosts.compactMap { host in host.stop.map { (host.key, $0.limit) } }) {
+        $1
+      }
+      if !stops.isEmpty {
         sheet.add(
-          column: "left", drains.map { $0.map { .number(UInt64($0.replicasLeft)) } ?? .none })
-        sheet.add(column: "obstacle", drains.map { Sheet.Cell($0?.obstacle) })
-        // Below that level there are none, and an earlier release would send its complete state.
-        let hasAttributes = status.map { $0.featureLevel >= NodeAttributes.kind.level } ?? true
-        let records = hasAttributes ? try await plane.ask(AttributeQuery(of: nil)) : []
-        let attributes = Dictionary(records.map { ($0.key, $0.attributes) }) { $1 }
-        sheet.add(
-          column: "attributes", nodes.map { .list((attributes[$0.id] ?? []).map(\.description)) })
-        let hosts =
-          status?.featureLevel ?? .first >= .keepsCopies ? try await plane.ask(HostQuery()) : []
-        let kinds = Dictionary(
-          hosts.map { ($0.key, $0.details.traits.hasInventory ? "inventory" : "basic") }
-        ) { $1 }
-        if !hosts.isEmpty { sheet.add(column: "host", nodes.map { Sheet.Cell(kinds[$0.id]) }) }
-        if status != nil { sheet.add(await plane.space(), of: nodes.map(\.id)) }
-        return sheet
+          column: "stop", nodes.map { Sheet.Cell(stops[$0.id].map { "reserved for \($0)" }) })
+      }
+      guard printing.format == .json else { return sheet }
+      sheet.add(
+        column: "timeToLiveMilliseconds",
+        nodes.map { $0.registration.map { .number(UInt64($0.timeToLive.milliseconds)) } ?? .none })
+      return sheet
+    }
+  }
+
+  struct Show: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "show", abstract: "Show one node.",
+      discussion: "It has the fields of nodes list. aionctl shards list --node lists its replicas.")
+
+    @Argument(help: "Its name.", completion: .nodes, transform: { try NodeID($0) }) var node: NodeID
+    @OptionGroup var reading: Reading
+    @OptionGroup var connection: Connection
+
+    func run() async throws {
+      try await connection.show(reading) { plane in
+        let all = try await List.sheet(on: plane, reading, connection.printing)
+        guard let place = all.texts(in: "node").firstIndex(of: node.name) else {
+          throw ClusterError.unknownNode(node)
+        }
+        let row = all.rows[place]
+        guard connection.printing.format == .table else {
+          return Sheet(columns: all.columns, rows: [row])
+        }
+        return Sheet(
+          columns: ["field", "value"], rows: zip(all.columns, row).map { [.text($0), $1] })
       }
     }
   }
@@ -76,7 +127,7 @@ struct Nodes: AsyncParsableCommand {
         node down first.
         """)
 
-    @Argument(help: "Its name.", transform: { try NodeID($0) }) var node: NodeID
+    @Argument(help: "Its name.", completion: .nodes, transform: { try NodeID($0) }) var node: NodeID
     @Argument(help: "Its address, host:port.", transform: { try NodeEndpoint($0) })
     var endpoint: NodeEndpoint
     @OptionGroup var connection: Connection
@@ -101,7 +152,7 @@ struct Nodes: AsyncParsableCommand {
         node_attributes. An agent that brings an attribute sets it again when it starts.
         """)
 
-    @Argument(help: "Its name.", transform: { try NodeID($0) }) var node: NodeID
+    @Argument(help: "Its name.", completion: .nodes, transform: { try NodeID($0) }) var node: NodeID
     @Argument(help: "Each as key=value.", transform: { try NodeAttributeConstraint(argument: $0) })
     var attributes: [NodeAttributeConstraint] = []
     @Option(help: ArgumentHelp("Remove this attribute. May be repeated.", valueName: "key"))
@@ -133,7 +184,7 @@ struct Nodes: AsyncParsableCommand {
         If down takes the quorum of a shard, it says so first, and asks at a terminal.
         """)
 
-    @Argument(help: "Its name.", transform: { try NodeID($0) }) var node: NodeID
+    @Argument(help: "Its name.", completion: .nodes, transform: { try NodeID($0) }) var node: NodeID
     @Argument(help: "live, down, draining or staying.") var mark: Mark
     @Flag(name: .shortAndLong, help: "Do not ask.") var yes = false
     @OptionGroup var connection: Connection
@@ -157,7 +208,7 @@ struct Nodes: AsyncParsableCommand {
       commandName: "remove",
       abstract: "Remove a node that has no replicas.")
 
-    @Argument(help: "Its name.", transform: { try NodeID($0) }) var node: NodeID
+    @Argument(help: "Its name.", completion: .nodes, transform: { try NodeID($0) }) var node: NodeID
     @Flag(help: "Refuse its processes, until aionctl nodes add names it again.") var keepOut = false
     @Flag(name: .shortAndLong, help: "Do not ask.") var yes = false
     @OptionGroup var connection: Connection

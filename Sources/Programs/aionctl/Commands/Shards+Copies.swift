@@ -16,7 +16,8 @@ extension Shards {
         """)
 
     @Argument(help: ShardName.help) var shard: ShardName
-    @Argument(help: "The node of the copy.", transform: { try NodeID($0) }) var node: NodeID
+    @Argument(help: "The node of the copy.", completion: .nodes, transform: { try NodeID($0) })
+    var node: NodeID
     @Flag(help: "Also if the other voters are no majority. Writes may be lost.") var force = false
     @Flag(name: .shortAndLong, help: "Do not ask.") var yes = false
     @OptionGroup var connection: Connection

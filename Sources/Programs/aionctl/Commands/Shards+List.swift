@@ -14,28 +14,37 @@ extension Shards {
 
         With --problems, lists only shards that are unavailable or degraded, have too many voters, \
         or have a learner that they do not need. CONDITION says since when the leader of the \
-        control plane has seen that, and ADVICE what to do.
+        control plane has seen that, and ADVICE what to do. Troubleshooting.md explains CAUSE.
 
-        With --orphans, lists only shards whose database does not exist, or that have a replica on \
+        With --dangling, lists only shards whose database does not exist, or with a replica on \
         a node that is not registered. MISSING names the database and the nodes.
         """)
 
     @Argument(help: "A database, or a table such as shop.orders or shop/16384. (default: all)")
     var of: String?
-    @Option(help: "Only shards with a replica on this node.", transform: { try NodeID($0) })
+    @Option(
+      help: "Only shards with a replica on this node.", completion: .nodes,
+      transform: { try NodeID($0) })
     var node: NodeID?
     @Flag(help: "Only shards with problems, and these problems.") var problems = false
-    @Flag(help: "Only shards of databases or nodes that do not exist.") var orphans = false
+    @Flag(help: "Only shards of databases or nodes that do not exist.") var dangling = false
+    @Flag(help: ArgumentHelp("The former name of --dangling.", visibility: .hidden)) var orphans =
+      false
+    @OptionGroup var reading: Reading
     @OptionGroup var connection: Connection
 
     func validate() throws {
-      guard !(problems && orphans) else { throw ValidationError("give --problems or --orphans") }
+      for (name, isGiven) in [
+        ("orphans", orphans), ("dangling", dangling), ("local", reading.local),
+      ] where problems && isGiven {
+        throw ValidationError("give --problems or --\(name)")
+      }
       guard let of, of.contains("/"), TableName(argument: of) == nil else { return }
       throw ValidationError("'\(of)' is neither a database nor a table")
     }
 
     func run() async throws {
-      try await connection.show { plane in
+      try await connection.show(reading) { plane in
         if let node, try await plane.node(node) == nil,
           try await plane.snapshot().placementCount(on: node) == 0
         {
@@ -46,7 +55,7 @@ extension Shards {
         }
         let scope = try await scope(on: plane)
         if problems { return try await sheet(ofProblemsIn: scope, on: plane) }
-        if orphans {
+        if orphans || dangling {
           let state = try await plane.snapshot()
           return Self.sheet(ofOrphansAmong: state.shards().filter(scope.contains), in: state)
         }
@@ -110,8 +119,8 @@ extension Shards {
       }
       add("condition") { .text(isTable ? $0.description : $0.state.rawValue) }
       add("advice") { Sheet.Cell($0.advice) }
-      guard !isTable else { return sheet }
       add("cause") { Sheet.Cell($0.cause.map { "\($0)" }) }
+      guard !isTable else { return sheet }
       add("seconds") { $0.seconds.map { .number(UInt64($0)) } ?? Sheet.Cell.none }
       return sheet
     }

@@ -43,9 +43,10 @@ extension Shards {
         try Question.warn(of: risks.warnings, asks: force && !yes)
         guard force || keys.isEmpty else {
           for note in keys.count == 1 ? try await plane.forecast(.shard(keys[0])).notes : [] {
-            StandardError.print(note.shown)
+            StandardError.print(before.withTableNames(note).shown.fitted)
           }
-          connection.printing.print(sheet(in: before))
+          connection.printing.print(
+            await sheet(in: before).namingTables(on: plane, for: connection.printing.format))
           StandardError.print("aionctl: nothing was changed; --force may lose acknowledged writes")
           throw ExitCode(1)
         }
@@ -55,10 +56,17 @@ extension Shards {
           endangered.contains($0) || before.leadership(of: $0.table) != .granted
             || before.awaitsConfirmation || before.shard($0) == nil
         }
-        for batch in Self.forcing(forced).inBatches {
-          _ = try await plane.propose(batch)
+        var hasForced = false
+        do throws(ClusterError) {
+          for batch in Self.forcing(forced).inBatches {
+            _ = try await plane.propose(batch)
+            hasForced = true
+          }
+          for key in keys { try await plane.waitUntilAtRest(key) }
+        } catch {
+          guard hasForced, !error.isUnknowable else { throw error }
+          throw ExitCode.doneInPart("\(error)")
         }
-        for key in keys { try await plane.waitUntilAtRest(key) }
         let after = try await plane.snapshot()
         for key in keys { warn(from: before.shard(key), to: after.shard(key)) }
         return sheet(in: after)
@@ -174,7 +182,8 @@ extension Nodes {
         until a node's next process registers, or the time is over; then its leaders return.
         """)
 
-    @Argument(help: "Their names.", transform: { try NodeID($0) }) var nodes: [NodeID]
+    @Argument(help: "Their names.", completion: .nodes, transform: { try NodeID($0) }) var nodes:
+      [NodeID]
     @Option(
       name: .customLong("for"),
       help: ArgumentHelp("How long the reservation lasts.", valueName: "time"))

@@ -43,7 +43,7 @@ extension Shards {
         }
         try filter.requireKnownShard()
         isUnknown = found.isEmpty
-        reasons = await self.reasons(of: found.last?.key, on: plane)
+        reasons = await self.reasons(of: found.last?.key, on: plane).map(TableNames(on: plane).put)
         var sheet = Sheet("index", "time", "author", "cause", "change")
         for (change, key) in found {
           let origin = change.batch.origin
@@ -58,7 +58,7 @@ extension Shards {
       }
       if isUnknown { StandardError.print("aionctl: no change of this shard is known here") }
       Changes.sayOldest(start)
-      for reason in reasons { StandardError.print("aionctl: now: \(reason.shown)") }
+      for reason in reasons { StandardError.print("aionctl: now: \(reason.shown)".fitted) }
     }
 
     /// None if the shard is gone, or if the leader runs an earlier release.

@@ -87,7 +87,7 @@ struct Shards: AsyncParsableCommand {
         }
         guard try await plane.leadership(of: key.table) == .recorded else {
           try await plane.caution(.changeShard(key, to: .placements(placements)), asks: !yes)
-          return try await plane.complete(.placements(placements), of: key)
+          return try await plane.finish(.placements(placements), of: key)
         }
         try await plane.caution(.updatePlacement(key, to: placements), asks: !yes)
         let (nodes, before) = (try await plane.nodes(), try await plane.shards(of: key.table))
@@ -119,16 +119,19 @@ struct Shards: AsyncParsableCommand {
         """)
 
     @Argument(help: ShardName.help) var shard: ShardName
-    @Argument(help: "The node of the replica.", transform: { try NodeID($0) }) var node: NodeID
+    @Argument(help: "The node of the replica.", completion: .nodes, transform: { try NodeID($0) })
+    var node: NodeID
     @Flag(help: "Do without the present leader. Needs an admin.") var force = false
     @OptionGroup var connection: Connection
 
     func run() async throws {
       try await connection.run { plane in
         let key = try await plane.key(of: shard)
-        if force { return try await plane.failOver(key, to: node) }
+        if force {
+          return try await plane.awaitingChange(of: key) { try await plane.failOver(key, to: node) }
+        }
         guard try await plane.leadership(of: key.table) == .recorded else {
-          return try await plane.complete(.leader(node), of: key)
+          return try await plane.finish(.leader(node), of: key)
         }
         let isRegistered = try await plane.node(node) != nil
         try await plane.transferLeadership(of: .key(key), to: node)
@@ -170,6 +173,22 @@ extension Shards {
         try await plane.removeShard(.key(key))
         Shards.warn(ofKeysOf: key.table, from: count, to: count - 1)
       }
+    }
+  }
+}
+
+extension RemoteControlPlane {
+  func finish(_ goal: ShardGoal, of shard: ShardKey) async throws {
+    try await awaitingChange(of: shard) { try await complete(goal, of: shard) }
+  }
+
+  /// The exit code 1 says that nothing has changed, which is wrong for a change that goes on.
+  func awaitingChange(of shard: ShardKey, _ body: () async throws -> Void) async throws {
+    do { try await body() } catch let error as ClusterError {
+      guard case Refusals.changeIncomplete = error,
+        try await ask(LeadershipQuery(of: shard)).first?.isBusy == true
+      else { throw error }
+      throw ExitCode.doneInPart("\(error)")
     }
   }
 }

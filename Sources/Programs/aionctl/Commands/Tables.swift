@@ -32,14 +32,15 @@ struct Tables: AsyncParsableCommand {
       help: "A database by its name or id. (default: all)",
       transform: { DatabaseReference(argument: $0) })
     var database: DatabaseReference?
+    @OptionGroup var reading: Reading
     @OptionGroup var connection: Connection
 
     func run() async throws {
-      try await connection.show { plane in
+      try await connection.show(reading) { plane in
         var id: DatabaseID?
         if let database { id = try await plane.id(of: database) }
         var sheet = try await plane.sheet(of: TableListing(database: id))
-        sheet.addSizesOfTables(await plane.space())
+        if !reading.local { sheet.addSizesOfTables(await plane.space()) }
         return sheet
       }
     }
@@ -52,10 +53,11 @@ struct Tables: AsyncParsableCommand {
       discussion: "A range has the values from START up to, but without, END.")
 
     @Argument(help: TableName.help) var table: TableName
+    @OptionGroup var reading: Reading
     @OptionGroup var connection: Connection
 
     func run() async throws {
-      try await connection.show { plane in
+      try await connection.show(reading) { plane in
         let table = try await plane.record(of: table)
         let shards = try await plane.shards(of: table.key)
         // The ranges number the shards from 0. A split between the two reads adds one.
@@ -258,7 +260,7 @@ extension Shards {
         var sibling: ShardKey?
         if table?.leadership == .granted {
           try await plane.caution(.changeShard(key, to: .split(at: point)), asks: false)
-          try await plane.complete(.split(at: point), of: key)
+          try await plane.finish(.split(at: point), of: key)
           let ranges = try await plane.table(key.table)?.ranges.map(\.shard) ?? []
           sibling = ranges.drop { $0 != key.shard }.dropFirst().first
             .map { ShardKey(table: key.table, shard: $0) }

@@ -68,7 +68,7 @@ struct Connection: ParsableArguments {
 
   @Option(
     help: "The context for everything that no option gives (aionctl context); '' for none.",
-    completion: .custom { _, _, _ in (try? ContextFile().names) ?? [] })
+    completion: .contexts)
   var context: String?
 
   @Option(
@@ -148,8 +148,14 @@ struct Connection: ParsableArguments {
 
   /// Prints the result of `body` after the connection is closed, because printing may end the
   /// process.
-  func show(_ body: (RemoteControlPlane) async throws -> Sheet) async throws {
-    printing.print(try await run(body))
+  func show(
+    _ reading: Reading? = nil, _ body: (RemoteControlPlane) async throws -> Sheet
+  ) async throws {
+    let sheet = try await run { plane in
+      let plane = try await reading?.source(in: plane) ?? plane
+      return try await body(plane).namingTables(on: plane, for: printing.format)
+    }
+    printing.print(sheet)
   }
 
   /// As `show`, for a change of the group or of its members, which has no place for a cause.
@@ -158,7 +164,7 @@ struct Connection: ParsableArguments {
       StandardError.print(
         "aionctl: --because is not recorded: the log keeps reasons for changes of the catalog only")
     }
-    try await show(body)
+    try await show(nil, body)
   }
 }
 
@@ -195,7 +201,7 @@ extension ExitCode {
 
 extension ClusterError {
   /// Whether the error is about the connection, or leaves the outcome open: it is no answer.
-  fileprivate var isUnknowable: Bool {
+  var isUnknowable: Bool {
     // Class 08: connection exceptions.
     leavesChangeOpen || sqlState.hasPrefix("08")
   }

@@ -8,7 +8,7 @@ struct Status: AsyncParsableCommand {
     commandName: "status",
     abstract: "Show the state of each member of the group.",
     discussion: """
-      REPLICA is the member's number. LAG is the number of committed entries that the member has \
+      MEMBER is the member's number. LAG is the number of committed entries that the member has \
       not applied yet. DISK is the size of its data directory, and FREE the space that is left for \
       it, in bytes with -o json. PROBLEM says that the member cannot be reached, was removed, is \
       recovering, lags without progress, has slow disks or links, or belongs to another cluster \
@@ -104,7 +104,7 @@ struct Status: AsyncParsableCommand {
     let answers = [report.overall?.headline, report.shards?.tolerance?.summary].compactMap(\.self)
     let details = counts + space + outage + warnings + own
     // A group without shards is judged by its table alone.
-    let notes = details.isEmpty ? [] : (answers + details).map(\.shown)
+    let notes = details.isEmpty ? [] : (answers + details).map(\.shown.fitted)
     StandardOutput.print(
       ([sheet.table] + (notes.isEmpty ? [] : [""] + notes)).joined(separator: "\n"))
   }

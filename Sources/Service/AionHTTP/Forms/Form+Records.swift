@@ -62,6 +62,9 @@ extension Form<Found<TableDescriptor>> {
     Property("table", .table) { $0.record.key }
     Property("schema", .text) { $0.record.schema }
     Property("name", .text) { $0.record.name }
+    Property("fullName", .text, "With its database, as aionctl reads it.") {
+      $0.state.name(of: $0.record)
+    }
     Property("routing", .choice(TableRouting.allCases)) { $0.record.routing }
     Property("shardCount", .count) {
       $0.record.routing == .modulo ? $0.state.run(of: $0.record.key).count : $0.record.ranges.count

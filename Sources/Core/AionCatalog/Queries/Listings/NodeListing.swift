@@ -23,6 +23,20 @@ package struct NodeListing: CatalogListing {
 
   package init() {}
 
+  /// By the name of the node.
+  package static func counts(
+    in rows: [[ListingValue]]
+  ) -> [String: (replicas: UInt64, leaders: UInt64)] {
+    let places = ["leaders", "followers", "learners"].compactMap { name in
+      columns.firstIndex { $0.name == name }
+    }
+    return rows.reduce(into: [:]) { counts, row in
+      guard case .text(let node) = row[0] else { return }
+      let own = places.map { if case .number(let count) = row[$0] { count } else { UInt64(0) } }
+      counts[node] = (own.reduce(0, +), own[0])
+    }
+  }
+
   package func records(in state: ClusterSnapshot) -> [Record] {
     state.nodes().map { ($0, state.replicaCounts(on: $0.id)) }
   }
