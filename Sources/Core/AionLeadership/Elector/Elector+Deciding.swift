@@ -20,11 +20,22 @@ extension Elector {
     for key in admitted { schedule.noteNews(of: key) }
     let steps = judge(schedule.take(atMost: rules.workLimit, at: now), at: now)
     var batch = CommandBatch(commands + steps.map { .advanceShard($0.step) })
-    let reasons = steps.lazy.compactMap { own in
-      own.positions.map { "\(own.step.shard): positions: \($0)" }
-    }
+    let reasons = steps.compactMap { own in cause(of: own).map { "\(own.step.shard): \($0)" } }
     batch.origin = ChangeOrigin(linesForShards: reasons)
     return batch.commands.isEmpty ? nil : batch
+  }
+
+  /// For the log, where neither the step nor an earlier entry about the shard says why.
+  private func cause(of proposed: ProposedStep) -> String? {
+    if let positions = proposed.positions { return "positions: \(positions)" }
+    var target: NodeID?
+    if case .revoke(let node, _) = proposed.step.action { target = node }
+    if case .aim(let node, _) = proposed.step.action { target = node }
+    guard let target, let shard = state.hostedShard(proposed.step.shard) else { return nil }
+    let leader = shard.leader.node
+    if state.host(of: leader)?.stop != nil { return "a stop of \(leader) is reserved" }
+    if isLeaving(leader) { return "\(leader) is shutting down" }
+    return shard.record.home == target ? "\(target) has returned from its stop" : nil
   }
 
   private mutating func judge(_ keys: [ShardKey], at now: Instant) -> [ProposedStep] {

@@ -17,7 +17,7 @@ package protocol HostService: Sendable {
 /// A request that needs the reports of hosts, which only the leader has.
 package enum ElectorRequest: Hashable, Sendable, GroupRequest {
   /// Reserves a stop, and waits for the leaders to leave.
-  case stop([NodeID], for: TimeToLive)
+  case stop([NodeID], for: TimeToLive, cause: String? = nil)
   /// Seals a shard, so that this node leads it next.
   case failOver(ShardKey, to: NodeID)
   /// Compares a restored catalog with the copies of the hosts.
@@ -44,9 +44,10 @@ package enum ElectorRequest: Hashable, Sendable, GroupRequest {
   package func encode(into writer: inout WireWriter) {
     writer.message(Self.number) { fields in
       switch self {
-      case .stop(let nodes, let limit):
+      case .stop(let nodes, let limit, let cause):
         fields.nodes(1, nodes)
         fields.varint(2, limit.milliseconds)
+        if let cause { fields.string(12, cause) }
       case .failOver(let shard, let node):
         fields.nodes(1, [node])
         fields.message(8) { shard.encode(into: &$0) }
@@ -74,7 +75,7 @@ package enum ElectorRequest: Hashable, Sendable, GroupRequest {
   package init(from reader: inout WireReader) throws(WireError) {
     let fields = try MessageFields(reader).required(Self.number)
     if let limit = try fields.timeToLive(2) {
-      self = .stop(try fields.nodes(1), for: limit)
+      self = .stop(try fields.nodes(1), for: limit, cause: try fields.texts(12).last)
     } else if let shard = try fields.message(8) {
       self = .failOver(try ShardKey(shard), to: try fields.node(1))
     } else if try fields.has(6) {
@@ -112,6 +113,7 @@ extension OperationServer {
     _ request: ElectorRequest, isTyped: Bool, of client: ClientIdentity, through items: ItemStream
   ) async throws(ClusterError) {
     guard let service = service as? any HostService else { throw .watchesNoShards }
+    if case .stop(_, _, let cause?) = request { try checkLength(ofCause: cause) }
     guard request != .noteBackup || client.readsPasswords else {
       throw .other(sqlState: "42501", message: "the role \(client.roleName) saves no backups")
     }

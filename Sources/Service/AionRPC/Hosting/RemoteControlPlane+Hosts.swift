@@ -16,7 +16,7 @@ extension RemoteControlPlane {
     guard let time = TimeToLive(limit) else {
       throw Refusals.invalidArgument("a stop is reserved for 1 ms to 49 days, not for \(limit)")
     }
-    _ = try await ask(elector: .stop(nodes, for: time))
+    _ = try await ask(elector: .stop(nodes, for: time, cause: cause))
   }
 
   /// As `changeShard`, and waits until the change is complete, for as long as a call may take.

@@ -59,7 +59,7 @@ package enum FurtherRequest: Sendable {
   var nodes: [NodeID] {
     switch self {
     case .host(let request): [request.node]
-    case .elector(.stop(let nodes, _), _): nodes
+    case .elector(.stop(let nodes, _, _), _): nodes
     case .maintain, .policies, .health, .query, .forecast, .elector: []
     }
   }

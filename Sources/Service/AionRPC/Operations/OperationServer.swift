@@ -297,7 +297,7 @@ extension MaintenanceRequest {
   }
 }
 
-private func checkLength(ofCause cause: String) throws(ClusterError) {
+func checkLength(ofCause cause: String) throws(ClusterError) {
   guard cause.utf8.count > ChangeOrigin.causeLimit.bytes else { return }
   throw .other(
     sqlState: "54000",

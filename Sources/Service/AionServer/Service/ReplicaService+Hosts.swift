@@ -34,7 +34,8 @@ extension ReplicaService: HostService {
     let origin = ChangeOrigin(author: author)
     let asked: Supervisor.Request
     switch request {
-    case .stop(let nodes, let limit): asked = .stop(nodes, for: limit, by: origin)
+    case .stop(let nodes, let limit, let cause):
+      asked = .stop(nodes, for: limit, by: ChangeOrigin(author: author, cause: cause))
     case .failOver(let shard, let node): asked = .failOver(shard, to: node, by: origin)
     case .survey: asked = .surveyRestore
     case .confirm(let force): asked = .confirmRestore(force: force, by: origin)
