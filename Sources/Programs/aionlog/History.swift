@@ -60,6 +60,9 @@ struct History: ParsableCommand {
       """)
   var name: String
 
+  @Option(help: "Only changes since this time: 2026-03-01T12:30 in UTC, or 90s, 10m, 2h, 3d ago.")
+  var since: Instant?
+
   @OptionGroup var format: Format
 
   func validate() throws {
@@ -87,7 +90,9 @@ struct History: ParsableCommand {
       var output = Output()
       let history = try ObjectHistory(of: objects(in: data), in: data) { event in
         lines += 1
-        output.line(format.isJSON ? event.fields.description : event.words)
+        if let since, event.time ?? .epoch < since.time { return }
+        output.line(
+          format.isJSON ? event.fields.description : event.words.wrapped(to: StandardOutput.width))
       }
       output.flush()
       for remark in history.remarks { StandardError.print("aionlog: \(remark)") }

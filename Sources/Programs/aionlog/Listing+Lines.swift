@@ -1,12 +1,14 @@
 import AionInspection
 import AionModel
+import AionOutput
 import AionText
 
 extension Listing {
   var lines: [String] {
     [
-      "cluster \(cluster), replica \(replica), node \(escaped(node))", "", segmentTable.text(), "",
-      snapshots.isEmpty ? "no snapshots" : snapshotTable.text(),
+      "cluster \(cluster), replica \(replica), node \(escaped(node))", "",
+      segmentTable.text(within: StandardOutput.width), "",
+      snapshots.isEmpty ? "no snapshots" : snapshotTable.text(within: StandardOutput.width),
     ]
   }
 
@@ -37,7 +39,7 @@ extension Listing {
     for snapshot in snapshots {
       let (raw, disk) = (ByteCount(snapshot.rawBytes), ByteCount(snapshot.diskBytes))
       let records = snapshot.records.sorted { $0.key < $1.key }
-        .map { counted($0.value, escaped(String($0.key.dropLast())), escaped($0.key)) }
+        .map { counted($0.value, escaped($0.key.singularRecord), escaped($0.key)) }
       table.add([
         snapshot.name, grouped(snapshot.index), grouped(snapshot.term),
         grouped(snapshot.catalogVersion), "\(raw)", "\(disk)", ratio(raw, disk),

@@ -1,3 +1,4 @@
+import AionCatalog
 import AionModel
 
 extension Overview {
@@ -73,9 +74,16 @@ extension Overview {
 extension Overview.Snapshot {
   package var words: String {
     let counts = records.sorted { $0.key < $1.key }.filter { $0.value > 0 }
-      .map { "\(grouped($0.value)) \($0.value == 1 ? String($0.key.dropLast()) : $0.key)" }
+      .map { "\(grouped($0.value)) \($0.value == 1 ? $0.key.singularRecord : $0.key)" }
     return ["to entry \(grouped(index))", "\(ByteCount(bytes))", createdAt].compactMap(\.self)
       .joined(separator: ", ")
       + (counts.isEmpty ? "" : ": " + counts.joined(separator: ", "))
+  }
+}
+
+extension String {
+  /// The name of one record, for the name of its kind in a snapshot.
+  package var singularRecord: String {
+    ClusterSnapshot.recordKinds.first { $0.kind.plural == self }?.kind.name ?? self
   }
 }

@@ -18,6 +18,9 @@ package struct RecordChange: Sendable {
       let changes = names.filter { old[$0] != new[$0] }
         .map { Self.words(of: $0, from: old[$0] ?? .null, to: new[$0] ?? .null) }
       return "changed \(after.title): " + changes.joined(separator: ", ")
+    // This record exists only while a shard changes.
+    case (nil, let after as ShardLeadership): return after.words
+    case (let before as ShardLeadership, nil): return "\(before.title): at rest"
     case (nil, let after?): return "created \(after.words)"
     case (let before?, nil): return "removed \(before.words)"
     case (nil, nil): return ""
