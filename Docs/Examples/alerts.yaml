@@ -5,6 +5,10 @@
 #       scheme: https                      # without certificates: http
 #       tls_config: { ca_file: ca.pem }
 #       static_configs: [{ targets: ["ha:7480", "hb:7480", "hc:7480"] }]
+#
+# Each runbook_url is a page of the manual. Put the address of your copy before it:
+#
+#   sed 's|runbook_url: |&https://git.example.org/aion-cluster/blob/main/|' alerts.yaml
 groups:
   - name: aiond
     rules:
@@ -13,6 +17,7 @@ groups:
         for: 1m
         labels: { severity: warning }
         annotations:
+          runbook_url: Docs/Operating/Troubleshooting.md#a-member-is-down
           summary: "{{ $labels.instance }} does not answer; the group bears the loss of a minority."
 
       # Without members the metrics of the other critical alerts are gone too.
@@ -21,6 +26,7 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
+          runbook_url: Docs/Operating/Troubleshooting.md#a-member-is-down
           summary: "No member answers, or all that do are still starting."
 
       - alert: AiondGroupWithoutLeader
@@ -28,6 +34,7 @@ groups:
         for: 30s
         labels: { severity: critical }
         annotations:
+          runbook_url: Docs/Operating/Troubleshooting.md#the-group-has-no-leader
           summary: "No member knows a leader: the control plane takes no writes."
 
       - alert: AiondProblem
@@ -35,6 +42,7 @@ groups:
         for: 1m
         labels: { severity: warning }
         annotations:
+          runbook_url: Docs/Operating/Troubleshooting.md#a-member-has-a-problem
           summary: "{{ $labels.instance }}: {{ $labels.problem }}. Its /status says more."
 
       - alert: AiondMemberDown
@@ -42,25 +50,29 @@ groups:
         for: 1m
         labels: { severity: warning }
         annotations:
+          runbook_url: Docs/Operating/Troubleshooting.md#a-member-is-down
           summary: "Member {{ $labels.replica }} does not answer the leader."
 
       - alert: AiondMemberStalled
         expr: max by (replica) (aion_raft_member_stalled_seconds) > 60
         labels: { severity: warning }
         annotations:
+          runbook_url: Docs/Operating/Troubleshooting.md#a-member-is-slow
           summary: "Replica {{ $labels.replica }} lacks log entries and has got none for a minute."
 
       - alert: AiondLeaderChangesOften
         expr: sum by (job) (increase(aion_raft_elections_won_total[15m])) > 5
         labels: { severity: warning }
         annotations:
-          summary: "The group keeps electing leaders: look at its network, disks and processors."
+          runbook_url: Docs/Operating/Troubleshooting.md#a-member-is-slow
+          summary: "The group keeps electing leaders: look at its network, disks and CPUs."
 
       - alert: AiondDiskFillsUp
-        expr: aion_disk_free_bytes < 3 * aion_disk_used_bytes
+        expr: aion_disk_free_bytes < 3 * aion_disk_used_bytes or aion_disk_free_bytes < 2 ^ 30
         for: 5m
         labels: { severity: warning }
         annotations:
+          runbook_url: Docs/Operating/Troubleshooting.md#a-member-is-full
           summary: "{{ $labels.instance }} has {{ $value | humanize1024 }}B left for its data."
 
       - alert: AiondSlowSyncs
@@ -70,18 +82,21 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
+          runbook_url: Docs/Operating/Troubleshooting.md#a-member-is-slow
           summary: "Syncs take {{ $value | humanizeDuration }} on {{ $labels.instance }}."
 
       - alert: AiondReloadFailed
         expr: aion_reload_failed == 1
         labels: { severity: warning }
         annotations:
+          runbook_url: Docs/Operating/Troubleshooting.md#a-reload-failed
           summary: "{{ $labels.instance }} refused the files of its last reload; its log says why."
 
       - alert: AiondCertificateExpires
         expr: aion_tls_certificate_expiry_seconds - time() < 14 * 86400 > 0
         labels: { severity: warning }
         annotations:
+          runbook_url: Docs/Operating/Troubleshooting.md#a-certificate-expires
           summary: >-
             The certificate of {{ $labels.instance }} or its authority ends in
             {{ $value | humanizeDuration }}.
@@ -90,6 +105,7 @@ groups:
         expr: aion_tls_certificate_expiry_seconds <= time()
         labels: { severity: critical }
         annotations:
+          runbook_url: Docs/Operating/Troubleshooting.md#a-certificate-expires
           summary: "The certificate of {{ $labels.instance }} or its authority has expired."
 
       - alert: AiondReleasesDiffer
@@ -97,6 +113,7 @@ groups:
         for: 1d
         labels: { severity: info }
         annotations:
+          runbook_url: Docs/Operating/Troubleshooting.md#releases-differ
           summary: "The members run different releases: an upgrade has not been finished."
 
       - alert: AiondDrainBlocked
@@ -104,6 +121,7 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
+          runbook_url: Docs/Operating/Troubleshooting.md#a-drain-is-blocked
           summary: "Node {{ $labels.node }} cannot be emptied; the leader's /status says why."
 
       - alert: AiondShardsWithoutQuorum
@@ -111,6 +129,7 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
+          runbook_url: Docs/Operating/Troubleshooting.md#a-shard-has-no-quorum
           summary: "{{ $value }} shards have no live majority: they accept no writes."
 
       - alert: AiondShardsWithoutLeader
@@ -118,6 +137,7 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
+          runbook_url: Docs/Operating/Troubleshooting.md#a-shard-has-no-quorum
           summary: "{{ $value }} shards have no leader: aionctl shards list --problems."
 
       - alert: AiondShardsStuck
@@ -125,6 +145,7 @@ groups:
         for: 30m
         labels: { severity: warning }
         annotations:
+          runbook_url: Docs/Operating/Troubleshooting.md#a-shard-is-not-repaired
           summary: "{{ $value }} shards are not being repaired: aionctl shards list --problems."
 
       - alert: AiondShardsUnderReplicated
@@ -132,12 +153,14 @@ groups:
         for: 30m
         labels: { severity: warning }
         annotations:
+          runbook_url: Docs/Operating/Troubleshooting.md#a-shard-is-not-repaired
           summary: "{{ $value }} shards have fewer voters than they should."
 
       - alert: AiondShardsUnavailable
         expr: max(aion_shards_longest_outage_seconds) > 30
         labels: { severity: critical }
         annotations:
+          runbook_url: Docs/Operating/Troubleshooting.md#a-shard-has-no-quorum
           summary: "A shard has taken no writes for {{ $value }} s: aionctl shards list --problems."
 
       - alert: AiondShardsUnwatched
@@ -145,6 +168,7 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
+          runbook_url: Docs/Operating/Troubleshooting.md#the-group-has-no-leader
           summary: "No leader reports the conditions of shards."
 
       - alert: AiondShardsFailOverOften
@@ -152,6 +176,7 @@ groups:
           count_over_time((sum by (cause) (increase(aion_shard_seals_total[2m])) > 0)[30m:2m]) > 5
         labels: { severity: warning }
         annotations:
+          runbook_url: Docs/Operating/Troubleshooting.md#frequent-failovers
           summary: "Shards keep losing their leaders: {{ $labels.cause }}."
 
       - alert: AiondRepairsWait
@@ -159,6 +184,7 @@ groups:
         for: 30m
         labels: { severity: warning }
         annotations:
+          runbook_url: Docs/Operating/Troubleshooting.md#a-shard-is-not-repaired
           summary: "{{ $value }} shards need a voter, and maintenance is off or paused."
 
       - alert: AiondNodeFull
@@ -166,13 +192,15 @@ groups:
         for: 30m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $value }} nodes stay above the shed mark: aionctl nodes."
+          runbook_url: Docs/Operating/Troubleshooting.md#a-node-is-full
+          summary: "{{ $value }} nodes stay above the shed watermark: aionctl nodes."
 
       - alert: AiondShardsWaitForRoom
         expr: max(aion_shards_waiting_for_room) > 0
         for: 5m
         labels: { severity: warning }
         annotations:
+          runbook_url: Docs/Operating/Troubleshooting.md#no-node-has-room
           summary: "{{ $value }} shards need a replica, and no node has room: add a node."
 
       - alert: AiondNoRoomToLoseANode
@@ -180,4 +208,47 @@ groups:
         for: 1h
         labels: { severity: warning }
         annotations:
+          runbook_url: Docs/Operating/Troubleshooting.md#no-node-has-room
           summary: "{{ $value }} shards of the largest node would fit nowhere if it were lost."
+
+      - alert: AiondNodeDown
+        expr: >
+          min by (node) (aiondb_distributed_control_plane_node_live
+            and on (instance) aion_raft_has_leader == 1) == 0
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          runbook_url: Docs/Operating/Troubleshooting.md#a-node-is-down
+          summary: "Node {{ $labels.node }} is down."
+
+      - alert: AiondNodeOutOfSpace
+        expr: min by (node) (aion_nodes_disk_free_bytes / aion_nodes_disk_capacity_bytes) < 0.03
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          runbook_url: Docs/Operating/Troubleshooting.md#a-node-is-full
+          summary: "The disk of node {{ $labels.node }} is more than 97 % full."
+
+      - alert: AiondNodeCertificateExpires
+        expr: max by (node) (aion_nodes_certificate_expiry_seconds) - time() < 14 * 86400
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          runbook_url: Docs/Operating/Troubleshooting.md#a-certificate-expires
+          summary: "The certificate of node {{ $labels.node }} has less than 14 days left."
+
+      - alert: AiondMetadataFillsUp
+        expr: max(aion_metadata_bytes) > 0.9 * 256 * 2 ^ 20
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          runbook_url: Docs/Operating/Troubleshooting.md#metadata-is-full
+          summary: "Metadata is near its limit of 256 MiB, where new entries are refused."
+
+      - alert: AiondBackupIsOld
+        expr: time() - max(aion_backup_timestamp_seconds) > 26 * 3600
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          runbook_url: Docs/Operating/Troubleshooting.md#the-last-backup-is-old
+          summary: "No backup of the catalog was saved in the last 26 hours."
