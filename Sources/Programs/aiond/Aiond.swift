@@ -26,13 +26,13 @@ struct Aiond: AsyncParsableCommand {
       aiond --data DIR is a group of one. --initial-cluster a=host:port,b=host:port,… founds a \
       group together with the other processes that are started with the same list. --join \
       host:port joins a group, as a learner that becomes a voter once it has caught up. --restore \
-      BACKUP founds a group of one that begins with a backup. These options have no effect on a \
-      data directory that exists already: its member goes on in its group.
+      BACKUP bootstraps a group of one that begins with a backup. These options have no effect on \
+      a data directory that exists already: its member goes on in its group.
 
       Every setting has a flag, an environment variable (AIOND_… in capitals) and a name in the \
       file of --config. --print-config shows them with their values.
 
-      SIGHUP reads certificates, authority, tokens and revoked certificates again.
+      SIGHUP reads certificates, CA, tokens and revoked certificates again.
       SIGTERM and SIGINT answer the accepted writes, hand the leadership over and close the log.
       Exit status: 0, or 64 for wrong options, 69 when it cannot listen, 74 when the directory \
       cannot be opened or its disk hangs at the end, 75 when no group admitted it, 76 when the \

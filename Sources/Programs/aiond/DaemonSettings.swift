@@ -36,7 +36,7 @@ enum DaemonSettings {
   static let restore = Setting(
     name("restore"), .optional(.text("the path of a backup or a data directory")), standard: nil,
     help: """
-      Restore a backup into an empty data directory, and found a new group of one with it: a file \
+      Restore a backup into an empty data directory, and bootstrap a group of one with it: a file \
       of `aionctl snapshot save`, the data directory of a member, or a file of its `snapshots`.
       """)
   static let trustClock = Setting(
@@ -75,14 +75,14 @@ enum DaemonSettings {
     help: "The member's name in its group.")
   static let listen = Setting(
     name("listen"), .optional(.address), standard: nil,
-    standardInWords: "its address in the list of founders, else \(standardAddress)",
+    standardInWords: "its address among the initial members, else \(standardAddress)",
     help: "Where to listen for members and clients.")
   static let advertise = Setting(
     name("advertise"), .optional(.address), standard: nil, standardInWords: "where it listens",
     help: "Where members and clients reach it.")
   static let initialCluster = Setting(
     name("initial_cluster"), .optional(.text("name=host:port, separated by commas")),
-    standard: nil, help: "Found a group of these members; the same list on each.")
+    standard: nil, help: "Bootstrap a cluster of these members; the same list on each.")
   static let join = Setting(
     name("join"), .list(of: .address, limit: 16), standard: [],
     help: "Join a group: addresses of its members.")
@@ -146,18 +146,20 @@ enum DaemonSettings {
 
   static let certificate = Setting(
     name("tls.certificate"), .optional(.path), standard: nil,
-    help: "The member's certificate, PEM; goes with its key and the authority.")
+    help: "The member's certificate, PEM; goes with its key and the CA.")
   static let key = Setting(
     name("tls.key"), .optional(.path), standard: nil, help: "The key of that certificate, PEM.")
   static let authority = Setting(
     name("tls.authority"), .optional(.path), standard: nil,
-    help: "The authority that certificates of others must come from, PEM.")
+    help: "The CA that certificates of others must come from, PEM.")
   static let revoked = Setting(
     name("tls.revoked"), .optional(.path), standard: nil,
     help: "A file with the serial numbers of revoked certificates, one to a line.")
   static let tokens = Setting(
     name("tokens"), .optional(.path), standard: nil,
-    help: "A file with a line 'role token [name=NAME]' for each token: reader, writer or admin.")
+    help:
+      "A file with a line 'role token [name=NAME]' per token: monitor, reader, writer or admin."
+  )
   static let anonymous = Setting(
     name("anonymous"), .optional(.choice), standard: AnonymousRole?.none,
     standardInWords: "admin without TLS, none with it",

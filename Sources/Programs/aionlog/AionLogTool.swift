@@ -15,8 +15,8 @@ struct AionLogTool: ParsableCommand {
       Example: aionlog /var/lib/aion
 
       Exit codes: 0 everything is intact; 1 the log ends with an incomplete batch, usually after a \
-      crash, which the next start drops; 2 damage, missing entries, or an unreadable file; 64 the \
-      command line is wrong; 74 the output cannot be written.
+      crash, which the next start drops; 2 corruption, missing entries, or an unreadable file; 64 \
+      the command line is wrong; 74 the output cannot be written.
       """,
     version: "aionlog \(Release.version), files of version \(FormatVersion.current)",
     subcommands: [

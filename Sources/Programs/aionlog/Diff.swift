@@ -16,8 +16,8 @@ struct Diff: ParsableCommand {
         aionlog diff /var/lib/aion --between 2h 10m --json
         aionlog diff /backup/a /backup/b
 
-      Exit codes: 0 no difference; 1 a difference; 2 damage, or a state that the directory does \
-      not have; 64 the command line is wrong.
+      Exit codes: 0 no difference; 1 a difference; 2 corruption, or a state that the directory \
+      does not have; 64 the command line is wrong.
       """)
 
   @Argument(help: "Two data directories, or one with --between.")

@@ -3,6 +3,7 @@ import AionInspection
 import AionLog
 import AionModel
 import AionOutput
+import AionText
 import ArgumentParser
 
 #if canImport(FoundationEssentials)

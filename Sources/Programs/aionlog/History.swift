@@ -18,7 +18,7 @@ struct History: ParsableCommand {
         aionlog history /var/lib/aion table sales.orders
         aionlog history /var/lib/aion database sales --json
 
-      Exit codes: 0 success; 2 nothing was found, or the directory is damaged; 64 the command line \
+      Exit codes: 0 success; 2 nothing was found, or the directory is corrupt; 64 the command line \
       is wrong.
       """)
 

@@ -7,7 +7,7 @@ import ArgumentParser
 struct Repair: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "repair",
-    abstract: "Save what is intact in a damaged directory into a new one.",
+    abstract: "Save what is intact in a corrupt directory into a new one.",
     discussion: """
       Without --into, nothing is written: the output lists what can be saved and what is lost. The \
       damaged directory is never changed. Keep it until the new one is in service.
@@ -20,7 +20,7 @@ struct Repair: ParsableCommand {
       from there if both logs prove to be the same around them. The lost end of a closed log is \
       taken from a copy of the closed directory, or from a member that has committed it.
 
-      If the other members of the group run, this command is not needed: a damaged member gets its \
+      If the other members of the group run, this command is not needed: a corrupt member gets its \
       data from them. If a majority is lost for good, see `aionlog recover --help`.
 
       Examples:
@@ -32,7 +32,7 @@ struct Repair: ParsableCommand {
       nothing can be saved; 64 the command line is wrong.
       """)
 
-  @Argument(help: "The damaged data directory.")
+  @Argument(help: "The corrupt data directory.")
   var directory: String
 
   @Option(

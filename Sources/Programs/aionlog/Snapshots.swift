@@ -43,7 +43,7 @@ struct Snapshots: ParsableCommand {
       discussion: """
         Example: aionlog snapshot verify /var/lib/aion
 
-        Exit codes: 0 all are intact; 2 one is damaged or unreadable; 64 the command line is wrong.
+        Exit codes: 0 all are intact; 2 one is corrupt or unreadable; 64 the command line is wrong.
         """)
 
     @Argument(help: "The data directory.") var directory: String
@@ -67,7 +67,7 @@ struct Snapshots: ParsableCommand {
       discussion: """
         Example: aionlog snapshot dump /var/lib/aion 120000 --json | grep '"record":"shard"'
 
-        Exit codes: 0 success; 2 damage, or no such snapshot; 64 the command line is wrong.
+        Exit codes: 0 success; 2 corruption, or no such snapshot; 64 the command line is wrong.
         """)
 
     @Argument(help: "The data directory.") var directory: String
@@ -97,7 +97,7 @@ struct Snapshots: ParsableCommand {
 
         Example: aionlog snapshot diff /backup/monday /backup/tuesday
 
-        Exit codes: 0 no difference; 1 a difference; 2 damage; 64 the command line is wrong.
+        Exit codes: 0 no difference; 1 a difference; 2 corruption; 64 the command line is wrong.
         """)
 
     @Argument(help: "The older state.") var before: String

@@ -9,7 +9,7 @@ struct Stat: ParsableCommand {
     discussion: """
       Example: aionlog stat /var/lib/aion
 
-      Exit codes: 0 success; 2 damage, or an unreadable file; 64 the command line is wrong.
+      Exit codes: 0 success; 2 corruption, or an unreadable file; 64 the command line is wrong.
       """)
 
   @OptionGroup var subject: Subject

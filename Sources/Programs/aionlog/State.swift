@@ -22,7 +22,7 @@ struct State: ParsableCommand {
         aionlog state /backup/aion-2026-03-01 | grep ^database
         aionlog state /var/lib/aion --at 2026-03-01T12:30 --json | grep '"record":"shard"'
 
-      Exit codes: 0 success; 2 the directory does not have that state, or is damaged; 64 the \
+      Exit codes: 0 success; 2 the directory does not have that state, or is corrupt; 64 the \
       command line is wrong; 74 the backup cannot be written.
       """)
 

@@ -6,13 +6,13 @@ struct Verify: ParsableCommand {
     commandName: "verify",
     abstract: "Check every byte of the log and of the snapshots.",
     discussion: """
-      Reports each damaged place, which entries are lost there, and which are intact after it.
+      Reports each corrupt place, which entries are lost there, and which are intact after it.
 
       Example: aionlog verify /var/lib/aion || mail -s "aion: damaged data" root
 
       Exit codes: 0 everything is intact; 1 the log ends with an incomplete batch, which the next \
-      start drops: a crash, or a file that was cut; 2 damage, an unreadable file, or a copy that \
-      lacks entries which were durable; 64 the command line is wrong.
+      start drops: a crash, or a file that was cut; 2 corruption, an unreadable file, or a copy \
+      that lacks entries which were durable; 64 the command line is wrong.
       """)
 
   @OptionGroup var subject: Subject

@@ -29,7 +29,7 @@ package enum ShardingSettings {
   package static let leadershipMaxTransfers = Setting(
     name(.leadershipMaxTransfers), .number(0...1_000_000), standard: leadership.maxTransfers,
     help: """
-      Leaderships that one maintenance pass moves to even out load; 0 moves none, and failover \
+      Leaderships that one maintenance pass moves for rebalancing; 0 moves none, and failover \
       goes on.
       """)
   package static let leadershipMinLoadDelta = Setting(
@@ -40,10 +40,10 @@ package enum ShardingSettings {
       """)
   package static let replicaBalance = Setting(
     name(.replicaBalance), .flag, standard: false,
-    help: "Whether maintenance also moves replicas to even out load, and removes surplus voters.")
+    help: "Whether maintenance also rebalances replicas, and removes surplus voters.")
   package static let replicaBalanceMaxMoves = Setting(
     name(.replicaBalanceMaxMoves), .number(1...1_000_000), standard: balance.maxMoves,
-    help: "Replicas that one maintenance pass moves to widen the spread or even out load.")
+    help: "Replicas that one maintenance pass moves to widen the spread or to rebalance.")
   package static let nodeAttributes = Setting(
     name(.nodeAttributes), .nodeAttributes, standard: [:],
     help: "What is known of each node, such as its region, zone and disk.")

@@ -14,7 +14,7 @@ extension Certificates {
         The old certificate is valid until its own end; NAME.replaced keeps it, so that aionctl \
         certs revoke NAME revokes both. For a new key, revoke the certificate and make another.
 
-        The authority is renewed only by its name, ca. The certificates that it has signed stay \
+        The CA is renewed only by its name, ca. The certificates that it has signed stay \
         valid; every member and client needs the new ca.pem before the old one ends.
 
         A certificate that is revoked or from another authority is refused if you name it, and \
@@ -28,7 +28,7 @@ extension Certificates {
     @Argument(help: "The names of the certificates' files without .pem, such as replica-a.")
     var names: [String] = []
 
-    @Flag(help: "Renew all certificates of the directory, apart from the authority.")
+    @Flag(help: "Renew all certificates of the directory, apart from the CA.")
     var all = false
 
     @Option(

@@ -6,7 +6,7 @@ import ArgumentParser
 struct Certificates: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "certs",
-    abstract: "Make, renew and revoke an authority and its certificates.",
+    abstract: "Make, rotate and revoke a CA and its certificates.",
     discussion: """
       All files are in one directory: ca.pem and ca.key, replica-NAME.pem and .key for members of \
       the group, node-NAME.pem and .key, client-NAME.pem and .key, and revoked.txt. Only their \
@@ -100,9 +100,9 @@ extension Certificates {
   struct CA: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
       commandName: "ca",
-      abstract: "Make the authority that certifies the others.")
+      abstract: "Make the CA that certifies the others.")
 
-    @Option(help: "The authority's name (default: a new random one).")
+    @Option(help: "The CA's name (default: a new random one).")
     var name: CertificateName?
 
     @Option(help: "Days for which it is valid.") var days = 3_650

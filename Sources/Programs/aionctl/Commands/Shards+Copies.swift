@@ -9,7 +9,7 @@ extension Shards {
   struct Rebuild: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
       commandName: "rebuild",
-      abstract: "Replace a damaged copy of a granted shard.",
+      abstract: "Replace a corrupt copy of a granted shard.",
       discussion: """
         The copy stops counting at once. It is erased once a majority of the voters does without \
         it, and is then filled from the leader. aionctl shards why shows the progress.

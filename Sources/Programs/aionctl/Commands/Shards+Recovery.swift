@@ -14,7 +14,7 @@ extension Shards {
         The furthest replica that answers becomes the only voter; maintenance then adds others. \
         Acknowledged writes that only the missing voters have are lost. If a majority answers \
         after all, this is an ordinary failover. Without --force it only shows what the shard \
-        waits for, and ends with 1.
+        waits for, and exits with 1.
 
         For a table or a database it takes all their shards that are sealed or have no quorum. \
         WRITES is safe if the ordinary election can go ahead; such a shard is not forced. For the \
@@ -178,7 +178,7 @@ extension Nodes {
           aionctl nodes stop-ok node-7 --wait && systemctl restart database
 
         Counts the nodes that are down, behind or reserved already, and names the shards that \
-        forbid the stop. It ends with 0 once the leaders have left the nodes. Nothing is copied \
+        forbid the stop. It exits with 0 once the leaders have left the nodes. Nothing is copied \
         until a node's next process registers, or the time is over; then its leaders return.
         """)
 

@@ -21,7 +21,7 @@ struct Snapshot: AsyncParsableCommand {
       commandName: "save",
       abstract: "Write the complete state to a file.",
       discussion: """
-        `aiond --restore FILE` founds a new group from the file. The file is one \
+        `aiond --restore FILE` bootstraps a cluster from the file. The file is one \
         aion.v1.SnapshotFile (Docs/schema/aion/v1/snapshot.proto), which protoc can read. It \
         contains password hashes, so only its owner can read it.
 
@@ -53,7 +53,7 @@ struct Snapshot: AsyncParsableCommand {
       }
       // Only now, so that monitoring does not count a backup that could not be written.
       if !backup.isUnconfirmed {
-        try await connection.run { _ = try? await $0.ask(elector: .noteBackup) }
+        try? await connection.run { _ = try? await $0.ask(elector: .noteBackup) }
       }
       guard file != "-" else { return StandardError.print(connection.printing.text(of: sheet)) }
       connection.printing.print(sheet)

@@ -49,7 +49,7 @@ struct Connection: ParsableArguments {
   var tokenFile: String?
 
   @Option(
-    help: "The authority that servers' certificates must come from (PEM). Turns on TLS.",
+    help: "The CA that servers' certificates must come from (PEM). Turns on TLS.",
     completion: .file())
   var authority: String?
 

@@ -35,7 +35,7 @@ struct Status: AsyncParsableCommand {
       """)
 
   @Flag(help: "Report problems by the exit code.") var check = false
-  @Flag(help: "With --check, also end with 3 as soon as any shard is unavailable.")
+  @Flag(help: "With --check, also exit with 3 as soon as any shard is unavailable.")
   var shards = false
   @Flag(help: "As --check, and exit with 3 unless the verdict is that all is well.")
   var strict = false

@@ -119,7 +119,7 @@ extension MetricsPage {
         tables, [("table", "\(table)"), ("name", state.name(ofTable: table) ?? "")], size.bytes)
     }
     let gauges = [
-      ("aion_nodes_full", "Live nodes above the shed mark", health?.fullNodes),
+      ("aion_nodes_full", "Live nodes above the shed watermark", health?.fullNodes),
       (
         "aion_shards_without_spare_room",
         "Shards of the largest node that would fit nowhere if it were lost",
