@@ -353,7 +353,7 @@ let tests: [Target] = [
     name: "AionHTTPTests",
     dependencies: [
       "AionModel", "AionCatalog", "AionPlacement", "AionRPC", "AionServer", "ClusterRig",
-      "ServerSupport", "aiond", "aionctl", "sharded-store",
+      "ServerSupport", "aiond", "aionctl", "aionlog", "sharded-store",
     ]),
   .testTarget(
     name: "AionServerTests",

@@ -42,6 +42,7 @@ struct NodeRoleTests {
         try await $0.reserveStop()
       }
       #expect(server.member.snapshot().attributes(of: "n1") == settings.attributes)
+      #expect(try await server.metric(#"aion_nodes_certificate_expiry_seconds{node="n1"}"#) > 0)
       let digest = server.member.snapshot().digest
       let attempts: [() async throws -> Void] = [
         { try await plane.upsertRole(anna("mine")) },

@@ -35,6 +35,16 @@ struct OutageTests {
       try await servers[1].untilMetric("aiondb_distributed_replication_shards_without_leader 2")
       try await expectOutage(on: web)
       try await expectOutage(byAionctlAt: servers[0].address)
+      // No host answers, so the forced election goes on after the timeout.
+      let force = ["shards", "recover", "shop.orders", "--force", "--timeout", "3"]
+      try await keepLooking(for: "an answer in time") { () -> Bool in
+        let run = try await Program.run("aionctl", force + ["-s", "\(servers[0].address)"])
+        #expect([2, 5].contains(run.exitCode), "\(run.errors)")
+        return run.exitCode != 2
+      }
+      let history = try await Program.run(
+        "aionlog", ["history", servers[0].member.path, "shard", "shop.orders/0", "--since", "1d"])
+      #expect(history.output.contains(/Z  leadership .*sealed/))
     }
   }
 
@@ -48,11 +58,12 @@ struct OutageTests {
     func page(_ target: String) async throws -> String {
       try await web.ok("GET /console\(target)").raw.text
     }
-    #expect(try await page("").contains(/needs you now.*problems\?cause=sealed">[^<]*<b>2</))
+    #expect(try await page("").contains(/needs you now.*problems\?cause=sealed">[^<]*: 2</))
     let list = try await page("/problems?cause=sealed&table=shop.orders")
     #expect(list.matches(of: /shop.orders shard-\d/).count == 2 && list.contains("--force"))
     #expect(
-      try await page("/changes?table=shop.orders").contains(/seal shop.orders\/\d: its leader/))
+      try await page("/changes?table=shop.orders").contains(
+        /seal shop.orders\/shard-\d: its leader/))
     #expect(try await page("/shard?id=shop.orders/0").contains("it is unavailable"))
     #expect(try await web("GET /console/problems?table=shop.none").status == 404)
   }

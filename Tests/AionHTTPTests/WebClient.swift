@@ -164,6 +164,32 @@ func withWebGroup(
 }
 
 extension MemberServer {
+  /// Both outputs.
+  @discardableResult
+  func aionctl(_ words: String, exiting code: Int32 = 0) async throws -> String {
+    let access = ["-s", "\(address)", "--timeout", "120"]
+    let run = try await Program.run(
+      "aionctl", words.split(separator: " ").map(String.init) + access)
+    #expect(run.exitCode == code, "\(words): \(run.errors)")
+    return run.output + run.errors
+  }
+
+  /// The table shop.orders, with two recorded shards on n1, n2 and n3.
+  func fillShop() async throws {
+    let shop = try await client.createDatabase(CreateDatabaseRequest(name: "shop", owner: "ada"))
+    for node in ["n1", "n2", "n3"] as [NodeID] {
+      try await client.upsertNode(NodeDescriptor(id: node, rpcEndpoint: "\(node):1"))
+    }
+    try await client.createTable("orders", in: shop.id, shards: 2)
+  }
+
+  func metric(_ series: String) async throws -> Double {
+    let port = try #require(pagesAddress).port
+    let page = await HTTPConnection.ask(HTTPConnection.request("GET", "/metrics"), port: port)?.text
+    let line = page?.split(separator: "\n").first { $0.hasPrefix("\(series) ") }
+    return try #require(line.flatMap { Double($0.dropFirst(series.count + 1)) }, "\(series)")
+  }
+
   /// Waits until `/metrics` has this line.
   func untilMetric(_ line: String) async throws {
     let port = try #require(pagesAddress).port

@@ -1,5 +1,6 @@
 import AionInspection
 import AionModel
+import AionText
 import Testing
 
 @Suite("Moments as people write them")

@@ -55,6 +55,9 @@ struct ManyStatusesTests {
       let state = server.member.snapshot()
       return hangs || state.shards().contains { state.isSealed($0.key) }
     }
+    let state = server.member.snapshot()
+    let objected = state.shards().map(\.key).filter(state.isSealed).map(\.shard.rawValue)
+    if !hangs { #expect(objected.allSatisfy { $0.isMultiple(of: 2) }) }
     engine.release.open(())
     await host.stop(within: .zero)
     await server.close()
