@@ -29,7 +29,8 @@ struct CopyUpkeep: Sendable {
   var purges: (through: LogIndex, leaseEnd: Elector.Instant)?
   /// The highest id of a listed table that the catalog's counter could reach.
   var lastTableID = RelationID(0)
-  /// For each shard that awaits its first grant after a restore, the newest copy that is no replica.
+  /// For each shard that awaits its first grant after a restore, the newest copy that is no
+  /// replica.
   var lateCopies: [ShardKey: (node: NodeID, process: Registration, epoch: PlacementEpoch)] = [:]
 }
 

@@ -117,7 +117,8 @@ extension LeadershipWorld {
       && hazard.original !== disk
     {
       hazards[place].since = state.snapshot.applied
-      // The original of a clone has gone on until now, also in tables that are newer than the clone.
+      // The original of a clone has gone on until now, also in tables that are newer than the
+      // clone.
       for table in Set(hazard.original?.tables.keys.map(\.table) ?? []).sorted()
       where !hazards.contains(where: { $0.table == table && $0.original === hazard.original }) {
         hazards.append(
