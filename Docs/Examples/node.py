@@ -270,9 +270,13 @@ class Node:
         server = await asyncio.start_server(self.serve, host, int(port))
         asyncio.get_running_loop().add_reader(0, self.read_commands)
         hosting = asyncio.create_task(self.host.run(f"{host}:{server.sockets[0].getsockname()[1]}"))
+        ticks = 0
         while not hosting.done():
             await asyncio.sleep(0.05)
+            ticks += 1
             for replica in self.copies.values():
+                if ticks % 1200 == 0:  # refills an idle follower whose disk was rolled back
+                    replica.round += 1
                 replica.send()
         server.close()
         await asyncio.sleep(0.05)  # connections that were just accepted get their tasks
