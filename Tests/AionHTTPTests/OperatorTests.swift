@@ -25,7 +25,7 @@ struct OperatorTests {
         let problems = try await web.ok("GET /v1/problems")
         #expect(problems["verdict"] == level.rawValue)
         #expect(problems["canLose"] == loss)
-        try await server.untilMetric("aion_verdict{verdict=\"\(level)\"} 1")
+        #expect(try await server.metric("aion_verdict{verdict=\"\(level)\"}") == 1)
         for text in [
           try await web.ok("GET /console").raw.text,
           try await server.aionctl("status --strict", exiting: level == .well ? 0 : 3),
