@@ -34,6 +34,20 @@ struct GuardTests {
     }
   }
 
+  @Test("SQL warns, too", .needs("psql"))
+  func sql() async throws {
+    try await withWebGroup {
+      $0.postgres = Address(host: "127.0.0.1", port: 0)
+    } _: { servers, _ in
+      let port = try #require(servers[0].postgresAddress).port
+      let run = try await Program.run(
+        "psql",
+        ["-X", "postgresql://postgres@127.0.0.1:\(port)/aion", "-c", #"CREATE DATABASE "shop ""#])
+      #expect(run.exitCode == 0)
+      #expect(run.errors.contains(/WARNING.*white space/))
+    }
+  }
+
   @Test("A new address does not revive a node that is marked down")
   func markedDown() async throws {
     try await withWebGroup { servers, _ in

@@ -38,7 +38,8 @@ struct ToleranceTests {
     ShardSurvey(of: cluster.state, by: cluster.watch).nameObstacles(in: &health)
     #expect(
       health.tolerance?.summary
-        == "you can lose nothing: 1 shard cannot spare a voter (\(WatchedCluster.key(2)))")
+        == "you can afford to lose nothing: 1 shard cannot spare a voter (\(WatchedCluster.key(2)))"
+    )
     #expect(health.warnings == ["node b2 is down, with 1 replica"])
   }
 

@@ -31,7 +31,7 @@ package struct LossTolerance: Hashable, Sendable, Codable {
     let end = named.isEmpty ? "" : " (\(names))"
     switch level {
     case .zone: return "you can lose any one zone, or any one node"
-    case .nothing: return "you can lose nothing: \(subject) cannot spare a voter\(end)"
+    case .nothing: return "you can afford to lose nothing: \(subject) cannot spare a voter\(end)"
     case .node where zones == 0: return "you can lose any one node; no node has a zone"
     case .node:
       return "you can lose any one node, but no zone: \(subject) could lose the quorum\(end)"
