@@ -1,6 +1,7 @@
 import AionCatalog
 import AionModel
 import AionPlacement
+import SupervisorSupport
 import Testing
 
 @Suite("What can be lost")
@@ -96,7 +97,10 @@ struct ToleranceTests {
     try cluster.start("b", "c", with: WatchedCluster.at(5))
     try await cluster.maintain()
     #expect(cluster.leaders == ["a"])
-    try cluster.wait(11)
+    try cluster.wait(8)
+    _ = cluster.leader.takeWishForPasses()
+    try cluster.wait(3)
+    #expect(cluster.leader.takeWishForPasses(), "the failover does not wait for the next interval")
     try await cluster.maintain()
     #expect(cluster.leaders != ["a"], "a leader that stays away is replaced")
   }

@@ -84,6 +84,16 @@ extension ClusterWatch {
       .filter { !elector.hasHost($0) }
   }
 
+  /// As `NodeObservation.sharesOutage`.
+  func sharesOutage(_ presence: Presence) -> Bool {
+    guard presence.node.isLive, let life = presence.node.registration?.timeToLive.duration else {
+      return false
+    }
+    // Agents call three times in a time to live.
+    let isLate = table.silence(of: presence.node.id, at: lastLook) ?? .zero > life / 2
+    return isLate || presence.hasReturned && outageEnd != nil && lookedAt - presence.since < life
+  }
+
   func observations(in state: ClusterSnapshot) -> ClusterObservations {
     var observed = ClusterObservations(
       replaceAfter: rules.replaceAfter, settlingTime: rules.settlingTime)
@@ -97,12 +107,7 @@ extension ClusterWatch {
       let reports = table.reports[id] ?? NodeReports()
       var observation = reports.observation(of: node, age: lookedAt - presence.since)
       observation.isUnheard = node.isLive && node.registration != nil && reports.newest == nil
-      if node.isLive, let life = node.registration?.timeToLive.duration {
-        // Agents call three times in a time to live.
-        let isLate = table.silence(of: id, at: lastLook) ?? .zero > life / 2
-        observation.sharesOutage =
-          isLate || presence.hasReturned && observed.followsOutage && observation.age < life
-      }
+      observation.sharesOutage = sharesOutage(presence)
       observed.nodes[id] = observation
     }
     observed.unstable = elector.avoidedNodes(at: lastLook)

@@ -45,6 +45,8 @@ package struct ClusterWatch: Sendable {
   var isPassDue = false
   /// Whether a node that is down or suspect leads a shard. A report may allow its failover.
   private var isFailoverOpen = false
+  /// The nodes that could not take part in such a failover at the last look.
+  private var heldBack: Set<NodeID> = []
   private var clock: (lastLook: Instant, time: Duration)
   private let longestLook: Duration
 
@@ -120,6 +122,9 @@ extension ClusterWatch {
       (!node.isLive || table.reports[node.id]?.fallenFrom.isEmpty == false)
         && state.replicaCounts(on: node.id).leaders > 0
     }
+    let held = Set(isFailoverOpen ? current.values.filter(sharesOutage).map(\.node.id) : [])
+    if isFailoverOpen, !heldBack.isSubset(of: held) { makePassDue() }
+    heldBack = held
     let newest = StoredRules(state)
     if newest.differs(from: stored) { makePassDue() }
     stored = newest
