@@ -25,6 +25,7 @@ struct OperatorTests {
         let problems = try await web.ok("GET /v1/problems")
         #expect(problems["verdict"] == level.rawValue)
         #expect(problems["canLose"] == loss)
+        #expect(problems["reasons.0"] == node.map { _ in "shards without a live majority: 2" })
         #expect(try await server.metric("aion_verdict{verdict=\"\(level)\"}") == 1)
         for text in [
           try await web.ok("GET /console").raw.text,

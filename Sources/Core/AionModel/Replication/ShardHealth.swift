@@ -28,6 +28,8 @@ package struct ShardHealth: Hashable, Sendable, Codable {
   package var tolerance: LossTolerance?
   /// About the whole cluster; nil from releases up to 0.4.0.
   package var verdict: ClusterVerdict.Level?
+  /// The texts of its findings; nil if there are none, or they were not asked for.
+  package var reasons: [String]?
 
   package init() {}
 

@@ -102,7 +102,10 @@ struct Status: AsyncParsableCommand {
     let outage = report.shards?.outage.map { [$0] } ?? []
     let space = report.shards?.space.map { [$0.summary] } ?? []
     let answers = [report.overall?.headline, report.shards?.tolerance?.summary].compactMap(\.self)
-    let details = counts + space + outage + warnings + own
+    // The leader may see what this client does not, such as a member that only it cannot reach.
+    let problems = outage + warnings + own
+    let isExplained = report.verdict != .well || !problems.isEmpty || !others.isEmpty
+    let details = counts + space + (isExplained ? problems : report.shards?.reasons ?? [])
     // A group without shards is judged by its table alone.
     let notes = details.isEmpty ? [] : (answers + details).map(\.shown.fitted)
     StandardOutput.print(

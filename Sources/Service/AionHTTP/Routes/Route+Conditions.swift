@@ -73,6 +73,9 @@ extension Form<Survey> {
       maybe: "verdict", .choice(ClusterVerdict.Level.allCases.map(\.rawValue)),
       "About members, nodes and shards."
     ) { $0.health.verdict?.rawValue }
+    Property(maybe: "reasons", .list(of: .text), "For the verdict, the worst first.") {
+      $0.health.reasons
+    }
     Property(
       maybe: "canLose", .choice(LossTolerance.Level.allCases.map(\.rawValue)),
       "All shards keep a quorum without any one of these."

@@ -119,6 +119,7 @@ extension ShardHealth {
       }
     }
     if let verdict { writer.string(15, verdict.rawValue) }
+    for reason in reasons ?? [] { writer.string(16, reason) }
     guard let conditions else { return }
     writer.message(12) { fields in
       for (number, each) in zip((1 as UInt32)..., Conditions.all) {
@@ -141,6 +142,7 @@ extension ShardHealth {
       tolerance?.zones = try fields.count(3)
       tolerance?.obstacles = try fields.texts(4)
     }
+    if case let texts = try message.strings(16), !texts.isEmpty { reasons = texts }
     verdict = try message.strings(15).last.flatMap(ClusterVerdict.Level.init(rawValue:))
     guard let fields = try MessageFields(message).message(12) else { return }
     conditions = Conditions()

@@ -43,7 +43,9 @@ extension ReplicaService: ShardService {
     if request.listsShards || request.shard != nil { try await leading.confirm() }
     let (watch, state) = try switchboard.watch.current(under: leading)
     var health = switchboard.replication.count(state, by: watch).health
-    health.verdict = switchboard.verdict(on: state, with: health).level
+    let verdict = switchboard.verdict(on: state, with: health)
+    health.verdict = verdict.level
+    if verdict.level != .well { health.reasons = verdict.findings.map(\.text) }
     let survey = ShardSurvey(of: state, by: watch)
     if request.shard == nil { survey.nameObstacles(in: &health) }
     var page = ShardHealthPage(health: health)
