@@ -1,4 +1,5 @@
 import ClusterRig
+import Foundation
 import Testing
 
 @Suite("The proxies of a rig find the member that calls")
@@ -11,6 +12,12 @@ struct SocketOwnersTests {
      416: 0100007F:D422 0100007F:A22F 06 00000000:00000000 03:00001766 00000000     0    0 0
      489: 0100007F:A22F 0100007F:D41C 01 00000000:00000000 00:00000000 00000000     0    0 9556652
     """
+
+  @Test("A member whose process has ended is forgotten")
+  func ended() {
+    let own = ProcessInfo.processInfo.processIdentifier
+    #expect(SocketOwners.running(among: [1: .max, 2: own]) == [2: own])
+  }
 
   @Test("A connection belongs to the member that has the socket of its calling end")
   func callers() {

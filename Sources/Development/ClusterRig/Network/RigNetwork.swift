@@ -52,6 +52,7 @@ final class RigNetwork: Sendable {
   /// Sets the process that a member is running as.
   func note(_ process: Int32?, of node: Int) {
     change { state in
+      state.processes = SocketOwners.running(among: state.processes)
       state.processes[node] = process
       state.identify()
     }

@@ -45,6 +45,12 @@ package struct SocketOwners {
     }
   }
 
+  /// The id of a process that has ended comes back for another process or thread. A live member's
+  /// connections would then count as those of a removed one, and pass every cut.
+  package static func running(among processes: [Int: Int32]) -> [Int: Int32] {
+    processes.filter { FileManager.default.fileExists(atPath: "/proc/\($0.value)") }
+  }
+
   /// The number of the member that connects from `local` to `remote`; nil for another caller.
   package func member(from local: UInt16, to remote: UInt16) -> Int? {
     members[Ports(local: local, remote: remote)]
