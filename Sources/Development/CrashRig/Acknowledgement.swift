@@ -29,10 +29,9 @@ public struct Acknowledgement: Hashable, Sendable {
 
   /// - Parameter bytes: Exactly `length` bytes.
   init(bytes: ArraySlice<UInt8>) {
-    let words = (0..<3).map { word in
-      (0..<8).reduce(UInt64(0)) { value, byte in
-        value | UInt64(bytes[bytes.startIndex + word * 8 + byte]) << UInt64(byte * 8)
-      }
+    let words: [UInt64] = [0, 8, 16].map { (offset: Int) in
+      let word = bytes.withUnsafeBytes { $0.loadUnaligned(fromByteOffset: offset, as: UInt64.self) }
+      return UInt64(littleEndian: word)
     }
     self.init(task: Int(words[0]), sequence: words[1], index: LogIndex(words[2]))
   }

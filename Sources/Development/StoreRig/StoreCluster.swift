@@ -166,10 +166,12 @@ package final class StoreCluster {
       guard let rig, let process = try rig.processIdentifier(of: number) else { return nil }
       return ("member \(number)", process, try rig.directory(of: number))
     }
-    return members
-      + names.compactMap { node in
-        processID(of: node).map { ("node \(node)", $0, "\(launcher.folder)/store-\(node)") }
-      }
+    var all: [(name: String, process: Int32, directory: String)] = members
+    for node in names {
+      guard let process = processID(of: node) else { continue }
+      all.append(("node \(node)", process, "\(launcher.folder)/store-\(node)"))
+    }
+    return all
   }
 
   func stop(_ node: NodeID) async throws {

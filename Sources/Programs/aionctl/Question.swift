@@ -73,7 +73,8 @@ extension RemoteControlPlane {
         }
         all.warnings += own.warnings
         all.endangered += own.endangered
-      } catch .other {
+      } catch {
+        guard case .other = error else { throw error }
         return nil
       }
     }

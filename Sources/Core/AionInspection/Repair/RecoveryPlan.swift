@@ -180,10 +180,12 @@ extension RecoveryPlan.DamagedMember {
   /// The command that makes a readable directory of this one; nil if there is none.
   fileprivate var wayToTake: String? {
     guard repairable != nil else { return nil }
-    return "aionlog repair \(shellWord(path))"
-      + sources.map { " --with \(shellWord($0))" }.joined() + " --into REPAIRED"
-      + (isNameless ? " --name NAME" : "") + (firstLost.map { " --accept-loss \($0)" } ?? "")
-      + ", then name REPAIRED here in its place"
+    var words = ["aionlog repair", shellWord(path)]
+    for source in sources { words += ["--with", shellWord(source)] }
+    words.append("--into REPAIRED")
+    if isNameless { words.append("--name NAME") }
+    if let firstLost { words.append("--accept-loss \(firstLost)") }
+    return words.joined(separator: " ") + ", then name REPAIRED here in its place"
   }
 
   fileprivate var fields: JSONValue {

@@ -71,6 +71,7 @@ extension Node {
     let base =
       recovered.snapshot?.metadata
       ?? SnapshotMetadata(position: .zero, membership: Membership(voters: group.founders))
+    let raft: RaftCore
     do throws(RaftStartError) {
       raft = try RaftCore(
         id: identity.replica, options: options.raft, seed: generator.next(), snapshot: base,
@@ -80,6 +81,18 @@ extension Node {
     } catch {
       throw .inconsistent(error)
     }
+    self.init(
+      raft: raft, log: log, machine: SharedMachine(state), group: group, after: replay,
+      report: recovered.report, options: options, generator: &generator)
+  }
+
+  /// It must not throw: Swift 6.2 miscompiles the cleanup of a half-made noncopyable value.
+  private init(
+    raft: RaftCore, log: Log<Directory>, machine: SharedMachine<Machine>, group: GroupRecord,
+    after replay: Replay<Directory, Machine>, report: RecoveryReport, options: NodeOptions,
+    generator: inout SplitMix64
+  ) {
+    self.raft = raft
     self.options = options
     snapshotAfter = options.snapshotAfter
     self.log = log
@@ -87,8 +100,8 @@ extension Node {
     reads = WaitingReads(first: generator.next())
     delays = GroupDelays(tickLength: options.tick)
     self.generator = generator
-    recoveryReport = recovered.report
-    machine = SharedMachine(state)
+    recoveryReport = report
+    self.machine = machine
     applied = replay.origin.position.index
     sizeSinceSnapshot = replay.size
     replayedChanges = replay.membershipChanges

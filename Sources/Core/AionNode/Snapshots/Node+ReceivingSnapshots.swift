@@ -28,9 +28,13 @@ extension Node {
     guard offer.term >= raft.term, offer.file.position == offer.metadata.position else { return }
     if raft.isCovered(offer.metadata) { return deliver(offer, from: leader, effects: &effects) }
     do throws(LogFault) {
-      if let known = received?.offer, known.file == offer.file, known.metadata == offer.metadata {
-        received?.offer = offer
-        received?.from = leader
+      if var known = received, known.offer.file == offer.file,
+        known.offer.metadata == offer.metadata
+      {
+        // Swift 6.2 miscompiles an assignment to `received?.offer`.
+        known.offer = offer
+        known.from = leader
+        received = known
       } else {
         received = nil
         let file = try log.snapshots.receive(offer.file)

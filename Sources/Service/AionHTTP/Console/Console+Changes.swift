@@ -14,7 +14,8 @@ extension Console {
     while end > 1, budget > 0 {
       var (start, isOldest) = (LogIndex(max(end.rawValue, 257) - 256), false)
       var page: RecentChanges
-      do { page = try source.newestChanges(in: start..<end) } catch .compacted(_, let oldest) {
+      do { page = try source.newestChanges(in: start..<end) } catch {
+        guard case .compacted(_, let oldest) = error else { throw error }
         guard oldest < end else { return (found, nil) }
         (start, isOldest) = (oldest, true)
         page = try source.newestChanges(in: start..<end)

@@ -5,7 +5,7 @@ import AionModel
 
 extension Relation {
   /// The released tables keep their places, and with them their numbers.
-  static let tables: [Relation] = listed.prefix(3) + unlisted + listed.dropFirst(3)
+  static let tables: [Relation] = Array(listed[..<3]) + unlisted + Array(listed[3...])
 
   private static let listed = KnownQueries.listings.compactMap { $0.relation }
 
