@@ -39,7 +39,7 @@ struct OperatorTests {
     }
   }
 
-  @Test("The metrics have latencies, the process, and the last backup that was written")
+  @Test("The metrics have latencies, the process, and the last backup that was written", .linux)
   func metrics() async throws {
     try await withWebGroup { servers, members in
       let server = servers[0]
@@ -97,7 +97,7 @@ struct OperatorTests {
     }
   }
 
-  @Test("At a terminal, lines fit, and shards stand under their names", .needs("script"))
+  @Test("At a terminal, lines fit, and shards stand under their names", .linux, .needs("script"))
   func terminal() async throws {
     try await withWebGroup { servers, _ in
       try await servers[0].fillShop()

@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-@Suite("The host in Python", .needs("python3"), .timeLimit(.minutes(5)))
+@Suite("The host in Python", .linux, .needs("python3"), .timeLimit(.minutes(5)))
 struct PythonHostTests {
   /// Runs a host whose calls go to `post`, which the script defines, as does `assign`.
   private func runHost(with script: String, ending: String = "a has ended: removed") async throws {

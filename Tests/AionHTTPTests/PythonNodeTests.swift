@@ -3,7 +3,7 @@ import ServerSupport
 import TestSupport
 import Testing
 
-@Suite("The host and the engine in Python", .needs("python3"), .timeLimit(.minutes(20)))
+@Suite("The host and the engine in Python", .linux, .needs("python3"), .timeLimit(.minutes(20)))
 struct PythonNodeTests {
   @Test(
     "Three nodes in Python pass the store's demo, and its faults", .processGroup,

@@ -8,7 +8,7 @@ import ServerSupport
 import TestSupport
 import Testing
 
-@Suite("The shipped nodes in a secured group", .needs("python3"), .timeLimit(.minutes(5)))
+@Suite("The shipped nodes in a secured group", .linux, .needs("python3"), .timeLimit(.minutes(5)))
 struct SecuredNodeTests {
   @Test("Each joins over TLS", arguments: ["Swift", "Python"], ["certificate", "token"])
   func joins(language: String, credential: String) async throws {

@@ -4,7 +4,7 @@ import Foundation
 import TestSupport
 import Testing
 
-@Suite("Groups that suffer under load", .serialized, .timeLimit(.minutes(5)))
+@Suite("Groups that suffer under load", .linux, .serialized, .timeLimit(.minutes(5)))
 struct ChaosTests {
   @Test(
     "64 clients, leader and followers killed, stopped and hung: nothing acknowledged is lost",

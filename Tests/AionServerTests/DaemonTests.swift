@@ -26,7 +26,7 @@ struct DaemonTests {
     #expect(ended.errors.contains("--insecure-beyond-loopback"), "\(ended.errors)")
   }
 
-  @Test("Where /proc is hidden Swift finds no arguments, and aiond says so")
+  @Test("Where /proc is hidden Swift finds no arguments, and aiond says so", .linux)
   func hiddenArguments() async throws {
     let aiond = try #require(ProgramPath.find("aiond"))
     func hide(_ command: String) async throws -> Ended {
@@ -235,7 +235,8 @@ struct DaemonTests {
   }
 
   @Test(
-    "tools/cluster --hostile parts a node and heals, and has disks and clocks fail", .processGroup)
+    "tools/cluster --hostile parts a node and heals, and has disks and clocks fail", .linux,
+    .processGroup)
   func hostileScript() async throws {
     let ended = try await Ended(
       "cluster", ["--nodes", "3", "--heartbeat", "50", "--hostile"],

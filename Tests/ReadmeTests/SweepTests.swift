@@ -1,5 +1,6 @@
 import AionSimulation
 import Synchronization
+import TestSupport
 import Testing
 
 @Suite("Sweeps of an application's state machine")
@@ -17,7 +18,7 @@ struct SweepTests {
     #expect(report.hasPassed, "\(report)")
   }
 
-  @Test("A digest made with Hasher passes each world, and fails the sweep")
+  @Test("A digest made with Hasher passes each world, and fails the sweep", .linux)
   func hashing() {
     #expect(World<SumWorkload<Hashing>>(Scenario(seed: 1, isLite: true)).run().hasPassed)
     let failures = simulate(SumWorkload<Hashing>.self).0.failures.compactMap(\.violation)

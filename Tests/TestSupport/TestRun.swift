@@ -6,6 +6,14 @@ package enum TestRun {
   /// `tools/test optimized` sets the variable.
   package static let isFull = ProcessInfo.processInfo.environment["AION_FULL_RUN"] != nil
 
+  package static var isOnLinux: Bool {
+    #if os(Linux)
+      true
+    #else
+      false
+    #endif
+  }
+
   /// The seeds, rounds or items of a test that also proves something with fewer.
   package static func count<Count: BinaryInteger>(full: Count, quick: Count) -> Count {
     isFull ? full : quick
@@ -28,6 +36,9 @@ extension Trait where Self == ConditionTrait {
   package static var processGroup: Self {
     .enabled(if: TestRun.isFull, "it starts a group of processes; tools/test optimized runs it")
   }
+
+  /// For a test that needs `/proc`, `LD_PRELOAD`, namespaces, or the options of Linux's programs.
+  package static var linux: Self { .enabled(if: TestRun.isOnLinux, "it needs Linux") }
 
   /// For a test that runs programs from outside this package. In a full run it fails without them.
   package static func needs(_ programs: String...) -> Self {

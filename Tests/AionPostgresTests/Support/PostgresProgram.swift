@@ -80,7 +80,7 @@ struct PostgresProgram {
   /// Closes what a program inherits. Foundation takes a program for running as long as anybody
   /// holds a socket that it gave to it, and `pg_ctl start` leaves the server behind.
   private static let closing = """
-    for fd in /proc/self/fd/*; do fd=${fd##*/}; [ "$fd" -le 2 ] || eval "exec $fd>&-"; done
+    for fd in /dev/fd/*; do fd=${fd##*/}; [ "$fd" -le 2 ] || eval "exec $fd>&-"; done
     exec "$@"
     """
 

@@ -4,7 +4,7 @@ import ClusterRig
 import TestSupport
 import Testing
 
-@Suite("aionctl databases drop", .needs("script"), .timeLimit(.minutes(5)))
+@Suite("aionctl databases drop", .linux, .needs("script"), .timeLimit(.minutes(5)))
 struct AionCtlDropTests {
   /// Types the command and an answer at a terminal.
   private func type(_ arguments: [String], answer: String) async throws -> Int32 {

@@ -2,7 +2,7 @@ import ClusterRig
 import TestSupport
 import Testing
 
-@Suite("Each fault of chaos, once", .processGroup, .serialized, .timeLimit(.minutes(5)))
+@Suite("Each fault of chaos, once", .linux, .processGroup, .serialized, .timeLimit(.minutes(5)))
 struct FaultInjectorTests {
   @Test(
     "It comes to what it should, whether it hits the leader or a follower",

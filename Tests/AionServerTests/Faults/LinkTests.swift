@@ -4,9 +4,10 @@ import AionRPC
 import AionServer
 import ClusterRig
 import ServerSupport
+import TestSupport
 import Testing
 
-@Suite("Links of a rig", .serialized, .timeLimit(.minutes(5)))
+@Suite("Links of a rig", .linux, .serialized, .timeLimit(.minutes(5)))
 struct LinkTests {
   @Test("What waits on a link that is held arrives once it passes again, and nothing before")
   func held() async throws {

@@ -4,7 +4,7 @@ import ClusterRig
 import TestSupport
 import Testing
 
-@Suite("Networks that part processes", .processGroup, .serialized, .timeLimit(.minutes(5)))
+@Suite("Networks that part processes", .linux, .processGroup, .serialized, .timeLimit(.minutes(5)))
 struct PartitionTests {
   @Test("A leader that is cut off lays down its office; it disturbs nobody when it is back")
   func leaderCutOff() async throws {

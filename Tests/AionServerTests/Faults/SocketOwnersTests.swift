@@ -1,5 +1,6 @@
 import ClusterRig
 import Foundation
+import TestSupport
 import Testing
 
 @Suite("The proxies of a rig find the member that calls")
@@ -13,7 +14,7 @@ struct SocketOwnersTests {
      489: 0100007F:A22F 0100007F:D41C 01 00000000:00000000 00:00000000 00000000     0    0 9556652
     """
 
-  @Test("A member whose process has ended is forgotten")
+  @Test("A member whose process has ended is forgotten", .linux)
   func ended() {
     let own = ProcessInfo.processInfo.processIdentifier
     #expect(SocketOwners.running(among: [1: .max, 2: own]) == [2: own])
