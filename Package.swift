@@ -1,4 +1,5 @@
 // swift-tools-version: 6.2
+import Foundation
 import PackageDescription
 
 let strict: [SwiftSetting] = [
@@ -78,8 +79,7 @@ let core: [Target] = [
   .target(
     name: "AionInspection",
     dependencies: [
-      "AionModel", "AionWire", "AionText", "AionRaft", "AionCatalog", "AionLog", "AionNode",
-      "AionCluster",
+      "AionModel", "AionWire", "AionText", "AionRaft", "AionCatalog", "AionLog", "AionNode", "AionCluster",
     ]),
 ]
 
@@ -105,7 +105,9 @@ let service: [Target] = [
       "AionModel", "AionText", "AionCatalog", "AionLeadership", "AionPlacement", "AionRPC", nioCore,
       nioPosix, nioSSL, .product(name: "NIOHTTP1", package: "swift-nio"),
     ]),
-  .target(name: "AionConfiguration", dependencies: ["AionModel", "AionText", "AionPlacement"]),
+  .target(
+    name: "AionConfiguration",
+    dependencies: ["AionModel", "AionText", "AionPlacement"]),
   .target(name: "AionOutput", dependencies: ["AionText"]),
   .target(
     name: "AionServer",
@@ -133,11 +135,10 @@ let programs: [Target] = [
     name: "aionctl",
     dependencies: [
       "AionModel", "AionText", "AionCatalog", "AionLeadership", "AionRPC", "AionPasswords",
-      "AionOutput",
-      argumentParser, asn1, crypto, x509,
+      "AionOutput", argumentParser, asn1, crypto, x509,
     ]),
   .executableTarget(
-    name: "aionlog",
+    name: "aionlog-cli",
     dependencies: [
       "AionModel", "AionText", "AionCatalog", "AionLog", "AionCluster", "AionOutput",
       "AionInspection", argumentParser,
@@ -148,7 +149,8 @@ let programs: [Target] = [
 let testing: [Target] = [
   .target(name: "AionHistory", dependencies: ["AionModel", "AionText"]),
   .executableTarget(
-    name: "aionhistory", dependencies: ["AionModel", "AionHistory", "AionOutput", argumentParser]),
+    name: "aionhistory-cli",
+    dependencies: ["AionModel", "AionHistory", "AionOutput", argumentParser]),
   .target(
     name: "AionSimulation",
     dependencies: [
@@ -266,7 +268,9 @@ let tests: [Target] = [
     dependencies: ["AionModel", "AionRaft", "AionRaftExplorer", "AionRaftTranscript"],
     swiftSettings: optimized),
   // Copies of modules with mistakes in them: Docs/Internals/Decisions.md, 6
-  .executableTarget(name: "mutate", path: "Tests/Mutation/Tool", swiftSettings: driver),
+  .executableTarget(
+    name: "mutate", path: "Tests/Mutation/Tool",
+    swiftSettings: driver),
   .plugin(
     name: "Mutants", capability: .buildTool(), dependencies: ["mutate"],
     path: "Tests/Mutation/Plugin"),
@@ -295,12 +299,13 @@ let tests: [Target] = [
   .testTarget(
     name: "AionPlacementTests",
     dependencies: ["AionModel", "AionCatalog", "AionPlacement", "SupervisorSupport"]),
-  .testTarget(name: "AionHistoryTests", dependencies: ["AionModel", "AionHistory", "aionhistory"]),
+  .testTarget(
+    name: "AionHistoryTests", dependencies: ["AionModel", "AionHistory", "aionhistory-cli"]),
   .testTarget(
     name: "AionLogTests",
     dependencies: [
       "AionModel", "AionWire", "CCRC32C", "AionRaft", "AionCatalog", "AionLog", "AionCluster",
-      "AionInspection", "aionlog",
+      "AionInspection", "aionlog-cli",
     ]),
   .testTarget(
     name: "AionNodeTests",
@@ -335,8 +340,8 @@ let tests: [Target] = [
   .testTarget(
     name: "AionOutputTests",
     dependencies: [
-      "AionCluster", "AionRPC", "AionOutput", "ClusterRig", "aiond", "aionctl", "aionlog",
-      "aionhistory", "aionsim", "aionbench", "chaos", "cluster", "crash", "quickstart",
+      "AionCluster", "AionRPC", "AionOutput", "ClusterRig", "aiond", "aionctl", "aionlog-cli",
+      "aionhistory-cli", "aionsim", "aionbench", "chaos", "cluster", "crash", "quickstart",
       "raft-explore", "raft-transcript", "two-nodes", "sharded-store",
     ]),
   .testTarget(
@@ -353,7 +358,7 @@ let tests: [Target] = [
     name: "AionHTTPTests",
     dependencies: [
       "AionModel", "AionCatalog", "AionPlacement", "AionRPC", "AionServer", "ClusterRig",
-      "ServerSupport", "aiond", "aionctl", "aionlog", "sharded-store",
+      "ServerSupport", "aiond", "aionctl", "aionlog-cli", "sharded-store",
     ]),
   .testTarget(
     name: "AionServerTests",
@@ -361,7 +366,7 @@ let tests: [Target] = [
       "AionModel", "AionRaft", "AionCatalog", "AionLog", "AionNode", "AionCluster",
       "AionRPC", "AionServer", "ClusterRig", "StockTools", "aiond", "aionctl", "cluster", "chaos",
       "AionPasswords", "AionPlacement", "sharded-store", "AionLeadership", "StoreRig",
-      "StoreEngine", "StoreService", "ServerSupport", "aionlog", lifecycle, logging,
+      "StoreEngine", "StoreService", "ServerSupport", "aionlog-cli", lifecycle, logging,
       nioCore, nioPosix, nioSSL,
     ]),
   .testTarget(name: "CrashTests", dependencies: ["AionCluster", "CrashRig", "crash"]),
@@ -443,11 +448,23 @@ let package = Package(
   targets: folders.flatMap(\.value) + tests
 )
 
+// On a disk that ignores letter case, targets of these names would share the folders of AionLog and
+// AionHistory. So products give the programs their names.
+let renamed = ["aionlog": "aionlog-cli", "aionhistory": "aionhistory-cli"]
+// A dependent fetches what any product needs, so it gets no programs. SwiftPM reads its copy of
+// this file straight from Git or a registry, and then in a folder of its own.
+let place = Context.packageDirectory
+let isDependency =
+  place == "/" || place.contains("/registry/downloads/")
+  || URL(fileURLWithPath: place).pathComponents.dropLast().last == "checkouts"
+    && FileManager.default.fileExists(atPath: place + "/../../repositories")
+
 // SwiftPM links all test modules into one program, and builds every other target with it. So the
-// package keeps only the targets that `tools/test` names, and their dependencies.
-let named = Context.environment["AION_TESTS"]?.split(separator: ",").map(String.init)
+// package keeps only the targets that a script of `tools` names, and their dependencies.
+let named = Context.environment["AION_ONLY"]?.split(separator: ",").map(String.init)
 let allButMutants = package.targets.map(\.name).filter { !$0.contains("Mutant") && $0 != "mutate" }
-var pending = named ?? allButMutants
+var pending =
+  named?.map { $0 == "HostileSystem" ? "CHostileSystem" : renamed[$0] ?? $0 } ?? allButMutants
 var needed = Set<String>()
 while let next = pending.popLast() {
   guard needed.insert(next).inserted, let target = package.targets.first(where: { $0.name == next })
@@ -461,3 +478,6 @@ while let next = pending.popLast() {
 }
 package.targets.removeAll { !needed.contains($0.name) }
 package.products.removeAll { !needed.isSuperset(of: ($0 as? Product.Library)?.targets ?? []) }
+for (name, target) in renamed.sorted(by: <) where needed.contains(target) && !isDependency {
+  package.products.append(.executable(name: name, targets: [target]))
+}

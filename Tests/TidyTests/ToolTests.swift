@@ -11,14 +11,16 @@ struct ToolTests {
     cp -r "$0" tools && mkdir -p bin Sources Tests/{AionLog,AionRaft,RaftMutant}Tests
     touch Package.swift bin/promtool
     echo 'echo installed' >bin/dpkg-query
+    echo 'echo Linux' >bin/uname
     cat >bin/swift <<'END'
     #!/usr/bin/env bash
+    [[ $1 == build ]] || exit 0
     mkdir -p ".build/$5" && cd ".build/$5"
-    if [[ -z $AION_TESTS ]]; then
-      echo "echo $5 \"\$@\"" >"${!#}"
+    if [[ $* != *--build-tests* ]]; then
+      for name in ${AION_ONLY//,/ }; do echo "echo $5 \"\$@\"" >"$name"; done
     else
-      outcome=passed && [[ $AION_TESTS != *Log* ]] || outcome=failed
-      echo "echo '✔ Test \"$5 $AION_TESTS\" $outcome after 1 s'; [ $outcome = passed ]" \
+      outcome=passed && [[ $AION_ONLY != *Log* ]] || outcome=failed
+      echo "echo '✔ Test \"$5 $AION_ONLY\" $outcome after 1 s'; [ $outcome = passed ]" \
         >aion-clusterPackageTests.xctest
     fi
     chmod +x ./*
@@ -47,6 +49,47 @@ struct ToolTests {
   func client() async throws {
     let ended = try await run("tools/aionctl -- --release; tools/aiond a; tools/aionctl b")
     #expect(ended.output == "debug -- --release\nrelease a\nrelease b\n")
+  }
+
+  @Test("The quickstart and its inspector are one build")
+  func oneBuild() async throws {
+    let ended = try await run("tools/quickstart a; tools/aionlog b")
+    #expect(ended.output == "debug a\ndebug b\n")
+    #expect(ended.errors.ranges(of: "Building").count == 1)
+  }
+
+  @Test("aiond is built without jemalloc if that cannot be installed")
+  func withoutJemalloc() async throws {
+    let ended = try await run(
+      """
+      echo 'case "$*" in *jemalloc*) ;; *) echo installed; esac' >bin/dpkg-query
+      echo 'echo 1000' >bin/id; echo 'exit 1' | tee bin/sudo >bin/apt-get; chmod +x bin/*
+      tools/aiond a; tools/aiond b
+      """)
+    #expect(ended.output == "release a\nrelease b\n")
+    #expect(ended.errors.ranges(of: "the system's allocator").count == 1)
+  }
+
+  @Test("On a Mac, missing packages go by Homebrew's names")
+  func homebrew() async throws {
+    let ended = try await run(
+      """
+      echo 'echo Darwin' >bin/uname; echo 'exit 1' >bin/pkg-config; echo 'echo brew "$@"' >bin/brew
+      chmod +x bin/*; tools/aiond a
+      """)
+    #expect(ended.errors.contains("brew install --quiet lz4\n"), "\(ended)")
+    #expect(ended.output == "release a\n")
+  }
+
+  @Test("A silent build goes on where a timeout of read looks like the end, as in bash 3.2")
+  func silentBuild() async throws {
+    let ended = try await run(
+      """
+      source tools/lib/say.sh; source tools/lib/build.sh; progress_interval=0
+      read() { unset -f read; SECONDS=$((SECONDS + 5)); return 1; }
+      run_build echo Linking
+      """)
+    #expect(ended.errors.contains(" s: Linking\n"), "\(ended)")
   }
 
   @Test("A failure in the core is shown first, and fails the run although the other tests pass")

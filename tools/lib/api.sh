@@ -3,11 +3,20 @@
 # This calls the toolchain's API digester itself. `swift package diagnose-api-breaking-changes` skips the
 # modules that a product only re-exports, such as AionCatalog.
 
-# public_modules COMMIT: the modules that a program of this release could import.
+# public_modules COMMIT: the Swift modules of that release's library products, and those of this
+# package that they show in their public declarations.
 public_modules() {
-  echo AionSimulation AionRPC AionCluster AionModel AionWire AionRaft AionCatalog AionPlacement AionLog AionNode \
-    AionHistory
-  [[ $1 == 018fed0 || $1 == 0d31ef4 ]] || echo AionEngineChecks AionServer AionLeadership
+  local pending found=' ' module files
+  pending=$(git -C "$package_root" show "$1:Package.swift" | tr -d '\n' | grep -o '\.library([^)]*)' |
+    sed 's/.*targets://' | tr -cs '[:alnum:]' ' ')
+  while read -r module pending <<<"$pending" && [[ $module ]]; do
+    files=(":(glob)Sources/"{,\*/}"$module/**/*.swift")
+    [[ $found != *" $module "* ]] && git -C "$package_root" grep -q . "$1" -- "${files[@]}" || continue
+    found+="$module "
+    pending+=" $(git -C "$package_root" grep -h 'public import' "$1" -- "${files[@]}" |
+      sed -E 's/.* //; s/\..*//' | sort -u | xargs || true)"
+  done
+  echo $found
 }
 
 digester() { "$(dirname "$(readlink -f "$(command -v swift)")")/swift-api-digester" "$@"; }
@@ -29,11 +38,13 @@ describe_module() {
 
 # describe_release COMMIT: does nothing if the descriptions are there.
 describe_release() {
-  local module file
+  local module file unpacked=$released_sources/commit-$1
   for module in $(public_modules "$1"); do
     file=$build_directory/released/$1/$module.json
     [[ ! -s $file ]] || continue
-    build_released "$1" --target "$module"
+    # Most are built with an earlier one, and planning a build takes long.
+    [[ -e $unpacked && $released_sources/.build/release/Modules/$module.swiftmodule -nt $unpacked ]] ||
+      build_released "$1" --target "$module"
     describe_module "$released_sources" "$module" "$file"
   done
 }
@@ -52,9 +63,9 @@ findings() {
 }
 
 check_api() {
-  local release commit target status=0
+  local release commit status=0
   require_packages jq
-  for target in AionEngineChecks AionSimulation; do exclusively build "$target" --target "$target"; done
+  AION_ONLY=$(public_modules HEAD | tr ' ' ,) exclusively build "the libraries"
   rm -rf "$build_directory/api"
   mkdir -p "$build_directory/api"
   for release in "${releases[@]}"; do

@@ -10,7 +10,11 @@ product_path() { echo "$build_directory/$configuration/$1"; }
 
 stamp_path() { echo "$build_directory/aion-stamps/$configuration/$1"; }
 
-build_product() { is_fresh "$1" || exclusively stamping "$1" build "$1" --product "$1"; }
+# build_products PRODUCT…: SwiftPM takes one --product only, and plans each build anew. So
+# Package.swift is told to leave out all else.
+build_products() {
+  is_fresh "$@" || AION_ONLY=$(IFS=, && echo "$*") exclusively stamping "$*" build "$*"
+}
 
 # build_tests WHAT MODULE…: also builds the programs that those test modules start.
 build_tests() {
@@ -21,19 +25,19 @@ build_tests() {
   # AionOutputTests starts every program.
   [[ " $* " != *" AionOutputTests "* || " $* " != *" CHostileSystem "* ]] || stamp=all-products
   # Package.swift reads this, also when `swift test` runs later.
-  AION_TESTS=$(IFS=, && echo "$*")
-  export AION_TESTS
+  AION_ONLY=$(IFS=, && echo "$*")
+  export AION_ONLY
   exclusively stamping "$stamp" build "$what" --build-tests
 }
 
-# stamping NAME COMMAND…
+# stamping 'NAME…' COMMAND…
 stamping() {
-  local stamp
-  stamp=$(stamp_path "$1")
-  mkdir -p "${stamp%/*}"
-  : >"$stamp.begun"
-  "${@:2}"
-  mv "$stamp.begun" "$stamp"
+  local names=$1 name
+  shift
+  mkdir -p "$(stamp_path .)"
+  for name in $names; do : >"$(stamp_path "$name").begun"; done
+  "$@"
+  for name in $names; do mv "$(stamp_path "$name").begun" "$(stamp_path "$name")"; done
 }
 
 # Runs a function while no other tool builds. SwiftPM's own lock does not cover the stamps.
@@ -71,15 +75,23 @@ build() {
   local what=$1
   shift
   say "Building $what ($configuration) …"
-  # Without debugging information, which takes a sixth of the time. Warnings are errors here and not
-  # in Package.swift, where the setting would break the builds of dependents in Xcode.
-  run_build swift_build --package-path "$package_root" -c "$configuration" -debug-info-format none \
-    -Xswiftc -warnings-as-errors "$@" || fail "the build failed (above)."
+  # Warnings are errors only where we have seen none. In Package.swift, the setting would break the
+  # builds of dependents in Xcode.
+  [[ $(swift --version 2>&1) != *"version 6.3"*-linux-gnu* ]] || set -- -Xswiftc -warnings-as-errors "$@"
+  # Without debugging information, which takes a sixth of the time.
+  run_build swift_build --package-path "$package_root" -c "$configuration" -debug-info-format none "$@" ||
+    fail "the build failed (above)."
 }
 
 # SwiftPM passes the traits to the compiler in the order of a hash table. With Swift's random hashing, every
 # second build would see other flags, and compile the whole package again.
-swift_build() { SWIFT_DETERMINISTIC_HASHING=1 swift build "$@"; }
+swift_build() {
+  { SWIFT_DETERMINISTIC_HASHING=1 swift build "$@" 2>&1 >&3 | without_unused_packages >&2; } 3>&1
+  return "${PIPESTATUS[0]}"
+}
+
+# A build of some targets leaves packages unused, which deserves no warning.
+without_unused_packages() { grep --line-buffered -av 'dependency .* is not used by any target' || true; }
 
 # A terminal shows SwiftPM's own progress. A log or a pipe gets a line now and then, and all lines of a failure.
 run_build() {
@@ -99,9 +111,9 @@ progress_interval=30
 
 # Repeats the newest line of its input at each interval, also while the optimiser is silent for minutes.
 say_progress() {
-  local line newest=planning start=$SECONDS due=$((SECONDS + progress_interval))
-  # `read` ends with more than 128 when its time is over.
-  while read -r -t 5 line || (($? > 128)); do
+  local line newest=planning start=$SECONDS due=$((SECONDS + progress_interval)) asked
+  # In bash 3.2, only the time that `read` has taken tells a timeout from the end of the input.
+  while asked=$SECONDS && { read -r -t 5 line || ((SECONDS - asked >= 4)); }; do
     newest=${line:-$newest}
     ((SECONDS >= due)) || continue
     say "  after $((SECONDS - start)) s: ${newest:0:80}"

@@ -8,10 +8,17 @@ require_packages() {
   [[ ${#missing[@]} -eq 0 ]] || install_packages "${missing[@]}"
 }
 
+# aiond is faster with it, and works without.
+offer_jemalloc() {
+  package_is_installed libjemalloc-dev && return
+  say "Trying to install libjemalloc-dev, which is optional …"
+  (install_packages libjemalloc-dev) 2>/dev/null ||
+    say "It could not be installed, so aiond will use the system's allocator."
+}
+
 package_is_installed() {
   case $(uname) in
-  # macOS has SQLite, and an allocator of its own that is good at what jemalloc is for.
-  Darwin) [[ $1 == libjemalloc-dev || $1 == libsqlite3-dev ]] || brew list --versions "$(homebrew_name "$1")" >/dev/null 2>&1 ;;
+  Darwin) is_usable_on_macos "$1" ;;
   *)
     if command -v dpkg-query >/dev/null; then
       [[ $(dpkg-query -W -f='${db:Status-Status}' "$1" 2>/dev/null) == installed ]]
@@ -35,23 +42,35 @@ is_usable_without_dpkg() {
   esac
 }
 
+is_usable_on_macos() {
+  case $1 in
+  # macOS has SQLite, and an allocator of its own that is good at what jemalloc is for.
+  libjemalloc-dev | libsqlite3-dev) ;;
+  liblz4-dev) pkg-config --exists liblz4 2>/dev/null ;;
+  protobuf-compiler) command -v protoc >/dev/null ;;
+  pkg-config | lz4 | curl | python3) command -v "$1" >/dev/null ;;
+  *) brew list --versions "$(homebrew_name "$1")" >/dev/null 2>&1 ;;
+  esac
+}
+
 homebrew_name() {
   case $1 in
   liblz4-dev) echo lz4 ;;
   pkg-config) echo pkgconf ;;
   protobuf-compiler) echo protobuf ;;
+  openssl) echo openssl@3 ;;
+  python3) echo python ;;
   postgresql-15) echo postgresql@15 ;;
   *) echo "$1" ;;
   esac
 }
 
 install_packages() {
-  say "Installing $* …"
   if [[ $(uname) == Darwin ]]; then
-    local package
-    for package in "$@"; do brew install --quiet "$(homebrew_name "$package")" >&2; done
+    install_with_homebrew "$@"
     return
   fi
+  say "Installing $* …"
   command -v apt-get >/dev/null ||
     fail "needs $*, and there is no apt-get here; install them with your package manager."
   [[ $(id -u) -eq 0 ]] || command -v sudo >/dev/null ||
@@ -59,6 +78,16 @@ install_packages() {
   # Without the update a fresh image knows of no packages at all.
   apt_get update -qq || say "apt-get update failed; going on with what is known."
   apt_get install -y -qq --no-install-recommends "$@" || fail "could not install $*."
+}
+
+install_with_homebrew() {
+  local package names
+  names=$(for package in "$@"; do homebrew_name "$package"; done | sort -u | xargs)
+  command -v brew >/dev/null ||
+    fail "needs $names. Install Homebrew (https://brew.sh), and then: brew install $names"
+  say "Installing $names …"
+  # shellcheck disable=SC2086
+  brew install --quiet $names >&2 || fail "could not install $names."
 }
 
 # Runs apt-get as root, as soon as no other process holds its locks, and shows its output only if it

@@ -19,7 +19,7 @@ check_python() {
 check_schema() {
   local folder port member
   python_tools schemathesis
-  build_product aiond
+  build_products aiond
   folder=$(mktemp -d)
   "$(product_path aiond)" --data "$folder/data" --listen 127.0.0.1:0 --http '' --api 127.0.0.1:0 2>"$folder/log" &
   member=$!
@@ -40,7 +40,6 @@ check_schema() {
 # Looks at the console during the store's demo. The screenshots go to .build/console.
 check_console() {
   require_packages chromium chromium-driver python3-selenium
-  build_product aiond
-  build_product sharded-store
+  build_products aiond sharded-store
   /usr/bin/python3 "$package_root/tools/lib/browser.py" "$(product_path sharded-store)" "$build_directory/console"
 }

@@ -9,13 +9,7 @@ start_debian() {
   codename=$(. /etc/os-release && [[ $ID == debian ]] && echo "$VERSION_CODENAME") ||
     fail "needs Debian: the package runs where it was made."
   pristine=$build_directory/debian/$codename
-  if [[ ! -e $pristine ]]; then
-    say "Unpacking Debian $codename …"
-    rm -rf "$pristine.begun"
-    quietly debootstrap --variant=minbase --include=systemd "$codename" "$pristine.begun" ||
-      fail "debootstrap failed (above)."
-    mv "$pristine.begun" "$pristine"
-  fi
+  unpack_debian "$codename" "$pristine" --include=systemd
   trap stop_debian EXIT
   rm -rf "$debian_root"
   mkdir -p "$(dirname "$debian_root")"
@@ -24,6 +18,16 @@ start_debian() {
   quietly chroot "$debian_root" sh -c 'apt-get update && apt-get install --yes --download-only \
     --no-install-recommends /package.deb' || fail "its dependencies cannot be downloaded (above)."
   boot_debian
+}
+
+# unpack_debian SUITE FOLDER OPTION…: does nothing if the folder is there.
+unpack_debian() {
+  [[ ! -e $2 ]] || return 0
+  say "Unpacking Debian $1 …"
+  rm -rf "$2.begun"
+  mkdir -p "${2%/*}"
+  quietly debootstrap --variant=minbase "${@:3}" "$1" "$2.begun" || fail "debootstrap failed (above)."
+  mv "$2.begun" "$2"
 }
 
 boot_debian() {

@@ -42,7 +42,7 @@ own_objects() {
   while read -r object || [[ -n $object ]]; do
     # A path with a blank is quoted.
     [[ $object != \'*\' ]] || object=${object:1:-1}
-    if [[ $object == */"$program.build"/* ]]; then
+    if [[ $object == */"$program.build"/* || $object == */"${program}_cli.build"/* ]]; then
       names=$(nm "$object" | awk '/async_Main/ && $(NF - 1) ~ /[A-Z]/ { print $NF }')
       if [[ -n $names ]]; then
         copy=$copies/${object##*/}
