@@ -268,8 +268,9 @@ let tests: [Target] = [
     dependencies: ["AionModel", "AionRaft", "AionRaftExplorer", "AionRaftTranscript"],
     swiftSettings: optimized),
   // Copies of modules with mistakes in them: Docs/Internals/Decisions.md, 6
+  .target(name: "Replacements", path: "Tests/Mutation/Replacements", swiftSettings: driver),
   .executableTarget(
-    name: "mutate", path: "Tests/Mutation/Tool",
+    name: "mutate", dependencies: ["Replacements"], path: "Tests/Mutation/Tool",
     swiftSettings: driver),
   .plugin(
     name: "Mutants", capability: .buildTool(), dependencies: ["mutate"],
@@ -389,7 +390,7 @@ let tests: [Target] = [
     dependencies: [
       "AionModel", "AionRaft", "AionLog", "AionNode", "AionCluster", "AionSimulation",
     ], packageAccess: false),
-  .testTarget(name: "TidyTests", swiftSettings: optimized),
+  .testTarget(name: "TidyTests", dependencies: ["Replacements"], swiftSettings: optimized),
 ]
 
 let folders: KeyValuePairs<String, [Target]> = [

@@ -202,6 +202,21 @@ struct RepositoryTests {
     }
   }
 
+  @Test("No two paths or targets differ only in case")
+  func letterCase() throws {
+    let top = try repository.topLevel
+    report(LetterCaseRule().findings(paths: top + top.flatMap(repository.files)))
+    report(LetterCaseRule().findings(targets: Array(try repository.manifest.targets.keys)))
+  }
+
+  @Test("Each patch of a mutant still matches its source")
+  func mutants() throws {
+    let rule = MutantRule(sources: try Repository.swiftFiles.get())
+    let lists = repository.files(under: "Tests").filter { $0.hasSuffix("/Mutants.txt") }
+    #expect(!lists.isEmpty)
+    for list in lists { report(rule.findings(inList: list, text: try repository.text(of: list))) }
+  }
+
   @Test("Every fixture is used")
   func fixtures() throws {
     let rule = UnusedFixtureRule()

@@ -1,4 +1,5 @@
 import Foundation
+import Replacements
 
 /// `mutate MUTANTS OUTPUT MODULE SOURCE…`: writes copies of sources as one module, with every
 /// mutant in its place behind a switch, and the list of the mutants.
