@@ -71,15 +71,19 @@ let core: [Target] = [
   .target(
     name: "AionNode", dependencies: ["AionModel", "AionWire", "AionRaft", "AionCatalog", "AionLog"]),
   .target(
+    name: "AionFiles",
+    dependencies: [.target(name: "CLinuxFiles", condition: .when(platforms: [.linux]))]),
+  .target(
     name: "AionCluster",
     dependencies: [
       "AionModel", "AionRaft", "AionCatalog", "AionPlacement", "AionLog", "AionNode", "AionErrors",
-      .target(name: "CLinuxFiles", condition: .when(platforms: [.linux])),
+      "AionFiles",
     ]),
   .target(
     name: "AionInspection",
     dependencies: [
-      "AionModel", "AionWire", "AionText", "AionRaft", "AionCatalog", "AionLog", "AionNode", "AionCluster",
+      "AionModel", "AionWire", "AionText", "AionRaft", "AionCatalog", "AionLog", "AionNode",
+      "AionFiles", "AionCluster",
     ]),
 ]
 
@@ -89,7 +93,7 @@ let service: [Target] = [
     name: "AionRPC",
     dependencies: [
       "AionModel", "AionWire", "AionText", "CCRC32C", "AionCatalog", "AionLeadership",
-      "AionPlacement", "AionErrors", nioCore, nioPosix, nioSSL, asn1, lifecycle,
+      "AionPlacement", "AionErrors", "AionFiles", nioCore, nioPosix, nioSSL, asn1, lifecycle,
     ]),
   .target(name: "AionPasswords", dependencies: ["AionModel", crypto, cryptoExtras]),
   .target(name: "AionSQL", dependencies: ["AionModel", "AionText", "AionCatalog", "CSQLite"]),
@@ -97,7 +101,7 @@ let service: [Target] = [
     name: "AionPostgres",
     dependencies: [
       "AionModel", "AionText", "AionCatalog", "AionRPC", "AionSQL", "AionPasswords", nioCore,
-      nioPosix, nioSSL, crypto, asn1,
+      nioPosix, nioSSL, crypto, asn1, "AionFiles",
     ]),
   .target(
     name: "AionHTTP",
@@ -107,14 +111,14 @@ let service: [Target] = [
     ]),
   .target(
     name: "AionConfiguration",
-    dependencies: ["AionModel", "AionText", "AionPlacement"]),
-  .target(name: "AionOutput", dependencies: ["AionText"]),
+    dependencies: ["AionModel", "AionText", "AionPlacement", "AionFiles"]),
+  .target(name: "AionOutput", dependencies: ["AionText", "AionFiles"]),
   .target(
     name: "AionServer",
     dependencies: [
       "AionModel", "AionWire", "AionText", "AionRaft", "AionCatalog", "AionPlacement", "AionLog",
       "AionNode", "AionCluster", "AionRPC", "AionOutput", "AionLeadership", "AionErrors", logging,
-      metrics, lifecycle, nioCore, nioPosix, nioSSL,
+      metrics, lifecycle, nioCore, nioPosix, nioSSL, "AionFiles",
       .target(name: "AionSQL", condition: .when(traits: ["PostgreSQL"])),
       .target(name: "AionPostgres", condition: .when(traits: ["PostgreSQL"])),
       .target(name: "AionHTTP", condition: .when(traits: ["HTTP"])),
@@ -135,7 +139,7 @@ let programs: [Target] = [
     name: "aionctl",
     dependencies: [
       "AionModel", "AionText", "AionCatalog", "AionLeadership", "AionRPC", "AionPasswords",
-      "AionOutput", argumentParser, asn1, crypto, x509,
+      "AionOutput", "AionFiles", argumentParser, asn1, crypto, x509,
     ]),
   .executableTarget(
     name: "aionlog-cli",
@@ -227,7 +231,7 @@ let examples: [Target] = [
   .target(
     name: "StoreEngine", dependencies: ["AionModel", "AionLeadership"], packageAccess: false),
   .target(
-    name: "StoreService", dependencies: ["AionRPC", "StoreEngine", nioCore, nioPosix],
+    name: "StoreService", dependencies: ["AionRPC", "AionFiles", "StoreEngine", nioCore, nioPosix],
     packageAccess: false),
   .executableTarget(
     name: "sharded-store",
@@ -259,6 +263,7 @@ let tests: [Target] = [
   .target(name: "ErrorSamples", dependencies: ["AionModel"], swiftSettings: driver),
   .testTarget(name: "AionModelTests", dependencies: ["AionModel", "ErrorSamples"]),
   .testTarget(name: "AionWireTests", dependencies: ["AionWire"]),
+  .testTarget(name: "AionFilesTests", dependencies: ["AionFiles"]),
   .testTarget(name: "AionTextTests", dependencies: ["AionModel", "AionText"]),
   .testTarget(
     name: "AionRaftTests",

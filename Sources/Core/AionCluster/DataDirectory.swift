@@ -17,6 +17,7 @@ enum DataDirectory {
       guard !mustExist || names.contains("identity") || names.contains("identity.copy") else {
         throw FileError(.notFound, .open, path: path + "/identity")
       }
+      try directory.checkFileSystem()
       return directory
     } catch {
       throw .log(.file(error))

@@ -21,8 +21,8 @@ extension DurableControlPlane {
   ///   - progress: Called often while the directory is opened, on another thread.
   /// - Throws: `NodeFault`, which names the file: it is damaged, or belongs to another cluster or a
   ///   newer release; or the directory is used by another process, is read-only, belongs to another
-  ///   user, or is no directory. `cancelled`. On a full disk the opening succeeds, and writes are
-  ///   refused with `diskFull`.
+  ///   user, is no directory, or is on a file system that cannot sync folders. `cancelled`. On a
+  ///   full disk the opening succeeds, and writes are refused with `diskFull`.
   public static func open(
     at path: String, configuration: DurableConfiguration = DurableConfiguration(),
     progress: (@Sendable (OpeningStage) -> Void)? = nil

@@ -28,6 +28,9 @@ public struct DurableStatus: Hashable, Sendable, Codable {
   /// The files that another program has deleted since the directory was opened, and what the member
   /// has done about it; nil if there were none.
   public var lostFiles: String?
+  /// That the file system offers no lock, so that nothing keeps a second process out of the
+  /// directory; nil if the directory is locked.
+  public var lockWarning: String?
 
   // The log
   /// The newest Raft term that this member knows.

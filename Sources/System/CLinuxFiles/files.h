@@ -1,10 +1,29 @@
-#include <linux/stat.h>
+#include <stdbool.h>
+#include <stdint.h>
 
-extern int statx(
-  int directory, const char *path, int flags, unsigned int mask, struct statx *status);
+// The parts of the kernel's `struct statx` that we read. musl comes without the kernel's headers.
+struct aion_statx {
+  uint32_t mask;
+  uint32_t before_inode[7];
+  uint64_t inode;
+  uint64_t before_birth[5];
+  int64_t birth_seconds;
+  uint32_t birth_nanoseconds;
+  uint32_t rest[41];
+};
+
+_Static_assert(sizeof(struct aion_statx) == 256, "the kernel fills 256 bytes");
+
+// Under names of our own, because a C library may declare them too, with other types.
+extern int aion_call_statx(int, const char *, int, unsigned int, struct aion_statx *) __asm__("statx");
+extern int aion_sync_file_range(int, int64_t, int64_t, unsigned int) __asm__("sync_file_range");
+
+static inline bool aion_read_birth(int folder, const char *name, struct aion_statx *status) {
+  const unsigned int wanted = 0x100 | 0x800;  // STATX_INO and STATX_BTIME
+  return aion_call_statx(folder, name, 0, wanted, status) == 0 && (status->mask & wanted) == wanted;
+}
 
 // With the flag SYNC_FILE_RANGE_WRITE alone: it waits for no write, and leaves errors to the next sync.
-static inline void aion_begin_writeback(int descriptor, long long offset, long long length) {
-  extern int sync_file_range(int descriptor, long long offset, long long length, unsigned int flags);
-  sync_file_range(descriptor, offset, length, 2);
+static inline void aion_begin_writeback(int descriptor, int64_t length) {
+  aion_sync_file_range(descriptor, 0, length, 2);
 }

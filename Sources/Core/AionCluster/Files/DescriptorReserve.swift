@@ -45,7 +45,7 @@ package final class DescriptorReserve: Sendable {
     while true {
       do throws(FileError) { return try open() } catch {
         // ENFILE is the whole system's limit: descriptors of one file do not count against it.
-        guard error.kind == .io(EMFILE), let spare = kept.withLock({ $0.popLast() }) else {
+        guard error.kind == .processFileLimit, let spare = kept.withLock({ $0.popLast() }) else {
           throw error
         }
         close(spare)

@@ -24,8 +24,9 @@ public struct DiskUsage: Hashable, Sendable, Codable {
 
 extension DiskUsage {
   /// Reads the size of every file.
-  init(of directory: PosixLogDirectory) throws(FileError) {
-    self.init(used: try directory.usedSpace(), free: try directory.freeSpace())
+  init?(of directory: PosixLogDirectory) {
+    guard let used = try? directory.usedSpace(), let free = directory.freeSpace else { return nil }
+    self.init(used: used, free: free)
   }
 }
 

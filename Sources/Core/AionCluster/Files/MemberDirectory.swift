@@ -47,26 +47,27 @@ enum MemberDirectory: LogDirectory {
   }
 
   func isSameFile(_ file: MemberFile, as name: String) -> Bool {
-    guard let real, let file = file.base as? PosixLogFile else { return true }
+    guard let real, let file = file.real else { return true }
     return real.isSameFile(file, as: name)
   }
 
   /// Nil if the system does not report it, or if there is no limit.
   var freeSpace: ByteCount? {
     switch self {
-    case .real(let directory): try? directory.freeSpace()
+    case .real(let directory): directory.freeSpace
     case .simulated(let directory): directory.disk.freeSpace
     }
   }
 
-  var usage: DiskUsage? { real.flatMap { try? DiskUsage(of: $0) } }
+  var usage: DiskUsage? { real.flatMap { DiskUsage(of: $0) } }
 }
 
 final class MemberFile: LogFile {
-  fileprivate let base: any LogFile
+  private let base: any LogFile
 
   fileprivate init(_ base: any LogFile) { self.base = base }
 
+  var real: PosixLogFile? { base as? PosixLogFile }
   var path: String { base.path }
 
   func read(
@@ -83,10 +84,4 @@ final class MemberFile: LogFile {
   func beginWriteback(before end: ByteCount) { base.beginWriteback(before: end) }
   func truncate(to size: ByteCount) throws(FileError) { try base.truncate(to: size) }
   func size() throws(FileError) -> ByteCount { try base.size() }
-
-  /// Makes the file take this much space. The simulated disk has no sparse files.
-  func allocate(_ size: ByteCount) throws(FileError) {
-    guard let file = base as? PosixLogFile else { return try truncate(to: size) }
-    try file.allocate(size)
-  }
 }

@@ -1,3 +1,4 @@
+import AionFiles
 public import AionLog
 
 #if canImport(Glibc)
@@ -17,17 +18,18 @@ extension PosixLogDirectory {
   public func lock(_ name: String) throws(FileError) -> PosixLock {
     try checkOwner()
     let folder = try open(".", O_RDONLY | O_DIRECTORY, .lock)
-    guard try take(folder.descriptor, name) else {
+    guard try take(folder, name) != .heldByAnother else {
       throw FileError(.locked(holder: try holder(of: name)), .lock, path: child(name))
     }
     while true {
       let file = try open(name, O_RDWR | O_CREAT, .lock)
-      guard try take(file.descriptor, name) else {
+      let locking = try take(file, name)
+      guard locking != .heldByAnother else {
         throw FileError(.locked(holder: holder(in: file)), .lock, path: child(name))
       }
       // Otherwise another process removed the file in the meantime, and its lock protects nothing.
       guard try status(of: name)?.st_ino == inode(of: file) else { continue }
-      return PosixLock(file: file, folder: folder, words: sign(file))
+      return PosixLock(file: file, folder: folder, words: sign(file), isEnforced: locking == .taken)
     }
   }
 
@@ -42,18 +44,10 @@ extension PosixLogDirectory {
       && (lock.words.isEmpty || words == lock.words)
   }
 
-  /// - Returns: false when another process has it.
-  private func take(_ descriptor: Int32, _ name: String) throws(FileError) -> Bool {
-    while flock(descriptor, LOCK_EX | LOCK_NB) == -1 {
-      switch errno {
-      case EINTR: continue
-      case EWOULDBLOCK: return false
-      // File systems that lock files only.
-      case EBADF, EINVAL, EISDIR, ENOLCK, ENOTSUP, EOPNOTSUPP: return true
-      case let number: throw FileError(number, .lock, path: child(name))
-      }
+  private func take(_ file: PosixLogFile, _ name: String) throws(FileError) -> SystemFile.Locking {
+    do { return try file.system.lock() } catch {
+      throw FileError(system: error, .lock, path: child(name))
     }
-    return true
   }
 
   /// Writes the process id and a random number that no other holder has. On a full disk it writes
@@ -77,7 +71,7 @@ extension PosixLogDirectory {
   /// locked, another program has locked the directory, and the file names a former process.
   private func holder(of name: String) throws(FileError) -> String? {
     guard let present = try? open(name, O_RDWR, .lock) else { return nil }
-    return try take(present.descriptor, name) ? nil : holder(in: present)
+    return try take(present, name) == .heldByAnother ? holder(in: present) : nil
   }
 
   private func holder(in file: PosixLogFile) -> String? {
@@ -97,17 +91,24 @@ public final class PosixLock: Sendable {
   private let folder: PosixLogFile
   /// The holder's text in the file; empty if the disk was full.
   let words: [UInt8]
+  private let isEnforced: Bool
 
-  init(file: PosixLogFile, folder: PosixLogFile, words: [UInt8]) {
+  init(file: PosixLogFile, folder: PosixLogFile, words: [UInt8], isEnforced: Bool) {
     self.file = file
     self.folder = folder
     self.words = words
+    self.isEnforced = isEnforced
   }
 
-  /// Unlocks explicitly: a forked process that has not called `exec` yet shares the descriptors and
-  /// would keep the lock.
+  /// Nil if the file system keeps other processes out.
+  var warning: String? {
+    guard !isEnforced else { return nil }
+    return "the file system of \(file.path) offers no locks, so a second process could open the "
+      + "directory and corrupt it; use a local disk, or mount this one with locks"
+  }
+
   deinit {
-    _ = flock(file.descriptor, LOCK_UN)
-    _ = flock(folder.descriptor, LOCK_UN)
+    file.system.unlock()
+    folder.system.unlock()
   }
 }

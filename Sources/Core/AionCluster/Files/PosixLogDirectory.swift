@@ -1,8 +1,6 @@
+import AionFiles
 public import AionLog
 
-#if os(Linux)
-  import CLinuxFiles
-#endif
 #if canImport(Glibc)
   import Glibc
 #elseif canImport(Musl)
@@ -48,7 +46,7 @@ public struct PosixLogDirectory: LogDirectory {
     reserve: DescriptorReserve?
   ) throws(FileError) {
     if creating, mkdirat(parent, name, 0o700) == -1, errno != EEXIST {
-      throw FileError(errno, .create, path: path)
+      throw FileError(system: .last, .create, path: path)
     }
     let descriptor = try opening(with: reserve) { () throws(FileError) in
       try retrying(.open, path) {
@@ -66,13 +64,13 @@ public struct PosixLogDirectory: LogDirectory {
       try directory("..", creating: false).sync()
     } catch {
       switch error.kind {
-      case .io(EINVAL), .io(ENOTSUP), .readOnly:
+      case .notOffered, .readOnly:
         // Some file systems do not sync directories; a read-only one has nothing to sync.
         break
       case .permission:
         // The parent is searchable but not readable. If this directory has files, its name was
         // synced before them.
-        if try names().isEmpty { systemSync() }
+        if try names().isEmpty { SystemFile.syncAllFileSystems() }
       default: throw error
       }
     }
@@ -93,9 +91,9 @@ public struct PosixLogDirectory: LogDirectory {
       }
     }
     guard let stream = fdopendir(Int32(copy)) else {
-      let number = errno
+      let error = SystemError.last
       close(Int32(copy))
-      throw FileError(number, .list, path: path)
+      throw FileError(system: error, .list, path: path)
     }
     defer { closedir(stream) }
     var names: [String] = []
@@ -107,7 +105,7 @@ public struct PosixLogDirectory: LogDirectory {
       if name != ".", name != ".." { names.append(name) }
       errno = 0
     }
-    if errno != 0 { throw FileError(errno, .list, path: path) }
+    if errno != 0 { throw FileError(system: .last, .list, path: path) }
     return names.sorted { $0.utf8.lexicographicallyPrecedes($1.utf8) }
   }
 
@@ -144,12 +142,16 @@ public struct PosixLogDirectory: LogDirectory {
 
   /// Makes the names in the directory durable (`fsync`).
   public func sync() throws(FileError) {
-    #if canImport(Darwin)
-      let result = fcntl(descriptor, F_FULLFSYNC)
-    #else
-      let result = fsync(descriptor)
-    #endif
-    if result == -1 { throw FileError(errno, .sync, path: path) }
+    do { try handle.system.syncAll() } catch { throw FileError(system: error, .sync, path: path) }
+  }
+
+  /// Refuses a file system that cannot sync folders, unless it is read-only. The trial has a
+  /// descriptor of its own, so that it takes no other error away from a later sync.
+  package func checkFileSystem() throws(FileError) {
+    do throws(FileError) { try directory(".", creating: false).sync() } catch {
+      guard error.lacksSync, Volume(of: handle.system)?.isReadOnly != true else { return }
+      throw FileError(error.kind, .sync, path: path)
+    }
   }
 
   func open(
@@ -209,44 +211,22 @@ public struct PosixLogDirectory: LogDirectory {
   /// Identifies a file or directory, to tell it from a copy. The mark contains the creation time
   /// too, because a copy that replaces a directory often gets the same inode.
   public func mark(of name: String) -> DirectoryMark? {
-    guard let (inode, seconds, fraction) = creation(of: name) else { return nil }
-    var mixed = SplitMix64(seed: inode ^ UInt64(bitPattern: seconds) << 20)
-    return DirectoryMark(mixed.next() ^ fraction)
+    guard let birth = FileBirth(of: name, in: handle.system) else { return nil }
+    var mixed = SplitMix64(seed: birth.inode ^ UInt64(bitPattern: birth.seconds) << 20)
+    return DirectoryMark(mixed.next() ^ birth.nanoseconds)
   }
 
   /// The nanosecond in which a file or directory was created. It is the whole mark where copies
   /// keep that time, as on macOS, and where the file system states the same time for all files.
   public func birth(of name: String) -> DirectoryMark? {
-    #if os(Linux)
-      if let (_, seconds, fraction) = creation(of: name), seconds > 0 {
-        return DirectoryMark(UInt64(seconds) &* 1_000_000_000 &+ fraction)
-      }
-    #endif
-    return mark(of: name)
+    guard let birth = FileBirth(of: name, in: handle.system), birth.isTimeDistinct else {
+      return mark(of: name)
+    }
+    return DirectoryMark(UInt64(birth.seconds) &* 1_000_000_000 &+ birth.nanoseconds)
   }
 
-  private func creation(of name: String) -> (inode: UInt64, seconds: Int64, fraction: UInt64)? {
-    #if os(Linux)
-      var status = statx()
-      let wanted = UInt32(STATX_INO | STATX_BTIME)
-      guard statx(descriptor, name, 0, wanted, &status) == 0,
-        status.stx_mask & wanted == wanted
-      else { return nil }
-      let time = status.stx_btime
-      return (UInt64(status.stx_ino), Int64(time.tv_sec), UInt64(time.tv_nsec))
-    #else
-      guard let status = try? self.status(of: name) else { return nil }
-      let time = status.st_birthtimespec
-      return (UInt64(status.st_ino), Int64(time.tv_sec), UInt64(time.tv_nsec))
-    #endif
-  }
-
-  /// The free space of its file system.
-  func freeSpace() throws(FileError) -> ByteCount {
-    var status = statvfs()
-    _ = try retrying(.size, path) { Int(fstatvfs(descriptor, &status)) }
-    return ByteCount(Int(clamping: UInt64(status.f_bavail) * UInt64(status.f_frsize)))
-  }
+  /// The free space of its file system; nil if that does not say.
+  var freeSpace: ByteCount? { Volume(of: handle.system)?.space.map { ByteCount($0.free) } }
 
   func child(_ name: String) -> String { path + "/" + name }
 }
@@ -258,6 +238,3 @@ private func opening(
   guard let reserve else { return try open() }
   return try reserve.opening(open)
 }
-
-/// Writes the cached data of all file systems.
-private func systemSync() { sync() }

@@ -1,9 +1,7 @@
+import AionFiles
 public import AionLog
 public import AionModel
 
-#if os(Linux)
-  import CLinuxFiles
-#endif
 #if canImport(Glibc)
   import Glibc
 #elseif canImport(Musl)
@@ -19,6 +17,8 @@ public final class PosixLogFile: LogFile {
   public let path: String
   private let syncs: SyncHistogram?
   private let reserve: DescriptorReserve?
+
+  var system: SystemFile { SystemFile(descriptor) }
 
   /// Takes over an open descriptor.
   init(
@@ -53,7 +53,7 @@ public final class PosixLogFile: LogFile {
       pwrite(descriptor, bytes.baseAddress, bytes.count, off_t(offset.bytes))
     }
     // A file system that writes nothing and reports no error would cause an endless loop.
-    guard count > 0 || bytes.isEmpty else { throw FileError(.io(EIO), .write, path: path) }
+    guard count > 0 || bytes.isEmpty else { throw FileError(.deviceFailure, .write, path: path) }
     return ByteCount(count)
   }
 
@@ -67,35 +67,20 @@ public final class PosixLogFile: LogFile {
   }
 
   private func syncNow() throws(FileError) {
-    // Not repeated after EINTR either: an interrupted sync may have lost data.
-    #if canImport(Darwin)
-      let result = fcntl(descriptor, F_FULLFSYNC)
-    #else
-      let result = fdatasync(descriptor)
-    #endif
-    if result == -1 { throw FileError(errno, .sync, path: path) }
+    do { try system.syncData() } catch { throw FileError(system: error, .sync, path: path) }
   }
 
   /// Begins to write complete pages to the disk (`sync_file_range`); only on Linux.
   public func beginWriteback(before end: ByteCount) {
-    #if os(Linux)
-      // The next write would change the last page again. A length of 0 would mean the whole file.
-      let length = end.bytes - end.bytes % 4_096
-      if length > 0 { aion_begin_writeback(descriptor, 0, Int64(length)) }
-    #endif
+    // The next write would change the last page again.
+    system.beginWriteback(ofFirst: end.bytes - end.bytes % 4_096)
   }
 
   /// Changes the size of the file (`ftruncate`).
   public func truncate(to size: ByteCount) throws(FileError) {
-    _ = try retrying(.truncate, path) { Int(ftruncate(descriptor, off_t(size.bytes))) }
-  }
-
-  /// Takes the blocks for this size, without writing them; only on Linux.
-  func allocate(_ size: ByteCount) throws(FileError) {
-    #if os(Linux)
-      let number = posix_fallocate(descriptor, 0, off_t(size.bytes))
-      if number != 0 { throw FileError(number, .write, path: path) }
-    #endif
+    do { try system.resize(to: size.bytes) } catch {
+      throw FileError(system: error, .truncate, path: path)
+    }
   }
 
   /// The size, preallocated zeros included.

@@ -1,3 +1,4 @@
+import AionFiles
 import AionLog
 import AionModel
 
@@ -5,6 +6,8 @@ import AionModel
 /// the member write the snapshot that frees the log.
 struct SpaceReserve {
   private static let fileName = "reserve"
+  /// Where the blocks must be written, this takes the member's thread a few milliseconds a second.
+  private static let step = ByteCount.mebibytes(4)
 
   let directory: MemberDirectory
 
@@ -12,8 +15,14 @@ struct SpaceReserve {
   func hold(_ size: ByteCount) {
     let file =
       (try? directory.open(Self.fileName, for: .updating)) ?? (try? directory.create(Self.fileName))
-    guard let file, let held = try? file.size(), held < size else { return }
-    try? file.allocate(size)
+    guard let file else { return }
+    defer { withExtendedLifetime(file) {} }
+    if let real = file.real {
+      try? real.system.holdBlocks(for: size.bytes, writingAtMost: Self.step.bytes)
+    } else if let held = try? file.size(), held < size {
+      // The simulated disk has no sparse files.
+      try? file.truncate(to: size)
+    }
   }
 
   /// - Returns: Whether there was a reserve.

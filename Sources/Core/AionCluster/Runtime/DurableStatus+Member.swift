@@ -11,6 +11,7 @@ extension DurableStatus {
       appliedIndex: .zero, committedIndex: .zero, lastIndex: .zero, snapshotIndex: .zero,
       isWritingSnapshot: false, sizeSinceSnapshot: .zero, disk: nil, catalogVersion: .zero,
       placementEpoch: .zero, queuedWrites: 0, syncedBatches: 0, syncedEntries: 0)
+    lockWarning = (member.directoryLock as? PosixLock)?.warning
     update(member.status, versions: member.catalog.versions, disk: disk)
   }
 

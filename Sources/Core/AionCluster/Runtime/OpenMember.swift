@@ -150,6 +150,9 @@ extension MemberRunner {
     self.init(
       member: member, in: directory, effects: effects, shared: replica,
       spareLimit: setup.storage.spareLimit, group: group)
+    if let warning = board.status(queuedWrites: 0).lockWarning {
+      post(PlaneEvent(.warning, "the data directory is not locked", ["reason": warning]))
+    }
     keepRoom()
     postReport()
     opened(.success(replica))

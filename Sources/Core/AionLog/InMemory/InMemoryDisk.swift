@@ -117,11 +117,11 @@ extension InMemoryDisk.State {
   mutating func begin(
     _ operation: FileError.Operation, _ path: String
   ) throws(FileError) {
-    if isDead { throw FileError(.io(5), operation, path: path) }
+    if isDead { throw FileError(.deviceFailure, operation, path: path) }
     if faults.isReadOnly { throw FileError(.readOnly, operation, path: path) }
     if let left = faults.operationsBeforeCrash {
       if left == 0 {
-        let error = FileError(.io(5), operation, path: path)
+        let error = FileError(.deviceFailure, operation, path: path)
         interruption = error
         throw error
       }
@@ -131,12 +131,12 @@ extension InMemoryDisk.State {
   }
 
   func check(_ operation: FileError.Operation, _ path: String) throws(FileError) {
-    if isDead { throw FileError(.io(5), operation, path: path) }
+    if isDead { throw FileError(.deviceFailure, operation, path: path) }
   }
 
   /// Checks that a file descriptor is free for one more file.
   func checkDescriptors(_ operation: FileError.Operation, _ path: String) throws(FileError) {
-    if faults.lacksDescriptors { throw FileError(.io(24), operation, path: path) }
+    if faults.lacksDescriptors { throw FileError(.processFileLimit, operation, path: path) }
   }
 
   /// The bytes of all files that have a name.

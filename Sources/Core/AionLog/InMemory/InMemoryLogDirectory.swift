@@ -101,7 +101,7 @@ public struct InMemoryLogDirectory: LogDirectory {
   public func sync() throws(FileError) {
     try disk.state.withLock { (state) throws(FileError) in
       try state.begin(.sync, path)
-      if state.faults.failsSync { throw FileError(.io(5), .sync, path: path) }
+      if state.faults.failsSync { throw FileError(.deviceFailure, .sync, path: path) }
       guard let node = state.directories[path] else { return }
       state.directories[path]?.durable = node.names
       state.directories[path]?.pending = []

@@ -22,12 +22,14 @@ public final class InMemoryLogFile: LogFile {
     let room = buffer.count
     return try disk.state.withLock { (state) throws(FileError) in
       try state.check(.read, path)
-      if state.faults.unreadable.contains(path) { throw FileError(.io(5), .read, path: path) }
+      if state.faults.unreadable.contains(path) {
+        throw FileError(.deviceFailure, .read, path: path)
+      }
       let bytes = state.files[number]?.bytes ?? []
       let count = min(room, bytes.count - offset.bytes)
       let range = offset..<(offset + ByteCount(max(0, count)))
       if state.faults.badSectors[path]?.overlaps(range) ?? false {
-        throw FileError(.io(5), .read, path: path)
+        throw FileError(.deviceFailure, .read, path: path)
       }
       guard count > 0, let place = UnsafeMutableRawPointer(bitPattern: target) else { return .zero }
       bytes.withUnsafeBytes { source in
@@ -45,7 +47,7 @@ public final class InMemoryLogFile: LogFile {
     let offered = [UInt8](bytes)
     return try disk.state.withLock { (state) throws(FileError) in
       try state.begin(.write, path)
-      if state.faults.failsWrite { throw FileError(.io(5), .write, path: path) }
+      if state.faults.failsWrite { throw FileError(.deviceFailure, .write, path: path) }
       var count = offered.count
       if let longest = state.faults.longestWrite { count = min(count, max(1, longest.bytes)) }
       if let capacity = state.faults.capacity {
@@ -63,7 +65,7 @@ public final class InMemoryLogFile: LogFile {
   public func sync() throws(FileError) {
     try disk.state.withLock { (state) throws(FileError) in
       try state.begin(.sync, path)
-      if state.faults.failsSync { throw FileError(.io(5), .sync, path: path) }
+      if state.faults.failsSync { throw FileError(.deviceFailure, .sync, path: path) }
       state.files[number]?.settle()
     }
   }

@@ -126,7 +126,7 @@ extension Log {
   private func write(_ hardState: HardState?, _ entries: ArraySlice<Entry>) throws(LogFault) {
     guard var segment = current else { return }
     guard let packed = encoder.pack(hardState: hardState, entries: entries) else {
-      throw poisoned(by: FileError(.io(12), .write, path: segment.file.path))
+      throw poisoned(by: FileError(.noMemory, .write, path: segment.file.path))
     }
     let header = PayloadHeader(
       frameLength: ByteCount(packed.frameLength), unpackedLength: ByteCount(packed.unpackedLength),

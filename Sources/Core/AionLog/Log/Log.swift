@@ -26,7 +26,7 @@ public final class Log<Directory: LogDirectory> {
   /// The data directory.
   let root: Directory
   /// The lock of the data directory, held as long as this object exists.
-  let lock: Directory.Lock
+  package let lock: Directory.Lock
   let encoder: BatchEncoder
 
   // Each batch reads the unchecked properties several times, and a check at run time costs more

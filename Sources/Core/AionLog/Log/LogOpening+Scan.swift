@@ -117,7 +117,7 @@ extension LogOpening {
     from scan: Scan, _ damagedSnapshots: [LogIndex], now: WallTime
   ) throws(LogFault) -> Log<Directory> {
     guard let encoder = BatchEncoder() else {
-      throw .file(FileError(.io(12), .open, path: root.path))
+      throw .file(FileError(.noMemory, .open, path: root.path))
     }
     let snapshotIndex = scan.recovery.snapshot?.metadata.position.index ?? .zero
     return Log(

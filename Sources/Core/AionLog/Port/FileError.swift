@@ -35,22 +35,37 @@ public struct FileError: Error, Hashable, Sendable, CustomStringConvertible {
     self.path = path
   }
 
-  public var description: String { "cannot \(operation.rawValue) \(path): \(kind.sentence)" }
+  public var description: String {
+    guard lacksSync else { return "cannot \(operation.rawValue) \(path): \(kind.sentence)" }
+    return "cannot sync \(path): its file system cannot sync folders (or such a file), so a crash "
+      + "could lose writes; use a local disk, or a volume of the container"
+  }
 }
 
 extension FileError {
+  /// Whether the file system does not offer the sync. Trying again does not help.
+  package var lacksSync: Bool { operation == .sync && kind == .notOffered }
+
   /// Whether the medium has lost the bytes (EIO). Otherwise the operating system refused to read
   /// them.
-  var isUnreadable: Bool { operation == .read && kind == .io(5) }
+  var isUnreadable: Bool { operation == .read && kind == .deviceFailure }
 
   /// Whether no file can be opened until others are closed, in this process (EMFILE) or in the
   /// whole system (ENFILE). Nothing was changed, and the disk is sound.
-  var lacksDescriptors: Bool { kind == .io(24) || kind == .io(23) }
+  var lacksDescriptors: Bool { kind == .processFileLimit || kind == .systemFileLimit }
 }
 
 extension FileError.Kind {
   /// The caller has cancelled the operation (`ECANCELED`).
   public static let cancelled = FileError.Kind.io(125)
+
+  // The enum is released, and gets no new cases. These have Linux's numbers on every system.
+  package static let deviceFailure = FileError.Kind.io(5)
+  package static let noMemory = FileError.Kind.io(12)
+  package static let notOffered = FileError.Kind.io(22)
+  package static let systemFileLimit = FileError.Kind.io(23)
+  package static let processFileLimit = FileError.Kind.io(24)
+  package static let symbolicLink = FileError.Kind.io(40)
 
   fileprivate var sentence: String {
     switch self {
@@ -63,10 +78,13 @@ extension FileError.Kind {
     case .foreignOwner(let owner, let process):
       "it belongs to user \(owner), but this process runs as user \(process)"
     case .locked(let holder): "it is in use by \(holder ?? "another process")"
-    case .io(5): "input/output error"
-    case .io(23): "the system has too many files open; close some, or raise fs.file-max"
-    case .io(24): "the process has too many files open; close some, or raise its limit (ulimit -n)"
-    case .io(40): "it is a symbolic link, which is not followed; put the file itself in its place"
+    case .deviceFailure: "input/output error"
+    case .systemFileLimit: "the system has too many files open; close some, or raise fs.file-max"
+    case .processFileLimit:
+      "the process has too many files open; close some, or raise its limit (ulimit -n)"
+    case .symbolicLink:
+      "it is a symbolic link, which is not followed; put the file itself in its place"
+    case .noMemory: "there is not enough memory"
     case .cancelled: "it was cancelled"
     case .io(let number): "input/output error \(number)"
     }

@@ -45,7 +45,7 @@ public struct LogScanner<Directory: LogDirectory> {
     after index: LogIndex = .zero
   ) throws(LogFault) {
     guard let decoder = BatchDecoder() else {
-      throw .file(FileError(.io(12), .read, path: directory.path))
+      throw .file(FileError(.noMemory, .read, path: directory.path))
     }
     self.decoder = decoder
     self.owner = owner

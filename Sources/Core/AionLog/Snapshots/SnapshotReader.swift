@@ -72,7 +72,7 @@ public struct SnapshotReader<Directory: LogDirectory> {
     self.name = name
     self.limits = limits
     guard let decoder = BatchDecoder() else {
-      throw .file(FileError(.io(12), .read, path: name))
+      throw .file(FileError(.noMemory, .read, path: name))
     }
     self.decoder = decoder
     window = FileWindow(file)

@@ -22,7 +22,7 @@ public final class SnapshotWriter<Directory: LogDirectory> {
 
   init(_ store: SnapshotStore<Directory>, _ description: SnapshotDescription) throws(LogFault) {
     guard let encoder = BatchEncoder() else {
-      throw .file(FileError(.io(12), .create, path: store.directory.path))
+      throw .file(FileError(.noMemory, .create, path: store.directory.path))
     }
     self.store = store
     self.encoder = encoder
@@ -50,7 +50,7 @@ public final class SnapshotWriter<Directory: LogDirectory> {
         index: index, size: ByteCount(chunk.count), limit: store.limits.maximumBatch)
     }
     guard let packed = chunk.withBytes({ encoder.pack($0) }) else {
-      throw .file(FileError(.io(12), .write, path: file.path))
+      throw .file(FileError(.noMemory, .write, path: file.path))
     }
     let header = PayloadHeader(
       frameLength: ByteCount(packed.frameLength), unpackedLength: ByteCount(packed.unpackedLength),

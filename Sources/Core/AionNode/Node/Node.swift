@@ -161,6 +161,8 @@ extension Node where Directory: LogDirectory {
 
   /// Whether that holds also for a copy that is put back over this directory, after the next mark.
   package var hasMark: Bool { log.hasMark }
+
+  package var directoryLock: Directory.Lock { log.lock }
 }
 
 extension Node where Machine == ClusterState {

@@ -117,13 +117,13 @@ extension SimulatedDisk {
     if operation == .read {
       guard faults.read.perMillion > 0, generator.happens(faults.read) else { return }
       tally.failedReads += 1
-      throw FileError(.io(5), operation, path: path)
+      throw FileError(.deviceFailure, operation, path: path)
     }
     guard faults.write.perMillion > 0, operation == .write, generator.happens(faults.write) else {
       return
     }
     tally.failedWrites += 1
-    throw FileError(.io(5), operation, path: path)
+    throw FileError(.deviceFailure, operation, path: path)
   }
 
   func beginSync(_ path: String) throws(FileError) {
@@ -131,7 +131,7 @@ extension SimulatedDisk {
     guard faults.sync.perMillion > 0, generator.happens(faults.sync) else { return }
     passSync()
     tally.failedSyncs += 1
-    throw FileError(.io(5), .sync, path: path)
+    throw FileError(.deviceFailure, .sync, path: path)
   }
 
   /// Takes between half and one and a half times the usual time of a sync.

@@ -1,0 +1,37 @@
+#if canImport(Glibc)
+  import Glibc
+#elseif canImport(Musl)
+  import Musl
+#else
+  import Darwin
+#endif
+
+/// What a file system says of itself. XFS shows a project's quota only if it is asked by a folder.
+package struct Volume: Sendable {
+  /// In bytes, as `df` counts them: the blocks that only root may use are left out. Nil if the file
+  /// system states no size; it is not full then.
+  package let space: (capacity: Int, free: Int)?
+  package let inodes: (total: UInt64, free: UInt64)
+  package let isReadOnly: Bool
+
+  package init?(of folder: SystemFile) {
+    self.init { fstatvfs(folder.descriptor, &$0) }
+  }
+
+  package init?(at folder: String) {
+    self.init { statvfs(folder, &$0) }
+  }
+
+  private init?(asking ask: (inout statvfs) -> Int32) {
+    var status = statvfs()
+    guard (try? SystemError.retrying { Int(ask(&status)) }) != nil else { return nil }
+    func bytes(_ blocks: some BinaryInteger) -> Int {
+      Int(min(Double(blocks) * Double(status.f_frsize), 0x1p56))
+    }
+    let free = bytes(status.f_bavail)
+    let used = max(0, bytes(status.f_blocks) - bytes(status.f_bfree))
+    space = status.f_blocks > 0 ? (used + free, free) : nil
+    inodes = (UInt64(status.f_files), UInt64(status.f_favail))
+    isReadOnly = UInt64(status.f_flag) & UInt64(ST_RDONLY) != 0
+  }
+}
