@@ -1,5 +1,6 @@
 import AionInspection
 import Foundation
+import TestSupport
 import Testing
 
 @Suite("Which process has a directory open")
@@ -19,21 +20,37 @@ struct HolderTests {
   @Test("A lock is known by the number of its file and the device, not by one of them")
   func places() throws {
     let locks = FileLocks(Self.locks)
-    let disk = try #require(FileLocks.Device(ofMount: "29", in: Self.mounts))
-    let other = try #require(FileLocks.Device(ofMount: "31", in: Self.mounts))
+    let disk = try #require(FileLocks.Mount("29", in: Self.mounts)).device
+    let other = try #require(FileLocks.Mount("31", in: Self.mounts)).device
     #expect(locks.contains(1_163_682, on: disk))
     #expect(!locks.contains(1_163_682, on: other))
     #expect(locks.contains(78, on: other))
     #expect(!locks.contains(78, on: disk))
     #expect(!locks.contains(77, on: disk))
-    #expect(FileLocks.Device(ofMount: "2", in: Self.mounts) == nil)
+    #expect(FileLocks.Mount("2", in: Self.mounts) == nil)
   }
 
-  #if os(Linux)
-    @Test("The process that has opened a directory is named")
-    func holder() throws {
-      let shop = try Workshop()
-      #expect(try shop.data().holder == "process \(ProcessInfo.processInfo.processIdentifier)")
-    }
-  #endif
+  @Test("The process that has opened a directory is named", .linux)
+  func holder() throws {
+    let shop = try Workshop()
+    #expect(try shop.data().holder.name == "process \(ProcessInfo.processInfo.processIdentifier)")
+  }
+
+  @Test(
+    "A holder is absent only if the list of locks would have it", .linux,
+    arguments: [
+      ("pid:[4026531836]", "ext4", Holder.absent), ("pid:[4026532201]", "ext4", .unknown),
+      ("pid:[4026531836]", "nfs4", .unknown), ("pid:[4026531836]", "virtiofs", .unknown),
+    ])
+  func unseen(namespace: String, fileSystem: String, expected: Holder) throws {
+    let shop = try Workshop()
+    let proc = shop.path + "/proc"
+    #expect(Holder(of: shop.path, proc: proc) == .unknown)
+    let script = """
+      mkdir -p "$0/self/ns" && cd "$0" && : >locks && ln -s "$1" self/ns/pid &&
+      ln -s /proc/self/fdinfo self && sed "s/ - .*/ - $2 x rw/" /proc/self/mountinfo >self/mountinfo
+      """
+    try #require(Program.run("sh", ["-c", script, proc, namespace, fileSystem]).exitCode == 0)
+    #expect(Holder(of: shop.path, proc: proc) == expected)
+  }
 }

@@ -24,7 +24,7 @@ struct Info: ParsableCommand {
       } else {
         for line in overview.lines { output.line(line) }
       }
-      return overview.verdict
+      return overview.isFileSystemUnfit == true ? .damaged : overview.verdict
     }
   }
 }

@@ -11,8 +11,9 @@ struct Verify: ParsableCommand {
       Example: aionlog verify /var/lib/aion || mail -s "aion: damaged data" root
 
       Exit codes: 0 everything is intact; 1 the log ends with an incomplete batch, which the next \
-      start drops: a crash, or a file that was cut; 2 corruption, an unreadable file, or a copy \
-      that lacks entries which were durable; 64 the command line is wrong.
+      start drops: a crash, or a file that was cut; 2 corruption, an unreadable file, a copy \
+      that lacks entries which were durable, or a file system that cannot sync folders; 64 the \
+      command line is wrong.
       """)
 
   @OptionGroup var subject: Subject
@@ -26,7 +27,7 @@ struct Verify: ParsableCommand {
       } else {
         for line in report.lines { output.line(line) }
       }
-      return report.verdict
+      return report.isFileSystemUnfit == true ? .damaged : report.verdict
     }
   }
 }

@@ -31,7 +31,18 @@ package struct DataDirectory: Sendable {
     package var address: String
   }
 
+  package var holder: Holder { Holder(of: path) }
   package var path: String { files.path }
+
+  /// Why no member can open it where it is, also if its files are intact.
+  var fileSystemFault: FileError? {
+    do throws(FileError) {
+      try (try? PosixLogDirectory(path: path, creating: false))?.checkFileSystem()
+      return nil
+    } catch {
+      return error
+    }
+  }
 
   /// The name of the member, from the identity or from the record about the group.
   package var nodeName: String? { identity?.nodeName ?? peers[owner.replica]?.name }
@@ -45,6 +56,10 @@ package struct DataDirectory: Sendable {
     (identity, identityDamage) = try Self.identity(in: files)
     let written = identity?.owner ?? files.writtenOwner()
     if identity == nil, written == nil, !(try files.names()).contains("log") {
+      // A first opening on an unfit file system leaves the directory empty.
+      if try files.names().isEmpty {
+        try PosixLogDirectory(path: path, creating: false).checkFileSystem()
+      }
       throw NotADataDirectory(reason: try Self.reason(path, files))
     }
     owner = written ?? SegmentHeader.Owner(cluster: 0, replica: 0)

@@ -11,6 +11,14 @@ package struct FileLocks: Sendable {
     var minor: UInt32
   }
 
+  /// A mounted file system.
+  package struct Mount: Sendable {
+    /// On Btrfs, `stat` reports another device for each subvolume.
+    package let device: Device
+    /// Whether only this machine can lock its files.
+    package let isLocal: Bool
+  }
+
   private var locked: Set<Place> = []
 
   /// - Parameter text: Lines such as `1: FLOCK  ADVISORY  WRITE 812 fe:00:1163682 0 EOF`, with the
@@ -34,20 +42,25 @@ package struct FileLocks: Sendable {
   }
 }
 
-extension FileLocks.Device {
-  /// The device of a mounted file system. On Btrfs, `stat` reports another device for each
-  /// subvolume.
-  ///
+extension FileLocks.Mount {
+  private static let localKinds: Set<Substring> = [
+    "ext2", "ext3", "ext4", "xfs", "btrfs", "zfs", "f2fs", "bcachefs", "tmpfs", "overlay", "vfat",
+    "exfat", "ntfs3", "squashfs", "erofs", "iso9660",
+  ]
+
   /// - Parameters:
   ///   - mount: The number of the mount, which `/proc/self/fdinfo` gives for an open file.
   ///   - mounts: `/proc/self/mountinfo`, with lines such as `29 1 254:0 / / rw - ext4 /dev/vda rw`.
-  package init?(ofMount mount: Substring, in mounts: String) {
+  package init?(_ mount: Substring, in mounts: String) {
     for line in mounts.split(separator: "\n") {
-      let fields = line.split(separator: " ", maxSplits: 3)
-      guard fields.count == 4, fields[0] == mount else { continue }
+      let fields = line.split(separator: " ")
+      guard fields.count > 3, fields[0] == mount else { continue }
       let numbers = fields[2].split(separator: ":").map { UInt32($0) }
       guard numbers.count == 2, let major = numbers[0], let minor = numbers[1] else { return nil }
-      self.init(major: major, minor: minor)
+      let kind = fields.drop { $0 != "-" }.dropFirst().first ?? ""
+      self.init(
+        device: FileLocks.Device(major: major, minor: minor),
+        isLocal: Self.localKinds.contains(kind))
       return
     }
     return nil

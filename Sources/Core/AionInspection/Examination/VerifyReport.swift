@@ -34,6 +34,10 @@ package struct VerifyReport: Encodable, Sendable {
   package var advice: [String] = []
   /// True for a clean log that was not closed, and that no process writes; otherwise nil.
   package var isEndUnmarked: Bool?
+  /// True in its place if a process that writes the log could not be seen from here.
+  package var isHolderUnknown: Bool?
+  /// True if only its file system keeps a member from opening the directory; otherwise nil.
+  package var isFileSystemUnfit: Bool?
 
   /// The loss from which the member is recovering.
   package struct Recovery: Encodable, Sendable {
@@ -99,13 +103,22 @@ package struct VerifyReport: Encodable, Sendable {
     findings = examination.damages.map { Finding($0) }
     let newest = examination.newestSnapshot
     findings += log.findings.map { Finding($0, newestSnapshot: newest, commit: log.commit) }
-    isEndUnmarked = verdict == .clean && data.isEndUnmarked ? true : nil
+    if verdict == .clean, data.isEndOpen {
+      let holder = data.holder
+      isEndUnmarked = holder == .absent ? true : nil
+      isHolderUnknown = holder == .unknown ? true : nil
+    }
     if let group = data.group, let lost = group.recovery {
       recovery = Recovery(generation: group.generation.rawValue, damage: lost.damage)
     }
     if let start = examination.nextStart {
       nextStart = Overview.Start(start)
       if verdict > .torn || start.needsRestore { advice = Advice(for: start, of: data).lines }
+    }
+    if nextStart?.outcome != "refuses", let fault = data.fileSystemFault {
+      isFileSystemUnfit = true
+      nextStart = Overview.Start(outcome: "refuses", words: "\(fault)")
+      advice = [Advice.leavingFileSystem(data.path)]
     }
   }
 }
@@ -175,6 +188,7 @@ extension VerifyReport {
     lines += findings.flatMap(\.lines)
     lines.append("verdict    \(verdict.words)")
     if isEndUnmarked == true { lines.append("end of log " + DataDirectory.unmarkedEnd) }
+    if isHolderUnknown == true { lines.append("end of log " + DataDirectory.unknownEnd) }
     if let nextStart { lines.append("next start \(nextStart.outcome): \(nextStart.words)") }
     for (place, line) in advice.enumerated() {
       lines.append((place == 0 ? "what to do " : "           ") + line)
@@ -206,7 +220,7 @@ extension VerifyReport.Finding {
       lines.append(
         "           it may have replaced \(entries) \(mayHaveReplaced.indexes): nothing tells")
     } else if mayLackMore == true {
-      lines.append("           later entries may be missing, too: the log was not closed")
+      lines.append("           later entries may be missing, too: the end of the log is open")
     } else if lost == nil, verdict == .damaged, isCovered == nil, behind != nil {
       lines.append("           no entry is lost by it")
     }

@@ -123,6 +123,11 @@ package struct Advice: Sendable {
     lines.insert(Self.owner(of: path), at: 1)
   }
 
+  static func leavingFileSystem(_ path: String) -> String {
+    "copy it to a file system that syncs folders, and look again there: "
+      + "cp -a \(shellWord(path)) NEW"
+  }
+
   static func restoring(_ path: String) -> String {
     "found a new group from it: aiond --data NEW --restore \(path)"
   }

@@ -19,6 +19,7 @@ extension Overview {
     if let spare { rows.append(("spare", "snapshot \(grouped(spare))")) }
     rows.append(("verdict", verdictWords))
     if isEndUnmarked == true { rows.append(("end of log", DataDirectory.unmarkedEnd)) }
+    if isHolderUnknown == true { rows.append(("end of log", DataDirectory.unknownEnd)) }
     for loss in acceptedLosses ?? [] { rows.append(("repaired", loss)) }
     rows += findings.map { (verdict == .damaged ? "damage" : "missing", $0) }
     rows.append(("next start", "\(nextStart.outcome): \(nextStart.words)"))

@@ -24,6 +24,10 @@ package struct Overview: Encodable, Sendable {
   package var advice: [String] = []
   /// True for a clean log that was not closed, and that no process writes; otherwise nil.
   package var isEndUnmarked: Bool?
+  /// True in its place if a process that writes the log could not be seen from here.
+  package var isHolderUnknown: Bool?
+  /// True if only its file system keeps a member from opening the directory; otherwise nil.
+  package var isFileSystemUnfit: Bool?
   /// The losses that repairs of this directory accepted, in words; nil if there are none.
   package var acceptedLosses: [String]?
 
@@ -67,16 +71,25 @@ package struct Overview: Encodable, Sendable {
     cluster = data.owner.cluster.description
     replica = data.owner.replica.rawValue
     node = data.nodeName
-    inUseBy = data.holder
+    let holder = data.holder
+    inUseBy = holder.name
     log = try Self.log(of: data)
     snapshots = try Self.snapshots(of: data)
     spare = data.spare.statedIndex?.rawValue
     let start = NextStart(of: data)
     nextStart = Start(start)
     describe(start, of: data)
-    isEndUnmarked = verdict == .clean && data.isEndUnmarked ? true : nil
+    if verdict == .clean, data.isEndOpen {
+      isEndUnmarked = holder == .absent ? true : nil
+      isHolderUnknown = holder == .unknown ? true : nil
+    }
     let losses = AcceptedLoss.all(in: data).map(\.words)
     acceptedLosses = losses.isEmpty ? nil : losses
+    if nextStart.outcome != "refuses", let fault = data.fileSystemFault {
+      isFileSystemUnfit = true
+      nextStart = Start(outcome: "refuses", words: "\(fault)")
+      advice = [Advice.leavingFileSystem(data.path)]
+    }
   }
 }
 

@@ -13,7 +13,7 @@ public struct Verification: Hashable, Sendable, CustomStringConvertible {
 
   init(_ report: VerifyReport) {
     let refusal = report.nextStart.flatMap { $0.outcome == "refuses" ? $0.words : nil }
-    isIntact = report.verdict <= .torn && refusal == nil
+    isIntact = report.verdict <= .torn && (refusal == nil || report.isFileSystemUnfit == true)
     opens = report.nextStart?.outcome ?? "opens" == "opens" && report.recovery == nil
     findings =
       report.findings.isEmpty ? [refusal].compactMap(\.self) : report.findings.map(\.message)

@@ -82,14 +82,19 @@ extension DataDirectory {
     return (reach, damage, reach.mayEndEarly(in: files, last: last))
   }
 
-  /// Whether the log was not closed although no process writes it.
-  var isEndUnmarked: Bool {
+  /// Whether the log is being written, or was not closed.
+  var isEndOpen: Bool {
     guard let reach, reach.concerns(group) else { return false }
-    return !reach.isClosed && holder == nil
+    return !reach.isClosed
   }
 
-  /// The sentence for `isEndUnmarked`.
+  /// The sentence for an open end without a holder.
   static let unmarkedEnd =
     "unmarked, because the log was not closed: batches cut off the newest segment would leave no "
     + "trace"
+
+  /// The sentence for an open end whose holder is unknown.
+  static let unknownEnd =
+    "open: a process that cannot be seen from here may be writing it, as in another container. If "
+    + "none is, batches cut off the newest segment would leave no trace"
 }

@@ -9,14 +9,6 @@ import AionRaft
   import Foundation
 #endif
 
-#if canImport(Glibc)
-  import Glibc
-#elseif canImport(Musl)
-  import Musl
-#else
-  import Darwin
-#endif
-
 extension RepairPlan {
   /// Refuses what `write` would refuse, before anything is written.
   package func requireWritable(
@@ -101,11 +93,8 @@ extension RepairPlan {
     let target = path + "/snapshots/" + name
     let source = examination.newest?.isSpare == true ? spareSnapshotName : "snapshots/" + name
     try FileManager.default.copyItem(atPath: data.path + "/" + source, toPath: target)
-    let descriptor = open(target, O_RDWR | O_CLOEXEC)
-    let isSynced = descriptor >= 0 && fsync(descriptor) == 0
-    let reason = String(cString: strerror(errno))
-    if descriptor >= 0 { close(descriptor) }
-    guard isSynced else { throw RepairRefusal(reason: "\(target) cannot be synced: \(reason)") }
+    let folder = try PosixLogDirectory(path: path + "/snapshots", creating: false)
+    try folder.open(name, for: .updating).sync()
   }
 
   /// Writes the entries of another directory. They also replace what the lost entries had replaced.
