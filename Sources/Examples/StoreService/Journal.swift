@@ -1,3 +1,4 @@
+import AionFiles
 import AionRPC
 import Foundation
 import NIOCore
@@ -63,7 +64,8 @@ struct Journal {
     let bytes = Array(buffer: frame)
     head.put(TableRouting.hash(of: bytes), UInt32(bytes.count))
     try file?.write(contentsOf: Array(buffer: head) + bytes)
-    try file?.synchronize()
+    // On macOS, `synchronize()` would leave the records in the drive's cache.
+    if let file { try SystemFile(file.fileDescriptor).syncData() }
     length.now += head.readableBytes + bytes.count
     try note(synced: length.now)
   }
@@ -73,17 +75,14 @@ struct Journal {
     lengthFile = nil
     try Data().write(to: URL(fileURLWithPath: path + ".length"))
     let emptied = try FileHandle(forWritingTo: URL(fileURLWithPath: path + ".length"))
-    try emptied.synchronize()
+    try SystemFile(emptied.fileDescriptor).syncData()
     try Data().write(to: URL(fileURLWithPath: path + ".new"))
     file = try FileHandle(forWritingTo: URL(fileURLWithPath: path + ".new"))
     length.now = 0
     try append(records)
     length.rewritten = length.now
-    let folder = open(URL(fileURLWithPath: path).deletingLastPathComponent().path, O_RDONLY)
-    defer { close(folder) }
-    guard rename(path + ".new", path) == 0, fsync(folder) == 0 else {
-      throw POSIXError(POSIXErrorCode(rawValue: errno) ?? .EIO)
-    }
+    guard rename(path + ".new", path) == 0 else { throw SystemError.last }
+    try SystemFile.syncFolder(at: URL(fileURLWithPath: path).deletingLastPathComponent().path)
     lengthFile = emptied
     try note(synced: length.now)
   }

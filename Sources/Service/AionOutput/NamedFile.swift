@@ -1,3 +1,5 @@
+import AionFiles
+
 #if canImport(FoundationEssentials)
   import FoundationEssentials
 #else
@@ -14,19 +16,18 @@
 
 /// An output file that a person has named.
 public enum NamedFile {
-  /// Replaces the file atomically. A path that is no regular file, such as `/dev/null` or a pipe,
-  /// is written to instead.
+  /// Replaces the file atomically and durably. A path that is no regular file, such as `/dev/null`
+  /// or a pipe, is written to instead.
   ///
   /// - Parameter isSecret: Whether only the owner may read a new file, whatever the permissions of
   ///   the old one were.
-  /// - Throws: `NamedFileFault`, or Foundation's error, which names the file.
+  /// - Throws: `NamedFileFault`.
   public static func write(_ bytes: [UInt8], to path: String, isSecret: Bool = false) throws {
     var status = stat()
     guard stat(path, &status) == 0, status.st_mode & S_IFMT != S_IFREG else {
       // A symbolic link is followed and stays.
       let file = URL(filePath: path).resolvingSymlinksInPath()
-      guard !isSecret else { return try replace(file.path(percentEncoded: false), by: bytes) }
-      return try Data(bytes).write(to: file, options: .atomic)
+      return try replace(file.path(percentEncoded: false), by: bytes, mode: isSecret ? 0o600 : nil)
     }
     let descriptor = open(path, O_WRONLY | O_CLOEXEC)
     guard descriptor >= 0 else { throw NamedFileFault(path: path, failure: OutputFailure(errno)) }
@@ -42,17 +43,31 @@ public enum NamedFile {
     return stat(path, &status) == 0 ? Int(status.st_mode & 0o777) : nil
   }
 
-  private static func replace(_ path: String, by bytes: [UInt8]) throws(NamedFileFault) {
-    let part = "\(path).\(UUID().uuidString)"
-    do throws(OutputFailure) {
-      let descriptor = open(part, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)
-      guard descriptor >= 0 else { throw OutputFailure(errno) }
-      defer { close(descriptor) }
-      try OpenFile(descriptor).writeAll(bytes)
-      guard fsync(descriptor) == 0, rename(part, path) == 0 else { throw OutputFailure(errno) }
+  /// - Parameter mode: As in `AtomicFile`.
+  package static func replace(_ path: String, by bytes: [UInt8], mode: Int?) throws(NamedFileFault)
+  {
+    try publish(path, mode: mode) { file throws(SystemError) in try file.replace(by: bytes) }
+  }
+
+  /// Fails if the file exists.
+  package static func create(
+    _ path: String, holding bytes: [UInt8], mode: Int
+  ) throws(NamedFileFault) {
+    try publish(path, mode: mode) { file throws(SystemError) in try file.create(holding: bytes) }
+  }
+
+  /// A backup on a shared disk is better than none, so a folder without syncs only gets a warning.
+  private static func publish(
+    _ path: String, mode: Int?, _ write: (AtomicFile) throws(SystemError) -> SystemError?
+  ) throws(NamedFileFault) {
+    do throws(SystemError) {
+      let file = AtomicFile(path, mode: mode, durability: .ifPossible)
+      guard let reason = try write(file) else { return }
+      StandardError.print(
+        "warning: \(path) is written, but a crash could undo that, because its folder was not "
+          + "synced: \(reason)")
     } catch {
-      unlink(part)
-      throw NamedFileFault(path: path, failure: error)
+      throw NamedFileFault(path: path, failure: OutputFailure(error.number))
     }
   }
 }

@@ -1,3 +1,5 @@
+import AionFiles
+
 #if canImport(Glibc)
   import Glibc
 #elseif canImport(Musl)
@@ -16,5 +18,5 @@ public struct OutputFailure: Error, Hashable, Sendable, CustomStringConvertible 
   /// Whether the process at the other end of a pipe has ended.
   var isReaderGone: Bool { number == EPIPE }
 
-  public var description: String { String(cString: strerror(number)) }
+  public var description: String { SystemError(number).description }
 }

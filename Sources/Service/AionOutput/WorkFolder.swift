@@ -1,3 +1,5 @@
+import AionFiles
+
 #if canImport(FoundationEssentials)
   import FoundationEssentials
 #else
@@ -46,7 +48,7 @@ public final class WorkFolder {
   private static func lock(_ file: String) throws -> Int32 {
     let descriptor = open(file, O_RDWR | O_CREAT | O_CLOEXEC, 0o600)
     guard descriptor >= 0 else { throw WorkFolderFault.system(path: file, OutputFailure(errno)) }
-    guard flock(descriptor, LOCK_EX | LOCK_NB) == 0 else {
+    guard (try? SystemFile(descriptor).lock()) != .heldByAnother else {
       close(descriptor)
       throw WorkFolderFault.inUse(path: file)
     }
@@ -63,7 +65,7 @@ public final class WorkFolder {
       let descriptor = open(path + "/" + name, O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK)
       guard descriptor >= 0 else { continue }
       defer { close(descriptor) }
-      if flock(descriptor, LOCK_EX | LOCK_NB) == -1, errno == EWOULDBLOCK { return true }
+      if let locking = try? SystemFile(descriptor).lock(), locking == .heldByAnother { return true }
     }
     return false
   }

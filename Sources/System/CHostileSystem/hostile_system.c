@@ -3,6 +3,7 @@
 //
 //   AION_HOSTILE_CONTROL    the control file
 //   AION_HOSTILE_DIRECTORY  the directory, as the system writes its path
+//   AION_HOSTILE_LACKS      instead of both: "locks" or "folder syncs", which no file system then offers
 //
 // and never linked. The control file is 72 bytes, mapped here and written by whoever has the process
 // suffer: words of eight bytes, in the machine's order. Sources/Development/ClusterRig/System/HostileSystem.swift
@@ -34,7 +35,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/file.h>
 #include <sys/mman.h>
+#include <sys/stat.h>
 #include <sys/time.h>
 #include <sys/uio.h>
 #include <time.h>
@@ -155,7 +158,25 @@ ssize_t writev(int descriptor, const struct iovec *pieces, int count) {
   return -1;
 }
 
-int fsync(int descriptor) { return admit_sync(descriptor) ? NEXT(fsync)(descriptor) : -1; }
+static bool lacks(const char *feature) {
+  const char *lacking = getenv("AION_HOSTILE_LACKS");
+  return lacking && strcmp(lacking, feature) == 0;
+}
+
+int flock(int descriptor, int operation) {
+  if (!lacks("locks")) return NEXT(flock)(descriptor, operation);
+  errno = ENOLCK;
+  return -1;
+}
+
+int fsync(int descriptor) {
+  struct stat status;
+  if (lacks("folder syncs") && fstat(descriptor, &status) == 0 && S_ISDIR(status.st_mode)) {
+    errno = EINVAL;
+    return -1;
+  }
+  return admit_sync(descriptor) ? NEXT(fsync)(descriptor) : -1;
+}
 
 int fdatasync(int descriptor) { return admit_sync(descriptor) ? NEXT(fdatasync)(descriptor) : -1; }
 

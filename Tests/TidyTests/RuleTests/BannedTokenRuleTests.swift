@@ -19,6 +19,16 @@ struct BannedTokenRuleTests {
     #expect(found("Sources/Core/AionCluster/A.swift", line).isEmpty)
   }
 
+  @Test(
+    "Only AionFiles makes the calls that differ between systems",
+    arguments: [
+      "fsync(a)", "flock(a, b)", "posix_fallocate(a)", "a.write(to: b, options: .atomic)",
+    ])
+  func files(line: String) {
+    #expect(found("Sources/Service/AionRPC/A.swift", line).count == 1)
+    #expect(found("Sources/Core/AionFiles/A.swift", line).isEmpty)
+  }
+
   @Test("Chance from a generator that is passed in passes")
   func generator() {
     #expect(

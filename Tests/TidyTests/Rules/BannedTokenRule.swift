@@ -21,6 +21,8 @@ struct BannedTokenRule: Rule {
     case .everywhere: true
     case .deterministicModules: !file.isTest && Layers.isDeterministic(file.target)
     case .libraries: !file.isTest && Layers.isLibrary(file.target)
+    case .usersOfFiles:
+      !file.isTest && !file.path.hasPrefix("Sources/Development/") && file.target != "AionFiles"
     case .tests: file.isTest
     }
   }

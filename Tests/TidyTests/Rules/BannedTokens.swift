@@ -5,6 +5,8 @@ struct BannedToken {
     /// Below the façade, where the same inputs must give the same outputs.
     case deterministicModules
     case libraries
+    /// What ships, except the module that knows the files of the system.
+    case usersOfFiles
     case tests
   }
 
@@ -20,7 +22,22 @@ struct BannedToken {
   var isExcusedByReason = false
   var instead: String
 
-  static var table: [BannedToken] {
+  static var table: [BannedToken] { general + aboutFiles }
+
+  private static var aboutFiles: [BannedToken] {
+    [
+      BannedToken(
+        clues: ["sync(", "flock(", "fallocate(", "statx(", "statvfs(", "strerror(", "FULLFSYNC"],
+        pattern:
+          #/\b(?:f(?:data)?sync|flock|\w*fallocate|statx|f?statvfs|strerror)\(|F_FULLFSYNC/#,
+        place: .usersOfFiles, instead: "systems differ in it; use AionFiles"),
+      BannedToken(
+        clues: ["atomic"], pattern: #/atomically: true|\.atomic\b/#, place: .usersOfFiles,
+        instead: "Foundation does not sync the folder; use AtomicFile"),
+    ]
+  }
+
+  private static var general: [BannedToken] {
     [
       BannedToken(
         clues: ["Date()"],

@@ -1,3 +1,4 @@
+import AionFiles
 import AionOutput
 import AionRPC
 import AionText
@@ -75,7 +76,7 @@ struct CertificateFolder {
   /// process ends. Does nothing on a file system without such locks.
   func lock() {
     let descriptor = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
-    while flock(descriptor, LOCK_EX) != 0, errno == EINTR {}
+    _ = try? SystemFile(descriptor).lock(waiting: true)
   }
 
   /// Creates the directory if it does not exist. Only its owner can use it.
@@ -145,46 +146,16 @@ extension CertificateFolder {
   /// away. A symbolic link is followed and stays.
   static func replace(_ path: String, by text: String) throws(CertificateFault) {
     let file = URL(filePath: path).resolvingSymlinksInPath().path
-    var old = stat()
-    let exists = stat(file, &old) == 0
-    try write(text, as: file, mode: exists ? 0o600 : 0o666) { part, descriptor in
-      if exists {
-        _ = fchown(descriptor, old.st_uid, old.st_gid)
-        _ = fchmod(descriptor, old.st_mode & 0o777)
-      }
-      return rename(part, file) == 0
+    do { try NamedFile.replace(file, by: Array(text.utf8), mode: nil) } catch {
+      throw .system("\(error)")
     }
   }
 
-  /// Fails if the file exists, even if another process creates it at the same moment.
   private static func create(
-    _ file: String, holding text: String, mode: mode_t
+    _ file: String, holding text: String, mode: Int
   ) throws(CertificateFault) {
-    try write(text, as: file, mode: mode) { part, _ in
-      // Some file systems have no hard links.
-      link(part, file) == 0 || (errno != EEXIST && rename(part, file) == 0)
-    }
-  }
-
-  /// Writes and syncs the text under another name.
-  ///
-  /// - Parameter publish: Gives that file its name; sets `errno` if it returns false.
-  private static func write(
-    _ text: String, as file: String, mode: mode_t, publish: (String, Int32) -> Bool
-  ) throws(CertificateFault) {
-    let part = "\(file).\(UUID().uuidString)"
-    do throws(OutputFailure) {
-      let descriptor = open(part, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode)
-      guard descriptor >= 0 else { throw OutputFailure(errno) }
-      defer {
-        close(descriptor)
-        unlink(part)
-      }
-      try OpenFile(descriptor).writeAll(Array(text.utf8))
-      guard fsync(descriptor) == 0, publish(part, descriptor) else { throw OutputFailure(errno) }
-    } catch {
-      if error == OutputFailure(EEXIST) { throw .exists(file: file) }
-      throw .system("cannot write \(file): \(error)")
+    do { try NamedFile.create(file, holding: Array(text.utf8), mode: mode) } catch {
+      throw error.failure == OutputFailure(EEXIST) ? .exists(file: file) : .system("\(error)")
     }
   }
 }

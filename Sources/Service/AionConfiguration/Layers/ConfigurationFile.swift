@@ -1,3 +1,4 @@
+import AionFiles
 import AionText
 
 #if canImport(Glibc)
@@ -79,7 +80,7 @@ struct ConfigurationFile {
   }
 
   private func systemFault(_ number: Int32) -> ConfigurationFileFault {
-    fault(String(cString: strerror(number)).lowercased())
+    fault(SystemError(number).description.lowercased())
   }
 
   private func fault(_ reason: String) -> ConfigurationFileFault {

@@ -1,13 +1,8 @@
+import AionFiles
 import AionRPC
 import AionSQL
 import AionText
 import Synchronization
-
-#if canImport(FoundationEssentials)
-  import FoundationEssentials
-#else
-  import Foundation
-#endif
 
 // The file of persistent slots has one line for each slot: name, plugin and position.
 
@@ -31,7 +26,8 @@ extension ReplicationSlots {
     file.withLock { _ in
       guard let slots = takeChanged() else { return }
       let lines = slots.map { "\($0.name) \($0.plugin) \($0.confirmed)\n" }
-      do { try lines.joined().write(toFile: path, atomically: true, encoding: .utf8) } catch {
+      let bytes = Array(lines.joined().utf8)
+      do { try AtomicFile(path, durability: .ifPossible).replace(by: bytes) } catch {
         // The disk may be full. The next save tries again.
         markChanged()
       }

@@ -1,3 +1,4 @@
+import AionFiles
 package import AionModel
 package import AionText
 
@@ -76,7 +77,7 @@ package enum TextFileFault: Error, Hashable, Sendable, CustomStringConvertible {
   package var description: String {
     switch self {
     case .unreadable(let path, let errno):
-      "cannot read \(path): \(String(cString: strerror(errno)).lowercased())"
+      "cannot read \(path): \(SystemError(errno).description.lowercased())"
     case .tooLong(let path, let limit): "\(path) is longer than \(limit), the most that is read"
     case .notText(let path, let fault): "\(path), \(fault)"
     case .noToken(let path): "the first line of \(path) is no token"

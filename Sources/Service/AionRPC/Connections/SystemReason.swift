@@ -1,18 +1,11 @@
+import AionFiles
 import NIOCore
 import NIOPosix
-
-#if canImport(Glibc)
-  import Glibc
-#elseif canImport(Musl)
-  import Musl
-#else
-  import Darwin
-#endif
 
 /// The system's own reason for a failure, without the text that a library puts around it.
 package func systemReason(of error: any Error) -> String {
   switch error {
-  case let error as IOError: String(cString: strerror(error.errnoCode)).lowercased()
+  case let error as IOError: SystemError(error.errnoCode).description.lowercased()
   case let error as NIOConnectionError: reason(of: error)
   case let error as SocketAddressError.UnknownHost:
     "the name \(error.host) leads to no address (\(error.errorDescription.lowercased()))"

@@ -1,3 +1,4 @@
+import AionFiles
 import AionLeadership
 import AionModel
 
@@ -28,23 +29,31 @@ final class DiskMark: Sendable {
       close(descriptor)
       return .other(sqlState: "58030", message: "\(path.shown) \(problem)")
     }
-    var reason: String { String(cString: strerror(errno)) }
-    guard descriptor >= 0 else { throw failure("cannot be opened: \(reason)") }
-    guard flock(descriptor, LOCK_EX | LOCK_NB) == 0 else {
+    guard descriptor >= 0 else { throw failure("cannot be opened: \(SystemError.last)") }
+    let file = SystemFile(descriptor)
+    let locking: SystemFile.Locking
+    do { locking = try file.lock() } catch { throw failure("cannot be locked: \(error)") }
+    switch locking {
+    case .taken: break
+    case .heldByAnother:
       throw failure("is locked: another process uses the directory; stop that one first")
+    // Unlike a member, a host would not notice a second one, which could delete its copies.
+    case .notOffered:
+      throw failure("cannot be locked: its file system offers no locks; use a local disk")
     }
     var bytes = [UInt8](repeating: 0, count: 64)
     let count = read(descriptor, &bytes, bytes.count)
-    guard count >= 0 else { throw failure("cannot be read: \(reason)") }
+    guard count >= 0 else { throw failure("cannot be read: \(SystemError.last)") }
     var text = String(decoding: bytes.prefix(count), as: UTF8.self).filter { !$0.isWhitespace }
     if count == 0 {
       text = String(UInt64.random(in: 1...UInt64.max))
-      let folder = open(directory, O_RDONLY | O_CLOEXEC)
-      defer { close(folder) }
-      guard write(descriptor, text + "\n", text.count + 1) == text.count + 1,
-        fsync(descriptor) == 0,
-        fsync(folder) == 0
-      else { throw failure("cannot be written: \(reason)") }
+      do throws(SystemError) {
+        try file.writeAll(Array("\(text)\n".utf8))
+        try file.syncAll()
+        try SystemFile.syncFolder(at: directory)
+      } catch {
+        throw failure("cannot be written: \(error)")
+      }
     }
     guard let number = UInt64(text), number > 0 else {
       throw failure("is damaged; delete it. The node then counts as one with a new disk")
@@ -64,7 +73,7 @@ final class DiskMark: Sendable {
       return file
     }
     try file.save(.init(mark: file.inventory.mark ?? (isNew && hasCopies ? ClusterMark() : nil)))
-    guard write(descriptor, "\t", 1) == 1, fsync(descriptor) == 0 else { throw writeFailure }
+    try change { mark throws(SystemError) in try mark.writeAll([UInt8(ascii: "\t")]) }
     return file
   }
 
@@ -72,33 +81,32 @@ final class DiskMark: Sendable {
   func renew() throws(ClusterError) -> DiskID {
     // With twenty digits it covers any earlier number, so one write within a sector replaces that.
     let number = UInt64.random(in: 10_000_000_000_000_000_000...UInt64.max)
-    let text = "\(number)\n\t"
-    guard pwrite(descriptor, text, text.count, 0) == text.count,
-      ftruncate(descriptor, off_t(text.count)) == 0, fsync(descriptor) == 0
-    else { throw writeFailure }
+    let text = Array("\(number)\n\t".utf8)
+    try change { mark throws(SystemError) in
+      try mark.writeAll(text, at: 0)
+      try mark.resize(to: text.count)
+    }
     return DiskID(number)
   }
 
-  private var writeFailure: ClusterError {
-    let reason = String(cString: strerror(errno))
-    return .other(
-      sqlState: "58030", message: "\(directory.shown)/aion-disk cannot be written: \(reason)")
-  }
-
-  /// As `df` counts it: the blocks that only root may use are no part of the capacity. Nil if the
-  /// file system does not say. XFS shows a project's quota only for a directory, not for a file.
-  func measureSpace() -> DiskSpace? {
-    var status = statvfs()
-    guard statvfs(directory, &status) == 0, status.f_blocks > 0 else { return nil }
-    func bytes(_ blocks: some BinaryInteger) -> ByteCount {
-      ByteCount(Int(min(Double(blocks) * Double(status.f_frsize), 0x1p56)))
+  private func change(_ body: (SystemFile) throws(SystemError) -> Void) throws(ClusterError) {
+    do throws(SystemError) {
+      try body(SystemFile(descriptor))
+      try SystemFile(descriptor).syncAll()
+    } catch {
+      throw .other(
+        sqlState: "58030", message: "\(directory.shown)/aion-disk cannot be written: \(error)")
     }
-    let free = bytes(status.f_bavail)
-    return DiskSpace(capacity: bytes(status.f_blocks) - bytes(status.f_bfree) + free, free: free)
-      .limited(toInodes: UInt64(status.f_favail), of: UInt64(status.f_files))
   }
 
-  func unlock() { flock(descriptor, LOCK_UN) }
+  /// Nil if the file system does not say.
+  func measureSpace() -> DiskSpace? {
+    guard let volume = Volume(at: directory), let space = volume.space else { return nil }
+    return DiskSpace(capacity: ByteCount(space.capacity), free: ByteCount(space.free))
+      .limited(toInodes: volume.inodes.free, of: volume.inodes.total)
+  }
+
+  func unlock() { SystemFile(descriptor).unlock() }
 
   deinit { close(descriptor) }
 }

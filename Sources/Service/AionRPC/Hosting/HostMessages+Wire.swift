@@ -126,7 +126,7 @@ extension ReplicaReport {
 
 extension HostAnswer {
   /// The items before the answer, which has the heartbeat's. The first one begins them anew.
-  var pages: [[UInt8]] {
+  package var pages: [[UInt8]] {
     var pages = [[UInt8]]()
     var writer = WireWriter()
     writer.alwaysVarint(1, version.rawValue)

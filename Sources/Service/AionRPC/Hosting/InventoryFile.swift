@@ -1,3 +1,4 @@
+import AionFiles
 package import AionLeadership
 package import AionModel
 import NIOCore
@@ -47,7 +48,7 @@ package struct InventoryFile: Sendable {
     let added = frame(of: change)
     let left = exchange(&room, with: 0) - added.count
     if left >= 0, access(path, F_OK) == 0 {
-      try write(added, to: path, flags: O_APPEND)
+      try append(added)
       room = left
       return
     }
@@ -55,10 +56,8 @@ package struct InventoryFile: Sendable {
     all.stamp = inventory.stamp
     all.entries = inventory.entries.sorted { $0.key < $1.key }.map { ($0, $1) }
     let whole = frame(of: all)
-    try write(whole, to: path + ".new", flags: O_CREAT | O_TRUNC)
-    let folder = open(directory, O_RDONLY | O_CLOEXEC)
-    defer { close(folder) }
-    guard rename(path + ".new", path) == 0, fsync(folder) == 0 else { throw failure(to: "written") }
+    let file = AtomicFile(path, mode: 0o644, durability: .required, temporary: path + ".new")
+    do { try file.replace(by: whole) } catch { throw failure(to: "written", error) }
     room = whole.count + 1 << 16
   }
 
@@ -120,30 +119,22 @@ package struct InventoryFile: Sendable {
     return all
   }
 
-  private func write(_ bytes: [UInt8], to path: String, flags: Int32) throws(ClusterError) {
-    let descriptor = open(path, flags | O_WRONLY | O_CLOEXEC, 0o644)
-    guard descriptor >= 0 else { throw failure(to: "opened") }
-    defer { close(descriptor) }
-    guard writeAll(bytes[...], to: descriptor), fsync(descriptor) == 0 else {
-      throw failure(to: "written")
+  private func append(_ bytes: [UInt8]) throws(ClusterError) {
+    do throws(SystemError) {
+      try SystemFile.with(path, flags: O_WRONLY | O_APPEND) { file throws(SystemError) in
+        try file.writeAll(bytes)
+        try file.syncAll()
+      }
+    } catch {
+      throw failure(to: "written", error)
     }
   }
 
-  private func failure(to action: String) -> ClusterError {
-    failure("cannot be \(action): \(String(cString: strerror(errno)))")
+  private func failure(to action: String, _ error: SystemError = .last) -> ClusterError {
+    failure("cannot be \(action): \(error)")
   }
 
   private func failure(_ problem: String) -> ClusterError {
     .other(sqlState: "58030", message: "\(path.shown) \(problem)")
   }
-}
-
-private func writeAll(_ bytes: ArraySlice<UInt8>, to descriptor: Int32) -> Bool {
-  var rest = bytes
-  while !rest.isEmpty {
-    let count = rest.withUnsafeBytes { write(descriptor, $0.baseAddress, $0.count) }
-    guard count > 0 else { return false }
-    rest.removeFirst(count)
-  }
-  return true
 }

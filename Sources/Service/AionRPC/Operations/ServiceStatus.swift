@@ -114,7 +114,7 @@ public struct ServiceStatus: Hashable, Sendable, Codable {
   package var isMaintenancePaused = false
   /// The settings of placement in which other members differ, in words; nil if there are none.
   package var differingSettings: String?
-  /// Warnings about its certificates and tokens.
+  /// Warnings about its certificates and tokens, and the lock of its directory.
   package var accessWarnings: [String] = []
   /// Files that were deleted under it. Unlike `problem`, this does not keep a leader from writing.
   package var lostFiles: String?

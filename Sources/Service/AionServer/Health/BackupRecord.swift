@@ -1,3 +1,4 @@
+import AionFiles
 import AionModel
 import AionRPC
 import Synchronization
@@ -26,6 +27,6 @@ final class BackupRecord: Sendable {
   func note() {
     let now = WallTime.now.nanosecondsSince1970 / 1_000_000_000
     guard last.exchange(now, ordering: .relaxed) != now else { return }
-    try? "\(now)\n".write(toFile: path, atomically: true, encoding: .utf8)
+    _ = try? AtomicFile(path, durability: .unneeded).replace(by: Array("\(now)\n".utf8))
   }
 }

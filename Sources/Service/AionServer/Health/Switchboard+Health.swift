@@ -20,6 +20,11 @@ extension Switchboard {
     health.expired = reloads.value.expiry?.problem(at: .now)
     return health
   }
+
+  /// What an operator should mend although the member works: its certificates, tokens and lock.
+  var warnings: [String] {
+    reloads.warnings(at: .now) + [plane?.status().storage.lockWarning].compactMap(\.self)
+  }
 }
 
 extension NodeFault {

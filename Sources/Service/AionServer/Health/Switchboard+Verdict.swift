@@ -48,7 +48,7 @@ extension Switchboard {
       let isOutage = health.status.role == .leader && problem.kind.stopsWrites
       add([problem.text], of: identity.name, isOutage ? .critical : .warning)
     }
-    add(reloads.warnings(at: .now), of: identity.name)
+    add(warnings, of: identity.name)
     let statuses = memberStatuses.latest(at: answeringAddresses)
     for peer in health.others {
       let status = statuses.first { $0.replica.replica == peer.replica }

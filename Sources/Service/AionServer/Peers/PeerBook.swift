@@ -1,14 +1,9 @@
+import AionFiles
 import AionLog
 package import AionModel
 package import AionNode
 package import AionRPC
 import AionText
-
-#if canImport(FoundationEssentials)
-  import FoundationEssentials
-#else
-  import Foundation
-#endif
 
 /// The addresses of the other members (`AddressBook`), with a file in the data directory.
 package struct PeerBook: Equatable, Sendable {
@@ -135,7 +130,7 @@ extension PeerBook {
   /// Replaces the file atomically. A failure is ignored: after a restart, members state their
   /// addresses again.
   package func save(in directory: String) {
-    try? text.write(
-      toFile: "\(directory)/\(Self.fileName)", atomically: true, encoding: .utf8)
+    let file = AtomicFile("\(directory)/\(Self.fileName)", durability: .unneeded)
+    _ = try? file.replace(by: Array(text.utf8))
   }
 }

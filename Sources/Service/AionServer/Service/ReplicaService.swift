@@ -128,7 +128,7 @@ struct ReplicaService: ControlPlaneService {
     status.isMaintenancePaused = plane.snapshot().isMaintenancePaused
     status.maintenanceOff = switchboard.watch.maintenanceOff
     status.differingSettings = switchboard.differingSettings
-    status.accessWarnings = switchboard.reloads.warnings(at: .now)
+    status.accessWarnings = switchboard.warnings
     status.lostFiles = plane.status().storage.lostFiles
     status.slowness = health?.slowParts.first?.text
     status.followers = switchboard.followers()
