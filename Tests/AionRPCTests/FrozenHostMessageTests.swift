@@ -1,0 +1,71 @@
+import AionModel
+import AionRPC
+import AionWire
+import Foundation
+import StockTools
+import TestSupport
+import Testing
+
+/// A fixture has a paragraph for each sample: its bytes in base64, and what protoc reads in them.
+/// `AION_REWRITE=1` writes a fixture that is missing, and never one anew.
+@Suite("The messages of hosts and of the elector keep their bytes", .needs("protoc"))
+struct FrozenHostMessageTests {
+  private let ttl: TimeToLive
+
+  init() throws { ttl = try #require(TimeToLive(.seconds(4))) }
+
+  @Test("A host's requests are those of release 0.5.0")
+  func hostRequests() throws {
+    try check(HostSamples.requests(ttl: ttl), as: "Operation", in: "host-requests")
+  }
+
+  @Test("The answers to a host are those of release 0.5.0")
+  func hostAnswers() throws {
+    let answers = HostSamples.answers
+    let frozen = try check(bytes: answers.flatMap(\.pages), as: "HostPage", in: "host-answers")
+    for (answer, page) in zip(answers, frozen) {
+      var read = HostAnswer(answer.heartbeat)
+      try read.read(page: page)
+      #expect(read == answer)
+    }
+  }
+
+  @Test("The requests to the elector are those of release 0.5.0")
+  func electorRequests() throws {
+    try check(HostSamples.electorRequests(ttl: ttl), as: "Operation", in: "elector-requests")
+  }
+
+  @Test("The elector's answers are those of release 0.5.0")
+  func electorAnswers() throws {
+    try check(HostSamples.electorAnswers, as: "ElectorAnswer", in: "elector-answers")
+  }
+
+  private func check<Message: WireMessage & Equatable>(
+    _ samples: [Message], as message: String, in fixture: String
+  ) throws {
+    let frozen = try check(bytes: samples.map { $0.encoded() }, as: message, in: fixture)
+    for (sample, bytes) in zip(samples, frozen) { #expect(try Message(decoding: bytes) == sample) }
+  }
+
+  /// - Returns: The frozen bytes of each sample.
+  private func check(
+    bytes samples: [[UInt8]], as message: String, in fixture: String
+  ) throws -> [[UInt8]] {
+    let paragraphs = try samples.map { bytes -> String in
+      let text = try Protoc.decode(bytes, as: message, in: "operation")
+      // This fails at a field that the schema lacks. The order of fields may differ.
+      #expect(try Protoc.encode(text, as: message, in: "operation").sorted() == bytes.sorted())
+      return Data(bytes).base64EncodedString() + "\n" + text
+    }
+    let file = Checkout.file("fixtures/releases/0.5.0/messages/\(fixture).txt")
+    let separator = "---\n"
+    if ProcessInfo.processInfo.environment["AION_REWRITE"] != nil {
+      let text = paragraphs.joined(separator: separator)
+      try? Data(text.utf8).write(to: file, options: .withoutOverwriting)
+    }
+    let frozen = try String(contentsOf: file, encoding: .utf8).components(separatedBy: separator)
+    #expect(paragraphs.count == frozen.count)
+    for (today, released) in zip(paragraphs, frozen) { #expect(today == released) }
+    return frozen.map { Array(Data(base64Encoded: String($0.prefix { $0 != "\n" })) ?? Data()) }
+  }
+}
