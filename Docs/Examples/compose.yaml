@@ -5,7 +5,7 @@
 #
 # It has no certificates: whoever reaches the network of these containers may do everything.
 x-member: &member
-  image: aiond:0.5.0
+  image: aiond:0.6.0
   restart: on-failure
   environment:
     AIOND_LISTEN: 0.0.0.0:7400

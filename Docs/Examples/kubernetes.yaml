@@ -82,7 +82,7 @@ spec:
                   matchLabels: { app: aiond }
       containers:
         - name: aiond
-          image: aiond:0.5.0
+          image: aiond:0.6.0
           securityContext:
             allowPrivilegeEscalation: false
             capabilities: { drop: [ALL] }

@@ -35,4 +35,32 @@ struct ReleasedDirectoryTests {
     #expect(state.keptObjects().map(\.table?.name) == ["kept", "kept"])
     #expect(state.shardCount == 10)
   }
+
+  @Test("A directory of 0.5.0 opens whole, with its timelines and the stamps of disks")
+  func levelFour() async throws {
+    let state = try await state(of: "0.5.0")
+    #expect(state.featureLevel == 4)
+    #expect(state.shardCount == 10)
+    #expect(state.lastTimeline != nil)
+    #expect(!state.diskEvidence(of: "x").stamps.isEmpty)
+  }
+
+  @Test("The spare snapshot of 0.5.0 makes up for a damaged snapshot and log")
+  func spare() async throws {
+    let folder = try DataFolder()
+    let fixture = Checkout.file("fixtures/releases/0.5.0").path
+    try FileManager.default.copyItem(atPath: fixture + "/member", toPath: folder.path)
+    for part in ["snapshots", "log"] {
+      for name in try FileManager.default.contentsOfDirectory(atPath: "\(folder.path)/\(part)") {
+        let file = URL(filePath: "\(folder.path)/\(part)/\(name)")
+        var bytes = try Data(contentsOf: file)
+        bytes[600] ^= 1
+        try bytes.write(to: file)
+      }
+    }
+    let plane = try await folder.open(DurableConfiguration(nodeID: "a"))
+    #expect(plane.recoveryReport.usedSpare != nil)
+    #expect(try plane.snapshot().digest == CatalogBackup(path: fixture + "/backup").snapshot.digest)
+    await plane.close()
+  }
 }

@@ -153,9 +153,11 @@ struct KeptRowsTests {
     }
   }
 
-  @Test("The inventory of a node of release 0.4.0 has the copies that its catalog assigns")
-  func releasedInventory() throws {
-    let fixture = Checkout.file("fixtures/releases/0.4.0").path
+  @Test(
+    "The inventory of a node of a release has the copies that its catalog assigns",
+    arguments: ["0.4.0", "0.5.0"])
+  func releasedInventory(release: String) throws {
+    let fixture = Checkout.file("fixtures/releases/\(release)").path
     let inventory = try InventoryFile(in: fixture + "/node", of: "z").inventory
     let backup = try CatalogBackup(path: fixture + "/backup")
     #expect(inventory.mark?.cluster == backup.cluster)
