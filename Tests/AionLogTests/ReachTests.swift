@@ -89,6 +89,67 @@ struct ReachTests {
     #expect(try open(crashed).entries.count == 19)
   }
 
+  /// As a member does that checks its files after each write.
+  ///
+  /// - Returns: The number of entries that were synced.
+  @discardableResult
+  private func writeAndFollow(on disk: InMemoryDisk) -> Int {
+    disk.mark = 11
+    guard let (log, _) = try? LogWorld.open(disk.root, limits: Self.limits) else { return 0 }
+    return (UInt64(1)...8).count { index in
+      defer { try? log.advancedReach?.writeAsSecond(in: disk.root) }
+      return (try? log.write([LogWorld.entry(index, size: 60)])) != nil
+    }
+  }
+
+  @Test("Once `reach` has followed, a lost last batch is refused after a crash, too")
+  func followed() throws {
+    let disk = InMemoryDisk()
+    writeAndFollow(on: disk)
+    disk.crash()
+    try cutLastBatch(of: disk)
+    try expectRefusal(disk, file: segments(disk).last)
+  }
+
+  @Test("A copy that has `reach` from a later moment than its segment raises no alarm")
+  func followedCopy() throws {
+    let disk = InMemoryDisk()
+    writeAndFollow(on: disk)
+    try cutLastBatch(of: disk)
+    disk.mark = 12
+    #expect(try open(disk).report.missingEnd == nil)
+  }
+
+  @Test("It follows only what is synced, and only if that has advanced")
+  func followsSynced() throws {
+    let (log, _) = try LogWorld.open(InMemoryLogDirectory())
+    #expect(log.advancedReach == nil)
+    try log.append(entries: LogWorld.entries(1...2))
+    #expect(log.advancedReach == nil)
+    try log.sync()
+    #expect(log.advancedReach?.last == 2)
+  }
+
+  @Test("No power cut while it follows causes a refusal or a finding")
+  func followedPowerCuts() throws {
+    for operations in 0... {
+      let seed = UInt64(operations)
+      let survivals: [InMemoryDisk.Survival] = [
+        .synced, .everything, .prefix(seed: seed), .sectors(seed: seed),
+      ]
+      for survival in survivals {
+        let disk = InMemoryDisk()
+        disk.faults.operationsBeforeCrash = operations
+        let synced = writeAndFollow(on: disk)
+        guard disk.interruption != nil else { return }
+        disk.crash(survival)
+        let recovered = try open(disk)
+        #expect(recovered.entries.count >= synced, "operation \(operations), \(survival)")
+        #expect(recovered.report.damagedRecords == [], "operation \(operations), \(survival)")
+      }
+    }
+  }
+
   @Test("A copy is opened, and says what it lacks; from then on it is as long as it is")
   func copy() throws {
     let disk = try written(isClosed: true)

@@ -172,6 +172,7 @@ extension DurableControlPlane {
 
   /// The wall clock of this machine. Log entries store it for people.
   public var now: WallTime { .now }
+  package static var now: WallTime { .now }
 }
 
 // MARK: Reading

@@ -5,17 +5,20 @@ import AionRaft
 import Dispatch
 import Synchronization
 
-/// Does a member's slow work on threads of its own: writes snapshots, verifies received ones, and
-/// prepares the next log file. It also has the member check its files every second.
+/// Does a member's slow work on threads of its own: writes snapshots, verifies received ones,
+/// prepares the next log file, and records how far the log is synced. It also has the member check
+/// its files every second.
 ///
-/// The member starts one job of each kind at a time, so there are at most four threads. On a
-/// simulated disk there are no threads and no checks, so that a run can be repeated.
+/// One job of each kind runs at a time. On a simulated disk there are no threads and no checks, so
+/// that a run can be repeated.
 final class BackgroundWorker: Sendable {
   private let store: SnapshotStore<MemberDirectory>
   private let queue: MemberQueue
   private let isSimulated: Bool
   private let running = DispatchGroup()
   private let unreportedSnapshot = Mutex<Result<SnapshotMetadata, LogFault>?>(nil)
+  private let recordedReach = Mutex<LogReach?>(nil)
+  private let isRecordingReach = Atomic(false)
 
   init(store: SnapshotStore<MemberDirectory>, queue: MemberQueue, isSimulated: Bool) {
     self.isSimulated = isSimulated
@@ -70,16 +73,29 @@ final class BackgroundWorker: Sendable {
     run { .snapshotRead(reading.run()) }
   }
 
+  /// Does nothing if the file has this record already. After a failure, the next call tries again.
+  func record(_ reach: LogReach, in directory: MemberDirectory) {
+    guard recordedReach.withLock({ $0 != reach }),
+      !isRecordingReach.exchange(true, ordering: .acquiring)
+    else { return }
+    run { [self] in
+      if (try? reach.writeAsSecond(in: directory)) != nil { recordedReach.withLock { $0 = reach } }
+      isRecordingReach.store(false, ordering: .releasing)
+      return nil
+    }
+  }
+
   /// Waits for the running jobs: they must not use the directory once its lock is released.
   func finish() { running.wait() }
 
   /// - Parameter isUrgent: If not, the threads that serve writes get a processor first.
-  private func run(isUrgent: Bool = true, _ work: @escaping @Sendable () -> MemberRequest) {
+  private func run(isUrgent: Bool = true, _ work: @escaping @Sendable () -> MemberRequest?) {
     running.enter()
     let body: @Sendable () -> Void = { [self] in
       // A closed queue refuses the outcome. The next opening finds the files that were written.
-      let request = work()
-      if (try? queue.submit(request)) == nil, case .snapshotEnded(let outcome) = request {
+      if let request = work(), (try? queue.submit(request)) == nil,
+        case .snapshotEnded(let outcome) = request
+      {
         unreportedSnapshot.withLock { $0 = outcome }
       }
       running.leave()

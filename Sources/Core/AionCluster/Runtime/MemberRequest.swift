@@ -14,7 +14,7 @@ enum MemberRequest: Sendable {
   case segmentPrepared(PreparedSegment<MemberDirectory>?)
   /// A background thread has written the spare snapshot, or failed to.
   case spareEnded(Result<SnapshotMetadata, LogFault>)
-  /// Look after the directory: deleted files, the free space, and the spare snapshot.
+  /// Look after the directory: deleted files, `reach`, the free space, and the spare snapshot.
   case checkFiles
   /// Run a task until it is suspended again.
   case run(UnownedJob, MemberExecutor)

@@ -161,6 +161,7 @@ struct MemberRunner: ~Copyable {
     case .spareEnded(let outcome): finishSpare(outcome)
     case .checkFiles:
       checkFiles()
+      if let reach = member.advancedReach { background.record(reach, in: directory) }
       keepRoom()
       renewSpareIfDue()
       carryOut()

@@ -4,7 +4,7 @@ import AionLog
 public import AionModel
 import AionRaft
 
-/// Reads a data directory as `aionlog` does. It takes no lock and writes nothing, so it works
+/// Reads a data directory as `aionlog` does. It takes no lock and changes nothing, so it works
 /// beside a running control plane, on a read-only mount, and on the directory of any member.
 ///
 /// Each call reads the files anew, and blocks its thread meanwhile. Errors have the SQLSTATE 58030
@@ -22,6 +22,35 @@ public struct DirectoryReader: Sendable {
   /// Checks every byte. Corruption is a result, and no error.
   public func verify() throws(ClusterError) -> Verification {
     Verification(try Self.reading { try VerifyReport(examining: path) })
+  }
+
+  /// Writes an intact directory with everything that this one had, as `aionlog repair` does. Use it
+  /// when `open` refuses the directory, or when its disk is failing. Close the control plane first,
+  /// and afterwards open only the new directory.
+  ///
+  /// - Parameters:
+  ///   - newPath: A directory that is missing or empty. After an error it may be incomplete.
+  ///   - others: Copies, or directories of other members, that may have lost entries.
+  /// - Throws: XX001 if entries would be lost; nothing is written then. 55000 if the directory is
+  ///   in use, or if nothing can be made of it.
+  public func repair(into newPath: String, with others: [String] = []) throws(ClusterError) {
+    let data = try Self.reading { try DataDirectory(path: path) }
+    guard data.holder.name == nil else {
+      throw .other(sqlState: "55000", message: "\(path) is in use; close its control plane first")
+    }
+    let plan = try Self.reading {
+      try RepairPlan(for: data, with: try others.map { try DataDirectory(path: $0) })
+    }
+    if let lost = plan.firstLost {
+      throw .other(
+        sqlState: "XX001",
+        message: "a repair would lose entry \(lost) and all after it; keep the directory, and see "
+          + "what aionlog repair can save")
+    }
+    try Self.reading {
+      try plan.write(
+        from: data, into: newPath, acceptingLossFrom: nil, now: DurableControlPlane.now)
+    }
   }
 
   /// The catalog after a log entry.
@@ -84,7 +113,8 @@ public struct DirectoryReader: Sendable {
     do { return try body() } catch LogFault.damaged(let damage) {
       throw .other(sqlState: "XX001", message: "\(damage.place); verify() says what is lost")
     } catch {
-      throw .other(sqlState: error is UnknownState ? "55000" : "58030", message: "\(error)")
+      let isRefusal = error is UnknownState || error is RepairRefusal
+      throw .other(sqlState: isRefusal ? "55000" : "58030", message: "\(error)")
     }
   }
 }

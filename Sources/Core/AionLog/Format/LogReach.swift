@@ -1,4 +1,5 @@
-// The file `reach`, 72 bytes (see HeaderFrame for the first 16). Release 0.1.0 ignores it.
+// A record of the file `reach`, 72 bytes (see HeaderFrame for the first 16). Release 0.1.0 ignores
+// the file.
 //
 //   offset  size
 //       16     4  format version
@@ -9,6 +10,8 @@
 //       48     8  bytes of that segment that were durable
 //       56     8  index of the newest entry
 //       64     8  mark of this very file, 0 where the system does not tell it
+//
+// While the log is written, a second record follows the first. Releases before 0.6.0 ignore it.
 
 package import AionModel
 package import AionRaft
@@ -70,16 +73,44 @@ extension LogReach {
       mark: mark == 0 ? nil : DirectoryMark(mark))
   }
 
-  /// Reads the record of a data directory; nil if there is none yet.
+  /// Reads the furthest record that holds for a data directory; nil if there is none yet.
   ///
-  /// - Throws: `damaged` if the record is damaged.
+  /// - Throws: `damaged` if the first record is damaged.
   package static func read(from root: some LogDirectory) throws(LogFault) -> LogReach? {
-    guard let bytes = try root.smallFile(fileName) else { return nil }
+    let bytes: [UInt8]?
+    do throws(LogFault) { bytes = try root.smallFile(fileName) } catch {
+      guard case .file(let cause) = error, cause.isUnreadable else { throw error }
+      throw damage(.unreadable(cause))
+    }
+    guard let bytes else { return nil }
+    let first = try decode(bytes)
+    // The second record is overwritten in place, so a reader or a power cut may find half of it.
+    // A copy may have it from a later moment than its segments.
+    guard let second = try? decode(Array(bytes.dropFirst(length))), second.continues(first),
+      second.isInPlace(in: root)
+    else { return first }
+    return second
+  }
+
+  private static func decode(_ bytes: [UInt8]) throws(LogFault) -> LogReach {
     do throws(LogDamage.Finding) {
       return try bytes.withBytes { (raw) throws(LogDamage.Finding) in try LogReach(decoding: raw) }
     } catch {
-      throw .damaged(LogDamage(file: fileName, offset: .zero, after: .zero, finding: error))
+      throw damage(error)
     }
+  }
+
+  private static func damage(_ finding: LogDamage.Finding) -> LogFault {
+    .damaged(LogDamage(file: fileName, offset: .zero, after: .zero, finding: finding))
+  }
+
+  private func continues(_ first: LogReach) -> Bool {
+    incarnation == first.incarnation && generation == first.generation && mark == first.mark
+      && (segment, offset) > (first.segment, first.offset)
+  }
+
+  private func isInPlace(in root: some LogDirectory) -> Bool {
+    mark != nil && mark == root.mark(of: Self.fileName)
   }
 
   /// Writes the record atomically. The file contains its own mark.
@@ -89,6 +120,29 @@ extension LogReach {
       marked.mark = mark
       return marked.encoded()
     }
+  }
+
+  /// Replaces the first record within its sector, which most file systems do without free space.
+  func overwrite(in root: some LogDirectory) throws(FileError) { try write(at: .zero, in: root) }
+
+  /// Writes it as the second record. Any thread may do that: if the log has replaced the file
+  /// meanwhile, the record is true all the same.
+  package func writeAsSecond(in root: some LogDirectory) throws(FileError) {
+    try write(at: ByteCount(Self.length), in: root)
+  }
+
+  private func write(at place: ByteCount, in root: some LogDirectory) throws(FileError) {
+    let file = try root.open(Self.fileName, for: .updating)
+    var marked = self
+    marked.mark = root.mark(of: Self.fileName)
+    do throws(IncompleteWrite) {
+      try marked.encoded().withBytes { (raw) throws(IncompleteWrite) in
+        try file.writeAll(raw, at: place)
+      }
+    } catch {
+      throw error.cause
+    }
+    try file.sync()
   }
 }
 
@@ -114,8 +168,7 @@ extension LogReach {
   /// a copy of the directory: it lacks the newest segment if its member was running when the copy
   /// was made. A copy without any entry is refused.
   package func mayEndEarly(in root: some LogDirectory, last: LogIndex) -> Bool {
-    let isInPlace = mark != nil && mark == root.mark(of: Self.fileName)
-    return !isInPlace && (last > .zero || self.last == .zero)
+    !isInPlace(in: root) && (last > .zero || self.last == .zero)
   }
 
   /// Whether a snapshot has everything that the log ever had: its member was alone, and closed the
@@ -131,22 +184,38 @@ extension LogReach {
     }
   }
 
-  /// Whether the log goes on after this place. An opening on a full disk cannot renew the record,
-  /// and a copy may have it from an earlier moment. A few stray bytes are no batch.
+  /// Whether the log goes on after this place. Release 0.5.0 left the record as it was on a full
+  /// disk, and a copy may have it from an earlier moment.
   private func isPassed(in root: some LogDirectory) throws(FileError) -> Bool {
     let folder = try root.directory(logDirectoryName, creating: false)
     let numbers = try folder.names().compactMap(SegmentNumber.init(fileName:))
     if numbers.contains(where: { $0 > segment }) { return true }
-    let window = FileWindow(try folder.open(segment.fileName, for: .reading))
-    var position = offset
-    var strayBytes = 0
-    while strayBytes < PayloadHeader.unit {
-      let portion = try window.bytes(at: position, count: 1 << 16)
-      if portion.isEmpty { return false }
-      if !portion.isAllZero { strayBytes += portion.count { $0 != 0 } }
-      position += ByteCount(portion.count)
+    let file = try folder.open(segment.fileName, for: .reading)
+    for start in stride(from: offset.bytes, to: try file.size().bytes, by: Self.portion) {
+      do throws(FileError) { if try hasLaterBatch(file, from: start) { return true } } catch {
+        guard error.isUnreadable else { throw error }
+      }
     }
-    return true
+    return false
+  }
+
+  /// An unreadable sector hides about this many bytes.
+  private static let portion = 4_096
+
+  /// Junk is no batch, and neither is a sector that was meant for another place.
+  private func hasLaterBatch(_ file: some LogFile, from start: Int) throws(FileError) -> Bool {
+    var bytes = [UInt8](repeating: 0, count: Self.portion + PayloadHeader.length)
+    _ = try bytes.withMutableBytes { (buffer) throws(FileError) in
+      try file.readFully(into: buffer, at: ByteCount(start))
+    }
+    return bytes.withUnsafeBytes { raw in
+      guard !raw.isAllZero else { return false }
+      return stride(from: 0, to: Self.portion, by: PayloadHeader.unit).contains { place in
+        let rest = UnsafeRawBufferPointer(rebasing: raw[place...])
+        guard let header = try? PayloadHeader(decoding: rest, .batch) else { return false }
+        return header.offset.bytes == start + place && header.firstIndex > last
+      }
+    }
   }
 
   /// The indexes of the entries that are missing from a log that ends with the entry `last`.

@@ -33,6 +33,7 @@ extension Log {
     checkOrder(of: entries)
     let splits = try splits(of: entries)
     try makeRoom()
+    if isNotedAsClosed { try withdrawClosing() }
     // A batch that fails does not move the offset. So only several batches need a copy.
     let before = splits.isEmpty ? nil : current
     for batch in 0...splits.count {

@@ -60,6 +60,7 @@ extension Log {
     try opening.check?(opening.findings(of: scan))
     let log = try opening.log(from: scan, damagedSnapshots.map(\.after), now: now)
     log.hasCopiedReach = opening.reach?.wasPutBack(in: opening.root, of: opening.group) ?? false
+    log.isNotedAsClosed = opening.isCovered || opening.reach?.isClosed == true
     try log.resume(scan)
     if !isCurrent, let snapshot {
       // The snapshot supersedes a log that ends before it or contradicts it.

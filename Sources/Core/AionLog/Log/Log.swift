@@ -67,6 +67,10 @@ public final class Log<Directory: LogDirectory> {
   /// Whether `reach` shows that the directory is a copy. That file then stays as it is until
   /// `noticeCopy` has recorded the consequence.
   var hasCopiedReach = false
+  /// The first record of `reach`, if this opening has written it.
+  var notedReach: LogReach?
+  /// Whether `reach` may say that the log is closed. No batch is written until that is withdrawn.
+  @exclusivity(unchecked) var isNotedAsClosed = false
   /// Whether the directory gets marks although no other member counts on it.
   package var isAlwaysMarked = false
   /// The segment that was found replaced before a write, and written again; until it is reported.

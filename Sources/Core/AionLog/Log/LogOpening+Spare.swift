@@ -106,3 +106,28 @@ extension RecoveryReport {
     coveredDamage = [damage]
   }
 }
+
+extension LogDirectory {
+  /// Creates the folder of the segments, if it is gone and the spare snapshot has every entry.
+  func replaceLostLog(
+    of identity: LogIdentity, _ group: inout GroupRecord?, _ reach: LogReach?, _ limits: LogLimits
+  ) throws(LogFault) {
+    let spare = SpareSnapshot(in: self, owner: identity.owner, limits: limits)
+    guard let reach, reach.isClosed, reach.concerns(group),
+      (try? names())?.contains(where: { $0.lowercased() == logDirectoryName }) == false,
+      let metadata = try? spare.read()?.description.metadata,
+      reach.isCovered(by: metadata, of: identity.replica, in: self), spare.verifiedIndex() != nil
+    else { return }
+    // The new folder has another mark, and must not make the directory look like a copy.
+    if !looksCopied(by: group, reach) {
+      group?.settle(at: nil)
+      try group?.write(to: self)
+    }
+    do throws(FileError) {
+      _ = try directory(logDirectoryName, creating: true)
+      try sync()
+    } catch {
+      throw LogFault(error)
+    }
+  }
+}

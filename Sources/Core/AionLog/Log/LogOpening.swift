@@ -51,14 +51,11 @@ struct LogOpening<Directory: LogDirectory> {
       guard case .damaged(let damage) = error else { throw error }
       damagedRecords.append(damage)
     }
+    var leftovers = try Self.removeLeftovers(in: root)
+    if keptIdentity.record?.owner == identity.owner {
+      try root.replaceLostLog(of: identity, &group, reach, limits)
+    }
     do throws(FileError) {
-      var leftovers = try root.removeLeftovers {
-        let record = $0.hasSuffix(Directory.copyExtension) ? $0.dropLast(5) : $0[...]
-        return [
-          LogIdentity.fileName, GroupRecord.fileName, LogReach.fileName, PlaceMark.prefix,
-          spareSnapshotName,
-        ].contains(String(record))
-      }
       let names = try root.names()
       // The folder of the segments is durable before the identity is, so it is not created again
       // beside an identity. A missing folder of snapshots is created: the beginning of the log
@@ -85,6 +82,20 @@ struct LogOpening<Directory: LogDirectory> {
     }
     try checkIdentity(keptIdentity.record, beginning)
     try writeRecords(keptIdentity)
+  }
+
+  private static func removeLeftovers(in root: Directory) throws(LogFault) -> [String] {
+    let own = [
+      LogIdentity.fileName, GroupRecord.fileName, LogReach.fileName, PlaceMark.prefix,
+      spareSnapshotName, Directory.namesProbe,
+    ]
+    do throws(FileError) {
+      return try root.removeLeftovers { name in
+        own.contains { name == $0 || name == $0 + Directory.copyExtension }
+      }
+    } catch {
+      throw LogFault(error)
+    }
   }
 
   /// Refuses a directory whose file names are in upper case, as after a copy by way of a FAT file

@@ -13,6 +13,9 @@ extension Node {
   /// Takes the result of a preparation; nil if it failed.
   public mutating func adopt(_ segment: PreparedSegment<Directory>?) { log.adopt(segment) }
 
+  /// As `Log.advancedReach`.
+  package var advancedReach: LogReach? { log.advancedReach }
+
   /// Records where the log ends, so that the next opening notices when the end is missing. Write
   /// nothing afterwards.
   package func close() { log.close() }
