@@ -1,4 +1,6 @@
 import AionCluster
+import AionInspection
+import AionLog
 import Foundation
 import Testing
 
@@ -24,6 +26,48 @@ struct CompactionTests {
     let again = try await folder.open(.small)
     #expect(again.snapshot().digest == digest)
     await again.close()
+  }
+
+  @Test(
+    "One compact() removes damage, whether or not an opening has seen it",
+    arguments: [
+      "log/00000000000000000001.log", "snapshots/00000000000000000009.snap", "spare.snap", "group",
+    ], [false, true])
+  func heals(file: String, isReopened: Bool) async throws {
+    let folder = try DataFolder()
+    var plane = try await folder.open(.small)
+    for number in 0..<8 { try await plane.upsertRole(ClusterRoleDescriptor(name: "r\(number)")) }
+    if !file.hasPrefix("log") { try await plane.compact() }
+    if isReopened { await plane.close() }
+    try folder.flip(file, at: file.hasPrefix("log") ? 500 : 30)
+    #expect(try !DirectoryReader(at: folder.path).verify().isIntact)
+    if isReopened { plane = try await folder.open(.small) }
+    try await plane.compact()
+    #expect(try DirectoryReader(at: folder.path).verify().findings == [])
+    await plane.close()
+    #expect(try DirectoryReader(at: folder.path).state().roles().count == 8)
+  }
+
+  @Test(
+    "One compact() frees what was deleted, or says why not",
+    arguments: ["no old files", "history", "no second copy"])
+  func frees(reason: String) async throws {
+    var configuration = DurableConfiguration()
+    if reason == "history" { configuration.historySize = .mebibytes(64) }
+    if reason == "no second copy" { configuration.spareLimit = .zero }
+    let disk = InMemoryDisk()
+    disk.faults.capacity = .mebibytes(1_024)
+    let plane = try await DurableControlPlane.open(on: disk, configuration: configuration)
+    var random = SplitMix64(seed: 1)
+    let value = (0..<32_768).flatMap { _ in withUnsafeBytes(of: random.next(), Array.init) }
+    for key in 0..<12 as Range<UInt8> { try await plane.putMetadata([key], value: value) }
+    try await plane.compact()
+    try await plane.propose(CommandBatch((0..<12).map { .deleteMetadata([$0]) }))
+    try await plane.compact()
+    let used = ByteCount.mebibytes(1_024) - (try #require(disk.freeSpace))
+    #expect((used < .kibibytes(64)) == (reason == "no old files"), "\(used)")
+    await plane.close()
+    #expect(await plane.events().contains { $0.fields["kept"]?.contains(reason) == true })
   }
 
   @Test("A second compact() without writes between writes no new snapshot")

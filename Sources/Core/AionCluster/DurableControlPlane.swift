@@ -210,13 +210,14 @@ extension DurableControlPlane {
 
 extension DurableControlPlane {
   /// Writes a snapshot with everything that is applied, and deletes the part of the log that is no
-  /// longer needed. Writes continue meanwhile.
+  /// longer needed. That also removes damage which the opening has worked around. Writes continue
+  /// meanwhile. An event says which old files were kept, and why.
   ///
   /// - Returns: The last index that the newest snapshot includes.
   /// - Throws: `diskFull`, `storageFailed`, `closed`, `cancelled`. The log stays as it was.
   @discardableResult
   public func compact() async throws(ClusterError) -> LogIndex {
-    try await queue.ask { .compact($0) }
+    try await queue.ask { .compact($0) }.index
   }
 
   /// Refuses new writes, finishes the accepted ones, renews the spare snapshot, and closes.

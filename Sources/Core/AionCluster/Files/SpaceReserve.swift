@@ -17,6 +17,8 @@ struct SpaceReserve {
       (try? directory.open(Self.fileName, for: .updating)) ?? (try? directory.create(Self.fileName))
     guard let file else { return }
     defer { withExtendedLifetime(file) {} }
+    // The catalog has shrunk.
+    if let held = try? file.size(), held > size + Self.step { try? file.truncate(to: size) }
     if let real = file.real {
       try? real.system.holdBlocks(for: size.bytes, writingAtMost: Self.step.bytes)
     } else if let held = try? file.size(), held < size {

@@ -44,7 +44,8 @@ extension MemberRunner {
       }
     case .remove(let replica, let waiter): remove(PendingRemoval(replica: replica, caller: waiter))
     case .leave: startLeaving()
-    case .compact, .snapshotEnded, .spareEnded, .segmentPrepared, .checkFiles, .run: break
+    case .compact, .filesReviewed, .snapshotEnded, .spareEnded, .segmentPrepared, .checkFiles, .run:
+      break
     }
   }
 

@@ -266,6 +266,10 @@ extension ReplicatedControlPlane {
   /// - Throws: `diskFull`, `storageFailed`, `closed`, `cancelled`. The log stays as it was.
   @discardableResult
   public func compact() async throws(ClusterError) -> LogIndex {
+    try await compactAndReport().index
+  }
+
+  package func compactAndReport() async throws(ClusterError) -> Compacted {
     try await queue.ask { .compact($0) }
   }
 

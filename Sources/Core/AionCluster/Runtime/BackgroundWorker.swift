@@ -73,6 +73,10 @@ final class BackgroundWorker: Sendable {
     run { .snapshotRead(reading.run()) }
   }
 
+  func start(_ review: FileReview<MemberDirectory>) {
+    run(isUrgent: false) { .filesReviewed(review.run()) }
+  }
+
   /// Does nothing if the file has this record already. After a failure, the next call tries again.
   func record(_ reach: LogReach, in directory: MemberDirectory) {
     guard recordedReach.withLock({ $0 != reach }),

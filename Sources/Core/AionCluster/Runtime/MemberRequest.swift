@@ -7,7 +7,9 @@ import AionRaft
 /// A request to the member's thread that is no write. A `Waiter` in it gets the answer.
 enum MemberRequest: Sendable {
   /// Write a snapshot and delete old log files.
-  case compact(Waiter<LogIndex>)
+  case compact(Waiter<Compacted>)
+  /// A background thread has read the files that a compaction would keep.
+  case filesReviewed(ReviewedFiles)
   /// A background thread has written a snapshot, or failed to.
   case snapshotEnded(Result<SnapshotMetadata, LogFault>)
   /// A background thread has prepared the next log file; nil when it failed.

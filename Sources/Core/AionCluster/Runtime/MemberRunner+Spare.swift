@@ -10,13 +10,13 @@ extension MemberRunner {
     member.membership.members == [member.identity.replica] && size < spareLimit
   }
 
-  mutating func renewSpareIfDue() {
+  mutating func renewSpare(onlyIfDue: Bool) {
     guard !isWritingSpare, member.fault == nil else { return }
     let size = member.catalog.snapshot.estimatedSize
     guard keepsSpare(of: size) else { return removeSpare() }
     // It must not take the room of the snapshot that frees the log.
     guard directory.freeSpace.map({ $0.bytes >= 2 * snapshotRoom.bytes }) ?? true,
-      spareSchedule.takeTurn(applied: member.applied, catalogSize: size, now: .now),
+      spareSchedule.takeTurn(applied: member.applied, catalogSize: size, now: .now) || !onlyIfDue,
       let work = member.spareWork
     else { return }
     isWritingSpare = true

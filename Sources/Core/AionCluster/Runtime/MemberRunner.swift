@@ -24,8 +24,9 @@ struct MemberRunner: ~Copyable {
   private var callers = WaitingCallers()
   /// The result of `doQueued`.
   private var returningWriters = 0
-  /// The callers of `compact`, each with the last entry that its snapshot must include.
-  private var compactions: [(caller: Waiter<LogIndex>, index: LogIndex)] = []
+  var compaction: Compaction?
+  /// The callers of `compact` that have come since that one began.
+  var nextCompaction: [Waiter<Compacted>] = []
   /// The state that only groups need; nil for a lone member.
   let group: GroupState?
   private var isInGroup: Bool { group != nil }
@@ -120,7 +121,7 @@ struct MemberRunner: ~Copyable {
     // Answers to other callers, and tasks that ran here, may have brought new writes.
     queue.takeWrites(into: &contents, groupCommit: groupCommit)
     proposeWrites()
-    startCompaction()
+    if compaction?.stage != nil || !nextCompaction.isEmpty { advanceCompaction() }
     if isInGroup { endRound(isAnyoneWaiting: callers.count > 0 || queue.count > 0) }
   }
 
@@ -153,7 +154,8 @@ struct MemberRunner: ~Copyable {
 
   private mutating func handle(_ request: MemberRequest) {
     switch request {
-    case .compact(let waiter): compactions.append((waiter, member.applied))
+    case .compact(let waiter): nextCompaction.append(waiter)
+    case .filesReviewed(let reviewed): finishCompaction(after: reviewed)
     case .snapshotEnded(let outcome): finishSnapshot(outcome)
     case .segmentPrepared(let segment):
       member.adopt(segment)
@@ -163,7 +165,7 @@ struct MemberRunner: ~Copyable {
       checkFiles()
       if let reach = member.advancedReach { background.record(reach, in: directory) }
       keepRoom()
-      renewSpareIfDue()
+      renewSpare(onlyIfDue: true)
       carryOut()
     case .run(let job, let executor): executor.run(job)
     default: handleGroupRequest(request)
@@ -219,20 +221,6 @@ struct MemberRunner: ~Copyable {
     effects.changeCommands.removeAll(keepingCapacity: true)
   }
 
-  private mutating func startCompaction() {
-    guard !compactions.isEmpty, !member.isWritingSnapshot else { return }
-    keepRoom()
-    if !member.isWritingSnapshot, !member.requestSnapshot(effects: &effects) {
-      answerCompactions(.success(member.snapshotIndex))
-      // The member takes no snapshot while it cannot save the record of its group.
-      answerCompactions(
-        .failure(
-          member.fault.map { .storageFailed(path: path, reason: "\($0)") } ?? .diskFull(path: path))
-      )
-    }
-    carryOut()
-  }
-
   private mutating func finishSnapshot(_ outcome: Result<SnapshotMetadata, LogFault>) {
     member.snapshotEnded(outcome, effects: &effects)
     let answer = outcome.map(\.position.index).mapError { [path] in ClusterError($0, at: path) }
@@ -242,22 +230,14 @@ struct MemberRunner: ~Copyable {
     measureDisk()
     carryOut()
     let isRetried = hasSnapshotLackedRoom && member.isWritingSnapshot
-    if !isRetried { answerCompactions(answer) }
-  }
-
-  /// Answers the callers for which the snapshot is new enough; all of them after a failure.
-  private mutating func answerCompactions(_ outcome: Result<LogIndex, ClusterError>) {
-    let reached = try? outcome.get()
-    compactions.removeAll { caller, index in
-      if let reached, reached < index { return false }
-      caller.resume(outcome)
-      return true
+    if case .failure(let error) = answer, !isRetried, compaction?.stage == .snapshot {
+      endCompaction(.failure(error))
     }
   }
 
   /// Answers all callers that still wait, and closes the files.
   mutating func finish() {
-    answerCompactions(.failure(.closed))
+    endCompaction(.failure(.closed))
     callers.answerAll(.outcomeUnknown)
     if isInGroup { failGroupCallers() }
     background.finish()

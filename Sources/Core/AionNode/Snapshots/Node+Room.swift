@@ -31,4 +31,15 @@ extension Node {
 
   /// As `Log.removeOldFiles`.
   package func removeOldFiles() -> Bool { pinnedSnapshots.isEmpty && log.removeOldFiles() }
+
+  /// As `Log.closeSegment`.
+  package func closeSegment() { if fault == nil { log.closeSegment() } }
+
+  package var fileReview: FileReview<Directory> { log.review }
+
+  /// As `Log.trim`. A member is repaired by a majority without it, which two voters do not have.
+  package func trimFiles(after reviewed: ReviewedFiles) throws(LogFault) -> [KeptFiles] {
+    try log.trim(
+      after: reviewed, hasPeers: membership.voters.count > 2, isSending: !pinnedSnapshots.isEmpty)
+  }
 }

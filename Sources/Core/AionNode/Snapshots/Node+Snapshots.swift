@@ -23,7 +23,8 @@ extension Node {
     if snapshotPause == 0 { _ = startSnapshot(effects: &effects) }
   }
 
-  mutating func startSnapshot(effects: inout Effects<Machine>) -> Bool {
+  /// As `requestSnapshot`, but if nothing was applied since the newest one, it replaces that file.
+  package mutating func startSnapshot(effects: inout Effects<Machine>) -> Bool {
     guard !isWritingSnapshot, let metadata = appliedMetadata else { return false }
     if snapshotAfter < options.snapshotAfter { log.rotateEarly() }
     isWritingSnapshot = true

@@ -62,7 +62,17 @@ struct SnapshotBenchmark: AsyncParsableCommand {
     for round in 1...rounds {
       StandardError.print("snapshot \(round) of \(rounds)")
       let before = try await writers.write { try await Task.sleep(for: .seconds(1)) }.figures
-      let (during, time) = try await writers.write { try await plane.compact() }
+      // The rest of a compaction, such as the spare snapshot, is not measured.
+      let older = plane.status().snapshotIndex
+      async let compaction = plane.compact()
+      let (during, time) = try await writers.write {
+        while case let status = plane.status(), status.snapshotIndex == older,
+          status.snapshotFailure == nil
+        {
+          try await Task.sleep(for: .milliseconds(2))
+        }
+      }
+      _ = try await compaction
       let figures = [
         time.seconds * 1_000, before.perSecond, during.perSecond, before.percentile99 * 1_000,
         during.percentile99 * 1_000, 100 * during.percentile99 / before.percentile99,

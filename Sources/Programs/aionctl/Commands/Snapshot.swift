@@ -255,12 +255,13 @@ struct Compact: AsyncParsableCommand {
   func run() async throws {
     try await connection.manage { plane in
       _ = try await plane.status()
-      var sheet = Sheet("address", "replica", "snapshot")
+      var sheet = Sheet("address", "replica", "snapshot", "disk", "kept")
       for address in plane.addresses {
         let status = try await plane.manage(.compact, at: address)
         sheet.add(
           .text("\(address)"), .number(status.replica.replica.rawValue),
-          .number(status.snapshot.rawValue))
+          .number(status.snapshot.rawValue), Sheet.Cell(status.usedSpace),
+          status.keptFiles.map { .text($0) } ?? .none)
       }
       return sheet
     }

@@ -34,6 +34,7 @@ extension ServiceStatus: WireMessage {
     writer.bool(27, isMaintenancePaused)
     if let lostFiles { writer.string(28, lostFiles) }
     if let slowness { writer.string(29, slowness) }
+    if let keptFiles { writer.string(30, keptFiles) }
   }
 
   package init(from reader: inout WireReader) throws(WireError) {
@@ -76,6 +77,7 @@ extension ServiceStatus: WireMessage {
       case 27: isMaintenancePaused = try reader.bool(field)
       case 28: lostFiles = try reader.string(field)
       case 29: slowness = try reader.string(field)
+      case 30: keptFiles = try reader.string(field)
       default: try reader.skip(field)
       }
     }

@@ -120,6 +120,8 @@ public struct ServiceStatus: Hashable, Sendable, Codable {
   package var lostFiles: String?
   /// That its disks or links are slow, in words. This does not keep a leader from writing either.
   package var slowness: String?
+  /// Only in the answer to a compaction: the old files that stay, with the reasons.
+  package var keptFiles: String?
 
   /// All that is wrong with the member, the worst first.
   package var problems: [String] { [problem, lostFiles, slowness].compactMap(\.self) }

@@ -176,7 +176,11 @@ struct ReplicaService: ControlPlaneService {
       // Only the leader knows which voter has the longest log.
       guard replica != nil || plane.status().role == .leader else { throw switchboard.notLeader }
       try await plane.transferLeadership(to: replica)
-    case .compact: try await plane.compact()
+    case .compact:
+      let compacted = try await plane.compactAndReport()
+      var after = await status()
+      after.keptFiles = compacted.kept
+      return after
     }
     return await status()
   }

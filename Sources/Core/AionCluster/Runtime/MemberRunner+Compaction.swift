@@ -1,0 +1,100 @@
+import AionCatalog
+import AionLog
+package import AionModel
+import AionNode
+
+/// What a requested compaction has left.
+package struct Compacted: Sendable {
+  /// The last entry of its snapshot.
+  package let index: LogIndex
+  /// The old files that stay, with the reasons.
+  package let kept: String
+}
+
+/// A requested compaction that is under way.
+struct Compaction {
+  /// What it waits for, in this order.
+  enum Stage { case snapshot, spare, review }
+
+  let callers: [Waiter<Compacted>]
+  /// The last entry that its snapshot must include.
+  let index: LogIndex
+  var stage = Stage.snapshot
+  /// Whether a review has found the newest snapshot damaged.
+  var isRepeated = false
+}
+
+extension MemberRunner {
+  /// Takes the steps that wait for no background job.
+  @inline(never)
+  mutating func advanceCompaction() {
+    if compaction == nil { beginCompaction() }
+    guard let running = compaction else { return }
+    if let fault = member.fault, running.stage != .review {
+      return endCompaction(.failure(.storageFailed(path: path, reason: "\(fault)")))
+    }
+    switch running.stage {
+    case .snapshot where member.snapshotIndex < running.index: startSnapshot()
+    case .snapshot:
+      guard !isWritingSpare, !(running.isRepeated && member.isWritingSnapshot) else { return }
+      compaction?.stage = .spare
+      renewSpare(onlyIfDue: false)
+      advanceCompaction()
+    case .spare:
+      guard !isWritingSpare else { return }
+      compaction?.stage = .review
+      background.start(member.fileReview)
+    case .review: break
+    }
+  }
+
+  private mutating func beginCompaction() {
+    guard !nextCompaction.isEmpty else { return }
+    compaction = Compaction(callers: exchange(&nextCompaction, with: []), index: member.applied)
+    keepRoom()
+    member.closeSegment()
+    carryOut()
+  }
+
+  private mutating func startSnapshot() {
+    guard !member.isWritingSnapshot else { return }
+    // The member takes no snapshot while it cannot save the record of its group.
+    guard member.startSnapshot(effects: &effects) else {
+      return endCompaction(.failure(.diskFull(path: path)))
+    }
+    carryOut()
+  }
+
+  mutating func finishCompaction(after reviewed: ReviewedFiles) {
+    // A member that has applied nothing has no snapshot.
+    guard reviewed.isSnapshotIntact || reviewed.index == .zero else { return repeatCompaction() }
+    do throws(LogFault) {
+      let kept = try member.trimFiles(after: reviewed).map(\.description)
+      let words = kept.isEmpty ? "no old files" : kept.joined(separator: "; ")
+      keepRoom()
+      measureDisk()
+      carryOut()
+      post(PlaneEvent(.info, "compacted", ["snapshot": "\(reviewed.index)", "kept": words]))
+      endCompaction(.success(Compacted(index: reviewed.index, kept: words)))
+    } catch {
+      endCompaction(.failure(ClusterError(error, at: path)))
+    }
+  }
+
+  private mutating func repeatCompaction() {
+    guard compaction?.isRepeated == false else {
+      let reason = "a new snapshot cannot be read back; check the disk"
+      return endCompaction(.failure(.storageFailed(path: path, reason: reason)))
+    }
+    compaction?.isRepeated = true
+    compaction?.stage = .snapshot
+    startSnapshot()
+  }
+
+  /// A failure also answers the callers of the next one.
+  mutating func endCompaction(_ outcome: Result<Compacted, ClusterError>) {
+    var callers = compaction.take()?.callers ?? []
+    if case .failure = outcome { callers += exchange(&nextCompaction, with: []) }
+    for caller in callers { caller.resume(outcome) }
+  }
+}

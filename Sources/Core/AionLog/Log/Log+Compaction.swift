@@ -1,0 +1,62 @@
+package import AionModel
+import AionRaft
+
+/// Old files that a compaction has not deleted.
+package struct KeptFiles: Sendable, CustomStringConvertible {
+  enum Reason: String {
+    case history = "of history, as its setting says"
+    case smallFallback = "of older files, in case the snapshot gets damaged"
+    case onlyFallback = "of older files, because the snapshot has no second copy"
+    case inUse = "of older files, because a snapshot is being sent"
+    case newer = "of log that has newer entries than the snapshot"
+  }
+
+  package let size: ByteCount
+  let reason: Reason
+
+  package var description: String { "\(size) \(reason.rawValue)" }
+}
+
+// The part of a requested compaction that follows its snapshot (Docs/Reference/LogFormat.md).
+extension Log {
+  package var review: FileReview<Directory> {
+    FileReview(root: root, snapshots: snapshots, spare: spare, index: snapshotIndex)
+  }
+
+  /// Deletes the fallback if it is damaged, or if it is large and the state has another copy.
+  ///
+  /// - Parameters:
+  ///   - reviewed: Its snapshot must be intact.
+  ///   - hasPeers: Whether other members could repair this one.
+  ///   - isSending: Whether another member is receiving a snapshot.
+  package func trim(
+    after reviewed: ReviewedFiles, hasPeers: Bool, isSending: Bool
+  ) throws(LogFault) -> [KeptFiles] {
+    try checkNotPoisoned()
+    try requireLock()
+    if (try? root.damagedRecords())?.isEmpty != true {
+      try group?.write(to: root)
+      try identity.write(to: root)
+      noteReach()
+    }
+    let fallback = fallback(before: reviewed.index)
+    let newer = closed.dropFirst(fallback.segments.count)
+    var kept = [KeptFiles(size: size(of: newer), reason: .newer)]
+    if let reason = isSending ? .inUse : reason(toKeep: fallback, reviewed, hasPeers: hasPeers) {
+      kept.append(KeptFiles(size: fallback.size, reason: reason))
+    } else {
+      try remove(fallback)
+    }
+    return kept.filter { $0.size > .zero }
+  }
+
+  private func reason(
+    toKeep fallback: Fallback, _ reviewed: ReviewedFiles, hasPeers: Bool
+  ) -> KeptFiles.Reason? {
+    guard limits.historySize == .zero else { return .history }
+    guard !reviewed.isFallbackDamaged else { return nil }
+    guard reviewed.hasSpare || hasPeers else { return .onlyFallback }
+    // An older snapshot of a like state is worth its room.
+    return fallback.size < snapshotSize + Self.smallestGain ? .smallFallback : nil
+  }
+}
