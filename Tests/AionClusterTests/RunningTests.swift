@@ -62,6 +62,48 @@ struct RunningTests {
     #expect(await plane.events().contains { $0.message == "maintenance" })
   }
 
+  @Test(
+    "A restart during a repair leaves no surplus replica, and the application's learner stays",
+    arguments: [false, true])
+  func restartDuringRepair(isCrash: Bool) async throws {
+    func replicas(_ plane: DurableControlPlane) -> Int {
+      plane.snapshot().shards().reduce(0) { $0 + $1.placements.count }
+    }
+    let first = try await open()
+    try await first.createTable("t", in: .default, shards: 20)
+    let shard = try #require(first.snapshot().shards().first { $0.placement(on: "a") == nil })
+    let free = try #require(Self.nodes.last { shard.placement(on: $0) == nil })
+    let own = ShardPlacement(shard: shard.key.shard, node: free, role: .learner)
+    _ = try await first.propose(.updatePlacement(shard.key, to: shard.placements + [own]))
+    let level = first.snapshot().featureLevel
+    let repair = Running().start(first)
+    try await first.markNode("a", live: false)
+    try await waitUntil { replicas(first) > 61 }
+    if isCrash { disk.faults.operationsBeforeCrash = 0 }
+    repair.cancel()
+    _ = await repair.result
+    disk.crash()
+    let second = try await open()
+    let running = Running()
+    let task = running.start(second)
+    try await running.waitForPasses(10)
+    task.cancel()
+    try await task.value
+    #expect(replicas(second) == 61)
+    #expect(second.snapshot().shard(shard.key)?.placement(on: free)?.role == .learner)
+    #expect(second.snapshot().featureLevel == level)
+    #expect(!disk.paths.contains("/staged-learners"))
+  }
+
+  @Test("A failed disk ends it without any settings, too")
+  func plainFailure() async throws {
+    let plane = try await DurableControlPlane.open(on: disk)
+    disk.faults.failsSync = true
+    _ = try? await plane.putMetadata([1], value: [])
+    let error = await #expect(throws: ClusterError.self) { try await plane.run() }
+    #expect(error?.message.contains("cannot sync") == true)
+  }
+
   @Test("A failed disk ends it, also while there is nothing to maintain")
   func failure() async throws {
     let plane = try await open()

@@ -16,10 +16,13 @@ extension DurableControlPlane {
   ///
   /// If the `DurableConfiguration` turns on sharding or purges, this is `run(every:caughtUp:)`
   /// without any learner that has caught up.
+  ///
+  /// - Throws: `storageFailed`, as soon as the disk fails. The control plane is closed then.
   public func run() async throws(ClusterError) {
     guard !sharding.isMaintained, !purgesKeptDrops else { return try await run(caughtUp: { [] }) }
-    for await _ in events() {}
+    try? await untilFailed()
     await close()
+    if let failure = eventBoard.failure { throw failure }
   }
 
   /// As `run()`, and meanwhile repairs and balances the shards of every database as a server does,

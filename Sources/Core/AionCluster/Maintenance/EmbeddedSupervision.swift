@@ -19,12 +19,17 @@ struct EmbeddedSupervision: SupervisedPlane {
     let runtime = SupervisorRuntime(
       Supervisor(settings, seed: .random(in: 0...UInt64.max), from: .now), of: self)
     defer { runtime.end() }
+    let staging = await StagingPlane(plane)
+    if !staging.learners.isEmpty { runtime.step(.staged(staging.learners)) }
     await runtime.runPasses {
       let learners = await caughtUp()
       await runtime.runRound { pass throws(ClusterError) in
         pass.caughtUp = learners
-        try await runtime.carryOut(&pass, on: plane)
+        try await runtime.carryOut(&pass, on: staging)
       }
+      // A cancelled pass may not have learned of its last entry.
+      guard !Task.isCancelled, let (watch, state) = runtime.look() else { return }
+      await staging.save(watch.stagedLearners, through: state.placementEpoch)
     }
   }
 

@@ -167,6 +167,7 @@ struct MemberRunner: ~Copyable {
       keepRoom()
       renewSpare(onlyIfDue: true)
       carryOut()
+    case .useDirectory(let body): body(directory)
     case .run(let job, let executor): executor.run(job)
     default: handleGroupRequest(request)
     }

@@ -67,9 +67,12 @@ extension LogDirectory {
   }
 
   /// Reads a file that consists of one header; nil if there is no such file.
-  func smallFile(
-    _ name: String, limit: Int = HeaderFrame.maximumVersionedLength
-  ) throws(LogFault) -> [UInt8]? {
+  func smallFile(_ name: String) throws(LogFault) -> [UInt8]? {
+    try smallFile(name, limit: HeaderFrame.maximumVersionedLength)
+  }
+
+  /// Reads at most so many bytes of a file; nil if there is no such file.
+  package func smallFile(_ name: String, limit: Int) throws(LogFault) -> [UInt8]? {
     do throws(FileError) {
       let file = try open(name, for: .reading)
       let isShort = limit <= HeaderFrame.maximumVersionedLength

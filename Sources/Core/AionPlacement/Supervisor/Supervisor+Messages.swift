@@ -27,6 +27,8 @@ extension Supervisor {
     case passEnded(MaintenancePass)
     /// The passes that `Output.wantsPasses` has asked for are over.
     case passesEnded(MaintenanceRound? = nil, failure: ClusterError?)
+    /// An earlier supervisor has staged these learners.
+    case staged(Set<ReplicaCatchupKey>)
     /// An operator says that the replicas of a database on these nodes are caught up.
     case vouch([NodeID], in: DatabaseID)
   }

@@ -128,6 +128,7 @@ package struct Supervisor: Sendable {
     case .passesEnded(let round, let failure):
       arePassesRunning = false
       watch.end(round, failure: failure, in: state)
+    case .staged(let learners): watch.inherit(staged: learners, in: state)
     case .vouch(let nodes, let database): watch.vouch(for: nodes, in: database)
     }
     if gathersUntil == nil { for node in watch.elector.takeWoken() { release(node) } }

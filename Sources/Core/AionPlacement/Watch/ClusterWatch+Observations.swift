@@ -55,6 +55,12 @@ extension ClusterWatch {
     return observed
   }
 
+  mutating func inherit(staged keys: Set<ReplicaCatchupKey>, in state: ClusterSnapshot) {
+    followShards(in: state)
+    for key in keys { learners.noteStaged(key, relieving: nil) }
+    makePassDue()
+  }
+
   /// The learners that this leader has staged.
   package var stagedLearners: Set<ReplicaCatchupKey> {
     var staged: Set<ReplicaCatchupKey> = []
