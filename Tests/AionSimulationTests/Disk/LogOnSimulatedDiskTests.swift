@@ -159,7 +159,7 @@ struct LogOnSimulatedDiskTests {
       }
       let opened = synced[1].at
       let crash = opened + Span(microseconds: generator.below((disk.time - opened).microseconds))
-      let survival = generator.one(of: Survival.allCases)
+      let survival = generator.one(of: CrashSurvival.allCases)
       disk.crash(at: crash, survival)
       let kept = try open(disk).1.entries.count
       let promised = synced.last { $0.at <= crash }?.count ?? 0

@@ -91,6 +91,24 @@ struct SimulatedDiskTests {
     #expect((5...35).contains(lost))
   }
 
+  @Test("A disk in memory loses data in a failed sync, too")
+  func failedSyncInMemory() throws {
+    let disk = InMemoryDisk()
+    let file = try disk.root.create("a")
+    try disk.root.sync()
+    let ones = [UInt8](repeating: 1, count: 40)
+    for place in ones.indices {
+      _ = try ones[..<1].withUnsafeBytes { try file.write($0, at: ByteCount(place)) }
+    }
+    disk.faults.failsSync = true
+    #expect(throws: FileError.self) { try file.sync() }
+    disk.faults.failsSync = false
+    try file.sync()
+    #expect(disk.contents(of: "/a") == ones)
+    disk.crash()
+    #expect(disk.contents(of: "/a") != ones)
+  }
+
   @Test("After a rename with a failed sync, the name has the old file or the new one")
   func failedSyncOfRename() throws {
     for seed in 1...40 {

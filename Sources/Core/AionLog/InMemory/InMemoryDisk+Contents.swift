@@ -5,8 +5,8 @@ extension InMemoryDisk {
   /// The paths of all files, sorted.
   public var paths: [String] {
     state.withLock { state in
-      state.directories.flatMap { path, node in
-        node.names.keys.map { path == "/" ? "/" + $0 : path + "/" + $0 }
+      state.contents.directories.flatMap { path, node in
+        node.names.keys.map { DiskContents.path(of: $0, in: path) }
       }.sorted()
     }
   }
@@ -16,7 +16,7 @@ extension InMemoryDisk {
   public func contents(of path: String) -> [UInt8]? {
     state.withLock { state in
       let (directory, name) = Self.split(path)
-      return state.directories[directory]?.names[name].flatMap { state.files[$0]?.bytes }
+      return state.contents.files(in: directory)[name]?.bytes
     }
   }
 
@@ -24,11 +24,9 @@ extension InMemoryDisk {
   public func setContents(of path: String, to bytes: [UInt8]) {
     state.withLock { state in
       let (directory, name) = Self.split(path)
-      let number = state.directories[directory]?.names[name] ?? state.nextFile
-      state.nextFile = max(state.nextFile, number + 1)
-      state.directories[directory]?.names[name] = number
-      state.directories[directory]?.durable[name] = number
-      state.files[number] = FileNode(bytes: bytes, durable: bytes)
+      let file = state.contents.files(in: directory)[name] ?? state.contents.newFile()
+      file.replace(by: bytes)
+      state.contents.directories[directory]?.set(name, to: file)
     }
   }
 
@@ -36,8 +34,7 @@ extension InMemoryDisk {
   public func removeFile(at path: String) {
     state.withLock { state in
       let (directory, name) = Self.split(path)
-      state.directories[directory]?.names[name] = nil
-      state.directories[directory]?.durable[name] = nil
+      state.contents.directories[directory]?.set(name, to: nil)
     }
   }
 
@@ -45,9 +42,13 @@ extension InMemoryDisk {
   /// faults.
   public func copy() -> InMemoryDisk {
     let copied = InMemoryDisk()
-    var content = state.withLock { $0 }
-    content.crash(.everything)
-    copied.state.withLock { [content] in $0 = content }
+    let image = state.withLock { state in
+      var image = state
+      image.contents = state.contents.image()
+      image.restart()
+      return image
+    }
+    copied.state.withLock { $0 = image }
     return copied
   }
 

@@ -20,7 +20,8 @@ public final class InMemoryDisk: Sendable {
     public var capacity: ByteCount?
     /// The maximum number of bytes that one write takes; nil for no limit.
     public var longestWrite: ByteCount?
-    /// Every sync fails with an input/output error.
+    /// Every sync fails with an input/output error. Some of the changes that it was to write then
+    /// never reach the disk, although programs still see them.
     public var failsSync = false
     /// Every write fails with an input/output error.
     public var failsWrite = false
@@ -59,16 +60,14 @@ public final class InMemoryDisk: Sendable {
 
   /// Nil without `Faults.capacity`.
   package var freeSpace: ByteCount? {
-    state.withLock { state in state.faults.capacity.map { ByteCount(max(0, $0.bytes - state.used)) }
+    state.withLock { state in
+      state.faults.capacity.map { ByteCount(max(0, $0.bytes - state.contents.used)) }
     }
   }
 
   /// Whether a power loss would lose nothing.
   public var isSynced: Bool {
-    state.withLock { state in
-      state.files.values.allSatisfy(\.pending.isEmpty)
-        && state.directories.values.allSatisfy(\.pending.isEmpty)
-    }
+    state.withLock { $0.contents.directories.values.allSatisfy(\.isSynced) }
   }
 }
 
@@ -79,35 +78,9 @@ extension InMemoryDisk {
     var operationCount = 0
     var interruption: FileError?
     var isDead: Bool { interruption != nil }
-    var files: [Int: FileNode] = [:]
-    var directories: [String: DirectoryNode] = ["/": DirectoryNode()]
-    var locks: [String: Int] = [:]
-    var nextLock = 0
-    var nextFile = 1
-  }
-
-  struct FileNode {
-    var bytes: [UInt8] = []
-    var durable: [UInt8] = []
-    var pending: [FileChange] = []
-  }
-
-  enum FileChange {
-    case write(at: Int, [UInt8])
-    case truncate(to: Int)
-  }
-
-  /// A directory itself is durable at once. The names in it are not.
-  struct DirectoryNode {
-    var names: [String: Int] = [:]
-    var durable: [String: Int] = [:]
-    var pending: [NameChange] = []
-  }
-
-  enum NameChange {
-    case add(String, file: Int)
-    case rename(String, to: String)
-    case remove(String)
+    var contents = DiskContents()
+    /// Decides what a failed sync loses.
+    var generator = SplitMix64(seed: 1)
   }
 }
 
@@ -137,12 +110,5 @@ extension InMemoryDisk.State {
   /// Checks that a file descriptor is free for one more file.
   func checkDescriptors(_ operation: FileError.Operation, _ path: String) throws(FileError) {
     if faults.lacksDescriptors { throw FileError(.processFileLimit, operation, path: path) }
-  }
-
-  /// The bytes of all files that have a name.
-  var used: Int {
-    directories.values.reduce(0) { sum, directory in
-      directory.names.values.reduce(sum) { $0 + (files[$1]?.bytes.count ?? 0) }
-    }
   }
 }

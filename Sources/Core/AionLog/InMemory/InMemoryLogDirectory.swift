@@ -16,20 +16,14 @@ public struct InMemoryLogDirectory: LogDirectory {
 
   /// The mark of the disk; for a file, combined with the file's number.
   public func mark(of name: String) -> DirectoryMark? {
-    disk.state.withLock { state in
-      let number = state.directories[path]?.names[name] ?? 0
-      return state.mark.map { DirectoryMark($0.rawValue ^ UInt64(number) << 32) }
-    }
+    disk.state.withLock { $0.contents.mark(of: name, in: path, on: $0.mark) }
   }
 
   /// The names of files and directories in it, sorted.
   public func names() throws(FileError) -> [String] {
     try disk.state.withLock { (state) throws(FileError) in
       try state.check(.list, path)
-      let prefix = path == "/" ? "/" : path + "/"
-      let inside = state.directories.keys.filter { $0 != "/" && $0.hasPrefix(prefix) }
-        .map { String($0.dropFirst(prefix.count)) }.filter { !$0.contains("/") }
-      return (inside + Array(state.directories[path, default: .init()].names.keys)).sorted()
+      return state.contents.names(in: path)
     }
   }
 
@@ -40,71 +34,65 @@ public struct InMemoryLogDirectory: LogDirectory {
     let inner = child(name)
     try disk.state.withLock { (state) throws(FileError) in
       try state.check(.open, inner)
-      if state.directories[inner] != nil { return }
-      if state.directories[path]?.names[name] != nil {
-        throw FileError(.notADirectory, .open, path: inner)
+      if creating, !state.contents.names(in: path).contains(name) {
+        try state.begin(.create, inner)
       }
-      guard creating else { throw FileError(.notFound, .open, path: inner) }
-      try state.begin(.create, inner)
-      state.directories[inner] = InMemoryDisk.DirectoryNode()
+      try state.contents.openDirectory(name, in: path, creating: creating)
     }
     return InMemoryLogDirectory(disk: disk, path: inner)
   }
 
   /// Creates a file. A crash removes it unless this directory has been synced.
   public func create(_ name: String) throws(FileError) -> InMemoryLogFile {
-    let number = try disk.state.withLock { (state) throws(FileError) in
+    let file = try disk.state.withLock { (state) throws(FileError) in
       try state.checkDescriptors(.create, child(name))
       try state.begin(.create, child(name))
-      guard state.directories[path]?.names[name] == nil else {
-        throw FileError(.exists, .create, path: child(name))
-      }
-      let number = state.nextFile
-      state.nextFile += 1
-      state.files[number] = InMemoryDisk.FileNode()
-      state.directories[path]?.names[name] = number
-      state.directories[path]?.pending.append(.add(name, file: number))
-      return number
+      return try state.contents.create(name, in: path, at: .zero)
     }
-    return InMemoryLogFile(disk: disk, number: number, path: child(name))
+    return InMemoryLogFile(disk: disk, contents: file, path: child(name))
   }
 
   /// Opens a file.
   public func open(
     _ name: String, for access: FileAccess
   ) throws(FileError) -> InMemoryLogFile {
-    let number = try disk.state.withLock { (state) throws(FileError) in
+    let file = try disk.state.withLock { (state) throws(FileError) in
       try state.check(.open, child(name))
       try state.checkDescriptors(.open, child(name))
       if access == .updating, state.faults.isReadOnly {
         throw FileError(.readOnly, .open, path: child(name))
       }
-      guard let number = state.directories[path]?.names[name] else {
-        throw FileError(.notFound, .open, path: child(name))
-      }
-      return number
+      return try state.contents.file(name, in: path)
     }
-    return InMemoryLogFile(disk: disk, number: number, path: child(name))
+    return InMemoryLogFile(disk: disk, contents: file, path: child(name))
   }
 
   /// Renames a file and replaces the file that had the new name.
   public func rename(_ name: String, to newName: String) throws(FileError) {
-    try change(.rename, name) { $0.pending.append(.rename(name, to: newName)) }
+    try disk.state.withLock { (state) throws(FileError) in
+      try state.begin(.rename, child(name))
+      try state.contents.rename(name, to: newName, in: path, at: .zero)
+    }
   }
 
   /// Removes a name. Files that are open stay readable.
   public func remove(_ name: String) throws(FileError) {
-    try change(.remove, name) { $0.pending.append(.remove(name)) }
+    try disk.state.withLock { (state) throws(FileError) in
+      try state.begin(.remove, child(name))
+      try state.contents.remove(name, in: path, at: .zero)
+    }
   }
 
   /// Makes the names in this directory durable.
   public func sync() throws(FileError) {
     try disk.state.withLock { (state) throws(FileError) in
       try state.begin(.sync, path)
-      if state.faults.failsSync { throw FileError(.deviceFailure, .sync, path: path) }
-      guard let node = state.directories[path] else { return }
-      state.directories[path]?.durable = node.names
-      state.directories[path]?.pending = []
+      if state.faults.failsSync {
+        state.contents.directories[path]?.forgetSome(&state.generator)
+        throw FileError(.deviceFailure, .sync, path: path)
+      }
+      state.contents.directories[path]?.sync(begun: .zero, done: .zero, present: .zero)
+      state.contents.directories[path]?.settle(by: .zero)
     }
   }
 
@@ -114,32 +102,12 @@ public struct InMemoryLogDirectory: LogDirectory {
     let ticket = try disk.state.withLock { (state) throws(FileError) in
       try state.check(.lock, place)
       if state.faults.isReadOnly { throw FileError(.readOnly, .lock, path: place) }
-      guard state.locks[place] == nil else {
-        throw FileError(.locked(holder: "another opener of this disk"), .lock, path: place)
-      }
-      state.nextLock += 1
-      state.locks[place] = state.nextLock
-      return state.nextLock
+      return try state.contents.lock(place)
     }
     return InMemoryLock(disk: disk, place: place, ticket: ticket)
   }
 
-  private func change(
-    _ operation: FileError.Operation, _ name: String,
-    _ append: (inout InMemoryDisk.DirectoryNode) -> Void
-  ) throws(FileError) {
-    try disk.state.withLock { (state) throws(FileError) in
-      try state.begin(operation, child(name))
-      guard var node = state.directories[path], node.names[name] != nil else {
-        throw FileError(.notFound, operation, path: child(name))
-      }
-      append(&node)
-      node.pending.last?.apply(to: &node.names)
-      state.directories[path] = node
-    }
-  }
-
-  private func child(_ name: String) -> String { path == "/" ? "/" + name : path + "/" + name }
+  private func child(_ name: String) -> String { DiskContents.path(of: name, in: path) }
 }
 
 /// Held while an in-memory directory is locked.
@@ -156,6 +124,6 @@ public final class InMemoryLock: Sendable {
   }
 
   deinit {
-    disk.state.withLock { if $0.locks[place] == ticket { $0.locks[place] = nil } }
+    disk.state.withLock { $0.contents.unlock(place, ticket: ticket) }
   }
 }

@@ -4,12 +4,13 @@ import Synchronization
 /// A file of an `InMemoryDisk`.
 public final class InMemoryLogFile: LogFile {
   private let disk: InMemoryDisk
-  private let number: Int
+  /// Used only under the disk's lock.
+  private let contents: FileContents
   public let path: String
 
-  init(disk: InMemoryDisk, number: Int, path: String) {
+  init(disk: InMemoryDisk, contents: FileContents, path: String) {
     self.disk = disk
-    self.number = number
+    self.contents = contents
     self.path = path
   }
 
@@ -25,18 +26,13 @@ public final class InMemoryLogFile: LogFile {
       if state.faults.unreadable.contains(path) {
         throw FileError(.deviceFailure, .read, path: path)
       }
-      let bytes = state.files[number]?.bytes ?? []
-      let count = min(room, bytes.count - offset.bytes)
+      let count = min(room, contents.bytes.count - offset.bytes)
       let range = offset..<(offset + ByteCount(max(0, count)))
       if state.faults.badSectors[path]?.overlaps(range) ?? false {
         throw FileError(.deviceFailure, .read, path: path)
       }
-      guard count > 0, let place = UnsafeMutableRawPointer(bitPattern: target) else { return .zero }
-      bytes.withUnsafeBytes { source in
-        UnsafeMutableRawBufferPointer(start: place, count: count)
-          .copyMemory(from: .init(rebasing: source[offset.bytes..<(offset.bytes + count)]))
-      }
-      return ByteCount(count)
+      let place = UnsafeMutableRawPointer(bitPattern: target)
+      return contents.read(into: .init(start: place, count: room), at: offset)
     }
   }
 
@@ -51,12 +47,12 @@ public final class InMemoryLogFile: LogFile {
       var count = offered.count
       if let longest = state.faults.longestWrite { count = min(count, max(1, longest.bytes)) }
       if let capacity = state.faults.capacity {
-        let size = state.files[number]?.bytes.count ?? 0
-        count = min(count, max(0, size - offset.bytes) + max(0, capacity.bytes - state.used))
+        let size = contents.bytes.count
+        count = min(
+          count, max(0, size - offset.bytes) + max(0, capacity.bytes - state.contents.used))
         guard count > 0 else { throw FileError(.noSpace, .write, path: path) }
       }
-      let change = InMemoryDisk.FileChange.write(at: offset.bytes, Array(offered.prefix(count)))
-      state.files[number]?.perform(change)
+      contents.perform(.write(at: offset.bytes, Array(offered.prefix(count))), at: .zero)
       return ByteCount(count)
     }
   }
@@ -65,8 +61,12 @@ public final class InMemoryLogFile: LogFile {
   public func sync() throws(FileError) {
     try disk.state.withLock { (state) throws(FileError) in
       try state.begin(.sync, path)
-      if state.faults.failsSync { throw FileError(.deviceFailure, .sync, path: path) }
-      state.files[number]?.settle()
+      if state.faults.failsSync {
+        contents.forgetSome(&state.generator)
+        throw FileError(.deviceFailure, .sync, path: path)
+      }
+      contents.sync(begun: .zero, done: .zero, present: .zero)
+      contents.settle(by: .zero)
     }
   }
 
@@ -74,7 +74,7 @@ public final class InMemoryLogFile: LogFile {
   public func truncate(to size: ByteCount) throws(FileError) {
     try disk.state.withLock { (state) throws(FileError) in
       try state.begin(.truncate, path)
-      state.files[number]?.perform(.truncate(to: size.bytes))
+      contents.perform(.truncate(to: size.bytes), at: .zero)
     }
   }
 
@@ -82,19 +82,7 @@ public final class InMemoryLogFile: LogFile {
   public func size() throws(FileError) -> ByteCount {
     try disk.state.withLock { (state) throws(FileError) in
       try state.check(.size, path)
-      return ByteCount(state.files[number]?.bytes.count ?? 0)
+      return ByteCount(contents.bytes.count)
     }
-  }
-}
-
-extension InMemoryDisk.FileNode {
-  mutating func perform(_ change: InMemoryDisk.FileChange) {
-    change.apply(to: &bytes)
-    pending.append(change)
-  }
-
-  mutating func settle() {
-    for change in pending { change.apply(to: &durable) }
-    pending = []
   }
 }

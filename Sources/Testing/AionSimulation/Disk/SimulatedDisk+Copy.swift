@@ -15,17 +15,17 @@ extension SimulatedDisk {
   /// - Parameter isExact: As `rsync -a --delete`, which replaces the files that differ and removes
   ///   the others; otherwise as `cp -a`, which overwrites files and removes none.
   func putBack(_ copy: SimulatedDisk, isExact: Bool) {
-    for path in Set(directories.keys).union(copy.directories.keys).sorted() {
+    for path in Set(contents.directories.keys).union(copy.contents.directories.keys).sorted() {
       let present = names(in: path)
       var files = isExact ? [:] : present
       for (name, source) in copy.names(in: path).sorted(by: { $0.key < $1.key }) {
         if let old = present[name], !isExact || old.bytes == source.bytes {
           files[name] = FileContents(source.bytes, number: old.number)
         } else {
-          files[name] = newFile(source.bytes)
+          files[name] = contents.newFile(source.bytes)
         }
       }
-      directories[path] = DirectoryContents(files)
+      contents.directories[path] = DirectoryContents(files)
     }
   }
 

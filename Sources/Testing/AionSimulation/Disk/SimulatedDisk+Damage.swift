@@ -10,16 +10,16 @@ extension SimulatedDisk {
 
   /// The files that can be damaged: synced ones that are not empty.
   private var targets: [(path: String, contents: FileContents)] {
-    directories.keys.sorted().flatMap { directory in
-      (directories[directory]?.durable ?? [:]).sorted { $0.key < $1.key }
-        .filter { !$0.value.durable.isEmpty && $0.value.journal.isEmpty }
-        .map { (directory == "/" ? "/" + $0.key : directory + "/" + $0.key, $0.value) }
+    contents.directories.keys.sorted().flatMap { directory in
+      (contents.directories[directory]?.durable ?? [:]).sorted { $0.key < $1.key }
+        .filter { !$0.value.durable.isEmpty && $0.value.isSynced }
+        .map { (DiskContents.path(of: $0.key, in: directory), $0.value) }
     }
   }
 
   /// Flips one bit.
   package func rot(_ generator: inout SplitMix64, at now: Moment) -> Place? {
-    settle(by: now)
+    contents.settle(by: now.onDisk)
     let targets = targets
     guard !targets.isEmpty else { return nil }
     let target = generator.one(of: targets)
@@ -34,7 +34,7 @@ extension SimulatedDisk {
   /// The misdirected write is an old one, and its own sector has been written again since. So only
   /// the overwritten sector is lost.
   func misdirect(_ generator: inout SplitMix64, at now: Moment) -> Place? {
-    settle(by: now)
+    contents.settle(by: now.onDisk)
     let sector = FileContents.FileChange.sector
     let sources = targets.filter { $0.contents.durable.count >= sector }
     guard !sources.isEmpty else { return nil }
@@ -50,12 +50,5 @@ extension SimulatedDisk {
     }
     target.contents.damage { $0.overwrite(at: to, with: bytes[...]) }
     return Place(path: target.path, offset: to)
-  }
-
-  private func settle(by now: Moment) {
-    for path in directories.keys.sorted() {
-      directories[path]?.settle(by: now)
-      for contents in (directories[path]?.names ?? [:]).values { contents.settle(by: now) }
-    }
   }
 }

@@ -1,10 +1,10 @@
-import AionLog
+package import AionLog
 import AionModel
 
 /// The disk of one member. A crash loses unsynced changes. Operations take time and fail; the disk
 /// fills up and rots.
 ///
-/// A crash can come at any moment of a call that has already returned to the member: see `Journal`.
+/// A crash can come at any moment of a call that has already returned to the member.
 ///
 /// `LogDirectory` requires `Sendable` for its other users.
 /// It is unchecked here, because one thread uses a world.
@@ -22,10 +22,7 @@ public final class SimulatedDisk: @unchecked Sendable {
   var tally = DiskTally()
 
   var generator: SplitMix64
-  var directories: [String: DirectoryContents] = ["/": DirectoryContents()]
-  var locks: [String: Int] = [:]
-  var lastTicket = 0
-  private var lastFile: UInt64 = 0
+  var contents = DiskContents()
 
   public init(seed: UInt64, speed: DiskSpeed = DiskSpeed()) {
     generator = SplitMix64(seed: seed)
@@ -41,40 +38,23 @@ public final class SimulatedDisk: @unchecked Sendable {
   /// The root directory.
   public var root: SimulatedDirectory { SimulatedDirectory(disk: self, path: "/") }
 
-  func names(in path: String) -> [String: FileContents] { directories[path]?.names ?? [:] }
-
-  func newFile(_ bytes: [UInt8] = []) -> FileContents {
-    lastFile += 1
-    return FileContents(bytes, number: lastFile)
-  }
+  func names(in path: String) -> [String: FileContents] { contents.files(in: path) }
 
   /// Handles a loss of power.
-  package func crash(at now: Moment, _ survival: Survival) {
-    let paths = directories.keys.sorted()
-    for path in paths {
-      // Includes files under names that programs see and under names that are durable.
-      var files = directories[path]?.names ?? [:]
-      directories[path]?.crash(at: now) { count in
-        switch survival {
-        case .synced: 0
-        case .everything: count
-        case .prefix, .sectors: generator.below(count + 1)
-        }
-      }
-      files.merge(names(in: path)) { _, durable in durable }
-      for name in files.keys.sorted() { files[name]?.crash(at: now, survival, &generator) }
-    }
-    locks = [:]
+  package func crash(at now: Moment, _ survival: CrashSurvival) {
+    contents.crash(at: now.onDisk, survival, &generator)
   }
 
-  /// Handles the end of the process alone. Everything that was written can still be read, synced or
-  /// not. Changes that a failed sync has lost are still never written.
-  package func loseProcess() { locks = [:] }
+  /// As `DiskContents.loseProcess`.
+  package func loseProcess() { contents.loseProcess() }
+
+  /// Fills the disk up to `room` bytes.
+  package func fill(leaving room: Int) { capacity = contents.used + room }
 
   /// The number of bytes that can still be written.
   var room: Int {
     guard let capacity else { return .max }
-    return max(0, capacity - used)
+    return max(0, capacity - contents.used)
   }
 }
 
@@ -139,4 +119,8 @@ extension SimulatedDisk {
     let usual = speed.sync.microseconds
     time += Span(microseconds: usual / 2 + generator.below(usual + 1)) * speed.slowness
   }
+}
+
+extension Moment {
+  var onDisk: DiskTime { DiskTime(microseconds: microseconds) }
 }

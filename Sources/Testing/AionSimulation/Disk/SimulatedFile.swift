@@ -18,12 +18,7 @@ public final class SimulatedFile: LogFile {
     into buffer: UnsafeMutableRawBufferPointer, at offset: ByteCount
   ) throws(FileError) -> ByteCount {
     try disk.begin(.read, path)
-    let count = min(buffer.count, contents.bytes.count - offset.bytes)
-    guard count > 0 else { return .zero }
-    contents.bytes.withUnsafeBytes { source in
-      buffer.copyMemory(from: .init(rebasing: source[offset.bytes..<(offset.bytes + count)]))
-    }
-    return ByteCount(count)
+    return contents.read(into: buffer, at: offset)
   }
 
   /// Writes bytes; fewer than requested if the disk becomes full.
@@ -37,7 +32,7 @@ public final class SimulatedFile: LogFile {
       disk.tally.refusedForRoom += 1
       throw FileError(.noSpace, .write, path: path)
     }
-    contents.perform(.write(at: offset.bytes, [UInt8](bytes.prefix(count))), at: disk.time)
+    contents.perform(.write(at: offset.bytes, [UInt8](bytes.prefix(count))), at: disk.time.onDisk)
     return ByteCount(count)
   }
 
@@ -50,13 +45,13 @@ public final class SimulatedFile: LogFile {
     }
     let begun = disk.time
     disk.passSync()
-    contents.sync(begun: begun, done: disk.time, present: disk.present)
+    contents.sync(begun: begun.onDisk, done: disk.time.onDisk, present: disk.present.onDisk)
   }
 
   /// Shortens the file, or extends it with zeros.
   public func truncate(to size: ByteCount) throws(FileError) {
     try disk.begin(.truncate, path)
-    contents.perform(.truncate(to: size.bytes), at: disk.time)
+    contents.perform(.truncate(to: size.bytes), at: disk.time.onDisk)
   }
 
   /// The size that programs see.

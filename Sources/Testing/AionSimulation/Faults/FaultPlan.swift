@@ -1,3 +1,4 @@
+import AionLog
 import AionModel
 
 /// Which faults occur in a world, and how often.
@@ -53,7 +54,7 @@ public struct FaultPlan: Hashable, Sendable {
   }
 
   /// The unsynced writes that a crash may leave.
-  var survivals: [Survival] {
-    self[.tornWrite] > .off ? Survival.allCases : [.synced, .everything]
+  var survivals: [CrashSurvival] {
+    self[.tornWrite] > .off ? CrashSurvival.allCases : [.synced, .everything]
   }
 }

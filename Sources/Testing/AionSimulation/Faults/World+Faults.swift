@@ -178,17 +178,3 @@ extension World {
     }
   }
 }
-
-extension SimulatedDisk {
-  /// Fills the disk up to `room` bytes.
-  package func fill(leaving room: Int) {
-    capacity = nil
-    capacity = used + room
-  }
-
-  var used: Int {
-    directories.values.reduce(0) { sum, directory in
-      sum + directory.names.values.reduce(0) { $0 + $1.bytes.count }
-    }
-  }
-}

@@ -34,7 +34,7 @@ extension World {
       if let address = founder.address { book.note(address, of: founder.name) }
       _ = book.note(founder, from: .others)
     }
-    replica.isNew = replica.disk.used == 0
+    replica.isNew = replica.disk.contents.used == 0
     if replica.isNew, replica.wipes == 0, case .join = replica.beginning {
       // The addresses that the leader's process sends along with the admission.
       for other in replicas where ledger.membership.contains(other.id) && other.id != replica.id {

@@ -95,7 +95,7 @@ extension World {
   }
 
   /// Ends a process. `survival` decides what remains of its unsynced changes.
-  func crash(_ replica: SimulatedMember<Machine>, _ survival: Survival) {
+  func crash(_ replica: SimulatedMember<Machine>, _ survival: CrashSurvival) {
     if let process = replica.process {
       say("member \(replica.id) crashes, keeping \(survival.rawValue)")
       coverage.note(.crashInCall, if: process.isHolding)

@@ -1,3 +1,4 @@
+import AionLog
 import AionModel
 import AionNode
 import AionRaft

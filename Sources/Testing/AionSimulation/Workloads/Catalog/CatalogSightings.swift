@@ -1,4 +1,5 @@
 import AionCatalog
+import AionLog
 import AionModel
 
 /// What clients have seen of the catalog. Later answers are checked against it: an ID is given

@@ -1,5 +1,6 @@
 public import AionCatalog
 import AionHistory
+import AionLog
 public import AionModel
 public import AionNode
 
