@@ -30,17 +30,79 @@ struct CrashTestTests {
     #expect(again.description == first.description)
   }
 
-  @Test("One batch passes, and adds three crash points for its write and three for its sync")
+  @Test("One batch passes in three runs: it is lost, kept, and acknowledged")
   func oneBatch() async throws {
-    let idle = try await CrashTest().run { _ in
-    } check: { _, _ in
+    #expect(try await run(CrashTest(), [CommandBatch(commands)]) == 3)
+  }
+
+  @Test("The runs that it skips show a program nothing else")
+  func skipped() async throws {
+    var seen: [Bool: Set<String>] = [:]
+    for isExhaustive in [false, true] {
+      var test = CrashTest(configuration: .init(segmentSize: ByteCount(300)))
+      test.isExhaustive = isExhaustive
+      var steps = 0
+      try await test.run { plane in
+        for command in commands {
+          try await plane.propose(CommandBatch(command))
+          steps += 1
+          try await plane.compact()
+          steps += 1
+        }
+      } check: { plane, _ in
+        seen[isExhaustive, default: []].insert("\(steps): \(plane.snapshot().roles().count)")
+        steps = 0
+      }
     }
-    #expect(try await run(CrashTest(), [CommandBatch(commands)]) == idle + 6)
+    #expect(seen[false] == seen[true])
+  }
+
+  @Test("It catches two batches that are written at the same time", arguments: [false, true])
+  func concurrent(isOnExecutor: Bool) async throws {
+    await #expect(throws: CrashTestFailure.self) {
+      try await CrashTest().run { [commands] plane in
+        try await withTaskExecutorPreference(isOnExecutor ? plane.executor : nil) {
+          async let first = plane.propose(CommandBatch(commands[0]))
+          async let second = plane.propose(CommandBatch(commands[1]))
+          _ = try await (first, second)
+        }
+      } check: { plane, _ in
+        if plane.snapshot().roles().count == 1 { throw HalfDone() }
+      }
+    }
+  }
+
+  @Test("It catches a recovery that removes its note before the work is done")
+  func recovery() async throws {
+    let note = Command.upsertRole(ClusterRoleDescriptor(name: "note"))
+    func run(recoveringBy steps: [Command], only: Int? = nil) async throws {
+      try await CrashTest(only: only).run { plane in
+        try await plane.propose(CommandBatch([note, commands[0]]))
+      } recover: { plane in
+        guard plane.snapshot().role(named: "note") != nil else { return }
+        for step in steps { try await plane.propose(CommandBatch(step)) }
+      } check: { plane, _ in
+        let names = plane.snapshot().roles().map(\.name)
+        guard names.isEmpty || names == ["a", "b"] else { throw HalfDone() }
+      }
+    }
+    let steps = [commands[1], .dropRole(name: "note")]
+    try await run(recoveringBy: steps)
+    let failure = try await #require(throws: CrashTestFailure.self) {
+      try await run(recoveringBy: steps.reversed())
+    }
+    #expect(failure.description.contains("In the recovery, the power failed"))
+    let again = await #expect(throws: CrashTestFailure.self) {
+      try await run(recoveringBy: steps.reversed(), only: failure.point.number)
+    }
+    #expect(again?.description == failure.description)
   }
 
   @Test("The prepared state outlasts crashes in rotations, compactions and the close")
   func prepared() async throws {
-    try await CrashTest(configuration: .init(segmentSize: ByteCount(300))).run(preparing: {
+    var test = CrashTest(configuration: .init(segmentSize: ByteCount(300)))
+    test.isExhaustive = true
+    try await test.run(preparing: {
       try await $0.propose(CommandBatch(commands))
     }) { plane in
       for key in 0..<3 as Range<UInt8> {

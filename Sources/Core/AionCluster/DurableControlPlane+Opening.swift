@@ -38,6 +38,8 @@ extension DurableControlPlane {
   ) async throws(NodeFault) -> DurableControlPlane {
     var setup = MemberSetup(embedding: "simulated disk", configuration)
     setup.simulated = disk
+    // Writes that share a sync here may not share one on a real disk.
+    setup.options.batchSize = .zero
     // Mebibytes of zeros would only make each run slower.
     setup.options.log.growth = .kibibytes(4)
     setup.options.log.preallocation = min(configuration.preallocation, .kibibytes(4))

@@ -5,7 +5,7 @@ public import AionModel
 
 /// One loss of power in a `CrashTest`: the operation that it interrupts, and what the disk keeps.
 public struct CrashPoint: Sendable, CustomStringConvertible {
-  /// Counts from 1. `CrashTest(only:)` takes it.
+  /// Counts from 1, with gaps. `CrashTest(only:)` takes it.
   public let number: Int
   /// The last log entry that was applied before the crash; zero for a crash during the opening.
   public internal(set) var acknowledged = LogIndex.zero
@@ -13,32 +13,55 @@ public struct CrashPoint: Sendable, CustomStringConvertible {
   public internal(set) var hasProgramReturned = false
   /// Nil if the power failed only after the close.
   var interrupted: FileError?
+  /// Whether the program and its writes were over when the power failed.
+  var isAfterProgram = false
+  /// The second loss of power, during the program's recovery, in words.
+  var cutInRecovery: String?
 
   let operationsBefore: Int
   let survival: InMemoryDisk.Survival
 
+  /// Each operation of the disk has this many numbers.
+  private static let survivalCount = 3
+
   init(_ number: Int) {
     let survivals: [InMemoryDisk.Survival] = [.synced, .everything, .sectors(seed: UInt64(number))]
     self.number = number
-    operationsBefore = (number - 1) / survivals.count
-    survival = survivals[(number - 1) % survivals.count]
+    operationsBefore = (number - 1) / Self.survivalCount
+    survival = survivals[(number - 1) % Self.survivalCount]
+  }
+
+  /// The same kind of crash at a later operation.
+  func postponed(to operations: Int) -> CrashPoint {
+    CrashPoint(number + max(0, operations - operationsBefore) * Self.survivalCount)
+  }
+
+  var isInLog: Bool { interrupted?.path.hasPrefix("/log/") == true }
+
+  /// The next point at which a program can see something else. An entry survives completely or not
+  /// at all, and the other files add nothing to the log.
+  var nextDistinct: CrashPoint? {
+    guard !isAfterProgram else { return nil }
+    if isInLog, survival == .synced { return CrashPoint(number + 1) }
+    return CrashPoint(1).postponed(to: operationsBefore + 1)
   }
 
   public var description: String {
-    let moment = interrupted.map(Self.words) ?? "after the close"
+    let again = cutInRecovery.map { ". In the recovery, \($0)" } ?? ""
+    return "crash point \(number) (\(circumstances)\(again))"
+  }
+
+  var circumstances: String {
+    // An open segment is known by the temporary name under which it was created.
+    let cut = interrupted.map { "at a \($0.operation) of " + (isInLog ? "the log" : $0.path) }
+    let moment = cut ?? "after the close"
     let kept =
       switch survival {
       case .synced: "no unsynced write"
       case .everything: "all unsynced writes"
       case .prefix, .sectors: "some sectors of unsynced writes"
       }
-    return "crash point \(number) (the power failed \(moment), after entry \(acknowledged); the "
-      + "disk kept \(kept))"
-  }
-
-  /// An open segment is known by the temporary name under which it was created.
-  private static func words(of cut: FileError) -> String {
-    "at a \(cut.operation) of " + (cut.path.hasPrefix("/log/") ? "the log" : cut.path)
+    return "the power failed \(moment), after entry \(acknowledged); the disk kept \(kept)"
   }
 
   func requireAcknowledged(in state: ClusterSnapshot) throws(ClusterError) {

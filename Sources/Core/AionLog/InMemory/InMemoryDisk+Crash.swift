@@ -16,6 +16,14 @@ extension InMemoryDisk {
     case sectors(seed: UInt64)
   }
 
+  /// Lets the power fail in the next sync, once `operationCount` has reached this number.
+  package func crashInSync(after operations: Int) {
+    state.withLock { state in
+      state.faults.operationsBeforeCrash = max(0, operations - state.operationCount)
+      state.faults.crashesOnlyInSync = true
+    }
+  }
+
   /// Simulates a power loss and a restart. Locks and faults are gone. Files that are open keep
   /// naming the old bytes.
   public func crash(_ survival: Survival = .synced) {

@@ -35,6 +35,8 @@ public final class InMemoryDisk: Sendable {
     public var isReadOnly = false
     /// The number of changing operations that succeed before the power loss; nil for no power loss.
     public var operationsBeforeCrash: Int?
+    /// Whether a power loss that is due waits for the next sync.
+    var crashesOnlyInSync = false
 
     public init() {}
   }
@@ -93,12 +95,12 @@ extension InMemoryDisk.State {
     if isDead { throw FileError(.deviceFailure, operation, path: path) }
     if faults.isReadOnly { throw FileError(.readOnly, operation, path: path) }
     if let left = faults.operationsBeforeCrash {
-      if left == 0 {
+      if left == 0, operation == .sync || !faults.crashesOnlyInSync {
         let error = FileError(.deviceFailure, operation, path: path)
         interruption = error
         throw error
       }
-      faults.operationsBeforeCrash = left - 1
+      faults.operationsBeforeCrash = left == 0 ? 0 : left - 1
     }
     operationCount += 1
   }
