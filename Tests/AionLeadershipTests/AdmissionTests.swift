@@ -113,6 +113,41 @@ struct AdmissionTests {
     #expect(cluster.state.digest == before)
   }
 
+  @Test("A node of another founding from the same list is refused alone", arguments: 0...2)
+  func twin(restores: Int) throws {
+    let trial = try HostedCluster(founding: 2 << 40)
+    let cluster = try HostedCluster()
+    if restores > 1 { try cluster.restore(cluster.state) }
+    if restores > 0 { try cluster.beginRestore(cluster.state) }
+    cluster.inventories["x"] = trial.inventories["a"]
+    cluster.copies["x"] = trial.copies["a"]
+    let before = cluster.state.digest
+    try cluster.start("x")
+    #expect(throws: Refusals.foreignDisk("x")) { try cluster.pass(.seconds(1)) }
+    #expect(cluster.state.digest == before)
+  }
+
+  @Test("A backup from before the first host takes the nodes, and so does a later backup again")
+  func withoutFamily() throws {
+    var early = ClusterState()
+    early.apply(CommandBatch(.raiseFeatureLevel(to: .newest)), at: 1)
+    let cluster = try HostedCluster()
+    cluster.write(20, to: key, on: "a")
+    for backup in [early.snapshot, cluster.state] {
+      try cluster.restore(backup)
+      #expect(cluster.served() ?? 0 > 20)
+    }
+  }
+
+  @Test("A cluster that had hosts before feature level 4 keeps the family that its id gives")
+  func upgradedFamily() throws {
+    let cluster = try HostedCluster(level: 3)
+    try cluster.apply(.raiseFeatureLevel(to: .newest))
+    try cluster.start("e")
+    try cluster.pass(.seconds(2))
+    #expect(cluster.state.lastTimeline?.family == 1)
+  }
+
   @Test(
     "An old copy of a disk is refused, also by the next leader, and is refilled as a new disk",
     arguments: [false, true])

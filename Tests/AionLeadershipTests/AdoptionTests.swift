@@ -103,12 +103,12 @@ struct AdoptionTests {
     #expect(cluster.leader == "a" && cluster.voters == ["a", "b", "c"])
     cluster.hosts["a"] = nil
     try cluster.pass(.seconds(15))
-    #expect(cluster.why.joined().contains("for the copy that was at 7:21"))
+    #expect(cluster.why.joined().contains("for the copy that was at 6:21"))
     cluster.copies["a"] = nil
     try cluster.start("a")
     try cluster.restore(backup)
     #expect(
-      cluster.why.joined().contains("for the copy that was at 7:21"), "after a second restore")
+      cluster.why.joined().contains("for the copy that was at 6:21"), "after a second restore")
   }
 
   @Test("A second restore prefers the copy that an unfinished force has left out")

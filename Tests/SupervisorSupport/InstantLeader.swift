@@ -26,7 +26,7 @@ package final class InstantLeader {
   /// - Parameter start: Nothing depends on when it is.
   package init(
     _ rules: MaintenanceRules, on log: InMemoryLog, seed: UInt64 = 0, cluster: ClusterID? = nil,
-    absences: Absences? = nil, from start: Supervisor.Instant = .now
+    founding: UInt64? = nil, absences: Absences? = nil, from start: Supervisor.Instant = .now
   ) {
     self.log = log
     now = start
@@ -34,6 +34,7 @@ package final class InstantLeader {
     self.start = start
     var settings = Supervisor.Settings(rules)
     settings.cluster = cluster
+    settings.foundingNumber = founding
     settings.absences = absences
     settings.termStart = cluster.map { _ in log.snapshot().applied.next }
     supervisor = Supervisor(settings, seed: seed, from: start)

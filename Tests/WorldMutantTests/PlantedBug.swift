@@ -150,6 +150,7 @@ extension PlantedBug {
     PlantedBug(.routesByTheBackup, .restoring, seeds: 150),
     PlantedBug(.movesWithoutAPolicy, .restoring, seeds: 100),
     PlantedBug(.callsLiveNodesSafe, .lasting, seeds: 100),
+    PlantedBug(.admitsTwins, .restoring, seeds: 60),
     // Slowness
     PlantedBug(.neverStretches, .slowing, seeds: 12),
     PlantedBug(.keepsASlowLeader, .slowing, seeds: 40),

@@ -46,6 +46,7 @@ final class HostedCluster {
   private var open: [NodeID: Set<UInt64>] = [:]
   private var refusal: ClusterError?
   private var id = ClusterID(1)
+  private let founding: UInt64?
   private var absences = Absences(longestLook: .seconds(1))
   private var term: UInt64 = 0
 
@@ -54,12 +55,14 @@ final class HostedCluster {
   /// The hosts a to d with a time to live of 4 s, and shards on the first three.
   init(
     shards: UInt32 = 1, _ kind: LeadershipKind = .granted, level: FeatureLevel = .newest,
-    hasSharedStorage: Bool = false, _ configure: (inout MaintenanceRules) -> Void = { _ in }
+    hasSharedStorage: Bool = false, founding: UInt64? = 1 << 40,
+    _ configure: (inout MaintenanceRules) -> Void = { _ in }
   ) throws {
     var rules = ShardingConfiguration().rules
     configure(&rules)
     self.rules = rules
     self.kind = kind
+    self.founding = founding
     self.hasSharedStorage = hasSharedStorage
     plane = InstantLeader(rules, on: InMemoryControlPlane().log)
     changeLeader()
@@ -116,7 +119,8 @@ final class HostedCluster {
     term += 1
     let log = restored.map { InMemoryLog($0) } ?? plane.log
     if restored?.applied.isOfRestoredLog == true { id = id.restored(random: term) }
-    plane = InstantLeader(rules, on: log, seed: term, cluster: id, absences: absences, from: now)
+    plane = InstantLeader(
+      rules, on: log, seed: term, cluster: id, founding: founding, absences: absences, from: now)
     plane.onEntry = { [unowned self] batch in
       entries.append(batch.commands)
       onEntry(batch)

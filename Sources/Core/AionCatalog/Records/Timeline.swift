@@ -31,10 +31,30 @@ package struct TimelineID: Identity {
 }
 
 /// The same for a cluster and for all that descend from it by restores.
+///
+/// The lower half comes from the first cluster's id, which all foundings from one list share. The
+/// upper half tells those apart. It is zero after a restore from a backup without a family. Release
+/// 0.5.0 took both halves from the id.
 package struct FamilyID: Identity {
   package var rawValue: UInt64
 
   package init(rawValue: UInt64) { self.rawValue = rawValue }
+
+  private var lineage: UInt32 { UInt32(truncatingIfNeeded: rawValue) }
+
+  package var knowsFounding: Bool { rawValue >> 32 != 0 }
+  package var withoutFounding: FamilyID { FamilyID(UInt64(lineage)) }
+
+  package func founded(with random: UInt64) -> FamilyID {
+    FamilyID(max(1, random >> 32) << 32 | UInt64(lineage))
+  }
+
+  package func hasLineage(of other: FamilyID) -> Bool { lineage == other.lineage }
+
+  /// Whether the two are known to be different foundings from the same list.
+  package func isTwin(of other: FamilyID) -> Bool {
+    hasLineage(of: other) && knowsFounding && other.knowsFounding && self != other
+  }
 }
 
 extension Timeline {

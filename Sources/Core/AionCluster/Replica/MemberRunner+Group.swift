@@ -138,6 +138,7 @@ extension MemberRunner {
     report.isIntroduced = status.isIntroduced
     report.refusedEnvelopes = status.refusedEnvelopes
     report.knownReplicas = member.instances.map(\.replica)
+    report.foundingNumber = member.instances.first?.incarnation.rawValue
     let now = SuspendingClock.now
     let matches = report.progress.map { ($0.replica, $0.match) }
     group?.stalls.note(

@@ -249,6 +249,9 @@ extension ReplicatedControlPlane {
     return status
   }
 
+  /// The random incarnation of the group's first directory, as far as this member knows it.
+  package var foundingNumber: UInt64? { board.group.foundingNumber }
+
   /// What makes this member slow, as of the last tick.
   package var slowness: Slowness { board.group.slowness }
 

@@ -17,6 +17,7 @@ final class StatusBoard: Sendable {
     var installedSnapshots = 0
     var wonElections = 0
     var knownReplicas: [ReplicaID] = []
+    var foundingNumber: UInt64?
     var recoveringMembers: Set<ReplicaID> = []
     var stalls: [ReplicaID: Duration] = [:]
     var memberLevels: [MemberLevel] = []

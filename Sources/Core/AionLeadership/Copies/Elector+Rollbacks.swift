@@ -22,6 +22,16 @@ extension Elector {
     return Timeline(from: termStart, id: timelineID, family: state.family(of: cluster))
   }
 
+  /// Gives a new cluster its family, in the entry that registers its first host. So a catalog with
+  /// hosts and without a family is of an earlier founding, and keeps the one that its id gives.
+  package func founding(of catalog: ClusterSnapshot) -> [Command] {
+    guard let termStart, let cluster, let foundingNumber, catalog.featureLevel >= .seesRollbacks,
+      catalog.hostRecords.isEmpty, catalog.lastTimeline == nil, !catalog.applied.isOfRestoredLog
+    else { return [] }
+    let family = catalog.family(of: cluster).founded(with: foundingNumber)
+    return [Command(.beginTimeline(Timeline(from: termStart, id: timelineID, family: family)))]
+  }
+
   /// A disk is mostly rolled back while its node is down, so those stamps are logged at once.
   mutating func takeStampsToLog(at now: Instant) -> [DiskEvidence] {
     let areAllDue = now >= upkeep.nextStamps
@@ -48,9 +58,10 @@ extension ClusterSnapshot {
       + "shards confirm --apply"
   }
 
-  /// A backup from before the first timeline gives the same family as a later one.
+  /// A backup from before the first timeline gives the same lineage as a later one.
   func family(of cluster: ClusterID) -> FamilyID {
-    let origin = applied.isOfRestoredLog ? cluster.origin : nil
-    return lastTimeline?.family ?? FamilyID(origin ?? UInt64(truncatingIfNeeded: cluster.rawValue))
+    if let lastTimeline { return lastTimeline.family }
+    let own = UInt64(truncatingIfNeeded: cluster.rawValue)
+    return applied.isOfRestoredLog ? FamilyID(cluster.origin ?? own).withoutFounding : FamilyID(own)
   }
 }

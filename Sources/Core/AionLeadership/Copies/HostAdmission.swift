@@ -73,10 +73,13 @@ package struct HostAdmission {
 
   private var kinship: Kinship {
     guard let marked = mark?.cluster, let group else { return .unknown }
+    if let own = state.lastTimeline?.family, mark?.family?.isTwin(of: own) == true {
+      return .stranger
+    }
     if marked == group { return .own }
     guard state.applied.isOfRestoredLog else { return .stranger }
     if group.wasRestored(from: marked) || group.origin != nil && group.origin == marked.origin
-      || mark?.family == state.family(of: group)
+      || mark?.family?.hasLineage(of: state.family(of: group)) == true
     {
       return .ancestor
     }

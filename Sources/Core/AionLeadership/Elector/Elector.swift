@@ -41,6 +41,8 @@ package struct Elector: Sendable {
   package var cluster: ClusterID?
   /// The first index of this leadership. Without it, there are no timelines.
   package var termStart: LogIndex?
+  /// Random for each founding of a group, and the same on its members and on copies of them.
+  package var foundingNumber: UInt64?
   let timelineID: TimelineID
   var withheld = ShardSet()
   /// The nodes with news since `takeWoken`.

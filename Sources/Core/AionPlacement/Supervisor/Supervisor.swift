@@ -18,6 +18,8 @@ package struct Supervisor: Sendable {
     package var minimumTimeToLive = Duration.seconds(1)
     package var maximumTimeToLive = Duration.seconds(3_600)
     package var cluster: ClusterID?
+    /// As in `Elector`.
+    package var foundingNumber: UInt64?
     /// The index of the first entry of this leadership.
     package var termStart: LogIndex?
     /// What this member has seen before it became the leader.
@@ -85,6 +87,7 @@ package struct Supervisor: Sendable {
       settings.rules, from: start, longestLook: settings.longestLook, term: seed)
     if let absences = settings.absences { watch.inherit(absences) }
     watch.elector.cluster = settings.cluster
+    watch.elector.foundingNumber = settings.foundingNumber
     watch.elector.termStart = settings.termStart
     now = start
     output = Output(wake: start)

@@ -24,11 +24,11 @@ extension ClusterWatch {
     if state.awaitsConfirmation || isOfOldGroup, state.node(request.node) == nil {
       heartbeat.registration = nil
     }
-    var introduction: Command { request.introduction(in: state) }
+    var introduction: [Command] { [request.introduction(in: state)] + elector.founding(of: state) }
     switch respond(to: heartbeat, arrival: arrival, in: state) {
     case .retry: return .retry
     case .propose(let commands):
-      return .propose(heartbeat.isGoodbye ? commands : commands + [introduction])
+      return .propose(heartbeat.isGoodbye ? commands : commands + introduction)
     case .answer(let answer):
       guard case .live = answer.standing,
         let registration = answer.registration.map(Registration.init(at:))
@@ -38,7 +38,7 @@ extension ClusterWatch {
       guard state.hostProcess(of: request.node) == registration,
         !state.keepsCopies || state.host(of: request.node)?.details.traits == request.traits
       else {
-        return .propose([introduction])
+        return .propose(introduction)
       }
 
       elector.handle(request, as: registration, arrival: arrival.time, now: now)

@@ -87,6 +87,7 @@ final class NodeWatch: Sendable {
   private func newSupervisor(of leading: Leading?) -> Supervisor {
     var settings = settings
     settings.cluster = leading?.cluster
+    settings.foundingNumber = leading?.plane.foundingNumber
     settings.termStart = leading?.termStart
     if leading != nil { settings.absences = absences.withLock { $0 } }
     // A restored group counts its terms anew, so the term cannot tell the leaderships apart.

@@ -133,6 +133,8 @@ package struct LeadershipScenario: Sendable {
   var isCurrent: Bool {
     level == .newest && formerHosts.perMillion == 0 && hostsOfLastRelease.perMillion == 0
   }
+  /// Whether the other cluster is a second founding from the same list, and so has the same id.
+  var hasTwin: Bool { isCurrent && seed / 6 % 2 == 1 }
   /// Whether the disks have sizes and the shards grow. Such a run is wide.
   var fillsDisks: Bool { leadership == .granted && seed % 12 == 8 }
   /// Whether the leader treats two shards as too many for one step, as it does with thousands.

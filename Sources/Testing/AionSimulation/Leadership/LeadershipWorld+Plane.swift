@@ -78,6 +78,7 @@ extension LeadershipWorld {
     guard leader == nil else { return }
     var settings = Supervisor.Settings(rules)
     settings.cluster = cluster
+    settings.foundingNumber = foundingNumber
     settings.termStart = state.snapshot.applied.next
     noteAbsences()
     settings.absences = absences

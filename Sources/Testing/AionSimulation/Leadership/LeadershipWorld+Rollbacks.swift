@@ -138,8 +138,10 @@ extension LeadershipWorld {
     let request = random.one(of: strangers)
     let end = now + .seconds(3)
     every(.milliseconds(150)) { [self] in
+      // Without a family, nothing tells a twin from this cluster.
+      guard knowsFounding || !scenario.hasTwin else { return false }
       leader?.ask(.host(request)) { [self] result in
-        note("stranger", "\(request.node)")
+        note(scenario.hasTwin ? "twin" : "stranger", "\(request.node)")
         if case .success = result {
           fail("a stranger: \(request.node) of another cluster is admitted")
         }
@@ -149,7 +151,8 @@ extension LeadershipWorld {
   }
 
   private func requestsOfOtherCluster(_ generator: inout SplitMix64) -> [HostRequest] {
-    cluster = ClusterID(1_000_003 << 64 | 1_000_007)
+    if !scenario.hasTwin { cluster = ClusterID(1_000_003 << 64 | 1_000_007) }
+    foundingNumber *= 2
     // Otherwise its disks have the same numbers, as those of machines from one image do.
     if !scenario.isCurrent || generator.happens(.percent(50)) {
       random = SplitMix64(seed: generator.next())

@@ -30,6 +30,7 @@ package final class LeadershipWorld {
 
   var state = ClusterState()
   var cluster = ClusterID(1)
+  var foundingNumber: UInt64 = 1 << 40
   /// It has all the tables.
   var database = DatabaseID.default
   /// States of earlier moments, also of the groups that were replaced.
@@ -87,6 +88,8 @@ package final class LeadershipWorld {
   var diskOfAgent: [AgentID: StoreDisk] = [:]
   /// The first requests of the nodes of another cluster.
   var strangers: [HostRequest]?
+  /// False for a catalog that was saved before its first host.
+  var knowsFounding: Bool { state.snapshot.lastTimeline?.family.knowsFounding == true }
   var clockError = Duration.zero
   var lateCopies: [LateCopy] = []
   var requests: UInt64 = 0
