@@ -40,11 +40,14 @@ public final class ReplicatedControlPlane: ControlPlane, ClusterCatalog, TxnCoor
   let room: EnvelopeRoom
   let requestLimit: Int
   package let ending: Ending
+  /// Holds it weakly, because the gate holds this control plane.
+  private let gate: @Sendable () -> (any WriteGate)?
 
   init(
     _ replica: OpenMember, room: EnvelopeRoom, syncs: SyncHistogram,
-    _ configuration: ReplicaConfiguration
+    _ configuration: ReplicaConfiguration, gate: (any WriteGate)?
   ) {
+    self.gate = { [weak gate] in gate }
     path = replica.path
     identity = replica.identity
     incarnation = replica.incarnation
@@ -97,7 +100,8 @@ public final class ReplicatedControlPlane: ControlPlane, ClusterCatalog, TxnCoor
       group: { GroupState(configuration, delegate: delegate, room: room) }, thread: thread,
       progress: progress)
     return ReplicatedControlPlane(
-      try await OpenMember.start(setup), room: room, syncs: syncs, configuration)
+      try await OpenMember.start(setup), room: room, syncs: syncs, configuration,
+      gate: delegate as? any WriteGate)
   }
 
   /// The former name of `open(at:configuration:delegate:on:progress:)`.
@@ -121,13 +125,25 @@ extension ReplicatedControlPlane {
   ///   the change may still be applied.
   @discardableResult
   public func propose(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
+    if meetsGate(batch) { try await gate()?.vet(batch) }
+    return try await proposeAsSupervisor(batch)
+  }
+
+  package func meetsGate(_ batch: CommandBatch) -> Bool {
+    batch.meetsGate(isUnconfirmed: catalog.read { $0.mayBeBehindHosts })
+  }
+
+  /// Passes no gate.
+  @inline(__always)
+  package func proposeAsSupervisor(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
     let start = ContinuousClock.now
     let applied = try await queue.propose(batch)
     commits.add(.now - start)
     return applied
   }
 
-  /// Does the same as `propose(_:)`, with a callback, for callers without a task.
+  /// Does the same as `propose(_:)`, with a callback, for callers without a task. It is not for a
+  /// batch that `meetsGate`.
   ///
   /// - Parameter done: Called once, on this thread or on the member's. It must return soon.
   package func propose(

@@ -47,9 +47,7 @@ extension Elector {
         risks.endangered.append(key)
         risks.warnings.append(judge.costOfForce)
       case .rebuild(let key, let node, let isForced):
-        guard let judge = judge(of: key, at: now), judge.shard.kind == .granted,
-          judge.shard.voters.contains(where: { $0.node == node }), !judge.hasMajority(without: node)
-        else { continue }
+        guard judge(of: key, at: now)?.losesQuorum(without: [node]) == true else { continue }
         if isForced { risks.endangered.append(key) }
         risks.warnings.append(
           "without the copy on \(node), \(key) has no quorum"

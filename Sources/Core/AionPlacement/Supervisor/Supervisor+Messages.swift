@@ -59,6 +59,8 @@ extension Supervisor {
     case orphans(of: TableKey?, purge: Bool, by: ChangeOrigin?)
     /// Changes nothing.
     case risks(of: [Command])
+    /// Asks whether a client's batch may enter the log.
+    case vet(CommandBatch)
   }
 
   package enum Answer: Sendable {
@@ -66,6 +68,7 @@ extension Supervisor {
     case host(AnswerDraft)
     case stopReserved
     case sealed
+    case vetted
     case restore(RestoreComparison)
     case orphans([Orphan])
     case risks(Risks)

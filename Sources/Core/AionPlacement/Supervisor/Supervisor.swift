@@ -207,6 +207,9 @@ package struct Supervisor: Sendable {
         id, PendingRestore(confirms: true, scope: force ? .forced : .all, origin: origin))
     case .orphans(let table, let purges, let origin):
       listOrphans(id, of: table, purging: purges, by: origin)
+    case .vet(let batch):
+      let verdict = Result { () throws(ClusterError) in try watch.elector.vet(batch, at: now) }
+      answer(id, verdict.map { _ in .vetted })
     case .risks(let commands):
       let job = Job(request: id) { [elector = watch.elector, state, now] in
         .risks(elector.viewing(state, at: now).risks(of: commands, at: now))

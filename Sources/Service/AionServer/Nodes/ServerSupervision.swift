@@ -18,7 +18,7 @@ struct ServerSupervision: SupervisedPlane {
   func confirm() async throws(ClusterError) { try await leading.confirm() }
 
   func propose(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
-    try await leading.plane.propose(batch)
+    try await leading.plane.proposeAsSupervisor(batch)
   }
 
   func waitForEntry(at index: LogIndex) async throws(ClusterError) {

@@ -1,4 +1,5 @@
 import AionCatalog
+import AionCluster
 package import AionLeadership
 import AionModel
 import AionPlacement
@@ -14,7 +15,7 @@ extension ReplicaService: HostService {
     let runtime = try switchboard.watch.runtime(of: switchboard.leading())
     switch request {
     case .heartbeat, .host: switchboard.watch.meters.heartbeats.add()
-    case .stop, .failOver, .surveyRestore, .confirmRestore, .orphans, .risks: break
+    case .stop, .failOver, .surveyRestore, .confirmRestore, .orphans, .risks, .vet: break
     }
     return try await runtime.ask(request)
   }
@@ -53,7 +54,7 @@ extension ReplicaService: HostService {
     case .restore(let report): .restore(report)
     case .orphans(let all): .orphans(Array(all.prefix(ElectorAnswer.orphanLimit)), total: all.count)
     case .risks(let risks): .risks(risks)
-    case .heartbeat, .host, .stopReserved, .sealed: .lines([])
+    case .heartbeat, .host, .stopReserved, .sealed, .vetted: .lines([])
     }
   }
 
@@ -65,6 +66,12 @@ extension ReplicaService: HostService {
     #else
       throw .other(sqlState: "0A000", message: "this member has no console for \(target)")
     #endif
+  }
+}
+
+extension Switchboard: WriteGate {
+  func vet(_ batch: CommandBatch) async throws(ClusterError) {
+    _ = try await watch.runtime(of: leading()).ask(.vet(batch))
   }
 }
 

@@ -36,7 +36,7 @@ struct ReplicaService: ControlPlaneService {
     _ batch: CommandBatch, done: @escaping @Sendable (Result<Applied, ClusterError>) -> Void
   ) -> Bool {
     guard let plane = switchboard.planeForWrites, !batch.hasUnplacedTables, !batch.hasUntimedDrops,
-      (try? batch.checkForHosts(by: plane)) != nil
+      !plane.meetsGate(batch), (try? batch.checkForHosts(by: plane)) != nil
     else { return false }
     plane.propose(batch) { outcome in
       done(outcome.mapError { $0 == .closed ? .nobodyLeads : $0 })

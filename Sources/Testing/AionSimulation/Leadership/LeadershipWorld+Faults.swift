@@ -85,7 +85,7 @@ extension LeadershipWorld {
     case .stranger: callAsStranger()
     case .clockJump: setClockAhead(for: span * 4)
     case .lostCopy, .damage: spoil(shard.key, on: node, vanishes: fault == .lostCopy, for: span)
-    case .rebuild: propose(CommandBatch(.rebuildCopy(shard.key, on: node)))
+    case .rebuild: proposeAsClient(CommandBatch(.rebuildCopy(shard.key, on: node)))
     case .absentDisk: unmountDisk(of: node, for: span)
     case .mistakenDrop: dropByMistake(shard.key.table, for: span)
     case .drain: toggle(for: span * 3) { .setNodeDraining(node, to: $0) }
@@ -149,7 +149,7 @@ extension LeadershipWorld {
     guard fault != .split || shards.count < (scenario.isWide ? 9 : 5) else { return }
     let goal: ShardGoal =
       fault == .transfer ? .leader(target) : fault == .place ? .placements(wanted) : .split(at: nil)
-    propose(CommandBatch(.changeShard(key, to: goal)))
+    proposeAsClient(CommandBatch(.changeShard(key, to: goal)))
   }
 
   /// Restarts a node as `aionctl nodes stop-ok` allows it, or after its host has handed over.

@@ -37,8 +37,8 @@ extension LeadershipWorld {
     guard random.happens(.percent(40)) else { return }
     let target: DropTarget =
       scenario.hasOwnDatabase && random.happens(.percent(50)) ? .database(database) : .table(table)
-    propose(CommandBatch(.dropKeeping(target, until: trueTime.later(by: .seconds(86_400)))))
-    after(span) { [self] in propose(CommandBatch(.undrop(target))) }
+    proposeAsClient(CommandBatch(.dropKeeping(target, until: trueTime.later(by: .seconds(86_400)))))
+    after(span) { [self] in proposeAsClient(CommandBatch(.undrop(target))) }
   }
 
   /// The operator takes a node for dead that only cannot reach the new group. Its leases must end

@@ -143,6 +143,20 @@ extension LeadershipWorld {
     }
   }
 
+  /// Passes the gate first, as a client of a server does.
+  func proposeAsClient(_ batch: CommandBatch) {
+    guard batch.meetsGate(isUnconfirmed: state.snapshot.mayBeBehindHosts) else {
+      return propose(batch)
+    }
+    leader?.ask(.vet(batch)) { [self, weak asked = leader] verdict in
+      guard asked === leader else { return }
+      switch verdict {
+      case .success: propose(batch)
+      case .failure(let error): note("gate: \(error.sqlState)", "\(batch)")
+      }
+    }
+  }
+
   private func runPass() {
     guard let leader else { return }
     continueRound(

@@ -26,7 +26,7 @@ extension LeadershipWorld {
     let batch = creationOfTable(isMistaken ? other : scenario.leadership)
     do throws(ClusterError) {
       try batch.checkHosts(in: state.snapshot)
-      propose(batch)
+      proposeAsClient(batch)
     } catch {
       note("table refused", error.message)
     }
@@ -35,17 +35,18 @@ extension LeadershipWorld {
   /// The first table stays, so that faults always find a shard. Some ids are used again at once.
   func dropTable(_ table: TableKey) {
     guard table != shards[0].key.table else { return }
-    propose(CommandBatch(.dropTable(table)))
+    proposeAsClient(CommandBatch(.dropTable(table)))
     guard scenario.leadership == .granted, state.snapshot.keepsCopies, random.happens(.percent(40))
     else { return }
     lastName += 1
     let again = CreateTableRequest(name: "t\(lastName)", database: database, id: table.relation)
-    propose(CommandBatch(.createTable(again, placements: [placements(of: 0)])))
+    proposeAsClient(CommandBatch(.createTable(again, placements: [placements(of: 0)])))
   }
 
   func changePolicy(of table: TableKey) {
     let policy = somePolicy()
-    propose(CommandBatch([.setPolicy(policy), .attachPolicy(policy.name, to: .table(table))]))
+    proposeAsClient(
+      CommandBatch([.setPolicy(policy), .attachPolicy(policy.name, to: .table(table))]))
   }
 
   private func somePolicy() -> PlacementPolicy {

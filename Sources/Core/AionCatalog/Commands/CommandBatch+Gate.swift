@@ -1,0 +1,61 @@
+import AionModel
+
+// Which batches of clients the leader judges before they enter the log (`Elector.vet`).
+
+extension CommandBatch {
+  /// - Parameter isUnconfirmed: `ClusterSnapshot.mayBeBehindHosts`; read only if it matters.
+  package func meetsGate(isUnconfirmed: @autoclosure () -> Bool) -> Bool {
+    var concernsDatabases = false
+    for place in commands.indices {
+      if case .rebuildCopy(_, _, false) = commands[place] { return true }
+      if commands[place].concernsDatabaseOrTable { concernsDatabases = true }
+    }
+    return concernsDatabases && isUnconfirmed()
+  }
+
+  /// A program that makes sure at its start that its tables exist changes nothing.
+  package func changesDatabaseOrTable(in state: ClusterSnapshot) -> Bool {
+    commands.contains { $0.concernsDatabaseOrTable && !$0.createsWhatExists(in: state) }
+  }
+
+  /// Whether it repeats a batch that was applied, and so only gets that one's outcome.
+  package func isRepeated(in state: ClusterSnapshot) -> Bool {
+    if case .applyOnce(let key, _)? = commands.first, state.hasApplied(key: key) { return true }
+    return stamp.map { state.sessionReplies[$0.replyKey] != nil } ?? false
+  }
+}
+
+extension ClusterSnapshot {
+  /// Whether the hosts may know newer names and tables than this catalog.
+  package var mayBeBehindHosts: Bool { awaitsConfirmation && !hostRecords.isEmpty }
+}
+
+extension Command {
+  fileprivate var concernsDatabaseOrTable: Bool {
+    switch self {
+    case .bootstrapDefault, .createDatabase, .dropDatabase, .dropIdleDatabase, .renameDatabase,
+      .setDatabaseOwner, .setDatabaseTablespace, .setDatabaseConnectionLimit,
+      .setDatabaseAllowsConnections, .setDatabaseIsTemplate, .restoreDatabase, .createTable,
+      .renameTable, .alterTable, .dropTable, .splitShard, .attachPolicy, .dropKeeping, .undrop,
+      .purge, .upsertShard, .removeShards, .removeShard, .changeShard, .rebuildCopy:
+      true
+    case .putMetadata(_, _, let database, _), .deleteMetadata(_, let database, _):
+      database != .cluster
+    // Recorded shards have no hosts, and must still fail over.
+    case .updatePlacement, .transferLeadership: false
+    case .upsertRole, .dropRole, .dropUnusedRole, .upsertNode, .markNode, .removeNode, .barNode,
+      .setNodeDraining, .setNodeAttributes, .registerNode, .expireNode, .reserveStop, .beginTxn,
+      .startTxn, .allocateReadSnapshot, .prepareTxn, .decideTxn, .forgetTxn, .openSession,
+      .closeSession, .applyOnce, .raiseFeatureLevel, .setPolicy, .dropPolicy, .setMaintenancePaused,
+      .registerHost, .advanceShard, .reconcile, .confirmRestore:
+      false
+    }
+  }
+
+  fileprivate func createsWhatExists(in state: ClusterSnapshot) -> Bool {
+    if case .bootstrapDefault = self { return state.database(.default) != nil }
+    if case .createDatabase(let new, _) = self { return state.database(named: new.name) != nil }
+    guard case .createTable(let new, _) = self else { return false }
+    return state.table(named: new.name, in: new.database, schema: new.schema) != nil
+  }
+}
