@@ -139,7 +139,7 @@ let programs: [Target] = [
     name: "aionctl",
     dependencies: [
       "AionModel", "AionText", "AionCatalog", "AionLeadership", "AionRPC", "AionPasswords",
-      "AionOutput", "AionFiles", argumentParser, asn1, crypto, x509,
+      "AionOutput", "AionFiles", "AionPlacement", argumentParser, asn1, crypto, x509,
     ]),
   .executableTarget(
     name: "aionlog-cli",

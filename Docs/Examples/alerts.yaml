@@ -163,6 +163,14 @@ groups:
           runbook_url: Docs/Operating/Troubleshooting.md#a-shard-has-no-quorum
           summary: "A shard has taken no writes for {{ $value }} s: aionctl shards list --problems."
 
+      - alert: AiondVerdictCritical
+        expr: max(aion_verdict{verdict="critical"}) == 1
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          runbook_url: Docs/Operating/Troubleshooting.md#alerts
+          summary: "The verdict is critical, as while a restore is not confirmed: aionctl status."
+
       - alert: AiondShardsUnwatched
         expr: absent(aion_shards)
         for: 5m

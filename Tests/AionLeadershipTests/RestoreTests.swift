@@ -147,4 +147,42 @@ struct RestoreTests {
     try cluster.apply(.attachPolicy(nil, to: .table(table)))
     #expect(try await cluster.plane.maintain() != [])
   }
+
+  @Test("Before the confirmation, the route and the condition follow the hosts")
+  func interim() throws {
+    let cluster = try HostedCluster()
+    func cause() -> ShardCondition.Cause? {
+      cluster.survey.conditions(of: Array(cluster.state.shards())).first?.condition?.cause
+    }
+    let backup = cluster.state
+    try cluster.place(on: "d", "b", "c")
+    let route = try cluster.state.route(of: key.table, key: [])
+    cluster.hosts["a"] = nil
+    try cluster.beginRestore(backup)
+    #expect(try cluster.state.route(of: key.table, key: []) == route)
+    #expect(cause() == .formerLeader)
+    #expect(cluster.counts().health.conditions?.unavailable == 0)
+    guard case .restore(let report) = try cluster.ask(.surveyRestore) else {
+      throw ClusterError.closed
+    }
+    #expect(report.lines.joined().contains("the backup has a, b, c at"))
+    let entries = cluster.entries.count
+    cluster.engine = { node, outcome in if node == "d" { outcome = .failed("it is broken") } }
+    try cluster.pass(.seconds(3))
+    #expect(cause() == .unconfirmedRestore)
+    #expect(cluster.entries.count == entries)
+  }
+
+  @Test("Before the confirmation, the route of a reported shard follows its elections")
+  func interimElections() throws {
+    let cluster = try HostedCluster(.reported)
+    try cluster.elect("a")
+    try cluster.beginRestore(cluster.state)
+    for (term, node) in [(2, "b"), (3, "c")] as [(UInt64, NodeID)] {
+      try cluster.elect(node, term: term)
+      try cluster.pass(.seconds(1))
+      #expect(cluster.leader == node)
+      #expect(cluster.counts().health.conditions?.unavailable == 0)
+    }
+  }
 }

@@ -151,6 +151,8 @@ extension PlantedBug {
     PlantedBug(.movesWithoutAPolicy, .restoring, seeds: 100),
     PlantedBug(.callsLiveNodesSafe, .lasting, seeds: 100),
     PlantedBug(.admitsTwins, .restoring, seeds: 60),
+    PlantedBug(.opensTheGate, .restoring, seeds: 150),
+    PlantedBug(.routesLate, .restoring, seeds: 150),
     // Slowness
     PlantedBug(.neverStretches, .slowing, seeds: 12),
     PlantedBug(.keepsASlowLeader, .slowing, seeds: 40),

@@ -63,6 +63,27 @@ struct KeptRowsTests {
     }
   }
 
+  @Test("Before the confirmation a shard serves, and no stale name drops it", .processGroup)
+  func staleName() async throws {
+    try await Shop.run { shop in
+      let key = shop.store.shards[0].key
+      try await shop.store.plane.insist(on: .leader("n1"), of: key)
+      try await shop.aionctl("snapshot save \(shop.rig.folder)/backup")
+      try await shop.aionctl("tables rename store.rows orders")
+      try await shop.store.plane.insist(on: .leader("n2"), of: key)
+      try shop.rig.restore(from: "\(shop.rig.folder)/backup")
+      try await keepLooking(for: "the route") {
+        try await shop.aionctl("shards why store.rows/0 --now").contains("goes on under n2")
+      }
+      try await shop.aionctl("status --check", ending: 3)
+      let refusal = try await shop.aionctl("tables drop store.rows --purge --yes", ending: 1)
+      #expect(refusal.contains("aionctl shards confirm"))
+      try await shop.aionctl("shards confirm --apply")
+      #expect(try await shop.aionctl("tables list").contains("orders"))
+      #expect(try await shop.row() == "v")
+    }
+  }
+
   @Test("A host whose directory was rolled back joins as a new disk, and stays that disk")
   func rollback() async throws {
     try await ClusterRig.run(founders: 1) { rig in

@@ -15,7 +15,7 @@ struct LeadershipWorldTests {
       "undrop", "rebuildCopy", "put back", "force", "forced adoption", "hasty force",
       "restoreDatabase", "loss while others lag", "loss during a split", "listed: stalledLeader",
       "listed: voterBehind", "listed: unstableNode", "clone", "seen rollback", "stranger",
-      "excused writes: force", "opening copy", "twin",
+      "excused writes: force", "opening copy", "twin", "gate: ZA018", "gate: ZA023",
     ]
     + [
       "suspect", "renew", "regroup", "settle", "recover", "adoptTable", "adoptShard", "listOrphans",

@@ -26,11 +26,7 @@ extension AdoptionPlanner {
       }.map(\.node)
     }
 
-    /// The copy that the replaced group has made the leader, if it still leads.
-    var leader: Held? {
-      let epoch = held.map(\.copy.position.epoch).max()
-      return held.first { $0.copy.duty == .lead && $0.copy.position.epoch == epoch }
-    }
+    var leader: Held? { held.leader }
 
     /// Whether that leader keeps a majority while the shard waits.
     var goesOn: Bool {
@@ -102,7 +98,7 @@ extension AdoptionPlanner {
       adoption.lease = [lease, shard.record.guards.foreignLease].compactMap(\.self).max()
       steps.append(Command(.adoptShard(key, adoption)))
       if shard.kind == .granted,
-        let found = elector.state.hostedShard(key)?.difference(
+        let found = (elector.interim.backup ?? elector.state).hostedShard(key)?.difference(
           from: own.filter { $0.copy.position > .zero })
       {
         findings.append(found)

@@ -178,6 +178,12 @@ extension AdoptionPlanner {
 }
 
 extension [AdoptionPlanner.Held] {
+  /// The copy that the replaced group has made the leader, if it still leads.
+  var leader: Element? {
+    let epoch = map(\.copy.position.epoch).max()
+    return first { $0.copy.duty == .lead && $0.copy.position.epoch == epoch }
+  }
+
   /// The one with the newest facts; the furthest if none has any.
   var newest: Element? {
     self.max { ($0.copy.version, $0.copy.position) < ($1.copy.version, $1.copy.position) }

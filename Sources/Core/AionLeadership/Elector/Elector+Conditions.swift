@@ -11,6 +11,8 @@ package struct HostedFindings: Sendable {
   package var lostDisks: [NodeID] = []
   /// Whether too few voters have their disks for a majority, so that waiting does not help.
   package var needsForce = false
+  /// The numbers by which a former leader serves. The catalog may name other voters.
+  package var interimQuorum: (voters: Int, working: Int)?
 }
 
 extension Elector {
@@ -24,6 +26,7 @@ extension Elector {
     }
     for id in restartingNodes { keys.formUnion(shards(on: id).filter { state.shard($0) != nil }) }
     guard state.awaitsConfirmation else { return keys }
+    keys.formUnion(interim.found.leaders.keys)
     for table in state.tables() where table.leadership == .granted {
       keys.formUnion(state.run(of: table.key).lazy.map(\.key))
     }
@@ -83,6 +86,12 @@ extension Elector {
 
 extension ShardJudgement {
   fileprivate var findings: HostedFindings {
+    if let quorum = elector.interimQuorum(of: shard) {
+      let condition = ShardCondition(
+        .formerLeader, "it goes on under \(leader.node) until the restore is confirmed",
+        for: now - elector.start, advice: "aionctl shards confirm")
+      return HostedFindings(conditions: [condition], interimQuorum: quorum)
+    }
     guard !shard.record.guards.isWithheld else {
       return HostedFindings(conditions: [leadership].compactMap(\.self))
     }

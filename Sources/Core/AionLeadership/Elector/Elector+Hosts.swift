@@ -44,6 +44,7 @@ extension Elector {
       backlog.addShards(on: node, .skipFollowers)
     }
     noteCopies(of: request, in: &process)
+    noteInterimReports(in: request, of: &process)
     askForNewList(ifOutdatedBy: request, of: &process)
     tracked.process = process
     nodes[node] = tracked

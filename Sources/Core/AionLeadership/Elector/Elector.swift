@@ -37,6 +37,7 @@ package struct Elector: Sendable {
   /// As `ClusterSnapshot.longestLease`.
   private(set) var longestLease: TimeToLive?
   var upkeep: CopyUpkeep
+  var interim = Interim()
   /// The identity of this group, if it has one.
   package var cluster: ClusterID?
   /// The first index of this leadership. Without it, there are no timelines.
@@ -196,6 +197,10 @@ extension Elector {
         || old.cluster.restored != state.cluster.restored
     else { return }
     outdateAllHosts()
+    if !state.awaitsConfirmation {
+      interim = Interim()
+      for node in nodes.keys { nodes[node]?.process?.interimReports = [:] }
+    }
     guard !old.awaitsConfirmation else { return askForFinalLists() }
     round += 1
     listRound = round

@@ -41,6 +41,8 @@ struct TrackedNode: Sendable {
     var stored: [HeldCopy]?
     /// The copies that its list lacked. It is asked for a new list once for each.
     var relisted: Set<ShardKey> = []
+    /// The last change in the health of each replica, while a restore is not confirmed.
+    var interimReports: [ShardKey: ReplicaReport] = [:]
     var traits = HostTraits()
     var keepsLocalCopies = true
     var longestLease: TimeToLive?

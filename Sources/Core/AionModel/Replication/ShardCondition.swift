@@ -15,6 +15,7 @@ package struct ShardCondition: Hashable, Sendable, CustomStringConvertible {
   /// The worst first. Programs read the names, so those never change.
   package enum Cause: UInt8, CaseIterable, Comparable, Sendable {
     case unconfirmedRestore, sealed, noQuorum, stalledLeader, noLeader
+    case formerLeader
     case stuck, noRoom, maintenanceOff, lostDisk, failedEngine, voterBehind, unstableNode
     case suspectReplica, underReplicated, badlySpread
     case change
@@ -23,7 +24,8 @@ package struct ShardCondition: Hashable, Sendable, CustomStringConvertible {
     package var state: State {
       switch self {
       case .unconfirmedRestore, .sealed, .noQuorum, .stalledLeader, .noLeader: .unavailable
-      case .stuck, .noRoom, .maintenanceOff, .lostDisk, .failedEngine, .voterBehind, .unstableNode,
+      case .formerLeader, .stuck, .noRoom, .maintenanceOff, .lostDisk, .failedEngine, .voterBehind,
+        .unstableNode,
         .suspectReplica, .underReplicated,
         .badlySpread:
         .degraded
@@ -69,6 +71,7 @@ extension ShardCondition.Cause {
   package var heading: String {
     switch self {
     case .unconfirmedRestore: "that wait for the confirmation of a restore"
+    case .formerLeader: "that go on under a leader from before the restore"
     case .sealed: "that are sealed"
     case .noQuorum: "without a live majority"
     case .noLeader: "without a live leader"

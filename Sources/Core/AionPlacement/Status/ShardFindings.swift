@@ -40,7 +40,8 @@ struct ShardFindings {
     case .underReplicated: tally.liveVoters < wantedVoters
     case .badlySpread: isBadlySpread
     case .overReplicated: tally.voters > wantedVoters
-    case .unconfirmedRestore, .sealed, .noRoom, .lostDisk, .failedEngine, .stalledLeader,
+    case .unconfirmedRestore, .formerLeader, .sealed, .noRoom, .lostDisk, .failedEngine,
+      .stalledLeader,
       .voterBehind,
       .unstableNode, .suspectReplica, .change,
       .unneededLearner:

@@ -37,6 +37,11 @@ extension ShardSurvey {
     }
     examined.hosted = found
     examined.known.tally.liveVoters -= found.idleVoters.count
+    if let quorum = found.interimQuorum {
+      examined.known.tally.voters = quorum.voters
+      examined.known.tally.liveVoters = quorum.working
+      examined.known.tally.isLeaderLive = true
+    }
     for condition in found.conditions { examined.add(condition) }
   }
 
@@ -56,6 +61,8 @@ extension ShardSurvey {
   /// A voter on a live node is no reserve if it does not work.
   func countSurvivors(of examined: inout ExaminedShard, in zones: ZoneMap) {
     guard examined.hosted != nil || !examined.suspects.isEmpty else { return }
+    // Nothing would replace a former leader.
+    guard examined.hosted?.interimQuorum == nil else { return examined.known.survivors = (0, 0) }
     let useless = absentVoters(of: examined).map(\.node) + examined.suspects
     let working = examined.shard.voters.map(\.node).filter { !useless.contains($0) }
     examined.known.survivors = (working.count - 1, zones.survivors(among: working))
@@ -178,7 +185,8 @@ extension ShardSurvey {
     case .underReplicated where !absent.isEmpty: return bringBack
     case .unneededLearner: return "aionctl maintenance \(key.database) --drop-learners"
     case .change: return nil
-    case .unconfirmedRestore, .stuck, .noRoom, .lostDisk, .failedEngine, .stalledLeader,
+    case .unconfirmedRestore, .formerLeader, .stuck, .noRoom, .lostDisk, .failedEngine,
+      .stalledLeader,
       .voterBehind,
       .unstableNode, .suspectReplica, .underReplicated,
       .badlySpread, .overReplicated:

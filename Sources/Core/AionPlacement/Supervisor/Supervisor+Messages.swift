@@ -114,7 +114,7 @@ extension Supervisor {
       case survey(RestoreSurvey)
       case risks(Risks)
       case census(Census)
-
+      case formerLeaders(FormerLeaders)
     }
 
     let request: RequestID

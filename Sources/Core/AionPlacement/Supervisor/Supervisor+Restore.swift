@@ -15,6 +15,24 @@ extension Supervisor {
     var batches: ArraySlice<CommandBatch> = []
   }
 
+  /// A confirmation routes the shards itself.
+  private var isConfirming: Bool { restores.values.contains(where: \.confirms) }
+
+  mutating func searchForFormerLeaders() {
+    guard !isRouting, !isConfirming, watch.elector.takeSearchForLeaders() else { return }
+    isRouting = true
+    let job = Job(request: Self.ownRequest) { [elector = watch.elector] in
+      .formerLeaders(FormerLeaders(by: elector))
+    }
+    output.jobs.append(job)
+  }
+
+  mutating func route(to leaders: FormerLeaders) {
+    watch.elector.note(leaders)
+    guard let batch = leaders.routing, state.awaitsConfirmation else { return isRouting = false }
+    propose(batch, for: .routing)
+  }
+
   mutating func beginRestore(_ id: RequestID, _ restore: PendingRestore) {
     guard state.awaitsConfirmation || state.cluster.restored > .zero else {
       return answer(id, .success(.restore(RestoreComparison(.notRestored))))

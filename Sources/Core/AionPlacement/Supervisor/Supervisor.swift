@@ -38,6 +38,7 @@ package struct Supervisor: Sendable {
     case lostRegistration(NodeID)
     case request(RequestID)
     case purge
+    case routing
   }
 
   /// The pause after steps have failed, so that a full disk does not make the leader spin.
@@ -68,6 +69,8 @@ package struct Supervisor: Sendable {
   /// Nil if kept tables never expire.
   private(set) var calendar: SteadyClock?
   var nextUpkeep: Instant
+  /// Whether a search for former leaders, or its entry, is under way.
+  var isRouting = false
   private var proposals: [ProposalID: (purpose: Purpose, batch: CommandBatch)] = [:]
   private var lastProposal: ProposalID = 0
   /// The earliest time for the next steps of shards; nil while steps are being proposed. One entry
@@ -126,6 +129,7 @@ package struct Supervisor: Sendable {
     case .finished(let id, .survey(let survey)): continueRestore(id, with: survey)
     case .finished(let id, .risks(let risks)): answer(id, .success(.risks(risks)))
     case .finished(_, .census(let census)): note(census)
+    case .finished(_, .formerLeaders(let leaders)): route(to: leaders)
     case .planned(let outcomes, let pass): watch.note(outcomes, by: pass, in: state)
     case .passEnded(let pass): watch.space.noteShardsWithoutRoom(in: pass, at: watch.lookedAt)
     case .passesEnded(let round, let failure):
@@ -179,6 +183,7 @@ package struct Supervisor: Sendable {
     nextLook = now + settings.lookInterval
     watch.look(at: state, now: now)
     guard settings.rules.getsHeartbeats else { return }
+    searchForFormerLeaders()
     for silent in watch.takeSilent(at: now) {
       let command = Command.expireNode(silent.node, registration: silent.registration)
       propose(CommandBatch(command), for: .expiry(silent))
@@ -253,6 +258,10 @@ package struct Supervisor: Sendable {
       // If the expiry may still be applied, the node gets no lease until it registers again.
       if !error.leavesChangeOpen { watch.settle(silent) }
     case (.lostRegistration(let node), .success): output.events.append(.watchedAgain(node))
+    case (.routing, .success): isRouting = false
+    case (.routing, .failure):
+      isRouting = false
+      watch.elector.repeatSearchForLeaders()
     case (.lostRegistration, .failure), (.purge, _): break
     }
     if case .failure(let error) = outcome { output.events.append(.failed(batch, error)) }

@@ -1,8 +1,12 @@
 import AionModel
+import AionPlacement
 
 extension ShardHealth {
   /// Whether some shard takes no writes.
   var hasUnavailableShards: Bool { withoutLeader > 0 || withoutQuorum > 0 }
+
+  /// The shards may serve meanwhile, but none can fail over.
+  var awaitsConfirmation: Bool { warnings.contains(ShardSurvey.restoreNotice) }
 
   /// Whether a granted shard has taken no writes for longer than a failover takes.
   var hasLastingOutage: Bool { conditions?.longestGrantedOutageSeconds ?? 0 >= 15 }

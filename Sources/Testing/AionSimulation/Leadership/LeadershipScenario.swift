@@ -50,8 +50,8 @@ package struct LeadershipScenario: Sendable {
         [.forceWithoutLeader, .forceWithoutLeader, .restoreWithStaleDisk, .restoreAfterForce]
           + [
             .restoreWithoutSibling, .restoreAfterMigration, .restoreAfterReuse,
-            .restoreWithDeadNode,
-          ] + Array(repeating: nil, count: 5)
+            .restoreWithDeadNode, .restoreUnderClients,
+          ] + Array(repeating: nil, count: 4)
       }
     }
   }
@@ -63,6 +63,7 @@ package struct LeadershipScenario: Sendable {
     case restoreWithStaleDisk, restoreAfterForce, restoreDuringPromotion
     case restoreWithoutSibling, cutWhileVotersChange
     case restoreAfterMigration, restoreAfterReuse, restoreWithDeadNode, drainUnderDrop
+    case restoreUnderClients
   }
 
   /// A fault that never ends, of a node that stays alive.
@@ -135,6 +136,8 @@ package struct LeadershipScenario: Sendable {
   }
   /// Whether the other cluster is a second founding from the same list, and so has the same id.
   var hasTwin: Bool { isCurrent && seed / 6 % 2 == 1 }
+  /// For how long clients and faults go on before a restore is confirmed.
+  var operatorPause: Span { seed % 5 == 3 ? .seconds(2) : .zero }
   /// Whether the disks have sizes and the shards grow. Such a run is wide.
   var fillsDisks: Bool { leadership == .granted && seed % 12 == 8 }
   /// Whether the leader treats two shards as too many for one step, as it does with thousands.

@@ -79,7 +79,7 @@ extension LeadershipWorld {
     case .restore:
       guard !state.snapshot.awaitsConfirmation else { return }
       guard !scenario.forcesInHaste else { return restoreInHaste(without: node) }
-      restore(random.one(of: backups), after: span)
+      restore(random.one(of: backups), after: span, confirmingAfter: scenario.operatorPause)
     case .putBack: putBack()
     case .rollback, .clone: rollBack(node, isClone: fault == .clone, after: span * 3)
     case .stranger: callAsStranger()

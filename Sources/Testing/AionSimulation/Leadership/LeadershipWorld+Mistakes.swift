@@ -58,7 +58,9 @@ extension LeadershipWorld {
   }
 
   /// Replaces the control plane by a group that is founded on a backup.
-  func restore(_ backup: Backup, after span: Span) {
+  ///
+  /// - Parameter pause: How long the operator waits before confirming.
+  func restore(_ backup: Backup, after span: Span, confirmingAfter pause: Span = .zero) {
     let saved = backup.state
     // The old group is stopped before the new one is founded.
     leader?.end()
@@ -76,8 +78,9 @@ extension LeadershipWorld {
     cluster = origin.restored(random: term)
     note("restore", "of \(saved.applied)")
     after(span) { [self] in electLeader() }
-    every(.milliseconds(200)) { [self, group = cluster] in
+    every(.milliseconds(200)) { [self, group = cluster, due = now + pause] in
       guard cluster == group, !isPutBack else { return false }
+      guard now >= due else { return true }
       leader?.ask(.confirmRestore(force: false, by: nil)) { _ in }
       return state.snapshot.awaitsConfirmation || shards.isEmpty && phase == .faults
     }

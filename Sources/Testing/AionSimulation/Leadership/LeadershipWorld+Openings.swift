@@ -19,6 +19,7 @@ extension LeadershipWorld {
     case .restoreAfterMigration: after(.milliseconds(200), restoreAfterMigration)
     case .restoreAfterReuse: after(.milliseconds(200), restoreAfterReuse)
     case .restoreWithDeadNode: after(.milliseconds(200), restoreWithDeadNode)
+    case .restoreUnderClients: after(.milliseconds(200), restoreUnderClients)
     case .drainUnderDrop: after(.milliseconds(200), drainUnderDrop)
     case .cutWhileVotersChange: after(.milliseconds(200), replaceVoter)
     case .lossDuringSplit, .restoreDuringSplit:

@@ -1,6 +1,7 @@
 import AionCatalog
 import AionLeadership
 import AionModel
+import AionPlacement
 
 // Openings in which an ordinary recovery must do no harm.
 extension LeadershipWorld {
@@ -44,15 +45,48 @@ extension LeadershipWorld {
       if processes.contains(where: { leaseEpoch(of: key, in: $0) != nil }) {
         fail("a lease too early: \(key) is not adopted")
       }
-      let own = rows(in: state.snapshot).filter {
-        (try? state.snapshot.route(of: $0.table, key: Array($0.key.utf8)).shard) == key
+      checkWrites(to: key)
+      after(.milliseconds(150), beginFaults)
+    }
+  }
+
+  /// After the backup a table is renamed, and a shard gets another leader. While the restore is not
+  /// confirmed, a job drops whatever has the old name, and clients write by the routes.
+  func restoreUnderClients() {
+    let backup = (state.snapshot, cluster)
+    let key = shards[0].key
+    let follower = shards[0].voters.first { $0.role != .leader }?.node ?? names[0]
+    propose(CommandBatch(.renameTable(key.table, to: "orders")))
+    propose(CommandBatch(.changeShard(key, to: .leader(follower))))
+    after(.milliseconds(300)) { [self] in
+      restore(backup, after: delay(), confirmingAfter: .milliseconds(1_400))
+    }
+    after(.milliseconds(1_400)) { [self] in
+      checkWrites(to: key)
+      let survey = leader.map { ShardSurvey(of: state.snapshot, by: $0.look()) }
+      if survey?.conditions(of: [shards[0]]).first?.condition?.state != .degraded {
+        fail("a wrong condition: \(key) serves without a failover, and is not listed so")
       }
-      var written = 0
-      for row in own { request(row, isWrite: true, by: state.snapshot) { if !$0 { written += 1 } } }
-      after(.milliseconds(150)) { [self] in
-        if written < own.count { fail("a harmful restore: \(key) has a majority, and has stopped") }
-        beginFaults()
+      guard let leftover = state.snapshot.table(named: "rows", in: database) else { return }
+      proposeAsClient(CommandBatch(.dropTable(leftover.key)))
+    }
+    after(.milliseconds(2_200)) { [self] in
+      if state.snapshot.table(named: "orders", in: database)?.key != key.table {
+        fail("a lost table: \(key.table) was dropped by a name that it no longer had")
       }
+      beginFaults()
+    }
+  }
+
+  /// Every row of the shard must take a write, by the routes of the catalog.
+  private func checkWrites(to key: ShardKey) {
+    let own = rows(in: state.snapshot).filter {
+      (try? state.snapshot.route(of: $0.table, key: Array($0.key.utf8)).shard) == key
+    }
+    var written = 0
+    for row in own { request(row, isWrite: true, by: state.snapshot) { if !$0 { written += 1 } } }
+    after(.milliseconds(150)) { [self] in
+      if written < own.count { fail("a harmful restore: \(key) has a majority, and has stopped") }
     }
   }
 
