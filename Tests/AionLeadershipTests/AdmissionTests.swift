@@ -156,11 +156,9 @@ struct AdmissionTests {
     let image = (cluster.copies["b"], cluster.inventories["b"])
     cluster.write(20, to: key, on: "a")
     try cluster.pass(.seconds(6))
-    if changesLeader {
-      cluster.hosts["b"] = nil
-      try cluster.pass(.seconds(6))
-      cluster.changeLeader()
-    }
+    cluster.hosts["b"] = nil
+    try cluster.pass(.seconds(6))
+    if changesLeader { cluster.changeLeader() }
     (cluster.copies["b"], cluster.inventories["b"]) = image
     try cluster.start("b")
     #expect(throws: Refusals.rolledBackDisk("b")) { try cluster.pass(.seconds(1)) }
@@ -213,5 +211,44 @@ struct AdmissionTests {
     try cluster.pass(.seconds(8))
     #expect(cluster.served() ?? 0 > 20)
     #expect(cluster.leader == "a", "b has only fed it")
+  }
+
+  @Test("A known clone is refused while its original is live, also by the next leader")
+  func clone() throws {
+    let cluster = try HostedCluster()
+    let image = try #require(cluster.inventories["b"])
+    try cluster.pass(.seconds(6))
+    let heartbeat = Heartbeat(
+      node: "b", rpcEndpoint: "clone:1", agent: 99,
+      timeToLive: try #require(TimeToLive(.seconds(4))))
+    var clone = HostCore(
+      HostRequest(heartbeat, disk: 1, leadership: .granted), holding: [], inventory: image)
+    let hello = clone.takeRequests(at: cluster.now)[0]
+    let original = cluster.state.host(of: "b")
+    for _ in 0..<2 {
+      #expect(throws: Refusals.clonedDisk("b")) { try cluster.ask(.host(hello)) }
+      cluster.changeLeader()
+    }
+    #expect(cluster.state.host(of: "b") == original)
+    cluster.hosts["b"] = nil
+    try cluster.pass(.seconds(6))
+    #expect(throws: Refusals.rolledBackDisk("b")) { try cluster.ask(.host(hello)) }
+  }
+
+  @Test("A host that is resumed from a snapshot of its memory gets no lease for its old grant")
+  func resumed() throws {
+    let cluster = try HostedCluster()
+    var image = try #require(cluster.hosts["a"])
+    for request in UInt64(1)...100 { image.fail(request: request, at: cluster.now) }
+    try cluster.place(on: "b", "a", "c")
+    try cluster.pass(.seconds(60))
+    cluster.hosts["a"] = image
+    for _ in 0..<100 {
+      try cluster.pass(.milliseconds(20))
+      #expect(cluster.hosts["a"]?.leaseEpoch(of: key, at: cluster.now) == nil)
+    }
+    #expect(cluster.hosts["a"]?.version == cluster.hosts["b"]?.version)
+    try cluster.place(on: "a", "b", "c")
+    #expect(cluster.leader == "a", "its reports count again")
   }
 }

@@ -185,4 +185,22 @@ struct RestoreTests {
       #expect(cluster.counts().health.conditions?.unavailable == 0)
     }
   }
+
+  @Test(
+    "A newer copy that shows between the adoption and the first grant takes part in the election")
+  func lateCopy() throws {
+    let cluster = try HostedCluster()
+    let backup = cluster.state
+    try cluster.start("e")
+    try cluster.pass(.seconds(1))
+    try cluster.place(on: "e")
+    cluster.write(20, to: key, on: "e")
+    cluster.hosts["e"] = nil
+    try cluster.beginRestore(backup)
+    _ = try cluster.ask(.confirmRestore(force: true, by: nil))
+    try #require(cluster.state.shard(key)?.placement(on: "e") == nil)
+    try cluster.start("e")
+    try cluster.pass(.seconds(8))
+    #expect(cluster.served() ?? 0 > 20)
+  }
 }

@@ -113,7 +113,7 @@ package enum HostTime {
   package static let goodbye = Duration.milliseconds(500)
 
   /// After a failed request. The lease runs out meanwhile, so it is short.
-  static func retryPause(ttl: Duration) -> Duration { min(ttl / 30, .milliseconds(100)) }
+  package static func retryPause(ttl: Duration) -> Duration { min(ttl / 30, .milliseconds(100)) }
 
   /// How long a request waits for news. Some of them fit into one lease.
   static func longestWait(ttl: Duration) -> Duration { ttl / 4 }

@@ -15,7 +15,8 @@ struct LeadershipWorldTests {
       "undrop", "rebuildCopy", "put back", "force", "forced adoption", "hasty force",
       "restoreDatabase", "loss while others lag", "loss during a split", "listed: stalledLeader",
       "listed: voterBehind", "listed: unstableNode", "clone", "seen rollback", "stranger",
-      "excused writes: force", "opening copy", "twin", "gate: ZA018", "gate: ZA023",
+      "excused writes: force", "opening copy", "twin", "refused clone", "unseen rollback",
+      "gate: ZA018", "gate: ZA023",
     ]
     + [
       "suspect", "renew", "regroup", "settle", "recover", "adoptTable", "adoptShard", "listOrphans",
@@ -67,35 +68,20 @@ struct LeadershipWorldTests {
     #expect(report.counts["splitShard"] != nil && report.counts["restore"] != nil)
   }
 
-  @Test("A follower whose disk has gone back unseen catches up, although nothing is written")
-  func idleFollowerWentBack() {
-    let report = LeadershipWorld(LeadershipScenario(seed: 1_601)).run()
-    #expect(report.violation == nil, "tools/aionsim shards --seed 1601")
-    #expect(report.counts["clone"] != nil)
-  }
-
-  @Test("Force cannot choose the copy of a 0.3.0 host that was removed while its table was dropped")
+  @Test("A node is removed while a table is dropped, and force follows the undone drop")
   func removedWhileDropped() {
-    let report = LeadershipWorld(LeadershipScenario(seed: 9_003_464)).run()
-    #expect(report.violation == nil, "tools/aionsim shards --seed 9003464")
+    let report = LeadershipWorld(LeadershipScenario(seed: 85_000_970)).run()
+    #expect(report.violation == nil, "tools/aionsim shards --seed 85000970")
     #expect(["removeNode", "undrop", "force"].allSatisfy { report.counts[$0] != nil })
   }
 
   @Test(
     "A full node that has begun enough moves may wait for them, and their failure is listed",
-    arguments: [(30_000_008, "listed: failedEngine"), (12_005_456, "copy to a known disk")])
+    arguments: [(85_000_088, "listed: failedEngine"), (12_005_456, "copy to a known disk")])
   func sheddingToBrokenNode(seed: UInt64, event: String) {
     let report = LeadershipWorld(LeadershipScenario(seed: seed)).run()
     #expect(report.violation == nil, "tools/aionsim shards --seed \(seed)")
     #expect(["copy to a known disk", event].allSatisfy { report.counts[$0] != nil })
-  }
-
-  @Test(
-    "A newer copy that shows between the adoption and the first grant takes part in the election")
-  func lateCopy() {
-    let report = LeadershipWorld(LeadershipScenario(seed: 30_000_364)).run()
-    #expect(report.violation == nil, "tools/aionsim shards --seed 30000364")
-    #expect(report.counts["step include"] != nil)
   }
 
   @Test("With a Raft group for each shard, the catalog and the status follow the groups")

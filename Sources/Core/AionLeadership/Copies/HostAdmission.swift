@@ -19,6 +19,13 @@ extension Refusals {
     "the disk of node \(node) lacks what it has reported as synced, so it is an old copy; "
       + "it can only join as a new disk"
   }
+
+  /// It has the code on which hosts in other languages call again.
+  package static let clonedDisk = NamedRefusal("40001", beginning: "this disk is an old copy ") {
+    (node: NodeID) in
+    "or a clone, and another process of node \(node) is live; stop this one, or retry once that "
+      + "one is down"
+  }
 }
 
 /// The check of every request of a host, before anything else is done with it: is the host of this
@@ -65,8 +72,12 @@ package struct HostAdmission {
     guard highest <= state.applied else { throw Refusals.foreignDisk(request.node) }
     if isOlderThanFirstHost(as: kinship) { return Command(.withhold(isBehindHosts: false)) }
     guard belongs(as: kinship) else { throw Refusals.foreignDisk(request.node) }
-    if isRolledBack { throw Refusals.rolledBackDisk(request.node) }
-    return nil
+    guard isRolledBack else { return nil }
+    guard state.hostProcess(of: request.node) != nil else {
+      throw Refusals.rolledBackDisk(request.node)
+    }
+    guard let proofOfClone else { throw Refusals.clonedDisk(request.node) }
+    return proofOfClone
   }
 
   // MARK: The cluster
@@ -161,6 +172,15 @@ package struct HostAdmission {
     else { return false }
     let logged = state.diskEvidence(of: request.node).stamps[request.disk]
     return stamp < tracked?.stamps[request.disk] ?? stamp || stamp < logged ?? stamp
+  }
+
+  /// A clone keeps calling, and could reach the next leader before its original does. Nil if the
+  /// log has the proof already.
+  private var proofOfClone: Command? {
+    guard hasKnownDisk, let stamps = tracked?.stamps, let stamp = request.inventory?.stamp,
+      state.diskEvidence(of: request.node).stamps[request.disk] ?? stamp <= stamp
+    else { return nil }
+    return Command(.noteStamps(DiskEvidence(of: request.node, stamps: stamps)))
   }
 }
 

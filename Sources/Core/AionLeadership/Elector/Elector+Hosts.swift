@@ -28,10 +28,12 @@ extension Elector {
     }
     process.hasReservedStop = stopping.contains(node)
     process.leaseEnd = max(process.leaseEnd, end)
+    if tracked.noteRelapse(of: &process, in: request, arrival: arrival) { woken.insert(node) }
     // A version of a group that a restore has replaced is below all of this one.
     let hasTaken = request.known > process.known && request.known <= state.applied
     if hasTaken {
       process.known = request.known
+      process.knownSince = now
       schedule.noteWord(of: node)
       tracked.changed = tracked.changed.filter { $0.value > request.known }
     }

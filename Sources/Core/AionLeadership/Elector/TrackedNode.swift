@@ -33,8 +33,12 @@ struct TrackedNode: Sendable {
     /// Whether it has registered again after it was marked down, without a restart.
     var hasResumed = false
     var hasReservedStop = false
-    /// The highest version that the host has named.
+    /// The highest version that the host has named, unless it has named an older one since.
     var known = LogIndex.zero
+    /// When `known` last rose.
+    var knownSince: Instant?
+    /// The highest number of a request, and the version that it has named.
+    var newest = (sequence: UInt64(0), known: LogIndex.zero)
     /// Of the newest request with reports.
     var sequence: UInt64 = 0
     var isLeaving = false
@@ -67,6 +71,30 @@ struct TrackedNode: Sendable {
     new.hasResumed =
       request.heartbeat.registration.map { Registration(at: $0) != registration } ?? false
     return new
+  }
+
+  /// A machine that is resumed from a snapshot of its memory is the same process, with grants that
+  /// may be revoked. It needs all its assignments. A late request is treated the same.
+  ///
+  /// - Returns: Whether the request names an older version than one before its arrival did.
+  mutating func noteRelapse(
+    of process: inout Process, in request: HostRequest, arrival: Instant
+  )
+    -> Bool
+  {
+    // No earlier request has a later version, so the host counts from an earlier number again.
+    let countsAgain =
+      request.sequence < process.newest.sequence && request.known > process.newest.known
+    if countsAgain { process.sequence = 0 }
+    if countsAgain || request.sequence > process.newest.sequence {
+      process.newest = (request.sequence, request.known)
+    }
+    guard request.known < process.known, arrival > process.knownSince ?? arrival else {
+      return false
+    }
+    floor = max(floor, process.known)
+    process.known = request.known
+    return true
   }
 
   /// When the leases end that this leader has given to any other registration than this one.

@@ -187,8 +187,8 @@ extension HostCore {
       writes.raiseStamp(as: registration, every: timeToLive, at: now)
     }
     lease.handle(answer.heartbeat, sent: sent)
-    // Without assignments the answer vouches for no grant.
-    if answer.version == .zero { lease.relinquish() }
+    // Without assignments that the host could take, the answer vouches for no grant.
+    if answer.version == .zero || answer.version > version { lease.relinquish() }
     guard answer.awaitsConfirmation || answer.version >= version else { return }
     awaitsConfirmation = answer.awaitsConfirmation
     probed = answer.probed

@@ -48,7 +48,8 @@ extension Supervisor {
     case .success(let applied) where applied.hasChanges && heartbeat.isGoodbye:
       output.events.append(.departed(heartbeat.node))
       watch.makePassDue()
-    case .success(let applied) where applied.hasChanges:
+    case .success(let applied)
+    where applied.hasChanges && state.node(heartbeat.node)?.registration?.agent == heartbeat.agent:
       output.events.append(.registered(heartbeat.node, endpoint: heartbeat.rpcEndpoint))
     // If the node was removed meanwhile, the next attempt says so.
     case .success, .failure(.unknownNode): break

@@ -84,7 +84,7 @@ public final class ShardHost: Sendable {
   /// - Throws: `unreachable` when no leader answers in the time of a call of `plane`;
   ///   `Refusals.foreignDisk`, `Refusals.behindHosts`, `Refusals.needsFeatureLevel`; code 58030 for
   ///   the directory, or if the engine cannot list its copies; code 22023 for a time to live that
-  ///   is not allowed.
+  ///   is not allowed; code 40001 for a clone, if its original stays live for two times to live.
   public static func start(
     _ configuration: Configuration, engine: any ShardEngine, on plane: RemoteControlPlane
   ) async throws(ClusterError) -> ShardHost {
@@ -112,20 +112,11 @@ public final class ShardHost: Sendable {
     hello.splits = configuration.splits
     hello.keepsLocalCopies = engine.keepsLocalCopies
     hello.space = await configuration.space(of: disk)
-    func introduce() async throws(ClusterError) -> HostCore {
-      var core = HostCore(hello, holding: copies, inventory: file.inventory)
+    let core = try await plane.introduce(hello, on: disk) {
+      var core = HostCore($0, holding: copies, inventory: file.inventory)
       core.stallLimit = configuration.stallLimit
       core.statusLimit = configuration.statusLimit
-      for request in core.takeRequests(at: .now) {
-        core.handle(try await plane.send(request), request: request.sequence, at: .now)
-      }
       return core
-    }
-    let core: HostCore
-    do { core = try await introduce() } catch {
-      guard case Refusals.rolledBackDisk = error else { throw error }
-      hello.disk = try disk.renew()
-      core = try await introduce()
     }
     if !configuration.attributes.isEmpty {
       try await plane.setOwnAttributes(of: configuration.node, to: configuration.attributes)

@@ -63,7 +63,7 @@ extension LeadershipWorld {
     let rows = rows(of: table.identity, in: range).filter { hazards(of: $0).isEmpty }
     var reports: [(position: ReplicaPosition, isWhole: Bool)] = []
     for voter in shard.voters where shard.present.contains(voter) {
-      guard let disk = disks[voter.node], disk.id == catalog.host(of: voter.node)?.disk,
+      guard let disk = votingDisk(of: voter.node),
         !disk.hasLost(key), let store = store(on: disk)
       else { continue }
       if let origin = shard.record.origin,

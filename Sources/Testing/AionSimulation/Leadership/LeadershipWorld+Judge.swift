@@ -10,7 +10,7 @@ struct Hazard {
   let table: TableKey
   /// Nil for all rows.
   let range: ShardRange?
-  var since: LogIndex
+  let since: LogIndex
   let excuse: WriteLedger.Excuse
   /// The disk in whose place an old copy has started.
   var original: StoreDisk?

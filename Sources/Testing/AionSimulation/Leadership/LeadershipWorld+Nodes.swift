@@ -248,6 +248,7 @@ extension LeadershipWorld {
     if case .failure(let error) = result, case Refusals.rolledBackDisk = error {
       renewDisk(of: process)
     }
+    if case .failure(let error) = result, case Refusals.clonedDisk = error { stopClone(process) }
     guard var answer = try? result.get() else {
       return process.host.fail(request: sequence, at: time)
     }

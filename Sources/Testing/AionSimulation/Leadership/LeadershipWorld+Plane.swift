@@ -219,6 +219,9 @@ extension LeadershipWorld {
         if server === leader, !server.isDeposed {
           checkAnswer(nil, to: request.node, isWitness: isWitness)
         }
+        if case Refusals.rolledBackDisk = error, server.state.hostProcess(of: request.node) != nil {
+          fail("an eviction: a known clone may take the place of \(request.node), which is live")
+        }
         return reply(.failure(error), nil)
       }
       guard case .success(.host(let draft)) = result else { return }

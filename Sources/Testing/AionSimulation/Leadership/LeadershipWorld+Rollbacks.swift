@@ -80,11 +80,7 @@ extension LeadershipWorld {
       if let own = image.inventory?.stamp, own < heardStamps[disk.id] ?? own {
         image.isKnownAsOldInTerm = term
       }
-      for table in Set(disk.tables.keys.map(\.table) + shards.map(\.key.table)).sorted() {
-        hazards.append(
-          Hazard(
-            table: table, range: nil, since: LogIndex(.max), excuse: .diskRollback, original: disk))
-      }
+      originals.append(disk)
       disks[node] = image
       allDisks.append(image)
       if isClone { start(node) } else { restart(node, after: delay()) }
@@ -106,27 +102,42 @@ extension LeadershipWorld {
     start(process.node)
   }
 
+  /// The operator stops a clone that was refused, if its original runs.
+  func stopClone(_ clone: StoreProcess) {
+    guard clone.host.lease.registration == nil, disks[clone.node] === clone.disk,
+      let agent = state.snapshot.host(of: clone.node)?.agent, let original = diskOfAgent[agent],
+      processes.contains(where: { $0.disk === original && $0 !== clone })
+    else { return }
+    note("refused clone", "\(clone.node)")
+    kill(clone)
+    disks[clone.node] = original
+  }
+
   /// Runs when a host has registered.
   func checkRegistration(of host: HostIdentity) {
     guard let disk = diskOfAgent[host.agent] else { return }
     if disk.isKnownAsOldInTerm == term {
       fail("an old disk: \(host.node) votes with less than it has reported as synced")
     }
-    for (place, hazard) in hazards.enumerated()
-    where hazard.since == LogIndex(.max) && hazard.original?.id == host.disk
-      && hazard.original !== disk
-    {
-      hazards[place].since = state.snapshot.applied
-      // The original of a clone has gone on until now, also in tables that are newer than the
-      // clone.
-      for table in Set(hazard.original?.tables.keys.map(\.table) ?? []).sorted()
-      where !hazards.contains(where: { $0.table == table && $0.original === hazard.original }) {
+    // Only a rollback that was not seen endangers rows, and only in the tables of that disk.
+    func isReplaced(_ original: StoreDisk) -> Bool { original.id == host.disk && original !== disk }
+    let placed = shards.filter { $0.placement(on: host.node) != nil }.map(\.key)
+    for original in originals where isReplaced(original) {
+      note("unseen rollback", "\(host.node)")
+      for table in Set((placed + original.tables.keys).map(\.table)).sorted() {
         hazards.append(
           Hazard(
             table: table, range: nil, since: state.snapshot.applied, excuse: .diskRollback,
-            original: hazard.original))
+            original: original))
       }
     }
+    originals.removeAll(where: isReplaced)
+  }
+
+  /// The disk that votes for the node. An old copy does not, before it has registered.
+  func votingDisk(of node: NodeID) -> StoreDisk? {
+    guard let disk = disks[node], disk.id == state.snapshot.host(of: node)?.disk else { return nil }
+    return originals.contains { $0.id == disk.id && $0 !== disk } ? nil : disk
   }
 
   // MARK: Another cluster

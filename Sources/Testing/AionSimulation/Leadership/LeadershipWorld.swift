@@ -76,6 +76,8 @@ package final class LeadershipWorld {
 
   var ledger = WriteLedger()
   var hazards: [Hazard] = []
+  /// The disks of which an old copy has started, until one registers in their place.
+  var originals: [StoreDisk] = []
   /// The tables whose orphans the operator has purged.
   var purgedOrphans: Set<TableIdentity> = []
   /// The group whose restore the operator has forced.
