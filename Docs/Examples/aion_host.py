@@ -128,9 +128,9 @@ def reading(path: Path) -> Iterator[Any]:
         yield json.loads(path.read_text())
     except (FileNotFoundError, ValueError, KeyError, TypeError):
         raise HostEnded(
-            f"{path} is {'damaged' if path.exists() else 'missing'}; delete the files disk, "
-            "inventory and has-inventory. The node then keeps its copies, which count again once "
-            "they have caught up"
+            f"{path} is {'damaged' if path.exists() else 'missing'}; if the other voters of its "
+            "shards run, move the files disk, inventory and has-inventory aside. The node then "
+            "keeps its copies, which count again once they have caught up"
         ) from None
 
 

@@ -25,7 +25,8 @@
 # minute or two), and have each read them: kubectl exec aiond-0 -- sh -c 'kill -HUP 1'
 #
 # A pod that has lost its volume replaces its former member by itself, while the other two run. To
-# replace a member by hand, delete its claim and its pod.
+# replace a member by hand, first check that `aionctl members` shows the other two as up. Only then
+# delete its claim and its pod.
 apiVersion: v1
 kind: Service
 metadata:

@@ -138,7 +138,8 @@ struct MemberHealthTests {
       health.standings[1] = PeerStanding(
         replica: 3, isConnected: false, lastEnd: .refused(.cluster(asked: 1, found: 2)))
     }
-    #expect(other.text.contains("; --initial-cluster must be the same on all founders"))
+    #expect(other.text.contains("--initial-cluster must be the same on all founders"))
+    #expect(other.text.contains("--join hc:1"))
   }
 
   @Test("One that was removed says so, while it still remembers a leader and after a restart")

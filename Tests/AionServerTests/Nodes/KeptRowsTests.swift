@@ -148,7 +148,7 @@ struct KeptRowsTests {
       let damage = await #expect(throws: ClusterError.self) {
         try await ShardHost.start(settings, engine: SharedLog(), on: plane)
       }
-      #expect(damage?.message.contains("aion-disk is damaged; delete it") == true)
+      #expect(damage?.message.contains("aion-disk is damaged; if the other voters") == true)
     }
   }
 

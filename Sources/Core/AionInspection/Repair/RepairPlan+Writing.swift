@@ -72,8 +72,8 @@ extension RepairPlan {
       guard known.isSubset(of: [identity.replica]) else {
         throw RepairRefusal(
           reason:
-            "what this member knew of its group is lost; remove it from the group, and let a new "
-            + "one join in an empty directory")
+            "what this member knew of its group is lost; if the others have a leader, remove it "
+            + "from the group, move its directory aside, and let a new one join")
       }
       return GroupRecord(incarnation: incarnation, founders: [identity.replica])
     }

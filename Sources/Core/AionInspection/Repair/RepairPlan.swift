@@ -83,7 +83,7 @@ package struct RepairPlan: Sendable {
       throw RepairRefusal(
         reason:
           "no snapshot holds, and the log does not begin at its first entry: nothing can be made "
-          + "of it. Restore a backup")
+          + "of it. Keep it; if no other member or copy has the data, restore a backup elsewhere")
     }
     last = max(newest, log.last.index)
     let gaps = try log.findings.compactMap {

@@ -5,7 +5,8 @@ extension Refusals {
   /// The engine's directory has copies of shards, and the catalog does not know it for this node.
   public static let foreignDisk = NamedRefusal("ZA019") { (node: NodeID) in
     "the directory of node \(node) has replicas that this cluster does not know for it; check the "
-      + "node's name and the control plane's address, or start with an empty directory"
+      + "node's name and the control plane's address. If both are right, move the directory aside, "
+      + "and keep it: it may have the only copies"
   }
 
   /// A host has seen a later version than the log has. New grants would use old epochs again.

@@ -87,7 +87,8 @@ extension RestoreComparison.Finding {
       "shard \(key) is not in the backup; confirming drops its replicas, unless you run "
         + "aionctl upgrade --apply first"
     case .waiting(let key, []):
-      "shard \(key) waits, because no node has a copy; start more nodes, drop its table, or force"
+      "shard \(key) waits, because no node has a copy; first start every node that may have one. "
+        + "Only then drop its table, or force"
     case .waiting(let key, let nodes):
       "shard \(key) waits for the copies of \(nodes.names); force may lose writes"
     case .orphan(let key): "shard \(key) cannot be adopted; its copies are kept as orphans"

@@ -65,7 +65,7 @@ extension LogDamage.Finding: CustomStringConvertible {
   fileprivate var remedy: String {
     switch self {
     case .foreignCluster, .foreignReplica, .misnamed, .strayRecord:
-      "Remove the file that does not belong here, or open the directory it came from"
+      "Move aside the file that does not belong here, or open the directory it came from"
     case .futureVersion: "Open it with the newer program"
     case .segmentMissing, .doesNotConnect, .identityMissing, .groupMissing, .sealMissing:
       "Put the missing file back, or see what `aionlog info` says of the directory"

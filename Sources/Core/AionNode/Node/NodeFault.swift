@@ -30,6 +30,10 @@ public indirect enum NodeFault: Error, Hashable, Sendable, CustomStringConvertib
   /// The files are intact, but do not form the log of one member.
   case inconsistent(RaftStartError)
 
+  private static let keepingAdvice =
+    "move the directory aside, and keep it. If the other members have a leader, replace this one; "
+    + "else see what aionlog recover can save, before you restore a backup"
+
   public var description: String {
     switch self {
     case .log(let fault): fault.description
@@ -39,7 +43,7 @@ public indirect enum NodeFault: Error, Hashable, Sendable, CustomStringConvertib
       "the snapshot at index \(index) cannot be read (\(error)); open it with the newer release"
     case .wrongDigest(let index, let written, let computed):
       "the snapshot at index \(index) has digest \(computed), its writer had "
-        + "\(written.map(\.description) ?? "none"); restore it from a backup"
+        + "\(written.map(\.description) ?? "none"); \(Self.keepingAdvice)"
     case .otherNode(let found, let expected):
       "the directory belongs to node \(found), not \(expected); open it under its own name"
     case .otherFounders(let found, let expected):
@@ -48,11 +52,10 @@ public indirect enum NodeFault: Error, Hashable, Sendable, CustomStringConvertib
     case .notAFounder(let replica, let founders):
       "replica \(replica) is not among the founders \(founders); name it, or let it join"
     case .contradictsGroup(let refusal):
-      "the disk does not hold what the group counts on (\(refusal)); remove this replica from the "
-        + "group and let a new one join in an empty directory"
+      "the disk does not hold what the group counts on (\(refusal)); \(Self.keepingAdvice)"
     case .noThread: "the system refused a thread; raise its limit and retry"
     case .inconsistent(let error):
-      "the log cannot be the log of one replica (\(error)); restore it from a backup"
+      "the log cannot be the log of one replica (\(error)); \(Self.keepingAdvice)"
     }
   }
 }

@@ -39,7 +39,9 @@ struct GroupReport {
       server.status.map { known[$0.cluster, default: []].insert($0.replica).inserted } ?? true
     }
     let all = servers.compactMap(\.status)
-    let counts = Dictionary(grouping: all, by: \.cluster).mapValues(\.count)
+    // Members without a log must not make the one with the catalog look like the stranger.
+    let begun = all.filter { $0.last > .zero }
+    let counts = Dictionary(grouping: begun.isEmpty ? all : begun, by: \.cluster).mapValues(\.count)
     let cluster = own ?? all.map(\.cluster).max { counts[$0, default: 0] < counts[$1, default: 0] }
     statuses = all.filter { $0.cluster == cluster }
     best = statuses.max { $0.weight < $1.weight }
@@ -114,6 +116,7 @@ extension GroupReport {
     }
     guard status.cluster == cluster else {
       return "it belongs to cluster \(status.cluster), and the others to \(shown(cluster))"
+        + (status.problem.map { "; \($0)" } ?? "")
     }
     if let twin = twin(of: status) {
       return "member \(status.replica.replica) runs at \(twin.address) too; stop one of the two"

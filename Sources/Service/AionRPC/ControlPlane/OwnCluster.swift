@@ -131,7 +131,8 @@ extension OwnCluster {
       message: "the servers belong to different clusters ("
         + met.map { "\($0.address) to \($0.cluster)" }.joined(separator: ", ")
         + "), so nothing is changed; name the servers of one. If a backup was restored on each, "
-        + "keep one of them, and let the others join it with empty directories")
+        + "see which has the newest writes, move the directories of the others aside, and let them "
+        + "join it")
   }
 
   /// Asks all at the same time, and keeps no connection. The answers are in the order of the

@@ -56,7 +56,9 @@ final class DiskMark: Sendable {
       }
     }
     guard let number = UInt64(text), number > 0 else {
-      throw failure("is damaged; delete it. The node then counts as one with a new disk")
+      throw failure(
+        "is damaged; if the other voters of its shards run, move it aside. The node then keeps its "
+          + "copies, and counts as one with a new disk")
     }
     id = DiskID(number)
     self.descriptor = descriptor

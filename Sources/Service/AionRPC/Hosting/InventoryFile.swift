@@ -64,8 +64,8 @@ package struct InventoryFile: Sendable {
   /// Without it, a lost copy could pass for an empty one.
   func damage(_ problem: String) -> ClusterError {
     failure(
-      "\(problem); delete it and aion-disk. The node then keeps its copies, which count again "
-        + "once they have caught up")
+      "\(problem); if the other voters of its shards run, move it and aion-disk aside. The node "
+        + "then keeps its copies, which count again once they have caught up")
   }
 
   private func frame(of change: Inventory.Change) -> [UInt8] {

@@ -17,8 +17,9 @@ extension ServerConfiguration {
     guard isRefused, let option = beginning.option else { return }
     throw .configuration(
       "\(directory) has a control plane of one member, which no other member has ever joined, and "
-        + "\(option) names others. Start without \(option) to keep this control plane, as "
-        + "after a restore, or with an empty directory to be one of them")
+        + "\(option) names others. Start without \(option) to keep this control plane, and start "
+        + "new members with --join \(own). Only if the others have the catalog, move this "
+        + "directory aside to be one of them")
   }
 
   /// The fault of an opening. A directory that only a restore can take gets the server's advice.
@@ -38,7 +39,7 @@ extension ServerConfiguration {
       !plane.status().isIntroduced
     else { return nil }
     return "\(directory) was begun with another --initial-cluster; if the other founders were "
-      + "begun with the present one, empty it, and start again"
+      + "begun with the present one, move it aside (it has no catalog yet), and start again"
   }
 }
 

@@ -22,8 +22,9 @@ public enum ServerFault: DescribedError, Sendable {
     case .listen(let fault): fault.description
     case .notTakenIn(let reason): "no member admitted this process: \(reason)"
     case .strangeDirectory(let member, let path):
-      "member \(member) of the group has another data directory than \(path); remove that member, "
-        + "if it still is one, and let this process join (--join) with an empty directory"
+      "member \(member) of the group has another data directory than \(path); is its disk mounted? "
+        + "If that directory is lost, and aionctl status shows a leader, remove the member, move "
+        + "this directory aside, and let this process join (--join)"
     }
   }
 

@@ -74,23 +74,25 @@ package struct MemberHealth: Sendable {
 
   private var introduction: MemberProblem? {
     guard !status.isIntroduced else { return nil }
-    let isOtherCluster = standings.contains {
-      if case .refused(.cluster)? = $0.lastEnd { true } else { false }
-    }
+    let other = standings.first { if case .refused(.cluster)? = $0.lastEnd { true } else { false } }
+    let address = peers.first { $0.replica == other?.replica }?.address ?? "HOST:PORT"
+    // A founder that was not introduced has no entry, so the catalog can only be on the other side.
     let advice =
-      "; --initial-cluster must be the same on all founders: where it differs, correct it, empty "
-      + "the data directory, and start again"
+      "; another cluster runs at \(address), and may have your data: keep its directory, and ask "
+      + "it with aionctl databases -s \(address). To grow that cluster, move the directory of "
+      + "\(identity.name) aside, and start it with --join \(address) in place of the list. For a "
+      + "new one, --initial-cluster must be the same on all founders"
     return MemberProblem(
       .notIntroduced,
       "not all founders have met it yet" + missing(among: peers.map(\.replica))
-        + (isOtherCluster ? advice : ""))
+        + (other == nil ? "" : advice))
   }
 
   private var membership: MemberProblem? {
     if wasRemoved {
       return MemberProblem(
         .notAMember,
-        "\(ServiceStatus.removalWords); stop it, and let a new one join in an empty directory")
+        "\(ServiceStatus.removalWords); stop it, move its directory aside, and let a new one join")
     }
     guard !members.members.isEmpty else {
       if let leader = status.leader, let advice = adviceOnMissingAddress(of: leader) {
@@ -204,7 +206,8 @@ extension MemberHealth {
     guard !damaged.isEmpty, intact * 2 <= members.voters.count else { return nil }
     return "; \(damaged.count) of \(members.voters.count) voters have lost data, "
       + "\(names(of: damaged)): too many for the others to repair them. Put back the lost files, "
-      + "start directories that were only moved with --moved, or found a new group from a backup"
+      + "start directories that were only moved with --moved, or see which has the newest data: "
+      + "aionlog recover DIR…"
   }
 
   /// A voter that hears from a leader does not answer those that want to become one.
