@@ -41,10 +41,10 @@ struct PythonHostTests {
     "A host starts only on a directory that is its own, and whole",
     arguments: [
       ("name = 'b'", "is of node a; start it under that name"),
-      ("(folder / 'inventory').unlink()", "inventory is missing; delete"),
-      ("for file in folder.glob('*inventory'): file.unlink()", "inventory is missing; delete"),
-      ("(folder / 'inventory').write_text('{}')", "inventory is damaged; delete"),
-      ("(folder / 'disk').write_text('?')", "disk is damaged; delete"),
+      ("(folder / 'inventory').unlink()", "inventory is missing; if the other"),
+      ("for file in folder.glob('*inventory'): file.unlink()", "inventory is missing; if the other"),
+      ("(folder / 'inventory').write_text('{}')", "inventory is damaged; if the other"),
+      ("(folder / 'disk').write_text('?')", "disk is damaged; if the other"),
       ("post = lambda _: globals().update(post=lambda _: None) or run()", "another host uses"),
       ("pass", "a has ended: removed"),
     ])
