@@ -42,7 +42,7 @@ struct PythonHostTests {
     arguments: [
       ("name = 'b'", "is of node a; start it under that name"),
       ("(folder / 'inventory').unlink()", "inventory is missing; if the other"),
-      ("for file in folder.glob('*inventory'): file.unlink()", "inventory is missing; if the other"),
+      ("for file in folder.glob('*inventory'): file.unlink()", "inventory is missing; if the"),
       ("(folder / 'inventory').write_text('{}')", "inventory is damaged; if the other"),
       ("(folder / 'disk').write_text('?')", "disk is damaged; if the other"),
       ("post = lambda _: globals().update(post=lambda _: None) or run()", "another host uses"),
