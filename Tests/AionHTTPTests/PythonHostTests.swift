@@ -60,6 +60,20 @@ struct PythonHostTests {
         """, ending: ending)
   }
 
+  @Test("A host keeps its copies when its damaged files are moved aside, as it advises")
+  func movedAside() async throws {
+    try await runHost(
+      with: """
+        copies, post = dict(s=Status((5, 1))), lambda _: None
+        def assign(): answer["standing"] = "removed" if "s" in copies else "emptied"
+        with contextlib.suppress(HostEnded): run()
+        (folder / "inventory").write_text("{}")
+        for file in "disk", "inventory", "has-inventory":
+            (folder / file).rename(folder / f"{file}.old")
+        answer["standing"] = "live"
+        """)
+  }
+
   @Test("Copies that are older than the first host get the empty mark, also after a restart")
   func firstHost() async throws {
     try await runHost(

@@ -27,6 +27,17 @@ struct Shop {
     return try await store.client().perform(.get("k"), within: .seconds(120))
   }
 
+  /// Waits for all three nodes first.
+  func confirmRestore() async throws {
+    try await keepLooking(for: "the hosts") {
+      try await !aionctl("shards confirm").contains(/has not told|waits/)
+    }
+    try await aionctl("shards confirm --apply")
+    try await keepLooking(for: "the restored cache") {
+      store.catalog.snapshot().cluster.restored > .zero
+    }
+  }
+
   static func run(_ body: (Shop) async throws -> Void) async throws {
     let folder = try LoopbackMembers()
     defer { folder.remove() }

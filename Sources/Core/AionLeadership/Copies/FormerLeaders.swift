@@ -83,7 +83,7 @@ extension Elector {
     }
   }
 
-  /// The voters of a shard whose route leads to a former leader with a majority; else nil.
+  /// Nil unless the shard's route leads to a former leader that has a majority.
   func interimQuorum(of shard: HostedShard) -> (voters: Int, working: Int)? {
     guard state.awaitsConfirmation, !state.cluster.isBehindHosts,
       let leader = interim.found.leaders[shard.key], leader.node == shard.leader.node,
