@@ -153,7 +153,11 @@ package final class SupervisorRuntime<Plane: SupervisedPlane>: Sendable {
       return
     }
     let task = Task.detached { [ticks] in
-      if (try? await Task.sleep(until: time)) != nil { ticks.continuation.yield() }
+      // In steps, because Swift keeps a cancelled sleep until its deadline.
+      while .now < time {
+        guard (try? await Task.sleep(until: min(time, .now + .seconds(1)))) != nil else { return }
+      }
+      ticks.continuation.yield()
     }
     state.alarm = (time, task)
   }

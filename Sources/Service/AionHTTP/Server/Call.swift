@@ -76,7 +76,7 @@ struct Call: Sendable {
     try await withThrowingTaskGroup(of: Answer?.self) { group in
       group.addTask { try await work() }
       group.addTask {
-        try? await Task.sleep(for: limit)
+        await Alarm.sleep(for: limit)
         return nil
       }
       defer { group.cancelAll() }

@@ -176,7 +176,8 @@ final class AgentPulse: Sendable {
         time = interval / 10 * permille / 1_000
       }
       let pause = Task<Sample?, Never> {
-        guard (try? await Task.sleep(for: time)) != nil else { return nil }
+        await Alarm.sleep(for: time)
+        guard !Task.isCancelled else { return nil }
         return await FirstOf.wait(atMost: nil) { await self.sample() }
       }
       state.pause = pause

@@ -17,13 +17,7 @@ package final class FirstOf<Value: Sendable>: Sendable {
   ) async -> Value? {
     let first = FirstOf()
     let working = Task { first.put(await work()) }
-    let timer = time.map { time in
-      Task {
-        // When there is a value, the sleep is cancelled, and this nil comes second and is ignored.
-        try? await Task.sleep(for: time)
-        first.put(nil)
-      }
-    }
+    let timer = time.map { Alarm.set(after: $0) { first.put(nil) } }
     defer { timer?.cancel() }
     return await withTaskCancellationHandler {
       await first.value()

@@ -117,9 +117,9 @@ public struct ShardRouter: Sendable {
     until end: ContinuousClock.Instant, orFor isNew: @escaping @Sendable (ClusterSnapshot) -> Bool
   ) async {
     await withTaskGroup { group in
-      group.addTask { try? await Task.sleep(until: end) }
+      group.addTask { await Alarm.sleep(for: end - .now) }
       group.addTask {
-        guard await waitForState(isNew) else { return try? await Task.sleep(until: end) }
+        guard await waitForState(isNew) else { return await Alarm.sleep(for: end - .now) }
         return ()
       }
       _ = await group.next()

@@ -5,7 +5,7 @@ import Synchronization
 package final class Latch<Value: Sendable>: Sendable {
   private struct State {
     var value: Value?
-    var waiters: [UInt64: AsyncStream<Never>.Continuation] = [:]
+    var waiters: [UInt64: @Sendable () -> Void] = [:]
     var lastWaiter: UInt64 = 0
   }
 
@@ -22,21 +22,32 @@ package final class Latch<Value: Sendable>: Sendable {
       if state.value == nil { state.value = .some(value) }
       return exchange(&state.waiters, with: [:])
     }
-    for waiter in waiters.values { waiter.finish() }
+    for waiter in waiters.values { waiter() }
   }
 
   /// - Returns: nil if the task is cancelled before the latch is opened.
   package func wait() async -> Value? {
     let (opening, waiter) = AsyncStream<Never>.makeStream()
-    let number = state.withLock { state -> UInt64? in
-      guard state.value == nil else { return nil }
-      state.lastWaiter += 1
-      state.waiters[state.lastWaiter] = waiter
-      return state.lastWaiter
-    }
-    guard let number else { return value }
+    let number = notify { waiter.finish() }
     for await _ in opening {}
-    state.withLock { $0.waiters[number] = nil }
+    forget(number)
     return value
+  }
+
+  /// Calls `waiter` when the latch is opened, or at once if it is open.
+  ///
+  /// - Returns: The number for `forget`.
+  package func notify(_ waiter: @escaping @Sendable () -> Void) -> UInt64 {
+    let (number, isOpen) = state.withLock { state in
+      state.lastWaiter += 1
+      if state.value == nil { state.waiters[state.lastWaiter] = waiter }
+      return (state.lastWaiter, state.value != nil)
+    }
+    if isOpen { waiter() }
+    return number
+  }
+
+  package func forget(_ number: UInt64) {
+    _ = state.withLock { $0.waiters.removeValue(forKey: number) }
   }
 }
