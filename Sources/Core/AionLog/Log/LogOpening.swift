@@ -87,7 +87,7 @@ struct LogOpening<Directory: LogDirectory> {
   private static func removeLeftovers(in root: Directory) throws(LogFault) -> [String] {
     let own = [
       LogIdentity.fileName, GroupRecord.fileName, LogReach.fileName, PlaceMark.prefix,
-      spareSnapshotName, Directory.namesProbe,
+      spareSnapshotName, Directory.namesProbe, InterimSnapshot.fileName,
     ]
     do throws(FileError) {
       return try root.removeLeftovers { name in

@@ -58,6 +58,8 @@ extension SharedMachine<ClusterState> {
     try state.withLock { state throws(Failure) in try body(state.view) }
   }
 
+  package var applied: LogIndex { state.withLock { $0.snapshot.applied } }
+
   /// The current versions, without a copy of the state.
   package var versions: (catalog: CatalogVersion, placement: PlacementEpoch) {
     state.withLock { ($0.snapshot.catalogVersion, $0.snapshot.placementEpoch) }

@@ -104,6 +104,7 @@ extension Node {
     self.machine = machine
     applied = replay.origin.position.index
     sizeSinceSnapshot = replay.size
+    sizeBeforeInterim = log.interimSnapshot?.logged ?? .zero
     replayedChanges = replay.membershipChanges
   }
 

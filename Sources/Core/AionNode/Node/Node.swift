@@ -93,6 +93,10 @@ public struct Node<Directory: LogDirectory, Machine: StateMachine>: ~Copyable {
   var snapshotAfter: ByteCount
   /// The size from the newest snapshot to the last attempt, while that goes on or has failed.
   var sizeBeforeAttempt = ByteCount.zero
+  /// The size from the newest ordinary snapshot to an interim one. It counts for `snapshotAfter`.
+  var sizeBeforeInterim = ByteCount.zero
+  /// Whether the snapshot that is being written is an interim one.
+  var isSnapshotInterim = false
   /// Ticks until the next snapshot for a follower, after one that could not be written.
   var snapshotPause = 0
   /// A snapshot that may be damaged, until the next one is durable.

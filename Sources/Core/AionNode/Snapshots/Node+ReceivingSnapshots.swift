@@ -174,6 +174,7 @@ extension Node {
     machine.replace(by: view)
     applied = metadata.position.index
     (sizeSinceSnapshot, sizeBeforeAttempt) = (.zero, .zero)
+    sizeBeforeInterim = .zero
     effects.installed = applied
     noteMembership(effects: &effects)
     do throws(LogFault) { try log.removeSuperseded(after: before) } catch {

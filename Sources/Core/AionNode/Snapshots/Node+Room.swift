@@ -21,7 +21,7 @@ extension Node {
 
   /// About as much as only a new snapshot can free.
   package var compactableSize: ByteCount {
-    max(sizeBeforeAttempt + sizeSinceSnapshot, log.currentSize)
+    max(max(sizeBeforeInterim, sizeBeforeAttempt) + sizeSinceSnapshot, log.currentSize)
   }
 
   /// Takes the next snapshot after this many bytes, if that is before `NodeOptions.snapshotAfter`.

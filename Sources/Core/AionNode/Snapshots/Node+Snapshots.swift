@@ -28,10 +28,22 @@ extension Node {
     guard !isWritingSnapshot, let metadata = appliedMetadata else { return false }
     if snapshotAfter < options.snapshotAfter { log.rotateEarly() }
     isWritingSnapshot = true
+    isSnapshotInterim = false
+    sizeBeforeInterim = .zero
     sizeBeforeAttempt += sizeSinceSnapshot
     sizeSinceSnapshot = .zero
     effects.work.append(.snapshot(machine.view, metadata))
     return true
+  }
+
+  /// Requests a snapshot that frees no log (`InterimSnapshot`). A small disk has no room for one,
+  /// and takes ordinary snapshots early.
+  package mutating func requestInterimSnapshot(effects: inout Effects<Machine>) {
+    let logged = sizeBeforeInterim + sizeSinceSnapshot
+    guard fault == nil, snapshotAfter == options.snapshotAfter, requestSnapshot(effects: &effects)
+    else { return }
+    isSnapshotInterim = true
+    sizeBeforeInterim = logged
   }
 
   /// Nil while the disk lacks what the applied entries say about the group.
@@ -42,7 +54,7 @@ extension Node {
   }
 
   mutating func askForSnapshotIfDue(effects: inout Effects<Machine>) {
-    if sizeSinceSnapshot >= snapshotAfter { requestSnapshot(effects: &effects) }
+    if sizeBeforeInterim + sizeSinceSnapshot >= snapshotAfter { requestSnapshot(effects: &effects) }
   }
 
   /// Reports how the writing of a snapshot ended. If it is durable, deletes log entries that are no
@@ -70,14 +82,19 @@ extension Node {
     raft.snapshotTaken(metadata)
     let oldest = LogIndex(index.rawValue - min(index.rawValue, keptEntries))
     let unkept = raft.newestEntries(through: index, after: oldest, within: options.keptSize)
-    raft.compact(through: lastUnneeded(upTo: unkept))
+    if !isSnapshotInterim { raft.compact(through: lastUnneeded(upTo: unkept)) }
     do throws(LogFault) {
       // If the replaced snapshot is damaged, the one before it is the fallback: nothing is removed.
       if index == replacementSnapshot {
         return try log.noteSnapshot(at: index, keeping: log.snapshots.indexes())
       }
-      try log.noteSnapshot(at: index, keeping: pinnedSnapshots)
-      try log.removeSegments(below: before.next)
+      let pinned = pinnedSnapshots
+      if isSnapshotInterim {
+        return try log.noteInterimSnapshot(at: index, logged: sizeBeforeInterim, keeping: pinned)
+      }
+      let fallback = log.retireInterimSnapshot(for: index, keeping: pinned)
+      try log.noteSnapshot(at: index, keeping: pinned + (fallback < before ? [fallback] : []))
+      try log.removeSegments(below: fallback.next)
     } catch {
       // Files that could not be deleted only take space. The next snapshot tries again.
       effects.warnings.append(error)
