@@ -18,6 +18,8 @@ public struct Change: Hashable, Sendable {
   /// The time of the proposal by the proposer's clock, for people: nothing depends on it. It is
   /// `WallTime.epoch` if the time is not known, as from a server of release 0.1.0.
   public var proposedAt: WallTime
+  /// Empty unless this process has applied the batch. It is neither sent nor compared.
+  package var summary = ChangeSummary()
 
   public init(
     at index: LogIndex, batch: CommandBatch, outcome: BatchOutcome, proposedAt: WallTime = .epoch
@@ -27,6 +29,13 @@ public struct Change: Hashable, Sendable {
     self.outcome = outcome
     self.proposedAt = proposedAt
   }
+
+  public static func == (left: Change, right: Change) -> Bool {
+    (left.index, left.batch, left.outcome, left.proposedAt)
+      == (right.index, right.batch, right.outcome, right.proposedAt)
+  }
+
+  public func hash(into hasher: inout Hasher) { hasher.combine(index) }
 }
 
 extension ClusterState {
@@ -43,6 +52,9 @@ extension ClusterState {
   public func change(
     by batch: CommandBatch, at index: LogIndex, to outcome: BatchOutcome
   ) -> Change? {
-    wasChanged ? Change(at: index, batch: batch, outcome: outcome) : nil
+    guard wasChanged else { return nil }
+    var change = Change(at: index, batch: batch, outcome: outcome)
+    change.summary = effects.draft.summary
+    return change
   }
 }

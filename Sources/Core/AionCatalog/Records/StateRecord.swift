@@ -28,6 +28,9 @@ package protocol StateRecord: Hashable, Sendable {
   /// Its values by name, for programs. The names never change.
   var properties: JSONFields { get }
 
+  /// Notes the topics of a change, for watchers (StateRecord+Topics.swift).
+  static func summarize(from old: Self?, to new: Self?, in state: inout ClusterState)
+
   // Only for a kind with derived indexes.
 
   /// - Returns: false for an impossible record, such as a second one with a unique name. Decoding

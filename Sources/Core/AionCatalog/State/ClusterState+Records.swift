@@ -1,7 +1,8 @@
 import AionModel
 import AionWire
 
-// Only these functions change records. Each also updates the derived indexes and the digest.
+// Only these functions change records. Each also updates the derived indexes, the digest, and the
+// summary for watchers.
 
 extension ClusterState {
   /// Adds a record, or replaces the one with its key.
@@ -13,6 +14,7 @@ extension ClusterState {
     if let scope = Record.assignments(changedFrom: old?.record, to: record) {
       noteChange(in: scope)
     }
+    Record.summarize(from: old?.record, to: record, in: &self)
     _ = record.addToIndexes(of: &snapshot)
     move(Record.kind.moves)
   }
@@ -44,6 +46,7 @@ extension ClusterState {
   /// For a record that no other replaces.
   fileprivate mutating func forget<Record: StateRecord>(_ record: Record, _ hash: RecordHash) {
     unlist(record, hash)
+    Record.summarize(from: record, to: nil, in: &self)
     if let scope = Record.assignments(changedFrom: record, to: nil) { noteChange(in: scope) }
   }
 
@@ -64,7 +67,7 @@ extension ClusterState {
   mutating func put(_ shard: ShardDescriptor) {
     let row = ShardRow(shard, hash: shard.hash(using: &scratch))
     let old = snapshot.shardRecords.updateValue(row, forKey: shard.key)
-    noteChange(from: old, to: row)
+    noteChange(in: shard.key.table, from: old, to: row)
     guard old == nil else { return }
     snapshot.shardPlaces.updateValue((), forKey: ShardPlace(shard.key))
     effects.changedCatalog = true
@@ -90,12 +93,13 @@ extension ClusterState {
       }
     }
     if let refusal { throw refusal }
-    if let rows { noteChange(from: rows.old, to: rows.new) }
+    if let rows { noteChange(in: key.table, from: rows.old, to: rows.new) }
     return isKnown
   }
 
   @inline(__always)
-  private mutating func noteChange(from old: ShardRow?, to new: ShardRow) {
+  private mutating func noteChange(in table: TableKey, from old: ShardRow?, to new: ShardRow) {
+    effects.draft.note(table, from: old?.placements ?? [], to: new.placements)
     addToDigest(new.hash)
     removeFromDigest(old?.hash)
     snapshot.countReplicas(from: old?.placements ?? [], to: new.placements)
@@ -109,6 +113,7 @@ extension ClusterState {
     snapshot.shardPlaces.removeValue(forKey: ShardPlace(shard.key))
     snapshot.countReplicas(from: shard.placements, to: [])
     noteChange(on: shard.placements)
+    ShardDescriptor.summarize(from: shard, to: nil, in: &self)
     effects.changedCatalog = true
     effects.changedPlacement = true
   }

@@ -5,7 +5,8 @@ extension ClusterState {
   mutating func remove(_ run: ShardTree.Elements) {
     guard let first = run.first?.key, let last = run.last?.key else { return }
     var removed: [NodeID: ReplicaCounts] = [:]
-    for (_, row) in run {
+    for (key, row) in run {
+      note(.table(key.table))
       removeFromDigest(row.hash)
       for placement in row.placements {
         removed[placement.node, default: ReplicaCounts()].count(placement.role, by: 1)
@@ -14,6 +15,7 @@ extension ClusterState {
     for (node, counts) in removed.sorted(by: { $0.key < $1.key }) {
       snapshot.setCounts(snapshot.replicaCounts(on: node) - counts, on: node)
       noteChange(in: .node(node))
+      note(.node(node))
     }
     removeRecords(of: run, in: first...last)
     let beside = snapshot.leadershipRecords

@@ -20,6 +20,7 @@ public struct ClusterState: Sendable {
     var changedRecords = false
     var changedCatalog = false
     var changedPlacement = false
+    var draft = SummaryDraft()
   }
 
   /// - Parameter snapshot: The initial state; by default an empty one.
@@ -92,6 +93,7 @@ public struct ClusterState: Sendable {
   mutating func applyCommands(
     _ batch: CommandBatch, at index: LogIndex
   ) throws(ClusterError) -> Applied {
+    effects.draft.commandCount = batch.commands.count
     let outcomes = try outcomes(of: batch.commands)
     if effects.changedCatalog { snapshot.catalogVersion = CatalogVersion(index) }
     if effects.changedPlacement { snapshot.placementEpoch = PlacementEpoch(index) }
