@@ -42,19 +42,23 @@ struct MemberRunner: ~Copyable {
   let spareLimit: ByteCount
   var spareSchedule: SpareSchedule
   var isWritingSpare = false
+  private var replayCost: ReplayCost
   private(set) var hasSnapshotLackedRoom = false
 
   init(
     member: consuming Member, in directory: MemberDirectory, effects: CatalogEffects,
-    shared: OpenMember, spareLimit: ByteCount, group: GroupState?
+    shared: OpenMember, storage: DurableConfiguration, group: GroupState?
   ) {
     background = BackgroundWorker(
       store: member.snapshots, queue: shared.queue, isSimulated: directory.real == nil)
     spareSchedule = SpareSchedule(after: member.spare.statedIndex ?? .zero)
+    replayCost = ReplayCost(
+      replayed: member.status.sizeSinceSnapshot, through: member.applied,
+      snapshotAfter: storage.snapshotAfter)
     self.member = member
     self.directory = directory
     self.effects = effects
-    self.spareLimit = spareLimit
+    spareLimit = storage.spareLimit
     self.group = group
     disk = shared.board.status(queuedWrites: 0).disk
     queue = shared.queue
@@ -165,6 +169,9 @@ struct MemberRunner: ~Copyable {
       checkFiles()
       if let reach = member.advancedReach { background.record(reach, in: directory) }
       keepRoom()
+      if replayCost.isSnapshotDue(for: member.catalog.snapshot) {
+        member.requestInterimSnapshot(effects: &effects)
+      }
       renewSpare(onlyIfDue: true)
       carryOut()
     case .useDirectory(let body): body(directory)
@@ -184,7 +191,10 @@ struct MemberRunner: ~Copyable {
     if !effects.replies.isEmpty {
       returningWriters = callers.answer(effects.replies) ? present : 0
     }
-    for work in effects.work { background.start(work) }
+    for work in effects.work {
+      replayCost.noteSnapshot(at: member.applied)
+      background.start(work)
+    }
     if member.isNextSegmentDue, let preparation = member.nextSegmentPreparation() {
       background.start(preparation)
     }
@@ -214,7 +224,11 @@ struct MemberRunner: ~Copyable {
 
   private mutating func publishChanges() {
     // Changes that an installed snapshot includes are not published.
-    if let installed = effects.installed { feed.beginAgain(after: installed) }
+    if let installed = effects.installed {
+      feed.beginAgain(after: installed)
+      replayCost.noteSnapshot(at: installed)
+    }
+    replayCost.count(effects.changes)
     feed.publish(
       effects.changes, encoded: effects.changeCommands, times: effects.changeTimes,
       through: member.applied)

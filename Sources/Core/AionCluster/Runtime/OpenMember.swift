@@ -149,7 +149,7 @@ extension MemberRunner {
       board: board, events: EventBoard(member.recoveryReport.events), ending: ending)
     self.init(
       member: member, in: directory, effects: effects, shared: replica,
-      spareLimit: setup.storage.spareLimit, group: group)
+      storage: setup.storage, group: group)
     if let warning = board.status(queuedWrites: 0).lockWarning {
       post(PlaneEvent(.warning, "the data directory is not locked", ["reason": warning]))
     }

@@ -44,7 +44,8 @@ struct RecoverBenchmark: AsyncParsableCommand {
     for round in 1...rounds {
       note("round \(round) of \(rounds)")
       let start = clock.now
-      let plane = try await DurableControlPlane.open(at: path)
+      let plane = try await DurableControlPlane.open(
+        at: path, configuration: RecoverWorkload.configuration)
       opening.add((clock.now - start).seconds)
       guard plane.snapshot().shardCount == shards else {
         throw ValidationError("\(plane.snapshot().shardCount) of \(shards) shards were recovered")

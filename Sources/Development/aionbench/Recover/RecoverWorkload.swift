@@ -3,6 +3,8 @@ import AionCluster
 /// Eight shards a table, three voters each, on a hundred nodes.
 enum RecoverWorkload {
   static let nodes: [NodeID] = (0..<100).compactMap { try? NodeID("node-\($0)") }
+  /// No snapshot may shorten the replay that is measured.
+  static let configuration = DurableConfiguration(snapshotAfter: .gibibytes(64))
 
   static func shard(_ number: Int, leader: Int) -> ShardDescriptor {
     let key = ShardKey(
@@ -35,7 +37,7 @@ enum RecoverWorkload {
     _ path: String, shards: Int, entries: Int, note: (String) -> Void = { _ in }
   ) async throws {
     note("writing \(shards) shards")
-    let plane = try await DurableControlPlane.open(at: path)
+    let plane = try await DurableControlPlane.open(at: path, configuration: configuration)
     try await add(shards, to: plane)
     note("writing the snapshot")
     try await plane.compact()

@@ -1,0 +1,42 @@
+import AionCluster
+import AionInspection
+import Testing
+
+@Suite("The cost of a replay decides on a snapshot", .timeLimit(.minutes(5)))
+struct ReplayCostTests {
+  private let batch = CommandBatch((0..<1_000).map { .putMetadata([UInt8($0 % 8)], value: []) })
+
+  @Test("A key in a batch counts for more than an entry, and a higher setting waits longer")
+  func counting() throws {
+    let log = InMemoryLog()
+    let changes = try log.changes(from: log.propose(batch).index)
+    for (setting, batches) in [(ByteCount.mebibytes(256), 88), (.mebibytes(512), 175)] {
+      var cost = ReplayCost(replayed: .zero, through: .zero, snapshotAfter: setting)
+      for _ in 1..<batches { cost.count(changes) }
+      #expect(!cost.isSnapshotDue(for: log.snapshot()))
+      cost.count(changes)
+      #expect(cost.isSnapshotDue(for: log.snapshot()))
+      cost.noteSnapshot(at: .zero)
+      var later = log.snapshot()
+      #expect(!cost.isSnapshotDue(for: later))
+      later.applied = 3_000_000
+      #expect(cost.isSnapshotDue(for: later))
+    }
+  }
+
+  @Test("A control plane takes it long before its setting says, and keeps all of its history")
+  func plane() async throws {
+    let folder = try DataFolder()
+    let plane = try await folder.open(DurableConfiguration())
+    let first = try await plane.putMetadata([1], value: [2])
+    for _ in 0..<90 { try await plane.propose(batch) }
+    while plane.status().snapshotIndex == .zero {
+      try Task.checkCancellation()
+      await Task.yield()
+    }
+    await plane.close()
+    let reader = try DirectoryReader(at: folder.path)
+    #expect(try reader.state(at: first).metadata([1])?.value == [2])
+    #expect(try reader.verify().findings == [])
+  }
+}
