@@ -44,6 +44,15 @@ func follow(
   }
 }
 
+func keep(
+  _ copy: inout [[UInt8]: [UInt8]], of prefix: [UInt8], after listed: MetadataPage,
+  by plane: some ChangeSource
+) async throws {
+  for try await change in plane.metadataChanges(prefix: prefix, from: listed.index.next) {
+    for edit in change.edits { copy[edit.key] = edit.value }  // nil: deleted
+  }
+}
+
 func testInMemory() async throws -> [DatabaseDescriptor] {
   let plane = InMemoryControlPlane()
   let shop = try await plane.createDatabase(CreateDatabaseRequest(name: "shop", owner: "anna"))

@@ -29,7 +29,7 @@ import Synchronization
 /// It is a Raft group with one voter. `MemberServer` of the product `AionServer` opens its
 /// directory as a member that others can join.
 public final class DurableControlPlane: ControlPlane, ClusterCatalog, TxnCoordinator,
-  CommandProposer, ChangeSource
+  CommandProposer, ChangeSource, FeedOwner
 {
   /// The data directory.
   public let path: String
@@ -49,7 +49,7 @@ public final class DurableControlPlane: ControlPlane, ClusterCatalog, TxnCoordin
 
   let catalog: SharedCatalog
   let queue: MemberQueue
-  let feed: ChangeFeed
+  package let feed: ChangeFeed
   let board: StatusBoard
   package let ending: Ending
   private let runner: LoneMemberRunner?

@@ -52,6 +52,7 @@ struct DaemonConfiguration {
     server.storage.historySize = reading.read(DaemonSettings.history)
     server.storage.historyTime = reading.read(DaemonSettings.historyTime)
     server.storage.keptEntries = reading.read(DaemonSettings.keptEntries)
+    server.watchers = reading.read(DaemonSettings.watchers)
     server.storage.maximumQueuedWrites = reading.read(DaemonSettings.queuedWrites)
     server.limits.connections = reading.read(DaemonSettings.connections)
     server.nodes = Self.nodes(&reading)

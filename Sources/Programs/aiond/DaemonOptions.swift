@@ -58,6 +58,7 @@ struct ClientOptions: SettingOptions {
   @Option(DaemonSettings.apiConnections) var apiConnections: GivenSetting?
   @Option(DaemonSettings.postgres) var postgres: GivenSetting?
   @Option(DaemonSettings.connections) var connections: GivenSetting?
+  @Option(DaemonSettings.watchers) var watchers: GivenSetting?
   @Option(DaemonSettings.queuedWrites) var queuedWrites: GivenSetting?
   @Option(DaemonSettings.commitDelay) var commitDelay: GivenSetting?
 }

@@ -130,6 +130,9 @@ enum DaemonSettings {
       Connections that members and clients may have to it at a time; further clients are sent on \
       to another member.
       """)
+  static let watchers = Setting(
+    name("watchers"), .number(1...1_000_000), standard: server.watchers,
+    help: "Watches that clients may have at a time, caches and HTTP included; more are refused.")
   static let queuedWrites = Setting(
     name("queued_writes"), .number(1...1_000_000),
     standard: server.storage.maximumQueuedWrites,

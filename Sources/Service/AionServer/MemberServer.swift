@@ -127,7 +127,8 @@ public final class MemberServer: Sendable {
       watch: watch, settings: PeerSettings(configuration),
       relay: LeaderRelay(configuration, of: start.identity.cluster, logger: logger),
       replication: ReplicationRecord(configuration.sharding, watch),
-      followers: { [weak postgres = listeners.postgres] in postgres?.streams }, logger: logger)
+      followers: { [weak postgres = listeners.postgres] in postgres?.streams },
+      watcherLimit: configuration.watchers, logger: logger)
     let loop = ReplicaLoop()
     let plane: ReplicatedControlPlane
     do throws(NodeFault) {

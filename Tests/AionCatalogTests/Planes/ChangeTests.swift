@@ -138,7 +138,7 @@ struct ChangeTests {
       if isEncoded {
         mixed.append(
           encodedBatch: encoded, commands: batch.commands.count, outcome: outcome, at: index,
-          proposedAt: time)
+          proposedAt: time, summary: change.summary)
       }
       change.proposedAt = time
       if !isEncoded { mixed.append(change, encodedSize: ByteCount(encoded.count)) }

@@ -10,6 +10,7 @@ public struct ChangeHistory: Sendable {
     var commandCount = 0
     var encodedSize = ByteCount.zero
     var content = Content.none
+    var summary = ChangeSummary()
   }
 
   /// Short, because every write fills a slot that has left the processor's cache. An offset says
@@ -34,8 +35,13 @@ public struct ChangeHistory: Sendable {
   private var last: LogIndex
   private var commandCount = 0
   private var size = ByteCount.zero
+  private var summarySize = ByteCount.zero
   private let limit: Int
   private let sizeLimit: ByteCount
+
+  /// Summaries may take this many times `sizeLimit`. Only commands that change many records each
+  /// get there first.
+  private static var summaryFactor: Int { 4 }
 
   /// - Parameters:
   ///   - index: The last index that the state includes. The history begins with the one after it.
@@ -56,10 +62,11 @@ public struct ChangeHistory: Sendable {
   /// - Precondition: The change's index is above the indexes of all earlier changes.
   public mutating func append(_ change: consuming Change, encodedSize: ByteCount = .zero) {
     let (index, commands) = (change.index, change.batch.commands.count)
-    guard makeRoom(at: index, commands: commands, size: encodedSize) else { return }
+    let summary = change.summary
+    guard makeRoom(at: index, commands: commands, size: encodedSize, summary.size) else { return }
     slots[slot(at: count)] = Slot(
       index: index, proposedAt: change.proposedAt, commandCount: commands, encodedSize: encodedSize,
-      content: .decoded(change))
+      content: .decoded(change), summary: summary)
     count += 1
   }
 
@@ -67,10 +74,10 @@ public struct ChangeHistory: Sendable {
   /// takes less memory, and each reader decodes them.
   package mutating func append(
     encodedBatch: [UInt8], commands: Int, outcome: BatchOutcome, at index: LogIndex,
-    proposedAt: WallTime
+    proposedAt: WallTime, summary: ChangeSummary
   ) {
     let size = ByteCount(encodedBatch.count)
-    guard makeRoom(at: index, commands: commands, size: size) else { return }
+    guard makeRoom(at: index, commands: commands, size: size, summary.size) else { return }
     let offset = batches.append(encodedBatch)
     let content: Content =
       if case .success(let applied) = outcome, applied.isPlain(at: index) {
@@ -80,7 +87,7 @@ public struct ChangeHistory: Sendable {
       }
     slots[slot(at: count)] = Slot(
       index: index, proposedAt: proposedAt, commandCount: commands, encodedSize: size,
-      content: content)
+      content: content, summary: summary)
     count += 1
   }
 
@@ -93,31 +100,33 @@ public struct ChangeHistory: Sendable {
     try kept(from: index, limit: limit).decoded()[...]
   }
 
-  /// The next changes from `index` on, of a state that includes the entries through `applied`.
-  ///
-  /// - Returns: nil if the entry at `index` is not applied yet.
-  package func page(
-    from index: LogIndex, through applied: LogIndex
-  ) throws(ClusterError) -> ChangePage? {
-    let changes = try kept(from: index, limit: ChangePage.longest).decoded()
-    guard index <= applied else { return nil }
-    let last = changes.count < ChangePage.longest ? nil : changes.last?.index
-    return ChangePage(changes: changes, through: last ?? applied)
+  /// The summaries of the same changes.
+  func summaries(
+    from index: LogIndex, limit: Int
+  ) throws(ClusterError) -> [(index: LogIndex, summary: ChangeSummary)] {
+    try places(from: index).prefix(limit).map {
+      (slots[slot(at: $0)].index, slots[slot(at: $0)].summary)
+    }
   }
 
   /// The same as `changes` without decoding, which can then be done outside of a lock.
   package func kept(from index: LogIndex, limit: Int) throws(ClusterError) -> [KeptChange] {
-    guard index >= start else { throw .compacted(asked: index, oldest: start) }
     // A copy: a slice would share the ring, and the next change would have to copy all of it.
-    return (place(of: index)..<count).prefix(limit).map { kept(in: slots[slot(at: $0)]) }
+    try places(from: index).prefix(limit).map { kept(in: slots[slot(at: $0)]) }
+  }
+
+  private func places(from index: LogIndex) throws(ClusterError) -> Range<Int> {
+    guard index >= start else { throw .compacted(asked: index, oldest: start) }
+    return place(of: index)..<count
   }
 
   private func kept(in slot: Slot) -> KeptChange {
     func encoded(_ offset: Int, _ outcome: BatchOutcome) -> KeptChange {
-      KeptChange(
-        change: Change(
-          at: slot.index, batch: CommandBatch([]), outcome: outcome, proposedAt: slot.proposedAt),
-        encodedBatch: batches[offset..<offset + slot.encodedSize.bytes])
+      var change = Change(
+        at: slot.index, batch: CommandBatch([]), outcome: outcome, proposedAt: slot.proposedAt)
+      change.summary = slot.summary
+      let bytes = batches[offset..<offset + slot.encodedSize.bytes]
+      return KeptChange(change: change, encodedBatch: bytes, size: slot.encodedSize)
     }
     switch slot.content {
     case .none: preconditionFailure("the change at \(slot.index) was dropped")
@@ -127,7 +136,8 @@ public struct ChangeHistory: Sendable {
         hasChanges: true)
       return encoded(offset, .success(applied))
     case .encoded(let offset, let outcome): return encoded(offset, outcome)
-    case .decoded(let change): return KeptChange(change: change, encodedBatch: nil)
+    case .decoded(let change):
+      return KeptChange(change: change, encodedBatch: nil, size: slot.encodedSize)
     }
   }
 
@@ -136,16 +146,22 @@ public struct ChangeHistory: Sendable {
   /// Counts a new change, and drops old ones for it.
   ///
   /// - Returns: false if the change alone has more commands than the limit, and is dropped too.
-  private mutating func makeRoom(at index: LogIndex, commands: Int, size added: ByteCount) -> Bool {
+  private mutating func makeRoom(
+    at index: LogIndex, commands: Int, size added: ByteCount, _ summary: ByteCount
+  ) -> Bool {
     precondition(index > last, "change \(index) after \(last)")
     last = index
-    while count > 0, commandCount + commands > limit || size + added > sizeLimit { dropOldest() }
+    while count > 0,
+      commandCount + commands > limit || size + added > sizeLimit
+        || (summarySize + summary).bytes / Self.summaryFactor > sizeLimit.bytes
+    { dropOldest() }
     guard commands <= limit else {
       start = index.next
       return false
     }
     commandCount += commands
     size += added
+    summarySize += summary
     if count == slots.count { grow() }
     return true
   }
@@ -157,6 +173,7 @@ public struct ChangeHistory: Sendable {
     case .none: preconditionFailure("no change at \(head)")
     }
     slots[head].content = .none
+    summarySize -= exchange(&slots[head].summary, with: ChangeSummary()).size
     commandCount -= slots[head].commandCount
     size -= slots[head].encodedSize
     start = slots[head].index.next
@@ -165,13 +182,10 @@ public struct ChangeHistory: Sendable {
   }
 
   private mutating func grow() {
-    var larger: [Slot] = []
-    larger.reserveCapacity(2 * slots.count)
-    larger += slots[head...]
-    larger += slots[..<head]
-    larger += repeatElement(Slot(), count: slots.count)
-    slots = larger
-    head = 0
+    // In place, so that the slots are moved, and their references are not counted.
+    let old = slots.count
+    slots += repeatElement(Slot(), count: old)
+    for place in 0..<head { slots.swapAt(place, old + place) }
   }
 
   /// The number of kept changes before `index`.

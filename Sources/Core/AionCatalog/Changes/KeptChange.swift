@@ -5,6 +5,8 @@ package struct KeptChange: Sendable {
   /// Its batch is empty if `encodedBatch` is there.
   var change: Change
   var encodedBatch: [UInt8]?
+  /// Of the batch, when it is encoded.
+  let size: ByteCount
 
   package var index: LogIndex { change.index }
   /// The bytes that `decoded` has to read.

@@ -6,22 +6,8 @@ import Synchronization
 ///
 /// The in-memory control planes write to it. Several of them can share one log.
 public final class InMemoryLog: CommandProposer {
-  private struct Contents {
-    var state: ClusterState
-    var history: ChangeHistory
-    /// Readers that wait for the next entry.
-    var waiting: [UInt64: AsyncStream<Never>.Continuation] = [:]
-    var lastWaiting: UInt64 = 0
-
-    mutating func apply(_ batch: CommandBatch) -> BatchOutcome {
-      let index = state.snapshot.applied.next
-      let outcome = state.apply(batch, at: index)
-      if let change = state.change(by: batch, at: index, to: outcome) { history.append(change) }
-      return outcome
-    }
-  }
-
-  private let contents: Mutex<Contents>
+  private let state: Mutex<ClusterState>
+  let feed: ChangeFeed
   private let clock: @Sendable () -> WallTime
 
   /// - Parameters:
@@ -32,9 +18,8 @@ public final class InMemoryLog: CommandProposer {
     _ snapshot: ClusterSnapshot = ClusterSnapshot(),
     clock: @escaping @Sendable () -> WallTime = { .epoch }
   ) {
-    contents = Mutex(
-      Contents(
-        state: ClusterState(snapshot), history: ChangeHistory(after: snapshot.applied)))
+    state = Mutex(ClusterState(snapshot))
+    feed = ChangeFeed(after: snapshot.applied, limit: 65_536, size: Limits.metadataLength)
     self.clock = clock
   }
 
@@ -43,48 +28,36 @@ public final class InMemoryLog: CommandProposer {
   /// Applies the batch at the next index, which a refused batch uses up, too. If the batch needs a
   /// higher feature level, an entry of its own raises the level before.
   public func propose(_ batch: CommandBatch) throws(ClusterError) -> Applied {
-    var woken: [UInt64: AsyncStream<Never>.Continuation] = [:]
-    defer { for reader in woken.values { reader.finish() } }
-    return try contents.withLock { contents throws(ClusterError) in
-      swap(&woken, &contents.waiting)
+    try state.withLock { state throws(ClusterError) in
       let needed = batch.levels.needed
-      if needed > contents.state.snapshot.featureLevel {
-        _ = contents.apply(CommandBatch(.raiseFeatureLevel(to: needed)))
+      if needed > state.snapshot.featureLevel {
+        _ = apply(CommandBatch(.raiseFeatureLevel(to: needed)), to: &state)
       }
-      return try contents.apply(batch).get()
+      return try apply(batch, to: &state).get()
     }
+  }
+
+  private func apply(_ batch: CommandBatch, to state: inout ClusterState) -> BatchOutcome {
+    let index = state.snapshot.applied.next
+    let outcome = state.apply(batch, at: index)
+    feed.publish(state.change(by: batch, at: index, to: outcome), at: index)
+    return outcome
   }
 
   public func read<Answer: Sendable>(
     _ body: (ClusterSnapshot) throws(ClusterError) -> Answer
   ) throws(ClusterError) -> Answer {
-    try contents.withLock { contents throws(ClusterError) in try body(contents.state.snapshot) }
+    try state.withLock { state throws(ClusterError) in try body(state.snapshot) }
   }
 
-  public func snapshot() -> ClusterSnapshot { contents.withLock { $0.state.snapshot } }
+  public func snapshot() -> ClusterSnapshot { state.withLock { $0.snapshot } }
 
   /// The changes from `index` on, in order.
   ///
   /// - Throws: `compacted` if some of them may be dropped already; start again from `snapshot()`.
   public func changes(from index: LogIndex) throws(ClusterError) -> [Change] {
-    try contents.withLock { contents throws(ClusterError) in
-      Array(try contents.history.changes(from: index))
+    try feed.state.withLock { feed throws(ClusterError) in
+      Array(try feed.history.changes(from: index))
     }
-  }
-
-  func changePage(from index: LogIndex) async throws(ClusterError) -> ChangePage {
-    while !Task.isCancelled {
-      let (next, signal) = AsyncStream<Never>.makeStream()
-      let (page, name) = try contents.withLock { contents throws(ClusterError) in
-        let page = try contents.history.page(from: index, through: contents.state.snapshot.applied)
-        contents.lastWaiting += 1
-        if page == nil { contents.waiting[contents.lastWaiting] = signal }
-        return (page, contents.lastWaiting)
-      }
-      if let page { return page }
-      for await _ in next {}
-      contents.withLock { $0.waiting[name] = nil }
-    }
-    throw .cancelled
   }
 }

@@ -23,8 +23,11 @@ extension InMemoryPlane {
   public func snapshot() -> ClusterSnapshot { log.snapshot() }
 
   public func changePage(from index: LogIndex) async throws(ClusterError) -> ChangePage {
-    try await log.changePage(from: index)
+    guard !Task.isCancelled else { throw .cancelled }
+    return try await feed.page(from: index)
   }
+
+  package var feed: ChangeFeed { log.feed }
 }
 
 extension InMemoryLog {
@@ -36,7 +39,7 @@ extension InMemoryLog {
 
 /// A volatile control plane with all contracts, for tests and for engines that run alone.
 public final class InMemoryControlPlane: ControlPlane, ClusterCatalog, TxnCoordinator,
-  InMemoryPlane, ChangeSource
+  InMemoryPlane, ChangeSource, FeedOwner
 {
   public let log: InMemoryLog
 
@@ -44,7 +47,7 @@ public final class InMemoryControlPlane: ControlPlane, ClusterCatalog, TxnCoordi
 }
 
 /// A volatile catalog of databases and roles.
-public final class InMemoryClusterCatalog: ClusterCatalog, InMemoryPlane, ChangeSource {
+public final class InMemoryClusterCatalog: ClusterCatalog, InMemoryPlane, ChangeSource, FeedOwner {
   public let log: InMemoryLog
 
   public init(log: InMemoryLog = .byWallClock()) { self.log = log }
@@ -52,7 +55,7 @@ public final class InMemoryClusterCatalog: ClusterCatalog, InMemoryPlane, Change
 
 /// A volatile transaction coordinator. If it shares the log of a control plane, it takes the
 /// leaders of shards from there. If not, the participants must name them.
-public final class InMemoryTxnCoordinator: TxnCoordinator, InMemoryPlane, ChangeSource {
+public final class InMemoryTxnCoordinator: TxnCoordinator, InMemoryPlane, ChangeSource, FeedOwner {
   public let log: InMemoryLog
 
   public init(log: InMemoryLog = .byWallClock()) { self.log = log }

@@ -286,7 +286,11 @@ extension ClusterError {
 
 extension SessionProposer: ServerClient where Base: ServerClient {}
 
-extension SessionProposer: ChangeSource where Base: ChangeSource {
+extension SessionProposer: ChangeSource, FilteringSource where Base: ChangeSource {
+  package func watch(_ interest: Interest, from index: LogIndex) -> any PageReader {
+    base.pages(of: interest, from: index)
+  }
+
   public func changePage(from index: LogIndex) async throws(ClusterError) -> ChangePage {
     try await base.changePage(from: index)
   }

@@ -18,7 +18,7 @@ import AionRaft
 /// The application provides the network: it passes received envelopes to `receive`, and sends those
 /// that the `ReplicaDelegate` gets.
 public final class ReplicatedControlPlane: ControlPlane, ClusterCatalog, TxnCoordinator,
-  CommandProposer, ChangeSource
+  CommandProposer, ChangeSource, FeedOwner
 {
   /// The data directory.
   public let path: String
@@ -35,7 +35,7 @@ public final class ReplicatedControlPlane: ControlPlane, ClusterCatalog, TxnCoor
 
   let catalog: SharedCatalog
   let queue: MemberQueue
-  let feed: ChangeFeed
+  package let feed: ChangeFeed
   let board: StatusBoard
   let room: EnvelopeRoom
   let requestLimit: Int
@@ -231,6 +231,8 @@ extension ReplicatedControlPlane {
   public func changePage(from index: LogIndex) async throws(ClusterError) -> ChangePage {
     try await feed.page(from: index)
   }
+
+  package var applied: LogIndex { catalog.applied }
 
   package func newestChanges(in range: Range<LogIndex>) throws(ClusterError) -> RecentChanges {
     try feed.newest(in: range)

@@ -128,6 +128,18 @@ extension Form<Found<MetadataEntry>> {
   }
 }
 
+extension Form<MetadataChange> {
+  private static let edit = Form<MetadataChange.Edit>.shape("MetadataEdit") {
+    Property("key", .bytes) { $0.key }
+    Property(maybe: "value", .bytes, "Absent if the key was deleted.") { $0.value }
+  }
+
+  static let metadataChange = shape("MetadataChange") {
+    Property("index", .id) { $0.index }
+    Property("edits", .list(of: edit), "They have taken effect together.") { $0.edits }
+  }
+}
+
 extension Form<Found<TxnRecord>> {
   static let transaction = shape("Transaction") {
     Property("txn", .id) { $0.record.id }

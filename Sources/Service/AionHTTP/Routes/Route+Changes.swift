@@ -14,12 +14,9 @@ extension Route {
   static let changes = Route(
     .GET, "/changes", "listChanges",
     "The changes from an index on. Waits until there is one; 410 if it is no longer kept.",
-    answer: changePage
+    schema: changePage.schema
   ) { fields in
-    let start: LogIndex = try fields.need(
-      "from", .id, "The index of a list plus one, or the next of the page before.")
-    let wait =
-      try fields.take("wait", .count(0...APILimits.longestWait), "In seconds; 30 by default.") ?? 30
+    let (start, wait) = try fields.startAndWait()
     let prefix = try fields.take("prefix", .bytes, "Of keys of metadata.")
     let database: DatabaseID? = try fields.take(
       "database", .id, "Of the prefix; by default the cluster. Without a prefix: all its changes.")
@@ -30,66 +27,32 @@ extension Route {
       prefix.map { .metadata(prefix: $0, in: database ?? .cluster) }
         ?? database.map { .database($0) },
     ].compactMap(\.self)
-    return { call in
-      let page = try await call.changes(
-        from: max(start, 1), matching: filters, waiting: .seconds(wait))
-      // Taken after the page, so that the records of its shards include all its changes.
-      return Found(record: page, state: try await call.source.snapshot(.local(atLeast: .zero)))
-    }
+    return { try await ChangePoll(.batches(filters), from: start, in: $0).reply(waiting: wait) }
+  }
+
+  private static let entryPage = Form<ChangePage>.shape("MetadataChangesPage") {
+    Property("changes", .list(of: .metadataChange)) { $0.entries }
+    Property("next", .id, "Pass it as from.") { $0.through.next }
+  }
+
+  static let metadataChanges = Route(
+    .GET, "/metadata-changes", "listMetadataChanges",
+    "The changed keys under a prefix, from an index on. Waits for one; after 410, list again.",
+    schema: entryPage.schema
+  ) { fields in
+    let (start, wait) = try fields.startAndWait()
+    let prefix = try fields.take("prefix", .bytes) ?? []
+    let interest = Interest.entries(prefix: prefix, try fields.database())
+    return { try await ChangePoll(interest, from: start, in: $0).reply(waiting: wait) }
   }
 }
 
-extension Call {
-  fileprivate func changes(
-    from start: LogIndex, matching filters: [ChangeFilter], waiting limit: Duration
-  ) async throws -> ChangePage {
-    let end = ContinuousClock.now + limit
-    // Without a wait, the page must have every change that was acknowledged before.
-    let state =
-      limit > .zero ? try await source.snapshot(.local(atLeast: .zero)) : try await self.state()
-    var sieve = ChangeSieve(filters)
-    if sieve.needsState { sieve.begin(at: state) }
-    var found = ChangePage(changes: [], through: start.previous)
-    func take(_ page: ChangePage) {
-      var count = 0
-      for change in page.changes {
-        // The rest is for the next page.
-        guard count < APILimits.body / 4 else { return found.through = change.index.previous }
-        guard sieve.passes(change), change.isOfCatalog else { continue }
-        found.changes.append(change)
-        count += change.batch.encoded().count
-      }
-      // Also past changes that do not match, so that the next request does not sift them again.
-      found.through = max(found.through, page.through)
-    }
-    while found.changes.isEmpty, found.through < state.applied {
-      take(try await source.changes(from: found.through.next))
-    }
-    guard found.changes.isEmpty, limit > .zero else { return found }
-    // Only now, so that a request whose changes are there is never refused for lack of a place.
-    try waiting.enter()
-    defer { waiting.leave() }
-    do {
-      while found.changes.isEmpty, case let next = found.through.next,
-        let page = try await page(from: next, until: end)
-      { take(page) }
-    } catch  where Problem(error).status == 503 && found.through >= start {
-      // The member closes. After its restart it may lack the entries that this request has passed.
-      return found
-    }
-    // A member that is cut off from its group has no changes either. The read then fails with 503,
-    // so the client asks another member, and does not take the silence for an idle catalog.
-    if found.changes.isEmpty { _ = try await self.state() }
-    return found
-  }
-
-  /// - Returns: nil if no entry has come in time.
-  private func page(
-    from index: LogIndex, until end: ContinuousClock.Instant
-  ) async throws -> ChangePage? {
-    try await waiting.hold(self) {
-      try await within(end - .now) { try await source.changes(from: index) }
-    }
+extension Fields {
+  fileprivate func startAndWait() throws -> (LogIndex, Duration) {
+    let start: LogIndex = try need(
+      "from", .id, "The index of a list plus one, or the next of the page before.")
+    let wait = try take("wait", .count(0...APILimits.longestWait), "In seconds; 30 by default.")
+    return (max(start, 1), .seconds(wait ?? 30))
   }
 }
 

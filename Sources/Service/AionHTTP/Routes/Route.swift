@@ -15,30 +15,38 @@ struct Route: Sendable {
   let role: ClientRole
   let answer: JSONValue
   /// Reads the request, and returns its work.
-  let prepare: @Sendable (Fields) throws -> Handler<JSONValue>
+  let prepare: @Sendable (Fields) throws -> Handler<Reply>
   var takesIdempotencyKey = false
   private let pieces: [String]
 
   static let all: [Route] =
-    reads + copies + Write.all.map(\.route) + [batch, host, reserveStop, changes]
+    reads + copies + Write.all.map(\.route) + [batch, host, reserveStop, changes, metadataChanges]
 
   init<Answer>(
     _ method: HTTPMethod, _ path: String, _ name: String, _ summary: String,
     answer: Form<Answer>, role: ClientRole? = nil,
     _ prepare: @escaping @Sendable (Fields) throws -> Handler<Answer>
   ) {
+    self.init(method, path, name, summary, schema: answer.schema, role: role) { fields in
+      let handler = try prepare(fields)
+      return { Reply(json: answer.write(try await handler($0))) }
+    }
+  }
+
+  /// A route that renders its answer itself.
+  init(
+    _ method: HTTPMethod, _ path: String, _ name: String, _ summary: String, schema: JSONValue,
+    role: ClientRole? = nil, _ prepare: @escaping @Sendable (Fields) throws -> Handler<Reply>
+  ) {
     self.method = method
     self.path = "/v1" + path
     self.name = name
     self.summary = summary
     self.role = role ?? (method == .GET ? .reader : .writer)
-    self.answer = answer.schema
+    answer = schema
     pieces = self.path.split(omittingEmptySubsequences: false) { "{}".contains($0) }.map(
       String.init)
-    self.prepare = { fields in
-      let handler = try prepare(fields)
-      return { answer.write(try await handler($0)) }
-    }
+    self.prepare = prepare
   }
 
   /// Where a request is parsed, carried out and rendered; nil for the thread of its connection.
@@ -46,6 +54,8 @@ struct Route: Sendable {
   func executor(forBodyOf length: Int) -> (any TaskExecutor)? {
     // The call of a host may have thousands of reports, and must not queue behind long lists.
     if name == Self.host.name { return globalConcurrentExecutor }
+    // One change can end thousands of polls. `ChangePoll` moves only long pages elsewhere.
+    if length == 0, name == Self.changes.name || name == Self.metadataChanges.name { return nil }
     return method == .GET || length > APILimits.briefBody ? BulkExecutor.shared : nil
   }
 

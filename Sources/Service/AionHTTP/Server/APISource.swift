@@ -4,12 +4,11 @@ package import AionModel
 package import AionRPC
 
 /// What the interface needs of its member. Requests that need the leader are passed on to it.
-package protocol APISource: Sendable {
+package protocol APISource: FeedService {
   var cluster: ClusterID { get }
   var settings: ReplicaPlacementPolicy { get }
 
   func snapshot(_ freshness: Freshness) async throws(ClusterError) -> ClusterSnapshot
-  func changes(from index: LogIndex) async throws(ClusterError) -> ChangePage
   func status() async -> ServiceStatus
 
   /// - Parameter client: Its rights have been checked.

@@ -59,6 +59,7 @@ struct Problem: Error {
       self = problem
     } else if let refusal = error as? ClusterError {
       self.init(Self.status(of: refusal), refusal.sqlState, refusal.message)
+      if status == 429 { headers.add(name: "retry-after", value: "1") }
     } else {
       self.init(400, "08P01", "the request cannot be read")
     }
@@ -73,6 +74,7 @@ struct Problem: Error {
     case "22023", "42602", "42622", "54000", "ZA003", "ZA004": 400
     case "3D000", "42704", "ZA001", "ZA008": 404
     case "72000": 410
+    case "53300": 429
     case "08001", "25006", "53000", "53100", "57P01": 503
     default: 409
     }

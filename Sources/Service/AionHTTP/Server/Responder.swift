@@ -129,7 +129,7 @@ final class Responder: Sendable {
           TableRouting.hash(of: Array("\(route.method.rawValue) \(target.text) ".utf8) + body)
         )
       }
-      return Reply(json: try await handler(call))
+      return try await handler(call)
     }
   }
 

@@ -18,7 +18,9 @@ final class WaitingRoom: Sendable {
     guard taken.add(1, ordering: .relaxed).newValue > places else { return }
     leave()
     throw Problem(
-      429, "53300", "\(places) requests wait for changes already; ask another member",
+      429, "53300",
+      "\(places) requests wait for changes already; ask another member, or raise "
+        + "the setting 'api_connections' to twice the watchers",
       headers: ["retry-after": "1"])
   }
 
@@ -28,20 +30,27 @@ final class WaitingRoom: Sendable {
   func hold<News: Sendable>(
     _ call: Call, during wait: @escaping @Sendable () async throws -> News
   ) async throws -> News {
+    try await attend(call) {
+      try await withThrowingTaskGroup(of: News?.self) { group in
+        group.addTask { try await wait() }
+        group.addTask {
+          _ = await call.interruption.wait()
+          return nil
+        }
+        defer { group.cancelAll() }
+        return try await group.next() ?? nil
+      }
+    }
+  }
+
+  /// The same for a wait that returns nil by itself once the call is interrupted.
+  func attend<News>(_ call: Call, during wait: () async throws -> News?) async throws -> News {
     let key = ObjectIdentifier(call.interruption)
     calls.withLock { $0[key] = call }
     defer { calls.withLock { $0[key] = nil } }
     // After the call is listed: a reload either finds it there, or has happened before this check.
     try call.reviewCredential()
-    let news = try await withThrowingTaskGroup(of: News?.self) { group in
-      group.addTask { try await wait() }
-      group.addTask {
-        _ = await call.interruption.wait()
-        return nil
-      }
-      defer { group.cancelAll() }
-      return try await group.next() ?? nil
-    }
+    let news = try await wait()
     // A certificate also expires without a reload.
     try call.reviewCredential()
     if let news { return news }

@@ -14,7 +14,7 @@ import AionWire
 /// When the connection is lost, reads go on, `staleness` grows, and the copy catches up later; if
 /// it missed too much, it fetches the complete state again.
 public final class CachedControlPlane: ControlPlane, ClusterCatalog, TxnCoordinator,
-  CommandProposer, ChangeSource
+  CommandProposer, ChangeSource, FeedOwner
 {
   /// Counts of the cache's work since it was started.
   public struct Activity: Hashable, Sendable {
@@ -95,8 +95,10 @@ extension CachedControlPlane {
   /// The changes that the local copy has applied. It keeps the last 16,384 commands or 4 MiB, and
   /// none from before it has last fetched the complete state.
   public func changePage(from index: LogIndex) async throws(ClusterError) -> ChangePage {
-    try await mirror.page(from: index)
+    try await feed.page(from: index)
   }
+
+  package var feed: ChangeFeed { mirror.feed }
 
   /// The newest log index that the local copy includes.
   public var applied: LogIndex { mirror.snapshot.applied }

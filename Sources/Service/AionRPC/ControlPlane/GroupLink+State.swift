@@ -55,9 +55,10 @@ extension GroupLink {
   /// - Parameter page: Called with each page as it arrives; returning false ends it.
   /// - Throws: The reason why it ended; `cancelled` when `page` ended it.
   func follow(
-    from index: LogIndex, for time: StreamTime = .long, eachPage page: (ChangePage) async -> Bool
+    _ interest: Interest = .everything, from index: LogIndex, for time: StreamTime = .long,
+    eachPage page: (ChangePage) async -> Bool
   ) async throws(ClusterError) {
-    let operation = Operation.changes(from: index)
+    let operation = WatchRequest(interest, from: index)
     _ = try await answer(to: operation, isTriedOnce: true, stream: time) { payload in
       guard let changes = try? ChangePage(decoding: payload) else { return false }
       // A client that only follows gets no other answer, and would never hear of new members.

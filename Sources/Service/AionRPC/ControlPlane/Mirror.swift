@@ -7,7 +7,6 @@ import Synchronization
 final class Mirror: Sendable {
   fileprivate struct State {
     var cluster: ClusterState
-    var history: ChangeHistory
     var lastContact = ContinuousClock.now
     /// The last time at which the copy is known to have had every acknowledged write.
     var lastConfirmed = ContinuousClock.now
@@ -23,17 +22,16 @@ final class Mirror: Sendable {
     var continuation: CheckedContinuation<Bool, Never>?
   }
 
+  /// Only one task changes the copy, so it can publish outside of the lock.
+  let feed: ChangeFeed
   private let now: @Sendable () -> ContinuousClock.Instant
   private let state: Mutex<State>
 
   /// - Parameter now: The clock of the client that the copy belongs to.
   init(_ snapshot: ClusterSnapshot, now: @escaping @Sendable () -> ContinuousClock.Instant) {
     self.now = now
-    state = Mutex(State(cluster: ClusterState(snapshot), history: Self.history(after: snapshot)))
-  }
-
-  private static func history(after snapshot: ClusterSnapshot) -> ChangeHistory {
-    ChangeHistory(after: snapshot.applied, limit: 16_384, size: .mebibytes(4))
+    state = Mutex(State(cluster: ClusterState(snapshot)))
+    feed = ChangeFeed(after: snapshot.applied, limit: 16_384, size: .mebibytes(4))
   }
 
   var snapshot: ClusterSnapshot { state.withLock { $0.cluster.snapshot } }
@@ -45,32 +43,36 @@ final class Mirror: Sendable {
   /// - Parameter contactLimit: The age of its contact from which on a member counts as cut off.
   /// - Returns: false when the changes do not follow on the copy: the complete state is needed.
   func apply(_ page: ChangePage, contactLimit: Duration) -> Bool {
+    var applied: [Change] = []
     let (fits, reached) = state.withLock { state in
-      let fits = state.apply(page)
+      let fits = state.apply(page, noting: &applied)
       state.note(page.contact, limit: contactLimit)
       return (fits, state.takeReached())
     }
+    feed.publish(
+      applied, encoded: applied.map { $0.batch.encoded() }, times: applied.map(\.proposedAt),
+      through: fits ? page.through : applied.last?.index ?? .zero)
     for continuation in reached { continuation.resume(returning: true) }
     return fits
   }
 
   /// Replaces the copy by a complete state, unless that is older: reads never go back.
   func begin(from snapshot: ClusterSnapshot) {
-    let reached = state.withLock { state in
+    let (isTaken, reached) = state.withLock { state in
       state.activity.snapshots += 1
       state.lastContact = .now
-      if snapshot.applied >= state.cluster.snapshot.applied {
-        state.cluster = ClusterState(snapshot)
-        state.history = Self.history(after: snapshot)
-      }
-      return state.takeReached()
+      let isTaken = snapshot.applied >= state.cluster.snapshot.applied
+      if isTaken { state.cluster = ClusterState(snapshot) }
+      return (isTaken, state.takeReached())
     }
+    if isTaken { feed.beginAgain(after: snapshot.applied) }
     for continuation in reached { continuation.resume(returning: true) }
   }
 
   func interrupted() { state.withLock { $0.activity.interruptions += 1 } }
 
   func close() {
+    feed.close()
     let waiting = state.withLock { state in
       state.isClosed = true
       defer { state.waiting = [:] }
@@ -81,17 +83,18 @@ final class Mirror: Sendable {
 }
 
 extension Mirror.State {
-  fileprivate mutating func apply(_ page: ChangePage) -> Bool {
+  fileprivate mutating func apply(_ page: ChangePage, noting applied: inout [Change]) -> Bool {
     // A member that lags repeats changes that the copy has already.
     for change in page.changes where change.index > cluster.snapshot.applied {
       activity.changes += 1
-      guard cluster.apply(change) else {
+      guard cluster.apply(change),
+        var own = cluster.change(by: change.batch, at: change.index, to: change.outcome)
+      else {
         activity.divergences += 1
         return false
       }
-      history.append(
-        encodedBatch: change.batch.encoded(), commands: change.batch.commands.count,
-        outcome: change.outcome, at: change.index, proposedAt: change.proposedAt)
+      own.proposedAt = change.proposedAt
+      applied.append(own)
     }
     if page.through > cluster.snapshot.applied { cluster.advance(to: page.through) }
     return true
@@ -119,19 +122,6 @@ extension Mirror.State {
 // MARK: - Waiting
 
 extension Mirror {
-  /// As `ChangeSource.changePage`.
-  func page(from index: LogIndex) async throws(ClusterError) -> ChangePage {
-    while true {
-      let page = try state.withLock { state throws(ClusterError) in
-        try state.history.page(from: index, through: state.cluster.snapshot.applied)
-      }
-      if let page { return page }
-      do throws(ClusterError) { try await wait(for: index) } catch {
-        guard case .unreachable = error else { throw error }
-      }
-    }
-  }
-
   /// Waits until everything up to `index` is here, or the call's time is over.
   func wait(for index: LogIndex) async throws(ClusterError) {
     let left = CallDeadline.left(at: now(), else: .seconds(86_400))
@@ -140,10 +130,7 @@ extension Mirror {
       if !state.isClosed { state.waiting[state.lastWaiting] = Waiting(index: index) }
       return state.lastWaiting
     }
-    let timer = Task {
-      try? await Task.sleep(for: left)
-      self.giveUp(name)
-    }
+    let timer = Alarm.set(after: left) { self.giveUp(name) }
     defer { timer.cancel() }
     let isHere = await withTaskCancellationHandler {
       await reach(index, as: name)

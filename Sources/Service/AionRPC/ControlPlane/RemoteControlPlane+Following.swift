@@ -16,7 +16,8 @@ extension RemoteControlPlane {
   /// - Returns: Why the member was left, as a sentence.
   /// - Throws: As `follow(from:eachPage:)`; `unreachable` also if the member sends nothing.
   package func followWhileCurrent(
-    from index: LogIndex, eachPage handle: (ChangePage) async -> Bool
+    _ interest: Interest = .everything, from index: LogIndex,
+    eachPage handle: (ChangePage) async -> Bool
   ) async throws(ClusterError) -> String {
     let (member, begun) = (link.directory.next, link.time())
     let progress = FollowingProgress(through: index.previous)
@@ -24,7 +25,7 @@ extension RemoteControlPlane {
     defer { comparing.cancel() }
     var reason: String?
     do throws(ClusterError) {
-      try await link.follow(from: index, for: .whileAlive(followingLimit)) { page in
+      try await link.follow(interest, from: index, for: .whileAlive(followingLimit)) { page in
         progress.note(page)
         guard await handle(page) else { return false }
         reason =
@@ -33,6 +34,7 @@ extension RemoteControlPlane {
         return reason == nil
       }
     } catch {
+      if let member, case Refusals.tooManyWatchers = error { link.directory.failed(member) }
       if reason == nil { throw error }
     }
     guard let reason, let member else { throw .unreadable }
@@ -44,7 +46,7 @@ extension RemoteControlPlane {
   /// the group has changes that do not come.
   private func compareWithGroup(_ progress: FollowingProgress) async {
     func stays(at index: LogIndex, for time: Duration) async -> Bool {
-      try? await Task.sleep(for: time)
+      await Alarm.sleep(for: time)
       return !Task.isCancelled && progress.through == index
     }
     while !Task.isCancelled, !progress.hasContact {
@@ -58,26 +60,69 @@ extension RemoteControlPlane {
   }
 }
 
-extension RemoteControlPlane: ChangeSource {
+extension RemoteControlPlane: ChangeSource, FilteringSource {
   /// Asks one member after the other, for as long as it takes: also while the group is away.
   public func changePage(from index: LogIndex) async throws(ClusterError) -> ChangePage {
-    var failures = 0
+    var found = ChangePage(changes: [], through: .zero)
+    try await followAnyMember(.everything, from: index) { page in
+      found = page
+      return page.through < index
+    }
+    return found
+  }
+
+  package func watch(_ interest: Interest, from index: LogIndex) -> any PageReader {
+    RemoteWatch(interest, from: index, at: self)
+  }
+
+  /// The failures in a row that an election can cause. Only more are worth a notice.
+  private static var quietFailures: Int { 15 }
+
+  /// Goes on at the next member from where the last one has stopped, until `handle` returns false.
+  func followAnyMember(
+    _ interest: Interest, from index: LogIndex, eachPage handle: (ChangePage) async -> Bool
+  ) async throws(ClusterError) {
+    var next = index
+    var (failures, refusals) = (0, 0)
+    var goesOn = true
     while !link.directory.isClosed {
-      var found: ChangePage?
+      let reason: String
       do throws(ClusterError) {
-        _ = try await followWhileCurrent(from: index) { page in
-          if page.through >= index { found = page }
-          return found == nil
+        reason = try await followWhileCurrent(interest, from: next) { page in
+          refusals = 0
+          if page.through >= next { failures = 0 }
+          next = max(next, page.through.next)
+          goesOn = await handle(page)
+          return goesOn
         }
       } catch {
-        if found == nil, !error.isWorthAnother { throw error }
+        guard goesOn else { return }
+        try checkRetry(after: error, refusals: &refusals)
+        reason = error.message
       }
-      if let found { return found }
       failures += 1
+      if failures > Self.quietFailures, failures.nonzeroBitCount == 1 {
+        link.configuration.notice("a watch gets no changes, and keeps trying: \(reason)")
+      }
       _ = await link.pause(before: failures)
       if Task.isCancelled { throw .cancelled }
     }
     throw .closed
+  }
+
+  /// Watches do not end by themselves, so waiting for room could take for ever.
+  private func checkRetry(after error: ClusterError, refusals: inout Int) throws(ClusterError) {
+    if case Refusals.tooManyWatchers = error {
+      refusals += 1
+      guard refusals < addresses.count else { throw error }
+    } else if case .busy(.queueFull(let limit)) = error {
+      refusals += 1
+      guard refusals > Self.quietFailures else { return }
+      throw Refusals.tooManyWatchers(
+        "one client can have \(limit) watches and calls; watch a CachedControlPlane instead")
+    } else if !error.isWorthAnother {
+      throw error
+    }
   }
 }
 

@@ -184,12 +184,14 @@ extension SnapshotEnd {
 extension ChangePage: WireMessage {
   package func encode(into writer: inout WireWriter) {
     for change in changes { writer.message(1) { change.encode(into: &$0) } }
+    for change in entries { writer.message(4) { change.encode(into: &$0) } }
     encodeEnd(through: through, into: &writer)
   }
 
   /// The fields behind the changes.
   func encodeEnd(through: LogIndex, into writer: inout WireWriter) {
     writer.varint(2, through.rawValue)
+    writer.bool(5, isFiltered)
     guard let contact else { return }
     writer.message(3) { fields in
       fields.varint(1, contact.applied.rawValue)
@@ -211,6 +213,8 @@ extension ChangePage: WireMessage {
         contact = MemberContact(
           applied: LogIndex(try fields.number(1)),
           age: try fields.has(2) ? .milliseconds(min(try fields.number(2), 1 << 40)) : nil)
+      case 4: entries.append(try MetadataChange(MessageFields(try reader.message(field))))
+      case 5: isFiltered = try reader.bool(field)
       default: try reader.skip(field)
       }
     }

@@ -36,13 +36,15 @@ public struct OperationServer<Service: ControlPlaneService>: Sendable {
         try await member.forceRemoval(of: replica)
         return .answer(OperationAnswer.status(await service.status()).encoded())
       }
+      // Routers learn of a failover by the changes, which must not wait behind lists.
+      if case .changes(let index) = operation {
+        let interest = (try? WatchRequest(decoding: request.payload))?.interest ?? .everything
+        try await follow(interest, from: index, for: client, through: items)
+      }
       guard !operation.isBrief else {
         return .answer(try await answer(to: operation, for: client, through: items).encoded())
       }
-      // Routers learn of a failover by the changes, which must not wait behind lists.
-      let executor: any TaskExecutor =
-        if case .changes = operation { globalConcurrentExecutor } else { BulkExecutor.shared }
-      return try await withTaskExecutorPreference(executor) {
+      return try await withTaskExecutorPreference(BulkExecutor.shared) {
         () throws(ClusterError) in
         .answer(try await answer(to: operation, for: client, through: items).encoded())
       }
@@ -124,11 +126,19 @@ public struct OperationServer<Service: ControlPlaneService>: Sendable {
         try await send(
           service.snapshot(freshness).shown(to: client), through: items))
     case .changes(let index):
-      try await follow(from: index, for: client, through: items)
+      try await follow(.everything, from: index, for: client, through: items)
     case .status: .status(await service.status())
     case .manage(let management): .status(try await service.manage(management))
     case .heartbeat(let heartbeat): .heartbeat(try await service.heartbeat(heartbeat))
     }
+  }
+
+  private func follow(
+    _ interest: Interest, from index: LogIndex, for client: ClientIdentity,
+    through items: ItemStream
+  ) async throws(ClusterError) -> Never {
+    try await ChangeSender(of: service, to: client, through: items, heartbeat: heartbeat)
+      .send(interest, from: index)
   }
 
   private static var chunkLength: Int { 256 << 10 }
@@ -143,76 +153,6 @@ public struct OperationServer<Service: ControlPlaneService>: Sendable {
       chunk.removeAll()
     }
     return SnapshotEnd(index: snapshot.applied, digest: snapshot.digest)
-  }
-}
-
-// MARK: - Changes
-
-extension OperationServer {
-  /// A page is sent in several when it is long.
-  private static var pageLength: Int { 1 << 20 }
-  /// The longest page that fits into a frame, with room for its last fields.
-  private static var longestPage: Int { ConnectionLimits().frame.bytes - 64 }
-
-  /// - Throws: The reason why it ended; it does not end by itself.
-  private func follow(
-    from index: LogIndex, for client: ClientIdentity, through items: ItemStream
-  ) async throws(ClusterError) -> Never {
-    let level = client.knownLevel
-    var next = index
-    let member = service as? any MemberService
-    while true {
-      var page =
-        try await page(from: next) ?? ChangePage(changes: [], through: next.previous)
-      if level < .newest, !page.changes.isEmpty {
-        let state = try await service.snapshot(.local(atLeast: page.through))
-        try page.limit(to: level, in: state, asked: next)
-      }
-      if !client.readsPasswords { page.changes = page.changes.compactMap { $0.hidingPasswords() } }
-      page.contact = member?.contact
-      try await send(page, asked: next, through: items)
-      next = max(next, page.through.next)
-    }
-  }
-
-  /// nil when nothing happened for the time of a heartbeat.
-  private func page(from index: LogIndex) async throws(ClusterError) -> ChangePage? {
-    let (service, heartbeat) = (service, heartbeat)
-    let outcome = await withTaskGroup(of: Result<ChangePage, ClusterError>?.self) { group in
-      group.addTask {
-        do throws(ClusterError) {
-          return .success(try await service.changes(from: index))
-        } catch {
-          return .failure(error)
-        }
-      }
-      group.addTask {
-        try? await Task.sleep(for: heartbeat)
-        return nil
-      }
-      defer { group.cancelAll() }
-      return await group.next() ?? nil
-    }
-    return try outcome?.get()
-  }
-
-  private func send(
-    _ page: ChangePage, asked index: LogIndex, through items: ItemStream
-  ) async throws(ClusterError) {
-    var part = WireWriter()
-    for change in page.changes {
-      part.message(1) { change.encode(into: &$0) }
-      // A refusal may repeat the longest name of its batch. The client would end its connection at
-      // such a frame, again and again.
-      guard part.count <= Self.longestPage else {
-        throw .compacted(asked: index, oldest: change.index.next)
-      }
-      guard part.count >= Self.pageLength else { continue }
-      page.encodeEnd(through: change.index, into: &part)
-      guard await items.send(part.take()) else { throw .cancelled }
-    }
-    page.encodeEnd(through: page.through, into: &part)
-    guard await items.send(part.take()) else { throw .cancelled }
   }
 }
 
@@ -243,19 +183,6 @@ extension ClusterSnapshot {
       sqlState: "55000",
       message: "the group is at feature level \(featureLevel), and this aionctl would leave out "
         + "some of its records; install aionctl \(Release.version)")
-  }
-}
-
-extension ChangePage {
-  /// Leaves out the changes that do not concern a client of an earlier release. After one that it
-  /// cannot apply, it begins again from a snapshot.
-  fileprivate mutating func limit(
-    to level: FeatureLevel, in state: ClusterSnapshot, asked index: LogIndex
-  ) throws(ClusterError) {
-    if let last = changes.last(where: { $0.delivery(knowing: level, in: state) == .state }) {
-      throw .compacted(asked: index, oldest: last.index.next)
-    }
-    changes.removeAll { $0.delivery(knowing: level, in: state) == .nothing }
   }
 }
 

@@ -27,6 +27,9 @@ public struct ServerConfiguration: Sendable {
   /// The maximum number of open connections to `api`. A further connection takes the place of the
   /// oldest idle one, or waits if none is idle.
   public var apiConnections = 1_024
+  /// The maximum number of watches that clients may have at this member, caches and requests for
+  /// changes over HTTP included. Further ones are refused with code 53300.
+  public var watchers = 65_536
   /// Whether the operator states that the directory was moved while the member was stopped. A
   /// directory at a new place is otherwise treated as an old copy, and recovers from the other
   /// members first.

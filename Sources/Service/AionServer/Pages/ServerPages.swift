@@ -105,6 +105,11 @@ struct ServerPages: Sendable {
     page.add(
       certificateEnds: endpoint.nodeExpiries.merging(
         api?.nodeExpiries ?? [:], uniquingKeysWith: max), of: plane.snapshot().nodes())
+    page.page.single(
+      "aion_watchers", .gauge, "Watches of clients, caches included.", switchboard.watchers.count)
+    page.page.single(
+      "aion_watcher_wakeups_total", .counter, "Times that a change has woken a reader of changes.",
+      plane.feed.wakeUps)
     page.addSettings(differ: switchboard.differingSettings != nil)
     page.add(switchboard.watch.standbys?.status ?? .init())
     return page.page

@@ -10,25 +10,6 @@ import Synchronization
 /// Connects a member to the network: it decides which connections are needed, and passes messages
 /// and requests on.
 final class Switchboard: Host, ReplicaDelegate {
-  fileprivate struct State {
-    var identity: PeerIdentity
-    var book: PeerBook
-    var endpoint: Endpoint?
-    var plane: ReplicatedControlPlane?
-    var standing: OwnMembership
-    var leadership = NodeLeadership(role: .follower, leader: nil, term: .zero)
-    var fault: NodeFault?
-    var isLeaving = false
-    /// The number of client requests in progress.
-    var serving = 0
-    /// Processes whose refusal was already logged.
-    var loggedRefusals: Set<ReplicaID> = []
-    /// Limits the log lines about refused connections.
-    var turnedAway = LogThrottle(interval: .seconds(10))
-    var warnings = WarningThrottle()
-    var twins = TwinRecord()
-  }
-
   let cluster: ClusterID
   /// Handles the heartbeats of node agents.
   let watch: NodeWatch
@@ -39,6 +20,7 @@ final class Switchboard: Host, ReplicaDelegate {
   /// False until the feature level of a new group is decided.
   let isFounded = Atomic(false)
   let relay: LeaderRelay
+  let watchers: WatcherQuota
   let replication: ReplicationRecord
   let backups: BackupRecord
   /// Counters of PostgreSQL clients that follow the catalog; nil if there is no address for them.
@@ -51,8 +33,9 @@ final class Switchboard: Host, ReplicaDelegate {
   init(
     _ identity: PeerIdentity, of cluster: ClusterID, in directory: String, book: PeerBook,
     watch: NodeWatch, settings: PeerSettings, relay: LeaderRelay, replication: ReplicationRecord,
-    followers: @escaping @Sendable () -> ServiceStatus.Streams?, logger: Logger
+    followers: @escaping @Sendable () -> ServiceStatus.Streams?, watcherLimit: Int, logger: Logger
   ) {
+    watchers = WatcherQuota(limit: watcherLimit)
     self.cluster = cluster
     self.directory = directory
     (self.watch, peerSettings) = (watch, settings)
@@ -375,26 +358,5 @@ extension Switchboard {
     for peer in others where !links.contains(where: { $0.replica == peer }) {
       endpoint.disconnect(from: peer)
     }
-  }
-}
-
-extension Switchboard.State {
-  /// Removes former members if the book is full, so that there is room for new ones.
-  fileprivate mutating func makeRoomInBook() {
-    book.makeRoom { [before = self] in before.needs($0) }
-  }
-
-  fileprivate var group: GroupView {
-    GroupView(identity.replica, standing.membership, leader: leadership.leader)
-  }
-
-  fileprivate func needs(_ replica: ReplicaID) -> Bool { book.needs(replica, in: group) }
-
-  fileprivate func missingAddresses(reachesAny: Bool) -> MissingAddresses {
-    var needed = standing.membership.members
-    // A process that has just joined hears its leader before it knows the members.
-    if let leader = leadership.leader, !needed.contains(leader) { needed.append(leader) }
-    return MissingAddresses(
-      of: needed.filter { $0 != identity.replica }, in: book, reachesAny: reachesAny)
   }
 }

@@ -8,7 +8,7 @@ import AionRPC
 import AionRaft
 
 /// The operations that this member offers to clients.
-struct ReplicaService: ControlPlaneService {
+struct ReplicaService: ControlPlaneService, FeedService {
   let switchboard: Switchboard
 
   var cluster: ClusterID { switchboard.cluster }
@@ -108,6 +108,10 @@ struct ReplicaService: ControlPlaneService {
 
   func changes(from index: LogIndex) async throws(ClusterError) -> ChangePage {
     try await plane().changePage(from: index)
+  }
+
+  func watch(_ interest: Interest, from index: LogIndex) throws(ClusterError) -> ChangeWatch {
+    try switchboard.watchers.watch(interest, from: index, in: plane().feed)
   }
 
   func status() async -> ServiceStatus {
@@ -219,7 +223,7 @@ extension ReplicaService: MemberService {
   var contact: MemberContact? {
     // In this order, so that the index is at least the one that the leader has confirmed.
     let age = switchboard.pulse.age
-    return switchboard.plane.map { MemberContact(applied: $0.snapshot().applied, age: age) }
+    return switchboard.plane.map { MemberContact(applied: $0.applied, age: age) }
   }
 }
 

@@ -21,18 +21,7 @@ extension ChangeSource {
 
   /// The same with a list of filters.
   public func changes(from index: LogIndex, matching filters: [ChangeFilter]) -> ChangeStream {
-    ChangeStream(source: self, start: index, filters: filters)
-  }
-
-  /// Waits for an unreachable group, as `changePage` does. Each attempt takes a client's timeout.
-  fileprivate func snapshotOnceReachable() async throws(ClusterError) -> ClusterSnapshot {
-    while true {
-      do throws(ClusterError) { return try await snapshot() } catch {
-        guard self is any ServerClient, !Task.isCancelled else { throw error }
-        if case .unreachable = error { continue }
-        guard case .notLeader = error else { throw error }
-      }
-    }
+    ChangeStream(start: PageCursor(at: index) { self.pages(of: .batches(filters), from: $0) })
   }
 }
 
@@ -45,35 +34,13 @@ public struct ChangeStream: AsyncSequence, Sendable {
   public typealias Element = Change
   public typealias Failure = ClusterError
 
-  package typealias Pages = @Sendable (LogIndex) async throws(ClusterError) -> ChangePage
-  package typealias State = @Sendable () async throws(ClusterError) -> ClusterSnapshot
+  let start: PageCursor
 
-  private let first: Iterator
-
-  package init(
-    from index: LogIndex, matching filters: [ChangeFilter], pages: @escaping Pages,
-    state: @escaping State
-  ) {
-    first = Iterator(pages: pages, state: state, wanted: index, sieve: ChangeSieve(filters))
-  }
-
-  fileprivate init(source: some ChangeSource, start: LogIndex, filters: [ChangeFilter]) {
-    self.init(from: start, matching: filters) { index throws(ClusterError) in
-      try await source.changePage(from: index)
-    } state: { () throws(ClusterError) in
-      try await source.snapshotOnceReachable()
-    }
-  }
-
-  public func makeAsyncIterator() -> Iterator { first }
+  public func makeAsyncIterator() -> Iterator { Iterator(cursor: start) }
 
   /// Reads the stream from its start.
   public struct Iterator: AsyncIteratorProtocol, Sendable {
-    fileprivate let pages: Pages
-    fileprivate let state: State
-    /// The first index of the next page.
-    fileprivate var wanted: LogIndex
-    fileprivate var sieve: ChangeSieve
+    fileprivate var cursor: PageCursor
     fileprivate var page: ArraySlice<Change> = []
 
     public mutating func next() async throws(ClusterError) -> Change? {
@@ -83,13 +50,8 @@ public struct ChangeStream: AsyncSequence, Sendable {
     public mutating func next(
       isolation actor: isolated (any Actor)?
     ) async throws(ClusterError) -> Change? {
-      if sieve.needsState { sieve.begin(at: try await state()) }
-      while true {
-        while let change = page.popFirst() { if sieve.passes(change) { return change } }
-        let next = try await pages(wanted)
-        page = next.changes[...]
-        wanted = Swift.max(wanted, next.through.next)
-      }
+      while page.isEmpty { page = try await cursor.next().changes[...] }
+      return page.popFirst()
     }
   }
 }

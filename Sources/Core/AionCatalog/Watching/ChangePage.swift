@@ -9,6 +9,12 @@ public struct ChangePage: Hashable, Sendable {
   /// How current the member is that has sent the page. Nil for a page that has not come over the
   /// network, and from releases before 0.3.0.
   public var contact: MemberContact?
+  /// For `Interest.entries`, in place of `changes`.
+  package var entries: [MetadataChange] = []
+  /// Whether its sender has applied the reader's interest. Releases before 0.6.0 do not.
+  package var isFiltered = false
+
+  package var isEmpty: Bool { changes.isEmpty && entries.isEmpty }
 
   /// The most changes that a member returns at a time.
   package static var longest: Int { 256 }

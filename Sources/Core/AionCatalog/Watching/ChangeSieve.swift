@@ -1,0 +1,110 @@
+package import AionModel
+import Synchronization
+
+/// Applies an interest at the reader's end, to consecutive changes that came without summaries:
+/// from a member before release 0.6.0, or from a `ChangeSource` of another package.
+///
+/// It goes by what the commands name, and passes a change when in doubt.
+package struct ChangeSieve: Sendable {
+  private let interest: Interest
+  /// For filters by node: a command that takes a replica away need not name its node.
+  private var state: ClusterState?
+  private var needsState: Bool
+  /// The change at which the last page has stopped, because its edits are not known.
+  package private(set) var gap: ClusterError?
+
+  package init(_ interest: Interest) {
+    self.interest = interest
+    needsState = interest.filters.contains { $0.databaseID == nil }
+  }
+
+  /// Fetches the state if the filters need it. Waits for an unreachable group.
+  package mutating func prepare(by source: some ChangeSource) async throws(ClusterError) {
+    while needsState {
+      do throws(ClusterError) {
+        state = ClusterState(try await source.snapshot())
+        needsState = false
+      } catch {
+        guard source is any ServerClient, !Task.isCancelled else { throw error }
+        if case .unreachable = error { continue }
+        guard case .notLeader = error else { throw error }
+      }
+    }
+  }
+
+  package mutating func sift(_ page: ChangePage) -> ChangePage {
+    guard interest != .everything else { return page }
+    var own = ChangePage(changes: [], through: page.through)
+    for change in page.changes {
+      switch interest.share(of: appliedTopics(of: change) ?? likelyTopics(of: change)) {
+      case .nothing: break
+      case .batch: own.changes.append(change)
+      case .edits(let edits): own.entries.append(MetadataChange(index: change.index, edits: edits))
+      case .unknownEdits:
+        gap = .compacted(asked: change.index, oldest: change.index.next)
+        own.through = change.index.previous
+        return own
+      }
+    }
+    return own
+  }
+
+  private mutating func appliedTopics(of change: Change) -> [ChangeSummary.Topic]? {
+    guard let applied = state?.snapshot.applied, change.index > applied else { return nil }
+    if state?.apply(change) != true { state = nil }
+    return state?.effects.draft.summary.topics
+  }
+
+  private func likelyTopics(of change: Change) -> [ChangeSummary.Topic] {
+    change.batch.commands.enumerated().flatMap { place, command -> [ChangeSummary.Topic] in
+      guard let outcome = change.outcome.ofCommand(at: place) else { return [] }
+      return interest.filters.compactMap { command.likelyTopic(for: $0, outcome: outcome) }
+    }
+  }
+}
+
+extension Command {
+  fileprivate func likelyTopic(
+    for filter: ChangeFilter, outcome: CommandOutcome
+  ) -> ChangeSummary.Topic? {
+    let subjects = subjects
+    switch filter.subject {
+    case .table(let table): return concerns(table, outcome: outcome) ? .table(table) : nil
+    case .node(let node):
+      // A transfer does not name the former leader.
+      let mayHaveShard =
+        subjects.mayChangeUnnamedNode || subjects.changedShard != nil || subjects.kept != nil
+      return mayHaveShard || concerns(node) ? .node(node) : nil
+    case .database(let id):
+      if case .created(let database) = outcome { return .database(database.id) }
+      return concerns(DatabaseSubject(ids: [id], name: nil)) ? .database(id) : nil
+    case .metadata:
+      if case .removedDatabase(let id)? = subjects.replicas { return .manyEntries(id) }
+      if case .database(let id)? = subjects.kept { return .manyEntries(id) }
+      if case .deleteMetadata(let key, let id, _) = self { return .entry(key: key, value: nil, id) }
+      guard case .putMetadata(let key, let value, let id, _) = self else { return nil }
+      return .entry(key: key, value: value, id)
+    }
+  }
+}
+
+/// Reads a source that can only give all changes.
+final class SiftingReader: PageReader {
+  private let source: any ChangeSource
+  private let progress: Mutex<(sieve: ChangeSieve, wanted: LogIndex)>
+
+  init(of source: some ChangeSource, for interest: Interest, from index: LogIndex) {
+    self.source = source
+    progress = Mutex((ChangeSieve(interest), index))
+  }
+
+  func next() async throws(ClusterError) -> ChangePage {
+    var own = progress.withLock { $0 }
+    if let gap = own.sieve.gap { throw gap }
+    try await own.sieve.prepare(by: source)
+    let page = own.sieve.sift(try await source.changePage(from: own.wanted))
+    own.wanted = max(own.wanted, page.through.next)
+    progress.withLock { [own] in $0 = own }
+    return page
+  }
+}

@@ -1,0 +1,47 @@
+package import AionModel
+
+/// The pages of one watch, in order. One task reads at a time, and none after an error.
+package protocol PageReader: Sendable {
+  /// Waits for the next page. It may be empty.
+  func next() async throws(ClusterError) -> ChangePage
+}
+
+/// A source that applies a watcher's interest before it wakes the watcher.
+package protocol FilteringSource {
+  func watch(_ interest: Interest, from index: LogIndex) -> any PageReader
+}
+
+extension ChangeSource {
+  func pages(of interest: Interest, from index: LogIndex) -> any PageReader {
+    (self as? any FilteringSource)?.watch(interest, from: index)
+      ?? SiftingReader(of: self, for: interest, from: index)
+  }
+}
+
+/// A position in the pages of a watch. It is a value: a copy goes on with a watch of its own.
+struct PageCursor: Sendable {
+  private final class Opened: Sendable {
+    let reader: any PageReader
+
+    init(_ reader: any PageReader) { self.reader = reader }
+  }
+
+  private var wanted: LogIndex
+  private let open: @Sendable (LogIndex) -> any PageReader
+  private var opened: Opened?
+
+  init(at index: LogIndex, open: @escaping @Sendable (LogIndex) -> any PageReader) {
+    wanted = index
+    self.open = open
+  }
+
+  mutating func next() async throws(ClusterError) -> ChangePage {
+    if !isKnownUniquelyReferenced(&opened) { opened = nil }
+    // An error leaves it nil, so the next call begins a new watch.
+    let own = opened.take() ?? Opened(open(wanted))
+    let page = try await own.reader.next()
+    opened = own
+    wanted = max(wanted, page.through.next)
+    return page
+  }
+}

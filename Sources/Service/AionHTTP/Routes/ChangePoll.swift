@@ -1,0 +1,113 @@
+import AionCatalog
+import AionModel
+import AionRPC
+import AionText
+
+/// One request for changes: it takes those that are there, or waits for the first one.
+final class ChangePoll: Sendable {
+  private let call: Call
+  private let start: LogIndex
+  private let watch: ChangeWatch
+
+  /// The changes behind this many bytes are left for the next page.
+  private static let pageLength = APILimits.body / 4
+  /// Polls that end at about the same time then share one confirmation by the leader.
+  private static let tolerance = Duration.milliseconds(50)
+
+  init(_ interest: Interest, from start: LogIndex, in call: Call) throws {
+    self.call = call
+    self.start = start
+    watch = try call.source.watch(interest, from: start)
+  }
+
+  func reply(waiting limit: Duration) async throws -> Reply {
+    let page = try await page(waiting: limit)
+    // Taken after the page, so that the records of its shards include all its changes.
+    let state = page.changes.isEmpty ? nil : try await call.source.snapshot(.local(atLeast: .zero))
+    guard watch.wasLong else { return render(page, in: state) }
+    return await withTaskExecutorPreference(BulkExecutor.shared) { render(page, in: state) }
+  }
+
+  private func page(waiting limit: Duration) async throws -> ChangePage {
+    // Without a wait, the page must have every change that was acknowledged before.
+    if limit == .zero { _ = try await call.state() }
+    var found = try await available()
+    guard found.isEmpty, limit > .zero else { return found }
+    // Only now, so that a request is never refused for lack of a place if its changes are there.
+    try call.waiting.enter()
+    defer { call.waiting.leave() }
+    do {
+      found = try await call.waiting.attend(call) { try await wait(atMost: limit) }
+    } catch  where Problem(error).status == 503 && watch.position > start {
+      // The member closes. After its restart it may lack the entries that this request has passed.
+      return ChangePage(changes: [], through: watch.position.previous)
+    }
+    // A member that is cut off from its group has no changes either. The read then fails with 503,
+    // so the client asks another member, and does not take the silence for an idle catalog.
+    if found.isEmpty { _ = try await call.state() }
+    return found
+  }
+
+  private func available() async throws -> ChangePage {
+    while true {
+      let page = try await watch.available()
+      let shown = page.withoutBookkeeping
+      if page.isEmpty || !shown.isEmpty { return shown }
+    }
+  }
+
+  /// - Returns: An empty page if the time is over; nil if the call was interrupted.
+  private func wait(atMost limit: Duration) async throws -> ChangePage? {
+    let interrupt: @Sendable () -> Void = { [watch] in watch.interrupt() }
+    let alarm = Alarm.set(after: limit, tolerance: Self.tolerance, ring: interrupt)
+    let notice = call.interruption.notify(interrupt)
+    defer {
+      alarm.cancel()
+      call.interruption.forget(notice)
+    }
+    while call.interruption.value == nil {
+      let page = try await watch.next().withoutBookkeeping
+      if !page.isEmpty || !alarm.isPending { return page }
+    }
+    return nil
+  }
+
+  /// Joins the JSON of the changes, which all their receivers share.
+  private func render(_ page: ChangePage, in state: ClusterSnapshot?) -> Reply {
+    var body = Array(#"{"changes":["#.utf8)
+    let empty = body.count
+    var next = page.through.next
+    func add(_ index: LogIndex, as form: SharedEncodings.Form, _ json: () -> JSONValue) {
+      guard body.count < Self.pageLength else { return next = min(next, index) }
+      if body.count > empty { body.append(UInt8(ascii: ",")) }
+      body += watch.feed.encodings.bytes(at: index, as: form) {
+        var bytes: [UInt8] = []
+        json().write(to: &bytes)
+        return bytes
+      }
+    }
+    for change in page.entries {
+      add(change.index, as: .jsonEntries(watch.interest)) { Form.metadataChange.write(change) }
+    }
+    if let state {
+      for change in page.changes {
+        let hasTables = change.summary.topics.contains {
+          if case .table = $0 { true } else { false }
+        }
+        add(change.index, as: .json(shardsAt: hasTables ? state.applied : .zero)) {
+          Form.change.write(Found(record: change, state: state))
+        }
+      }
+    }
+    body += "],\"next\":\"\(next.rawValue)\"}\n".utf8
+    return Reply(type: "application/json", body)
+  }
+}
+
+extension ChangePage {
+  fileprivate var withoutBookkeeping: ChangePage {
+    var page = self
+    page.changes.removeAll { !$0.isOfCatalog }
+    return page
+  }
+}

@@ -1,0 +1,139 @@
+import AionCatalog
+import AionModel
+import AionWire
+
+/// Sends the pages of one watch to a client.
+struct ChangeSender: Sendable {
+  private let service: any ControlPlaneService
+  private let member: (any MemberService)?
+  private let client: ClientIdentity
+  private let items: ItemStream
+  private let heartbeat: Duration
+
+  /// A page is sent in several when it is long.
+  private static let pageLength = 1 << 20
+  /// The longest page that fits into a frame, with room for its last fields.
+  private static let longestPage = ConnectionLimits().frame.bytes - 64
+  /// The heartbeats of all clients go out in this many bursts.
+  private static let bursts = 8
+
+  init(
+    of service: some ControlPlaneService, to client: ClientIdentity, through items: ItemStream,
+    heartbeat: Duration
+  ) {
+    self.service = service
+    member = service as? any MemberService
+    self.client = client
+    self.items = items
+    self.heartbeat = heartbeat
+  }
+
+  /// Stays on the connection's event loop while the pages are short. So a change for many clients
+  /// wakes one thread.
+  ///
+  /// - Throws: The reason why it ended; it does not end by itself.
+  func send(_ interest: Interest, from index: LogIndex) async throws(ClusterError) -> Never {
+    let watch = try (service as? any FeedService)?.watch(interest, from: index)
+    let tolerance = heartbeat / Self.bursts
+    var next = index
+    while true {
+      let alarm = Alarm.set(after: heartbeat, tolerance: tolerance) { watch?.interrupt() }
+      defer { alarm.cancel() }
+      let page: ChangePage
+      if let watch { page = try await watch.next() } else { page = try await ask(from: next) }
+      if watch?.wasLong == false {
+        try await send(page, of: watch, asked: next)
+      } else {
+        try await withTaskExecutorPreference(globalConcurrentExecutor) { () throws(ClusterError) in
+          try await send(page, of: watch, asked: next)
+        }
+      }
+      next = max(next, page.through.next)
+    }
+  }
+
+  /// For a service without a feed. The page is empty if nothing happens for a heartbeat.
+  private func ask(from index: LogIndex) async throws(ClusterError) -> ChangePage {
+    let outcome = await withTaskGroup(of: Result<ChangePage, ClusterError>?.self) { group in
+      group.addTask(executorPreference: globalConcurrentExecutor) {
+        do throws(ClusterError) {
+          return .success(try await service.changes(from: index))
+        } catch {
+          return .failure(error)
+        }
+      }
+      group.addTask {
+        await Alarm.sleep(for: heartbeat)
+        return nil
+      }
+      defer { group.cancelAll() }
+      return await group.next() ?? nil
+    }
+    return try outcome?.get() ?? ChangePage(changes: [], through: index.previous)
+  }
+
+  private func send(
+    _ read: ChangePage, of watch: ChangeWatch?, asked index: LogIndex
+  ) async throws(ClusterError) {
+    var page = read
+    if client.knownLevel < .newest, !page.changes.isEmpty {
+      let state = try await service.snapshot(.local(atLeast: page.through))
+      try page.limit(to: client.knownLevel, in: state, asked: index)
+    }
+    page.contact = member?.contact
+    page.isFiltered = watch?.interest ?? .everything != .everything
+    var part = WireWriter()
+    for place in 0..<page.changes.count + page.entries.count {
+      let (last, bytes) = field(at: place, of: page, by: watch)
+      part.raw(bytes)
+      // A refusal may repeat the longest name of its batch. The client would end its connection at
+      // such a frame, again and again.
+      guard part.count <= Self.longestPage else {
+        throw .compacted(asked: index, oldest: last.next)
+      }
+      guard part.count >= Self.pageLength else { continue }
+      page.encodeEnd(through: last, into: &part)
+      guard await items.send(part.take()) else { throw .cancelled }
+    }
+    page.encodeEnd(through: page.through, into: &part)
+    guard await items.send(part.take()) else { throw .cancelled }
+  }
+
+  /// One change, as a field of its page. A page has either batches or entries.
+  private func field(
+    at place: Int, of page: ChangePage, by watch: ChangeWatch?
+  ) -> (LogIndex, [UInt8]) {
+    if let watch, page.changes.isEmpty {
+      let change = page.entries[place]
+      let bytes = watch.feed.encodings.bytes(at: change.index, as: .wireEntries(watch.interest)) {
+        var writer = WireWriter()
+        writer.message(4) { change.encode(into: &$0) }
+        return writer.take()
+      }
+      return (change.index, bytes)
+    }
+    let change = page.changes[place]
+    func encode() -> [UInt8] {
+      guard let shown = client.readsPasswords ? change : change.hidingPasswords() else { return [] }
+      var writer = WireWriter()
+      writer.message(1) { shown.encode(into: &$0) }
+      return writer.take()
+    }
+    let form = SharedEncodings.Form.wire(showsPasswords: client.readsPasswords)
+    let shared = watch?.feed.encodings.bytes(at: change.index, as: form, encode: encode)
+    return (change.index, shared ?? encode())
+  }
+}
+
+extension ChangePage {
+  /// Leaves out the changes that do not concern a client of an earlier release. After one that it
+  /// cannot apply, it begins again from a snapshot.
+  fileprivate mutating func limit(
+    to level: FeatureLevel, in state: ClusterSnapshot, asked index: LogIndex
+  ) throws(ClusterError) {
+    if let last = changes.last(where: { $0.delivery(knowing: level, in: state) == .state }) {
+      throw .compacted(asked: index, oldest: last.index.next)
+    }
+    changes.removeAll { $0.delivery(knowing: level, in: state) == .nothing }
+  }
+}

@@ -1,0 +1,61 @@
+import AionCatalog
+import AionModel
+
+/// A watch over the network. A task keeps one request open for as long as this object lives.
+///
+/// The task reads one page ahead. It skips empty pages without the reader, so the position of a
+/// quiet watch stays current while the reader is busy.
+final class RemoteWatch: PageReader {
+  private let pages: AsyncStream<Result<ChangePage, ClusterError>>
+  /// Gets an element for each page that the task may pass on.
+  private let room: AsyncStream<Void>.Continuation
+  private let following: Task<Void, Never>
+
+  init(_ interest: Interest, from index: LogIndex, at plane: RemoteControlPlane) {
+    let (pages, outlet) = AsyncStream<Result<ChangePage, ClusterError>>.makeStream()
+    let (permits, room) = AsyncStream<Void>.makeStream()
+    self.pages = pages
+    self.room = room
+    room.yield()
+    following = Task.detached {
+      let end = await Self.follow(interest, from: index, at: plane) { page in
+        for await _ in permits { break }
+        outlet.yield(.success(page))
+      }
+      outlet.yield(.failure(end))
+    }
+  }
+
+  deinit { following.cancel() }
+
+  func next() async throws(ClusterError) -> ChangePage {
+    for await page in pages {
+      room.yield()
+      return try page.get()
+    }
+    throw .cancelled
+  }
+
+  /// - Returns: Why it has ended.
+  private static func follow(
+    _ interest: Interest, from index: LogIndex, at plane: RemoteControlPlane,
+    eachPage deliver: (ChangePage) async -> Void
+  ) async -> ClusterError {
+    var sieve: ChangeSieve?
+    var failure: ClusterError?
+    do throws(ClusterError) {
+      try await plane.followAnyMember(interest, from: index) { page in
+        // While a group is upgraded, only some members filter. A sieve must see every change.
+        sieve = page.isFiltered ? nil : sieve ?? ChangeSieve(interest)
+        do throws(ClusterError) { try await sieve?.prepare(by: plane) } catch { failure = error }
+        let own = sieve?.sift(page) ?? page
+        if !own.isEmpty { await deliver(own) }
+        failure = failure ?? sieve?.gap
+        return failure == nil
+      }
+    } catch {
+      return error
+    }
+    return failure ?? .cancelled
+  }
+}
