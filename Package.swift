@@ -364,7 +364,7 @@ let tests: [Target] = [
     name: "AionHTTPTests",
     dependencies: [
       "AionModel", "AionCatalog", "AionPlacement", "AionRPC", "AionServer", "ClusterRig",
-      "ServerSupport", "aiond", "aionctl", "aionlog-cli", "sharded-store",
+      "ServerSupport", "aiond", "aionctl", "aionlog-cli", "sharded-store", "AionCluster",
     ]),
   .testTarget(
     name: "AionServerTests",

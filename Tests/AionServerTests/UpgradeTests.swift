@@ -121,6 +121,28 @@ struct UpgradeTests {
     }
   }
 
+  @Test(
+    "A watch of a prefix goes on between an earlier release and this one",
+    arguments: EarlierRelease.all.filter { $0.level >= 2 })
+  func watch(at release: EarlierRelease) async throws {
+    let today = try #require(ProgramPath.find("aiond"))
+    try await ClusterRig.run(founders: 1, program: release.program) { rig in
+      let plane = rig.client()
+      _ = try await plane.propose(.raiseFeatureLevel(to: release.level))
+      var changes = plane.metadataChanges(prefix: [1], from: 1).makeAsyncIterator()
+      for program in [today, release.program, today] {
+        try await plane.putMetadata([2], value: [])
+        let batch = CommandBatch([.putMetadata([1], value: []), .putMetadata([3], value: [])])
+        let index = try await plane.propose(batch).index
+        let change = try await changes.next()
+        #expect(change?.index == index)
+        #expect(change?.edits.map(\.key) == [[1]])
+        try rig.stop(1)
+        try rig.start(1, running: program)
+      }
+    }
+  }
+
   @Test("aionctl works on a group of an earlier release", arguments: EarlierRelease.all)
   func earlierGroup(of release: EarlierRelease) async throws {
     try await ClusterRig.run(founders: 1, program: release.program) { rig in

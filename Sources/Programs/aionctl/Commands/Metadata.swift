@@ -12,7 +12,8 @@ struct Metadata: AsyncParsableCommand {
       In a key, write a backslash as \\\\ and any byte as \\xNN. INDEX is the log index of an \
       entry's last change. Metadata needs feature level 2 (see aionctl upgrade).
       """,
-    subcommands: [List.self, Get.self, Put.self, Delete.self], defaultSubcommand: List.self)
+    subcommands: [List.self, Get.self, Put.self, Delete.self, Watch.self],
+    defaultSubcommand: List.self)
 
   struct Place: ParsableArguments {
     @Option(
