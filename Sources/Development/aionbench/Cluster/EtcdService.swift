@@ -208,7 +208,7 @@ enum EtcdMessages {
   }
 
   /// Not compressed; the length in four bytes, the highest first.
-  private static func framed(_ message: [UInt8]) -> [UInt8] {
+  static func framed(_ message: [UInt8]) -> [UInt8] {
     [UInt8](bigEndian: UInt64(message.count)).suffix(5) + message
   }
 }

@@ -9,6 +9,17 @@ enum ProcessorTime {
     return .seconds(time.tv_sec) + .nanoseconds(time.tv_nsec)
   }
 
+  /// Of another process, to the nanosecond.
+  static func exact(of process: Int32) throws -> Duration {
+    #if os(Linux)
+      var (clock, time) = (clockid_t(), timespec())
+      if clock_getcpuclockid(process, &clock) == 0, clock_gettime(clock, &time) == 0 {
+        return .seconds(time.tv_sec) + .nanoseconds(time.tv_nsec)
+      }
+    #endif
+    throw BenchmarkFailure("the system has no clock of process \(process)")
+  }
+
   /// User and system time in seconds (proc(5): `utime` and `stime`).
   static func used(by process: Int32) throws -> Double {
     guard let text = try? String(contentsOfFile: "/proc/\(process)/stat", encoding: .utf8),
