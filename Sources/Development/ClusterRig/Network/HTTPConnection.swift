@@ -60,7 +60,7 @@ package final class HTTPConnection {
   }
 
   /// - Parameter request: Empty for the answer to an earlier one.
-  /// - Returns: nil without an answer that has a `Content-Length`, or is `100 Continue`.
+  /// - Returns: nil without an answer that has a `Content-Length` or chunks, or is `100 Continue`.
   package func ask(_ request: [UInt8]) -> Answer? {
     guard write(request) else { return nil }
     var end = received.firstRange(of: [13, 10, 13, 10])
@@ -74,14 +74,38 @@ package final class HTTPConnection {
     where pair.count == 2 {
       headers[pair[0].lowercased()] = String(pair[1].drop { $0 == " " })
     }
-    guard let status = Int(lines[0].dropFirst(9).prefix(3)),
-      let length = status == 100 ? 0 : headers["content-length"].flatMap({ Int($0) })
+    guard let status = Int(lines[0].dropFirst(9).prefix(3)) else { return nil }
+    if headers["transfer-encoding"] == "chunked" {
+      received.removeFirst(end.upperBound)
+      return readChunks().map { Answer(status: status, headers: headers, text: $0) }
+    }
+    guard let length = status == 100 ? 0 : headers["content-length"].flatMap({ Int($0) })
     else { return nil }
     while received.count < end.upperBound + length { guard receive() else { return nil } }
     defer { received.removeFirst(end.upperBound + length) }
     return Answer(
       status: status, headers: headers,
       text: String(decoding: received[end.upperBound...].prefix(length), as: UTF8.self))
+  }
+
+  private func readChunks() -> String? {
+    var body: [UInt8] = []
+    while let length = readLine().flatMap({ Int($0, radix: 16) }) {
+      while received.count < length { guard receive() else { return nil } }
+      body += received.prefix(length)
+      received.removeFirst(length)
+      // The end of the chunk, or the trailers after the last one.
+      while readLine()?.isEmpty == false {}
+      if length == 0 { return String(decoding: body, as: UTF8.self) }
+    }
+    return nil
+  }
+
+  private func readLine() -> String? {
+    while !received.contains(10), receive() {}
+    guard let end = received.firstIndex(of: 10) else { return nil }
+    defer { received.removeFirst(end + 1) }
+    return String(decoding: received[..<end].dropLast(), as: UTF8.self)
   }
 
   private func receive() -> Bool {
