@@ -143,6 +143,37 @@ struct WatchTests {
     #expect(try await elsewhere.drain().isEmpty)
   }
 
+  @Test("The drop of very many tables has a short summary, and still reaches each watcher")
+  func manyTables() async throws {
+    var rig = try FeedRig.withShop()
+    let keys = (1...3_000).map { ShardKey(database: 2, relation: RelationID($0), shard: 0) }
+    try rig.write(keys.map { .upsertShard(ShardDescriptor(key: $0, placements: [.leader("a")])) })
+    let watches = [.table(keys[2_999].table), .node("a")].map { rig.watch(.batches([$0])) }
+    try rig.write([.dropKeeping(.database(2), until: nil)])
+    try rig.write([.undrop(.database(2), as: nil)])
+    for watch in watches {
+      #expect(
+        try await watch.drain().changes.map { $0.summary.topics.count < 1_100 } == [true, true])
+    }
+  }
+
+  @Test("The filter by node of aionctl and aionlog follows a shard through an undrop")
+  func programs() {
+    let key = ShardKey(database: 2, relation: 1, shard: 0)
+    var (own, other) = (NodeShards(on: "a"), NodeShards(on: "b"))
+    let commands: [Command] = [
+      .upsertShard(ShardDescriptor(key: key, placements: [.leader("a")])),
+      .dropKeeping(.database(2), until: nil), .undrop(.database(2), as: nil),
+      .updatePlacement(key, to: [.leader("c")], expecting: nil),
+    ]
+    for command in commands {
+      #expect(own.isConcerned(by: command), "\(command)")
+      #expect(!other.isConcerned(by: command), "\(command)")
+      own.apply(command, outcome: nil)
+      other.apply(command, outcome: nil)
+    }
+  }
+
   @Test("A snapshot that replaces the state ends each watch", arguments: both + [.everything])
   func replaced(interest: Interest) async throws {
     let rig = try FeedRig.withShop()

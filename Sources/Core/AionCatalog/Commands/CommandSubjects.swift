@@ -68,7 +68,7 @@ package struct CommandSubjects {
   package var mayChangeUnnamedNode: Bool {
     switch replicas {
     case .placed, .removed, .removedTable, .removedDatabase, .split, .stepped: true
-    case .led, .created, nil: false
+    case .led, .created, nil: kept != nil
     }
   }
 
@@ -80,7 +80,7 @@ package struct CommandSubjects {
     }
   }
 
-  fileprivate func isKept(_ table: TableKey) -> Bool {
+  func isKept(_ table: TableKey) -> Bool {
     kept == .table(table) || kept == .database(table.database)
   }
 

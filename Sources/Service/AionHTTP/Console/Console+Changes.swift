@@ -47,7 +47,9 @@ extension Console {
         }
       }
       guard isOfTable != false, shard.map({ !change.commands(concerning: $0).isEmpty }) != false,
-        node.map({ node in commands.contains { $0.concerns(node) } }) != false
+        node.map({ node in
+          change.summary.topics.contains(.node(node)) || commands.contains { $0.concerns(node) }
+        }) != false
       else { return false }
       return text.map {
         """
