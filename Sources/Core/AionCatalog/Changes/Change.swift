@@ -19,11 +19,19 @@ public struct Change: Hashable, Sendable {
   /// `WallTime.epoch` if the time is not known, as from a server of release 0.1.0.
   public var proposedAt: WallTime
   /// Empty unless this process has applied the batch. It is neither sent nor compared.
-  package var summary = ChangeSummary()
+  package let summary: ChangeSummary
 
   public init(
     at index: LogIndex, batch: CommandBatch, outcome: BatchOutcome, proposedAt: WallTime = .epoch
   ) {
+    self.init(at: index, batch: batch, outcome: outcome, proposedAt: proposedAt, summary: .nothing)
+  }
+
+  init(
+    at index: LogIndex, batch: CommandBatch, outcome: BatchOutcome, proposedAt: WallTime,
+    summary: ChangeSummary
+  ) {
+    self.summary = summary
     self.index = index
     self.batch = batch
     self.outcome = outcome
@@ -53,8 +61,7 @@ extension ClusterState {
     by batch: CommandBatch, at index: LogIndex, to outcome: BatchOutcome
   ) -> Change? {
     guard wasChanged else { return nil }
-    var change = Change(at: index, batch: batch, outcome: outcome)
-    change.summary = effects.draft.summary
-    return change
+    return Change(
+      at: index, batch: batch, outcome: outcome, proposedAt: .epoch, summary: effects.draft.summary)
   }
 }

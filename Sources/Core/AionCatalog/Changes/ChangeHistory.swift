@@ -10,7 +10,7 @@ public struct ChangeHistory: Sendable {
     var commandCount = 0
     var encodedSize = ByteCount.zero
     var content = Content.none
-    var summary = ChangeSummary()
+    var summary = ChangeSummary.nothing
   }
 
   /// Short, because every write fills a slot that has left the processor's cache. An offset says
@@ -72,22 +72,20 @@ public struct ChangeHistory: Sendable {
 
   /// Appends a change like `append(_:encodedSize:)`, but keeps only the bytes of its batch. That
   /// takes less memory, and each reader decodes them.
-  package mutating func append(
-    encodedBatch: [UInt8], commands: Int, outcome: BatchOutcome, at index: LogIndex,
-    proposedAt: WallTime, summary: ChangeSummary
-  ) {
+  package mutating func append(_ change: Change, as encodedBatch: [UInt8], proposedAt: WallTime) {
+    let (index, commands) = (change.index, change.batch.commands.count)
     let size = ByteCount(encodedBatch.count)
-    guard makeRoom(at: index, commands: commands, size: size, summary.size) else { return }
+    guard makeRoom(at: index, commands: commands, size: size, change.summary.size) else { return }
     let offset = batches.append(encodedBatch)
     let content: Content =
-      if case .success(let applied) = outcome, applied.isPlain(at: index) {
+      if case .success(let applied) = change.outcome, applied.isPlain(at: index) {
         .done(offset: offset, applied.catalogVersion, applied.placementEpoch)
       } else {
-        .encoded(offset: offset, outcome)
+        .encoded(offset: offset, change.outcome)
       }
     slots[slot(at: count)] = Slot(
       index: index, proposedAt: proposedAt, commandCount: commands, encodedSize: size,
-      content: content, summary: summary)
+      content: content, summary: change.summary)
     count += 1
   }
 
@@ -122,9 +120,9 @@ public struct ChangeHistory: Sendable {
 
   private func kept(in slot: Slot) -> KeptChange {
     func encoded(_ offset: Int, _ outcome: BatchOutcome) -> KeptChange {
-      var change = Change(
-        at: slot.index, batch: CommandBatch([]), outcome: outcome, proposedAt: slot.proposedAt)
-      change.summary = slot.summary
+      let change = Change(
+        at: slot.index, batch: CommandBatch([]), outcome: outcome, proposedAt: slot.proposedAt,
+        summary: slot.summary)
       let bytes = batches[offset..<offset + slot.encodedSize.bytes]
       return KeptChange(change: change, encodedBatch: bytes, size: slot.encodedSize)
     }
@@ -173,7 +171,7 @@ public struct ChangeHistory: Sendable {
     case .none: preconditionFailure("no change at \(head)")
     }
     slots[head].content = .none
-    summarySize -= exchange(&slots[head].summary, with: ChangeSummary()).size
+    summarySize -= exchange(&slots[head].summary, with: .nothing).size
     commandCount -= slots[head].commandCount
     size -= slots[head].encodedSize
     start = slots[head].index.next

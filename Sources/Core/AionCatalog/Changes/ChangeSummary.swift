@@ -2,16 +2,45 @@ package import AionModel
 
 /// What one log entry has changed. The state machine notes it while it writes the records, so no
 /// command can be left out. Filters go by it.
-package struct ChangeSummary: Sendable {
+package enum ChangeSummary: Sendable {
+  case nothing
+  // Most writes change one record. These two share its memory, and so allocate none.
+  /// A shard that has left no node.
+  case shard(TableKey, [ShardPlacement])
+  case entry(key: [UInt8], value: [UInt8]?, DatabaseID)
+  /// `entryBytes` are those of the keys and values among the topics.
+  case list([Topic], entryCount: Int, entryBytes: Int)
+
   /// In the order of the writes. One may occur several times.
-  package fileprivate(set) var topics: [Topic] = []
+  package var topics: [Topic] {
+    switch self {
+    case .nothing: []
+    case .shard(let table, let placements): [.table(table)] + placements.map { .node($0.node) }
+    case .entry(let key, let value, let database): [.entry(key: key, value: value, database)]
+    case .list(let topics, _, _): topics
+    }
+  }
+
   /// The changed entries of metadata, also those that have no topic of their own.
-  package fileprivate(set) var entryCount = 0
-  /// The bytes of the keys and values in `topics`.
-  fileprivate var entryBytes = 0
+  var entryCount: Int {
+    switch self {
+    case .nothing, .shard: 0
+    case .entry: 1
+    case .list(_, let count, _): count
+    }
+  }
 
   /// About the memory that it keeps alive.
-  var size: ByteCount { ByteCount(entryBytes + topics.count * MemoryLayout<Topic>.stride) }
+  var size: ByteCount {
+    switch self {
+    case .nothing: .zero
+    case .shard(_, let placements):
+      ByteCount(placements.count * MemoryLayout<ShardPlacement>.stride)
+    case .entry(let key, let value, _): ByteCount(key.count + (value?.count ?? 0))
+    case .list(let topics, _, let bytes):
+      ByteCount(bytes + topics.count * MemoryLayout<Topic>.stride)
+    }
+  }
 
   package enum Topic: Hashable, Sendable {
     /// Its record, one of its shards, or a transaction on one.
@@ -26,67 +55,5 @@ package struct ChangeSummary: Sendable {
     case entry(key: [UInt8], value: [UInt8]?, DatabaseID)
     /// More entries than a summary holds. Their watchers must list them again.
     case manyEntries(DatabaseID)
-  }
-}
-
-/// Collects the summary of a batch, and keeps its size in proportion to the batch. One command can
-/// change a million records.
-struct SummaryDraft: Sendable {
-  private(set) var summary = ChangeSummary()
-  var commandCount = 0
-  /// Only a long summary is worth the search for repeated topics.
-  private var distinct: Set<ChangeSummary.Topic>?
-
-  /// A table, and the nodes of three replicas.
-  private static var topicsOfShard: Int { 4 }
-  /// The entries and the tables that are named, besides one for each command.
-  private static var furtherRecords: Int { 1_024 }
-
-  @inline(__always)
-  mutating func note(_ topic: ChangeSummary.Topic) {
-    guard summary.topics.count < Self.topicsOfShard * (commandCount + 1) else {
-      return noteOnce(topic)
-    }
-    summary.topics.append(topic)
-  }
-
-  /// Both lists are sorted by node, and mostly have the same nodes.
-  mutating func note(_ table: TableKey, from old: [ShardPlacement], to new: [ShardPlacement]) {
-    if summary.topics.isEmpty {
-      summary.topics = Array(unsafeUninitializedCapacity: 1 + new.count) { topics, count in
-        topics.initializeElement(at: 0, to: .table(table))
-        for place in new.indices {
-          topics.initializeElement(at: place + 1, to: .node(new[place].node))
-        }
-        count = 1 + new.count
-      }
-    } else {
-      note(.table(table))
-      for place in new.indices { note(.node(new[place].node)) }
-    }
-    for place in old.indices where place >= new.count || old[place].node != new[place].node {
-      note(.node(old[place].node))
-    }
-  }
-
-  /// The limits leave room for all entries that a batch names itself.
-  mutating func note(key: [UInt8], value: [UInt8]?, in database: DatabaseID) {
-    summary.entryCount += 1
-    let bytes = summary.entryBytes + key.count + (value?.count ?? 0)
-    guard summary.entryCount <= commandCount + Self.furtherRecords,
-      bytes <= Limits.commandBatchLength.bytes
-    else { return noteOnce(.manyEntries(database)) }
-    summary.entryBytes = bytes
-    summary.topics.append(.entry(key: key, value: value, database))
-  }
-
-  @inline(never)
-  private mutating func noteOnce(_ topic: ChangeSummary.Topic) {
-    guard summary.topics.last != topic, distinct?.contains(topic) != true else { return }
-    if case .table(let key) = topic, distinct?.count ?? 0 > commandCount + Self.furtherRecords {
-      return noteOnce(.wholeDatabase(key.database))
-    }
-    if distinct?.insert(topic) == nil { distinct = [topic] }
-    summary.topics.append(topic)
   }
 }

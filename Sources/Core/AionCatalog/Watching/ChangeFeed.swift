@@ -64,22 +64,11 @@ package final class ChangeFeed: Sendable {
   ) {
     var sleepers: [Watcher.Sleeper] = []
     state.withLock { state in
-      for place in changes.indices where changes[place].index > state.through {
-        let isKeptDecoded = state.decodedAhead > 0
-        if isKeptDecoded {
-          state.decodedAhead -= 1
-        } else {
-          state.history.append(
-            encodedBatch: encoded[place], commands: changes[place].batch.commands.count,
-            outcome: changes[place].outcome, at: changes[place].index, proposedAt: times[place],
-            summary: changes[place].summary)
-          guard state.watchers.hasFilters else { continue }
+      // Read in place: a copy of a change counts five references.
+      changes.withUnsafeBufferPointer { changes in
+        for place in changes.indices {
+          state.add(changes[place], as: encoded[place], proposedAt: times[place], waking: &sleepers)
         }
-        var change = changes[place]
-        change.proposedAt = times[place]
-        let size = ByteCount(encoded[place].count)
-        state.watchers.deliver(change, size: size, waking: &sleepers)
-        if isKeptDecoded { state.history.append(change, encodedSize: size) }
       }
       state.advance(to: through, waking: &sleepers)
     }
@@ -112,6 +101,23 @@ package final class ChangeFeed: Sendable {
 }
 
 extension ChangeFeed.State {
+  @inline(never)
+  fileprivate mutating func add(
+    _ change: Change, as encoded: [UInt8], proposedAt time: WallTime,
+    waking sleepers: inout [Watcher.Sleeper]
+  ) {
+    guard change.index > through else { return }
+    if decodedAhead == 0 { history.append(change, as: encoded, proposedAt: time) }
+    guard decodedAhead > 0 || watchers.hasFilters else { return }
+    let timed = Change(
+      at: change.index, batch: change.batch, outcome: change.outcome, proposedAt: time,
+      summary: change.summary)
+    watchers.deliver(timed, size: ByteCount(encoded.count), waking: &sleepers)
+    guard decodedAhead > 0 else { return }
+    decodedAhead -= 1
+    history.append(timed, encodedSize: ByteCount(encoded.count))
+  }
+
   /// Watchers without a filter read the history, so that they cost the writer once for each round,
   /// and not for each change.
   fileprivate mutating func advance(to index: LogIndex, waking sleepers: inout [Watcher.Sleeper]) {

@@ -36,7 +36,8 @@ package struct ChangeSieve: Sendable {
     guard interest != .everything else { return page }
     var own = ChangePage(changes: [], through: page.through)
     for change in page.changes {
-      switch interest.share(of: appliedTopics(of: change) ?? likelyTopics(of: change)) {
+      let topics = appliedTopics(of: change) ?? likelyTopics(of: change)
+      switch interest.share(of: topics) {
       case .nothing: break
       case .batch: own.changes.append(change)
       case .edits(let edits): own.entries.append(MetadataChange(index: change.index, edits: edits))
@@ -72,8 +73,7 @@ extension Command {
     case .table(let table): return concerns(table, outcome: outcome) ? .table(table) : nil
     case .node(let node):
       // A transfer does not name the former leader.
-      let mayHaveShard =
-        subjects.mayChangeUnnamedNode || subjects.changedShard != nil || subjects.kept != nil
+      let mayHaveShard = subjects.mayChangeUnnamedNode || subjects.changedShard != nil
       return mayHaveShard || concerns(node) ? .node(node) : nil
     case .database(let id):
       if case .created(let database) = outcome { return .database(database.id) }

@@ -28,11 +28,12 @@ package enum Interest: Hashable, Sendable {
     case unknownEdits
   }
 
-  func share(of topics: [ChangeSummary.Topic]) -> Share {
+  func share(of changed: @autoclosure () -> [ChangeSummary.Topic]) -> Share {
+    guard self != .everything else { return .batch }
+    let topics = changed()
     switch self {
     case .batches(let filters):
-      return filters.isEmpty || filters.contains { topics.contains(where: $0.matches) }
-        ? .batch : .nothing
+      return filters.contains { topics.contains(where: $0.matches) } ? .batch : .nothing
     case .entries(let prefix, let database):
       var edits: [MetadataChange.Edit] = []
       for topic in topics {

@@ -28,7 +28,8 @@ package struct ReplayCost: Sendable {
 
   package mutating func count(_ changes: [Change]) {
     for place in changes.indices {
-      let ofEntries = Self.ofBatchedEntry * max(0, changes[place].summary.entryCount - 1)
+      let entries = if case .list(_, let count, _) = changes[place].summary { count } else { 0 }
+      let ofEntries = Self.ofBatchedEntry * max(0, entries - 1)
       extra += max(ofEntries, Self.ofBatchedCommand * (changes[place].batch.commands.count - 1))
     }
   }
