@@ -39,7 +39,8 @@ struct CommandFieldsTests {
 
   @Test("A command concerns the objects that its fields name", arguments: CommandRow.commands)
   func subjects(command: Command) {
-    let json = command.fields.description
+    // A condition changes nothing, so it is in the history of no object.
+    let json = command.isCondition ? "" : command.fields.description
     #expect(command.concerns("a" as NodeID) == json.contains(#/["@]a[":]/#))
     #expect(command.concerns(ClusterRoleDescriptor.self, named: "APP") == json.contains(#""app""#))
     // Removing the table or the database concerns the shard, too.

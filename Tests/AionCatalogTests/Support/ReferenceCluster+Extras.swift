@@ -79,6 +79,31 @@ extension ReferenceCluster {
     }
   }
 
+  func check(_ condition: StateCondition) throws(ClusterError) {
+    func entries(in database: DatabaseID) -> [MetadataEntry]? {
+      let exists = database == 0 || databases.contains { $0.id == database }
+      return exists ? extras.metadata.filter { $0.database == database } : nil
+    }
+    let holds: Bool
+    switch condition.fact {
+    case .key(let key, let index):
+      if key.bytes.isEmpty { throw Refusals.invalidArgument("the key is empty") }
+      holds =
+        entries(in: key.database).map { $0.first { $0.key == key.bytes }?.index ?? 0 } == index
+    case .prefix(let prefix, let count, let highest):
+      if prefix.bytes.isEmpty { throw Refusals.invalidArgument("the prefix is empty") }
+      let found = entries(in: prefix.database)?.filter { $0.key.starts(with: prefix.bytes) }
+      holds = found?.count == count && found?.map(\.index).max() ?? 0 == highest
+    case .database(let reference, let record):
+      holds = databases.first { [.id($0.id), .name($0.name)].contains(reference) } == record
+    case .table(let name, let id):
+      let found = tables.first { name == .init($0.name, in: $0.key.database, schema: $0.schema) }
+      holds = found?.key.relation == id
+    }
+    let words = "\(Command.check(condition))".dropFirst("check that ".count)
+    if !holds { throw Refusals.conditionFailed(String(words)) }
+  }
+
   /// The nearest policy of a table.
   func policy(of table: TableKey) -> PlacementPolicy? {
     let targets: [PolicyTarget] = [.table(table), .database(table.database), .cluster]

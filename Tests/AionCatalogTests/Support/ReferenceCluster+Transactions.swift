@@ -46,6 +46,14 @@ extension ReferenceCluster {
       return .opened(SessionID(lastSession))
     case .closeSession(let id): sessions.removeAll { $0.id == id }
     case .raiseFeatureLevel(let level): if level > featureLevel { featureLevel = level }
+    case .check(let condition):
+      if featureLevel < 5 { throw .needsFeatureLevel(5, current: featureLevel) }
+      try check(condition)
+    case .deleteMetadataPrefix(let prefix, let database):
+      if featureLevel < 5 { throw .needsFeatureLevel(5, current: featureLevel) }
+      if prefix.isEmpty { throw Refusals.invalidArgument("the prefix is empty") }
+      if database != 0 { _ = try place(of: database) }
+      extras.metadata.removeAll { $0.database == database && $0.key.starts(with: prefix) }
     case .dropKeeping, .undrop, .purge, .barNode:
       if featureLevel < 3 { throw .needsFeatureLevel(3, current: featureLevel) }
       try applyToDrops(command, at: index)

@@ -32,7 +32,7 @@ final class AionCtlBackupTests {
 
   @Test(
     "An aionctl of any earlier feature level saves all records, or none",
-    arguments: 0..<FeatureLevel.newest.rawValue)
+    arguments: 0..<(ClusterSnapshot.recordKinds.map { $0.kind.level.rawValue }.max() ?? 0))
   func earlier(level: UInt32) async throws {
     shared.apply(CommandBatch(.raiseFeatureLevel(to: .newest)))
     write()
@@ -40,7 +40,7 @@ final class AionCtlBackupTests {
     let words = ["snapshot", "save", file.path, "-s", "\(endpoint.address)", "--timeout", "120"]
     #expect(try await Program.aionctl(words).exitCode == 0)
     let whole = try Data(contentsOf: file)
-    // A record of the newest level.
+    // A record of the newest kind.
     shared.apply(CommandBatch(Command(.beginTimeline(Timeline(from: 1, id: 2, family: 3)))))
     let refused = try await Program.aionctl(words)
     #expect(refused.exitCode == 1 && refused.errors.contains("would leave out"))

@@ -54,6 +54,6 @@ package enum ChangeSummary: Sendable {
     /// An entry of metadata. The value is nil after a deletion.
     case entry(key: [UInt8], value: [UInt8]?, DatabaseID)
     /// More entries than a summary holds. Their watchers must list them again.
-    case manyEntries(DatabaseID)
+    case manyEntries(DatabaseID, prefix: [UInt8] = [])
   }
 }

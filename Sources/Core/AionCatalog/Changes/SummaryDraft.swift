@@ -38,6 +38,9 @@ struct SummaryDraft: Sendable {
     }
   }
 
+  /// Whether one command can name so many entries, and leave room for the commands after it.
+  func hasRoom(forEntries count: Int) -> Bool { summary.entryCount + count <= Self.furtherRecords }
+
   /// The limits leave room for all entries that a batch names itself.
   mutating func note(key: [UInt8], value: [UInt8]?, in database: DatabaseID) {
     if case .nothing = summary { return summary = .entry(key: key, value: value, database) }

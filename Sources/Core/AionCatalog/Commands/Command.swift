@@ -156,6 +156,13 @@ public enum Command: Hashable, Sendable {
   case barNode(NodeID)
   /// Brings the catalog in line with the copies of the hosts; does nothing if it is outdated.
   indirect case reconcile(Reconciliation)
+
+  // The commands below need feature level 5.
+
+  /// Refuses its batch with `Refusals.conditionFailed` unless the condition holds. Writes nothing.
+  case check(StateCondition)
+  /// Removes all values of the engine with keys that begin with a prefix, which must not be empty.
+  case deleteMetadataPrefix([UInt8], in: DatabaseID = .cluster)
 }
 
 extension Command {
@@ -262,6 +269,9 @@ extension Command {
       try Visitor.visit(RebuildCopy(key: key, node: node, isForced: force), &target)
     case .barNode(let id): try Visitor.visit(BarNode(id: id), &target)
     case .reconcile(let step): try Visitor.visit(Reconcile(step: step), &target)
+    case .check(let condition): try Visitor.visit(CheckCondition(condition: condition), &target)
+    case .deleteMetadataPrefix(let bytes, let id):
+      try Visitor.visit(DeleteMetadataPrefix(prefix: .init(database: id, bytes: bytes)), &target)
     }
   }
 
@@ -281,6 +291,7 @@ extension Command {
     DeleteMetadata.decoder, DropIdleDatabase.decoder, DropUnusedRole.decoder, StartTxn.decoder,
     ChangeShard.decoder, RegisterHost.decoder, AdvanceShard.decoder, ReserveStop.decoder,
     ConfirmRestore.decoder, ApplyOnce.decoder, DropKeeping.decoder, Undrop.decoder, Purge.decoder,
-    RebuildCopy.decoder, BarNode.decoder, Reconcile.decoder,
+    RebuildCopy.decoder, BarNode.decoder, Reconcile.decoder, CheckCondition.decoder,
+    DeleteMetadataPrefix.decoder,
   ]
 }

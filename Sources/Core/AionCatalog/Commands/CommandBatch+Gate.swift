@@ -39,7 +39,8 @@ extension Command {
       .renameTable, .alterTable, .dropTable, .splitShard, .attachPolicy, .dropKeeping, .undrop,
       .purge, .upsertShard, .removeShards, .removeShard, .changeShard, .rebuildCopy:
       true
-    case .putMetadata(_, _, let database, _), .deleteMetadata(_, let database, _):
+    case .putMetadata(_, _, let database, _), .deleteMetadata(_, let database, _),
+      .deleteMetadataPrefix(_, let database):
       database != .cluster
     // Recorded shards have no hosts, and must still fail over.
     case .updatePlacement, .transferLeadership: false
@@ -47,7 +48,7 @@ extension Command {
       .setNodeDraining, .setNodeAttributes, .registerNode, .expireNode, .reserveStop, .beginTxn,
       .startTxn, .allocateReadSnapshot, .prepareTxn, .decideTxn, .forgetTxn, .openSession,
       .closeSession, .applyOnce, .raiseFeatureLevel, .setPolicy, .dropPolicy, .setMaintenancePaused,
-      .registerHost, .advanceShard, .reconcile, .confirmRestore:
+      .registerHost, .advanceShard, .reconcile, .confirmRestore, .check:
       false
     }
   }

@@ -21,7 +21,7 @@ package struct CommandSubjects {
   var shards: [ShardKey] = []
   var replicas: ReplicaChange?
   /// Whether it changes only records of which releases before feature level 2 are not told.
-  var movesNoVersion = false
+  package var movesNoVersion = false
   /// A dropped table or database that the command brings back or purges, with all its shards.
   var kept: DropTarget?
 

@@ -58,29 +58,12 @@ extension MetadataRecord {
   }
 }
 
-package struct MetadataKey: Hashable, Comparable, Sendable {
-  let database: DatabaseID
-  let bytes: [UInt8]
-
-  package init(database: DatabaseID, bytes: [UInt8]) {
-    self.database = database
-    self.bytes = bytes
-  }
-
-  var words: String {
-    "metadata \"\(bytes.prefix(Limits.metadataKeyLength.bytes).map(\.self).escaped)\""
-      + (database.isCluster ? "" : " of database \(database)")
-  }
-
-  package static func < (left: Self, right: Self) -> Bool {
-    guard left.database == right.database else { return left.database < right.database }
-    return left.bytes.withUnsafeBytes { own in
-      right.bytes.withUnsafeBytes { compareBytes(own, $0) < 0 }
-    }
-  }
-}
-
 extension ClusterSnapshot {
+  /// Whether entries can be stored under this id: it is the cluster's, or that of a database.
+  package func hasMetadata(in database: DatabaseID) -> Bool {
+    database.isCluster || databaseRecords.contains(database)
+  }
+
   /// The entry with this key; nil if there is none.
   public func metadata(_ key: [UInt8], in database: DatabaseID = .cluster) -> MetadataEntry? {
     metadataRecords[MetadataKey(database: database, bytes: key)]?.record.entry

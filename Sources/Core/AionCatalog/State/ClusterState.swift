@@ -20,6 +20,7 @@ public struct ClusterState: Sendable {
     var changedRecords = false
     var changedCatalog = false
     var changedPlacement = false
+    var checkedEntries = 0
     var draft = SummaryDraft()
   }
 

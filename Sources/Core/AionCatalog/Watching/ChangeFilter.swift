@@ -50,8 +50,10 @@ extension ChangeFilter {
     case .entry(let key, _, let id):
       if case .metadata(let prefix, id) = subject { return key.starts(with: prefix) }
       return subject == .database(id)
-    case .manyEntries(let id):
-      if case .metadata(_, id) = subject { return true }
+    case .manyEntries(let id, let changed):
+      if case .metadata(let prefix, id) = subject {
+        return prefix.starts(with: changed) || changed.starts(with: prefix)
+      }
       return subject == .database(id)
     }
   }

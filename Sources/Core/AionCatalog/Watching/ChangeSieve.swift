@@ -57,7 +57,9 @@ package struct ChangeSieve: Sendable {
   }
 
   private func likelyTopics(of change: Change) -> [ChangeSummary.Topic] {
-    change.batch.commands.enumerated().flatMap { place, command -> [ChangeSummary.Topic] in
+    // A batch that `applyOnce` has skipped has the outcome of the earlier one.
+    guard (try? change.outcome.get())?.index == change.index else { return [] }
+    return change.batch.commands.enumerated().flatMap { place, command -> [ChangeSummary.Topic] in
       guard let outcome = change.outcome.ofCommand(at: place) else { return [] }
       return interest.filters.compactMap { command.likelyTopic(for: $0, outcome: outcome) }
     }
@@ -81,6 +83,9 @@ extension Command {
     case .metadata:
       if case .removedDatabase(let id)? = subjects.replicas { return .manyEntries(id) }
       if case .database(let id)? = subjects.kept { return .manyEntries(id) }
+      if case .deleteMetadataPrefix(let prefix, let id) = self {
+        return .manyEntries(id, prefix: prefix)
+      }
       if case .deleteMetadata(let key, let id, _) = self { return .entry(key: key, value: nil, id) }
       guard case .putMetadata(let key, let value, let id, _) = self else { return nil }
       return .entry(key: key, value: value, id)

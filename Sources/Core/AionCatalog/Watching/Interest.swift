@@ -37,7 +37,7 @@ package enum Interest: Hashable, Sendable {
     case .entries(let prefix, let database):
       var edits: [MetadataChange.Edit] = []
       for topic in topics {
-        if case .manyEntries(database) = topic { return .unknownEdits }
+        if case .manyEntries = topic, filters[0].matches(topic) { return .unknownEdits }
         guard case .entry(let key, let value, database) = topic, key.starts(with: prefix) else {
           continue
         }

@@ -60,9 +60,9 @@ extension ChangeSource {
 
 /// The changes of the metadata under a prefix, in order. The stream waits for new ones.
 ///
-/// It throws `ClusterError.compacted` if the next change is no longer kept, or if it is the drop or
-/// return of a database with over a thousand entries or 8 MiB of them: list the prefix again. When
-/// the control plane closes, the stream throws `closed`.
+/// It throws `ClusterError.compacted` if the next change is no longer kept: list the prefix again.
+/// So it does if a drop, an undrop or the deletion of a prefix changes over a thousand entries or
+/// 8 MiB. When the control plane closes, the stream throws `closed`.
 public struct MetadataChangeStream: AsyncSequence, Sendable {
   public typealias Element = MetadataChange
   public typealias Failure = ClusterError

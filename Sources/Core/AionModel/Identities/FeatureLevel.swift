@@ -13,12 +13,14 @@ public struct FeatureLevel: Identity {
   /// The level that every release knows. Every log begins with it.
   public static let first: FeatureLevel = 0
   /// The highest level that this release knows.
-  public static let newest: FeatureLevel = 4
+  public static let newest: FeatureLevel = 5
 
   /// From this level on, copies are deleted only on evidence (Docs/Internals/Safety.md).
   package static let keepsCopies: FeatureLevel = 3
   /// From this level on, the log has timelines, and disks have stamps (Docs/Operating/Backup.md).
   package static let seesRollbacks: FeatureLevel = 4
+  /// From this level on, a batch can have conditions, and delete a prefix of the metadata.
+  package static let checksConditions: FeatureLevel = 5
 
   /// The features that the level adds, for people; nil for a level that this release does not know.
   public var summary: String? {
@@ -28,6 +30,7 @@ public struct FeatureLevel: Identity {
     case 2: "tables by name, stored policies and attributes of nodes, and the engine's metadata"
     case 3: "drops can be undone, lost copies are noticed, and a restore keeps newer tables"
     case 4: "rollbacks of members and nodes are noticed, and routes follow shards after a restore"
+    case 5: "transactions on metadata, conditions in a batch, and the deletion of a prefix"
     default: nil
     }
   }

@@ -44,6 +44,9 @@ extension CommandBatch {
 
   /// The caller would wait for ever for the leases of a table whose leaders are only recorded.
   private func checkExistingTables(in state: ClusterSnapshot) throws(ClusterError) {
+    // A transaction puts its conditions and its metadata between its tables.
+    let isTransaction = commands.contains(where: \.isCondition)
+    let commands = commands.filter { !isTransaction || !$0.subjects.movesNoVersion }
     // After another kind of command, the name may be free.
     for request in commands.prefix(while: { $0.unplacedTable != nil }).compactMap(\.unplacedTable) {
       guard request.ifNotExists, let kind = request.leadership, kind != .recorded,

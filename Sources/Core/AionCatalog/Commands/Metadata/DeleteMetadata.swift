@@ -8,7 +8,7 @@ struct DeleteMetadata: CatalogCommand {
   let target: MetadataTarget
 
   var levels: CommandLevels { .since(2) }
-  var subjects: CommandSubjects { target.subjects }
+  var subjects: CommandSubjects { target.key.subjects }
 
   var fields: JSONFields {
     [
@@ -27,7 +27,7 @@ struct DeleteMetadata: CatalogCommand {
   }
 
   func apply(to state: inout ClusterState) throws(ClusterError) -> CommandOutcome {
-    try target.checkKey()
+    try target.key.check(as: "key")
     if let record = try target.record(in: state) { state.remove(record) }
     return .done
   }
@@ -43,7 +43,7 @@ extension CommandProposer {
   public func deleteMetadata(
     _ key: [UInt8], in database: DatabaseID = .cluster, expecting index: LogIndex? = nil
   ) async throws(ClusterError) -> Bool {
-    try MetadataTarget(key, in: database, expecting: index).checkKey()
+    try MetadataKey(database: database, bytes: key).check(as: "key")
     return try await propose(.deleteMetadata(key, in: database, expecting: index)).hasChanges
   }
 }

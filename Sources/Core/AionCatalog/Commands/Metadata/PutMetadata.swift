@@ -9,7 +9,7 @@ struct PutMetadata: CatalogCommand {
   let value: [UInt8]
 
   var levels: CommandLevels { .since(2) }
-  var subjects: CommandSubjects { target.subjects }
+  var subjects: CommandSubjects { target.key.subjects }
 
   var fields: JSONFields {
     [
@@ -32,7 +32,7 @@ struct PutMetadata: CatalogCommand {
   }
 
   func checkLengths() throws(ClusterError) {
-    try target.checkKey()
+    try target.key.check(as: "key")
     try require(value.count, atMost: Limits.metadataValueLength.bytes, "bytes of a value")
   }
 
@@ -54,22 +54,12 @@ struct MetadataTarget {
   let key: MetadataKey
   let expected: LogIndex?
 
-  var subjects: CommandSubjects {
-    .init(database: key.database.isCluster ? nil : key.database, movesNoVersion: true)
-  }
-
   var words: String { key.words + (expected.map { ", expecting index \($0)" } ?? "") }
 
   func encode(with value: [UInt8], into writer: inout WireWriter) {
-    writer.varint(1, key.database.rawValue)
-    writer.bytes(2, key.bytes)
+    key.encode(into: &writer)
     writer.bytes(3, value)
     if let expected { writer.alwaysVarint(4, expected.rawValue) }
-  }
-
-  func checkKey() throws(ClusterError) {
-    guard !key.bytes.isEmpty else { throw Refusals.invalidArgument("the key is empty") }
-    try require(key.bytes.count, atMost: Limits.metadataKeyLength.bytes, "bytes of a key")
   }
 
   /// The current record, if it is the expected one.

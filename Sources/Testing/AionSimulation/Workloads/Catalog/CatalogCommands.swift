@@ -29,6 +29,9 @@ struct CatalogCommands {
   }
 
   func batch(at now: WallTime, _ generator: inout SplitMix64) -> CommandBatch {
+    if level >= .checksConditions, generator.below(10) == 0 {
+      return tables.transaction(&generator)
+    }
     guard generator.below(5) == 0 else { return CommandBatch(command(at: now, &generator)) }
     // Roles are changed one at a time, so that each change is an operation in the history.
     let count = generator.number(in: 0...6)

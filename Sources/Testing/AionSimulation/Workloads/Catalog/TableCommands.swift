@@ -82,4 +82,17 @@ struct TableCommands {
     let value = [UInt8](repeating: 7, count: generator.below(200))
     return .putMetadata(key, value: value, in: database, expecting: expected)
   }
+
+  /// A batch of feature level 5, as a transaction makes them.
+  func transaction(_ generator: inout SplitMix64) -> CommandBatch {
+    let (key, database) = ([UInt8(generator.below(3))], DatabaseID(UInt32(generator.below(2))))
+    let index: LogIndex = generator.one(of: [LogIndex.zero, lastPut])
+    let count = index == .zero ? 0 : 1
+    let first: Command = generator.one(of: [
+      Command.check(.metadata(key, in: database, hasIndex: index)),
+      .check(.metadata(prefix: key, in: database, hasCount: count, highestIndex: index)),
+      .deleteMetadataPrefix(key, in: database),
+    ])
+    return CommandBatch([first, aboutMetadata(&generator)])
+  }
 }

@@ -1,0 +1,56 @@
+public import AionModel
+import AionText
+import AionWire
+
+struct DeleteMetadataPrefix: CatalogCommand {
+  static let kind = "deleteMetadataPrefix"
+  static let field: UInt32 = 60
+  let prefix: MetadataKey
+
+  var levels: CommandLevels { .since(.checksConditions) }
+  var subjects: CommandSubjects { prefix.subjects }
+
+  var fields: JSONFields {
+    ["database": .identity(prefix.database), "prefix": .text(prefix.bytes.escaped)]
+  }
+
+  func write(to words: inout Words) { words.add("delete all \(prefix.wordsAsPrefix)") }
+
+  func encode(into writer: inout WireWriter) { prefix.encode(into: &writer) }
+
+  static func read(_ message: MessageFields, names: inout NodeNames) throws(WireError) -> Command {
+    let prefix = try MetadataKey(message)
+    return .deleteMetadataPrefix(prefix.bytes, in: prefix.database)
+  }
+
+  func apply(to state: inout ClusterState) throws(ClusterError) -> CommandOutcome {
+    try prefix.check(as: "prefix")
+    if !prefix.database.isCluster { _ = try state.requireDatabase(prefix.database) }
+    let run = state.snapshot.metadataRecords.elements(under: prefix)
+    guard !run.isEmpty else { return .done }
+    if state.effects.draft.hasRoom(forEntries: run.count) {
+      MetadataRecord.remove(run, from: &state)
+    } else {
+      // A full summary would make the watchers of all other prefixes list again.
+      var draft = exchange(&state.effects.draft, with: SummaryDraft())
+      draft.note(.manyEntries(prefix.database, prefix: prefix.bytes))
+      MetadataRecord.remove(run, from: &state)
+      state.effects.draft = draft
+    }
+    return .done
+  }
+}
+
+extension CommandProposer {
+  /// Removes all entries with keys that begin with `prefix`, at once. Needs feature level 5.
+  ///
+  /// - Returns: Whether there were any.
+  /// - Throws: `Refusals.invalidArgument` for an empty prefix; `unknownDatabase`.
+  @discardableResult
+  public func deleteMetadata(
+    prefix: [UInt8], in database: DatabaseID = .cluster
+  ) async throws(ClusterError) -> Bool {
+    try MetadataKey(database: database, bytes: prefix).check(as: "prefix")
+    return try await propose(.deleteMetadataPrefix(prefix, in: database)).hasChanges
+  }
+}
