@@ -25,7 +25,7 @@ struct EarlierClientTests {
       case nil, .nothing?: follower.advance(to: LogIndex(UInt64(index)))
       case .state?: needsState = true
       case .change?:
-        let change = try #require(change)
+        let change = try #require(change).readable(at: level)
         try #require(change.batch.levels.known <= level, context)
         needsState = !follower.apply(change)
         applied += 1
@@ -68,6 +68,44 @@ struct EarlierClientTests {
       let isAlike = isKnown ? follower.apply(change) : true
       try #require(isAlike && follower.snapshot.routes(as: state.snapshot), "\(command)")
     }
+  }
+
+  @Test(
+    "They get the writes of a transaction; only a deleted prefix makes them fetch the state",
+    arguments: [2, 3, 4] as [FeatureLevel], 0..<2 as Range<UInt64>)
+  func transactions(level: FeatureLevel, seed: UInt64) throws {
+    var generator = CommandGenerator(seed: seed)
+    var state = ClusterState(
+      try Machine.shop(with: .openSession, .raiseFeatureLevel(to: 5)).snapshot)
+    var follower = ClusterState(try state.snapshot.fetched(at: level))
+    var deliveries: Set<Change.Delivery> = []
+    for number in 1...400 as ClosedRange<UInt64> {
+      let context: Comment = "level \(level), seed \(seed), batch \(number)"
+      let deletesPrefix = number % 10 == 0
+      let sequence = SequenceNumber(number)
+      let batch = CommandBatch(
+        [
+          .check(generator.condition()), .createDatabase("db\(number)"),
+          deletesPrefix ? .deleteMetadataPrefix([1]) : CommandRow.metadata[0].random(&generator),
+        ], stamp: SessionStamp(session: 1, sequence: sequence, answeredBelow: sequence))
+      let index = state.snapshot.applied.next
+      let change = Change(at: index, batch: batch, outcome: state.apply(batch, at: index))
+      let delivery = change.delivery(knowing: level, in: state.snapshot)
+      deliveries.insert(delivery)
+      switch delivery {
+      case .nothing: break
+      case .change:
+        let fits = follower.apply(change.readable(at: level))
+        try #require(fits, context)
+      case .state:
+        try #require(deletesPrefix, context)
+        follower = ClusterState(try state.snapshot.fetched(at: level))
+      }
+      let expected = state.snapshot.metadata(prefix: []).entries
+      try #require(follower.snapshot.metadata(prefix: []).entries == expected, context)
+      try #require(follower.snapshot.catalogVersion == state.snapshot.catalogVersion, context)
+    }
+    #expect(deliveries == [.nothing, .change, .state])
   }
 
   @Test("The outcomes of tables in a session, which they cannot decode, become `done`")

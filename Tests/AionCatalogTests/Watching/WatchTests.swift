@@ -214,12 +214,12 @@ struct WatchTests {
   @Test("Receivers share an encoding only if they see the same")
   func encodings() {
     let shared = SharedEncodings()
-    #expect(shared.bytes(at: 1, as: .wire(showsPasswords: true)) { [1] } == [1])
-    #expect(shared.bytes(at: 1, as: .wire(showsPasswords: true)) { [2] } == [1])
-    #expect(shared.bytes(at: 1, as: .wire(showsPasswords: false)) { [3] } == [3])
+    #expect(shared.bytes(at: 1, as: .wire(showsPasswords: true, 5)) { [1] } == [1])
+    #expect(shared.bytes(at: 1, as: .wire(showsPasswords: true, 5)) { [2] } == [1])
+    #expect(shared.bytes(at: 1, as: .wire(showsPasswords: false, 5)) { [3] } == [3])
     for index in 2...5_000 as ClosedRange<LogIndex> {
       _ = shared.bytes(at: index, as: .json(shardsAt: 0)) { [] }
     }
-    #expect(shared.bytes(at: 1, as: .wire(showsPasswords: true)) { [4] } == [4])
+    #expect(shared.bytes(at: 1, as: .wire(showsPasswords: true, 5)) { [4] } == [4])
   }
 }

@@ -80,8 +80,33 @@ extension Change {
     case state
   }
 
+  /// The change as a client gets it that knows feature levels up to `level`. A condition that has
+  /// held has no effect, so such a client need not know it.
+  package func readable(at level: FeatureLevel) -> Change {
+    guard level < .checksConditions, batch.commands.contains(where: \.isCondition),
+      case .success(var applied) = outcome
+    else { return self }
+    applied.outcomes = zip(batch.commands, applied.outcomes).filter { !$0.0.isCondition }.map(\.1)
+    var change = self
+    change.batch.commands.removeAll(where: \.isCondition)
+    change.outcome = .success(applied)
+    return change
+  }
+
   /// - Parameter state: One that includes the change.
+  /// - Returns: For `change`, the client gets `readable(at:)`.
   package func delivery(knowing level: FeatureLevel, in state: ClusterSnapshot) -> Delivery {
+    // After a conflict, only the session of its author has changed.
+    if level < .checksConditions, outcome.ofCommand(at: 0) == nil,
+      batch.levels.needed >= .checksConditions
+    {
+      return .nothing
+    }
+    return readable(at: level).deliveryOfWrites(knowing: level, in: state)
+  }
+
+  private func deliveryOfWrites(knowing level: FeatureLevel, in state: ClusterSnapshot) -> Delivery
+  {
     guard level < TableDescriptor.kind.level, state.featureLevel >= TableDescriptor.kind.level
     else {
       if level < .seesRollbacks, batch.commands.first?.onlyGuardsAgainstRollbacks == true,

@@ -5,7 +5,7 @@ import Synchronization
 package final class SharedEncodings: Sendable {
   /// Everything besides the change itself that the bytes depend on.
   package enum Form: Hashable, Sendable {
-    case wire(showsPasswords: Bool)
+    case wire(showsPasswords: Bool, FeatureLevel)
     /// With the records of its shards as of this index.
     case json(shardsAt: LogIndex)
     case wireEntries(Interest)

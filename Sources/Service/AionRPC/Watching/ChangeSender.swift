@@ -116,10 +116,10 @@ struct ChangeSender: Sendable {
     func encode() -> [UInt8] {
       guard let shown = client.readsPasswords ? change : change.hidingPasswords() else { return [] }
       var writer = WireWriter()
-      writer.message(1) { shown.encode(into: &$0) }
+      writer.message(1) { shown.readable(at: client.knownLevel).encode(into: &$0) }
       return writer.take()
     }
-    let form = SharedEncodings.Form.wire(showsPasswords: client.readsPasswords)
+    let form = SharedEncodings.Form.wire(showsPasswords: client.readsPasswords, client.knownLevel)
     let shared = watch?.feed.encodings.bytes(at: change.index, as: form, encode: encode)
     return (change.index, shared ?? encode())
   }
