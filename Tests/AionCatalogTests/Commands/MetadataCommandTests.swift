@@ -96,6 +96,22 @@ struct MetadataCommandTests {
     }
   }
 
+  @Test("The query for a missing key does not get the value of a longer key")
+  mutating func exact() throws {
+    try machine.apply(.putMetadata([1, 1], value: [2]))
+    let query = MetadataQuery(key: MetadataKey(database: .cluster, bytes: [1]))
+    #expect(try query.answer(from: machine.snapshot).entries == [])
+  }
+
+  @Test("A control plane in memory advises a function, and no command of aionctl")
+  func advice() {
+    let plane = InMemoryControlPlane(log: InMemoryLog(machine.snapshot))
+    let error = #expect(throws: ClusterError.self) {
+      try plane.propose(CommandBatch(.dropPolicy(name: "none")))
+    }
+    #expect(error?.message.hasSuffix("policies() lists those that do") == true)
+  }
+
   @Test("A page ends once it has 1 MiB")
   mutating func largePage() throws {
     let half = Array(Self.mebibyte.prefix(1 << 19))

@@ -123,6 +123,10 @@ struct RefusalTextTests {
       "cannotRebuild", "ZA023", .rebuildCopy(.orders(0), on: "b"),
       "the copy of shard 2/16384/shard-0 cannot be rebuilt: b keeps no inventory; upgrade it, or "
         + "drain it", after: .raiseFeatureLevel(to: 3)),
+    hosted(
+      "conditionFailed", "ZA026", .check(.metadata([0x6B], hasIndex: 9)),
+      #"the condition that metadata "k" has index 9 does not hold; read it again"#,
+      after: .raiseFeatureLevel(to: 5)),
   ]
 
   private static let hosts = Machine.shop + ["a", "b", "c"].flatMap { Command.host($0) }
@@ -252,7 +256,7 @@ struct RefusalTextTests {
     "AionCatalog/Backup/ClusterSnapshot+Refounding.swift",
     "AionCatalog/Backup/DatabaseRestoration.swift",
     "AionCatalog/Encoding/ClusterError+Decoding.swift",
-    "AionCatalog/Queries/Objections.swift",
+    "AionCatalog/Queries/Objections.swift", "AionCatalog/Planes/ClusterError+Embedded.swift",
     "AionCatalog/Planes/CommandProposer+Restoring.swift",
     "AionModel/Identities/Identities+Codable.swift",
   ]

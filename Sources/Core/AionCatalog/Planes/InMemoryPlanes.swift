@@ -11,7 +11,7 @@ extension InMemoryPlane {
   public var now: WallTime { log.now }
 
   public func propose(_ batch: CommandBatch) throws(ClusterError) -> Applied {
-    try log.propose(batch)
+    do { return try log.propose(batch) } catch { throw error.forEmbedder }
   }
 
   public func read<Answer: Sendable>(

@@ -5,23 +5,41 @@ package import AionWire
 
 package struct MetadataQuery: StateQuery {
   package static let name = "metadata page"
-  let database: DatabaseID
-  let prefix: [UInt8]
+  let prefix: MetadataKey
   let after: [UInt8]?
   let limit: Int
+  /// Asks only for the key that is the prefix. Members before 0.6.0 may answer with a longer one.
+  var isExact = false
+
+  package var isBrief: Bool { isExact }
+
+  package init(prefix: MetadataKey, after: [UInt8]? = nil, limit: Int = .max) {
+    self.prefix = prefix
+    self.after = after
+    self.limit = limit
+  }
+
+  package init(key: MetadataKey) {
+    self.init(prefix: key, limit: 1)
+    isExact = true
+  }
 
   package func answer(from state: ClusterSnapshot) throws(ClusterError) -> MetadataPage {
-    guard database.isCluster || state.database(database) != nil else {
-      throw .unknownDatabase(.id(database))
+    guard state.hasMetadata(in: prefix.database) else {
+      throw .unknownDatabase(.id(prefix.database))
     }
-    return state.metadata(prefix: prefix, in: database, after: after, limit: limit)
+    guard isExact else {
+      return state.metadata(prefix: prefix.bytes, in: prefix.database, after: after, limit: limit)
+    }
+    let entries = state.metadata(prefix.bytes, in: prefix.database).map { [$0] } ?? []
+    return MetadataPage(entries: entries, next: nil, index: state.applied)
   }
 
   package func encode(into writer: inout WireWriter) {
-    writer.varint(1, database.rawValue)
-    writer.bytes(2, prefix)
+    prefix.encode(into: &writer)
     if let after { writer.alwaysBytes(3, after) }
     writer.varint(4, UInt64(clamping: limit))
+    writer.bool(5, isExact)
   }
 
   package static func encode(_ page: MetadataPage, into writer: inout WireWriter) {
@@ -43,8 +61,9 @@ package struct MetadataQuery: StateQuery {
 extension MetadataQuery {
   package init(_ question: MessageFields) throws(WireError) {
     self.init(
-      database: DatabaseID(try question.number32(1)), prefix: try question.bytes(2),
+      prefix: try MetadataKey(question),
       after: try question.has(3) ? try question.bytes(3) : nil, limit: try question.count(4))
+    isExact = try question.number(5) != 0
   }
 }
 
@@ -55,7 +74,8 @@ extension CommandProposer {
   public func metadata(
     _ key: [UInt8], in database: DatabaseID = .cluster
   ) async throws(ClusterError) -> MetadataEntry? {
-    try await metadata(prefix: key, in: database, limit: 1).entries.first { $0.key == key }
+    let query = MetadataQuery(key: MetadataKey(database: database, bytes: key))
+    return try await ask(query).entries.first { $0.key == key }
   }
 
   /// A page of the entries whose keys begin with `prefix` and are above `after`. It has at most
@@ -65,6 +85,7 @@ extension CommandProposer {
   public func metadata(
     prefix: [UInt8], in database: DatabaseID = .cluster, after: [UInt8]? = nil, limit: Int = 1_000
   ) async throws(ClusterError) -> MetadataPage {
-    try await ask(MetadataQuery(database: database, prefix: prefix, after: after, limit: limit))
+    let prefix = MetadataKey(database: database, bytes: prefix)
+    return try await ask(MetadataQuery(prefix: prefix, after: after, limit: limit))
   }
 }

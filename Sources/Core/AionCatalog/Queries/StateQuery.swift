@@ -13,6 +13,9 @@ package protocol StateQuery: Sendable {
   /// new argument needs a new name, because older servers would skip the argument.
   static var name: String { get }
 
+  /// Whether the answer takes only a few lookups, so that the thread of a connection can make it.
+  var isBrief: Bool { get }
+
   func answer(from state: ClusterSnapshot) throws(ClusterError) -> Answer
 
   /// The wire form of the question.
@@ -24,6 +27,10 @@ package protocol StateQuery: Sendable {
   static func decodeAnswer(_ answer: MessageFields) throws(WireError) -> Answer
 }
 
+extension StateQuery {
+  package var isBrief: Bool { false }
+}
+
 /// A control plane that has a member answer its queries, because it has no state of its own.
 package protocol QuerySender: CommandProposer {
   func answer<Asked: StateQuery>(to query: Asked) async throws(ClusterError) -> Asked.Answer
@@ -33,5 +40,12 @@ extension CommandProposer {
   package func ask<Asked: StateQuery>(_ query: Asked) async throws(ClusterError) -> Asked.Answer {
     if let sender = self as? any QuerySender { return try await sender.answer(to: query) }
     return try query.answer(from: try await snapshot())
+  }
+}
+
+extension SessionProposer: QuerySender where Base: QuerySender {
+  package func answer<Asked: StateQuery>(to query: Asked) async throws(ClusterError) -> Asked.Answer
+  {
+    try await base.answer(to: query)
   }
 }

@@ -61,7 +61,12 @@ public struct OperationServer<Service: ControlPlaneService>: Sendable {
   ) -> Bool {
     let operation: Operation
     do throws(RequestFailure) { operation = try read(request, of: client) } catch {
-      if FurtherRequest(request.payload) != nil { return false }
+      if let further = FurtherRequest(request.payload) {
+        guard case .query(let asked) = further, client.role >= further.neededRole else {
+          return false
+        }
+        return asked.query.isBrief && begin(asked, answer: answer)
+      }
       answer { .failure(error) }
       return true
     }
@@ -92,6 +97,19 @@ public struct OperationServer<Service: ControlPlaneService>: Sendable {
         switch state {
         case .success(let state): .answer(state.read(query).encoded())
         case .failure(let error): .answer(OperationAnswer.refused(error).encoded())
+        }
+      }
+    }
+  }
+
+  private func begin(_ request: QueryRequest, answer: PendingAnswer) -> Bool {
+    service.snapshot(for: .versions, request.freshness) { state in
+      answer {
+        do throws(ClusterError) {
+          return .answer(
+            OperationAnswer.read(try request.query.readAnswer(from: state.get())).encoded())
+        } catch {
+          return .answer(OperationAnswer.refused(error).encoded())
         }
       }
     }

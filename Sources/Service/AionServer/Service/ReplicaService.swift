@@ -48,8 +48,11 @@ struct ReplicaService: ControlPlaneService, FeedService {
     for query: Query, _ freshness: Freshness,
     done: @escaping @Sendable (Result<ClusterSnapshot, ClusterError>) -> Void
   ) -> Bool {
-    guard !query.needsLeader, freshness == .linearizable, let plane = switchboard.plane else {
-      return false
+    guard !query.needsLeader, let plane = switchboard.plane else { return false }
+    if case .local(let index) = freshness {
+      guard case let state = plane.snapshot(), state.applied >= index else { return false }
+      done(.success(state))
+      return true
     }
     plane.confirmRead { [weak plane] outcome in
       done(outcome.flatMap { _ in plane.map { .success($0.snapshot()) } ?? .failure(.closed) })

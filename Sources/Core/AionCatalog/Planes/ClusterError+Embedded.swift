@@ -1,4 +1,4 @@
-import AionModel
+package import AionModel
 
 extension ClusterError {
   /// The endings of refusals that name a command of `aionctl`, and those that name a function.
