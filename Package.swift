@@ -67,6 +67,7 @@ let core: [Target] = [
   .target(
     name: "AionPlacement", dependencies: ["AionModel", "AionText", "AionCatalog", "AionLeadership"]),
   .target(name: "AionErrors", dependencies: ["AionModel", "AionPlacement"]),
+  .target(name: "AionMetadata", dependencies: ["AionModel", "AionCatalog", "AionPlacement"]),
   .target(name: "AionLog", dependencies: ["AionModel", "AionWire", "AionRaft", "CLZ4", "CCRC32C"]),
   .target(
     name: "AionNode", dependencies: ["AionModel", "AionWire", "AionRaft", "AionCatalog", "AionLog"]),
@@ -77,7 +78,7 @@ let core: [Target] = [
     name: "AionCluster",
     dependencies: [
       "AionModel", "AionRaft", "AionCatalog", "AionPlacement", "AionLog", "AionNode", "AionErrors",
-      "AionFiles",
+      "AionFiles", "AionMetadata",
     ]),
   .target(
     name: "AionInspection",
@@ -93,7 +94,8 @@ let service: [Target] = [
     name: "AionRPC",
     dependencies: [
       "AionModel", "AionWire", "AionText", "CCRC32C", "AionCatalog", "AionLeadership",
-      "AionPlacement", "AionErrors", "AionFiles", nioCore, nioPosix, nioSSL, asn1, lifecycle,
+      "AionPlacement", "AionErrors", "AionFiles", "AionMetadata", nioCore, nioPosix, nioSSL, asn1,
+      lifecycle,
     ]),
   .target(name: "AionPasswords", dependencies: ["AionModel", crypto, cryptoExtras]),
   .target(name: "AionSQL", dependencies: ["AionModel", "AionText", "AionCatalog", "CSQLite"]),

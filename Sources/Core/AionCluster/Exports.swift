@@ -2,6 +2,7 @@
 
 @_exported public import AionCatalog
 @_exported public import AionErrors
+@_exported public import AionMetadata
 @_exported public import AionModel
 @_exported public import AionPlacement
 

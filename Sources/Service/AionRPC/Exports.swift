@@ -3,5 +3,6 @@
 @_exported public import AionCatalog
 @_exported public import AionErrors
 @_exported public import AionLeadership
+@_exported public import AionMetadata
 @_exported public import AionModel
 @_exported public import AionPlacement

@@ -24,7 +24,9 @@ enum Layers {
       outside: pure),
     Layer(name: "durability", modules: ["AionLog", "StoreEngine"], outside: pure),
     Layer(name: "runtime", modules: ["AionNode"], outside: pure),
-    Layer(name: "system", modules: ["AionErrors", "AionFiles"], outside: system),
+    Layer(
+      name: "system", modules: ["AionErrors", "AionFiles", "AionMetadata"],
+      outside: pure.union(system)),
     Layer(
       name: "façade", modules: ["AionCluster", "AionInspection", "AionSimulation"],
       outside: pure.union(system)),

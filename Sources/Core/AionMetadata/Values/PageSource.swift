@@ -1,0 +1,24 @@
+import AionCatalog
+import AionModel
+
+/// Where the pages of one listing come from.
+enum PageSource: Sendable {
+  case state(ClusterSnapshot)
+  case member(any QuerySender)
+
+  init(_ plane: some CommandProposer) async throws(ClusterError) {
+    if let sender = plane as? any QuerySender {
+      self = .member(sender)
+    } else {
+      // On a member of a group, `snapshot()` may lack acknowledged writes.
+      self = .state(try await plane.read { $0 })
+    }
+  }
+
+  func page(for query: MetadataQuery) async throws(ClusterError) -> MetadataPage {
+    switch self {
+    case .state(let state): try query.answer(from: state)
+    case .member(let sender): try await sender.answer(to: query)
+    }
+  }
+}

@@ -1,0 +1,67 @@
+package import AionCatalog
+public import AionModel
+
+#if canImport(FoundationEssentials)
+  import FoundationEssentials
+#else
+  import Foundation
+#endif
+
+/// How a typed value is stored. Other languages read these bytes, so the form never changes.
+package enum StoredJSON {
+  private static let encoder: JSONEncoder = {
+    let encoder = JSONEncoder()
+    encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
+    encoder.dateEncodingStrategy = .custom { try StoredDate(date: $0).encode(to: $1) }
+    return encoder
+  }()
+
+  private static let decoder: JSONDecoder = {
+    let decoder = JSONDecoder()
+    decoder.dateDecodingStrategy = .custom { try StoredDate(from: $0).date }
+    return decoder
+  }()
+
+  package static func encode<Value: Encodable>(
+    _ value: Value, at key: MetadataKey
+  ) throws(ClusterError) -> [UInt8] {
+    do { return [UInt8](try encoder.encode(value)) } catch {
+      throw Refusals.invalidValue("\(key.words) cannot store this \(Value.self): \(reason(error))")
+    }
+  }
+
+  package static func decode<Value: Decodable>(
+    _ bytes: [UInt8], at key: MetadataKey
+  ) throws(ClusterError) -> Value {
+    do { return try decoder.decode(Value.self, from: Data(bytes)) } catch {
+      throw Refusals.invalidValue("\(key.words) is no \(Value.self): \(reason(error))")
+    }
+  }
+
+  private static func reason(_ error: any Error) -> String {
+    switch error {
+    case DecodingError.keyNotFound(let key, let context):
+      "\(place(context.codingPath + [key])) is missing; make a new field optional"
+    case DecodingError.valueNotFound(_, let context): "\(place(context.codingPath)) is null"
+    case DecodingError.typeMismatch(let type, let context):
+      "\(place(context.codingPath)) is no \(type)"
+    case DecodingError.dataCorrupted(let context):
+      "\(place(context.codingPath)) is invalid (\(context.debugDescription))"
+    case EncodingError.invalidValue(_, let context):
+      "\(place(context.codingPath)) is invalid (\(context.debugDescription))"
+    default: "\(error)"
+    }
+  }
+
+  private static func place(_ path: [any CodingKey]) -> String {
+    let names = path.map { key in key.intValue.map { "\($0)" } ?? key.stringValue }
+    return names.isEmpty ? "the value" : "the field \(names.joined(separator: "."))"
+  }
+}
+
+extension Refusals {
+  /// A stored value is not of the type of its `Keyspace`, or a value has no form in JSON.
+  public static let invalidValue = NamedRefusal("22P02", beginning: "invalid value: ") {
+    (reason: String) in reason
+  }
+}
