@@ -16,6 +16,7 @@ package enum KnownQueries {
     KeptQuery.self,
     HostQuery.self,
     CautionQuery.self,
+    CheckedRead.self,
   ]
 
   /// The queries that `aionctl` and SQL show.

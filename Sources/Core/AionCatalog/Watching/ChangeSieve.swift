@@ -81,7 +81,7 @@ extension Command {
       if case .created(let database) = outcome { return .database(database.id) }
       return concerns(DatabaseSubject(ids: [id], name: nil)) ? .database(id) : nil
     case .metadata:
-      if case .removedDatabase(let id)? = subjects.replicas { return .manyEntries(id) }
+      if let id = subjects.droppedDatabase { return .manyEntries(id) }
       if case .database(let id)? = subjects.kept { return .manyEntries(id) }
       if case .deleteMetadataPrefix(let prefix, let id) = self {
         return .manyEntries(id, prefix: prefix)

@@ -1,0 +1,112 @@
+// aion.v1.CheckedRead and CheckedAnswer (Docs/schema/aion/v1/operation.proto)
+
+package import AionModel
+package import AionWire
+
+/// A read of a transaction. It is answered only if the earlier reads still hold. So all answers
+/// are those of one state, although a member keeps nothing between them.
+package struct CheckedRead: StateQuery {
+  package static let name = "checked read"
+
+  /// The earlier reads of the metadata.
+  package var conditions: [StateCondition] = []
+  /// The index of a state in which they have held; nil before the first read.
+  package var checkedAt: LogIndex?
+  /// The transaction's commands on the catalog, and its reads of the catalog, in their order.
+  package var steps: [Command] = []
+  /// Names what to read; its expected value is ignored. Nil only checks the earlier reads.
+  package var subject: StateCondition?
+  /// For a further page of a prefix.
+  package var after: [UInt8]?
+
+  package struct Answer: Sendable {
+    /// What the commit must check. For the catalog, it is also the result of the read.
+    package var condition: StateCondition?
+    package var page: MetadataPage
+    package let level: FeatureLevel
+  }
+
+  package init() {}
+
+  package var isBrief: Bool {
+    func isKey(_ condition: StateCondition) -> Bool {
+      if case .key = condition.fact { true } else { false }
+    }
+    return steps.isEmpty && conditions.count <= 64 && conditions.allSatisfy(isKey)
+      && subject.map(isKey) ?? true
+  }
+
+  /// - Throws: `Refusals.conditionFailed` for a conflict; the refusal of a step.
+  package func answer(from state: ClusterSnapshot) throws(ClusterError) -> Answer {
+    try subject?.checkArguments()
+    if checkedAt != state.applied {
+      var entries = 0
+      for condition in conditions { try condition.check(in: state, entries: &entries) }
+    }
+    let future = steps.isEmpty ? nil : try state.rehearsing(steps)
+    var answer = Answer(
+      page: MetadataPage(entries: [], next: nil, index: state.applied), level: state.featureLevel)
+    let query: MetadataQuery
+    switch subject?.fact {
+    case nil: return answer
+    case .database, .table:
+      answer.condition = subject?.updated(to: future ?? state)
+      return answer
+    case .key(let key, _): query = MetadataQuery(key: key)
+    case .prefix(let prefix, _, _): query = MetadataQuery(prefix: prefix, after: after)
+    }
+    let database = query.prefix.database
+    if future?.hasMetadata(in: database) == true, !state.hasMetadata(in: database) {
+      // The transaction creates the database, so that has no entries of others.
+      answer.condition = StateCondition(.database(.id(database), is: nil))
+    } else {
+      answer.page = try query.answer(from: state)
+      if after == nil { answer.condition = subject?.updated(to: state) }
+    }
+    return answer
+  }
+}
+
+extension CheckedRead {
+  package func encode(into writer: inout WireWriter) {
+    for condition in conditions { writer.message(1) { condition.encode(into: &$0) } }
+    if let checkedAt { writer.alwaysVarint(2, checkedAt.rawValue) }
+    for step in steps { writer.message(3) { step.encode(into: &$0) } }
+    if let subject { writer.message(4) { subject.encode(into: &$0) } }
+    if let after { writer.alwaysBytes(5, after) }
+  }
+
+  package init(_ question: MessageFields) throws(WireError) {
+    var reader = question.reader
+    var names = NodeNames(storingAfter: 8)
+    while let field = try reader.next() {
+      switch field.number {
+      case 1: conditions.append(try StateCondition(MessageFields(try reader.message(field))))
+      case 2: checkedAt = LogIndex(try reader.uint64(field))
+      case 3:
+        var nested = try reader.message(field)
+        steps.append(try Command(from: &nested, names: &names))
+      case 4: subject = try StateCondition(MessageFields(try reader.message(field)))
+      case 5: after = try reader.bytes(field)
+      default: try reader.skip(field)
+      }
+      guard conditions.count + steps.count <= Limits.commandsPerBatch else {
+        throw reader.outOfRange(field)
+      }
+    }
+  }
+
+  package static func encode(_ answer: Answer, into writer: inout WireWriter) {
+    if let condition = answer.condition { writer.message(1) { condition.encode(into: &$0) } }
+    writer.message(2) { MetadataQuery.encode(answer.page, into: &$0) }
+    writer.varint(3, answer.level.rawValue)
+  }
+
+  package static func decodeAnswer(_ answer: MessageFields) throws(WireError) -> Answer {
+    Answer(
+      condition: try answer.message(1).map { fields throws(WireError) in try StateCondition(fields)
+      },
+      page: try MetadataQuery.decodeAnswer(answer.required(2)),
+      level: FeatureLevel(try answer.number32(3)))
+  }
+}
