@@ -1,0 +1,40 @@
+public import AionCatalog
+public import AionModel
+
+extension CommandProposer {
+  /// Runs a transaction on your metadata and the catalog. It is strictly serializable, and commits
+  /// as one log entry. Needs feature level 5.
+  ///
+  ///     try await plane.atomically { edit in
+  ///       let count = try await edit.get("visits", from: counters) ?? 0
+  ///       try edit.put(count + 1, at: "visits", in: counters)
+  ///     }
+  ///
+  /// If something that the closure has read changes before the commit, the closure runs again. So
+  /// it must have no effects but those of its edit. If it throws or only reads, nothing is written.
+  /// A transaction has at most 65,536 reads and writes, and 8 MiB of keys and written values.
+  ///
+  /// - Parameter attempts: How often the closure may run.
+  /// - Returns: The result of the run that has committed.
+  /// - Throws: The error of the closure; the refusal of a command; `Refusals.tooManyConflicts`; as
+  ///   `propose`. Only after `outcomeUnknown`, `cancelled` and `storageFailed` may the transaction
+  ///   have taken effect.
+  @discardableResult
+  nonisolated(nonsending) public func atomically<Answer>(
+    attempts: Int = 100, _ body: nonisolated(nonsending) (AtomicEdit) async throws -> Answer
+  ) async throws -> Answer {
+    guard attempts > 0 else { throw Refusals.invalidArgument("a transaction needs an attempt") }
+    return try await Transaction(on: TransactionSource(self)).run(body, atMost: attempts)
+  }
+}
+
+extension Refusals {
+  /// Others have changed what a transaction had read, in each of its attempts.
+  public static let tooManyConflicts = NamedRefusal(
+    "40001",  // serialization_failure
+    beginning: "the transaction has met a conflict in each of its attempts"
+  ) { (last: (attempts: Int, conflict: ClusterError)) in
+    " (\(last.attempts)), and wrote nothing; read less in it, or allow more attempts. At last, "
+      + last.conflict.message
+  }
+}

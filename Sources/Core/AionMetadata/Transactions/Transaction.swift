@@ -1,0 +1,105 @@
+import AionCatalog
+import AionModel
+
+/// Runs the closure of `atomically` until it commits.
+///
+/// The first attempt takes a turn only for its commit. After a conflict, the closure itself runs in
+/// a turn, so that other transactions of this process cannot outdate it again.
+final class Transaction {
+  private let source: TransactionSource
+  private var turn: Turn?
+
+  /// How long a closure may hold up others. It may be slow, or even wait for one of them.
+  private static let longestTurn = Duration.seconds(1)
+  /// Rivals in other processes get their answers at the same time, so an attempt at once has a fair
+  /// chance. Only after so many does a random pause thin them out.
+  private static let attemptsBetweenPauses = 4
+  private static let longestPause = Duration.milliseconds(200)
+
+  init(on source: TransactionSource) { self.source = source }
+
+  nonisolated(nonsending) func run<Answer>(
+    _ body: nonisolated(nonsending) (AtomicEdit) async throws -> Answer, atMost attempts: Int
+  ) async throws -> Answer {
+    defer { turn?.end() }
+    var conflicts = 0
+    while true {
+      let edit = AtomicEdit(of: source)
+      let outcome = await outcome(of: body, with: edit)
+      let hasReturned = if case .success = outcome { true } else { false }
+      let failure = await conclude(edit, commits: hasReturned)
+      guard let failure else { return try outcome.get() }
+      guard Refusals.conditionFailed ~= failure else {
+        // Otherwise the waiting transactions would time out one after the other.
+        if failure.isOutage { turn?.end(withSuccessors: true) }
+        _ = try outcome.get()
+        throw failure
+      }
+      conflicts += 1
+      guard conflicts < attempts else { throw Refusals.tooManyConflicts((attempts, failure)) }
+      try await prepareAttempt(after: conflicts, like: edit.draft)
+    }
+  }
+
+  nonisolated(nonsending) private func outcome<Answer>(
+    of body: nonisolated(nonsending) (AtomicEdit) async throws -> Answer, with edit: AtomicEdit
+  ) async -> Result<Answer, any Error> {
+    let timer = turn.map { turn in
+      Task.detached {
+        try await Task.sleep(for: Transaction.longestTurn)
+        turn.end()
+      }
+    }
+    defer { timer?.cancel() }
+    do { return .success(try await body(edit)) } catch { return .failure(error) }
+  }
+
+  /// - Returns: The error of the edit or of the commit. The closure may have caught the former.
+  nonisolated(nonsending) private func conclude(
+    _ edit: AtomicEdit, commits: Bool
+  ) async -> ClusterError? {
+    do throws(ClusterError) {
+      let draft = try edit.finish()
+      guard commits, draft.hasWrites else { return nil }
+      let needsTurn = turn?.isOver ?? true
+      if needsTurn { await takeTurn(for: draft.updateClaims) }
+      if Task.isCancelled { throw .cancelled }
+      try await source.recheck(
+        draft.reads, isConflictLikely: needsTurn && turn?.isContended == true)
+      try await source.commit(draft.batch)
+      return nil
+    } catch {
+      return error
+    }
+  }
+
+  nonisolated(nonsending) private func prepareAttempt(
+    after conflicts: Int, like draft: TransactionDraft
+  ) async throws(ClusterError) {
+    if conflicts.isMultiple(of: Self.attemptsBetweenPauses) {
+      turn?.end()
+      let longest = min(.milliseconds(2 * conflicts), Self.longestPause)
+      try? await Task.sleep(for: longest * Double.random(in: 0...1))
+    }
+    // The writer of one key does not claim the prefixes that others list.
+    let wanted = draft.hasListings && conflicts > 1 ? [.everything] : draft.readClaims
+    if turn?.isOver != false || !Set(wanted).isSubset(of: turn?.claims ?? []) {
+      await takeTurn(for: wanted)
+    }
+    if Task.isCancelled { throw .cancelled }
+  }
+
+  nonisolated(nonsending) private func takeTurn(for claims: [Turn.Claim]) async {
+    turn?.end()
+    turn = Turn(for: claims, on: source.identity)
+    await turn?.wait()
+  }
+}
+
+extension ClusterError {
+  fileprivate var isOutage: Bool {
+    if case .unreachable = self { return true }
+    if case .notLeader = self { return true }
+    return self == .outcomeUnknown
+  }
+}

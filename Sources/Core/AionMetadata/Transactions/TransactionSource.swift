@@ -1,0 +1,80 @@
+import AionCatalog
+import AionModel
+import AionPlacement
+
+/// The control plane of one transaction, through all its attempts.
+// An edit lets one task read at a time, and none once it is finished.
+final class TransactionSource: @unchecked Sendable {
+  let plane: any CommandProposer
+  private let client: (any GroupClient)?
+  /// The state that this attempt reads; nil before its first read, and if members answer the reads.
+  private var state: ClusterSnapshot?
+  /// The cluster that has answered the first read.
+  private var cluster: ClusterID?
+
+  init(_ plane: some CommandProposer) {
+    self.plane = plane
+    client = plane as? any GroupClient
+  }
+
+  /// Transactions with the same one take turns.
+  var identity: ObjectIdentifier { client?.connections ?? ObjectIdentifier(plane as AnyObject) }
+
+  nonisolated(nonsending) func answer(
+    to read: CheckedRead
+  ) async throws(ClusterError) -> CheckedRead.Answer {
+    guard let client else {
+      if read.checkedAt != nil, let state { return try answer(to: read, from: state) }
+      let current = try await plane.read { $0 }
+      state = current
+      return try answer(to: read, from: current)
+    }
+    if read.checkedAt == nil { state = try await client.synchronizedCopy() }
+    let answer: CheckedRead.Answer
+    do throws(ClusterError) {
+      if let state {
+        answer = try read.answer(from: state)
+      } else {
+        answer = try await client.send(read)
+      }
+    } catch {
+      try keepToCluster(of: client)
+      throw error
+    }
+    try keepToCluster(of: client)
+    guard answer.level >= .checksConditions else {
+      throw .needsFeatureLevel(.checksConditions, current: answer.level)
+    }
+    return answer
+  }
+
+  private func answer(
+    to read: CheckedRead, from state: ClusterSnapshot
+  ) throws(ClusterError) -> CheckedRead.Answer {
+    do { return try read.answer(from: state) } catch {
+      throw client == nil ? error.forEmbedder : error
+    }
+  }
+
+  private func keepToCluster(of client: some GroupClient) throws(ClusterError) {
+    let current = client.currentCluster
+    if let cluster, cluster != current { throw .leftCluster(cluster) }
+    cluster = current
+  }
+
+  /// Finds a conflict without an entry in the log, if that is cheap or a conflict is likely.
+  nonisolated(nonsending) func recheck(
+    _ reads: CheckedRead, isConflictLikely: Bool
+  ) async throws(ClusterError) {
+    if state.take() != nil {
+      _ = try answer(to: reads, from: try await plane.snapshot())
+    } else if isConflictLikely, reads.checkedAt != nil {
+      _ = try await answer(to: reads)
+    }
+  }
+
+  nonisolated(nonsending) func commit(_ batch: CommandBatch) async throws(ClusterError) {
+    if let client { return try await client.commit(batch, in: cluster) }
+    _ = try await plane.propose(batch.hasUnplacedTables ? plane.placingNewTables(of: batch) : batch)
+  }
+}
