@@ -6,7 +6,8 @@ extension GroupLink {
   func answer(
     to query: Query, _ freshness: Freshness, after first: Attempt? = nil
   ) async throws(ClusterError) -> ReadAnswer {
-    guard case .read(let answer) = try await answer(to: .read(query, freshness), after: first)
+    guard
+      case .read(let answer) = try await answer(to: Operation.read(query, freshness), after: first)
     else { throw .unreadable }
     return answer
   }

@@ -37,6 +37,7 @@ final class GroupLink: CommandProposer {
   nonisolated(nonsending) func propose(
     _ batch: CommandBatch
   ) async throws(ClusterError) -> Applied {
+    if batch.stamp != nil, let refusal = directory.cluster.refusalOfWrite { throw refusal }
     guard case .applied(let applied) = try await answer(to: Operation.propose(batch)) else {
       throw .unreadable
     }

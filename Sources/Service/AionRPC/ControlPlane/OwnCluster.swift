@@ -1,3 +1,4 @@
+import AionMetadata
 import AionModel
 import Synchronization
 
@@ -21,6 +22,13 @@ final class OwnCluster: Sendable {
 
   /// Nil until a server has welcomed the client.
   var id: ClusterID? { state.withLock { $0.id } }
+
+  /// The only cluster in which the writes of this task may apply.
+  @TaskLocal static var required: ClusterID?
+
+  /// Ask once the write has its stamp. If the client moves later, the restored group refuses the
+  /// stamp, because it has none of the old sessions.
+  var refusalOfWrite: ClusterError? { Self.required.flatMap { $0 == id ? nil : .leftCluster($0) } }
 
   /// Connects to a server of this cluster, or of its successor.
   ///

@@ -20,7 +20,7 @@ public final class RemoteControlPlane: ControlPlane, ClusterCatalog, TxnCoordina
 {
   let link: GroupLink
   private let writes: SessionProposer<GroupLink>
-  private let timeout: Duration
+  let timeout: Duration
   let freshness: Freshness
   let cause: String?
 
@@ -133,6 +133,10 @@ extension RemoteControlPlane {
     guard batch.stamp == nil, let member = link.directory.connected,
       let stamp = writes.beginWrite()
     else { return nil }
+    guard link.directory.cluster.refusalOfWrite == nil else {
+      writes.endWrite(stamp)
+      return nil
+    }
     let operation = Operation.propose(completed(batch, with: stamp))
     return (ShortCall(operation, to: member, over: link, within: timeout), stamp)
   }
@@ -159,7 +163,7 @@ extension RemoteControlPlane {
     return try await timed(until: call.deadline) { () async throws(ClusterError) in
       let outcome: BatchOutcome
       do throws(ClusterError) {
-        let answer = try await self.link.answer(to: .propose(batch), after: first)
+        let answer = try await self.link.answer(to: Operation.propose(batch), after: first)
         guard case .applied(let applied) = answer else { throw .unreadable }
         outcome = .success(applied)
       } catch {
@@ -195,7 +199,7 @@ extension RemoteControlPlane {
   @inline(never)
   private func begin(_ query: Query) -> ShortCall? {
     guard let member = link.directory.connected else { return nil }
-    return ShortCall(.read(query, freshness), to: member, over: link, within: timeout)
+    return ShortCall(Operation.read(query, freshness), to: member, over: link, within: timeout)
   }
 
   @inline(never)

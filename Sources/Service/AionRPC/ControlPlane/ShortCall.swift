@@ -19,7 +19,7 @@ struct ShortCall {
   /// Sends the operation to the member that `ReplicaDirectory.connected` has named.
   @inline(never)
   init(
-    _ operation: Operation, to member: ReplicaDirectory.Member,
+    _ operation: some GroupRequest, to member: ReplicaDirectory.Member,
     over link: GroupLink, within timeout: Duration
   ) {
     self.member = member
@@ -77,7 +77,7 @@ struct ShortCall {
 extension GroupLink {
   /// Goes on with a call whose first attempt had no result; begins it if there was no attempt.
   func answer(
-    to operation: Operation, after first: Attempt?
+    to operation: some GroupRequest, after first: Attempt?
   ) async throws(ClusterError) -> OperationAnswer {
     guard let first else { return try await answer(to: operation) }
     return try await retry(

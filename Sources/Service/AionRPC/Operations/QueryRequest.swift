@@ -46,6 +46,13 @@ extension StateQuery {
     read.encodedAnswer = writer.take()
     return read
   }
+
+  /// Nil if the answer lacks something that this release needs.
+  static func decode(_ read: ReadAnswer) -> Answer? {
+    try? WireReader.reading(read.encodedAnswer) { reader throws(WireError) in
+      try decodeAnswer(MessageFields(reader))
+    }
+  }
 }
 
 extension RemoteControlPlane: QuerySender, ServerClient {
@@ -76,8 +83,6 @@ extension RemoteControlPlane: QuerySender, ServerClient {
       return nil
     }
     guard case .read(let read) = answer else { throw .unreadable }
-    return try? WireReader.reading(read.encodedAnswer) { reader throws(WireError) in
-      try Asked.decodeAnswer(MessageFields(reader))
-    }
+    return Asked.decode(read)
   }
 }

@@ -1,0 +1,88 @@
+package import AionCatalog
+import AionMetadata
+package import AionModel
+
+extension RemoteControlPlane: GroupClient {
+  package var connections: ObjectIdentifier { ObjectIdentifier(link) }
+  package var currentCluster: ClusterID? { cluster }
+
+  nonisolated(nonsending) package func synchronizedCopy() async -> ClusterSnapshot? { nil }
+
+  nonisolated(nonsending) package func send(
+    _ read: CheckedRead
+  ) async throws(ClusterError) -> CheckedRead.Answer {
+    let request = QueryRequest(read, read.checkedAt.map { .local(atLeast: $0) } ?? .linearizable)
+    let call = link.directory.connected.map {
+      ShortCall(request, to: $0, over: link, within: timeout)
+    }
+    await call?.wait()
+    var answer = call?.readAnswer()
+    if answer == nil { answer = try await send(request, after: call) }
+    guard let decoded = answer.flatMap(CheckedRead.decode) else { throw .unreadable }
+    return decoded
+  }
+
+  @inline(never)
+  private func send(
+    _ request: QueryRequest, after call: ShortCall?
+  ) async throws(ClusterError) -> ReadAnswer? {
+    let first = call?.attempt()
+    return try await timed(until: call?.deadline) { () async throws(ClusterError) in
+      do throws(ClusterError) {
+        let answer = try await self.link.answer(to: request, after: first)
+        return if case .read(let read) = answer { read } else { nil }
+      } catch {
+        throw await self.withUpgradeAdvice(error)
+      }
+    }
+  }
+
+  nonisolated(nonsending) package func commit(
+    _ batch: CommandBatch, in cluster: ClusterID?
+  ) async throws(ClusterError) {
+    _ = try await propose(batch, onlyIn: cluster)
+  }
+
+  nonisolated(nonsending) fileprivate func propose(
+    _ batch: CommandBatch, onlyIn cluster: ClusterID?
+  ) async throws(ClusterError) -> Applied {
+    try await OwnCluster.$required.withValue(cluster) { () -> BatchOutcome in
+      do throws(ClusterError) { return .success(try await propose(batch)) } catch {
+        return .failure(await withUpgradeAdvice(error))
+      }
+    }.get()
+  }
+
+  /// A member of an earlier release only says that it does not know the request.
+  private func withUpgradeAdvice(_ error: ClusterError) async -> ClusterError {
+    guard error.sqlState == Refusals.needsFeatureLevel.sqlState,
+      let level = try? await status().featureLevel, level < .checksConditions
+    else { return error }
+    return .needsFeatureLevel(.checksConditions, current: level)
+  }
+}
+
+extension CachedControlPlane: GroupClient {
+  package var connections: ObjectIdentifier { remote.connections }
+  package var currentCluster: ClusterID? { remote.cluster }
+
+  nonisolated(nonsending) package func synchronizedCopy() async throws(ClusterError)
+    -> ClusterSnapshot?
+  {
+    try await synchronize()
+    return snapshot()
+  }
+
+  nonisolated(nonsending) package func send(
+    _ read: CheckedRead
+  ) async throws(ClusterError) -> CheckedRead.Answer {
+    try await remote.send(read)
+  }
+
+  nonisolated(nonsending) package func commit(
+    _ batch: CommandBatch, in cluster: ClusterID?
+  ) async throws(ClusterError) {
+    let applied = try await remote.propose(batch, onlyIn: cluster)
+    try? await waitFor(applied.index)
+  }
+}
