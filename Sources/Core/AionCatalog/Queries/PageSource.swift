@@ -1,12 +1,11 @@
-import AionCatalog
-import AionModel
+package import AionModel
 
 /// Where the pages of one listing come from.
-enum PageSource: Sendable {
+package enum PageSource: Sendable {
   case state(ClusterSnapshot)
   case member(any QuerySender)
 
-  init(_ plane: some CommandProposer) async throws(ClusterError) {
+  package init(_ plane: some CommandProposer) async throws(ClusterError) {
     if let sender = plane as? any QuerySender {
       self = .member(sender)
     } else {
@@ -15,7 +14,7 @@ enum PageSource: Sendable {
     }
   }
 
-  func page(for query: MetadataQuery) async throws(ClusterError) -> MetadataPage {
+  package func page(for query: MetadataQuery) async throws(ClusterError) -> MetadataPage {
     switch self {
     case .state(let state): try query.answer(from: state)
     case .member(let sender): try await sender.answer(to: query)

@@ -1,0 +1,112 @@
+package import AionModel
+
+/// Follows one key or a prefix from its present entries on. After a gap it lists them again.
+package struct MetadataFollower: Sendable {
+  /// Leads to a state that the entries have had, and never to an older one.
+  package enum Update: Sendable {
+    case all(OrderedTree<MetadataKey, [UInt8]>)
+    case edits([MetadataChange.Edit])
+  }
+
+  private let source: any ChangeSource
+  private let query: MetadataQuery
+  /// Nil when the entries must be listed.
+  private var changes: MetadataChangeStream.Iterator?
+  /// The index of the last update.
+  private var reached: LogIndex?
+
+  package init(of query: MetadataQuery, on source: some ChangeSource) {
+    self.source = source
+    self.query = query
+  }
+
+  /// - Throws: `closed`, `cancelled`. Only the first call throws if the database does not exist or
+  ///   the group is away.
+  package mutating func next() async throws(ClusterError) -> Update {
+    var isGroupAway = false
+    while true {
+      if Task.isCancelled { throw .cancelled }
+      do throws(ClusterError) {
+        // This call waits for a member, and ends when the client is closed.
+        if isGroupAway { _ = try await source.changePage(from: 1) }
+        isGroupAway = false
+        guard let change = try await changes?.next() else { return .all(try await list()) }
+        reached = change.index
+        return .edits(change.edits.filter { isFollowed($0.key) })
+      } catch {
+        changes = nil
+        isGroupAway = reached != nil && source is any QuerySender && error.passesWithTime
+        if case .compacted = error { continue }
+        guard isGroupAway else { throw error }
+      }
+    }
+  }
+
+  private func isFollowed(_ key: [UInt8]) -> Bool { !query.isExact || key == query.prefix.bytes }
+
+  /// The pages may be of different states. The changes between the oldest and the newest of those
+  /// make one state of them.
+  private mutating func list() async throws(ClusterError) -> OrderedTree<MetadataKey, [UInt8]> {
+    let prefix = query.prefix
+    var entries = OrderedTree<MetadataKey, [UInt8]>()
+    func set(_ key: [UInt8], to value: [UInt8]?) {
+      if isFollowed(key) { entries[MetadataKey(database: prefix.database, bytes: key)] = value }
+    }
+    let pages = try await pages()
+    for entry in pages.lazy.flatMap(\.entries) { set(entry.key, to: entry.value) }
+    var through = pages.map(\.index).min() ?? .zero
+    let newest = pages.map(\.index).reduce(reached ?? .zero, max)
+    // A filtered watch would not say at once that nothing has changed up to there.
+    let reader = SiftingReader(
+      of: source, for: .entries(prefix: prefix.bytes, prefix.database), from: through.next)
+    while through < newest {
+      let page = try await reader.next()
+      for edit in page.entries.flatMap(\.edits) { set(edit.key, to: edit.value) }
+      through = max(through, page.through)
+    }
+    reached = through
+    changes = source.metadataChanges(prefix: prefix.bytes, in: prefix.database, from: through.next)
+      .makeAsyncIterator()
+    return entries
+  }
+
+  private func pages() async throws(ClusterError) -> [MetadataPage] {
+    guard reached != nil else { return try await pages(from: PageSource(source)) }
+    // Unlike the first listing, a later one needs no leader to confirm a local state.
+    let own: PageSource
+    if let sender = source as? any QuerySender {
+      own = .member(sender)
+    } else {
+      own = .state(try await source.snapshot())
+    }
+    let before = try await own.emptyPage()
+    do { return try await pages(from: own) } catch {
+      guard case .unknownDatabase = error else { throw error }
+      // A dropped database has no keys, and an undrop may bring them back.
+      return [before, try await own.emptyPage()]
+    }
+  }
+
+  private func pages(from source: PageSource) async throws(ClusterError) -> [MetadataPage] {
+    var pages = [try await source.page(for: query)]
+    while !query.isExact, let after = pages.last?.next {
+      pages.append(try await source.page(for: MetadataQuery(prefix: query.prefix, after: after)))
+    }
+    return pages
+  }
+}
+
+extension PageSource {
+  /// It has the present index.
+  fileprivate func emptyPage() async throws(ClusterError) -> MetadataPage {
+    let page = try await page(for: MetadataQuery(key: MetadataKey(database: .cluster, bytes: [])))
+    return MetadataPage(entries: [], next: nil, index: page.index)
+  }
+}
+
+extension ClusterError {
+  fileprivate var passesWithTime: Bool {
+    if case .unreachable = self { return true }
+    return if case .notLeader = self { true } else { false }
+  }
+}
