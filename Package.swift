@@ -98,7 +98,9 @@ let service: [Target] = [
       lifecycle,
     ]),
   .target(name: "AionPasswords", dependencies: ["AionModel", crypto, cryptoExtras]),
-  .target(name: "AionSQL", dependencies: ["AionModel", "AionText", "AionCatalog", "CSQLite"]),
+  .target(
+    name: "AionSQL",
+    dependencies: ["AionModel", "AionText", "AionCatalog", "AionMetadata", "CSQLite"]),
   .target(
     name: "AionPostgres",
     dependencies: [

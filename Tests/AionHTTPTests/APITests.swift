@@ -72,6 +72,13 @@ struct APITests {
       """,
       ""
     ),
+    ("PUT /v1/metadata/p/1", #"{'text':'Z\\u00fcrich'}"#, ""),
+    ("GET /v1/metadata/p/1", nil, #"'text':'Z\\u00fcrich'"#),
+    ("PUT /v1/metadata/p/2", "{'base64':'/wA='}", ""),
+    ("GET /v1/metadata/p/2", nil, "'base64':'/wA='"),
+    ("DELETE /v1/metadata?prefix=p/", nil, ""),
+    ("POST /v1/metadata-checks", "{'key':'p/1','expecting':'0'}", ""),
+    ("POST /v1/metadata-prefix-checks", "{'prefix':'p/','count':0,'highestIndex':'0'}", ""),
     ("GET /v1/metadata?prefix=a/&after=a/b", nil, "{'items':[{'database':'0','key':'a/c'"),
     ("DELETE /v1/metadata/b", nil, "'hasChanges':true"),
     ("GET /v1/metadata-changes?from=1&prefix=b", nil, "'edits':[{'key':'b'}]"),

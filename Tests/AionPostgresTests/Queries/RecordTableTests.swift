@@ -76,7 +76,9 @@ struct RecordTableTests {
       try anna.rows("TABLE policies") == ["Near|2|{zone=a}|{rack,row}|{}", "wide|3|{}|{}|{}"])
     #expect(try anna.rows("TABLE node_attributes") == ["node-a|disk|ssd", "node-a|zone|a"])
     #expect(
-      try root.rows("TABLE metadata") == ["0|own|größe|22", #"2|\x00\xff|a\\b|23"#, "3|own||24"])
+      try root.rows("TABLE metadata") == [
+        "0|own|größe|22|größe", #"2|\x00\xff|a\\b|23|a\b"#, "3|own||24|",
+      ])
   }
 
   @Test(

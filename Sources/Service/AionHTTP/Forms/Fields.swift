@@ -59,6 +59,23 @@ final class Fields {
     try find(name, form, help, isRequired: false)
   }
 
+  /// Bytes that are given under one of three names: with our escapes, as text, or in base64.
+  ///
+  /// - Parameter standard: Nil if they must be given.
+  func bytes(
+    _ escaped: String, text: String, base64: String, standard: [UInt8]? = nil
+  ) throws -> [UInt8] {
+    let found = [
+      try take(escaped, .bytes, "Or \(text), or \(base64)."),
+      try take(text, .text, "It is stored as UTF-8, and has no escapes.").map { Array($0.utf8) },
+      try take(base64, .base64),
+    ].compactMap(\.self)
+    guard found.count <= 1, let bytes = found.first ?? standard ?? (given == nil ? [] : nil) else {
+      throw Problem.invalid("give one of \"\(text)\", \"\(base64)\" and \"\(escaped)\"")
+    }
+    return bytes
+  }
+
   /// Refuses what nobody has read: it may be a misspelled precondition.
   func finish() throws {
     // The least name, so that the message does not depend on the order of a dictionary.

@@ -73,6 +73,10 @@ extension Form<Found<TableDescriptor>> {
     Property("leadership", .choice(LeadershipKind.allCases)) { $0.record.leadership }
     Property("version", .id) { $0.record.version }
     Property("definition", .bytes) { $0.record.definition }
+    Property(maybe: "definitionText", .text, "Without escapes.") { $0.record.definition.plainText }
+    Property(maybe: "definitionBase64", .base64, "If it is no text.") {
+      $0.record.definition.unlessText
+    }
   }
 }
 
@@ -125,6 +129,10 @@ extension Form<Found<MetadataEntry>> {
     Property("key", .bytes) { $0.record.key }
     Property("value", .bytes) { $0.record.value }
     Property("index", .id, "Of its last change.") { $0.record.index }
+    Property(maybe: "text", .text, "The value without escapes.") { $0.record.value.plainText }
+    Property(maybe: "base64", .base64, "The value, if it is no text.") {
+      $0.record.value.unlessText
+    }
   }
 }
 
@@ -132,6 +140,8 @@ extension Form<MetadataChange> {
   private static let edit = Form<MetadataChange.Edit>.shape("MetadataEdit") {
     Property("key", .bytes) { $0.key }
     Property(maybe: "value", .bytes, "Absent if the key was deleted.") { $0.value }
+    Property(maybe: "text", .text, "The value without escapes.") { $0.value?.plainText }
+    Property(maybe: "base64", .base64, "The value, if it is no text.") { $0.value?.unlessText }
   }
 
   static let metadataChange = shape("MetadataChange") {

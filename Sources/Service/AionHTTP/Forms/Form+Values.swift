@@ -1,4 +1,5 @@
 import AionModel
+import AionRPC
 import AionText
 
 // Values that are one string, number or flag. They look as `aionlog` prints them, except that
@@ -131,6 +132,12 @@ extension Form<[UInt8]> {
     $0.escaped
   }
   .titled("Bytes", #"Bytes as UTF-8, in which \xNN stands for any byte, and \\ for a backslash."#)
+
+  static let base64 = string("base64 with padding", pattern: "^[A-Za-z0-9+/]*={0,2}$", sample: []) {
+    [UInt8](base64: $0)
+  } write: {
+    $0.base64
+  }
 
   static let hexadecimal = string(
     "pairs of hexadecimal digits", pattern: "^([0-9a-fA-F]{2})*$", sample: []

@@ -13,8 +13,9 @@ extension Fields {
   fileprivate func limit(_ name: String) throws -> UInt32? {
     try take(name, .count, "Without it: no limit.").map { UInt32($0) }
   }
-  fileprivate func expecting() throws -> LogIndex? {
-    try take("expecting", .id, "The index that the entry must have; 0: it must not exist.")
+
+  fileprivate func definition(standard: [UInt8]? = nil) throws -> [UInt8] {
+    try bytes("definition", text: "definitionText", base64: "definitionBase64", standard: standard)
   }
 }
 
@@ -70,19 +71,6 @@ extension Write {
     Write(
       "dropRole", .DELETE, "/roles/{name}", "Drop a role that owns no database.",
       command: { .dropUnusedRole(name: try $0.need("name", .text)) }),
-    Write(
-      "putMetadata", .PUT, "/metadata/{key}", "Store a value of the engine.",
-      command: {
-        .putMetadata(
-          try $0.need("key", .bytes), value: try $0.need("value", .bytes), in: try $0.database(),
-          expecting: try $0.expecting())
-      }),
-    Write(
-      "deleteMetadata", .DELETE, "/metadata/{key}", "Remove a value of the engine.",
-      command: {
-        .deleteMetadata(
-          try $0.need("key", .bytes), in: try $0.database(), expecting: try $0.expecting())
-      }),
   ]
 
   private static func upsertRole(_ fields: Fields) throws -> Draft {
@@ -119,7 +107,7 @@ extension Write {
         request.policy = try fields.take("policy", .text)
         request.leadership = try fields.take(
           "leadership", .choice(LeadershipKind.allCases), "By default that of its nodes.")
-        request.definition = try fields.take("definition", .bytes) ?? []
+        request.definition = try fields.definition(standard: [])
         request.ifNotExists = try fields.take("ifNotExists", .flag) ?? false
         return .createTable(request)
       }),
@@ -134,7 +122,7 @@ extension Write {
       "alterTable", .PUT, "/tables/{table}/definition", "Replace its definition.",
       command: {
         .alterTable(
-          try $0.need("table", .table), definition: try $0.need("definition", .bytes),
+          try $0.need("table", .table), definition: try $0.definition(),
           expecting: try $0.need("expecting", .id, "Its version."))
       }),
     Write(

@@ -16,7 +16,9 @@ struct Write: Sendable {
   private let summary: String
   private let read: @Sendable (Fields) throws -> Draft
 
-  static let all: [Write] = databases + nodes + tables + shards + policies + transactions + copies
+  static let all: [Write] = [
+    databases, metadata, nodes, tables, shards, policies, transactions, copies,
+  ].flatMap(\.self)
 
   init(
     _ kind: String, _ method: HTTPMethod, _ path: String, _ summary: String,

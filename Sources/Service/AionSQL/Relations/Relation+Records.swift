@@ -1,4 +1,5 @@
 import AionCatalog
+import AionMetadata
 import AionModel
 
 // The records of feature level 2, as tables. They are in no publication.
@@ -121,6 +122,7 @@ extension Relation {
       Column(name: "database_id", type: .int8, summary: "0: the cluster."),
       Column(name: "key", type: .text), Column(name: "value", type: .text),
       Column(name: "log_index", type: .int8, summary: "The entry that changed it last."),
+      Column(name: "value_text", type: .text, summary: "Without escapes; null if it is no text."),
     ], keyLength: 2, summary: "The engine's own keys and values, as escaped bytes.",
     rows: .keyed(
       KeyedRows(keys: [([1], 1)], count: { $0.metadataRecords.count }) { state, database, known in
@@ -200,7 +202,8 @@ extension MetadataEntry {
     case 0: SQLValue(database.rawValue)
     case 1: .text(key.escaped)
     case 2: .text(value.escaped)
-    default: SQLValue(index.rawValue)
+    case 3: SQLValue(index.rawValue)
+    default: SQLValue(value.plainText)
     }
   }
 }
