@@ -10,9 +10,12 @@ struct Metadata: AsyncParsableCommand {
     abstract: "Show and change the keys and values that the engine keeps in the catalog.",
     discussion: """
       In a key, write a backslash as \\\\ and any byte as \\xNN. INDEX is the log index of an \
-      entry's last change. Metadata needs feature level 2 (see aionctl upgrade).
+      entry's last change. Metadata needs feature level 2; --if, --if-prefix and delete --prefix \
+      need level 5 (see aionctl upgrade).
       """,
-    subcommands: [List.self, Get.self, Put.self, Delete.self, Watch.self],
+    subcommands: [
+      List.self, Get.self, Put.self, Delete.self, Watch.self, Export.self, Import.self,
+    ],
     defaultSubcommand: List.self)
 
   struct Place: ParsableArguments {
@@ -101,6 +104,7 @@ struct Metadata: AsyncParsableCommand {
     var file: String?
     @Option(help: "The index that the entry must have; 0 if it must not exist.")
     var expect: UInt64?
+    @OptionGroup var conditions: Conditions
     @OptionGroup var place: Place
     @OptionGroup var connection: Connection
 
@@ -112,9 +116,12 @@ struct Metadata: AsyncParsableCommand {
       let key = try [UInt8](argument: key)
       let read = try file.map { try [UInt8](file: $0, Limits.metadataValueLength) }
       try await connection.show { plane in
-        let index = try await plane.putMetadata(
-          key, value: read ?? Array((value ?? "").utf8), in: place.id(on: plane),
+        let database = try await place.id(on: plane)
+        let put = Command.putMetadata(
+          key, value: read ?? Array((value ?? "").utf8), in: database,
           expecting: expect.map { LogIndex($0) })
+        try MetadataKey(database: database, bytes: key).check(as: "key")
+        let index = try await plane.propose(conditions.batch(of: put, in: database)).index
         return Sheet(columns: ["index"], rows: [[.number(index.rawValue)]])
       }
     }
@@ -123,20 +130,43 @@ struct Metadata: AsyncParsableCommand {
   struct Delete: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
       commandName: "delete",
-      abstract: "Remove a key with its value.")
+      abstract: "Remove a key with its value, or all keys under a prefix.",
+      discussion: "No command undoes it; aionctl metadata export saves the entries before.")
 
     @Argument(help: "The key.") var key: String
+    @Flag(help: "Remove all keys that begin with KEY, at once.") var prefix = false
+    @Flag(name: .shortAndLong, help: "Do not ask before --prefix.") var yes = false
     @Option(help: "The index that the entry must have.") var expect: UInt64?
+    @OptionGroup var conditions: Conditions
     @OptionGroup var place: Place
     @OptionGroup var connection: Connection
+
+    func validate() throws {
+      if prefix, expect != nil { throw ValidationError("--expect is for one key; use --if-prefix") }
+    }
 
     func run() async throws {
       let key = try [UInt8](argument: key)
       let existed = try await connection.run { plane in
-        try await plane.deleteMetadata(
-          key, in: place.id(on: plane), expecting: expect.map { LogIndex($0) })
+        let database = try await place.id(on: plane)
+        try MetadataKey(database: database, bytes: key).check(as: prefix ? "prefix" : "key")
+        if prefix, !yes { try await confirmDeletion(under: key, in: database, on: plane) }
+        let command: Command =
+          prefix
+          ? .deleteMetadataPrefix(key, in: database)
+          : .deleteMetadata(key, in: database, expecting: expect.map { LogIndex($0) })
+        return try await plane.propose(conditions.batch(of: command, in: database)).hasChanges
       }
-      if !existed { StandardError.print("aionctl: there was no key \(key.escaped)") }
+      guard !existed else { return }
+      StandardError.print("aionctl: there was no key \(prefix ? "under " : "")\(key.escaped)")
+    }
+
+    private func confirmDeletion(
+      under prefix: [UInt8], in database: DatabaseID, on plane: RemoteControlPlane
+    ) async throws {
+      let page = try await plane.metadata(prefix: prefix, in: database)
+      let keys = (page.next == nil ? "" : "over ") + counted(page.entries.count, "key")
+      try Question.confirmDrop(of: "\(keys) under \(prefix.escaped)")
     }
   }
 }

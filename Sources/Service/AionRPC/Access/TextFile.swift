@@ -49,21 +49,27 @@ package enum TextFile {
   package static func bytes(
     of path: String, atMost limit: ByteCount
   ) throws(TextFileFault) -> [UInt8] {
+    var bytes: [UInt8] = []
+    try forEachChunk(of: path) { chunk in
+      bytes += chunk
+      return bytes.count <= limit.bytes
+    }
+    guard bytes.count <= limit.bytes else { throw .tooLong(path: path, limit: limit) }
+    return bytes
+  }
+
+  /// Reads a file to its end, or until `body` returns false.
+  package static func forEachChunk(
+    of path: String, _ body: (ArraySlice<UInt8>) -> Bool
+  ) throws(TextFileFault) {
     let descriptor = open(path, O_RDONLY | O_CLOEXEC)
     guard descriptor >= 0 else { throw .unreadable(path: path, errno: errno) }
     defer { close(descriptor) }
-    var bytes: [UInt8] = []
     var chunk = [UInt8](repeating: 0, count: 1 << 16)
-    while bytes.count <= limit.bytes {
-      let count = read(descriptor, &chunk, chunk.count)
-      if count == 0 { return bytes }
-      if count > 0 {
-        bytes += chunk[..<count]
-      } else if errno != EINTR {
-        throw .unreadable(path: path, errno: errno)
-      }
+    while case let count = read(descriptor, &chunk, chunk.count), count != 0 {
+      if count > 0, !body(chunk[..<count]) { return }
+      if count < 0, errno != EINTR { throw .unreadable(path: path, errno: errno) }
     }
-    throw .tooLong(path: path, limit: limit)
   }
 }
 

@@ -1,0 +1,116 @@
+import AionCatalog
+import AionModel
+import AionOutput
+import AionRPC
+import ArgumentParser
+
+extension Metadata {
+  struct Export: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "export",
+      abstract: "Print the entries under a prefix as JSON lines, all from one state.",
+      discussion: #"""
+        A line has the key, and the value as text or else in base64:
+          {"key":"plan/gold","text":"{\"seats\":5}"}
+        """#)
+
+    @Argument(help: "Only keys that begin with this.") var prefix = ""
+    @OptionGroup var place: Place
+    @OptionGroup var connection: Connection
+
+    func run() async throws {
+      let prefix = try [UInt8](argument: prefix)
+      let entries = try await connection.run { plane in
+        let prefix = MetadataKey(database: try await place.id(on: plane), bytes: prefix)
+        var follower = MetadataFollower(of: MetadataQuery(prefix: prefix), on: plane)
+        return try await follower.list()
+      }
+      var output: [UInt8] = []
+      for (key, value) in entries.elements {
+        MetadataLine(key: key.bytes, value: value).write(to: &output)
+        if output.count >= 1 << 16 { StandardOutput.write(exchange(&output, with: [])) }
+      }
+      StandardOutput.write(output)
+    }
+  }
+
+  struct Import: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "import",
+      abstract: "Store the entries of a file that aionctl metadata export has written.",
+      discussion: """
+        The whole file is checked first. Keys that have their value already are skipped, and other \
+        keys stay. Up to 4 MiB are one change. If a longer import stops halfway, the exit code is \
+        5; run it again.
+        """)
+
+    @Argument(help: "The file; - for standard input.", completion: .file()) var file: String
+    @Flag(help: "Also write keys that have another value.") var replace = false
+    @OptionGroup var place: Place
+    @OptionGroup var connection: Connection
+
+    /// Of keys and values, with 128 bytes for each entry.
+    private static let batchLength = 4 << 20
+
+    func run() async throws {
+      let lines = try MetadataLine.all(in: file)
+      try await connection.show { plane in
+        let batches = try await batches(for: lines, in: place.id(on: plane), on: plane)
+        let total = batches.reduce(0) { $0 + $1.count }
+        var written = 0
+        for batch in batches {
+          do { _ = try await plane.propose(CommandBatch(batch)) } catch {
+            guard written > 0 else { throw error }
+            throw ExitCode.doneInPart("after \(written) of \(total) keys: \(error); run it again")
+          }
+          written += batch.count
+          if written < total { StandardError.print("aionctl: \(written) of \(total) keys") }
+        }
+        return Sheet(
+          columns: ["written", "unchanged"],
+          rows: [[.number(UInt64(total)), .number(UInt64(lines.count - total))]])
+      }
+    }
+
+    /// Each write expects the index that was seen, so it never replaces a value unnoticed.
+    private func batches(
+      for lines: [MetadataLine], in database: DatabaseID, on plane: RemoteControlPlane
+    ) async throws -> [[Command]] {
+      let present = try await presentEntries(of: lines, in: database, on: plane)
+      var batches: [[Command]] = []
+      var room = 0
+      for line in lines where present[line.key]?.value != line.value {
+        let index = present[line.key]?.index
+        guard replace || index == nil else {
+          throw Refusals.invalidArgument(
+            "the key \(line.key.escaped) has another value, so nothing was written; add --replace")
+        }
+        if room < line.length {
+          batches.append([])
+          room = Self.batchLength
+        }
+        room -= line.length
+        batches[batches.count - 1].append(
+          .putMetadata(line.key, value: line.value, in: database, expecting: index ?? .zero))
+      }
+      return batches
+    }
+
+    private func presentEntries(
+      of lines: [MetadataLine], in database: DatabaseID, on plane: RemoteControlPlane
+    ) async throws -> [[UInt8]: MetadataEntry] {
+      guard var prefix = lines.first?.key else { return [:] }
+      for line in lines {
+        while !line.key.starts(with: prefix) { prefix.removeLast() }
+      }
+      var present: [[UInt8]: MetadataEntry] = [:]
+      var after: [UInt8]?
+      repeat {
+        let page = try await plane.metadata(prefix: prefix, in: database, after: after, limit: .max)
+        for entry in page.entries { present[entry.key] = entry }
+        after = page.next
+      } while after != nil
+      return present
+    }
+  }
+}

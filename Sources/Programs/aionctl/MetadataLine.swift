@@ -1,0 +1,100 @@
+import AionCatalog
+import AionModel
+import AionRPC
+import AionText
+import ArgumentParser
+
+/// An entry in the file of `aionctl metadata export`.
+struct MetadataLine {
+  let key: [UInt8]
+  let value: [UInt8]
+
+  /// Its share of `Limits.metadataLength`.
+  var length: Int { key.count + value.count + 128 }
+
+  func write(to output: inout [UInt8]) {
+    let fields: JSONFields = [
+      "key": .text(key.escaped), "text": value.plainText.map { .text($0) },
+      "base64": value.unlessText.map { .text($0.base64) },
+    ]
+    JSONValue(fields: fields).write(to: &output)
+    output.append(UInt8(ascii: "\n"))
+  }
+}
+
+extension MetadataLine {
+  /// Stops at the first wrong line, so a wrong file is not read to its end.
+  static func all(in file: String) throws -> [MetadataLine] {
+    var parser = Parser()
+    do {
+      try TextFile.forEachChunk(of: file == "-" ? "/dev/stdin" : file) { chunk in
+        parser.reader.append(chunk)
+        return parser.takeLines()
+      }
+    } catch {
+      throw ValidationError(error.description)
+    }
+    parser.reader.finish()
+    guard parser.takeLines() else { throw ValidationError("\(file.shown), \(parser.fault ?? "")") }
+    return parser.lines
+  }
+
+  private struct Parser {
+    /// JSON takes up to six bytes for one.
+    var reader = LineReader(longestLine: 7 * Limits.metadataValueLength.bytes)
+    private(set) var lines: [MetadataLine] = []
+    private(set) var fault: String?
+    private var numbers: [[UInt8]: Int] = [:]
+    private var length = 0
+
+    /// - Returns: false after a fault.
+    mutating func takeLines() -> Bool {
+      do throws(TextFault) {
+        while fault == nil, let line = try reader.next() {
+          do { try take(line) } catch { fault = "line \(line.number): \(error.message)" }
+        }
+      } catch {
+        fault = "\(error)"
+      }
+      return fault == nil
+    }
+
+    private mutating func take(_ text: TextLine) throws(ClusterError) {
+      guard !text.isRemark else { return }
+      let line = try MetadataLine(text)
+      if let first = numbers.updateValue(text.number, forKey: line.key) {
+        throw Refusals.invalidArgument("line \(first) has the same key")
+      }
+      length += line.length
+      try require(length, atMost: Limits.metadataLength.bytes, "bytes of all metadata")
+      lines.append(line)
+    }
+  }
+
+  private init(_ line: TextLine) throws(ClusterError) {
+    let form = #"write {"key":"…","text":"…"} or {"key":"…","base64":"…"}"#
+    let parsed: ParsedJSON
+    do { parsed = try ParsedJSON(line: line.bytes, deepest: 8) } catch {
+      throw Refusals.invalidArgument("\(error.reason); \(form)")
+    }
+    guard case .object(let members) = parsed.content, members.count == 2 else {
+      throw Refusals.invalidArgument(form)
+    }
+    func text(_ name: String) -> String? {
+      let content = members.first { $0.name == name }?.value.content
+      return if case .text(let text)? = content { text } else { nil }
+    }
+    guard let escaped = text("key"), let given = text("text") ?? text("base64") else {
+      throw Refusals.invalidArgument(form)
+    }
+    guard let key = [UInt8](escaped: escaped) else {
+      throw Refusals.invalidArgument(#"in a key, write a backslash as \\, and a byte as \xNN"#)
+    }
+    guard let value = text("text") == nil ? [UInt8](base64: given) : Array(given.utf8) else {
+      throw Refusals.invalidArgument("the value is no base64 with padding")
+    }
+    try MetadataKey(database: .cluster, bytes: key).check(as: "key")
+    try require(value.count, atMost: Limits.metadataValueLength.bytes, "bytes of a value")
+    self.init(key: key, value: value)
+  }
+}
