@@ -59,8 +59,19 @@ public struct DirectoryReader: Sendable {
   ///   a lone member, that is the last one.
   /// - Throws: If the log no longer reaches back to that entry, or if entries are lost before it.
   public func state(at index: LogIndex? = nil) throws(ClusterError) -> ClusterSnapshot {
+    try state(atMoment: index.map { .index($0) })
+  }
+
+  /// The catalog before the first entry that was proposed after this time, by its proposer's clock.
+  ///
+  /// - Throws: As `state(at:)`.
+  public func state(atTime time: WallTime) throws(ClusterError) -> ClusterSnapshot {
+    try state(atMoment: .time(time))
+  }
+
+  private func state(atMoment moment: Moment?) throws(ClusterError) -> ClusterSnapshot {
     let state = try Self.reading {
-      try StateAtMoment(of: try DataDirectory.withEntries(at: path), at: index.map { .index($0) })
+      try StateAtMoment(of: try DataDirectory.withEntries(at: path), at: moment)
     }
     try Self.requireEnd(state.missingEnd)
     return state.snapshot

@@ -10,6 +10,7 @@ package enum CatalogObject: Sendable {
   case node(NodeID)
   case shard(ShardKey)
   case table(TableKey)
+  case metadata(MetadataKey)
   case named(any NamedRecord.Type, String)
   /// The attributes of a node, and the policy of a database, have records of their own.
   case attributes(NodeID)
@@ -28,6 +29,7 @@ package enum CatalogObject: Sendable {
     case .shard(let key): state.shard(key)
     case .leadership(let key): state.leadershipRecords[key]?.record
     case .table(let key): state.table(key)
+    case .metadata(let key): state.metadataRecords[key]?.record
     case .named(let type, let name): record(type, name)
     case .attributes(let id): state.nodeAttributeRecords[id]?.record
     case .attachment(let id): state.policyAttachments[id]?.record
@@ -38,6 +40,7 @@ package enum CatalogObject: Sendable {
     switch self {
     case .database(let id): command.subjects.changedDatabase == id
     case .named(let type, let name): command.concerns(type, named: name)
+    case .metadata(let key): command.changes(key)
     case .node(let id): command.concerns(id)
     case .shard(let key): command.concerns(key, outcome: outcome)
     case .table(let key): command.concerns(key, outcome: outcome)
@@ -54,6 +57,7 @@ extension CatalogObject {
     switch self {
     case .shard(let key), .leadership(let key): key.database
     case .table(let key): key.database
+    case .metadata(let key): key.database
     case .database, .node, .named, .attributes, .attachment: nil
     }
   }
@@ -62,7 +66,7 @@ extension CatalogObject {
   fileprivate func cause(in batch: CommandBatch) -> String? {
     switch self {
     case .shard(let key), .leadership(let key): batch.origin?.cause(of: key)
-    case .database, .node, .table, .named, .attributes, .attachment: batch.origin?.cause
+    case .database, .node, .table, .metadata, .named, .attributes, .attachment: batch.origin?.cause
     }
   }
 }
@@ -197,5 +201,14 @@ package struct ObjectHistory {
 extension BatchOutcome {
   fileprivate var hasChanges: Bool {
     if case .success(let applied) = self { applied.hasChanges } else { false }
+  }
+}
+
+extension Command {
+  fileprivate func changes(_ key: MetadataKey) -> Bool {
+    if case .putMetadata(key.bytes, _, key.database, _) = self { return true }
+    if case .deleteMetadata(key.bytes, key.database, _) = self { return true }
+    guard case .deleteMetadataPrefix(let prefix, key.database) = self else { return false }
+    return key.bytes.starts(with: prefix)
   }
 }

@@ -29,21 +29,39 @@ extension StateAtMoment {
 }
 
 extension ObjectEvent {
+  /// The history of a key shows its values, where other output shows their sizes.
+  private var changeWords: String {
+    guard let record = (change.before ?? change.after) as? MetadataRecord else {
+      return change.words
+    }
+    let new = change.before == nil ? nil : change.after as? MetadataRecord
+    return "\(change.kind) \(Self.words(of: record))"
+      + (new.map { " → \(Self.value(of: $0))" } ?? "")
+  }
+
+  private static func words(of record: (any StateRecord)?) -> String {
+    (record as? MetadataRecord).map { "\($0.title): \(value(of: $0))" } ?? record?.words ?? ""
+  }
+
+  private static func value(of record: MetadataRecord) -> String {
+    record.entry.value.isEmpty ? "(empty)" : record.entry.value.escaped.cut(to: .kibibytes(1))
+  }
+
   package var words: String {
     let place = "\(index)  \(time?.known ?? "")"
     let name = database.map { " (database \($0.id) is \(quoted($0.name)))" } ?? ""
     if let skipped {
-      return "\(place)\(change.words)\(name), in the skipped \(skipped.entryWords)"
+      return "\(place)\(changeWords)\(name), in the skipped \(skipped.entryWords)"
     }
     guard !commands.isEmpty else {
-      return "\(place)\(change.after?.words ?? "")\(name), as the oldest state has it"
+      return "\(place)\(Self.words(of: change.after))\(name), as the oldest state has it"
     }
     let done = commands.map(\.description).joined(separator: "; ")
     let origin = name + ChangeOrigin.words(author, cause)
     let mark = isCommitted ? "" : Fate.unknownWords
     if let refusal { return "\(place)  \(mark)refused: \(done) (\(refusal.message))\(origin)" }
     let session = session.map { "; session \($0)" } ?? ""
-    return "\(place)  \(mark)\(change.words)  (with: \(done)\(session))\(origin)"
+    return "\(place)  \(mark)\(changeWords)  (with: \(done)\(session))\(origin)"
   }
 
   package var fields: JSONValue {
