@@ -67,6 +67,8 @@ struct KnownLossTests {
     var strict = DurableConfiguration()
     strict.refusesCopies = true
     try await copy.expectRefusal(saying: "it is a copy", strict)
+    let fault = await #expect(throws: NodeFault.self) { try await copy.open(strict) }
+    #expect(fault?.isRefusedCopy == true)
     let plane = try await copy.open()
     await plane.close()
     #expect(plane.recoveryReport.isCopy)

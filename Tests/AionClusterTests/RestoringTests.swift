@@ -346,7 +346,9 @@ struct RestoringTests {
     configuration.mustExist = true
     await #expect(throws: NodeFault.self) { try await folder.open(configuration) }
     try FileManager.default.createDirectory(atPath: folder.path, withIntermediateDirectories: true)
-    await #expect(throws: NodeFault.self) { try await folder.open(configuration) }
+    let fault = await #expect(throws: NodeFault.self) { try await folder.open(configuration) }
+    #expect(fault?.description.contains("whether its disk is mounted") == true)
+    #expect(fault?.isRefusedCopy == false)
     #expect(try FileManager.default.contentsOfDirectory(atPath: folder.path).isEmpty)
     _ = try await original(folder)
     let plane = try await folder.open(configuration)

@@ -1,6 +1,6 @@
 import AionLog
 import AionModel
-import AionNode
+public import AionNode
 
 /// Opens the data directory of a process, and reads its identity.
 enum DataDirectory {
@@ -29,7 +29,7 @@ enum DataDirectory {
     guard directory.looksCopied(by: group, try? LogReach.read(from: directory)) else { return }
     throw .log(
       .refusing(
-        directory.path, because: "it is a copy, and its original may have given out more ids",
+        directory.path, because: NodeFault.reasonOfCopy,
         advice: "Make a new directory from it with DurableControlPlane.restore(_:into:). If it was "
           + "only moved, open it once without refusesCopies"))
   }
@@ -68,5 +68,14 @@ enum DataDirectory {
     }
     return LogIdentity(
       cluster: ClusterID(.random(in: 1...UInt128.max)), replica: 1, nodeName: node.name)
+  }
+}
+
+extension NodeFault {
+  fileprivate static let reasonOfCopy = "it is a copy, and its original may have given out more ids"
+
+  /// Whether `DurableConfiguration.refusesCopies` has refused the directory. No damage was found.
+  public var isRefusedCopy: Bool {
+    if case .log(let fault) = self { fault.refusal == Self.reasonOfCopy } else { false }
   }
 }

@@ -38,6 +38,26 @@ extension DurableControlPlane {
     options.cluster = options.cluster ?? status().clusterID
     return try await restoreDatabase(name, from: backup, options)
   }
+
+  /// As `CommandProposer.restoreDatabase(_:from:_:)`. Unlike with `fromFile:`, a dropped database
+  /// gets its old id back only if `options.cluster` is set. Otherwise an event warns of the new id.
+  @discardableResult
+  public func restoreDatabase(
+    _ name: String, from backup: CatalogBackup,
+    _ options: DatabaseRestoration.Options = DatabaseRestoration.Options()
+  ) async throws(ClusterError) -> DatabaseRestoration {
+    let plan = try await restoreDatabase(name, from: backup, options, afterEachEntry: {})
+    let hasUnaskedID = plan.database.id != plan.oldID && !options.takesNewID
+    if hasUnaskedID, options.cluster == nil, backup.cluster == status().clusterID,
+      snapshot().database(plan.oldID) == nil
+    {
+      eventBoard.post(
+        PlaneEvent(
+          .warning, "the restored database has a new id, so the nodes do not find its rows",
+          ["database": name, "advice": "for the old id, use restoreDatabase(_:fromFile:)"]))
+    }
+    return plan
+  }
 }
 
 extension ReplicatedControlPlane {

@@ -36,6 +36,9 @@ public indirect enum NodeFault: Error, Hashable, Sendable, CustomStringConvertib
 
   public var description: String {
     switch self {
+    case .log(.file(let error)) where error.kind == .notFound && error.path.hasSuffix("/identity"):
+      "\(error), so the directory has no control plane. See whether its disk is mounted; to begin "
+        + "a new one, open it without mustExist"
     case .log(let fault): fault.description
     case .undecodableCommand(let index, let error):
       "the command at index \(index) cannot be read (\(error)); open it with the newer release"
