@@ -379,6 +379,12 @@ let tests: [Target] = [
       "StoreEngine", "StoreService", "ServerSupport", "aionlog-cli", lifecycle, logging,
       nioCore, nioPosix, nioSSL,
     ]),
+  .testTarget(
+    name: "AionMetadataTests",
+    dependencies: [
+      "AionServer", "AionInspection", "ClusterRig", "ServerSupport", "aiond", "aionctl",
+      "aionlog-cli",
+    ]),
   .testTarget(name: "CrashTests", dependencies: ["AionCluster", "CrashRig", "crash"]),
   .testTarget(name: "PostgresCaptureTests", dependencies: ["AionCluster", "PostgresCapture"]),
   .testTarget(

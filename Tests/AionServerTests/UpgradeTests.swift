@@ -143,6 +143,39 @@ struct UpgradeTests {
     }
   }
 
+  @Test(
+    "Typed values work on an earlier release, and its client follows transactions",
+    arguments: EarlierRelease.all.filter { $0.level >= 2 })
+  func transactions(beside release: EarlierRelease) async throws {
+    try await ClusterRig.run(founders: 1, program: release.program) { rig in
+      let (plane, numbers) = (rig.client(), Keyspace<Int>("n/"))
+      func increment() async throws {
+        try await plane.atomically {
+          try $0.put(await ($0.get("a", from: numbers) ?? 0) + 1, at: "a", in: numbers)
+        }
+      }
+      _ = try await plane.propose(.raiseFeatureLevel(to: release.level))
+      try await plane.put(7, at: "ab", in: numbers)
+      #expect(try await plane.get("a", from: numbers) == nil)
+      #expect(try await plane.observe("a", in: numbers).first { _ in true } == .some(nil))
+      await #expect(throws: ClusterError.needsFeatureLevel(5, current: release.level)) {
+        try await increment()
+      }
+      try rig.stop(1)
+      try rig.start(1, running: try #require(ProgramPath.find("aiond")))
+      _ = try await plane.propose(.raiseFeatureLevel(to: .newest))
+      let start = try await plane.put(0, at: "a", in: numbers).next
+      for _ in 0..<3 {
+        _ = try? await plane.propose(.check(.metadata([1], hasIndex: 1)))
+        try await increment()
+      }
+      let seen = try await Program.run(
+        release.aionctl, ["changes", "--from", "\(start)"] + rig.clientOptions)
+      #expect(seen.exitCode == 0, "\(seen.errors)")
+      #expect(seen.output.ranges(of: #"into metadata "n/a""#).count == 3)
+    }
+  }
+
   @Test("aionctl works on a group of an earlier release", arguments: EarlierRelease.all)
   func earlierGroup(of release: EarlierRelease) async throws {
     try await ClusterRig.run(founders: 1, program: release.program) { rig in

@@ -1,0 +1,91 @@
+import AionServer
+import Testing
+
+@Suite("Observation", .serialized, .timeLimit(.minutes(5)))
+struct ObservationTests {
+  @Test(
+    "It gives the present entries, then each whole transaction, and ends at the close",
+    arguments: PlaneKind.allCases)
+  func states(on kind: PlaneKind) async throws {
+    try await kind.run { tested in
+      try await tested.plane.put(1, at: "b", in: numbers)
+      var all = tested.plane.observe(numbers).makeAsyncIterator()
+      #expect(try await all.next(isolation: nil).map(words) == "b=1")
+      try await tested.plane.atomically { edit in
+        try edit.put("no number", at: "a", in: Keyspace("n/"))
+        try edit.put(2, at: "a", in: numbers)
+        try await edit.add(2, to: "b")
+      }
+      try await tested.fill(["a": 2])
+      try await tested.other.delete("a", from: numbers)
+      #expect(try await all.next(isolation: nil).map(words) == "a=2 b=3")
+      #expect(try await all.next(isolation: nil).map(words) == "b=3")
+      await tested.close()
+      #expect(try await all.next(isolation: nil).map(words) == nil)
+    }
+  }
+
+  @Test("The observer of a key does not hear of longer keys", arguments: PlaneKind.allCases)
+  func key(on kind: PlaneKind) async throws {
+    try await kind.run { tested in
+      try await tested.plane.put(1, at: "ab", in: numbers)
+      var seen: [Int?] = []
+      for try await value in tested.plane.observe("a", in: numbers) {
+        seen.append(value)
+        if seen.count == 3 { break }
+        guard seen.count == 1 else { continue }
+        try await tested.fill(["ab": 2, "a": 3])
+        try await tested.other.delete("a", from: numbers)
+      }
+      #expect(seen == [nil, 3, nil])
+    }
+  }
+
+  @Test(
+    "It lists again after a gap, also while its database is dropped", arguments: PlaneKind.allCases)
+  func gap(on kind: PlaneKind) async throws {
+    try await kind.run { tested in
+      let own = try await tested.plane.atomically { edit in
+        let own = Keyspace<Int>("n/", in: try await edit.createDatabase(.init("shop")).id)
+        for number in 0..<1_100 { try edit.put(number, at: "\(number)", in: own) }
+        return own
+      }
+      var changes: ArraySlice<Command> = [
+        .dropKeeping(.database(own.database)), .undrop(.database(own.database)),
+        .deleteMetadataPrefix(Array("n/".utf8), in: own.database),
+      ]
+      var counts: [Int] = []
+      for try await all in tested.plane.observe(own) {
+        counts.append(all.count)
+        guard let change = changes.popFirst() else { break }
+        _ = try await tested.other.propose(change)
+      }
+      #expect(counts == [1_100, 0, 1_100, 0])
+    }
+  }
+
+  @Test("Pages of different states become one state")
+  func pages() async throws {
+    let plane = RestlessPlane()
+    for key in ["a", "b", "c"] { try await plane.put(0, at: key, in: numbers) }
+    let first = try await plane.observe(numbers).first { _ in true }
+    #expect(first.map(words) == "a=-3 b=0 c=3")
+  }
+}
+
+/// Answers with one entry a page, and makes a transfer before each.
+private final class RestlessPlane: InMemoryPlane, ChangeSource, QuerySender {
+  let log = InMemoryLog()
+
+  func answer<Asked: StateQuery>(to query: Asked) async throws(ClusterError) -> Asked.Answer {
+    try? await log.atomically { edit in
+      try await edit.add(-1, to: "a")
+      try await edit.add(1, to: "c")
+    }
+    let answer = try query.answer(from: log.snapshot())
+    guard var page = answer as? MetadataPage, page.entries.count > 1 else { return answer }
+    page.entries = [page.entries[0]]
+    page.next = page.entries[0].key
+    return page as? Asked.Answer ?? answer
+  }
+}

@@ -1,0 +1,85 @@
+import AionRPC
+import Testing
+
+@Suite("Transactions of a client that end badly", .timeLimit(.minutes(5)))
+struct RemoteTransactionTests {
+  private let numbers = Keyspace<Int>("n/")
+  private let shared = SharedPlane()
+
+  private func increment(on plane: some CommandProposer) async throws {
+    try await plane.atomically { edit in
+      try edit.put(await (edit.get("a", from: numbers) ?? 0) + 1, at: "a", in: numbers)
+    }
+  }
+
+  @Test("A lost answer commits once; an unknown outcome is an error, and no further attempt")
+  func unknown() async throws {
+    shared.apply(CommandBatch(.raiseFeatureLevel(to: 5)))
+    let endpoint = try await shared.serve(1)
+    let plane = RemoteControlPlane(to: endpoint)
+    try await increment(on: plane)
+    shared.next(.loseAnswer {})
+    try await increment(on: plane)
+    shared.next(.loseAnswer {}, .forgetSession)
+    await #expect(throws: ClusterError.outcomeUnknown) { try await increment(on: plane) }
+    #expect(try shared.snapshot.get("a", from: numbers) == 3)
+    await endpoint.close()
+  }
+
+  @Test("Below level 5 it says how to upgrade, and proposes nothing")
+  func level() async throws {
+    shared.apply(CommandBatch(.raiseFeatureLevel(to: 4)))
+    let endpoint = try await shared.serve(1)
+    await #expect(throws: ClusterError.needsFeatureLevel(5, current: 4)) {
+      try await increment(on: RemoteControlPlane(to: endpoint))
+    }
+    #expect(shared.proposals == 0)
+    await endpoint.close()
+  }
+
+  @Test(
+    "It does not follow its client to a restored group", arguments: ["read", "commit", "session"])
+  func restored(at step: String) async throws {
+    let restored = SharedPlane(cluster: shared.cluster.restored(random: 1))
+    for group in [shared, restored] { group.apply(CommandBatch(.raiseFeatureLevel(to: 5))) }
+    let (old, new) = try await (shared.serve(1), restored.serve(1))
+    let plane = RemoteControlPlane(to: old, new)
+    await #expect(throws: ClusterError.leftCluster(shared.cluster)) {
+      try await plane.atomically { edit in
+        _ = try await edit.get("a", from: numbers)
+        await old.close()
+        if step == "session" { try await plane.putMetadata([1], value: []) }
+        if step == "read" {
+          _ = try await edit.get("b", from: numbers)
+        } else {
+          try edit.put(1, at: "a", in: numbers)
+        }
+      }
+    }
+    #expect(try restored.snapshot.list(numbers).isEmpty)
+    await new.close()
+  }
+
+  @Test("A cache of level 4 follows transactions without fetching the state again")
+  func earlierCache() async throws {
+    shared.apply(CommandBatch(.raiseFeatureLevel(to: 5)))
+    let endpoint = try await shared.serve(1, clientLevel: 4)
+    let plane = RemoteControlPlane(to: endpoint)
+    let cache = try await CachedControlPlane.start(RemoteControlPlane(to: endpoint))
+    for _ in 0..<3 {
+      try await increment(on: plane)
+      await #expect(throws: ClusterError.self) {
+        try await plane.propose(.check(.metadata([1], hasIndex: 1)))
+      }
+    }
+    try await cache.synchronize()
+    #expect(try await cache.get("a", from: numbers) == 3)
+    #expect(cache.activity.snapshots == 1)
+    try await plane.deleteMetadata(prefix: Array("n/".utf8))
+    try await cache.synchronize()
+    #expect(try await cache.get("a", from: numbers) == nil)
+    #expect(cache.activity.divergences == 0)
+    cache.close()
+    await endpoint.close()
+  }
+}
