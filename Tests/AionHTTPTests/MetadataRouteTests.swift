@@ -1,0 +1,39 @@
+import AionServer
+import Testing
+
+@Suite("Metadata over HTTP", .serialized, .timeLimit(.minutes(5)))
+struct MetadataRouteTests {
+  @Test("Text is stored as it is, and a value has exactly one form")
+  func values() async throws {
+    try await withWebGroup { servers, _ in
+      let web = try WebClient(servers[0])
+      try await web.ok("PUT /v1/metadata/k", #"{'text':'{\'n\': \'Z\\u00fcrich\'}'}"#)
+      for body in ["{}", "{'text':'a','value':'a'}", "{'base64':'a'}", "{'base64':'===='}"] {
+        #expect(try await web("PUT /v1/metadata/k", body).status == 400, "\(body)")
+      }
+      #expect(
+        try await servers[0].member.get("k", from: Keyspace<[String: String]>("")) == [
+          "n": "Zürich"
+        ])
+    }
+  }
+
+  @Test("A batch with a failed condition is refused, and so is the deletion of an empty prefix")
+  func conditions() async throws {
+    try await withWebGroup { servers, _ in
+      let web = try WebClient(servers[0])
+      let index = try await servers[0].member.put(1, at: "a", in: Keyspace<Int>("n/"))
+      let batch = """
+        {'commands':[{'kind':'checkMetadata','key':'n/a','expecting':'\(index)'},\
+        {'kind':'checkMetadataPrefix','prefix':'n/','count':1,'highestIndex':'\(index)'},\
+        {'kind':'putMetadata','key':'n/b','text':'2'}]}
+        """
+      try await web.ok("POST /v1/batch", batch)
+      #expect(try await web("POST /v1/batch", batch)["sqlState"] == "ZA026")
+      for path in ["/v1/metadata", "/v1/metadata?prefix="] {
+        #expect(try await web("DELETE " + path).status == 400)
+      }
+      #expect(servers[0].member.snapshot().metadata(prefix: []).entries.count == 2)
+    }
+  }
+}

@@ -1,0 +1,124 @@
+import AionInspection
+import AionServer
+import Foundation
+import ServerSupport
+import TestSupport
+import Testing
+
+@Suite("Metadata in aionctl and in the inspector", .serialized, .timeLimit(.minutes(5)))
+final class MetadataToolTests {
+  private let members: LoopbackMembers
+
+  init() throws { members = try LoopbackMembers() }
+  deinit { members.remove() }
+
+  @Test("A prefix is exported, deleted and imported with every byte")
+  func transfer() async throws {
+    try await members.withServer { server in
+      let values: [[UInt8]] = [Array(#"{"n":"Z\u00fcrich ü"}"#.utf8), [0xFF, 0], [], [0x0A]]
+      for (place, value) in values.enumerated() {
+        try await server.member.putMetadata([0x70, UInt8(place)], value: value)
+      }
+      try await server.member.putMetadata([0x71], value: [1])
+      let file = try await server.metadata("export p")
+      #expect(file.contains(#"{"key":"p\\x01","base64":"/wA="}"#))
+      #expect(try await server.metadata("delete --prefix p", exiting: 1).contains("4 keys under p"))
+      try await server.metadata("delete --prefix p --yes")
+      #expect(server.values == [[1]])
+      try await server.metadata(
+        "import -", input: "\u{FEFF}" + file.replacing("\n", with: "\r\n\r\n"))
+      #expect(server.values == values + [[1]])
+      #expect(try await server.metadata("import - --json", input: file).contains(#""unchanged":4"#))
+    }
+  }
+
+  @Test("An import with a wrong line, or one that would replace a value, writes nothing")
+  func badImport() async throws {
+    try await members.withServer { server in
+      try await server.metadata("put b old")
+      let good = #"{"key":"a","text":""}"# + "\n"
+      let wrong = [
+        "{", #"{"key":"c"}"#, #"{"key":"c","text":1}"#, #"{"key":"c","base64":"a"}"#,
+        #"{"key":"","text":""}"#, #"{"key":"c","text":"","base64":""}"#, good,
+      ]
+      for line in wrong {
+        #expect(
+          try await server.metadata("import -", input: good + line, exiting: 64).contains("line 2"))
+      }
+      let replacing = good + #"{"key":"b","text":"1"}"#
+      #expect(
+        try await server.metadata("import -", input: replacing, exiting: 1).contains("--replace"))
+      #expect(server.values == [Array("old".utf8)])
+      try await server.metadata("import - --replace", input: replacing)
+      #expect(server.values == [[], [0x31]])
+    }
+  }
+
+  @Test("A write takes conditions on other keys and on prefixes")
+  func conditions() async throws {
+    try await members.withServer { server in
+      let index = try await server.member.put(1, at: "a=b", in: numbers)
+      try await server.metadata("put k v --if n/a=b=\(index) --if-prefix n/=1,\(index)")
+      try await server.metadata("put k w --if n/a=b=0", exiting: 1)
+      try await server.metadata("delete k --if-prefix n/=2,\(index)", exiting: 1)
+      try await server.metadata("delete k --if n/a", exiting: 64)
+      #expect(try await server.metadata("get k") == "v")
+    }
+  }
+
+  @Test("The history of a key has its values, authors and causes; a past state has typed reads")
+  func history() async throws {
+    try await members.withServer { server in
+      try await server.metadata("put n/a 1")
+      try await server.metadata("put n/ab 5")
+      try await server.metadata("put n/a 2 --because ticket-7")
+      try await server.metadata("delete --prefix n/ --yes")
+    }
+    let directory = members.folder + "/a"
+    let lines = try await Program.run("aionlog", ["history", directory, "metadata", "n/a"]).output
+      .split(separator: "\n")
+    try #require(lines.count == 3)
+    #expect(lines[0].contains(#"created metadata "n/a": 1"#))
+    #expect(lines[1].contains(/changed metadata "n\/a": 1 → 2.*by admin.*ticket-7/))
+    #expect(lines[2].contains(#"removed metadata "n/a": 2  (with: delete all metadata under "n/""#))
+
+    let reader = try DirectoryReader(at: URL(filePath: directory))
+    var time = WallTime.epoch
+    try reader.forEachEntry { if $0.batch.origin?.cause == "ticket-7" { time = $0.proposedAt } }
+    #expect(words(try reader.state(atTime: time).list(numbers)) == "a=2 ab=5")
+    #expect(try reader.state(atTime: time - .nanoseconds(1)).get("a", from: numbers) == 1)
+  }
+
+  @Test("URLs name directories and backups, and a restore under a new id warns")
+  func urls() async throws {
+    let folder = URL(filePath: members.folder)
+    let file = folder.appending(path: "my backup")
+    let plane = try await DurableControlPlane.open(at: folder.appending(path: "my data/"))
+    let events = plane.events()
+    let id = try await plane.createDatabase(.init("shop")).id
+    try await plane.backup(to: file)
+    try await plane.dropDatabase(id)
+    try await plane.restoreDatabase("shop", from: CatalogBackup(contentsOf: file))
+    await plane.close()
+    #expect(await events.contains { $0.message.contains("has a new id") })
+    try await DurableControlPlane.restore(file, into: folder.appending(path: "new data/"))
+    #expect(
+      try DirectoryReader(at: members.folder + "/new data").state().database(id)?.name == "shop")
+  }
+}
+
+extension MemberServer {
+  fileprivate var values: [[UInt8]] { member.snapshot().metadata(prefix: []).entries.map(\.value) }
+
+  /// - Returns: The output; after a failure, the errors.
+  @discardableResult
+  fileprivate func metadata(
+    _ line: String, input: String = "", exiting code: Int32 = 0
+  ) async throws -> String {
+    let words = "metadata \(line) -s \(address) --timeout 120".split(separator: " ").map(
+      String.init)
+    let run = try await Program.run("aionctl", words, input: input.utf8)
+    #expect(run.exitCode == code, "\(line): \(run.errors)")
+    return code == 0 ? run.output : run.errors
+  }
+}
