@@ -226,6 +226,7 @@ let development: [Target] = [
       "AionPostgres", "AionOutput", "AionServer", "ClusterRig", "aiond", argumentParser, nioCore,
       nioEmbedded, nioSSL, .target(name: "CEpoll", condition: .when(platforms: [.linux])),
       "AionText", "AionLeadership", "HostsRig", "StoreRig", "StoreEngine", "StoreService",
+      "CSQLite",
     ]),
 ]
 

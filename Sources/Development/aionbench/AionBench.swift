@@ -37,6 +37,6 @@ struct AionBench: AsyncParsableCommand {
       FollowerBenchmark.self, HotPathRun.self, InstructionsBenchmark.self, PeerRun.self,
       PeersBenchmark.self, PlacementBenchmark.self, QueriesBenchmark.self, RaftBenchmark.self,
       RecoverBenchmark.self, SnapshotBenchmark.self, SpaceBenchmark.self, TablesBenchmark.self,
-      WatchBenchmark.self,
+      TransactionsBenchmark.self, WatchBenchmark.self,
     ])
 }

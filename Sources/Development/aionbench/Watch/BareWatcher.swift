@@ -82,28 +82,16 @@ final class BareWatcher {
 
   /// Opens one stream of HTTP/2 (RFC 9113). A run stays within its first window of 64 KiB.
   private func beginGRPC() throws {
-    func frame(_ type: UInt8, flags: UInt8 = 0, stream: UInt8, _ payload: [UInt8]) -> [UInt8] {
-      [0, 0, UInt8(payload.count), type, flags, 0, 0, 0, stream] + payload
-    }
-    let (data, headers, settings): (UInt8, UInt8, UInt8) = (0, 1, 4)
-    let fields: KeyValuePairs<String, String> = [
-      ":method": "POST", ":scheme": "http", ":path": "/etcdserverpb.Watch/Watch",
-      ":authority": "localhost", "content-type": "application/grpc",
-    ]
-    var block: [UInt8] = []
-    for (name, value) in fields {
-      block.append(0)
-      for text in [name, value] { block += [UInt8(text.utf8.count)] + text.utf8 }
-    }
     var create = WireWriter()
     create.message(1) { request in
       request.string(1, prefix)
       request.string(2, end)
     }
-    try send(Array("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".utf8) + frame(settings, stream: 0, []))
+    try send(HTTP2Frame.preface)
     try fill()
-    try send(frame(settings, flags: 1, stream: 0, []) + frame(headers, flags: 4, stream: 1, block))
-    try send(frame(data, stream: 1, EtcdMessages.framed(create.take())))
+    try send(HTTP2Frame.settings.bytes([], flags: HTTP2Frame.end))
+    try send(HTTP2Frame.call("/etcdserverpb.Watch/Watch", on: 1))
+    try send(HTTP2Frame.data.bytes(EtcdMessages.framed(create.take()), on: 1))
     // The field `created` of the first response.
     try read(through: "\u{18}\u{1}")
   }
