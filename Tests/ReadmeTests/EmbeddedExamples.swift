@@ -10,7 +10,7 @@ func embed(directory: String) async throws -> ShardPlacement {
     try await plane.upsertNode(NodeDescriptor(id: node, rpcEndpoint: "\(region).example.org:7400"))
   }
   let orders = try await plane.createTable("orders", in: .default, shards: 16, ifNotExists: true)
-  let leader = try await plane.resolveWriteShard(of: orders, key: Array("order 4711".utf8))
+  let leader = try await plane.resolveWriteShard(of: orders, key: "order 4711")
   await plane.close()
   return leader
 }

@@ -24,12 +24,14 @@ struct ProtectionTests {
 
   @Test("A tenant has its role and its plan, or neither")
   func tenant() async throws {
-    let role = Command.upsertRole(ClusterRoleDescriptor(name: "acme"))
-    let plan = Command.putMetadata(Array("plan/acme".utf8), value: [1])
+    let plans = Keyspace<String>("plan/")
     try await CrashTest().run { plane in
-      try await plane.propose(CommandBatch([role, plan]))
+      try await plane.atomically { edit in
+        try edit.apply(.upsertRole(ClusterRoleDescriptor(name: "acme")))
+        try edit.put("gold", at: "acme", in: plans)
+      }
     } check: { plane, _ in
-      let hasPlan = try await plane.metadata(Array("plan/acme".utf8)) != nil
+      let hasPlan = try await plane.get("acme", from: plans) != nil
       try #require(hasPlan == (plane.snapshot().role(named: "acme") != nil))
     }
   }

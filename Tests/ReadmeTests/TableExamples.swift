@@ -6,7 +6,7 @@ func createOrders(
   on plane: RemoteControlPlane, in shop: DatabaseDescriptor
 ) async throws -> (ShardPlacement, TableDescriptor?) {
   let orders = try await plane.createTable("orders", in: shop.id, shards: 16)
-  let leader = try await plane.resolveWriteShard(of: orders, key: Array("order-1".utf8))
+  let leader = try await plane.resolveWriteShard(of: orders, key: "order-1")
   let table = try await plane.table(named: "orders", in: shop.id)
   return (leader, table)
 }

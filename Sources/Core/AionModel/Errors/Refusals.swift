@@ -1,7 +1,7 @@
 /// The refusals of the state machine for which `ClusterError` has no case. It is a released public
 /// enum and gains none, so each of them is a `ClusterError.other`. Match one by its constant:
 ///
-///     do { … } catch Refusals.reservedDatabase { … }
+///     do { … } catch { guard case Refusals.reservedDatabase = error else { throw error } }
 ///
 /// A new refusal is a constant in an extension, in the file of its command. Its SQLSTATE is the
 /// next free one of the class ZA (ZA001, ZA002, …), which the SQL standard leaves to products.

@@ -1,0 +1,125 @@
+import AionCluster
+import Foundation
+import Testing
+
+struct Plan: Codable { var seats: Int }
+
+struct Tenant: Codable {
+  var plan: String
+  var seats = 0
+  var users: TableKey
+}
+
+enum RegistryError: Error { case unknownPlan, unknownTenant, full }
+
+let plans = Keyspace<Plan>("plan/")
+let tenants = Keyspace<Tenant>("tenant/")
+
+struct Registry {
+  let plane: any CommandProposer
+
+  func create(_ name: String, plan: String) async throws {
+    try await plane.atomically { edit in
+      guard try await edit.get(plan, from: plans) != nil else { throw RegistryError.unknownPlan }
+      let database = try await edit.createDatabase(CreateDatabaseRequest(name: name, owner: name))
+      let users = try await edit.createTable(.init(name: "users", database: database.id))
+      try edit.put(Tenant(plan: plan, users: users), at: name, in: tenants)
+    }
+  }
+
+  func addSeat(to name: String) async throws {
+    try await plane.atomically { edit in
+      guard var tenant = try await edit.get(name, from: tenants),
+        let plan = try await edit.get(tenant.plan, from: plans)
+      else { throw RegistryError.unknownTenant }
+      guard tenant.seats < plan.seats else { throw RegistryError.full }
+      tenant.seats += 1
+      try edit.put(tenant, at: name, in: tenants)
+    }
+  }
+}
+
+let owners = Keyspace<UUID>("owner/")
+let progress = Keyspace<Int>("progress/")
+struct Replaced: Error {}
+
+func takeOver(_ job: String, on plane: some CommandProposer) async throws -> UUID {
+  let token = UUID()
+  try await plane.put(token, at: job, in: owners)
+  return token
+}
+
+func save(_ row: Int, of job: String, as token: UUID, on plane: some CommandProposer) async throws {
+  try await plane.atomically { edit in
+    guard try await edit.get(job, from: owners) == token else { throw Replaced() }
+    try edit.put(row, at: job, in: progress)
+  }
+}
+
+func keepCustomers(on plane: any ChangeSource, show: ([String]) -> Void) async throws {
+  struct Customer: Codable { var database: DatabaseID }
+  let customers = Keyspace<Customer>("customer/")
+
+  try await plane.atomically { edit in
+    guard try await edit.get("acme", from: customers) == nil else { return }
+    let database = try await edit.createDatabase(CreateDatabaseRequest(name: "acme", owner: "anna"))
+    try edit.put(Customer(database: database.id), at: "acme", in: customers)
+  }
+  for try await all in plane.observe(customers) { show(all.map(\.key)) }
+}
+
+@Suite("The examples of your own metadata", .timeLimit(.minutes(5)))
+struct MetadataExamples {
+  @Test("A tenant has its table, or neither exists")
+  func registry() async throws {
+    try await CrashTest().run { plane in
+      try await plane.upsertNode(NodeDescriptor(id: "a", rpcEndpoint: "a:7400"))
+      try await plane.put(Plan(seats: 5), at: "gold", in: plans)
+      try await Registry(plane: plane).create("acme", plan: "gold")
+    } check: { plane, _ in
+      let state = plane.snapshot()
+      try #require(state.get("acme", from: tenants)?.users == state.tables().first?.key)
+    }
+  }
+
+  @Test("A tenant gets only the seats of its plan")
+  func seats() async throws {
+    let plane = InMemoryControlPlane()
+    var offers: [String: Int] = [:]
+    try await plane.put(Plan(seats: 1), at: "free", in: plans)
+    let free = try await plane.get("free", from: plans)
+    for try await (name, plan) in plane.list(plans) { offers[name] = plan.seats }
+    try await plane.delete("trial", from: plans)
+    #expect(offers == ["free": free?.seats])
+    try await plane.upsertNode(NodeDescriptor(id: "a", rpcEndpoint: "a:7400"))
+    let registry = Registry(plane: plane)
+    try await registry.create("acme", plan: "free")
+    try await registry.addSeat(to: "acme")
+    await #expect(throws: RegistryError.full) { try await registry.addSeat(to: "acme") }
+    var shown: [Int] = []
+    func show(_ all: [Keyspace<Tenant>.Entry]) {
+      shown = all.map(\.value.seats)
+      plane.feed.close()
+    }
+    for try await all in plane.observe(tenants) { show(all) }
+    #expect(shown == [1])
+  }
+
+  @Test("The README's transaction can run twice")
+  func customers() async throws {
+    let plane = InMemoryControlPlane()
+    plane.feed.close()
+    var shown: [[String]] = []
+    for _ in 0..<2 { try await keepCustomers(on: plane) { shown.append($0) } }
+    #expect(shown == [["acme"], ["acme"]])
+  }
+
+  @Test("A former owner of a job cannot save")
+  func fencing() async throws {
+    let plane = InMemoryControlPlane()
+    let old = try await takeOver("backfill", on: plane)
+    try await save(2, of: "backfill", as: takeOver("backfill", on: plane), on: plane)
+    await #expect(throws: Replaced.self) { try await save(1, of: "backfill", as: old, on: plane) }
+    #expect(try await plane.get("backfill", from: progress) == 2)
+  }
+}
