@@ -1,4 +1,6 @@
 import AionServer
+import ClusterRig
+import ServerSupport
 import Testing
 
 @Suite("Metadata over HTTP", .serialized, .timeLimit(.minutes(5)))
@@ -34,6 +36,29 @@ struct MetadataRouteTests {
         #expect(try await web("DELETE " + path).status == 400)
       }
       #expect(servers[0].member.snapshot().metadata(prefix: []).entries.count == 2)
+    }
+  }
+
+  @Test("A reader can read in a transaction, but not try commands; the console shows the writes")
+  func reader() async throws {
+    try await withWebGroup {
+      $0.policy = AccessPolicy(
+        tokens: [], anonymousRole: .reader, requiresReplicaCertificate: false)
+    } _: { servers, _ in
+      let (plane, numbers) = (servers.client, Keyspace<Int>("n/"))
+      try await servers[0].member.atomically {
+        try $0.put(await $0.list(numbers).count, at: "a", in: numbers)
+      }
+      #expect(try await plane.atomically { try await $0.get("a", from: numbers) } == 0)
+      let refusal = await #expect(throws: ClusterError.self) {
+        try await plane.atomically { edit in
+          try await edit.createDatabase(CreateDatabaseRequest(name: "shop", owner: "anna"))
+          Issue.record("the member has tried the command")
+        }
+      }
+      #expect(refusal?.sqlState == "42501")
+      #expect(try await WebClient(servers[0])("GET /console/changes").raw.text.contains("put 1 B"))
+      await plane.close()
     }
   }
 }

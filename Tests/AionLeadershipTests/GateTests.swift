@@ -26,10 +26,12 @@ struct GateTests {
     let changes: [Command] = [
       .dropTable(key.table), .dropKeeping(.table(key.table)), .purge(.table(key.table)),
       .renameTable(key.table, to: "u"), .splitShard(key), .dropDatabase(1),
+      .deleteMetadataPrefix([1], in: 1),
       .deleteMetadata([1], in: 1), .createTable(CreateTableRequest(name: "u", database: 1)),
       .createDatabase(.init(name: "shop", owner: "bo"), createdAt: .epoch),
     ]
     for change in changes { #expect(try cluster.refusal(of: change) == "ZA018", "\(change)") }
+    #expect(try cluster.refusal(of: .check(.metadata([1], hasIndex: 0)), changes[0]) == "ZA018")
     _ = try cluster.ask(.confirmRestore(force: false, by: nil))
     for change in changes { #expect(try cluster.refusal(of: change) == nil, "\(change)") }
   }

@@ -225,4 +225,28 @@ struct EditTests {
       #expect(try await plane.get("a", from: numbers) == 1)
     }
   }
+
+  @Test("Commands on the catalog have a lower limit")
+  func steps() async throws {
+    let subject = "reads and writes of the catalog in a transaction"
+    await #expect(throws: Refusals.overLimit((subject, 2_049, 2_048))) {
+      try await InMemoryControlPlane().atomically { edit in
+        for _ in 0..<3_000 { try edit.apply(.dropRole(name: "a")) }
+      }
+    }
+  }
+
+  @Test("A cancelled read of a child task does not end it", arguments: PlaneKind.allCases)
+  func unusedRead(on kind: PlaneKind) async throws {
+    try await kind.run { tested in
+      try await tested.plane.atomically { edit in
+        await withDiscardingTaskGroup { tasks in
+          tasks.cancelAll()
+          tasks.addTask { _ = try? await edit.number("b") }
+        }
+        try await edit.add(1, to: "a")
+      }
+      #expect(try await tested.stored == "a=1")
+    }
+  }
 }

@@ -26,6 +26,9 @@ package struct CheckedRead: StateQuery {
     package let level: FeatureLevel
   }
 
+  /// Each read applies the steps again, so their cost grows with the square of their number.
+  package static var mostSteps: Int { 2_048 }
+
   package init() {}
 
   package var isBrief: Bool {
@@ -90,7 +93,7 @@ extension CheckedRead {
       case 5: after = try reader.bytes(field)
       default: try reader.skip(field)
       }
-      guard conditions.count + steps.count <= Limits.commandsPerBatch else {
+      guard conditions.count <= Limits.commandsPerBatch, steps.count <= Self.mostSteps else {
         throw reader.outOfRange(field)
       }
     }

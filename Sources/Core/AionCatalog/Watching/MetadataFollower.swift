@@ -46,7 +46,7 @@ package struct MetadataFollower: Sendable {
 
   /// The pages may be of different states. The changes between the oldest and the newest of those
   /// make one state of them.
-  package mutating func list() async throws(ClusterError) -> OrderedTree<MetadataKey, [UInt8]> {
+  private mutating func list() async throws(ClusterError) -> OrderedTree<MetadataKey, [UInt8]> {
     let prefix = query.prefix
     var entries = OrderedTree<MetadataKey, [UInt8]>()
     func set(_ key: [UInt8], to value: [UInt8]?) {

@@ -5,7 +5,7 @@ import Synchronization
 /// The reads and writes of the closure of `atomically`.
 ///
 /// The reads see one state, with the writes of this edit. After any error of an edit but
-/// `Refusals.invalidValue`, the attempt cannot commit, even if the closure catches the error.
+/// `Refusals.invalidValue` and a cancelled read, it cannot commit, even if the closure catches it.
 /// Reads of several child tasks are made one after the other.
 public final class AtomicEdit: Sendable {
   private struct State {
@@ -164,6 +164,8 @@ extension AtomicEdit {
     }
     let outcome: Result<CheckedRead.Answer, ClusterError>
     do { outcome = .success(try await source.answer(to: consume question)) } catch {
+      // Swift cancels an `async let` that is not used. The closure learns nothing from that.
+      if error == .cancelled, creation == nil { throw error }
       outcome = .failure(error)
     }
     try step { draft throws(ClusterError) in try draft.note(outcome.get(), about: subject) }

@@ -13,6 +13,10 @@ extension CommandProposer {
   /// If something that the closure has read changes before the commit, the closure runs again. So
   /// it must have no effects but those of its edit. If it throws or only reads, nothing is written.
   /// A transaction has at most 65,536 reads and writes, and 8 MiB of keys and written values.
+  /// Of those, 2,048 may concern the catalog; a creation counts twice.
+  ///
+  /// On a `CommandProposer` of your own, the state comes from `read`. So call it on a client or a
+  /// cache itself, and not on your wrapper around one.
   ///
   /// - Parameter attempts: How often the closure may run.
   /// - Returns: The result of the run that has committed.

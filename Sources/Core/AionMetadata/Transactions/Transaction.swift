@@ -47,7 +47,7 @@ final class Transaction {
     let timer = turn.map { turn in
       Task.detached {
         try await Task.sleep(for: Transaction.longestTurn)
-        turn.end()
+        turn.end(withSuccessors: true)
       }
     }
     defer { timer?.cancel() }

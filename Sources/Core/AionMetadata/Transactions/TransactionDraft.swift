@@ -142,6 +142,9 @@ extension TransactionDraft {
   }
 
   private mutating func noteStep(_ command: Command, at place: Int) throws(ClusterError) {
+    try require(
+      reads.steps.count + 1, atMost: CheckedRead.mostSteps,
+      "reads and writes of the catalog in a transaction")
     try makeRoom(for: CommandBatch(command).encoded().count)
     reads.steps.insert(command, at: place)
   }

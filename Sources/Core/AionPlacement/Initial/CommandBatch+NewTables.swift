@@ -71,7 +71,7 @@ extension CommandBatch {
         batch.commands[place] = placed(request, state.snapshot)
       }
       // A refusal does not end the loop: the command may name a shard that a sample lacks.
-      if place < last {
+      if place < last, !commands[place].isCondition {
         state.apply(CommandBatch(batch.commands[place]), at: state.snapshot.applied.next)
       }
     }

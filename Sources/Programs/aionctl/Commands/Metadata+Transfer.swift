@@ -23,7 +23,10 @@ extension Metadata {
       let entries = try await connection.run { plane in
         let prefix = MetadataKey(database: try await place.id(on: plane), bytes: prefix)
         var follower = MetadataFollower(of: MetadataQuery(prefix: prefix), on: plane)
-        return try await follower.list()
+        guard case .all(let entries) = try await follower.next() else {
+          preconditionFailure("a follower begins with all entries")
+        }
+        return entries
       }
       var output: [UInt8] = []
       for (key, value) in entries.elements {
@@ -54,6 +57,7 @@ extension Metadata {
 
     func run() async throws {
       let lines = try MetadataLine.all(in: file)
+      if lines.isEmpty { StandardError.print("aionctl: warning: \(file.shown) has no entries") }
       try await connection.show { plane in
         let batches = try await batches(for: lines, in: place.id(on: plane), on: plane)
         let total = batches.reduce(0) { $0 + $1.count }

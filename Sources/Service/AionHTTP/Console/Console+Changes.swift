@@ -54,7 +54,7 @@ extension Console {
       return text.map {
         """
         \(change.batch.origin?.author?.description ?? "") \(change.batch.origin?.cause ?? "") \
-        \(commands.prefix(16))
+        \(commands.filter { !$0.isCondition }.prefix(16))
         """
         .contains($0)
       } ?? true
@@ -83,7 +83,7 @@ extension Console {
     let rows = changes.map { change -> [HTML] in
       let commands =
         shard.map(change.commands(concerning:))
-        ?? change.batch.commands.filter { $0.kind != "applyOnce" }
+        ?? change.batch.commands.filter { $0.kind != "applyOnce" && !$0.isCondition }
       let key = commands.first?.subjects.changedShard
       let words: HTML = "\(withNames(commands.first?.description ?? "").cut(to: ByteCount(200)))"
       let what: HTML =

@@ -46,7 +46,10 @@ package enum FurtherRequest: Sendable {
   var neededRole: ClientRole {
     switch self {
     case .maintain(let request): request.neededRole
-    case .policies, .health, .query, .forecast, .elector(.survey, _), .elector(.view, _),
+    // Trying commands costs as much as applying them.
+    case .query(let request):
+      (request.query as? CheckedRead)?.steps.allSatisfy(\.isCondition) == false ? .writer : .reader
+    case .policies, .health, .forecast, .elector(.survey, _), .elector(.view, _),
       .elector(.orphans(_, false), _), .elector(.space, _), .elector(.risks, _),
       .elector(.noteBackup, _):
       .reader
