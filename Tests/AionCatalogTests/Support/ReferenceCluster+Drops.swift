@@ -42,7 +42,7 @@ extension ReferenceCluster {
   }
 
   private mutating func bringBack(
-    _ key: TableKey, as name: String?, _ index: UInt64
+    _ key: TableKey, as name: String?, _ index: UInt64, withDatabase: Bool = false
   ) throws(ClusterError) {
     guard let old = drops[.table(key)]?.before, var table = old.table(key) else { return }
     table.name = name ?? table.name
@@ -52,7 +52,9 @@ extension ReferenceCluster {
     if self.table(named: table.name, table.schema, in: key.database) != nil {
       throw Refusals.tableExists(table.quotedName)
     }
-    if shards.contains(where: { $0.key.table == key }) { throw Refusals.tableExists("\(key)") }
+    if !withDatabase, shards.contains(where: { $0.key.table == key }) {
+      throw Refusals.tableExists("\(key)")
+    }
     drops[.table(key)] = nil
     tables = (tables + [table]).sorted { $0.key < $1.key }
     attach(.table(key), asIn: old)
@@ -72,7 +74,7 @@ extension ReferenceCluster {
     attach(.database(id), asIn: old)
     for key in drops.filter({ $1.index == drop.index }).compactMap(\.key.table).sorted()
     where key.database == id {
-      try? bringBack(key, as: nil, index)
+      try? bringBack(key, as: nil, index, withDatabase: true)
     }
     for shard in old.shards where shard.key.database == id && old.table(shard.key.table) == nil {
       replace(shard) { _ in PlacementEpoch(index) }
