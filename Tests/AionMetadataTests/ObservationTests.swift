@@ -71,11 +71,27 @@ struct ObservationTests {
     let first = try await plane.observe(numbers).first { _ in true }
     #expect(first.map(words) == "a=-3 b=0 c=3")
   }
+
+  @Test("The first listing fails if the group goes away before its pages are one state")
+  func outage() async throws {
+    let plane = RestlessPlane(outage: .unreachable(reason: "it is gone"))
+    await #expect(throws: ClusterError.unreachable(reason: "it is gone")) {
+      try await plane.observe(numbers).first { _ in true }
+    }
+  }
 }
 
 /// Answers with one entry a page, and makes a transfer before each.
 private final class RestlessPlane: InMemoryPlane, ChangeSource, QuerySender {
   let log = InMemoryLog()
+  private let outage: ClusterError?
+
+  init(outage: ClusterError? = nil) { self.outage = outage }
+
+  func appliedPage(from index: LogIndex) async throws(ClusterError) -> ChangePage {
+    if let outage { throw outage }
+    return try await changePage(from: index)
+  }
 
   func answer<Asked: StateQuery>(to query: Asked) async throws(ClusterError) -> Asked.Answer {
     try? await log.atomically { edit in

@@ -82,4 +82,13 @@ struct RemoteTransactionTests {
     cache.close()
     await endpoint.close()
   }
+
+  @Test("The changes that complete a listing are awaited only for as long as a read")
+  func listing() async throws {
+    let endpoint = try await shared.serve(1)
+    let plane = RemoteControlPlane(to: endpoint).within(.milliseconds(1))
+    await endpoint.close()
+    let error = await #expect(throws: ClusterError.self) { try await plane.appliedPage(from: 1) }
+    #expect(error?.sqlState == ClusterError.unreachable(reason: "").sqlState)
+  }
 }

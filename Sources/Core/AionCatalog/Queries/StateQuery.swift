@@ -34,6 +34,10 @@ extension StateQuery {
 /// A control plane that has a member answer its queries, because it has no state of its own.
 package protocol QuerySender: CommandProposer {
   func answer<Asked: StateQuery>(to query: Asked) async throws(ClusterError) -> Asked.Answer
+
+  /// As `ChangeSource.changePage`, for an entry that the group has applied already. It tries only
+  /// for as long as any other read.
+  func appliedPage(from index: LogIndex) async throws(ClusterError) -> ChangePage
 }
 
 extension CommandProposer {
@@ -47,5 +51,9 @@ extension SessionProposer: QuerySender where Base: QuerySender {
   package func answer<Asked: StateQuery>(to query: Asked) async throws(ClusterError) -> Asked.Answer
   {
     try await base.answer(to: query)
+  }
+
+  package func appliedPage(from index: LogIndex) async throws(ClusterError) -> ChangePage {
+    try await base.appliedPage(from: index)
   }
 }

@@ -57,10 +57,10 @@ package struct MetadataFollower: Sendable {
     var through = pages.map(\.index).min() ?? .zero
     let newest = pages.map(\.index).reduce(reached ?? .zero, max)
     // A filtered watch would not say at once that nothing has changed up to there.
-    let reader = SiftingReader(
-      of: source, for: .entries(prefix: prefix.bytes, prefix.database), from: through.next)
+    var sieve = ChangeSieve(.entries(prefix: prefix.bytes, prefix.database))
     while through < newest {
-      let page = try await reader.next()
+      if let gap = sieve.gap { throw gap }
+      let page = sieve.sift(try await appliedPage(from: through.next))
       for edit in page.entries.flatMap(\.edits) { set(edit.key, to: edit.value) }
       through = max(through, page.through)
     }
@@ -68,6 +68,13 @@ package struct MetadataFollower: Sendable {
     changes = source.metadataChanges(prefix: prefix.bytes, in: prefix.database, from: through.next)
       .makeAsyncIterator()
     return entries
+  }
+
+  private func appliedPage(from index: LogIndex) async throws(ClusterError) -> ChangePage {
+    guard let sender = source as? any QuerySender else {
+      return try await source.changePage(from: index)
+    }
+    return try await sender.appliedPage(from: index)
   }
 
   private func pages() async throws(ClusterError) -> [MetadataPage] {

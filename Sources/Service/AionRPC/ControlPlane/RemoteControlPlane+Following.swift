@@ -63,8 +63,18 @@ extension RemoteControlPlane {
 extension RemoteControlPlane: ChangeSource, FilteringSource {
   /// Asks one member after the other, for as long as it takes: also while the group is away.
   public func changePage(from index: LogIndex) async throws(ClusterError) -> ChangePage {
+    try await page(from: index, until: nil)
+  }
+
+  package func appliedPage(from index: LogIndex) async throws(ClusterError) -> ChangePage {
+    try await page(from: index, until: link.time() + timeout)
+  }
+
+  private func page(
+    from index: LogIndex, until deadline: ContinuousClock.Instant?
+  ) async throws(ClusterError) -> ChangePage {
     var found = ChangePage(changes: [], through: .zero)
-    try await followAnyMember(.everything, from: index) { page in
+    try await followAnyMember(.everything, from: index, until: deadline) { page in
       found = page
       return page.through < index
     }
@@ -80,7 +90,8 @@ extension RemoteControlPlane: ChangeSource, FilteringSource {
 
   /// Goes on at the next member from where the last one has stopped, until `handle` returns false.
   func followAnyMember(
-    _ interest: Interest, from index: LogIndex, eachPage handle: (ChangePage) async -> Bool
+    _ interest: Interest, from index: LogIndex, until deadline: ContinuousClock.Instant? = nil,
+    eachPage handle: (ChangePage) async -> Bool
   ) async throws(ClusterError) {
     var next = index
     var (failures, refusals) = (0, 0)
@@ -100,6 +111,7 @@ extension RemoteControlPlane: ChangeSource, FilteringSource {
         try checkRetry(after: error, refusals: &refusals)
         reason = error.message
       }
+      if let deadline, link.time() >= deadline { throw .unreachable(reason: reason) }
       failures += 1
       if failures > Self.quietFailures, failures.nonzeroBitCount == 1 {
         link.configuration.notice("a watch gets no changes, and keeps trying: \(reason)")
