@@ -28,7 +28,7 @@ extension CommandProposer {
     try policy.check()
     if !accepting {
       let missing: [String]
-      if let checker = self as? any PolicyChecker {
+      if let checker = unwrapped(as: (any PolicyChecker).self) {
         missing = try await checker.shortfalls(of: policy)
       } else {
         let state = try await snapshot()

@@ -2,7 +2,7 @@ public import AionModel
 
 /// Access to a `ClusterState` through its log, which is in memory, on disk, or replicated.
 ///
-/// The kinds of control planes differ only in these four requirements. A type that has them and
+/// The kinds of control planes differ only in these requirements. A type that has them and
 /// conforms to a contract (`MetadataWriter`, `ClusterCatalog`, `TxnCoordinator`, …) gets the
 /// contract's methods from the extensions in this folder.
 public protocol CommandProposer: Sendable {
@@ -26,9 +26,26 @@ public protocol CommandProposer: Sendable {
 
   /// The wall clock, for commands that carry a time.
   var now: WallTime { get }
+
+  /// The control plane to which this one passes its calls; nil by default.
+  ///
+  /// Give it if your type wraps a client or a cache, as for logging. Transactions and metadata are
+  /// then read as on that one, and not from the whole state of `read`. Writes still use `propose`.
+  var wrappedPlane: (any CommandProposer)? { get }
 }
 
 extension CommandProposer {
+  /// By default a control plane wraps none.
+  public var wrappedPlane: (any CommandProposer)? { nil }
+
+  /// This control plane, or else the first of this kind that it wraps.
+  package func unwrapped<Kind>(as kind: Kind.Type) -> Kind? {
+    self as? Kind ?? wrappedPlane?.unwrapped(as: kind)
+  }
+
+  /// Whether its writes go to a server.
+  package var isServerClient: Bool { unwrapped(as: (any ServerClient).self) != nil }
+
   /// Proposes a batch of one command.
   @inlinable @inline(__always)
   public func propose(_ command: Command) async throws(ClusterError) -> Applied {

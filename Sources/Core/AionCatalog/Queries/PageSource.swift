@@ -6,7 +6,7 @@ package enum PageSource: Sendable {
   case member(any QuerySender)
 
   package init(_ plane: some CommandProposer) async throws(ClusterError) {
-    if let sender = plane as? any QuerySender {
+    if let sender = plane.querySender {
       self = .member(sender)
     } else {
       // On a member of a group, `snapshot()` may lack acknowledged writes.

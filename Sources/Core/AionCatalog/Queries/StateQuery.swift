@@ -41,8 +41,10 @@ package protocol QuerySender: CommandProposer {
 }
 
 extension CommandProposer {
+  var querySender: (any QuerySender)? { unwrapped(as: (any QuerySender).self) }
+
   package func ask<Asked: StateQuery>(_ query: Asked) async throws(ClusterError) -> Asked.Answer {
-    if let sender = self as? any QuerySender { return try await sender.answer(to: query) }
+    if let sender = querySender { return try await sender.answer(to: query) }
     return try query.answer(from: try await snapshot())
   }
 }

@@ -25,7 +25,7 @@ package struct ChangeSieve: Sendable {
         state = ClusterState(try await source.snapshot())
         needsState = false
       } catch {
-        guard source is any ServerClient, !Task.isCancelled else { throw error }
+        guard source.isServerClient, !Task.isCancelled else { throw error }
         if case .unreachable = error { continue }
         guard case .notLeader = error else { throw error }
       }

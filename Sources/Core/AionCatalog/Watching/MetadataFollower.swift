@@ -35,7 +35,7 @@ package struct MetadataFollower: Sendable {
         return .edits(change.edits.filter { isFollowed($0.key) })
       } catch {
         changes = nil
-        isGroupAway = reached != nil && source is any QuerySender && error.passesWithTime
+        isGroupAway = reached != nil && source.querySender != nil && error.passesWithTime
         if case .compacted = error { continue }
         guard isGroupAway else { throw error }
       }
@@ -71,7 +71,7 @@ package struct MetadataFollower: Sendable {
   }
 
   private func appliedPage(from index: LogIndex) async throws(ClusterError) -> ChangePage {
-    guard let sender = source as? any QuerySender else {
+    guard let sender = source.querySender else {
       return try await source.changePage(from: index)
     }
     return try await sender.appliedPage(from: index)
@@ -81,7 +81,7 @@ package struct MetadataFollower: Sendable {
     guard reached != nil else { return try await pages(from: PageSource(source)) }
     // Unlike the first listing, a later one needs no leader to confirm a local state.
     let own: PageSource
-    if let sender = source as? any QuerySender {
+    if let sender = source.querySender {
       own = .member(sender)
     } else {
       own = .state(try await source.snapshot())

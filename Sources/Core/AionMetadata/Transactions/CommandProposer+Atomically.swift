@@ -15,8 +15,7 @@ extension CommandProposer {
   /// A transaction has at most 65,536 reads and writes, and 8 MiB of keys and written values.
   /// Of those, 2,048 may concern the catalog; a creation counts twice.
   ///
-  /// On a `CommandProposer` of your own, the state comes from `read`. So call it on a client or a
-  /// cache itself, and not on your wrapper around one.
+  /// On a `CommandProposer` of your own, the state comes from `wrappedPlane`, or else from `read`.
   ///
   /// - Parameter attempts: How often the closure may run.
   /// - Returns: The result of the run that has committed.

@@ -18,8 +18,11 @@ package protocol GroupClient: CommandProposer {
   ) async throws(ClusterError) -> CheckedRead.Answer
 
   /// As `propose`, but the batch is never applied in another cluster than this one.
+  ///
+  /// - Parameter wrapper: Gets the batch in place of this client, to which it passes it.
   nonisolated(nonsending) func commit(
-    _ batch: CommandBatch, in cluster: ClusterID?) async throws(ClusterError)
+    _ batch: CommandBatch, in cluster: ClusterID?, through wrapper: (any CommandProposer)?)
+    async throws(ClusterError)
 }
 
 extension SessionProposer: GroupClient where Base: GroupClient {
@@ -40,9 +43,9 @@ extension SessionProposer: GroupClient where Base: GroupClient {
 
   /// The client has a session of its own.
   nonisolated(nonsending) package func commit(
-    _ batch: CommandBatch, in cluster: ClusterID?
+    _ batch: CommandBatch, in cluster: ClusterID?, through wrapper: (any CommandProposer)?
   ) async throws(ClusterError) {
-    try await base.commit(batch, in: cluster)
+    try await base.commit(batch, in: cluster, through: wrapper)
   }
 }
 

@@ -14,7 +14,7 @@ final class TransactionSource: @unchecked Sendable {
 
   init(_ plane: some CommandProposer) {
     self.plane = plane
-    client = plane as? any GroupClient
+    client = plane.unwrapped(as: (any GroupClient).self)
   }
 
   /// Transactions with the same one take turns.
@@ -74,7 +74,10 @@ final class TransactionSource: @unchecked Sendable {
   }
 
   nonisolated(nonsending) func commit(_ batch: CommandBatch) async throws(ClusterError) {
-    if let client { return try await client.commit(batch, in: cluster) }
+    if let client {
+      return try await client.commit(
+        batch, in: cluster, through: plane is any GroupClient ? nil : plane)
+    }
     _ = try await plane.propose(batch.hasUnplacedTables ? plane.placingNewTables(of: batch) : batch)
   }
 }

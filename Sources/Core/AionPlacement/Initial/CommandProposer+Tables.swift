@@ -42,7 +42,7 @@ extension CommandProposer {
   public func placingNewTables(
     of batch: CommandBatch, by settings: ShardingConfiguration = ShardingConfiguration()
   ) async throws(ClusterError) -> CommandBatch {
-    if self is any ServerClient { return batch }
+    if isServerClient { return batch }
     var settings = settings
     if let own = self as? any ShardingOwner, settings == ShardingConfiguration() {
       settings = own.sharding

@@ -38,16 +38,11 @@ extension RemoteControlPlane: GroupClient {
   }
 
   nonisolated(nonsending) package func commit(
-    _ batch: CommandBatch, in cluster: ClusterID?
+    _ batch: CommandBatch, in cluster: ClusterID?, through wrapper: (any CommandProposer)?
   ) async throws(ClusterError) {
-    _ = try await propose(batch, onlyIn: cluster)
-  }
-
-  nonisolated(nonsending) fileprivate func propose(
-    _ batch: CommandBatch, onlyIn cluster: ClusterID?
-  ) async throws(ClusterError) -> Applied {
-    try await OwnCluster.$required.withValue(cluster) { () -> BatchOutcome in
-      do throws(ClusterError) { return .success(try await propose(batch)) } catch {
+    _ = try await OwnCluster.$required.withValue(cluster) { () -> BatchOutcome in
+      do throws(ClusterError) { return .success(try await (wrapper ?? self).propose(batch)) } catch
+      {
         return .failure(await withUpgradeAdvice(error))
       }
     }.get()
@@ -80,9 +75,8 @@ extension CachedControlPlane: GroupClient {
   }
 
   nonisolated(nonsending) package func commit(
-    _ batch: CommandBatch, in cluster: ClusterID?
+    _ batch: CommandBatch, in cluster: ClusterID?, through wrapper: (any CommandProposer)?
   ) async throws(ClusterError) {
-    let applied = try await remote.propose(batch, onlyIn: cluster)
-    try? await waitFor(applied.index)
+    try await remote.commit(batch, in: cluster, through: wrapper ?? self)
   }
 }
