@@ -54,7 +54,7 @@ struct ShardingTests {
         "distributed.sharding.max_learners_per_node: flags, "
           + "--distributed-sharding-max-learners-per-node"))
     #expect(origins.contains("distributed.sharding.auto_rebalance: default"))
-    #expect(origins.count == ShardingKey.allCases.count + MaintenanceKey.allCases.count + 1)
+    #expect(origins.count == ShardingSetting.shown.count)
   }
 
   @Test("The times of maintenance come from every source; 0 needs no unit")
@@ -64,7 +64,7 @@ struct ShardingTests {
       environment(["AIONDB_SHARDING_SETTLING_TIME": "2m"]),
       try fileLayer(#"{"distributed.sharding.learner_timeout": "1h"}"#))
     #expect(sharding.replaceAfter == .zero && sharding.settlingTime == .seconds(120))
-    #expect(sharding.learnerTimeout == .seconds(3_600))
+    #expect(sharding.rules.learnerTimeout == .seconds(3_600))
     #expect(throws: SettingsRefusal.self) {
       try read(environment(["AIONDB_SHARDING_REPLACE_AFTER": "5"]))
     }

@@ -111,7 +111,7 @@ struct ConfigurationTests {
     let lines = configuration.rendered.split(separator: "\n").map { line in
       line.split(separator: " ", omittingEmptySubsequences: true).joined(separator: " ")
     }
-    #expect(lines.count == ShardingKey.allCases.count + MaintenanceKey.allCases.count + 1)
+    #expect(lines.count == ShardingSetting.shown.count)
     #expect(lines.last == "distributed.sharding.default_shard_count = \"1\" # default")
     #expect(
       Array(lines.prefix(3)) == [

@@ -44,7 +44,10 @@ struct SettingsTests {
     #expect(help.status == 0)
     let lines = help.output.replacing(/\s+/, with: " ")
     let valueless = valuelessFlags(in: help.output)
-    for (key, sentence) in try await declarations() {
+    let declared = try await declarations()
+    // Only a setting that is read is printed. The others are --config, --print-config, --version.
+    #expect(help.output.matches(of: #/\n  --[a-z]/#).count == declared.count + 3)
+    for (key, sentence) in declared {
       let flag = "--" + key.replacing(/[._]/, with: "-")
       #expect(lines.contains(" \(flag)"), "no \(flag)")
       let isValueless = valueless.contains(flag)
@@ -64,7 +67,7 @@ struct SettingsTests {
     let origins = printed.output.matches(of: /\/\/ flags, (--[\w\-]+)\n/).map { String($0.1) }
     #expect(
       Set(origins) == given.union(["--data"]),
-      "add the missing ones to `DaemonOptions.given`; \(printed.errors)")
+      "\(printed.errors)")
   }
 
   @Test("Each flag sets its setting, by each of its names")

@@ -30,39 +30,17 @@ struct DaemonConfiguration {
     var server = ServerConfiguration(
       directory: directory ?? "", name: name, listen: Self.listen(&reading, name, beginning),
       beginning: beginning)
-    server.isMoved = reading.read(DaemonSettings.moved)
-    server.restore = reading.read(DaemonSettings.restore)
-    server.trustsClock = reading.read(DaemonSettings.trustClock)
-    server.storage.mustExist = reading.read(DaemonSettings.mustExist)
-    server.advertise = reading.read(DaemonSettings.advertise)
-    server.pages = reading.read(DaemonSettings.http)
-    server.api = reading.read(DaemonSettings.api)
-    server.apiHosts = reading.read(DaemonSettings.apiHosts)
-    server.apiConnections = reading.read(DaemonSettings.apiConnections)
-    server.postgres = reading.read(DaemonSettings.postgres)
     if let primary = Self.postgresPrimary(&reading) { server.askStandbys(of: primary) }
-    server.postgresStandbyLag = reading.read(DaemonSettings.postgresStandbyLag)
-    server.joinTimeout = reading.read(DaemonSettings.joinTimeout)
     server.security = Self.security(&reading)
     let access = DaemonAccess(&reading)
-    server.tick = reading.read(DaemonSettings.heartbeat)
-    server.electionTicks = reading.read(DaemonSettings.electionHeartbeats)
-    server.commitDelay = reading.read(DaemonSettings.commitDelay)
-    server.storage.snapshotAfter = reading.read(DaemonSettings.snapshotAfter)
-    server.storage.historySize = reading.read(DaemonSettings.history)
-    server.storage.historyTime = reading.read(DaemonSettings.historyTime)
-    server.storage.keptEntries = reading.read(DaemonSettings.keptEntries)
-    server.watchers = reading.read(DaemonSettings.watchers)
-    server.storage.maximumQueuedWrites = reading.read(DaemonSettings.queuedWrites)
-    server.limits.connections = reading.read(DaemonSettings.connections)
     server.nodes = Self.nodes(&reading)
-    server.maintenanceInterval = reading.read(DaemonSettings.maintenanceInterval)
+    for row in DaemonSettings.rows { row.read(&reading, &server) }
     let upgrade = reading.read(DaemonSettings.upgrade)
     if reading.isGiven(DaemonSettings.upgrade) { server.upgrade = upgrade }
     logFormat = reading.read(DaemonSettings.logFormat)
     logLevel = reading.read(DaemonSettings.logLevel)
     server.sharding = reading.readSharding()
-    effective = try reading.finish()
+    effective = try reading.finish().ordered(as: DaemonSettings.rows.map(\.summary.name))
     server.policy = try access.policy(for: server.security)
     server.joinToken = try access.joinToken()
     self.server = server
@@ -114,7 +92,6 @@ struct DaemonConfiguration {
     var nodes = NodeSettings()
     nodes.minimumTimeToLive = reading.read(DaemonSettings.minimumTTL)
     nodes.maximumTimeToLive = reading.read(DaemonSettings.maximumTTL)
-    nodes.keepDropped = reading.read(DaemonSettings.keepDropped)
     if nodes.minimumTimeToLive > nodes.maximumTimeToLive {
       reading.refuse(
         DaemonSettings.minimumTTL,

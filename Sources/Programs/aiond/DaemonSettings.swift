@@ -9,66 +9,21 @@ import Logging
 
 /// The settings of `aiond`, each declared once. `--help`, `--print-config` and
 /// Docs/Reference/Settings.md follow these declarations. The settings of sharding are in
-/// `ShardingSettings`.
+/// `ShardingSetting`.
 enum DaemonSettings {
   /// Prefixes of environment variables that only `aiond` uses.
   static let prefixes = ["AIOND_", ShardingKey.environmentPrefix]
   /// Where a member listens unless it is in the list of founders.
   static let standardAddress = Address(host: "127.0.0.1", port: 7_400)
   /// The defaults of a member, which are also those of the settings.
-  private static let server = ServerConfiguration(
+  static let server = ServerConfiguration(
     directory: "", name: .local, listen: standardAddress)
 
-  // The data directory
+  // `DaemonConfiguration` reads these itself, because each is more than a property of the server.
 
   static let data = Setting(
     name("data"), .optional(.directory), standard: nil,
     help: "The data directory, which must be given; made when it is missing.")
-  static let mustExist = Setting(
-    name("must_exist"), .flag, standard: server.storage.mustExist,
-    help: "Refuse to begin a new data directory: a disk may not be mounted.")
-  static let moved = Setting(
-    name("moved"), .flag, standard: server.isMoved,
-    help: """
-      The data directory was moved here while the process was stopped; without this it is taken \
-      for an old copy, and recovers from the other members.
-      """)
-  static let restore = Setting(
-    name("restore"), .optional(.text("the path of a backup or a data directory")), standard: nil,
-    help: """
-      Restore a backup into an empty data directory, and bootstrap a group of one with it: a file \
-      of `aionctl snapshot save`, the data directory of a member, or a file of its `snapshots`.
-      """)
-  static let trustClock = Setting(
-    name("trust_clock"), .flag, standard: server.trustsClock,
-    help: """
-      This machine's clock is right: restore a backup although it is from a later time, because \
-      its clock ran ahead.
-      """)
-  static let snapshotAfter = Setting(
-    name("snapshot_after"), .byteCount(.kibibytes(64) ... .gibibytes(64)),
-    standard: server.storage.snapshotAfter,
-    help: """
-      How much is logged until the next snapshot is written, after which older log files are \
-      deleted.
-      """)
-  static let keptEntries = Setting(
-    name("kept_entries"), .number(1...10_000_000), standard: server.storage.keptEntries,
-    help: """
-      Log entries that stay in memory after a snapshot, 64 MiB at most; a follower that lags \
-      further is sent the snapshot.
-      """)
-  static let history = Setting(
-    name("log.history"), .byteCount(.zero ... .gibibytes(1_024)),
-    standard: server.storage.historySize,
-    help: """
-      How much disk older snapshots and log entries may take, for `aionlog history`; 0 keeps none.
-      """)
-  static let historyTime = Setting(
-    name("log.history_time"), .duration(.seconds(60) ... .seconds(10 * 366 * 86_400)),
-    standard: server.storage.historyTime, help: "How far back that history goes at most.")
-
-  // The group
 
   static let processName = Setting(
     name("name"), .text("a name of up to 255 bytes", limit: 255), standard: server.name.name,
@@ -77,9 +32,6 @@ enum DaemonSettings {
     name("listen"), .optional(.address), standard: nil,
     standardInWords: "its address among the initial members, else \(standardAddress)",
     help: "Where to listen for members and clients.")
-  static let advertise = Setting(
-    name("advertise"), .optional(.address), standard: nil, standardInWords: "where it listens",
-    help: "Where members and clients reach it.")
   static let initialCluster = Setting(
     name("initial_cluster"), .optional(.text("name=host:port, separated by commas")),
     standard: nil, help: "Bootstrap a cluster of these members; the same list on each.")
@@ -89,16 +41,6 @@ enum DaemonSettings {
   static let joinToken = Setting(
     name("join_token_file"), .optional(.path), standard: nil,
     help: "A file with an admin's token, to join with where there is no certificate.")
-  static let joinTimeout = Setting(
-    name("join_patience"), .duration(.seconds(1) ... .seconds(3_600)),
-    standard: server.joinTimeout,
-    synonyms: [name("join_timeout")], help: "How long to try to join a group.")
-  static let heartbeat = Setting(
-    name("heartbeat"), .duration(.milliseconds(5) ... .seconds(10)), standard: server.tick,
-    help: "Time between the leader's heartbeats.")
-  static let electionHeartbeats = Setting(
-    name("election_heartbeats"), .number(2...100), standard: server.electionTicks,
-    help: "Heartbeats that a follower misses, up to twice as many, before it campaigns.")
   static let upgrade = Setting(
     name("upgrade"), .choice, standard: server.upgrade,
     help: """
@@ -106,46 +48,6 @@ enum DaemonSettings {
       the leader by itself. A group that is founded empty goes to the newest level at once, unless \
       `manual` is given.
       """)
-
-  // Clients
-
-  static let http = Setting(
-    name("http"), .optional(.address), standard: Address(host: "127.0.0.1", port: 7_480),
-    help: "Where to show /healthz, /readyz, /status and /metrics; empty for nowhere.")
-  static let api = Setting(
-    name("api"), .optional(.address), standard: nil,
-    help: "Where to serve the HTTP interface and the console, such as 127.0.0.1:7481.")
-  static let apiHosts = Setting(
-    name("api_hosts"), .list(of: .text("a host name"), limit: 16), standard: [],
-    help: "Further host names by which clients reach that address without TLS.")
-  static let apiConnections = Setting(
-    name("api_connections"), .number(2...100_000), standard: server.apiConnections,
-    help: "Connections to that address at a time; a further one replaces the oldest idle one.")
-  static let postgres = Setting(
-    name("postgres"), .optional(.address), standard: nil,
-    help: "Where to answer psql and other clients of PostgreSQL, such as 127.0.0.1:5433.")
-  static let connections = Setting(
-    name("connections"), .number(1...100_000), standard: server.limits.connections,
-    help: """
-      Connections that members and clients may have to it at a time; further clients are sent on \
-      to another member.
-      """)
-  static let watchers = Setting(
-    name("watchers"), .number(1...1_000_000), standard: server.watchers,
-    help: "Watches that clients may have at a time, caches and HTTP included; more are refused.")
-  static let queuedWrites = Setting(
-    name("queued_writes"), .number(1...1_000_000),
-    standard: server.storage.maximumQueuedWrites,
-    help: "Writes that may wait for the log at a time; further ones are refused as busy.")
-  static let commitDelay = Setting(
-    name("gathering"), .duration(.zero ... .milliseconds(100)), standard: server.commitDelay,
-    synonyms: [name("commit_delay")],
-    help: """
-      How long the leader delays writes, while earlier ones are in flight, to batch them (group \
-      commit); 0ms: not at all.
-      """)
-
-  // Certificates and tokens
 
   static let certificate = Setting(
     name("tls.certificate"), .optional(.path), standard: nil,
@@ -173,8 +75,6 @@ enum DaemonSettings {
       Listen beyond loopback without TLS: every client that connects has the rights of `anonymous`.
       """)
 
-  // Nodes and shards of the database
-
   static let minimumTTL = Setting(
     name("nodes.minimum_ttl"), .duration(.milliseconds(100) ... .seconds(3_600)),
     standard: server.nodes.minimumTimeToLive,
@@ -183,27 +83,11 @@ enum DaemonSettings {
     name("nodes.maximum_ttl"), .duration(.milliseconds(100) ... .seconds(30 * 86_400)),
     standard: server.nodes.maximumTimeToLive,
     help: "The longest time to live that a node may register with.")
-  static let keepDropped = Setting(
-    name("nodes.keep_dropped"), .duration(.seconds(1) ... .seconds(365 * 86_400)),
-    standard: server.nodes.keepDropped,
-    help: "How long a table or database that aionctl or SQL has dropped can be brought back.")
-  static let maintenanceInterval = Setting(
-    name("maintenance.interval"), .optional(.duration(.milliseconds(100) ... .seconds(86_400))),
-    standard: server.maintenanceInterval,
-    help: """
-      How often the leader maintains shards, beside whenever a node comes or goes; empty for never.
-      """)
 
   static let postgresPrimary = Setting(
     name("postgres_primary"), .optional(.text("host=… user=… passfile=…, as for libpq")),
     standard: nil, isSecret: true,
     help: "A PostgreSQL whose standbys are on nodes; its primary says which of them are caught up.")
-  static let postgresStandbyLag = Setting(
-    name("postgres_standby_lag"), .byteCount(.zero ... .gibibytes(1_024)),
-    standard: server.postgresStandbyLag,
-    help: "How much of the primary's log a standby may lack and still counts as caught up.")
-
-  // The program's own log
 
   static let logFormat = Setting(
     name("log.format"), .choice, standard: LogFormat.text, help: "How lines of the log look.")
@@ -211,9 +95,173 @@ enum DaemonSettings {
     name("log.level"), .choice, standard: Logger.Level.info,
     help: "The least important lines that are logged.")
 
-  private static func name(_ key: String) -> SettingName {
+  static func name(_ key: String) -> SettingName {
     let words = key.map { $0 == "." ? "_" : $0 }
     return SettingName(key: key, environment: "AIOND_" + String(words).uppercased())
+  }
+}
+
+// MARK: - The table
+
+extension DaemonSettings {
+  static let rows: [SettingRow] = [
+    DirectorySection.rows, GroupSection.rows, ClientSection.rows, AccessSection.rows,
+    ShardingSection.rows, LogSection.rows,
+  ].flatMap(\.self)
+
+  enum DirectorySection: SettingSection {
+    static let rows: [SettingRow] = [
+      SettingRow(data),
+      SettingRow(
+        "must_exist", \.storage.mustExist, .flag,
+        help: "Refuse to begin a new data directory: a disk may not be mounted."),
+      SettingRow(
+        "moved", \.isMoved, .flag,
+        help: """
+          The data directory was moved here while the process was stopped; without this it is \
+          taken for an old copy, and recovers from the other members.
+          """),
+      SettingRow(
+        "restore", \.restore, .optional(.text("the path of a backup or a data directory")),
+        help: """
+          Restore a backup into an empty data directory, and bootstrap a group of one with it: a \
+          file of `aionctl snapshot save`, the data directory of a member, or a file of its \
+          `snapshots`.
+          """),
+      SettingRow(
+        "trust_clock", \.trustsClock, .flag,
+        help: """
+          This machine's clock is right: restore a backup although it is from a later time, \
+          because its clock ran ahead.
+          """),
+      SettingRow(
+        "snapshot_after", \.storage.snapshotAfter, .byteCount(.kibibytes(64) ... .gibibytes(64)),
+        help: """
+          How much is logged until the next snapshot is written, after which older log files are \
+          deleted.
+          """),
+      SettingRow(
+        "kept_entries", \.storage.keptEntries, .number(1...10_000_000),
+        help: """
+          Log entries that stay in memory after a snapshot, 64 MiB at most; a follower that lags \
+          further is sent the snapshot.
+          """),
+      SettingRow(
+        "log.history", \.storage.historySize, .byteCount(.zero ... .gibibytes(1_024)),
+        help: """
+          How much disk older snapshots and log entries may take, for `aionlog history`; 0 keeps \
+          none.
+          """),
+      SettingRow(
+        "log.history_time", \.storage.historyTime,
+        .duration(.seconds(60) ... .seconds(10 * 366 * 86_400)),
+        help: "How far back that history goes at most."),
+    ]
+  }
+
+  enum GroupSection: SettingSection {
+    static let rows: [SettingRow] = [
+      SettingRow(processName),
+      SettingRow(listen),
+      SettingRow(
+        "advertise", \.advertise, .optional(.address), standardInWords: "where it listens",
+        help: "Where members and clients reach it."),
+      SettingRow(initialCluster),
+      SettingRow(join),
+      SettingRow(joinToken),
+      SettingRow(
+        "join_patience", \.joinTimeout, .duration(.seconds(1) ... .seconds(3_600)),
+        synonyms: ["join_timeout"], help: "How long to try to join a group."),
+      SettingRow(
+        "heartbeat", \.tick, .duration(.milliseconds(5) ... .seconds(10)),
+        help: "Time between the leader's heartbeats."),
+      SettingRow(
+        "election_heartbeats", \.electionTicks, .number(2...100),
+        help: "Heartbeats that a follower misses, up to twice as many, before it campaigns."),
+      SettingRow(upgrade),
+    ]
+  }
+
+  enum ClientSection: SettingSection {
+    static let rows: [SettingRow] = [
+      SettingRow(
+        "http", \.pages, .optional(.address), standard: Address(host: "127.0.0.1", port: 7_480),
+        help: "Where to show /healthz, /readyz, /status and /metrics; empty for nowhere."),
+      SettingRow(
+        "api", \.api, .optional(.address),
+        help: "Where to serve the HTTP interface and the console, such as 127.0.0.1:7481."),
+      SettingRow(
+        "api_hosts", \.apiHosts, .list(of: .text("a host name"), limit: 16),
+        help: "Further host names by which clients reach that address without TLS."),
+      SettingRow(
+        "api_connections", \.apiConnections, .number(2...100_000),
+        help: "Connections to that address at a time; a further one replaces the oldest idle one."),
+      SettingRow(
+        "postgres", \.postgres, .optional(.address),
+        help: "Where to answer psql and other clients of PostgreSQL, such as 127.0.0.1:5433."),
+      SettingRow(
+        "connections", \.limits.connections, .number(1...100_000),
+        help: """
+          Connections that members and clients may have to it at a time; further clients are sent \
+          on to another member.
+          """),
+      SettingRow(
+        "watchers", \.watchers, .number(1...1_000_000),
+        help: "Watches that clients may have at a time, caches and HTTP included; more are refused."
+      ),
+      SettingRow(
+        "queued_writes", \.storage.maximumQueuedWrites, .number(1...1_000_000),
+        help: "Writes that may wait for the log at a time; further ones are refused as busy."),
+      SettingRow(
+        "gathering", \.commitDelay, .duration(.zero ... .milliseconds(100)),
+        synonyms: ["commit_delay"],
+        help: """
+          How long the leader delays writes, while earlier ones are in flight, to batch them \
+          (group commit); 0ms: not at all.
+          """),
+    ]
+  }
+
+  enum AccessSection: SettingSection {
+    static let rows: [SettingRow] = [
+      SettingRow(certificate),
+      SettingRow(key),
+      SettingRow(authority),
+      SettingRow(revoked),
+      SettingRow(tokens),
+      SettingRow(anonymous),
+      SettingRow(insecure),
+    ]
+  }
+
+  enum ShardingSection: SettingSection {
+    static let rows: [SettingRow] =
+      [
+        SettingRow(minimumTTL),
+        SettingRow(maximumTTL),
+        SettingRow(
+          "nodes.keep_dropped", \.nodes.keepDropped,
+          .duration(.seconds(1) ... .seconds(365 * 86_400)),
+          help: "How long a table or database that aionctl or SQL has dropped can be brought back."),
+        SettingRow(
+          "maintenance.interval", \.maintenanceInterval,
+          .optional(.duration(.milliseconds(100) ... .seconds(86_400))),
+          help: """
+            How often the leader maintains shards, beside whenever a node comes or goes; empty for \
+            never.
+            """),
+        SettingRow(postgresPrimary),
+        SettingRow(
+          "postgres_standby_lag", \.postgresStandbyLag, .byteCount(.zero ... .gibibytes(1_024)),
+          help: "How much of the primary's log a standby may lack and still counts as caught up."),
+      ] + ShardingSetting.shown.map(SettingRow.init)
+  }
+
+  enum LogSection: SettingSection {
+    static let rows: [SettingRow] = [
+      SettingRow(logFormat),
+      SettingRow(logLevel),
+    ]
   }
 }
 

@@ -4,27 +4,23 @@ import AionText
 public struct ConfigurationSource: Sendable {
   /// The source's name for people, such as `environment` or `file /etc/aiondb.toml`.
   public let name: String
-  private let nameOf: @Sendable (ShardingKey) -> String
-  private let nameOfNewTableKey: @Sendable (NewTableKey) -> String
-  package var nameOfMaintenanceKey: @Sendable (MaintenanceKey) -> String
-  private let lookup: @Sendable (String) -> String?
+  private let nameOf: @Sendable (ShardingSetting) -> String
+  private let textOf: @Sendable (ShardingSetting) -> String?
   /// Names in this source that have the prefix of sharding but are no keys; sorted.
-  let unknownNames: [String]
+  private(set) var unknownNames: [String] = []
 
   /// - Parameter values: The variables by name. Variables with other prefixes are ignored.
   public static func environment(_ values: [String: String]) -> ConfigurationSource {
     ConfigurationSource(
       name: "environment", prefix: ShardingKey.environmentPrefix, values: values,
-      nameOf: \.environmentName, nameOfNewTableKey: \.environmentName,
-      nameOfMaintenanceKey: \.environmentName)
+      nameOf: \.name.environment)
   }
 
   /// - Parameter values: The values by full name, such as `distributed.sharding.enabled`. Other
   ///   sections are ignored.
   public static func file(_ path: String, _ values: [String: String]) -> ConfigurationSource {
     ConfigurationSource(
-      name: "file \(path)", prefix: ShardingKey.filePrefix, values: values, nameOf: \.fileName,
-      nameOfNewTableKey: \.fileName, nameOfMaintenanceKey: \.fileName)
+      name: "file \(path)", prefix: ShardingKey.filePrefix, values: values, nameOf: \.name.key)
   }
 
   /// A source that looks up one key at a time. It cannot report misspelled names. It is asked for
@@ -36,38 +32,33 @@ public struct ConfigurationSource: Sendable {
     nameOfNewTableKey: @escaping @Sendable (NewTableKey) -> String = \.fileName,
     lookup: @escaping @Sendable (String) -> String?
   ) {
+    let ownName: @Sendable (ShardingSetting) -> String = { setting in
+      ShardingKey(rawValue: setting.key).map(nameOf)
+        ?? NewTableKey(rawValue: setting.key).map(nameOfNewTableKey) ?? setting.name.key
+    }
+    self.init(name, nameOf: ownName) { lookup(ownName($0)) }
+  }
+
+  package init(
+    _ name: String, nameOf: @escaping @Sendable (ShardingSetting) -> String,
+    textOf: @escaping @Sendable (ShardingSetting) -> String?
+  ) {
     self.name = name
     self.nameOf = nameOf
-    self.nameOfNewTableKey = nameOfNewTableKey
-    nameOfMaintenanceKey = \.fileName
-    self.lookup = lookup
-    unknownNames = []
+    self.textOf = textOf
   }
 
   private init(
     name: String, prefix: String, values: [String: String],
-    nameOf: @escaping @Sendable (ShardingKey) -> String,
-    nameOfNewTableKey: @escaping @Sendable (NewTableKey) -> String,
-    nameOfMaintenanceKey: @escaping @Sendable (MaintenanceKey) -> String
+    nameOf: @escaping @Sendable (ShardingSetting) -> String
   ) {
-    self.name = name
-    self.nameOf = nameOf
-    self.nameOfNewTableKey = nameOfNewTableKey
-    self.nameOfMaintenanceKey = nameOfMaintenanceKey
-    lookup = { values[$0] }
-    let known = Set(
-      ShardingKey.allCases.map(nameOf) + NewTableKey.allCases.map(nameOfNewTableKey)
-        + MaintenanceKey.allCases.map(nameOfMaintenanceKey))
+    self.init(name, nameOf: nameOf) { values[nameOf($0)] }
+    let known = Set(ShardingSetting.all.map(nameOf))
     unknownNames = values.keys.filter { $0.hasPrefix(prefix) && !known.contains($0) }.sorted()
   }
 
-  func value(of setting: SettingName) -> ConfiguredValue? {
-    let key = String(setting.key.dropFirst(ShardingKey.filePrefix.count))
-    let ownName =
-      ShardingKey(rawValue: key).map(nameOf) ?? NewTableKey(rawValue: key).map(nameOfNewTableKey)
-      ?? MaintenanceKey(rawValue: key).map(nameOfMaintenanceKey)
-    guard let ownName, let text = lookup(ownName) else { return nil }
-    return ConfiguredValue(text: text, origin: .source(name, as: ownName))
+  func value(of setting: ShardingSetting) -> ConfiguredValue? {
+    textOf(setting).map { ConfiguredValue(text: $0, origin: .source(name, as: nameOf(setting))) }
   }
 }
 

@@ -1,5 +1,4 @@
 import AionCatalog
-import AionLeadership
 public import AionModel
 import AionText
 
@@ -8,48 +7,54 @@ import AionText
 /// Values from sources are checked at once. Others are checked when a control plane uses them.
 public struct ShardingConfiguration: Hashable, Sendable {
   /// Whether sharding is on. If not, maintenance never runs automatically.
-  public var isEnabled = ShardingSettings.enabled.standard
+  public var isEnabled = false
   /// Whether maintenance runs automatically: when a node comes or goes, and on a timer.
-  public var autoRebalance = ShardingSettings.autoRebalance.standard
+  public var autoRebalance = true
   /// The number of voters of a shard, the leader included. Voters and learners together are at most
   /// 64.
-  public var replicationFactor = ShardingSettings.replicationFactor.standard
+  public var replicationFactor = ReplicaPlacementPolicy().replicationFactor
   /// Learners that a shard may have at a time. With 0 no learner is added, so nothing is repaired.
-  public var maxLearnersPerShard = ShardingSettings.maxLearnersPerShard.standard
+  public var maxLearnersPerShard = ReplicaRepairOptions().maxLearnersPerShard
   /// Learners that a node may have at a time.
-  public var maxLearnersPerNode = ShardingSettings.maxLearnersPerNode.standard
+  public var maxLearnersPerNode = ReplicaRepairOptions().maxLearnersPerNode
   /// Leaders that one maintenance pass moves to even out load. 0 turns this balancing off, but not
   /// failover and repair.
-  public var leadershipMaxTransfers = ShardingSettings.leadershipMaxTransfers.standard
+  public var leadershipMaxTransfers = LeadershipBalanceOptions().maxTransfers
   /// The difference between two nodes, in leaders or in replicas, from which on one moves.
-  public var leadershipMinLoadDelta = ShardingSettings.leadershipMinLoadDelta.standard
+  public var leadershipMinLoadDelta = LeadershipBalanceOptions().minLoadDelta
   /// Whether maintenance also moves replicas to even out load, and removes surplus voters.
-  public var replicaBalance = ShardingSettings.replicaBalance.standard
+  public var replicaBalance = false
   /// Replicas that one maintenance pass moves to widen the spread or even out load.
-  public var replicaBalanceMaxMoves = ShardingSettings.replicaBalanceMaxMoves.standard
+  public var replicaBalanceMaxMoves = ReplicaBalanceOptions().maxMoves
   /// The attributes of each node, such as its region, zone and disk.
-  public var nodeAttributes = ShardingSettings.nodeAttributes.standard
+  public var nodeAttributes: [NodeID: [NodeAttributeConstraint]] = [:]
   /// Attributes that a node must have to get replicas.
-  public var requiredAttributes = ShardingSettings.requiredAttributes.standard
+  public var requiredAttributes: [NodeAttributeConstraint] = []
   /// Attributes of the nodes that should lead, the most important first.
-  public var leasePreferences = ShardingSettings.leasePreferences.standard
+  public var leasePreferences: [NodeAttributeConstraint] = []
   /// Attributes in which the replicas of a shard should differ, the most important first.
-  public var spreadAttributes = ShardingSettings.spreadAttributes.standard
+  public var spreadAttributes: [String] = []
   /// How long a node may be silent before its replicas are replaced.
-  public var replaceAfter = ShardingSettings.replaceAfter.standard
+  public var replaceAfter: Duration {
+    get { tuning.replaceAfter }
+    set { tuning.replaceAfter = newValue }
+  }
   /// How long a node must be live before it takes a shard from a leader that works.
-  public var settlingTime = ShardingSettings.settlingTime.standard
-  /// How long a learner may make no progress before a server tries another node.
-  package private(set) var learnerTimeout = ShardingSettings.learnerTimeout.standard
-  private(set) var elections = ElectorRules()
-  private(set) var largeCopies = ShardingSettings.maxLargeCopies.standard
-  private(set) var pacesLeaders = ShardingSettings.leadershipPaced.standard
+  public var settlingTime: Duration {
+    get { tuning.settlingTime }
+    set { tuning.settlingTime = newValue }
+  }
   /// How full placement lets a disk become.
-  public var marks = SpaceMarks()
+  public var marks: SpaceMarks {
+    get { tuning.marks }
+    set { tuning.marks = newValue }
+  }
   /// The number of shards of a new table (`planNewTable`).
-  public var defaultShardCount = ShardingSettings.defaultShardCount.standard
-  private var virtualNodesPerShard = ShardingSettings.virtualNodesPerShard.standard
-  /// The origins of values that are not defaults, by the settings' keys in a file.
+  public var defaultShardCount = 1
+  var virtualNodesPerShard = 1
+  /// The settings that the leader takes as they are. `rules` adds the others.
+  var tuning = MaintenanceRules()
+  /// The origins of values that are not defaults, by `ShardingSetting.key`.
   private var origins: [String: ConfigurationOrigin] = [:]
 
   /// A configuration with all defaults.
@@ -59,73 +64,33 @@ public struct ShardingConfiguration: Hashable, Sendable {
   ///   key, the first source that has it counts.
   /// - Throws: All wrong values and misspelled names, with the allowed ones.
   public init(from sources: [ConfigurationSource]) throws(ConfigurationRefusal) {
-    var reading = ShardingReading(sources)
-    reading.set(\.isEnabled, ShardingSettings.enabled, in: &self)
-    reading.set(\.autoRebalance, ShardingSettings.autoRebalance, in: &self)
-    reading.set(\.replicationFactor, ShardingSettings.replicationFactor, in: &self)
-    reading.set(\.maxLearnersPerShard, ShardingSettings.maxLearnersPerShard, in: &self)
-    reading.set(\.maxLearnersPerNode, ShardingSettings.maxLearnersPerNode, in: &self)
-    reading.set(\.leadershipMaxTransfers, ShardingSettings.leadershipMaxTransfers, in: &self)
-    reading.set(\.leadershipMinLoadDelta, ShardingSettings.leadershipMinLoadDelta, in: &self)
-    reading.set(\.replicaBalance, ShardingSettings.replicaBalance, in: &self)
-    reading.set(\.replicaBalanceMaxMoves, ShardingSettings.replicaBalanceMaxMoves, in: &self)
-    reading.set(\.nodeAttributes, ShardingSettings.nodeAttributes, in: &self)
-    reading.set(\.requiredAttributes, ShardingSettings.requiredAttributes, in: &self)
-    reading.set(\.leasePreferences, ShardingSettings.leasePreferences, in: &self)
-    reading.set(\.spreadAttributes, ShardingSettings.spreadAttributes, in: &self)
-    reading.set(\.replaceAfter, ShardingSettings.replaceAfter, in: &self)
-    reading.set(\.settlingTime, ShardingSettings.settlingTime, in: &self)
-    reading.set(\.learnerTimeout, ShardingSettings.learnerTimeout, in: &self)
-    reading.set(\.elections.catchUpLag, ShardingSettings.catchUpLag, in: &self)
-    reading.set(\.elections.catchUpTimeout, ShardingSettings.catchUpTimeout, in: &self)
-    reading.set(\.elections.handOverTimeout, ShardingSettings.handOverTimeout, in: &self)
-    reading.set(\.elections.busyTimeout, ShardingSettings.busyTimeout, in: &self)
-    reading.set(\.elections.replaceFailedAfter, ShardingSettings.replaceFailedAfter, in: &self)
-    reading.set(\.defaultShardCount, ShardingSettings.defaultShardCount, in: &self)
-    reading.set(\.virtualNodesPerShard, ShardingSettings.virtualNodesPerShard, in: &self)
-    reading.set(\.largeCopies, ShardingSettings.maxLargeCopies, in: &self)
-    reading.set(\.pacesLeaders, ShardingSettings.leadershipPaced, in: &self)
-    reading.set(\.marks.fill, ShardingSettings.fillMark, in: &self)
-    reading.set(\.marks.shed, ShardingSettings.shedMark, in: &self)
-    reading.set(\.marks.repair, ShardingSettings.repairMark, in: &self)
-    reading.checkReplicas(of: self)
-    reading.check(marks)
-    origins = reading.origins
-    if !reading.problems.isEmpty { throw ConfigurationRefusal(problems: reading.problems) }
+    let reading = ShardingReading(sources)
+    if let refusal = reading.refusal { throw refusal }
+    self = reading.values
+    origins = reading.given.mapValues(\.origin)
   }
 
   /// Checks the numbers and times by the rules for a file.
   ///
   /// - Throws: `Refusals.invalidArgument`, with each wrong value and the allowed ones.
   package func check() throws(ClusterError) {
-    let lists: [ShardingKey] = [
-      .nodeAttributes, .requiredAttributes, .leasePreferences, .spreadAttributes,
-    ]
-    var values = [NewTableKey.defaultShardCount.fileName: "\(defaultShardCount)"]
-    for key in ShardingKey.allCases where !lists.contains(key) {
-      values[key.fileName] = value(of: key)
-    }
-    for key in MaintenanceKey.allCases { values[key.fileName] = value(of: key) }
-    let source = ConfigurationSource(name: "ShardingConfiguration", nameOf: \.fileName) {
-      [values] in values[$0]
-    }
-    do throws(ConfigurationRefusal) { _ = try Self(from: [source]) } catch {
-      throw Refusals.invalidArgument(error.description)
+    if let refusal = ShardingReading(checking: self).refusal {
+      throw Refusals.invalidArgument(refusal.description)
     }
   }
 
   /// The source of the key's value, or that it is the default.
   public func origin(of key: ShardingKey) -> ConfigurationOrigin {
-    origins[key.fileName] ?? .standard
+    origins[key.rawValue] ?? .standard
   }
 
   /// The source of the value of a key for new tables, or that it is the default.
   public func origin(of key: NewTableKey) -> ConfigurationOrigin {
-    origins[key.fileName] ?? .standard
+    origins[key.rawValue] ?? .standard
   }
 
-  package func origin(of key: MaintenanceKey) -> ConfigurationOrigin {
-    origins[key.fileName] ?? .standard
+  package func origin(of setting: ShardingSetting) -> ConfigurationOrigin {
+    origins[setting.key] ?? .standard
   }
 
   /// A warning for each key that is set but has no effect.
@@ -158,16 +123,9 @@ public struct ShardingConfiguration: Hashable, Sendable {
   }
 
   package var rules: MaintenanceRules {
-    var rules = MaintenanceRules()
+    var rules = tuning
     rules.policy = policy
     rules.options = maintenance
-    rules.replaceAfter = replaceAfter
-    rules.settlingTime = settlingTime
-    rules.learnerTimeout = learnerTimeout
-    rules.elections = elections
-    rules.marks = marks
-    rules.largeCopies = largeCopies
-    rules.pacesLeaders = pacesLeaders
     return rules
   }
 }

@@ -39,25 +39,3 @@ public enum NewTableKey: String, Hashable, Sendable, CaseIterable {
 
   public var environmentName: String { ShardingKey.environmentPrefix + rawValue.uppercased() }
 }
-
-/// The keys of sharding's configuration for the pace and marks of maintenance. They have the same
-/// prefixes as those of `ShardingKey`.
-package enum MaintenanceKey: String, Hashable, Sendable, CaseIterable {
-  case replaceAfter = "replace_after"
-  case settlingTime = "settling_time"
-  case learnerTimeout = "learner_timeout"
-  case catchUpLag = "catch_up_lag"
-  case catchUpTimeout = "catch_up_timeout"
-  case handOverTimeout = "hand_over_timeout"
-  case busyTimeout = "busy_timeout"
-  case replaceFailedAfter = "replace_failed_after"
-  case maxLargeCopies = "max_large_copies_per_node"
-  case leadershipPaced = "leadership_paced"
-  case fillMark = "fill_mark"
-  case shedMark = "shed_mark"
-  case repairMark = "repair_mark"
-
-  package var fileName: String { ShardingKey.filePrefix + rawValue }
-
-  package var environmentName: String { ShardingKey.environmentPrefix + rawValue.uppercased() }
-}

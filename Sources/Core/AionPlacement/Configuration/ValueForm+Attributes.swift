@@ -98,15 +98,8 @@ extension NodeAttributeConstraint {
 extension ValueForm<Int> {
   /// The number of voters of a shard.
   static var replicationFactor: ValueForm {
-    let number = ValueForm.number(1...PlacementLimits.placementsPerShard)
-    return ValueForm(allowed: number.allowed, brief: number.brief) {
-      text throws(ValueComplaint) in
-      guard Int(text) != 0 else {
-        throw ValueComplaint("it counts all voters of a shard, the leader included")
-      }
-      return try number.parse(text)
-    } written: {
-      number.written($0)
+    .number(1...PlacementLimits.placementsPerShard) {
+      $0 == 0 ? "it counts all voters of a shard, the leader included" : nil
     }
   }
 }

@@ -2,7 +2,7 @@ package import AionLeadership
 package import AionModel
 
 /// The settings by which the leader of a control plane maintains shards.
-package struct MaintenanceRules: Sendable {
+package struct MaintenanceRules: Hashable, Sendable {
   package var policy = ReplicaPlacementPolicy()
   package var options = ReplicationMaintenanceOptions()
   package var marks = SpaceMarks()

@@ -15,15 +15,17 @@ extension ValueForm<Bool> {
 
 extension ValueForm<Int> {
   /// A whole number.
-  package static func number(_ range: ClosedRange<Int>) -> ValueForm {
+  package static func number(
+    _ range: ClosedRange<Int>, reason: @escaping @Sendable (Int) -> String? = { _ in nil }
+  ) -> ValueForm {
     let brief = "\(range.lowerBound) to \(range.upperBound)"
     return ValueForm(allowed: "a whole number from \(brief)", brief: brief) {
       text throws(ValueComplaint) in
-      guard let number = Int(text), range.contains(number) else { throw ValueComplaint() }
+      guard let number = Int(text) else { throw ValueComplaint() }
       return number
     } written: {
       "\($0)"
-    }
+    }.requiring({ range.contains($0) }, reason: reason)
   }
 }
 
@@ -101,11 +103,11 @@ extension ValueForm<Duration> {
         throw ValueComplaint(unit.isEmpty ? "it has no unit" : "\(unit) is no unit")
       }
       let (milliseconds, overflow) = number.multipliedReportingOverflow(by: size)
-      guard !overflow, range.contains(.milliseconds(milliseconds)) else { throw ValueComplaint() }
+      guard !overflow else { throw ValueComplaint() }
       return .milliseconds(milliseconds)
     } written: {
       written($0)
-    }
+    }.requiring({ range.contains($0) })
   }
 
   private static var units: [(name: String, milliseconds: Int)] {

@@ -12,7 +12,9 @@ package struct ValueForm<Value: Sendable>: Sendable {
   /// The same in short, for help and tables: `1 to 64`.
   package let brief: String
   /// Reads a value from a text without white space around it.
-  package let parse: @Sendable (String) throws(ValueComplaint) -> Value
+  package private(set) var parse: @Sendable (String) throws(ValueComplaint) -> Value
+  /// Checks a value that a program has set, by the rules of `requiring`.
+  package private(set) var check: @Sendable (Value) throws(ValueComplaint) -> Void = { _ in }
   /// Writes a value so that `parse` can read it.
   package let written: @Sendable (Value) -> String
 
@@ -26,6 +28,26 @@ package struct ValueForm<Value: Sendable>: Sendable {
     self.brief = brief ?? allowed
     self.parse = parse
     self.written = written
+  }
+
+  /// The form for only some of its values.
+  ///
+  /// - Parameter reason: Says more about a refused value than `allowed` does.
+  package func requiring(
+    _ isAllowed: @escaping @Sendable (Value) -> Bool,
+    reason: @escaping @Sendable (Value) -> String? = { _ in nil }
+  ) -> Self {
+    var form = self
+    form.check = { [check] value throws(ValueComplaint) in
+      try check(value)
+      guard isAllowed(value) else { throw ValueComplaint(reason(value)) }
+    }
+    form.parse = { [parse, check = form.check] text throws(ValueComplaint) in
+      let value = try parse(text)
+      try check(value)
+      return value
+    }
+    return form
   }
 }
 

@@ -78,24 +78,14 @@ package struct ConfigurationReading: Sendable {
 
   /// The configuration of sharding, under `distributed.sharding`.
   package mutating func readSharding() -> ShardingConfiguration {
-    known += shardingNames
+    known += ShardingSetting.all.map(\.name)
     do throws(ConfigurationRefusal) {
       let sharding = try ShardingConfiguration(from: layers.map(\.shardingSource))
-      rows += ShardingKey.allCases.map { key in
+      rows += ShardingSetting.shown.map { setting in
         EffectiveSetting(
-          summary: ShardingSettings.summary(of: key), value: sharding.value(of: key),
-          origin: sharding.origin(of: key), isSecret: false)
+          summary: setting.summary, value: setting.written(sharding),
+          origin: sharding.origin(of: setting), isSecret: false)
       }
-      rows += MaintenanceKey.allCases.map { key in
-        EffectiveSetting(
-          summary: ShardingSettings.summary(of: key), value: sharding.value(of: key),
-          origin: sharding.origin(of: key), isSecret: false)
-      }
-      rows.append(
-        EffectiveSetting(
-          summary: ShardingSettings.defaultShardCount.summary,
-          value: "\(sharding.defaultShardCount)",
-          origin: sharding.origin(of: .defaultShardCount), isSecret: false))
       warnings += sharding.warnings
       return sharding
     } catch {
@@ -169,26 +159,13 @@ package struct ConfigurationReading: Sendable {
 
 private let redacted = "<redacted>"
 
-private let shardingNames =
-  ShardingKey.allCases.map { SettingName($0) } + NewTableKey.allCases.map { SettingName($0) }
-  + MaintenanceKey.allCases.map { SettingName($0) }
-
 extension Setting {
   fileprivate var names: [SettingName] { [name] + synonyms }
 }
 
 extension ConfigurationLayer {
   fileprivate var shardingSource: ConfigurationSource {
-    let byOwnName = Dictionary(
-      shardingNames.map { (ownName($0), $0) }, uniquingKeysWith: { first, _ in first })
-    var source = ConfigurationSource(
-      name: name, nameOf: { ownName(SettingName($0)) },
-      nameOfNewTableKey: { ownName(SettingName($0)) }
-    ) { name in
-      byOwnName[name].flatMap { text(of: $0) }
-    }
-    source.nameOfMaintenanceKey = { ownName(SettingName($0)) }
-    return source
+    ConfigurationSource(name, nameOf: { ownName($0.name) }, textOf: { text(of: $0.name) })
   }
 }
 

@@ -14,10 +14,15 @@ package struct EffectiveSetting: Hashable, Sendable {
 
 /// All settings, with their values and origins.
 package struct EffectiveConfiguration: Hashable, Sendable, CustomStringConvertible {
-  /// The settings, in the order in which they were read.
   package let settings: [EffectiveSetting]
   /// A sentence for each name that looks like a setting but is none.
   package let warnings: [String]
+
+  package func ordered(as names: [SettingName]) -> Self {
+    Self(
+      settings: names.compactMap { name in settings.first { $0.summary.name == name } },
+      warnings: warnings)
+  }
 
   /// A configuration file with these values. Comments have the help and origin of each. Secrets are
   /// commented out.

@@ -20,8 +20,9 @@ final class PeerSettings: Sendable {
       // Members may reach the primary in different ways.
       "postgres_primary": "\(configuration.standbys != nil)",
     ]
-    for key in ShardingKey.allCases { values[key.rawValue] = sharding.value(of: key) }
-    for key in MaintenanceKey.allCases { values[key.rawValue] = sharding.value(of: key) }
+    for setting in ShardingSetting.all where setting.scope == .maintenance {
+      values[setting.key] = setting.written(sharding)
+    }
     // The order of these attributes has no meaning.
     values[ShardingKey.requiredAttributes.rawValue] = "\(sharding.requiredAttributes.sorted())"
     values[ShardingKey.nodeAttributes.rawValue] =
