@@ -299,7 +299,8 @@ let tests: [Target] = [
       "AionModel", "AionWire", "AionText", "AionCatalog", "ErrorSamples", "StockTools",
     ]),
   .target(
-    name: "SupervisorSupport", dependencies: ["AionModel", "AionCatalog", "AionPlacement"],
+    name: "SupervisorSupport",
+    dependencies: ["AionModel", "AionCatalog", "AionLeadership", "AionPlacement"],
     swiftSettings: driver),
   .testTarget(
     name: "AionLeadershipTests",

@@ -1,4 +1,5 @@
 package import AionCatalog
+import AionLeadership
 package import AionModel
 package import AionPlacement
 
@@ -33,10 +34,10 @@ package final class InstantLeader {
     wake = start
     self.start = start
     var settings = Supervisor.Settings(rules)
-    settings.cluster = cluster
-    settings.foundingNumber = founding
+    settings.tenure.cluster = cluster
+    settings.tenure.foundingNumber = founding
     settings.absences = absences
-    settings.termStart = cluster.map { _ in log.snapshot().applied.next }
+    settings.tenure.termStart = cluster.map { _ in log.snapshot().applied.next }
     supervisor = Supervisor(settings, seed: seed, from: start)
   }
 

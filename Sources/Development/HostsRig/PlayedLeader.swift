@@ -46,7 +46,7 @@ package final class PlayedLeader {
     state = cluster.state
     hosts = cluster.hosts
     var settings = Supervisor.Settings(cluster.rules)
-    settings.cluster = PlayedCluster.identity
+    settings.tenure.cluster = PlayedCluster.identity
     supervisor = Supervisor(settings, seed: 0, from: now)
     wake = now
     for place in hosts.indices { queueRequests(of: place) }

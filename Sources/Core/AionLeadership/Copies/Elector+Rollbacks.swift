@@ -4,9 +4,9 @@ import AionModel
 // The records by which `HostAdmission` sees that the log or a disk was rolled back.
 extension Elector {
   func mark(for node: NodeID) -> ClusterMark {
-    var mark = ClusterMark(cluster: cluster, longestLease: longestLease)
-    if state.featureLevel >= .seesRollbacks { mark.family = cluster.map(state.family) }
-    guard let timeline = state.lastTimeline, let termStart else { return mark }
+    var mark = ClusterMark(cluster: tenure.cluster, longestLease: longestLease)
+    if state.featureLevel >= .seesRollbacks { mark.family = tenure.cluster.map(state.family) }
+    guard let timeline = state.lastTimeline, let termStart = tenure.termStart else { return mark }
     // Not the newest index: a host syncs each new mark, and most entries do not concern it.
     var index = max(state.assignmentVersion(of: node), timeline.key)
     if timeline.key < termStart { index = min(index, termStart.previous) }
@@ -16,7 +16,8 @@ extension Elector {
 
   /// Nil once this leadership has its timeline.
   var newTimeline: Timeline? {
-    guard let termStart, let cluster, state.lastTimeline?.key ?? .zero < termStart,
+    guard let termStart = tenure.termStart, let cluster = tenure.cluster,
+      state.lastTimeline?.key ?? .zero < termStart,
       state.applied.next >= termStart
     else { return nil }
     return Timeline(from: termStart, id: timelineID, family: state.family(of: cluster))
@@ -25,7 +26,8 @@ extension Elector {
   /// Gives a new cluster its family, in the entry that registers its first host. So a catalog with
   /// hosts and without a family is of an earlier founding, and keeps the one that its id gives.
   package func founding(of catalog: ClusterSnapshot) -> [Command] {
-    guard let termStart, let cluster, let foundingNumber, catalog.featureLevel >= .seesRollbacks,
+    guard let termStart = tenure.termStart, let cluster = tenure.cluster,
+      let foundingNumber = tenure.foundingNumber, catalog.featureLevel >= .seesRollbacks,
       catalog.hostRecords.isEmpty, catalog.lastTimeline == nil, !catalog.applied.isOfRestoredLog
     else { return [] }
     let family = catalog.family(of: cluster).founded(with: foundingNumber)

@@ -52,8 +52,8 @@ package struct HostAdmission {
   package init(of request: HostRequest, to state: ClusterSnapshot, by elector: borrowing Elector) {
     self.request = request
     self.state = state
-    group = elector.cluster
-    termStart = elector.termStart
+    group = elector.tenure.cluster
+    termStart = elector.tenure.termStart
     tracked = elector.nodes[request.node].map { ($0.firstAnswer, $0.stamps) }
     host = state.host(of: request.node)
   }

@@ -96,7 +96,7 @@ extension Elector {
     index = taken.index
     index?.follow(from: taken.state, to: state)
     backlog.add(taken.unusual)
-    events += taken.events
+    outbox.add(taken)
     continueBacklog(atMost: rules.workLimit, at: now)
   }
 

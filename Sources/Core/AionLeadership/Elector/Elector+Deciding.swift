@@ -69,7 +69,7 @@ extension Elector {
     schedule.sleep(key, until: ruling.wake, at: now)
     note(ruling.sickness, of: key, at: now)
     withheld[key] = ruling.isWithheld ? () : nil
-    if ruling.learners != nil || !learnerNews.isEmpty { learnerNews[key] = ruling.learners }
+    outbox.note(ruling.learners, of: key)
   }
 
   /// Ends the tracking of a shard.
@@ -92,11 +92,6 @@ extension Elector {
   /// The last reported position of a replica; nil for a shard at rest.
   package func position(of key: ShardKey, on node: NodeID) -> ReplicaPosition? {
     shards[key]?[node]?.report.position
-  }
-
-  /// The learners of the shards that were judged since the last call.
-  package mutating func takeLearnerNews() -> [ShardKey: [HostedLearner]] {
-    exchange(&learnerNews, with: [:])
   }
 
   package var hasWithheldShards: Bool {

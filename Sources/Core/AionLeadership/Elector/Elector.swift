@@ -38,17 +38,12 @@ package struct Elector: Sendable {
   private(set) var longestLease: TimeToLive?
   var upkeep: CopyUpkeep
   var interim = Interim()
-  /// The identity of this group, if it has one.
-  package var cluster: ClusterID?
-  /// The first index of this leadership. Without it, there are no timelines.
-  package var termStart: LogIndex?
-  /// Random for each founding of a group, and the same on its members and on copies of them.
-  package var foundingNumber: UInt64?
+  package let tenure: Tenure
   let timelineID: TimelineID
   var withheld = ShardSet()
   /// The nodes with news since `takeWoken`.
   var woken: Set<NodeID> = []
-  var events: [ShardEvent] = []
+  var outbox = ElectorOutbox()
   /// When stops and purges are reviewed next.
   var nextReview: Instant
   var nextCheckUp: Instant
@@ -56,23 +51,23 @@ package struct Elector: Sendable {
   var isOverloaded = false
   let start: Instant
   let settings: ReplicaPlacementPolicy
-  package var rules = ElectorRules()
+  let rules: ElectorRules
   var histories: [ShardKey: LeaderHistory] = [:]
   var window = HandOverWindow()
-  /// Whether the voters or learners of a shard have changed, so that planners may go on.
-  package var hasNewsForPlanners = false
-  /// Whether a hand-over has ended since this was last cleared.
-  package var hasHandedOver = false
   /// The sick replicas that the planners are to replace.
   package internal(set) var replicasToReplace: [ShardKey: [NodeID]] = [:]
   /// The nodes on which the planners have given up a learner of the shard.
-  package var failedLearners: [ShardKey: [NodeID]] = [:]
-  var learnerNews: [ShardKey: [HostedLearner]] = [:]
+  private(set) var failedLearners: [ShardKey: [NodeID]] = [:]
 
   /// - Parameters:
   ///   - term: Differs for each leadership of the control plane.
   ///   - start: When the leadership began, or later.
-  package init(term: UInt64, settings: ReplicaPlacementPolicy, from start: Instant) {
+  package init(
+    _ tenure: Tenure, term: UInt64, settings: ReplicaPlacementPolicy, rules: ElectorRules,
+    from start: Instant
+  ) {
+    self.tenure = tenure
+    self.rules = rules
     self.settings = settings
     self.start = start
     nextReview = start
@@ -92,6 +87,12 @@ package struct Elector: Sendable {
   }
 
   package mutating func wake(_ node: NodeID) { woken.insert(node) }
+
+  package mutating func takeEvents() -> [ShardEvent] { outbox.takeEvents() }
+  package mutating func takeNews() -> PlannerNews { outbox.takeNews() }
+
+  /// - Parameter nodes: Those on which the planners have given up a learner of each shard.
+  package mutating func note(failedLearners nodes: [ShardKey: [NodeID]]) { failedLearners = nodes }
 
   /// Whether so many shards wait for it that more entries of steps are about to follow.
   package var isFlooded: Bool {
@@ -159,7 +160,7 @@ extension Elector {
       guard let before = old.hostedShard(key), let after = new.hostedShard(key),
         let event = event(from: before, to: after, at: now)
       else { continue }
-      events.append(event)
+      outbox.add(event)
       remember(event, of: before, at: now)
     }
     for (before, after) in new.differences(of: ShardDescriptor.self, since: old) {
@@ -167,7 +168,7 @@ extension Elector {
         (after == nil ? old : new).leadership(of: key.table) != .recorded
           || old.leadership(of: key.table) != .recorded
       else { continue }
-      if before?.voters.map(\.node) != after?.voters.map(\.node) { hasNewsForPlanners = true }
+      if before?.voters.map(\.node) != after?.voters.map(\.node) { outbox.promptPlanners() }
       for placement in before?.placements ?? [] { touch(key, on: placement.node) }
       if !isStepped.contains(key) { place(key, at: now) }
       if before == nil { awaitClaim(to: key, at: now) }
@@ -250,7 +251,7 @@ extension Elector {
     }
     for node in Set((described + hosts).compactMap(\.self)).sorted() {
       woken.insert(node)
-      if old.host(of: node)?.stop != state.host(of: node)?.stop { hasNewsForPlanners = true }
+      if old.host(of: node)?.stop != state.host(of: node)?.stop { outbox.promptPlanners() }
       let hasOtherProcess = old.hostProcess(of: node) != state.hostProcess(of: node)
       if hasOtherProcess {
         nodes[node]?.floor = state.applied

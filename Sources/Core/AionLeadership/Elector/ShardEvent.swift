@@ -51,8 +51,6 @@ struct ProposedStep: Sendable {
 }
 
 extension Elector {
-  package mutating func takeEvents() -> [ShardEvent] { exchange(&events, with: []) }
-
   /// Events come from the catalog, not from the proposals, because an outdated step does nothing.
   func event(from old: HostedShard, to new: HostedShard, at now: Instant) -> ShardEvent? {
     let tracked = shards[new.key]

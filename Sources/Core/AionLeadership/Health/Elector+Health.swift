@@ -39,7 +39,7 @@ extension Elector {
     let due = sickness.flatMap { $0.due.isEmpty ? nil : $0.due }
     if replicasToReplace[key] != due {
       replicasToReplace[key] = due
-      hasNewsForPlanners = true
+      outbox.promptPlanners()
     }
     guard let sickness else { return }
     if sickness.isStalled { histories[key]?.lastTrouble = now }
@@ -85,8 +85,7 @@ extension Elector {
         let target = wanted.first(where: { $0.role == .leader })?.node, target != old.leader.node
       else { return }
       nodes[target]?.health.noteIncident(at: now)
-    case .handedOver: hasHandedOver = true
-    case .sealed, .elected: break
+    case .handedOver, .sealed, .elected: break
     }
   }
 

@@ -88,11 +88,7 @@ extension Supervisor {
     } else {
       guard restore.roundsLeft > 0 else { return answer(id, .failure(Refusals.unconfirmed(()))) }
       restore.roundsLeft -= 1
-      let job = Job(request: id) {
-        [elector = watch.elector, state, now, scope = restore.scope] in
-        .survey(elector.viewing(state, at: now).restoreSurvey(scope))
-      }
-      output.jobs.append(job)
+      startJob(for: id) { [scope = restore.scope] in .survey($0.restoreSurvey(scope)) }
     }
     restores[id] = restore
   }

@@ -79,8 +79,7 @@ extension Supervisor {
     }
     stop.stage = .running
     if !stop.isReserved { watch.elector.probe(stop.nodes, at: now) }
-    let job = Job(request: id) { [elector = watch.elector, state, now, stop] in
-      let elector = elector.viewing(state, at: now)
+    startJob(for: id) { [state, now, stop] elector in
       if stop.isReserved {
         let hosted = elector.leaderCount(on: stop.nodes)
         return .leadersLeft(hosted, recorded: stop.leaders(in: state) - hosted)
@@ -88,7 +87,6 @@ extension Supervisor {
       let obstacles = elector.obstacles(toStopOf: stop.nodes, at: now)
       return .obstacles(obstacles, beside: state.stoppingNodes())
     }
-    output.jobs.append(job)
   }
 
   /// Two stops that are each safe may not be safe together. So the command names the other stops

@@ -1,5 +1,5 @@
 package import AionCatalog
-import AionLeadership
+package import AionLeadership
 package import AionModel
 
 /// The supervision of nodes and shards by one leader of the control plane: it answers heartbeats,
@@ -17,11 +17,7 @@ package struct Supervisor: Sendable {
     /// The limits for a node that registers.
     package var minimumTimeToLive = Duration.seconds(1)
     package var maximumTimeToLive = Duration.seconds(3_600)
-    package var cluster: ClusterID?
-    /// As in `Elector`.
-    package var foundingNumber: UInt64?
-    /// The index of the first entry of this leadership.
-    package var termStart: LogIndex?
+    package var tenure = Tenure()
     /// What this member has seen before it became the leader.
     package var absences: Absences?
 
@@ -87,11 +83,8 @@ package struct Supervisor: Sendable {
     self.settings = settings
     nextUpkeep = start
     watch = ClusterWatch(
-      settings.rules, from: start, longestLook: settings.longestLook, term: seed)
+      settings.rules, settings.tenure, from: start, longestLook: settings.longestLook, term: seed)
     if let absences = settings.absences { watch.inherit(absences) }
-    watch.elector.cluster = settings.cluster
-    watch.elector.foundingNumber = settings.foundingNumber
-    watch.elector.termStart = settings.termStart
     now = start
     output = Output(wake: start)
     stepsAllowed = start
@@ -148,7 +141,7 @@ package struct Supervisor: Sendable {
   /// Only a tick judges shards, so a request takes time for its own reports alone.
   private mutating func tick() {
     if nextLook <= now { checkNodes() }
-    for (id, admission) in reports.beginTurn(limit: watch.elector.rules.workLimit) {
+    for (id, admission) in reports.beginTurn(limit: settings.rules.elections.workLimit) {
       admit(id, admission)
     }
     watch.elector.workOffBacklog(at: now)
@@ -168,7 +161,14 @@ package struct Supervisor: Sendable {
     if let order = watch.elector.takeCensusOrder() {
       output.jobs.append(Job(request: Self.ownRequest) { .census(order.take()) })
     }
+  }
 
+  /// - Parameter work: Gets a copy of the elector that has looked at all shards.
+  mutating func startJob(for id: RequestID, _ work: @escaping @Sendable (Elector) -> Job.Finding) {
+    let job = Job(request: id) { [elector = watch.elector, state, now] in
+      work(elector.viewing(state, at: now))
+    }
+    output.jobs.append(job)
   }
 
   private mutating func note(_ census: Census) {
@@ -198,7 +198,7 @@ package struct Supervisor: Sendable {
     case .heartbeat(let heartbeat): admit(id, Admission(heartbeat: heartbeat, arrival: arrival))
     case .host(let request):
       let admission = Admission(heartbeat: request.heartbeat, host: request, arrival: arrival)
-      guard !reports.admitsAtOnce(admission, limit: watch.elector.rules.workLimit),
+      guard !reports.admitsAtOnce(admission, limit: settings.rules.elections.workLimit),
         watch.admits(request, in: state)
       else { return admit(id, admission) }
       reports.add(id, admission)
@@ -216,10 +216,7 @@ package struct Supervisor: Sendable {
       let verdict = Result { () throws(ClusterError) in try watch.elector.vet(batch, at: now) }
       answer(id, verdict.map { _ in .vetted })
     case .risks(let commands):
-      let job = Job(request: id) { [elector = watch.elector, state, now] in
-        .risks(elector.viewing(state, at: now).risks(of: commands, at: now))
-      }
-      output.jobs.append(job)
+      startJob(for: id) { [now] in .risks($0.risks(of: commands, at: now)) }
     }
   }
 

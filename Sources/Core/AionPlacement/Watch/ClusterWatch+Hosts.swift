@@ -66,6 +66,23 @@ extension ClusterWatch {
   }
 }
 
+// MARK: - Progress, in words
+
+extension ClusterWatch {
+  /// The stage of a shard's change and what it waits for, or else its first problem.
+  package func stage(of key: ShardKey, at now: Instant) -> String? {
+    elector.findings(about: key, at: now)?.conditions.first?.text
+  }
+
+  package func activities(of key: ShardKey, at now: Instant) -> [String] {
+    elector.activities(of: key, at: now)
+  }
+
+  package func activity(near node: NodeID, at now: Instant) -> String? {
+    elector.activity(near: node, at: now)
+  }
+}
+
 extension ClusterSnapshot {
   /// The command that carries out a plan: at once, or in steps if the shard is hosted.
   package func command(

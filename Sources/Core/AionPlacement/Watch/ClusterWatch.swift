@@ -43,6 +43,8 @@ package struct ClusterWatch: Sendable {
   private var stored = StoredRules()
   /// Whether some shard has news for the planners.
   var isPassDue = false
+  /// Whether a hand-over has made room that the balancing has not used yet.
+  private var hasHandedOver = false
   /// Whether a node that is down or suspect leads a shard. A report may allow its failover.
   private var isFailoverOpen = false
   /// The nodes that could not take part in such a failover at the last look.
@@ -54,13 +56,11 @@ package struct ClusterWatch: Sendable {
   ///   - longestLook: As for `LivenessTable`.
   ///   - term: As for `Elector`.
   init(
-    _ rules: MaintenanceRules, from start: Instant, longestLook: Duration, term: UInt64
+    _ rules: MaintenanceRules, _ tenure: Tenure, from start: Instant, longestLook: Duration,
+    term: UInt64
   ) {
-    elector = Elector(term: term, settings: rules.policy, from: start)
-    elector.rules = rules.elections
-    elector.rules.replaceAfter = rules.replaceAfter
-    elector.rules.learnerTimeout = rules.learnerTimeout
-    elector.rules.rebuildsFailedCopies = rules.maintenanceOff == nil
+    elector = Elector(
+      tenure, term: term, settings: rules.policy, rules: rules.ofElector, from: start)
     self.rules = rules
     space = SpaceLedger(rules.marks)
     self.longestLook = longestLook
@@ -129,16 +129,17 @@ extension ClusterWatch {
     if newest.differs(from: stored) { makePassDue() }
     stored = newest
     followShards(in: state)
-
-    for (key, judged) in elector.takeLearnerNews().sorted(by: { $0.key < $1.key }) {
+    let news = elector.takeNews()
+    for (key, judged) in news.learners.sorted(by: { $0.key < $1.key }) {
       if let shard = state.shard(key), learners.note(judged, of: shard, at: clock.time) {
         isPassDue = true
       }
     }
-    elector.failedLearners = learners.failed
-    if isBalancing, exchange(&elector.hasHandedOver, with: false) { isPassDue = true }
+    elector.note(failedLearners: learners.failed)
+    if news.hasHandedOver { hasHandedOver = true }
+    if isBalancing, exchange(&hasHandedOver, with: false) { isPassDue = true }
     space.review(at: clock.time)
-    if exchange(&elector.hasNewsForPlanners, with: false) { isPassDue = true }
+    if news.hasChanges { isPassDue = true }
     followDrains(of: nodes.filter(\.isDraining).map(\.id), in: state)
     hasLooked = true
   }

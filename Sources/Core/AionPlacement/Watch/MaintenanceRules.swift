@@ -37,4 +37,12 @@ package struct MaintenanceRules: Hashable, Sendable {
 
   /// How long a learner may make no progress before its shard counts as stuck.
   var stuckAfter: Duration { min(.seconds(60), learnerTimeout / 2) }
+
+  var ofElector: ElectorRules {
+    var all = elections
+    all.replaceAfter = replaceAfter
+    all.learnerTimeout = learnerTimeout
+    all.rebuildsFailedCopies = maintenanceOff == nil
+    return all
+  }
 }

@@ -23,8 +23,8 @@ extension Console {
       of: shown.compactMap { state.shard($0.1.key) })
     let steps = shown.map { kind, change -> [HTML] in
       let own = conditions.first { $0.shard.key == change.key }?.condition ?? ShardCondition()
-      let wait = watch.elector.findings(about: change.key, at: .now)?.conditions.first?.text
-      let parts = [wait ?? change.summary] + watch.elector.activities(of: change.key, at: .now)
+      let wait = watch.stage(of: change.key, at: .now)
+      let parts = [wait ?? change.summary] + watch.activities(of: change.key, at: .now)
       return [
         link(change.key), Condition(own.state).badge(kind.word), "\(parts.joined(separator: "; "))",
       ]
@@ -35,7 +35,7 @@ extension Console {
       let nodes = shard.learners.prefix(3).map {
         "\(HTML.link($0.node)) at \(positions[$0.node] ?? "no position") " as HTML
       }
-      let work = watch.elector.activities(of: shard.key, at: .now).first
+      let work = watch.activities(of: shard.key, at: .now).first
       let state = work.map { text.contains($0) ? text : "\(text); \($0)" } ?? text
       return [
         link(shard.key), "\(nodes)", "\(shard.leader.flatMap { positions[$0.node] } ?? "–")",

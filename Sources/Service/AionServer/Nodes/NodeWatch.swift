@@ -1,5 +1,6 @@
 import AionCatalog
 import AionCluster
+import AionLeadership
 import AionModel
 import AionNode
 import AionPlacement
@@ -86,9 +87,9 @@ final class NodeWatch: Sendable {
 
   private func newSupervisor(of leading: Leading?) -> Supervisor {
     var settings = settings
-    settings.cluster = leading?.cluster
-    settings.foundingNumber = leading?.plane.foundingNumber
-    settings.termStart = leading?.termStart
+    settings.tenure.cluster = leading?.cluster
+    settings.tenure.foundingNumber = leading?.plane.foundingNumber
+    settings.tenure.termStart = leading?.termStart
     if leading != nil { settings.absences = absences.withLock { $0 } }
     // A restored group counts its terms anew, so the term cannot tell the leaderships apart.
     return Supervisor(settings, seed: .random(in: 0...UInt64.max), from: .now)

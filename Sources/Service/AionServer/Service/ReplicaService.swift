@@ -168,7 +168,7 @@ struct ReplicaService: ControlPlaneService, FeedService {
         node: node.id, replicasLeft: drain?.replicasLeft ?? 0,
         obstacle: drain?.obstacle?.description)
       shown.isManual = drain?.obstacle?.isManual == true
-      shown.activity = switchboard.watch.latest.elector.activity(near: node.id, at: .now)
+      shown.activity = switchboard.watch.latest.activity(near: node.id, at: .now)
       return shown
     }
   }

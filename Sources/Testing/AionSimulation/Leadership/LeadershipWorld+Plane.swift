@@ -77,9 +77,9 @@ extension LeadershipWorld {
   func electLeader() {
     guard leader == nil else { return }
     var settings = Supervisor.Settings(rules)
-    settings.cluster = cluster
-    settings.foundingNumber = foundingNumber
-    settings.termStart = state.snapshot.applied.next
+    settings.tenure.cluster = cluster
+    settings.tenure.foundingNumber = foundingNumber
+    settings.tenure.termStart = state.snapshot.applied.next
     noteAbsences()
     settings.absences = absences
     settings.lookInterval = .milliseconds(100)
@@ -229,7 +229,8 @@ extension LeadershipWorld {
       if server.isDeposed { note("answer of a deposed leader", "to \(request.node)") }
       if server === leader { noteHeard(request, with: answer) }
       if wasPutBack { checkAnswer(answer, to: request.node, isWitness: isWitness) }
-      let hasTimeline = server.state.lastTimeline?.key == server.supervisor.watch.elector.termStart
+      let hasTimeline =
+        server.state.lastTimeline?.key == server.supervisor.watch.elector.tenure.termStart
       reply(.success(answer), hasTimeline && !wasPutBack ? server.state : nil)
     }
   }
