@@ -36,10 +36,9 @@ extension Elector {
 
   /// A disk is mostly rolled back while its node is down, so those stamps are logged at once.
   mutating func takeStampsToLog(at now: Instant) -> [DiskEvidence] {
-    let areAllDue = now >= upkeep.nextStamps
-    if areAllDue { upkeep.nextStamps = now + ElectorTime.stamps }
+    let areAllDue = upkeep.takeTurnOfStamps(at: now)
     let removed = areAllDue ? state.diskRecords.elements.map(\.key) : []
-    let changed = nodes.compactMap { node, tracked -> DiskEvidence? in
+    let changed = hosts.nodes.compactMap { node, tracked -> DiskEvidence? in
       guard areAllDue || !state.isLive(node), let disk = state.host(of: node)?.disk,
         let stamp = tracked.stamps[disk],
         state.diskEvidence(of: node).stamps[disk].map({ $0 < stamp }) ?? true

@@ -45,42 +45,37 @@ package struct FormerLeaders: Sendable {
 }
 
 /// What the elector keeps until a restore is confirmed.
+///
+/// Invariant: whatever may change the former leaders makes another search due.
 struct Interim: Sendable {
   /// The catalog before this leader has corrected any route.
-  var backup: ClusterSnapshot?
-  var found = FormerLeaders()
-  /// The epoch of the catalog at the last search; nil if a host has had news since.
-  var searched: PlacementEpoch?
-  var level = FeatureLevel.first
+  private(set) var backup: ClusterSnapshot?
+  private(set) var found = FormerLeaders()
+  /// Of the catalog at the last search; nil if a host has had news since.
+  private var searched: (epoch: PlacementEpoch, level: FeatureLevel)?
+
+  mutating func outdate() { searched = nil }
+
+  fileprivate mutating func takeSearch(in state: ClusterSnapshot) -> Bool {
+    if let searched, searched == (state.placementEpoch, state.featureLevel) { return false }
+    backup = backup ?? state
+    searched = (state.placementEpoch, state.featureLevel)
+    return true
+  }
+
+  fileprivate mutating func note(_ leaders: FormerLeaders) { found = leaders }
 }
 
 extension Elector {
   /// Whether `FormerLeaders` may differ from the last time that this was true.
   package mutating func takeSearchForLeaders() -> Bool {
-    guard state.mayBeBehindHosts, !state.cluster.isBehindHosts,
-      interim.searched != state.placementEpoch || interim.level != state.featureLevel
-    else { return false }
-    interim.backup = interim.backup ?? state
-    interim.searched = state.placementEpoch
-    interim.level = state.featureLevel
-    return true
+    state.mayBeBehindHosts && !state.cluster.isBehindHosts && interim.takeSearch(in: state)
   }
 
-  package mutating func repeatSearchForLeaders() { interim.searched = nil }
+  package mutating func repeatSearchForLeaders() { interim.outdate() }
 
   package mutating func note(_ leaders: FormerLeaders) {
-    if state.awaitsConfirmation { interim.found = leaders }
-  }
-
-  /// The catalog may not place these shards on the node, so they are not tracked.
-  mutating func noteInterimReports(in request: HostRequest, of process: inout TrackedNode.Process) {
-    guard state.awaitsConfirmation, request.sequence >= process.sequence else { return }
-    if request.stored != nil { repeatSearchForLeaders() }
-    for report in request.reports
-    where !report.hasSameHealth(as: process.interimReports[report.shard]) {
-      process.interimReports[report.shard] = report
-      repeatSearchForLeaders()
-    }
+    if state.awaitsConfirmation { interim.note(leaders) }
   }
 
   /// Nil unless the shard's route leads to a former leader that has a majority.
@@ -97,7 +92,7 @@ extension Elector {
     of shard: HostedShard, among held: [AdoptionPlanner.Held]
   ) -> FormerLeaders.Leader? {
     func report(_ node: NodeID) -> ReplicaReport? {
-      nodes[node]?.process?.interimReports[shard.key]
+      hosts.nodes[node]?.process?.interimReports[shard.key]
     }
     func term(_ own: AdoptionPlanner.Held) -> UInt64 { report(own.node)?.election?.term ?? 0 }
     let isGranted = shard.kind == .granted

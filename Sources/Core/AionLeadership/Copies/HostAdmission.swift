@@ -54,7 +54,7 @@ package struct HostAdmission {
     self.state = state
     group = elector.tenure.cluster
     termStart = elector.tenure.termStart
-    tracked = elector.nodes[request.node].map { ($0.firstAnswer, $0.stamps) }
+    tracked = elector.hosts.nodes[request.node].map { ($0.firstAnswer, $0.stamps) }
     host = state.host(of: request.node)
   }
 

@@ -92,7 +92,9 @@ extension Elector {
       return work.read += 1
     }
     if item.chores.contains(.awaitClaim) { awaitClaim(to: key, by: item.node, at: now) }
-    if item.chores.contains(.wakeHosts) { woken.formUnion(state.assignedNodes(of: key)) }
+    if item.chores.contains(.wakeHosts) {
+      for node in state.assignedNodes(of: key) { hosts.wake(node) }
+    }
     guard let shard = state.hostedShard(key) else { return }
     if item.chores.contains(.noteRestartLoop) { track(shard, at: now) { $0.noteRestartLoop() } }
     consider(shard, at: now)

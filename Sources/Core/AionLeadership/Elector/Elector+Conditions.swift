@@ -153,7 +153,7 @@ extension ShardJudgement {
     }
     return ShardCondition(
       .lostDisk, "\(node) has lost its disk",
-      for: now - (elector.nodes[node]?.diskSeen ?? elector.start),
+      for: now - (elector.hosts.nodes[node]?.diskSeen ?? elector.start),
       advice: "wait: the new disk votes once it has caught up")
   }
 
@@ -211,7 +211,8 @@ extension ShardJudgement {
     }
     // A registered host that has not found this leader of the control plane yet does so, or
     // expires.
-    let isOnItsWay = elector.hasHost(leader.node) && elector.nodes[leader.node]?.process == nil
+    let isOnItsWay =
+      elector.hasHost(leader.node) && elector.hosts.nodes[leader.node]?.process == nil
     let isKnown = pause >= ElectorTime.pause && !isOnItsWay
     return ShardCondition(
       isKnown ? .noLeader : .change, "no replica reports that it leads", for: pause,

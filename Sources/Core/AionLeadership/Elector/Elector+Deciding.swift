@@ -7,8 +7,7 @@ extension Elector {
   package mutating func takeSteps(at now: Instant) -> CommandBatch? {
     guard !state.awaitsConfirmation else { return nil }
     var commands: [Command] = []
-    if now >= nextReview {
-      nextReview = now + ElectorTime.review
+    if now >= stops.nextReview {
       commands = reviewStops(at: now) + upkeepCommands(at: now)
       checkUpIfDue(at: now)
       // Clients of earlier releases can skip these, unless they share an entry with steps.

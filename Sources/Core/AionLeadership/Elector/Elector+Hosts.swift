@@ -9,48 +9,22 @@ extension Elector {
     _ request: HostRequest, as registration: Registration, arrival: Instant, now: Instant
   ) {
     let node = request.node
-    let end = arrival + request.heartbeat.timeToLive.duration
-    var tracked = nodes.removeValue(forKey: node) ?? TrackedNode(floor: state.applied)
-    // An earlier leader may have given it a version that this one has skipped.
-    if tracked.process == nil, request.known > firstVersion {
-      tracked.floor = max(tracked.floor, state.assignmentVersion(of: node))
-    }
-    tracked.firstAnswer = tracked.firstAnswer ?? state.applied
-    // An earlier stamp may be from another cluster.
-    if let stamp = request.inventory?.stamp, Registration(at: stamp.registration) == registration {
-      tracked.stamps[request.disk] = max(stamp, tracked.stamps[request.disk] ?? stamp)
-    }
-    tracked.formerLeaseEnd = tracked.leaseEnd(before: registration)
-    let isNew = tracked.process?.registration != registration
-    var process = tracked.process(for: request, as: registration, leaseEnd: end, at: now)
-    if isNew, tracked.health.restartLoopStart != nil {
-      backlog.addShards(on: node, .noteRestartLoop)
-    }
-    process.hasReservedStop = stopping.contains(node)
-    process.leaseEnd = max(process.leaseEnd, end)
-    if tracked.noteRelapse(of: &process, in: request, arrival: arrival) { woken.insert(node) }
-    // A version of a group that a restore has replaced is below all of this one.
-    let hasTaken = request.known > process.known && request.known <= state.applied
-    if hasTaken {
-      process.known = request.known
-      process.knownSince = now
-      schedule.noteWord(of: node)
-      tracked.changed = tracked.changed.filter { $0.value > request.known }
-    }
-    let isNewest = !request.waits && request.sequence > process.sequence
-    if isNewest { process.sequence = request.sequence }
-    if request.isLeaving, !process.isLeaving {
-      process.isLeaving = true
-      nextReview = now
-      announced.insert(node)
+    let contact = hosts.note(
+      request, as: registration, in: state, isStopping: stops.reserved.contains(node),
+      arrival: arrival,
+      now: now)
+    if contact.continuesRestartLoop { backlog.addShards(on: node, .noteRestartLoop) }
+    if contact.hasTakenAssignments { schedule.noteWord(of: node) }
+    if contact.beginsToLeave {
+      stops.noteShutdown(of: node, at: now)
       backlog.addShards(on: node, .skipFollowers)
     }
-    noteCopies(of: request, in: &process)
-    noteInterimReports(in: request, of: &process)
-    askForNewList(ifOutdatedBy: request, of: &process)
-    tracked.process = process
-    nodes[node] = tracked
-    for report in request.reports where isNewest {
+    if let copies = contact.listedCopies {
+      upkeep.note(copies, on: node, by: registration, in: state)
+    }
+    if contact.concernsFormerLeaders { interim.outdate() }
+    guard contact.hasNewestReports else { return }
+    for report in request.reports {
       guard let shard = state.hostedShard(report.shard), shard.replica(on: node) != nil else {
         continue
       }
@@ -66,13 +40,13 @@ extension Elector {
         track(shard, at: now, add)
       }
     }
-    if isNewest { noteProgress(in: request, by: registration, at: now) }
+    noteProgress(in: request, by: registration, at: now)
   }
 
   /// Whether no new position can give the shard a step, so that it needs no judgement.
   private func isOnlyProbed(_ shard: HostedShard) -> Bool {
-    guard !probed.isEmpty, shard.kind == .granted, !shard.isWatched, shard.record.home == nil,
-      shard.voters.contains(where: { probed.contains($0.node) }),
+    guard !stops.probed.isEmpty, shard.kind == .granted, !shard.isWatched, shard.record.home == nil,
+      shard.voters.contains(where: { stops.probed.contains($0.node) }),
       !isLeaving(shard.leader.node) || window.holdsBack(shard)
     else { return false }
     return shards.read(shard.key) { !$0.hasComplaints && $0.unconfirmedSince == nil } == true
@@ -80,7 +54,7 @@ extension Elector {
 
   /// Whether the answer would tell the host something new.
   package func hasNews(for request: HostRequest) -> Bool {
-    guard let tracked = nodes[request.node], request.round == round else { return true }
+    guard let tracked = hosts.nodes[request.node], request.round == hosts.round else { return true }
     guard !state.awaitsConfirmation, !state.needsList(of: request.node) else { return false }
     return tracked.process?.known ?? .zero < tracked.floor || !tracked.changed.isEmpty
   }
@@ -89,12 +63,12 @@ extension Elector {
   /// - Returns: Nil if the host needs all its assignments, and the census has not come yet.
   package func answer(to request: HostRequest, with heartbeat: HeartbeatAnswer) -> AnswerDraft? {
     var answer = HostAnswer(heartbeat)
-    guard case .live = heartbeat.standing, let tracked = nodes[request.node] else {
+    guard case .live = heartbeat.standing, let tracked = hosts.nodes[request.node] else {
       return AnswerDraft(answer)
     }
     answer.featureLevel = state.featureLevel
-    answer.round = round
-    answer.probed = probed
+    answer.round = hosts.round
+    answer.probed = stops.probed
     answer.awaitsConfirmation = state.awaitsConfirmation || state.needsList(of: request.node)
     guard !answer.awaitsConfirmation else { return AnswerDraft(answer) }
     // Another process may have registered while the request waited. Its grants are not for this

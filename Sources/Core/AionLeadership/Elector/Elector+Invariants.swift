@@ -21,11 +21,9 @@ extension Elector {
     // A host of release 0.3.0 deletes the copies that a complete answer omits.
     let sent = index?.byNode.mapValues { Set($0.keys) } ?? [:]
     precondition(sent == placed, "the nodes are sent \(sent), and have \(placed)")
-    for (id, node) in nodes {
-      let known = node.process?.known ?? .zero
-      precondition(known <= state.applied, "version \(known) of \(id) passed \(state.applied)")
-      precondition(node.floor <= state.applied, "floor \(node.floor) passed \(state.applied)")
-    }
+    let stopping = state.stoppingNodes()
+    precondition(stops.reserved == stopping, "\(stops.reserved) are reserved, not \(stopping)")
+    hosts.checkInvariants(at: state.applied)
   }
 }
 

@@ -31,50 +31,6 @@ package struct RestoreSurvey: Sendable {
 }
 
 extension Elector {
-
-  /// A host of release 0.3.0 lists its copies once in a round, and goes on creating those that the
-  /// old group has assigned. Its report about such a copy begins another round, once.
-  mutating func askForNewList(
-    ifOutdatedBy request: HostRequest, of process: inout TrackedNode.Process
-  ) {
-    guard state.awaitsConfirmation, request.inventory == nil, let stored = process.stored else {
-      return
-    }
-    var new = Set(request.reports.lazy.filter { $0.position ?? .zero > .zero }.map(\.shard))
-    guard !new.isEmpty else { return }
-    new.subtract(stored.lazy.filter { $0.position > .zero }.map(\.shard))
-    guard !new.isSubset(of: process.relisted) else { return }
-    process.relisted.formUnion(new)
-    process.stored = nil
-    round += 1
-    woken.insert(request.node)
-  }
-
-  /// A host of release 0.3.0 keeps only the copies that get an assignment. It may have created some
-  /// while the restore waited for an operator, so it lists them again after the confirmation.
-  mutating func askForFinalLists() {
-    let asked = nodes.keys.filter(state.needsList)
-    guard !state.awaitsConfirmation, !asked.isEmpty else { return }
-    for node in asked { nodes[node]?.process?.stored = nil }
-    round += 1
-  }
-
-  /// A node that the backup does not know, or that force has left out, may call after the adoption.
-  mutating func noteLateCopies(_ copies: [HeldCopy], on node: NodeID, by process: Registration) {
-    guard state.featureLevel >= .seesRollbacks, !state.awaitsConfirmation else { return }
-    for copy in copies where copy.version < state.cluster.restored {
-      guard let shard = state.hostedShard(copy.shard), shard.record.guards.foreignLease != nil,
-        shard.replica(on: node) == nil, let table = state.table(copy.shard.table),
-        copy.isOfTable(created: table.created),
-        !copy.isLost, case let range = table.ranges.range(of: copy.shard.shard),
-        copy.facts.map({ $0.range.start == range?.start ?? [] && $0.range.end == range?.end })
-          != false,
-        copy.position.epoch >= upkeep.lateCopies[copy.shard]?.epoch ?? .zero
-      else { continue }
-      upkeep.lateCopies[copy.shard] = (node, process, copy.position.epoch)
-    }
-  }
-
   package func restoreSurvey(_ scope: RestoreSurvey.Scope) -> RestoreSurvey {
     state.keepsCopies ? AdoptionPlanner(self, scope).survey() : surveyWithoutAdoption()
   }

@@ -12,13 +12,13 @@ extension Elector {
   /// Whether the node's leaders are to move away.
   func isLeaving(_ node: NodeID) -> Bool {
     if state.host(of: node)?.stop != nil { return true }
-    guard let process = nodes[node]?.process else { return false }
+    guard let process = hosts.nodes[node]?.process else { return false }
     return process.isLeaving && state.hostProcess(of: node) == process.registration
   }
 
   /// Has the hosts report the positions of all shards on these nodes, for the next seconds.
   package mutating func probe(_ nodes: [NodeID], at now: Instant) {
-    for node in nodes { probeEnds[node] = now + ElectorTime.probe }
+    stops.probe(nodes, at: now)
     renewProbes(at: now)
   }
 
@@ -64,32 +64,24 @@ extension Elector {
 
   /// - Returns: The command that ends the reservations whose time is over, if there are any.
   mutating func reviewStops(at now: Instant) -> [Command] {
-    var over: [NodeID] = []
-    for node in stopping {
-      guard let stop = state.host(of: node)?.stop else { continue }
-      let known = nodes[node]?.stop
-      let seen = known.flatMap { $0.since == stop.since ? $0.seen : nil } ?? now
-      let fresh = TrackedNode(floor: state.applied)
-      nodes[node, default: fresh].stop = (stop.since, seen)
-      if now - seen >= stop.limit.duration { over.append(node) }
-    }
+    for node in stops.reserved { hosts.addIfUnknown(node, at: state.applied) }
+    let over = stops.review(in: state, at: now)
     renewProbes(at: now)
     return over.isEmpty ? [] : [.reserveStop(over, for: nil)]
   }
 
   private mutating func renewProbes(at now: Instant) {
-    probeEnds = probeEnds.filter { $0.value > now }
-    announced = announced.filter { nodes[$0]?.process?.isLeaving == true }
-    let leaving = (stopping.filter(nodes.keys.contains) + announced).filter {
+    for node in stops.announced where hosts.nodes[node]?.process?.isLeaving != true {
+      stops.forgetShutdown(of: node)
+    }
+    let leaving = (stops.reserved.filter(hosts.nodes.keys.contains) + stops.announced).filter {
       isLeaving($0) && state.isLive($0) && state.replicaCounts(on: $0).leaders > 0
     }
-    let before = probed
-    probed = Set(leaving + probeEnds.keys).sorted()
-    for node in before where !probed.contains(node) { backlog.addShards(on: node, .skipFollowers) }
-    let added = probed.filter { !before.contains($0) }
-    guard !added.isEmpty else { return }
-    round += 1
-    for node in added { backlog.addShards(on: node, .wakeHosts) }
+    let (ended, begun) = stops.renewProbes(with: leaving, at: now)
+    for node in ended { backlog.addShards(on: node, .skipFollowers) }
+    guard !begun.isEmpty else { return }
+    hosts.beginRound()
+    for node in begun { backlog.addShards(on: node, .wakeHosts) }
     continueBacklog(atMost: rules.workLimit, at: now)
   }
 }

@@ -11,29 +11,17 @@ package struct Elector: Sendable {
 
   /// The last state that was followed; empty while the cluster has no hosted shard.
   var state = ClusterSnapshot()
-  var nodes: [NodeID: TrackedNode] = [:]
+  var hosts: HostTable
   /// Nil until the census has come.
   var index: ReplicaIndex?
   var census: (order: Census.Order, isTaken: Bool)?
   var backlog = Backlog()
-  /// The version of the first state that was followed.
-  private(set) var firstVersion = LogIndex.zero
   /// Only for shards that are not at rest, or were not a moment ago.
   var shards = OrderedTree<ShardKey, TrackedShard>()
   var schedule: ShardSchedule
   /// The shards that it has looked at, and its judgements.
   package internal(set) var work = (read: 0, judged: 0)
-  /// As `ClusterSnapshot.stoppingNodes`.
-  private(set) var stopping: [NodeID] = []
-  /// Includes the nodes whose hosts are about to stop.
-  var announced: Set<NodeID> = []
-  /// The nodes whose shards report their positions, ascending.
-  var probed: [NodeID] = []
-  /// The nodes whose stop is being checked, and until when their shards report.
-  var probeEnds: [NodeID: Instant] = [:]
-  var round: UInt64
-  /// A list of copies from before this round may have only the orphans.
-  var listRound: UInt64
+  var stops: StopTable
   /// As `ClusterSnapshot.longestLease`.
   private(set) var longestLease: TimeToLive?
   var upkeep: CopyUpkeep
@@ -41,11 +29,7 @@ package struct Elector: Sendable {
   package let tenure: Tenure
   let timelineID: TimelineID
   var withheld = ShardSet()
-  /// The nodes with news since `takeWoken`.
-  var woken: Set<NodeID> = []
   var outbox = ElectorOutbox()
-  /// When stops and purges are reviewed next.
-  var nextReview: Instant
   var nextCheckUp: Instant
   /// Whether there were `overloadedNodes` at the last check-up.
   var isOverloaded = false
@@ -70,23 +54,19 @@ package struct Elector: Sendable {
     self.rules = rules
     self.settings = settings
     self.start = start
-    nextReview = start
+    stops = StopTable(from: start)
     nextCheckUp = start
     schedule = ShardSchedule(from: start)
     var generator = SplitMix64(seed: term)
-    round = generator.next() >> 1
-    listRound = round
+    hosts = HostTable(round: generator.next() >> 1)
     timelineID = TimelineID(generator.next())
-    upkeep = CopyUpkeep(next: start, nextStamps: start + ElectorTime.stamps)
+    upkeep = CopyUpkeep(from: start)
   }
 
   /// The nodes whose waiting requests should be answered, ascending.
-  package mutating func takeWoken() -> [NodeID] {
-    defer { woken = [] }
-    return woken.sorted()
-  }
+  package mutating func takeWoken() -> [NodeID] { hosts.takeWoken() }
 
-  package mutating func wake(_ node: NodeID) { woken.insert(node) }
+  package mutating func wake(_ node: NodeID) { hosts.wake(node) }
 
   package mutating func takeEvents() -> [ShardEvent] { outbox.takeEvents() }
   package mutating func takeNews() -> PlannerNews { outbox.takeNews() }
@@ -116,8 +96,8 @@ package struct Elector: Sendable {
   /// When `takeSteps` may have something; nil in a cluster without hosts.
   package func nextDecision(after now: Instant) -> Instant? {
     guard state.applied > .zero, !state.awaitsConfirmation else { return nil }
-    guard let due = schedule.next(after: now) else { return nextReview }
-    return min(nextReview, due)
+    guard let due = schedule.next(after: now) else { return stops.nextReview }
+    return min(stops.nextReview, due)
   }
 }
 
@@ -197,15 +177,8 @@ extension Elector {
       old.awaitsConfirmation != state.awaitsConfirmation
         || old.cluster.restored != state.cluster.restored
     else { return }
-    outdateAllHosts()
-    if !state.awaitsConfirmation {
-      interim = Interim()
-      for node in nodes.keys { nodes[node]?.process?.interimReports = [:] }
-    }
-    guard !old.awaitsConfirmation else { return askForFinalLists() }
-    round += 1
-    listRound = round
-    for node in nodes.keys { nodes[node]?.process?.stored = nil }
+    hosts.followRestore(from: old, to: state)
+    if !state.awaitsConfirmation { interim = Interim() }
   }
 
   private mutating func followKeptShards(since old: ClusterSnapshot, at now: Instant) {
@@ -234,33 +207,22 @@ extension Elector {
 
   private mutating func begin(at now: Instant) {
     longestLease = state.longestLease
-    stopping = state.stoppingNodes()
-    firstVersion = state.applied
-    for (node, _) in state.hostRecords.elements {
-      nodes[node] = TrackedNode(floor: state.assignmentVersion(of: node))
-    }
+    stops.follow(state)
+    hosts.begin(with: state)
     orderCensus(at: now)
   }
 
   private mutating func followNodes(since old: ClusterSnapshot, at now: Instant) {
     let described = state.differences(of: NodeDescriptor.self, since: old).map { ($1 ?? $0)?.id }
-    let hosts = state.differences(of: HostRecord.self, since: old).map { ($1 ?? $0)?.key }
-    if !hosts.isEmpty {
+    let hosted = state.differences(of: HostRecord.self, since: old).map { ($1 ?? $0)?.key }
+    if !hosted.isEmpty {
       longestLease = state.longestLease
-      stopping = state.stoppingNodes()
+      stops.follow(state)
     }
-    for node in Set((described + hosts).compactMap(\.self)).sorted() {
-      woken.insert(node)
+    for node in Set((described + hosted).compactMap(\.self)).sorted() {
+      hosts.follow(node, from: old, to: state, at: now)
       if old.host(of: node)?.stop != state.host(of: node)?.stop { outbox.promptPlanners() }
       let hasOtherProcess = old.hostProcess(of: node) != state.hostProcess(of: node)
-      if hasOtherProcess {
-        nodes[node]?.floor = state.applied
-        nodes[node]?.changed = [:]
-      }
-      if old.host(of: node)?.details.listed != state.host(of: node)?.details.listed {
-        nodes[node]?.floor = state.applied
-      }
-      if old.host(of: node)?.disk != state.host(of: node)?.disk { nodes[node]?.diskSeen = now }
       let hasOtherDisk = old.host(of: node)?.diskSince != state.host(of: node)?.diskSince
       if hasOtherDisk || old.node(node)?.rpcEndpoint != state.node(node)?.rpcEndpoint {
         tellPeers(of: node)
@@ -273,15 +235,10 @@ extension Elector {
 
   /// This cannot wait in the backlog, because an answer includes all changes through its version.
   private mutating func tellPeers(of node: NodeID) {
-    guard index != nil else { return outdateAllHosts() }
+    guard index != nil else { return hosts.outdateAll(at: state.applied) }
     for key in shards(on: node) {
       for peer in state.assignedNodes(of: key) { touch(key, on: peer) }
     }
-  }
-
-  private mutating func outdateAllHosts() {
-    woken.formUnion(nodes.keys)
-    for node in nodes.keys { nodes[node]?.floor = state.applied }
   }
 
   /// Tells the nodes of a shard that its assignments have changed.
@@ -297,9 +254,7 @@ extension Elector {
   }
 
   private mutating func touch(_ key: ShardKey, on node: NodeID) {
-    let version = state.applied
-    nodes[node, default: TrackedNode(floor: version)].changed[key] = version
-    woken.insert(node)
+    hosts.noteChange(of: key, on: node, at: state.applied)
   }
 
   /// Begins to track a shard that is not at rest.
@@ -344,6 +299,6 @@ extension Elector {
   func needsTracking(_ shard: HostedShard) -> Bool {
     shard.isWatched || shard.record.home != nil
       || shard.kind == .granted && !state.isGranteeRunning(shard)
-      || !probed.isEmpty && shard.voters.contains { probed.contains($0.node) }
+      || !stops.probed.isEmpty && shard.voters.contains { stops.probed.contains($0.node) }
   }
 }

@@ -168,7 +168,7 @@ extension ShardJudgement {
     // lease. So the last lease is from a request that was sent before the seal.
     if hasLasted(age, longest) { return true }
     let node = state.node(leader.node)
-    let contact = elector.nodes[leader.node]
+    let contact = elector.hosts.nodes[leader.node]
     let current = node?.registration.map { Registration(at: $0.epoch) }
     guard current?.holds(shard.grant) == true else {
       // The grantee was replaced or marked down. It may still run, but gets no new lease. Earlier

@@ -15,9 +15,6 @@ struct TrackedNode: Sendable {
   var formerLeaseEnd: Instant?
   /// When its present disk was first seen; nil if it had that when this leader began.
   var diskSeen: Instant?
-  /// When the reserved stop was first seen.
-  var stop: (since: LogIndex, seen: Instant)?
-
   /// No answer of this leader to the node has had a lower version.
   var firstAnswer: LogIndex?
   /// The highest that each of its disks has reported.
@@ -119,7 +116,7 @@ extension Elector {
   @inline(never)
   func facts(about node: NodeID, at now: Instant) -> NodeFacts {
     var facts = NodeFacts(node: node, process: state.hostProcess(of: node))
-    guard let tracked = nodes[node] else { return facts }
+    guard let tracked = hosts.nodes[node] else { return facts }
     facts.isUnstable = tracked.health.isUnstable(at: now)
     if let process = tracked.process, process.hasResumed, process.registration == facts.process {
       facts.timeSinceResuming = now - process.since

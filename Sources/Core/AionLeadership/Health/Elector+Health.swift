@@ -4,33 +4,34 @@ package import AionModel
 extension Elector {
   /// The nodes that are the last choice for leaders and new replicas.
   package func unstableNodes(at now: Instant) -> Set<NodeID> {
-    Set(nodes.keys.filter { isUnstable($0, at: now) && state.node($0) != nil })
+    Set(hosts.nodes.keys.filter { isUnstable($0, at: now) && state.node($0) != nil })
   }
 
   /// Those, and the nodes that were slow a moment ago. Planners move nothing to them for balance.
   package func avoidedNodes(at now: Instant) -> Set<NodeID> {
-    unstableNodes(at: now).union(nodes.filter { $0.value.health.looksSlow(at: now) }.keys)
+    unstableNodes(at: now).union(hosts.nodes.filter { $0.value.health.looksSlow(at: now) }.keys)
   }
 
   func isUnstable(_ node: NodeID, at now: Instant) -> Bool {
-    nodes[node]?.health.isUnstable(at: now) == true
+    hosts.nodes[node]?.health.isUnstable(at: now) == true
   }
 
   /// Nil unless the node's last processes were all short-lived, and the present one is young.
   func restartLoopStart(of node: NodeID) -> Instant? {
-    guard let start = nodes[node]?.health.restartLoopStart else { return nil }
+    guard let start = hosts.nodes[node]?.health.restartLoopStart else { return nil }
     return process(of: node)?.isYoung == true ? start : nil
   }
 
   /// The nodes that look slow, if they are at least two and more than a third. The cause is then
   /// more likely the load, and copying would add to it.
   package func overloadedNodes(at now: Instant) -> [NodeID] {
-    let slow = nodes.compactMap { $1.health.looksSlow(at: now) && hasHost($0) ? $0 : nil }
-    return slow.count >= 2 && slow.count * 3 > nodes.keys.count(where: hasHost) ? slow.sorted() : []
+    let slow = hosts.nodes.compactMap { $1.health.looksSlow(at: now) && hasHost($0) ? $0 : nil }
+    return slow.count >= 2 && slow.count * 3 > hosts.nodes.keys.count(where: hasHost)
+      ? slow.sorted() : []
   }
 
   var restartingNodes: [NodeID] {
-    nodes.compactMap { id, node in
+    hosts.nodes.compactMap { id, node in
       node.health.restartLoopStart == nil || restartLoopStart(of: id) == nil ? nil : id
     }
   }
@@ -43,8 +44,8 @@ extension Elector {
     }
     guard let sickness else { return }
     if sickness.isStalled { histories[key]?.lastTrouble = now }
-    for node in sickness.slowNodes { nodes[node]?.health.lastSlow = now }
-    for node in sickness.failingNodes { nodes[node]?.health.noteIncident(at: now) }
+    for node in sickness.slowNodes { hosts.noteSlowness(of: node, at: now) }
+    for node in sickness.failingNodes { hosts.noteIncident(on: node, at: now) }
   }
 
   mutating func checkUpIfDue(at now: Instant) {
@@ -64,14 +65,15 @@ extension Elector {
       let position = report?.stall == .unproven ? report?.position : nil
       histories[key, default: LeaderHistory(at: now)].noteStall(
         of: old.leader, unprovenAt: position, at: now)
-      nodes[event.leader]?.health.lastSlow = now
-      nodes[event.leader]?.health.noteIncident(at: now)
+      hosts.noteSlowness(of: event.leader, at: now)
+      hosts.noteIncident(on: event.leader, at: now)
     case .sealed(.engine), .sealed(.handOver):
       histories[key, default: LeaderHistory(at: now)].noteFailure(of: old.leader, at: now)
-      nodes[event.leader]?.health.noteIncident(at: now)
+      hosts.noteIncident(on: event.leader, at: now)
     case .sealed(.newProcess), .sealed(.nodeDown):
       // Each grant makes it the furthest voter again, so a crash loop would keep the shard.
-      guard old.record.isWithoutGrant || nodes[event.leader]?.health.restartLoopStart != nil else {
+      guard old.record.isWithoutGrant || hosts.nodes[event.leader]?.health.restartLoopStart != nil
+      else {
         return
       }
       histories[key, default: LeaderHistory(at: now)].noteEnd(of: old.leader, at: now)
@@ -84,7 +86,7 @@ extension Elector {
       guard case .placements(let wanted)? = old.record.goal,
         let target = wanted.first(where: { $0.role == .leader })?.node, target != old.leader.node
       else { return }
-      nodes[target]?.health.noteIncident(at: now)
+      hosts.noteIncident(on: target, at: now)
     case .handedOver, .sealed, .elected: break
     }
   }

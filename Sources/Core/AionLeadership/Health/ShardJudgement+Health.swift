@@ -109,7 +109,7 @@ extension ShardJudgement {
   /// It counts once this leader could have heard of progress, and not against a new process.
   private func timeBeforeElection(of sick: SickReplica) -> Duration {
     guard sick.duration >= ElectorTime.progress,
-      state.hostProcess(of: sick.node)?.isAfter(elector.firstVersion) == false
+      state.hostProcess(of: sick.node)?.isAfter(elector.hosts.firstVersion) == false
     else { return .zero }
     return tracked[sick.kind == .behind ? leader.node : sick.node]?.earlier ?? .zero
   }
