@@ -1,10 +1,13 @@
-package import AionCatalog
+import AionCatalog
 import AionModel
 
 /// The shards that the elector still has to look at, because they may not be at rest any more. When
 /// a zone fails that is every shard, and no heartbeat may wait for all of them.
 ///
 /// Until its turn a shard is only not tracked, which delays its next step and nothing else.
+///
+/// Invariants: once the census has come, `index` has the replicas of the followed state, and each
+/// shard that needs tracking is tracked or in an item. While one is ordered, there is no index.
 struct Backlog: Sendable {
   /// What else is to be done for a shard.
   struct Chores: OptionSet {
@@ -26,16 +29,41 @@ struct Backlog: Sendable {
     fileprivate var rest: (shards: ShardSet, rank: Int)?
   }
 
+  private(set) var index: ReplicaIndex?
+  /// The census that is awaited.
+  private(set) var order: Census.Order?
+  private var isOrderTaken = false
   private var items: [Item] = []
   /// The shards that were taken since the last tick.
-  fileprivate var taken = 0
+  private var taken = 0
 
   var isEmpty: Bool { items.isEmpty }
   var nodeCount: Int { items.count }
+  var awaitsCensus: Bool { if case .some = order { true } else { false } }
 
-  mutating func add(_ shards: ShardSet) {
-    items.append(Item(node: nil, chores: .awaitClaim, rest: (shards, 0)))
+  mutating func place(_ new: Census.Order) {
+    index = nil
+    order = new
+    isOrderTaken = false
   }
+
+  mutating func takeOrder() -> Census.Order? { exchange(&isOrderTaken, with: true) ? nil : order }
+
+  /// - Returns: Whether it is the awaited one.
+  mutating func note(_ census: Census, in state: ClusterSnapshot) -> Bool {
+    guard order?.state.applied == census.state.applied else { return false }
+    order = nil
+    index = census.index
+    follow(from: census.state, to: state)
+    items.append(Item(node: nil, chores: .awaitClaim, rest: (census.unusual, 0)))
+    return true
+  }
+
+  mutating func follow(from old: ClusterSnapshot, to new: ClusterSnapshot) {
+    index?.follow(from: old, to: new)
+  }
+
+  mutating func beginTick() { taken = 0 }
 
   mutating func addShards(on node: NodeID, _ chores: Chores) {
     guard !items.contains(where: { $0.node == node && $0.chores == chores && $0.rest == nil })
@@ -44,10 +72,11 @@ struct Backlog: Sendable {
   }
 
   /// Removes some shards of the first item.
-  mutating func take(atMost limit: Int, by index: ReplicaIndex) -> (item: Item, keys: [ShardKey])? {
-    guard let item = items.first else { return nil }
+  mutating func take(inThisTick limit: Int) -> (item: Item, keys: [ShardKey])? {
+    guard taken < limit, let index, let item = items.first else { return nil }
     let (shards, rank) = item.rest ?? (item.node.map { index[$0] } ?? ShardSet(), 0)
-    let keys = shards.elements(fromRank: rank).lazy.map(\.key).first(limit)
+    let keys = shards.elements(fromRank: rank).lazy.map(\.key).first(limit - taken)
+    taken += keys.count
     items[0].rest = (shards, rank + keys.count)
     if rank + keys.count == shards.count { items.removeFirst() }
     return (item, keys)
@@ -66,30 +95,27 @@ extension Sequence {
 
 extension Elector {
   /// Whether `workOffBacklog` has something to do.
-  package var hasBacklog: Bool { index != nil && !backlog.isEmpty }
+  package var hasBacklog: Bool { backlog.index != nil && !backlog.isEmpty }
 
   /// For each tick.
   package mutating func workOffBacklog(at now: Instant) {
-    backlog.taken = 0
+    backlog.beginTick()
     continueBacklog(atMost: rules.workLimit, at: now)
   }
 
   /// All calls between two ticks share the limit, because each node of a zone fails in an entry of
   /// its own.
   mutating func continueBacklog(atMost limit: Int, at now: Instant) {
-    while backlog.taken < limit, let index,
-      let (item, keys) = backlog.take(atMost: limit - backlog.taken, by: index)
-    {
-      backlog.taken += keys.count
+    while let (item, keys) = backlog.take(inThisTick: limit) {
       for key in keys { look(at: key, for: item, at: now) }
     }
   }
 
   private mutating func look(at key: ShardKey, for item: Backlog.Item, at now: Instant) {
-    if item.chores.contains(.skipFollowers), !shards.contains(key),
+    if item.chores.contains(.skipFollowers), !tracker.shards.contains(key),
       state.shard(key)?.leader?.node != item.node
     {
-      return work.read += 1
+      return tracker.countRead()
     }
     if item.chores.contains(.awaitClaim) { awaitClaim(to: key, by: item.node, at: now) }
     if item.chores.contains(.wakeHosts) {
@@ -98,15 +124,5 @@ extension Elector {
     guard let shard = state.hostedShard(key) else { return }
     if item.chores.contains(.noteRestartLoop) { track(shard, at: now) { $0.noteRestartLoop() } }
     consider(shard, at: now)
-  }
-
-  /// A copy for reading that has looked at all shards, and judges a newer state by the reports so
-  /// far. Making it can take as long as a census.
-  package func viewing(_ newer: ClusterSnapshot, at now: Instant) -> Elector {
-    var copy = self
-    if let census { copy.note(census.order.take(), at: now) }
-    copy.continueBacklog(atMost: .max, at: now)
-    copy.state = newer
-    return copy
   }
 }

@@ -84,18 +84,10 @@ extension ClusterSnapshot {
 
 extension Elector {
   /// The census that the caller must take now, and pass to `note`.
-  package mutating func takeCensusOrder() -> Census.Order? {
-    guard let census, !census.isTaken else { return nil }
-    self.census?.isTaken = true
-    return census.order
-  }
+  package mutating func takeCensusOrder() -> Census.Order? { backlog.takeOrder() }
 
   package mutating func note(_ taken: Census, at now: Instant) {
-    guard census?.order.state.applied == taken.state.applied else { return }
-    census = nil
-    index = taken.index
-    index?.follow(from: taken.state, to: state)
-    backlog.add(taken.unusual)
+    guard backlog.note(taken, in: state) else { return }
     outbox.add(taken)
     continueBacklog(atMost: rules.workLimit, at: now)
   }
@@ -103,8 +95,7 @@ extension Elector {
   /// - Parameter old: The state before all shards were withheld.
   mutating func orderCensus(since old: ClusterSnapshot? = nil, at now: Instant) {
     let order = Census.Order(state: state, earlier: old)
-    index = nil
-    census = (order, isTaken: false)
+    backlog.place(order)
     if state.shardCount <= rules.workLimit { note(order.take(), at: now) }
   }
 }

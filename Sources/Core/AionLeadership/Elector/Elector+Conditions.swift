@@ -18,10 +18,10 @@ package struct HostedFindings: Sendable {
 extension Elector {
   /// The shards for which `findings` may have something.
   package var unusualShards: Set<ShardKey> {
-    var keys = Set(shards.elements.lazy.map(\.key))
+    var keys = Set(tracker.shards.elements.lazy.map(\.key))
     // A member that does not lead tracks nothing.
-    if index == nil { keys.formUnion(state.shardChanges().lazy.map(\.key)) }
-    for (id, own) in index?.byNode ?? [:] where state.isLive(id) && !hasHost(id) {
+    if backlog.index == nil { keys.formUnion(state.shardChanges().lazy.map(\.key)) }
+    for (id, own) in backlog.index?.byNode ?? [:] where state.isLive(id) && !hasHost(id) {
       keys.formUnion(own.keys.filter { state.shard($0) != nil && needsHost(id, for: $0) })
     }
     for id in restartingNodes { keys.formUnion(shards(on: id).filter { state.shard($0) != nil }) }
@@ -56,12 +56,12 @@ extension Elector {
   /// All voters of a reported shard are idle while no replica says that it leads. Its engine may
   /// have promoted a learner since the last report, so no plan is safe.
   package func idleVoters(among keys: [ShardKey], at now: Instant) -> [ShardKey: [NodeID]] {
-    guard let index, !state.awaitsConfirmation else { return [:] }
+    guard let index = backlog.index, !state.awaitsConfirmation else { return [:] }
     let hostless = Set(index.byNode.keys.filter { state.isLive($0) && !hasHost($0) })
     let judging = ShardJudgement.Judging(self)
     var idle: [ShardKey: [NodeID]] = [:]
     for key in keys
-    where shards.contains(key)
+    where tracker.shards.contains(key)
       || !hostless.isEmpty && !hostless.isDisjoint(with: state.assignedNodes(of: key))
     {
       guard let judge = judge(of: key, by: judging, at: now), !judge.shard.record.isWithoutGrant
@@ -225,7 +225,8 @@ extension ShardJudgement {
   /// Nil also on a member that does not lead, which has no reports.
   private var wait: Cause? {
     var choice = LeaderRanking(state, settings: elector.settings)
-    guard elector.shards[shard.key] != nil, case .wait(let cause) = verdict(choosing: &choice)
+    guard elector.tracker.shards[shard.key] != nil,
+      case .wait(let cause) = verdict(choosing: &choice)
     else { return nil }
     return cause
   }

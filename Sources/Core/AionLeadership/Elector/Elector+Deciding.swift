@@ -16,8 +16,7 @@ extension Elector {
     let admitted = window.advance(to: now, limit: rules.handOverTimeout) { [state] in
       state.leadershipRecords[$0]?.record.isWithoutGrant == true
     }
-    for key in admitted { schedule.noteNews(of: key) }
-    let steps = judge(schedule.take(atMost: rules.workLimit, at: now), at: now)
+    let steps = judge(tracker.takeDue(with: admitted, atMost: rules.workLimit, at: now), at: now)
     var batch = CommandBatch(commands + steps.map { .advanceShard($0.step) })
     let reasons = steps.compactMap { own in cause(of: own).map { "\(own.step.shard): \($0)" } }
     batch.origin = ChangeOrigin(linesForShards: reasons)
@@ -44,7 +43,6 @@ extension Elector {
     let rulings = rulings(on: keys, in: &window, at: now)
     window.noteJudged(keys)
     self.window = window
-    work.judged += rulings.count
     for ruling in rulings { follow(ruling, at: now) }
     let unasked = Set(rulings.compactMap(\.nodeToProbe))
     if !unasked.isEmpty { probe(unasked.sorted(), at: now) }
@@ -56,27 +54,16 @@ extension Elector {
   ) -> [ShardRuling] {
     var choice = LeaderRanking(state, settings: settings)
     let judging = ShardJudgement.Judging(self)
-    return keys.filter(shards.contains).compactMap {
+    return keys.filter(tracker.shards.contains).compactMap {
       judge(of: $0, by: judging, at: now)?.ruling(choosing: &choice, in: &window)
     }
   }
 
   private mutating func follow(_ ruling: ShardRuling, at now: Instant) {
-    let key = ruling.key
-    if case .forget = ruling.course { return forget(key, at: now) }
-    shards.changeValue(forKey: key) { $0.note(ruling, at: now) }
-    schedule.sleep(key, until: ruling.wake, at: now)
-    note(ruling.sickness, of: key, at: now)
-    withheld[key] = ruling.isWithheld ? () : nil
-    outbox.note(ruling.learners, of: key)
-  }
-
-  /// Ends the tracking of a shard.
-  mutating func forget(_ key: ShardKey, at now: Instant) {
-    shards[key] = nil
-    withheld[key] = nil
-    schedule.sleep(key, until: ShardSchedule.Wake(), at: now)
-    note(nil, of: key, at: now)
+    tracker.follow(ruling, at: now)
+    if case .forget = ruling.course { return note(nil, of: ruling.key, at: now) }
+    note(ruling.sickness, of: ruling.key, at: now)
+    outbox.note(ruling.learners, of: ruling.key)
   }
 
   /// - Parameter judging: This elector as it is now, if the caller judges many shards.
@@ -84,16 +71,16 @@ extension Elector {
     of key: ShardKey, by judging: ShardJudgement.Judging? = nil, at now: Instant
   ) -> ShardJudgement? {
     guard let shard = state.hostedShard(key) else { return nil }
-    let tracked = shards[key] ?? TrackedShard(revision: shard.record.revision, at: now)
+    let tracked = tracker.shards[key] ?? TrackedShard(revision: shard.record.revision, at: now)
     return ShardJudgement(shard: shard, tracked: tracked, judging: judging ?? .init(self), now: now)
   }
 
   /// The last reported position of a replica; nil for a shard at rest.
   package func position(of key: ShardKey, on node: NodeID) -> ReplicaPosition? {
-    shards[key]?[node]?.report.position
+    tracker.shards[key]?[node]?.report.position
   }
 
   package var hasWithheldShards: Bool {
-    withheld.keys.contains { state.leadershipRecords[$0]?.record.guards.isWithheld == true }
+    tracker.withheld.keys.contains { state.leadershipRecords[$0]?.record.guards.isWithheld == true }
   }
 }

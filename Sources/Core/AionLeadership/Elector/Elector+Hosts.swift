@@ -14,7 +14,7 @@ extension Elector {
       arrival: arrival,
       now: now)
     if contact.continuesRestartLoop { backlog.addShards(on: node, .noteRestartLoop) }
-    if contact.hasTakenAssignments { schedule.noteWord(of: node) }
+    if contact.hasTakenAssignments { tracker.noteWord(of: node) }
     if contact.beginsToLeave {
       stops.noteShutdown(of: node, at: now)
       backlog.addShards(on: node, .skipFollowers)
@@ -35,7 +35,7 @@ extension Elector {
         tracked.add(last, isLeader: node == shard.leader.node, lag: lag, at: now)
       }
       if !report.isUnusual, isOnlyProbed(shard) {
-        shards.changeValue(forKey: shard.key, add)
+        tracker.amend(shard.key, add)
       } else {
         track(shard, at: now, add)
       }
@@ -49,7 +49,8 @@ extension Elector {
       shard.voters.contains(where: { stops.probed.contains($0.node) }),
       !isLeaving(shard.leader.node) || window.holdsBack(shard)
     else { return false }
-    return shards.read(shard.key) { !$0.hasComplaints && $0.unconfirmedSince == nil } == true
+    return tracker.shards.read(shard.key) { !$0.hasComplaints && $0.unconfirmedSince == nil }
+      == true
   }
 
   /// Whether the answer would tell the host something new.
@@ -83,7 +84,7 @@ extension Elector {
     if state.cluster.restored > .zero { answer.stops = [] }
     let stored = process.traits.hasInventory ? process.stored ?? [] : []
     guard answer.since != nil else {
-      return index.map {
+      return backlog.index.map {
         AnswerDraft(answer, of: .all($0[request.node]), stored, on: request.node, in: state)
       }
     }

@@ -9,39 +9,28 @@ package import AionModel
 package struct Elector: Sendable {
   package typealias Instant = ContinuousClock.Instant
 
-  /// The last state that was followed; empty while the cluster has no hosted shard.
-  var state = ClusterSnapshot()
-  var hosts: HostTable
-  /// Nil until the census has come.
-  var index: ReplicaIndex?
-  var census: (order: Census.Order, isTaken: Bool)?
-  var backlog = Backlog()
-  /// Only for shards that are not at rest, or were not a moment ago.
-  var shards = OrderedTree<ShardKey, TrackedShard>()
-  var schedule: ShardSchedule
-  /// The shards that it has looked at, and its judgements.
-  package internal(set) var work = (read: 0, judged: 0)
-  var stops: StopTable
-  /// As `ClusterSnapshot.longestLease`.
-  private(set) var longestLease: TimeToLive?
-  var upkeep: CopyUpkeep
-  var interim = Interim()
   package let tenure: Tenure
   let timelineID: TimelineID
-  var withheld = ShardSet()
-  var outbox = ElectorOutbox()
-  var nextCheckUp: Instant
-  /// Whether there were `overloadedNodes` at the last check-up.
-  var isOverloaded = false
   let start: Instant
   let settings: ReplicaPlacementPolicy
   let rules: ElectorRules
-  var histories: [ShardKey: LeaderHistory] = [:]
+
+  /// The last state that was followed; empty while the cluster has no hosted shard.
+  private(set) var state = ClusterSnapshot()
+  /// As `ClusterSnapshot.longestLease`.
+  private(set) var longestLease: TimeToLive?
+
+  // Each part changes only by its own methods, and holds no other. The elector passes what happens
+  // in one on to the others.
+  var hosts: HostTable
+  var backlog = Backlog()
+  var tracker: ShardTracker
   var window = HandOverWindow()
-  /// The sick replicas that the planners are to replace.
-  package internal(set) var replicasToReplace: [ShardKey: [NodeID]] = [:]
-  /// The nodes on which the planners have given up a learner of the shard.
-  private(set) var failedLearners: [ShardKey: [NodeID]] = [:]
+  var stops: StopTable
+  var troubles: TroubleLedger
+  var upkeep: CopyUpkeep
+  var interim = Interim()
+  var outbox = ElectorOutbox()
 
   /// - Parameters:
   ///   - term: Differs for each leadership of the control plane.
@@ -55,8 +44,8 @@ package struct Elector: Sendable {
     self.settings = settings
     self.start = start
     stops = StopTable(from: start)
-    nextCheckUp = start
-    schedule = ShardSchedule(from: start)
+    troubles = TroubleLedger(from: start)
+    tracker = ShardTracker(from: start)
     var generator = SplitMix64(seed: term)
     hosts = HostTable(round: generator.next() >> 1)
     timelineID = TimelineID(generator.next())
@@ -72,32 +61,50 @@ package struct Elector: Sendable {
   package mutating func takeNews() -> PlannerNews { outbox.takeNews() }
 
   /// - Parameter nodes: Those on which the planners have given up a learner of each shard.
-  package mutating func note(failedLearners nodes: [ShardKey: [NodeID]]) { failedLearners = nodes }
+  package mutating func note(failedLearners nodes: [ShardKey: [NodeID]]) {
+    troubles.note(failedLearners: nodes)
+  }
+
+  /// The sick replicas that the planners are to replace.
+  package var replicasToReplace: [ShardKey: [NodeID]] { troubles.replicasToReplace }
+
+  /// The shards that it has looked at, and its judgements.
+  package var work: (read: Int, judged: Int) { tracker.work }
 
   /// Whether so many shards wait for it that more entries of steps are about to follow.
   package var isFlooded: Bool {
-    !state.awaitsConfirmation && (schedule.newsCount >= rules.workLimit || backlog.nodeCount > 1)
+    !state.awaitsConfirmation
+      && (tracker.schedule.newsCount >= rules.workLimit || backlog.nodeCount > 1)
   }
 
   /// Ascending; none until the census has come.
-  package func shards(on node: NodeID) -> [ShardKey] { Array((index?[node] ?? ShardSet()).keys) }
+  package func shards(on node: NodeID) -> [ShardKey] {
+    Array((backlog.index?[node] ?? ShardSet()).keys)
+  }
 
   /// Whether it can answer every host, and has looked at every shard.
-  package var isReady: Bool { index != nil && backlog.isEmpty }
+  package var isReady: Bool { backlog.index != nil && backlog.isEmpty }
 
   /// Whether it has yet to look at some shards.
-  package var isBehind: Bool {
-    if case .some = census { return true }
-    return hasBacklog
-  }
+  package var isBehind: Bool { backlog.awaitsCensus || hasBacklog }
 
   package func hasHost(_ node: NodeID) -> Bool { state.hostProcess(of: node) != nil }
 
   /// When `takeSteps` may have something; nil in a cluster without hosts.
   package func nextDecision(after now: Instant) -> Instant? {
     guard state.applied > .zero, !state.awaitsConfirmation else { return nil }
-    guard let due = schedule.next(after: now) else { return stops.nextReview }
+    guard let due = tracker.schedule.next(after: now) else { return stops.nextReview }
     return min(stops.nextReview, due)
+  }
+
+  /// A copy for reading that has looked at all shards, and judges a newer state by the reports so
+  /// far. Making it can take as long as a census.
+  package func viewing(_ newer: ClusterSnapshot, at now: Instant) -> Elector {
+    var copy = self
+    if let order = backlog.order { copy.note(order.take(), at: now) }
+    copy.continueBacklog(atMost: .max, at: now)
+    copy.state = newer
+    return copy
   }
 }
 
@@ -116,12 +123,12 @@ extension Elector {
     defer { continueBacklog(atMost: rules.workLimit, at: now) }
     // Every shard has changed, and every host gets all its assignments anyway.
     if old.cluster.restored != new.cluster.restored, new.shardCount > rules.workLimit {
-      shards = OrderedTree()
-      replicasToReplace = [:]
+      tracker.forgetAll()
+      troubles.forgetSickReplicas()
       orderCensus(since: old, at: now)
       return followNodes(since: old, at: now)
     }
-    index?.follow(from: old, to: new)
+    backlog.follow(from: old, to: new)
     followKeptShards(since: old, at: now)
     guard old.placementEpoch != new.placementEpoch || old.catalogVersion != new.catalogVersion
     else { return }
@@ -235,7 +242,7 @@ extension Elector {
 
   /// This cannot wait in the backlog, because an answer includes all changes through its version.
   private mutating func tellPeers(of node: NodeID) {
-    guard index != nil else { return hosts.outdateAll(at: state.applied) }
+    guard backlog.index != nil else { return hosts.outdateAll(at: state.applied) }
     for key in shards(on: node) {
       for peer in state.assignedNodes(of: key) { touch(key, on: peer) }
     }
@@ -244,8 +251,9 @@ extension Elector {
   /// Tells the nodes of a shard that its assignments have changed.
   private mutating func place(_ key: ShardKey, at now: Instant) {
     guard let shard = state.hostedShard(key) else {
-      forget(key, at: now)
-      histories[key] = nil
+      tracker.forget(key, at: now)
+      note(nil, of: key, at: now)
+      troubles.forgetHistory(of: key)
       for node in state.assignedNodes(of: key) { touch(key, on: node) }
       return
     }
@@ -259,30 +267,15 @@ extension Elector {
 
   /// Begins to track a shard that is not at rest.
   mutating func consider(_ shard: HostedShard, at now: Instant) {
-    work.read += 1
-    if shards.contains(shard.key) || needsTracking(shard) { track(shard, at: now) { _ in } }
+    tracker.countRead()
+    if tracker.shards.contains(shard.key) || needsTracking(shard) { track(shard, at: now) { _ in } }
   }
 
   /// Changes what is known about a shard, in place, and has the shard judged.
   mutating func track(_ shard: HostedShard, at now: Instant, _ change: (inout TrackedShard) -> Void)
   {
-    let key = shard.key
     let leader = shard.kind == .reported ? state.hostProcess(of: shard.leader.node) : nil
-    var awaitsReports = false
-    func update(_ tracked: inout TrackedShard) {
-      change(&tracked)
-      awaitsReports = tracked.hasJustBeenSealed(as: shard)
-      tracked.follow(shard, ledBy: leader, at: now)
-    }
-    if !shards.changeValue(forKey: key, update) {
-      var tracked = TrackedShard(revision: shard.record.revision, at: now)
-      update(&tracked)
-      shards[key] = tracked
-    }
-    guard !awaitsReports else {
-      return schedule.sleep(key, until: .init(after: ElectorTime.report), at: now)
-    }
-    schedule.noteNews(of: key, isLeaderless: shard.record.isWithoutGrant)
+    tracker.track(shard, ledBy: leader, at: now, change)
   }
 
   /// A reported shard counts as leaderless until the process on its leader's node says that it

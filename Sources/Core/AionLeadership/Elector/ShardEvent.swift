@@ -53,7 +53,7 @@ struct ProposedStep: Sendable {
 extension Elector {
   /// Events come from the catalog, not from the proposals, because an outdated step does nothing.
   func event(from old: HostedShard, to new: HostedShard, at now: Instant) -> ShardEvent? {
-    let tracked = shards[new.key]
+    let tracked = tracker.shards[new.key]
     let proposed = tracked?.proposed.flatMap { $0.step.revision == old.record.revision ? $0 : nil }
     func event(_ kind: ShardEvent.Kind, _ reason: String, pause: Duration = .zero) -> ShardEvent {
       ShardEvent(shard: new.key, kind: kind, leader: new.leader.node, reason: reason, pause: pause)

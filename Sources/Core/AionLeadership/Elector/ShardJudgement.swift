@@ -103,7 +103,8 @@ struct ShardJudgement {
   /// For an answer that depends on more than the shard and its nodes.
   func checkUpLater() {
     judgeAgain(
-      after: max(ElectorTime.checkUp, ElectorTime.checkUpOfShard * elector.schedule.alarmCount))
+      after: max(
+        ElectorTime.checkUp, ElectorTime.checkUpOfShard * elector.tracker.schedule.alarmCount))
   }
 
   func verdict(choosing choice: inout LeaderRanking) -> Verdict {

@@ -7,7 +7,8 @@ extension Elector {
     Set(hosts.nodes.keys.filter { isUnstable($0, at: now) && state.node($0) != nil })
   }
 
-  /// Those, and the nodes that were slow a moment ago. Planners move nothing to them for balance.
+  /// The nodes to which planners move nothing for balance: the unstable ones, and those with a
+  /// replica that was slow within `ElectorTime.slowMemory`.
   package func avoidedNodes(at now: Instant) -> Set<NodeID> {
     unstableNodes(at: now).union(hosts.nodes.filter { $0.value.health.looksSlow(at: now) }.keys)
   }
@@ -37,38 +38,32 @@ extension Elector {
   }
 
   mutating func note(_ sickness: Sickness?, of key: ShardKey, at now: Instant) {
-    let due = sickness.flatMap { $0.due.isEmpty ? nil : $0.due }
-    if replicasToReplace[key] != due {
-      replicasToReplace[key] = due
-      outbox.promptPlanners()
-    }
+    if troubles.note(sickness, of: key, at: now) { outbox.promptPlanners() }
     guard let sickness else { return }
-    if sickness.isStalled { histories[key]?.lastTrouble = now }
     for node in sickness.slowNodes { hosts.noteSlowness(of: node, at: now) }
     for node in sickness.failingNodes { hosts.noteIncident(on: node, at: now) }
   }
 
   mutating func checkUpIfDue(at now: Instant) {
-    guard now >= nextCheckUp else { return }
-    nextCheckUp = now + ElectorTime.checkUp
-    isOverloaded = !overloadedNodes(at: now).isEmpty
-    histories = histories.filter { now - $0.value.lastTrouble < ElectorTime.failureMemory }
+    guard now >= troubles.nextCheckUp else { return }
+    troubles.checkUp(isOverloaded: !overloadedNodes(at: now).isEmpty, at: now)
   }
 
   /// Only a committed change counts, because a step may be proposed many times.
   mutating func remember(_ event: ShardEvent, of old: HostedShard, at now: Instant) {
     let key = event.shard
-    shards.changeValue(forKey: key) { $0.note(event.kind, of: old, at: now) }
+    tracker.amend(key) { $0.note(event.kind, of: old, at: now) }
     switch event.kind {
     case .sealed(.stalled):
-      let report = shards[key]?[event.leader]?.report
+      let report = tracker.shards[key]?[event.leader]?.report
       let position = report?.stall == .unproven ? report?.position : nil
-      histories[key, default: LeaderHistory(at: now)].noteStall(
-        of: old.leader, unprovenAt: position, at: now)
+      troubles.addToHistory(of: key, at: now) {
+        $0.noteStall(of: old.leader, unprovenAt: position, at: now)
+      }
       hosts.noteSlowness(of: event.leader, at: now)
       hosts.noteIncident(on: event.leader, at: now)
     case .sealed(.engine), .sealed(.handOver):
-      histories[key, default: LeaderHistory(at: now)].noteFailure(of: old.leader, at: now)
+      troubles.addToHistory(of: key, at: now) { $0.noteFailure(of: old.leader, at: now) }
       hosts.noteIncident(on: event.leader, at: now)
     case .sealed(.newProcess), .sealed(.nodeDown):
       // Each grant makes it the furthest voter again, so a crash loop would keep the shard.
@@ -76,11 +71,11 @@ extension Elector {
       else {
         return
       }
-      histories[key, default: LeaderHistory(at: now)].noteEnd(of: old.leader, at: now)
+      troubles.addToHistory(of: key, at: now) { $0.noteEnd(of: old.leader, at: now) }
     case .failedOver:
-      guard histories[key] != nil else { return }
-      let refutes = shards[key]?.proposed?.refutesStall == true
-      histories[key]?.noteGrant(refutesStall: refutes)
+      guard troubles.histories[key] != nil else { return }
+      let refutes = tracker.shards[key]?.proposed?.refutesStall == true
+      troubles.addToHistory(of: key, at: now) { $0.noteGrant(refutesStall: refutes) }
     case .gaveUp:
       // Otherwise the planners would offer it the shard again at each pass.
       guard case .placements(let wanted)? = old.record.goal,

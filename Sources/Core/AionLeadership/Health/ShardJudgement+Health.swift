@@ -26,7 +26,7 @@ struct SickReplica {
 }
 
 extension ShardJudgement {
-  var history: LeaderHistory? { elector.histories[shard.key] }
+  var history: LeaderHistory? { elector.troubles.histories[shard.key] }
 
   /// The last report of the process that has the grant, or feeds under it.
   var granteeReport: TrackedShard.LastReport? {

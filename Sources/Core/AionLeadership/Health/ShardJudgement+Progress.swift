@@ -57,12 +57,12 @@ extension Elector {
 
   /// What the replicas of a shard are busy with, in words.
   package func activities(of key: ShardKey, at now: Instant) -> [String] {
-    shards[key]?.progress.isEmpty == false ? judge(of: key, at: now)?.activities ?? [] : []
+    tracker.shards[key]?.progress.isEmpty == false ? judge(of: key, at: now)?.activities ?? [] : []
   }
 
   /// The same for the first such shard that has a replica on this node.
   package func activity(near node: NodeID, at now: Instant) -> String? {
-    for (key, tracked) in shards.elements
+    for (key, tracked) in tracker.shards.elements
     where !tracked.progress.isEmpty && state.shard(key)?.placement(on: node) != nil {
       if let first = activities(of: key, at: now).first { return "\(key): \(first)" }
     }

@@ -13,7 +13,7 @@ struct Sickness {
 extension ShardJudgement {
   /// Nil if all replicas do their part.
   var sickness: Sickness? {
-    let earlier = elector.replicasToReplace[shard.key] ?? []
+    let earlier = elector.troubles.replicasToReplace[shard.key] ?? []
     guard tracked.hasComplaints || tracked.isNearRestartLoop || !earlier.isEmpty else { return nil }
     let replicas = sickReplicas
     var found = Sickness(isStalled: granteeReport?.stalledSince != nil)
@@ -30,7 +30,8 @@ extension ShardJudgement {
   ///   restart of their node would begin the copying anew.
   private func due(among replicas: [SickReplica], after earlier: [NodeID]) -> [NodeID] {
     var found = Set(earlier.filter { elector.process(of: $0)?.isYoung != false })
-    for sick in replicas where sick.kind != .busy && !(sick.isSlow && elector.isOverloaded) {
+    for sick in replicas where sick.kind != .busy && !(sick.isSlow && elector.troubles.isOverloaded)
+    {
       if earlier.contains(sick.node) || hasLasted(sick.standstill, patience(with: sick)) {
         found.insert(sick.node)
       }
@@ -44,7 +45,7 @@ extension ShardJudgement {
     let time =
       [.failed, .silent].contains(sick.kind) ? rules.replaceFailedAfter : rules.replaceAfter
     guard !shard.voters.contains(where: { $0.node == sick.node }) else { return time }
-    let attempts = elector.failedLearners[shard.key]?.count {
+    let attempts = elector.troubles.failedLearners[shard.key]?.count {
       sick.kind != .failed || $0 == sick.node
     }
     return time * (1 << min(attempts ?? 0, 8))
