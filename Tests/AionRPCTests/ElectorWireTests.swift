@@ -16,14 +16,43 @@ struct ElectorWireTests {
       .consequence(.goesOn, shards: 12),
     ], omitted: 2)
 
-  @Test(
-    "An answer is read as it was written, and as lines by release 0.3.0",
-    arguments: [ElectorAnswer.restore(comparison), .view(status: 404, html: "<p>"), .lines([])])
-  func answers(_ answer: ElectorAnswer) throws {
-    #expect(try ElectorAnswer(decoding: answer.encoded()) == answer)
-    let released = ForecastPage(notes: answer.asLines).encoded()
-    #expect(ElectorAnswer.lines(answer.asLines).encoded() == released)
-    #expect(try ElectorAnswer(decoding: released).asView?.status == answer.asView?.status)
+  private func read<Asked: LeaderRequest>(_: Asked.Type, _ pages: [[UInt8]]) throws -> Asked.Answer
+  {
+    var answer: Asked.Answer?
+    for page in pages { try Asked.read(page: page, into: &answer) }
+    return try #require(answer)
+  }
+
+  @Test("An answer is read as it was written, and from the lines of release 0.3.0")
+  func answers() throws {
+    let typed = RestoreRequest.pages(of: (Self.comparison, []))
+    #expect(try read(RestoreRequest.self, typed).comparison == Self.comparison)
+    let lines = ViewRequest.lines(of: ConsoleView(status: 404, html: "<p>"))
+    let released = [ForecastPage(notes: lines).encoded()]
+    #expect(AskedForLines<ViewRequest>.pages(of: lines) == released)
+    #expect(try read(ViewRequest.self, released).status == 404)
+    #expect(try read(RestoreRequest.self, released).lines == lines)
+    #expect(try read(FailOverRequest.self, released) == .takenForSurvey)
+  }
+
+  @Test("The pages of a repeated request replace those of its first attempt")
+  func repetition() throws {
+    let shard = ForecastPage.Shard(Self.key, from: ["a"], to: ["b"], obstacle: nil)
+    let answer = ForecastPage(notes: ["note"], shards: Array(repeating: shard, count: 2_001))
+    let pages = ForecastRequest.pages(of: answer)
+    #expect(pages.count == 4)
+    #expect(try read(ForecastRequest.self, pages.prefix(2) + pages) == answer)
+  }
+
+  @Test("Each released request needs the role that it has always needed")
+  func roles() throws {
+    let requests = HostSamples.electorRequests(ttl: try #require(TimeToLive(.seconds(4))))
+    let changing: [ClientRole] = [
+      .writer, .admin, .reader, .admin, .admin, .reader, .reader, .admin,
+    ]
+    #expect(requests.map { $0.neededRole } == changing + [.reader, .reader, .reader])
+    #expect(requests.flatMap { $0.nodes } == ["a", "b"])
+    #expect(AskedForLines(RestoreRequest.confirm(force: true)).neededRole == .admin)
   }
 
   @Test("Progress, an opening copy and the age of a problem cross the wire")
@@ -43,13 +72,16 @@ struct ElectorWireTests {
   func numbers() {
     let released: [UInt8] = [15 << 3 | 2, 0]
     let later: [UInt8] = [0xF8, 0x01, 7]
-    for (payload, expected) in [(released, false), (later + ElectorRequest.survey.encoded(), true)]
-    {
-      guard case .elector(.survey, expected)? = FurtherRequest(payload) else {
-        Issue.record("\(payload) is not understood")
-        continue
-      }
-    }
-    #expect(FurtherRequest(later) == nil && FurtherRequest([15 << 3 | 2, 9]) == nil)
+    #expect(Request(released, timeout: .zero).further is AskedForLines<RestoreRequest>)
+    #expect(
+      Request(later + RestoreRequest.survey.encoded(), timeout: .zero).further as? RestoreRequest
+        == .survey)
+  }
+
+  @Test(
+    "A request that is unknown or cut short is no survey",
+    arguments: [[0xF8, 0x01, 7], [0x7A, 9], [0x7A, 2, 0x68, 1]] as [[UInt8]])
+  func unknown(payload: [UInt8]) {
+    #expect(Request(payload, timeout: .zero).further?.encoded() == nil)
   }
 }

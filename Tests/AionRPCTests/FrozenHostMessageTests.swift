@@ -32,12 +32,19 @@ struct FrozenHostMessageTests {
 
   @Test("The requests to the elector are those of release 0.5.0")
   func electorRequests() throws {
-    try check(HostSamples.electorRequests(ttl: ttl), as: "Operation", in: "elector-requests")
+    let samples = HostSamples.electorRequests(ttl: ttl)
+    let frozen = try check(
+      bytes: samples.map { $0.encoded() }, as: "Operation", in: "elector-requests")
+    for (sample, bytes) in zip(samples, frozen) {
+      #expect(Request(bytes, timeout: .zero).further.map { "\($0)" } == "\(sample)")
+    }
   }
 
   @Test("The elector's answers are those of release 0.5.0")
   func electorAnswers() throws {
-    try check(HostSamples.electorAnswers, as: "ElectorAnswer", in: "elector-answers")
+    let pages = HostSamples.electorAnswers
+    let frozen = try check(bytes: pages.map(\.written), as: "ElectorAnswer", in: "elector-answers")
+    #expect(pages.map(\.again) == frozen)
   }
 
   private func check<Message: WireMessage & Equatable>(

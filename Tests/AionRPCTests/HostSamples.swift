@@ -98,16 +98,27 @@ enum HostSamples {
 
   // MARK: - The elector
 
-  static func electorRequests(ttl: TimeToLive) -> [ElectorRequest] {
+  static func electorRequests(ttl: TimeToLive) -> [any ElectorRequest] {
     [
-      .stop(["a", "b"], for: ttl, cause: "kernel"), .failOver(key, to: "a"), .survey,
-      .confirm(force: false), .confirm(force: true), .view("/nodes"),
-      .orphans(of: nil, purge: false), .orphans(of: key.table, purge: true), .space,
-      .risks(of: [.raiseFeatureLevel(to: 4)]), .noteBackup,
+      StopRequest(["a", "b"], for: ttl, cause: "kernel"), FailOverRequest(key, to: "a"),
+      RestoreRequest.survey, RestoreRequest.confirm(force: false),
+      RestoreRequest.confirm(force: true), ViewRequest("/nodes"),
+      OrphanRequest(of: nil, purge: false), OrphanRequest(of: key.table, purge: true),
+      SpaceRequest(), RiskRequest(of: [.raiseFeatureLevel(to: 4)]), BackupNote(),
     ]
   }
 
-  static var electorAnswers: [ElectorAnswer] {
+  /// The page of an answer, and the same after it was read and written again.
+  typealias Page = (written: [UInt8], again: [UInt8]?)
+
+  private static func page<Asked: ElectorRequest>(_: Asked.Type, _ answer: Asked.Answer) -> Page {
+    let written = Asked.pages(of: answer)[0]
+    var read: Asked.Answer?
+    try? Asked.read(page: written, into: &read)
+    return (written, read.map { Asked.pages(of: $0)[0] })
+  }
+
+  static var electorAnswers: [Page] {
     var report = SpaceReport()
     report.disks = ["a": space]
     report.nodes = ["a": ByteCount(70)]
@@ -124,11 +135,14 @@ enum HostSamples {
       .forcing(key, holders: ["a"], leftOut: ["b"]), .consequence(.stops, shards: 74),
       .consequence(.goesOn, shards: 75), .consequence(.failsOver, shards: 76),
     ]
-    return [
-      .restore(RestoreComparison(.unconfirmed, findings: findings, omitted: 77)),
-      .restore(RestoreComparison(.notRestored)), .restore(RestoreComparison(.confirmed)),
-      .view(status: 404, html: "<p>"), .orphans([Orphan(copy, on: "a")], total: 78),
-      .space(report), .risks(risks), .lines(["one", "two"]),
+    let comparisons = [
+      RestoreComparison(.unconfirmed, findings: findings, omitted: 77),
+      RestoreComparison(.notRestored), RestoreComparison(.confirmed),
+    ]
+    return comparisons.map { page(RestoreRequest.self, ($0, [])) } + [
+      page(ViewRequest.self, ConsoleView(status: 404, html: "<p>")),
+      page(OrphanRequest.self, ([Orphan(copy, on: "a")], 78)), page(SpaceRequest.self, report),
+      page(RiskRequest.self, risks), page(AskedForLines<RestoreRequest>.self, ["one", "two"]),
     ]
   }
 

@@ -30,7 +30,7 @@ struct FrozenLeaderTests {
     var request = HostRequest(heartbeat, disk: 1, leadership: .granted)
     // Such a request has no limit for one attempt.
     request.waits = true
-    let asking = Task { [request] in try await plane.within(.hour).send(request) }
+    let asking = Task { [request] in try await plane.within(.hour).askLeader(request) }
     await arrival.wait()
     try await leader.member.transferLeadership(to: follower.member.identity.replica)
     #expect(try await asking.value.heartbeat.standing == .live(for: .seconds(4)))

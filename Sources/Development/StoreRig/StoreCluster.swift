@@ -232,7 +232,9 @@ package final class StoreCluster {
     {
       let placements = (state.shard(key)?.placements ?? []).map { "\($0.node):\($0.role)" }
       lines.append("shards why \(key) (\(placements.joined(separator: " "))):")
-      do { lines += try await plane.forecast(.shard(key)).notes.map { "  \($0)" } } catch {
+      do {
+        lines += try await plane.askLeader(ForecastRequest.shard(key)).notes.map { "  \($0)" }
+      } catch {
         return lines + ["  \(error)"]
       }
     }

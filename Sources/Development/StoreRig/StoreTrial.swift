@@ -143,7 +143,7 @@ package struct StoreTrial {
       try Data(backup.encoded()).write(to: URL(fileURLWithPath: "\(rig.folder)/backup"))
       try rig.restore(from: "\(rig.folder)/backup")
       try await store.wait("the restored group") { $0.awaitsConfirmation }
-      _ = try await store.plane.ask(elector: .confirm(force: false))
+      _ = try await store.plane.askLeader(RestoreRequest.confirm(force: false))
       try await store.waitUntilWhole()
     }
   }

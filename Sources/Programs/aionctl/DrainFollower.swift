@@ -80,7 +80,9 @@ struct DrainFollower {
             + "on until aionctl nodes drain --cancel")
       }
       if obstacles.isEmpty, movedAt + Self.stall <= .now {
-        for warning in (try? await plane.shardHealth().health.warnings) ?? [] { bar.say(warning) }
+        for warning in (try? await plane.askLeader(ShardHealthRequest()).health.warnings) ?? [] {
+          bar.say(warning)
+        }
         movedAt = .now
       }
       try await Task.sleep(for: Self.interval)

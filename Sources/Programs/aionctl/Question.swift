@@ -68,7 +68,7 @@ extension RemoteControlPlane {
     var all = Risks()
     for batch in commands.inBatches {
       do {
-        guard let own = try await ask(elector: .risks(of: batch.commands)).asRisks else {
+        guard let own = try await askLeader(RiskRequest(of: batch.commands)) else {
           return nil
         }
         all.warnings += own.warnings

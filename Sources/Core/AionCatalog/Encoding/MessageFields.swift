@@ -4,7 +4,7 @@ package import AionWire
 /// The fields of a small message, found by number. If a field occurs twice, the last one counts.
 package struct MessageFields {
   /// At the start of the message.
-  let reader: WireReader
+  package let reader: WireReader
 
   package init(_ message: WireReader) { reader = message }
 

@@ -62,7 +62,9 @@ extension StoreTrial {
     }
     store.tell(node, "fail")
     try await time(until: "it is shown") {
-      try await store.plane.forecast(.shard(shard.key)).notes.contains { $0.contains("has failed") }
+      try await store.plane.askLeader(ForecastRequest.shard(shard.key)).notes.contains {
+        $0.contains("has failed")
+      }
     }
     try await time(until: "its replacement begins") {
       store.shards[0].placements.map(\.node) != shard.placements.map(\.node)

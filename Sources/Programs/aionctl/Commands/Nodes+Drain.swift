@@ -50,7 +50,10 @@ extension Nodes {
     }
 
     func run() async throws {
-      if forecast { return try show(await connection.run { try await $0.forecast(.drain(nodes)) }) }
+      if forecast {
+        return try show(
+          await connection.run { try await $0.askLeader(ForecastRequest.drain(nodes)) })
+      }
       if cancel { return try await connection.run { try await mark(draining: false, on: $0) } }
       try await connection.show { plane in
         try await mark(draining: true, on: plane)

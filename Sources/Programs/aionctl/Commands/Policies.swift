@@ -32,7 +32,7 @@ struct Policies: AsyncParsableCommand {
         var sheet = Sheet(
           "name", "voters", "require", "spread", "prefer", "attached", "shards", "complying",
           "waiting", "missing")
-        for report in try await plane.policyReports() {
+        for report in try await plane.askLeader(PolicyRequest(candidate: nil)) {
           let policy = report.policy
           sheet.add(
             policy.name.isEmpty ? .none : .text(policy.name),

@@ -50,11 +50,7 @@ extension Shards {
       try await connection.show { plane in
         let key = try await key(on: plane)
         var sheet = Sheet("shard", "node", "name", "position")
-        // Under a leader of release 0.3.0 there are none.
-        guard
-          case .orphans(let orphans, let total) = try await plane.ask(
-            elector: .orphans(of: key, purge: false))
-        else { return sheet }
+        let (orphans, total) = try await plane.askLeader(OrphanRequest(of: key, purge: false))
         if total > orphans.count {
           StandardError.print("aionctl: these are the first \(orphans.count) of \(total)")
         }
@@ -62,7 +58,7 @@ extension Shards {
         try Question.confirmDrop(
           of: "the orphans of \(counted(tables.count, "table")) for ever",
           isConfirmed: yes || tables.isEmpty)
-        for table in tables { _ = try await plane.ask(elector: .orphans(of: table, purge: true)) }
+        for table in tables { _ = try await plane.askLeader(OrphanRequest(of: table, purge: true)) }
         for orphan in orphans {
           sheet.add(
             .text("\(orphan.copy.shard)"), .text(orphan.node.name), Sheet.Cell(orphan.tableName),

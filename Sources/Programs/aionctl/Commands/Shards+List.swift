@@ -107,7 +107,7 @@ extension Shards {
       let request = ShardHealthRequest(listsShards: true, database: scope.database)
       let isTable = connection.printing.format == .table
       var sheet = Sheet("shard", "leader", "replicas", "problems")
-      let entries = try await plane.shardHealth(request).shards.filter { scope.contains($0.shard) }
+      let entries = try await plane.askLeader(request).shards.filter { scope.contains($0.shard) }
       for entry in entries {
         sheet.add(
           .text("\(entry.shard.key)"), Sheet.Cell(entry.shard.leader?.node),

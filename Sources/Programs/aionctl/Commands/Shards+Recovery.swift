@@ -42,7 +42,9 @@ extension Shards {
         }
         try Question.warn(of: risks.warnings, asks: force && !yes)
         guard force || keys.isEmpty else {
-          for note in keys.count == 1 ? try await plane.forecast(.shard(keys[0])).notes : [] {
+          for note in keys.count == 1
+            ? try await plane.askLeader(ForecastRequest.shard(keys[0])).notes : []
+          {
             StandardError.print(before.withTableNames(note).shown.fitted)
           }
           connection.printing.print(
@@ -141,9 +143,10 @@ extension Shards {
     func run() async throws {
       try await connection.show { plane in
         if force { try Question.warn(of: await costOfForce(on: plane), asks: !yes) }
-        let answer = try await plane.ask(elector: apply ? .confirm(force: force) : .survey)
-        var sheet = Sheet(columns: ["finding"], rows: answer.asLines.map { [.text($0)] })
-        if case .restore(let report) = answer, connection.printing.format != .table {
+        let answer = try await plane.askLeader(
+          apply ? RestoreRequest.confirm(force: force) : .survey)
+        var sheet = Sheet(columns: ["finding"], rows: answer.lines.map { [.text($0)] })
+        if let report = answer.comparison, connection.printing.format != .table {
           report.addFacts(to: &sheet)
         }
         return sheet
@@ -152,7 +155,9 @@ extension Shards {
 
     private func costOfForce(on plane: RemoteControlPlane) async throws(ClusterError) -> [String] {
       do {
-        guard case .restore(let report) = try await plane.ask(elector: .survey) else { return [] }
+        guard let report = try await plane.askLeader(RestoreRequest.survey).comparison else {
+          return []
+        }
         let lines = report.findings.filter(\.isCostOfForce).map(\.line)
         return lines + (lines.isEmpty || report.omitted == 0 ? [] : ["and there may be more"])
       } catch Refusals.behindHosts {

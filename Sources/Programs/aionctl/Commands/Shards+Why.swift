@@ -25,7 +25,9 @@ extension Shards {
     func run() async throws {
       guard now else { return try await showChanges() }
       try await connection.show { plane in
-        let reasons = try await plane.forecast(.shard(try await plane.key(of: shard))).notes
+        let reasons = try await plane.askLeader(
+          ForecastRequest.shard(try await plane.key(of: shard))
+        ).notes
         return Sheet(columns: ["reason"], rows: reasons.map { [.text($0)] })
       }
     }
@@ -67,7 +69,7 @@ extension Shards {
     private func reasons(of known: ShardKey?, on plane: RemoteControlPlane) async -> [String] {
       do throws(ClusterError) {
         let key = if let known { known } else { try await plane.key(of: shard) }
-        return try await plane.forecast(.shard(key)).notes
+        return try await plane.askLeader(ForecastRequest.shard(key)).notes
       } catch {
         switch error {
         case .unknownShard, .unknownDatabase, .other(sqlState: "0A000", _): return []

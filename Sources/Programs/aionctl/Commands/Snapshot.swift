@@ -53,7 +53,7 @@ struct Snapshot: AsyncParsableCommand {
       }
       // Only now, so that monitoring does not count a backup that could not be written.
       if !backup.isUnconfirmed {
-        try? await connection.run { _ = try? await $0.ask(elector: .noteBackup) }
+        try? await connection.run { try? await $0.askLeader(BackupNote()) }
       }
       guard file != "-" else { return StandardError.print(connection.printing.text(of: sheet)) }
       connection.printing.print(sheet)

@@ -3,7 +3,7 @@ import AionRPC
 
 extension RemoteControlPlane {
   /// Empty if the leader does not say. A list is of use without the sizes, too.
-  func space() async -> SpaceReport { (try? await ask(elector: .space).asSpace) ?? SpaceReport() }
+  func space() async -> SpaceReport { (try? await askLeader(SpaceRequest())) ?? SpaceReport() }
 }
 
 extension Sheet {

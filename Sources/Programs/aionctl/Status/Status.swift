@@ -50,7 +50,7 @@ struct Status: AsyncParsableCommand {
       }
       let leader = plane.isRelayed ? nil : report.leaderAddress
       do throws(ClusterError) {
-        report.shards = try await plane.shardHealth(at: leader).health
+        report.shards = try await plane.askLeader(ShardHealthRequest(), at: leader).health
       } catch {
         failure = error
       }

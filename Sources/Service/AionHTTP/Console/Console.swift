@@ -3,14 +3,6 @@ package import AionModel
 package import AionPlacement
 package import AionRPC
 
-/// A page of the console.
-package struct ConsoleView: Sendable {
-  package var status: Int
-  package var html: String
-
-  package init(status: Int, html: String) { (self.status, self.html) = (status, html) }
-}
-
 /// What the console needs of the member that renders it.
 package protocol ConsoleSource: Sendable {
   /// The state, and the leader's observations; on another member they are empty.

@@ -11,12 +11,12 @@ private struct Survey: Sendable {
   let shards: [JudgedShard]
 
   init(_ request: ShardHealthRequest, for call: Call) async throws {
-    let page = try await call.source.health(request, for: call.client)
-    guard let health = page.health, let counts = health.conditions else {
+    let page = try await call.askLeader(request)
+    guard let counts = page.health.conditions else {
       throw ClusterError.other(
         sqlState: "0A000", message: "the leader's release knows no conditions; finish the upgrade")
     }
-    self.health = health
+    health = page.health
     self.counts = counts
     shards = page.shards.compactMap { entry in entry.condition.map { (entry, $0) } }
   }

@@ -25,7 +25,7 @@ extension Route {
       .GET, "/restore", "surveyRestore", "Compare a restored catalog with the copies of the hosts.",
       answer: .restore
     ) { _ in
-      { try await $0.source.send(.survey, for: $0.client) }
+      { try await $0.askLeader(RestoreRequest.survey) }
     },
     Route(
       .POST, "/restore", "confirmRestore", "Confirm a restore, and adopt what is newer.",
@@ -34,18 +34,14 @@ extension Route {
       let force =
         try fields.take("force", .flag, "Without the nodes that are down. Writes may be lost.")
         == true
-      return { try await $0.source.send(.confirm(force: force), for: $0.client) }
+      return { try await $0.askLeader(RestoreRequest.confirm(force: force)) }
     },
   ]
 
   private static func orphans(
     of table: TableKey?, purge: Bool
   ) -> Handler<(items: [Orphan], total: Int)> {
-    { call in
-      let answer = try await call.source.send(.orphans(of: table, purge: purge), for: call.client)
-      // Under a leader of release 0.3.0 there are none.
-      return if case .orphans(let items, let total) = answer { (items, total) } else { ([], 0) }
-    }
+    { try await $0.askLeader(OrphanRequest(of: table, purge: purge)) }
   }
 }
 
@@ -105,18 +101,16 @@ extension Form<(items: [Orphan], total: Int)> {
   }
 
   fileprivate static let orphans = shape("Orphans") {
-    Property("items", .list(of: item), "The first \(ElectorAnswer.orphanLimit).") { $0.items }
+    Property("items", .list(of: item), "The first \(OrphanRequest.limit).") { $0.items }
     Property("total", .count) { $0.total }
   }
 }
 
-extension Form<ElectorAnswer> {
+extension Form<RestoreRequest.Answer> {
   fileprivate static let restore = shape("Restore") {
     Property(
       maybe: "stage", .choice([RestoreComparison.Stage.notRestored, .unconfirmed, .confirmed])
-    ) {
-      if case .restore(let report) = $0 { report.stage } else { nil }
-    }
-    Property("findings", .list(of: .text), "For people.") { $0.asLines }
+    ) { $0.comparison?.stage }
+    Property("findings", .list(of: .text), "For people.") { $0.lines }
   }
 }

@@ -28,7 +28,7 @@ extension Route {
       // requests: one for the reports, and then one that waits.
       if !waits || !request.reports.isEmpty || request.stored != nil || !request.activities.isEmpty
       {
-        let answer = try await call.source.send(request, for: call.client)
+        let answer = try await call.send(request)
         // A node must learn a new registration at once, to name it in its next call.
         guard waits, request.heartbeat.registration == answer.heartbeat.registration else {
           return answer.fitted(to: request)
@@ -36,7 +36,7 @@ extension Route {
       }
       // It takes none of the limited places: followers of changes must not cost a host its lease.
       return try await call.waiting.hold(call) { [held] in
-        try await call.source.send(held, for: call.client).fitted(to: held)
+        try await call.send(held).fitted(to: held)
       }
     }
   }
@@ -49,7 +49,8 @@ extension Route {
     let limit = try fields.need("forMilliseconds", .timeToLive)
     return { call in
       try call.requireRight(for: [node])
-      return try await call.source.send(.stop([node], for: limit), for: call.client).asLines
+      try await call.askLeader(StopRequest([node], for: limit))
+      return []
     }
   }
 }

@@ -204,7 +204,7 @@ extension Route {
       "Why the replicas of a shard move now, or do not.", answer: .reasons
     ) { fields in
       let shard = try fields.need("shard", .shard)
-      return { try await $0.source.forecast(.shard(shard), for: $0.client) }
+      return { try await $0.askLeader(ForecastRequest.shard(shard)).notes }
     },
     Route(
       .GET, "/tables/{table}/route", "routeKey", "The shard of a row, and its last leader.",

@@ -7,7 +7,7 @@ extension Route {
     .GET, "/space", "getSpace", "The disks of the nodes and the sizes of the tables, in bytes.",
     answer: .spaceReport
   ) { _ in
-    { try await $0.source.send(.space, for: $0.client).asSpace }
+    { try await $0.askLeader(SpaceRequest()) }
   }
 }
 

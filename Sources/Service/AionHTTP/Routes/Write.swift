@@ -112,8 +112,8 @@ extension Call {
     let dangerous = Array(batch.commands.filter(Risks.concern).prefix(16))
     // Without a leader, the write itself says so.
     let answer =
-      dangerous.isEmpty ? nil : try? await source.send(.risks(of: dangerous), for: client)
-    let risks = answer?.asRisks?.warnings ?? []
+      dangerous.isEmpty ? nil : try? await askLeader(RiskRequest(of: dangerous))
+    let risks = answer?.warnings ?? []
     guard !commands.isEmpty else { return risks }
     let state = try await state()
     return await withTaskExecutorPreference(BulkExecutor.shared) {

@@ -1,5 +1,5 @@
 package import AionCatalog
-package import AionLeadership
+import AionLeadership
 package import AionModel
 package import AionRPC
 
@@ -15,23 +15,29 @@ package protocol APISource: FeedService {
   func propose(
     _ batch: CommandBatch, for client: ClientIdentity
   ) async throws(ClusterError) -> Applied
-  func send(
-    _ request: HostRequest, for client: ClientIdentity
-  ) async throws(ClusterError) -> HostAnswer
-  func send(
-    _ request: ElectorRequest, for client: ClientIdentity
-  ) async throws(ClusterError) -> ElectorAnswer
-  func forecast(
-    _ request: ForecastRequest, for client: ClientIdentity
-  ) async throws(ClusterError) -> [String]
+  func askLeader<Asked: LeaderRequest>(
+    _ request: Asked, for client: ClientIdentity, within limit: Duration
+  ) async throws(ClusterError) -> Asked.Answer
 
-  func health(
-    _ request: ShardHealthRequest, for client: ClientIdentity
-  ) async throws(ClusterError) -> ShardHealthPage
   /// A view of the console: the leader's if there is one, else this member's.
   ///
   /// - Parameter limit: How long the leader may take.
   func view(
     _ target: String, within limit: Duration, for client: ClientIdentity
   ) async -> ConsoleView
+}
+
+extension Call: LeaderClient {
+  private static var leaderTimeout: Duration { .seconds(10) }
+
+  func askLeader<Asked: LeaderRequest>(_ request: Asked) async throws(ClusterError) -> Asked.Answer
+  {
+    try await source.askLeader(request, for: client, within: Self.leaderTimeout)
+  }
+
+  /// A node must soon learn that this member is of no use.
+  func send(_ request: HostRequest) async throws(ClusterError) -> HostAnswer {
+    let patience = min(request.heartbeat.timeToLive.duration / 3, Self.leaderTimeout)
+    return try await source.askLeader(request, for: client, within: request.longestWait + patience)
+  }
 }

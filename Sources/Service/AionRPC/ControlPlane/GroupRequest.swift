@@ -36,23 +36,3 @@ extension Operation: GroupRequest {
     }
   }
 }
-
-extension MaintenanceRequest: GroupRequest {
-  package var mayBeRepeated: Bool { isDryRun }
-  package var isShort: Bool { false }
-}
-
-extension ShardHealthRequest: GroupRequest {
-  package var mayBeRepeated: Bool { true }
-  package var isShort: Bool { false }
-}
-
-extension ForecastRequest: GroupRequest {
-  package var mayBeRepeated: Bool { true }
-  package var isShort: Bool { false }
-}
-
-extension QueryRequest: GroupRequest {
-  package var mayBeRepeated: Bool { true }
-  package var isShort: Bool { true }
-}

@@ -45,40 +45,4 @@ extension RemoteControlPlane {
       return steps
     }
   }
-
-  /// The problems of shards, as the leader knows them.
-  ///
-  /// - Parameter address: The leader's, to ask it once; nil to search for the leader.
-  /// - Throws: Code 0A000 when the leader runs an earlier release.
-  package func shardHealth(
-    _ request: ShardHealthRequest = ShardHealthRequest(), at address: Address? = nil
-  ) async throws(ClusterError) -> (health: ShardHealth, shards: [ShardProblems]) {
-    try await timed { () async throws(ClusterError) in
-      var all = ShardHealthPage()
-      let answer = try await self.link.answer(to: request, at: address, isTriedOnce: address != nil)
-      { payload in
-        guard let page = try? ShardHealthPage(decoding: payload) else { return false }
-        if page.health == nil { all.shards += page.shards } else { all = page }
-        return true
-      }
-      guard case .status = answer, let health = all.health else { throw .unreadable }
-      return (health, all.shards)
-    }
-  }
-
-  /// What the leader's maintenance would do.
-  ///
-  /// - Throws: `unknownNode`, `unknownShard`; code 0A000 when the leader runs an earlier release.
-  package func forecast(_ request: ForecastRequest) async throws(ClusterError) -> ForecastPage {
-    try await timed { () async throws(ClusterError) in
-      var all: ForecastPage?
-      let answer = try await self.link.answer(to: request) { payload in
-        guard let page = try? ForecastPage(decoding: payload) else { return false }
-        if page.isContinuation { all?.shards += page.shards } else { all = page }
-        return true
-      }
-      guard case .status = answer, let all else { throw .unreadable }
-      return all
-    }
-  }
 }

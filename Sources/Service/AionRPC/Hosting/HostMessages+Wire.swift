@@ -5,12 +5,8 @@ package import AionLeadership
 import AionModel
 package import AionWire
 
-extension HostRequest: GroupRequest {
-  package var mayBeRepeated: Bool { true }
-  package var isShort: Bool { !waits }
-
-  /// The number of the request among the operations.
-  static var number: UInt32 { 14 }
+extension HostRequest: WireMessage {
+  package static var number: UInt32 { 14 }
 
   package func encode(into writer: inout WireWriter) {
     writer.message(Self.number) { fields in

@@ -16,7 +16,7 @@ extension RemoteControlPlane {
     guard let time = TimeToLive(limit) else {
       throw Refusals.invalidArgument("a stop is reserved for 1 ms to 49 days, not for \(limit)")
     }
-    _ = try await ask(elector: .stop(nodes, for: time, cause: cause))
+    try await askLeader(StopRequest(nodes, for: time, cause: cause))
   }
 
   /// As `changeShard`, and waits until the change is complete, for as long as a call may take.
@@ -37,8 +37,7 @@ extension RemoteControlPlane {
   /// Takes a granted shard from its leader by a failover. If the node lacks entries, another one
   /// leads first, and hands over.
   package func failOver(_ shard: ShardKey, to node: NodeID) async throws(ClusterError) {
-    // A leader of release 0.3.0 takes the request for a survey.
-    guard try await ask(elector: .failOver(shard, to: node)).asLines.isEmpty else {
+    guard try await askLeader(FailOverRequest(shard, to: node)) == .sealed else {
       throw Refusals.invalidArgument("the group's leader cannot force a lead; upgrade it")
     }
     try await waitUntilAtRest(shard)
@@ -69,28 +68,6 @@ extension RemoteControlPlane {
     case .leader(let node): try await leader(of: .key(shard))?.node == node
     case .placements:
       try await shards(of: shard.table).contains { $0.key == shard && goal.isReached(by: $0) }
-    }
-  }
-
-  package func ask(elector request: ElectorRequest) async throws(ClusterError) -> ElectorAnswer {
-    try await timed { () async throws(ClusterError) in
-      var answer: ElectorAnswer?
-      _ = try await self.link.answer(to: request) { payload in
-        answer = try? ElectorAnswer(decoding: payload)
-        return answer != nil
-      }
-      guard let answer else { throw .unreadable }
-      return answer
-    }
-  }
-
-  package func send(_ request: HostRequest) async throws(ClusterError) -> HostAnswer {
-    try await timed { () async throws(ClusterError) in
-      var all = HostAnswer(HeartbeatAnswer(.heldDown, catalogVersion: .zero, placementEpoch: .zero))
-      let answer = try await self.link.answer(to: request) { (try? all.read(page: $0)) != nil }
-      guard case .heartbeat(let heartbeat) = answer else { throw .unreadable }
-      all.heartbeat = heartbeat
-      return all
     }
   }
 }

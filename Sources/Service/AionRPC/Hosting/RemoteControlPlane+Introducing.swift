@@ -16,7 +16,7 @@ extension RemoteControlPlane {
       do throws(ClusterError) {
         var core = newCore(hello)
         for request in core.takeRequests(at: .now) {
-          core.handle(try await send(request), request: request.sequence, at: .now)
+          core.handle(try await askLeader(request), request: request.sequence, at: .now)
         }
         return core
       } catch {

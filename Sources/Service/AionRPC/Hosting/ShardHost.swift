@@ -192,7 +192,7 @@ public final class ShardHost: Sendable {
     inputs.continuation.finish()
     let rest = max(end - .now, HostTime.goodbye)
     async let isHeard = FirstOf.wait(atMost: rest) { [self] in
-      (try? await plane.within(configuration.timeToLive / 2).send(goodbye)) != nil
+      (try? await plane.within(configuration.timeToLive / 2).askLeader(goodbye)) != nil
     }
     await FirstOf.wait(atMost: rest) { [self] in
       await running.withLock { $0 }?.value
@@ -263,7 +263,7 @@ extension ShardHost {
     let limit = request.longestWait + answerTime.withLock { $0.current }
     let endOfWait = ContinuousClock.now + request.longestWait
     do throws(ClusterError) {
-      let answer = try await plane.within(limit).send(request)
+      let answer = try await plane.within(limit).askLeader(request)
       answerTime.withLock { $0.noteAnswer(after: .now - endOfWait) }
       refusal.withLock { $0 = nil }
       change { $0.handle(answer, request: request.sequence, at: .now) }

@@ -5,8 +5,7 @@ import AionModel
 package import AionWire
 
 extension MaintenanceRequest: WireMessage {
-  /// The number of the request among the operations.
-  static var number: UInt32 { 8 }
+  package static var number: UInt32 { 8 }
   /// That of a request with options, which a server of an earlier release must refuse, not ignore.
   static var numberWithOptions: UInt32 { 9 }
 

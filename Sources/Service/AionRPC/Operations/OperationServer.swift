@@ -26,8 +26,8 @@ public struct OperationServer<Service: ControlPlaneService>: Sendable {
   ) async -> Response {
     let operation: Operation
     do throws(RequestFailure) { operation = try read(request, of: client) } catch {
-      guard let asked = FurtherRequest(request.payload) else { return .failure(error) }
-      return await serve(asked, for: client, through: items)
+      guard let asked = request.further else { return .failure(error) }
+      return await serve(further: asked, for: client, through: items)
     }
     do throws(ClusterError) {
       if case .manage(.remove(let replica)) = operation, let member = service as? any MemberService,
@@ -61,8 +61,8 @@ public struct OperationServer<Service: ControlPlaneService>: Sendable {
   ) -> Bool {
     let operation: Operation
     do throws(RequestFailure) { operation = try read(request, of: client) } catch {
-      if let further = FurtherRequest(request.payload) {
-        guard case .query(let asked) = further, client.role >= further.neededRole else {
+      if let further = request.further {
+        guard let asked = further as? QueryRequest, client.role >= further.neededRole else {
           return false
         }
         return asked.query.isBrief && begin(asked, answer: answer)
@@ -229,16 +229,6 @@ extension Command {
     if case .confirmRestore = self { return true }
     if case .reconcile = self { return true }
     return false
-  }
-}
-
-extension MaintenanceRequest {
-  /// The request with the client's verified identity as its author.
-  func signed(by client: ClientIdentity) throws(ClusterError) -> MaintenanceRequest {
-    if let cause { try checkLength(ofCause: cause) }
-    var signed = self
-    signed.author = client.origin.author
-    return signed
   }
 }
 

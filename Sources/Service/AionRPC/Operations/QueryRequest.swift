@@ -1,7 +1,7 @@
 // aion.v1.StateQuery (Docs/schema/aion/v1/operation.proto)
 
 package import AionCatalog
-import AionModel
+package import AionModel
 package import AionWire
 
 /// The request that carries every `StateQuery`. It is sent in place of an `Operation`.
@@ -15,9 +15,22 @@ package struct QueryRequest: Sendable {
   }
 }
 
-extension QueryRequest: WireMessage {
-  /// The number of the request among the operations.
-  static var number: UInt32 { 11 }
+extension QueryRequest: FurtherRequest {
+  package var mayBeRepeated: Bool { true }
+  package var isShort: Bool { true }
+
+  /// Trying commands costs as much as applying them.
+  package var neededRole: ClientRole {
+    (query as? CheckedRead)?.steps.allSatisfy(\.isCondition) == false ? .writer : .reader
+  }
+
+  package func serve(
+    by service: some ControlPlaneService, for client: ClientIdentity, through items: ItemStream
+  ) async throws(ClusterError) -> OperationAnswer {
+    .read(try query.readAnswer(from: await service.snapshot(freshness)))
+  }
+
+  package static var number: UInt32 { 11 }
 
   package func encode(into writer: inout WireWriter) {
     writer.message(Self.number) {

@@ -2,7 +2,6 @@
   import AionCatalog
   import AionCluster
   import AionHTTP
-  import AionLeadership
   import AionModel
   import AionPlacement
   import AionRPC
@@ -85,50 +84,13 @@
       }
     }
 
-    func send(
-      _ request: HostRequest, for client: ClientIdentity
-    ) async throws(ClusterError) -> HostAnswer {
-      // A node must soon learn that this member is of no use.
-      let limit = request.longestWait + min(request.heartbeat.timeToLive.duration / 3, .seconds(10))
-      return try await atLeader(request, for: client, within: limit) { () throws(ClusterError) in
-        try await answer(host: request)
-      } read: { answer, pages in
-        guard case .heartbeat(let heartbeat) = answer else { return nil }
-        var all = HostAnswer(heartbeat)
-        for page in pages { try all.read(page: page) }
-        all.heartbeat = heartbeat
-        return all
-      }
-    }
-
-    func send(
-      _ request: ElectorRequest, for client: ClientIdentity
-    ) async throws(ClusterError) -> ElectorAnswer {
-      try await atLeader(request, for: client) { () throws(ClusterError) in
-        try await answer(elector: request, author: client.origin.author)
-      } read: { _, pages in
-        try pages.last.map { try ElectorAnswer(decoding: $0) }
-      }
-    }
-
-    func forecast(
-      _ request: ForecastRequest, for client: ClientIdentity
-    ) async throws(ClusterError) -> [String] {
-      try await atLeader(request, for: client) { () throws(ClusterError) in
-        try await forecast(request).notes
-      } read: { _, pages in
-        try pages.flatMap { try ForecastPage(decoding: $0).notes }
-      }
-    }
-
-    func health(
-      _ request: ShardHealthRequest, for client: ClientIdentity
-    ) async throws(ClusterError) -> ShardHealthPage {
-      try await atLeader(request, for: client) { () throws(ClusterError) in
-        try await shardHealth(request)
-      } read: { _, payloads in
-        let pages = try payloads.map { try ShardHealthPage(decoding: $0) }
-        return ShardHealthPage(health: pages.first?.health, shards: pages.flatMap(\.shards))
+    func askLeader<Asked: LeaderRequest>(
+      _ request: Asked, for client: ClientIdentity, within limit: Duration
+    ) async throws(ClusterError) -> Asked.Answer {
+      try await atLeader(request, for: client, within: limit) { () throws(ClusterError) in
+        try await request.answer(by: self, for: client)
+      } read: { end, pages in
+        Asked.answer(from: pages, end: end)
       }
     }
 
@@ -136,11 +98,10 @@
       _ target: String, within limit: Duration, for client: ClientIdentity
     ) async -> ConsoleView {
       if switchboard.leadership.role != .leader,
-        case (.status, let pages)? = await relay(
-          ElectorRequest.view(target), for: client, within: limit),
-        let page = pages.last, let view = try? ElectorAnswer(decoding: page).asView
+        let (end, pages) = await relay(ViewRequest(target), for: client, within: limit),
+        let view = ViewRequest.answer(from: pages, end: end)
       {
-        return ConsoleView(status: view.status, html: view.html)
+        return view
       }
       return await withTaskExecutorPreference(BulkExecutor.shared) {
         await Console.view(target, of: self)
@@ -153,7 +114,7 @@
       _ request: @autoclosure () -> some GroupRequest, for client: ClientIdentity,
       within limit: Duration = .seconds(10),
       here: () async throws(ClusterError) -> Answer,
-      read: (OperationAnswer, [[UInt8]]) throws -> Answer?
+      read: (OperationAnswer, [[UInt8]]) -> Answer?
     ) async throws(ClusterError) -> Answer {
       let end = ContinuousClock.now + limit
       var mayHaveTakenEffect = false
@@ -172,7 +133,7 @@
         case (.refused(.outcomeUnknown), _)? where request().isMovable: mayHaveTakenEffect = true
         case (.refused(let error), _)?: throw final(error)
         case (let answer, let pages)?:
-          guard let answer = try? read(answer, pages) else { throw .outcomeUnknown }
+          guard let answer = read(answer, pages) else { throw .outcomeUnknown }
           return answer
         }
       }
@@ -191,6 +152,10 @@
       ) { page in
         pages.append(page)
         return true
+      }
+      if case .failure(.notUnderstood)? = response {
+        let advice = "the leader's release does not know this request; finish the upgrade"
+        return (.refused(.other(sqlState: "0A000", message: advice)), [])
       }
       guard case .answer(let payload)? = response else { return nil }
       return ((try? OperationAnswer(decoding: payload)) ?? .refused(.outcomeUnknown), pages)

@@ -121,8 +121,8 @@ final class LeaderRelay: Sendable {
         try await connection.call(passed, isMovable: request.isMovable, eachItem: item))
     } catch {
       switch error {
-      case .tooManyRequests, .answerTooLong: return .failure(error)
-      case .forbidden, .foreignNode, .notUnderstood:
+      case .tooManyRequests, .answerTooLong, .notUnderstood: return .failure(error)
+      case .forbidden, .foreignNode:
         complain("\(error)", of: leader)
         return nil
       case .timedOut, .disconnected, .cancelled:
@@ -193,7 +193,7 @@ extension Request {
   /// Whether a repeated request has the same effect as a single one.
   fileprivate var mayBeRepeated: Bool {
     if let operation = try? Operation(decoding: payload) { return operation.mayBeRepeated }
-    return FurtherRequest(payload)?.mayBeRepeated ?? false
+    return further?.mayBeRepeated ?? false
   }
 
   fileprivate var isMovable: Bool {

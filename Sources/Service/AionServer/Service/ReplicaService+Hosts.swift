@@ -10,7 +10,7 @@ import Synchronization
   import AionHTTP
 #endif
 
-extension ReplicaService: HostService {
+extension ReplicaService: LeaderService {
   func supervise(_ request: Supervisor.Request) async throws(ClusterError) -> Supervisor.Answer {
     let runtime = try switchboard.watch.runtime(of: switchboard.leading())
     switch request {
@@ -29,42 +29,56 @@ extension ReplicaService: HostService {
     return await withTaskExecutorPreference(BulkExecutor.shared) { draft.completed() }
   }
 
-  func answer(
-    elector request: ElectorRequest, author: ChangeOrigin.Author?
-  ) async throws(ClusterError) -> ElectorAnswer {
-    let origin = ChangeOrigin(author: author)
-    let asked: Supervisor.Request
-    switch request {
-    case .stop(let nodes, let limit, let cause):
-      asked = .stop(nodes, for: limit, by: ChangeOrigin(author: author, cause: cause))
-    case .failOver(let shard, let node): asked = .failOver(shard, to: node, by: origin)
-    case .survey: asked = .surveyRestore
-    case .confirm(let force): asked = .confirmRestore(force: force, by: origin)
-    case .orphans(let table, let purge): asked = .orphans(of: table, purge: purge, by: origin)
-    case .risks(let commands): asked = .risks(of: commands)
-    case .noteBackup:
-      switchboard.backups.note()
-      return .lines([])
-    case .space:
-      let (watch, state) = try switchboard.watch.current(under: switchboard.leading())
-      return .space(watch.spaceReport(in: state))
-    case .view(let target): return try await leadersView(target)
-    }
-    return switch try await supervise(asked) {
-    case .restore(let report): .restore(report)
-    case .orphans(let all): .orphans(Array(all.prefix(ElectorAnswer.orphanLimit)), total: all.count)
-    case .risks(let risks): .risks(risks)
-    case .heartbeat, .host, .stopReserved, .sealed, .vetted: .lines([])
-    }
+  func reserveStop(_ request: StopRequest, by author: Author?) async throws(ClusterError) {
+    let origin = ChangeOrigin(author: author, cause: request.cause)
+    _ = try await supervise(.stop(request.nodes, for: request.limit, by: origin))
   }
 
-  private func leadersView(_ target: String) async throws(ClusterError) -> ElectorAnswer {
+  func failOver(_ request: FailOverRequest, by author: Author?) async throws(ClusterError) {
+    let origin = ChangeOrigin(author: author)
+    _ = try await supervise(.failOver(request.shard, to: request.node, by: origin))
+  }
+
+  func orphans(_ request: OrphanRequest, by author: Author?) async throws(ClusterError) -> [Orphan]
+  {
+    let origin = ChangeOrigin(author: author)
+    let answer = try await supervise(.orphans(of: request.table, purge: request.purges, by: origin))
+    guard case .orphans(let all) = answer else { preconditionFailure("no orphans: \(answer)") }
+    return all
+  }
+
+  func compare(
+    _ request: RestoreRequest, by author: Author?
+  ) async throws(ClusterError) -> RestoreComparison {
+    let answer =
+      switch request {
+      case .survey: try await supervise(.surveyRestore)
+      case .confirm(let force):
+        try await supervise(.confirmRestore(force: force, by: ChangeOrigin(author: author)))
+      }
+    guard case .restore(let found) = answer else { preconditionFailure("no restore: \(answer)") }
+    return found
+  }
+
+  func risks(of commands: [Command]) async throws(ClusterError) -> Risks {
+    let answer = try await supervise(.risks(of: commands))
+    guard case .risks(let found) = answer else { preconditionFailure("no risks: \(answer)") }
+    return found
+  }
+
+  func space() throws(ClusterError) -> SpaceReport {
+    let (watch, state) = try switchboard.watch.current(under: switchboard.leading())
+    return watch.spaceReport(in: state)
+  }
+
+  func noteBackup() { switchboard.backups.note() }
+
+  func view(_ request: ViewRequest) async throws(ClusterError) -> ConsoleView {
     try await switchboard.leading().confirm()
     #if HTTP
-      let view = await Console.view(target, of: self)
-      return .view(status: view.status, html: view.html)
+      return await Console.view(request.target, of: self)
     #else
-      throw .other(sqlState: "0A000", message: "this member has no console for \(target)")
+      throw .other(sqlState: "0A000", message: "this member has no console for \(request.target)")
     #endif
   }
 }

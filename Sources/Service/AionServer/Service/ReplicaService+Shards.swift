@@ -4,7 +4,7 @@ import AionModel
 import AionPlacement
 import AionRPC
 
-extension ReplicaService: ShardService {
+extension ReplicaService {
   func maintain(
     _ request: MaintenanceRequest, steps: @escaping @Sendable ([MaintenanceStep]) async -> Bool
   ) async throws(ClusterError) {
@@ -36,7 +36,9 @@ extension ReplicaService: ShardService {
     if let failure = await pass.value { throw failure }
   }
 
-  func shardHealth(_ request: ShardHealthRequest) async throws(ClusterError) -> ShardHealthPage {
+  func shardHealth(
+    _ request: ShardHealthRequest
+  ) async throws(ClusterError) -> ShardHealthRequest.Answer {
     let leading = try switchboard.leading()
     await switchboard.memberStatuses.refresh(at: switchboard.answeringAddresses)
     // Like a status, the counts need no quorum.
@@ -48,15 +50,15 @@ extension ReplicaService: ShardService {
     if verdict.level != .well { health.reasons = verdict.findings.map(\.text) }
     let survey = ShardSurvey(of: state, by: watch)
     if request.shard == nil { survey.nameObstacles(in: &health) }
-    var page = ShardHealthPage(health: health)
+    var shards: [ShardProblems] = []
     if let key = request.shard {
       guard let shard = state.shard(key) else { throw .unknownShard(.key(key)) }
-      page.shards = survey.conditions(of: [shard])
+      shards = survey.conditions(of: [shard])
     } else if request.listsShards {
-      page.shards = survey.problems(
+      shards = survey.problems(
         among: request.database.map { state.shards(in: $0) } ?? Array(state.shards()))
-      if let limit = request.worst { page.shards = Array(page.shards.worstFirst.prefix(limit)) }
+      if let limit = request.worst { shards = Array(shards.worstFirst.prefix(limit)) }
     }
-    return page
+    return (health, shards)
   }
 }

@@ -4,19 +4,41 @@ package import AionCatalog
 package import AionModel
 package import AionWire
 
-/// Asks the leader how its nodes and shards stand to policies. It is sent in place of an
-/// `Operation`.
-package struct PolicyRequest: Hashable, Sendable, GroupRequest {
+/// Asks the leader how its nodes and shards stand to policies.
+package struct PolicyRequest: Hashable, LeaderRequest {
   /// A policy to check without storing it; nil: the settings, and then each stored policy.
   package var candidate: PlacementPolicy?
 
   package init(candidate: PlacementPolicy?) { self.candidate = candidate }
 
+  package var neededRole: ClientRole { .reader }
   package var mayBeRepeated: Bool { true }
-  package var isShort: Bool { false }
 
-  /// The number of the request among the operations.
-  static var number: UInt32 { 12 }
+  package func answer(
+    by leader: some LeaderService, for client: ClientIdentity
+  ) async throws(ClusterError) -> [PolicyReport] {
+    try await leader.policyReports(self)
+  }
+
+  package func answer(
+    byPlain service: some ControlPlaneService
+  ) async throws(ClusterError) -> [PolicyReport] {
+    guard let candidate else { throw .watchesNoShards }
+    return [PolicyReport(candidate, in: try await service.snapshot(.linearizable))]
+  }
+
+  package static func pages(of answer: [PolicyReport]) -> [[UInt8]] { answer.map { $0.encoded() } }
+
+  package static func read(
+    page bytes: [UInt8], into answer: inout [PolicyReport]?
+  ) throws(WireError) {
+    let report = try PolicyReport(decoding: bytes)
+    // The settings come first.
+    if answer == nil || report.policy.name.isEmpty { answer = [] }
+    answer?.append(report)
+  }
+
+  package static var number: UInt32 { 12 }
 
   package func encode(into writer: inout WireWriter) {
     writer.message(Self.number) { fields in
@@ -80,26 +102,10 @@ package struct PolicyReport: Hashable, Sendable, WireMessage {
 
 extension RemoteControlPlane: PolicyChecker {
   package func shortfalls(of policy: PlacementPolicy) async throws(ClusterError) -> [String] {
-    guard let report = try await policyReports(of: policy).last else { throw .unreadable }
-    return report.missing
-  }
-
-  /// - Throws: Code 0A000 when the leader runs an earlier release.
-  package func policyReports(
-    of candidate: PlacementPolicy? = nil
-  ) async throws(ClusterError) -> [PolicyReport] {
-    try await timed { () async throws(ClusterError) in
-      var reports: [PolicyReport] = []
-      let answer = try await self.link.answer(to: PolicyRequest(candidate: candidate)) { payload in
-        guard let report = try? PolicyReport(decoding: payload) else { return false }
-        // The settings come first, also if the request was repeated.
-        if report.policy.name.isEmpty { reports = [] }
-        reports.append(report)
-        return true
-      }
-      guard case .status = answer else { throw .unreadable }
-      return reports
+    guard let report = try await askLeader(PolicyRequest(candidate: policy)).last else {
+      throw .unreadable
     }
+    return report.missing
   }
 }
 

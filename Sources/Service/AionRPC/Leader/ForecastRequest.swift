@@ -4,7 +4,7 @@ import AionCatalog
 package import AionModel
 package import AionWire
 
-/// Asks the leader what maintenance would do. It is sent in place of an `Operation`.
+/// Asks the leader what maintenance would do.
 package enum ForecastRequest: Hashable, Sendable {
   /// What would move if these nodes were drained.
   case drain([NodeID])
@@ -12,9 +12,32 @@ package enum ForecastRequest: Hashable, Sendable {
   case shard(ShardKey)
 }
 
-extension ForecastRequest: WireMessage {
-  /// The number of the request among the operations.
-  static var number: UInt32 { 13 }
+extension ForecastRequest: LeaderRequest {
+  package var neededRole: ClientRole { .reader }
+  package var mayBeRepeated: Bool { true }
+
+  package func answer(
+    by leader: some LeaderService, for client: ClientIdentity
+  ) async throws(ClusterError) -> ForecastPage {
+    try await leader.forecast(self)
+  }
+
+  package static func pages(of answer: ForecastPage) -> [[UInt8]] {
+    [ForecastPage(notes: answer.notes, nodes: answer.nodes).encoded()]
+      + answer.shards.inPages.map { shards in
+        var page = ForecastPage(shards: shards)
+        page.isContinuation = true
+        return page.encoded()
+      }
+  }
+
+  package static func read(page bytes: [UInt8], into answer: inout ForecastPage?) throws(WireError)
+  {
+    let page = try ForecastPage(decoding: bytes)
+    if page.isContinuation { answer?.shards += page.shards } else { answer = page }
+  }
+
+  package static var number: UInt32 { 13 }
 
   package func encode(into writer: inout WireWriter) {
     writer.message(Self.number) { fields in

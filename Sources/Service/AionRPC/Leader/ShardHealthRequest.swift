@@ -4,8 +4,7 @@ import AionCatalog
 package import AionModel
 package import AionWire
 
-/// Asks the leader for the problems of shards. Like a `MaintenanceRequest`, it is sent in place of
-/// an `Operation`.
+/// Asks the leader for the problems of shards.
 package struct ShardHealthRequest: Hashable, Sendable {
   /// Whether to list the shards with problems, beside counting them.
   package var listsShards: Bool
@@ -22,9 +21,30 @@ package struct ShardHealthRequest: Hashable, Sendable {
   }
 }
 
-extension ShardHealthRequest: WireMessage {
-  /// The number of the request among the operations.
-  static var number: UInt32 { 10 }
+extension ShardHealthRequest: LeaderRequest {
+  package typealias Answer = (health: ShardHealth, shards: [ShardProblems])
+
+  package var neededRole: ClientRole { .reader }
+  package var mayBeRepeated: Bool { true }
+
+  package func answer(
+    by leader: some LeaderService, for client: ClientIdentity
+  ) async throws(ClusterError) -> Answer {
+    try await leader.shardHealth(self)
+  }
+
+  package static func pages(of answer: Answer) -> [[UInt8]] {
+    [ShardHealthPage(health: answer.health).encoded()]
+      + answer.shards.inPages.map { ShardHealthPage(shards: $0).encoded() }
+  }
+
+  package static func read(page bytes: [UInt8], into answer: inout Answer?) throws(WireError) {
+    let page = try ShardHealthPage(decoding: bytes)
+    if let health = page.health { answer = (health, []) }
+    answer?.shards += page.shards
+  }
+
+  package static var number: UInt32 { 10 }
 
   package func encode(into writer: inout WireWriter) {
     writer.message(Self.number) {

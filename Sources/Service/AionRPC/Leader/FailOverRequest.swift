@@ -1,0 +1,45 @@
+package import AionCatalog
+package import AionModel
+package import AionWire
+
+/// Seals a shard, so that this node leads it next.
+package struct FailOverRequest: ElectorRequest, Hashable {
+  package enum Answer: Sendable {
+    case sealed
+    /// By a leader of release 0.3.0.
+    case takenForSurvey
+  }
+
+  package let shard: ShardKey
+  package let node: NodeID
+
+  package init(_ shard: ShardKey, to node: NodeID) {
+    self.shard = shard
+    self.node = node
+  }
+
+  package var neededRole: ClientRole { .admin }
+
+  package func answer(
+    by leader: some LeaderService, for client: ClientIdentity
+  ) async throws(ClusterError) -> Answer {
+    try await leader.failOver(self, by: client.origin.author)
+    return .sealed
+  }
+
+  package init?(fields: MessageFields) throws(WireError) {
+    guard let shard = try fields.message(8) else { return nil }
+    self.init(try ShardKey(shard), to: try fields.node(1))
+  }
+
+  package func encodeFields(into writer: inout WireWriter) {
+    writer.nodes(1, [node])
+    writer.message(8) { shard.encode(into: &$0) }
+  }
+
+  package static func encode(_ answer: Answer, into writer: inout WireWriter) {}
+
+  package static func decodeAnswer(_ fields: MessageFields) throws(WireError) -> Answer {
+    try fields.has(2) ? .takenForSurvey : .sealed
+  }
+}

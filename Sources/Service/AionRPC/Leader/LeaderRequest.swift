@@ -1,0 +1,101 @@
+import AionCatalog
+package import AionModel
+package import AionWire
+
+/// A request that only the leader can answer, as a type: its properties are the question. The same
+/// code serves, relays and asks all of them.
+package protocol LeaderRequest: FurtherRequest {
+  associatedtype Answer: Sendable
+
+  func answer(
+    by leader: some LeaderService, for client: ClientIdentity
+  ) async throws(ClusterError) -> Answer
+
+  /// For a server that is no `LeaderService`. By default it refuses.
+  func answer(byPlain service: some ControlPlaneService) async throws(ClusterError) -> Answer
+
+  /// The items that carry the answer. Each must fit into a frame.
+  static func pages(of answer: Answer) -> [[UInt8]]
+  /// A first page begins the answer anew, because the request may have been repeated.
+  static func read(page: [UInt8], into answer: inout Answer?) throws(WireError)
+
+  /// What follows the pages; by default nil, for the member's status.
+  static func end(of answer: Answer) -> OperationAnswer?
+  /// Nil if the two make no answer.
+  static func complete(_ answer: Answer?, with end: OperationAnswer) -> Answer?
+}
+
+extension LeaderRequest {
+  package func answer(
+    byPlain service: some ControlPlaneService
+  ) async throws(ClusterError) -> Answer {
+    throw .watchesNoShards
+  }
+
+  package static func end(of answer: Answer) -> OperationAnswer? { nil }
+
+  package static func complete(_ answer: Answer?, with end: OperationAnswer) -> Answer? {
+    if case .status = end { answer } else { nil }
+  }
+
+  package func serve(
+    by service: some ControlPlaneService, for client: ClientIdentity, through items: ItemStream
+  ) async throws(ClusterError) -> OperationAnswer {
+    let whole: Answer
+    if let leader = service.asLeader {
+      whole = try await answer(by: leader, for: client)
+    } else {
+      whole = try await answer(byPlain: service)
+    }
+    for page in Self.pages(of: whole) {
+      guard await items.send(page) else { throw .cancelled }
+    }
+    if let end = Self.end(of: whole) { return end }
+    return .status(await service.status())
+  }
+
+  /// Nil if they cannot be read.
+  package static func answer(from pages: [[UInt8]], end: OperationAnswer) -> Answer? {
+    var answer: Answer?
+    for page in pages {
+      guard (try? read(page: page, into: &answer)) != nil else { return nil }
+    }
+    return complete(answer, with: end)
+  }
+}
+
+/// Gets the leader's answers, wherever the leader is.
+package protocol LeaderClient {
+  /// - Throws: Code 0A000 if the leader's release does not know the request.
+  func askLeader<Asked: LeaderRequest>(_ request: Asked) async throws(ClusterError) -> Asked.Answer
+}
+
+extension RemoteControlPlane: LeaderClient {
+  package func askLeader<Asked: LeaderRequest>(
+    _ request: Asked
+  ) async throws(ClusterError) -> Asked.Answer {
+    try await askLeader(request, at: nil)
+  }
+
+  /// - Parameter address: The leader's, to ask it once; nil to search for the leader.
+  package func askLeader<Asked: LeaderRequest>(
+    _ request: Asked, at address: Address?
+  ) async throws(ClusterError) -> Asked.Answer {
+    try await timed { () async throws(ClusterError) in
+      var pages: [[UInt8]] = []
+      let end = try await self.link.answer(to: request, at: address, isTriedOnce: address != nil) {
+        pages.append($0)
+        return true
+      }
+      guard let answer = Asked.answer(from: pages, end: end) else { throw .unreadable }
+      return answer
+    }
+  }
+}
+
+extension Array {
+  /// For entries of up to a few hundred bytes.
+  var inPages: [[Element]] {
+    stride(from: 0, to: count, by: 1_000).map { Array(self[$0...].prefix(1_000)) }
+  }
+}

@@ -1,0 +1,52 @@
+package import AionCatalog
+package import AionLeadership
+package import AionModel
+
+/// The requests that this release serves beside those of `Operation`; the frequent ones first.
+package enum KnownRequests {
+  package static let all: [any FurtherRequest.Type] = [
+    QueryRequest.self, HostRequest.self, MaintenanceRequest.self, ShardHealthRequest.self,
+    PolicyRequest.self, ForecastRequest.self, StopRequest.self, FailOverRequest.self,
+    OrphanRequest.self, SpaceRequest.self, RiskRequest.self, BackupNote.self, ViewRequest.self,
+    RestoreRequest.self,
+  ]
+}
+
+/// A service that supervises nodes and shards while it leads. Otherwise it throws `notLeader`.
+package protocol LeaderService: Sendable {
+  typealias Author = ChangeOrigin.Author
+
+  /// As `ControlPlaneService.maintain`, but passes the steps on as they are carried out.
+  ///
+  /// - Parameter steps: Returns false to end the pass.
+  func maintain(
+    _ request: MaintenanceRequest, steps: @escaping @Sendable ([MaintenanceStep]) async -> Bool
+  ) async throws(ClusterError)
+
+  func answer(host request: HostRequest) async throws(ClusterError) -> HostAnswer
+  func shardHealth(
+    _ request: ShardHealthRequest
+  ) async throws(ClusterError) -> ShardHealthRequest.Answer
+  func policyReports(_ request: PolicyRequest) async throws(ClusterError) -> [PolicyReport]
+  func forecast(_ request: ForecastRequest) async throws(ClusterError) -> ForecastPage
+  func reserveStop(_ request: StopRequest, by author: Author?) async throws(ClusterError)
+  func failOver(_ request: FailOverRequest, by author: Author?) async throws(ClusterError)
+  func orphans(_ request: OrphanRequest, by author: Author?) async throws(ClusterError) -> [Orphan]
+  func compare(
+    _ request: RestoreRequest, by author: Author?
+  ) async throws(ClusterError) -> RestoreComparison
+  func space() throws(ClusterError) -> SpaceReport
+  func risks(of commands: [Command]) async throws(ClusterError) -> Risks
+  func view(_ request: ViewRequest) async throws(ClusterError) -> ConsoleView
+  /// Any member takes it.
+  func noteBackup()
+}
+
+extension ControlPlaneService {
+  var asLeader: (any LeaderService)? { self as? any LeaderService }
+}
+
+extension ClusterError {
+  static let watchesNoShards = ClusterError.other(
+    sqlState: "0A000", message: "this server does not watch shards")
+}
