@@ -15,6 +15,10 @@ protocol CatalogCommand: Sendable {
 
   /// `.since(3)` for a new command. Below that level it is refused before `apply` is called.
   var levels: CommandLevels { get }
+  /// Who may propose it.
+  var proposer: Proposer { get }
+  /// What a `Review` looks at. Unlike the checks of `apply`, these may grow with each release.
+  var hazards: [Hazard] { get }
   /// The objects that it concerns.
   var subjects: CommandSubjects { get }
   /// Its values by name, for programs.

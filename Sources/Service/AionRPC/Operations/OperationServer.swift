@@ -207,7 +207,7 @@ extension ClusterSnapshot {
 extension CommandBatch {
   /// The batch with the client's verified identity as its author, whatever the batch itself says.
   package func signed(by client: ClientIdentity) throws(ClusterError) -> CommandBatch {
-    if let command = commands.first(where: \.isOfLeader) {
+    if let command = commands.first(where: { $0.proposer == .leader }) {
       throw Refusals.invalidArgument(
         "only the leader of the control plane proposes \(command.kind)")
     }
@@ -217,18 +217,6 @@ extension CommandBatch {
     try checkLength(ofCause: cause)
     signed.origin = ChangeOrigin(author: client.origin.author, cause: cause)
     return signed
-  }
-}
-
-extension Command {
-  /// Whether it is safe only after reports of hosts, which a client does not have.
-  fileprivate var isOfLeader: Bool {
-    if case .advanceShard = self { return true }
-    if case .registerHost = self { return true }
-    if case .reserveStop(_, _?, _) = self { return true }
-    if case .confirmRestore = self { return true }
-    if case .reconcile = self { return true }
-    return false
   }
 }
 

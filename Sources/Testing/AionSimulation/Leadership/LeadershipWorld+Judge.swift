@@ -6,7 +6,7 @@ import StoreEngine
 
 /// A fault or an operator's force, after which the next leader of some rows may lack writes.
 /// It ends for each row once such a leader has answered; after force, once it has begun.
-struct Hazard {
+struct Peril {
   let table: TableKey
   /// Nil for all rows.
   let range: ShardRange?
@@ -28,7 +28,7 @@ extension LeadershipWorld {
   func endanger(_ key: ShardKey, by excuse: WriteLedger.Excuse) {
     let range = state.snapshot.table(key.table)?.ranges.range(of: key.shard)
     hazards.append(
-      Hazard(table: key.table, range: range, since: state.snapshot.applied, excuse: excuse))
+      Peril(table: key.table, range: range, since: state.snapshot.applied, excuse: excuse))
   }
 
   /// Gives up the writes of all leaders before this index.
@@ -42,7 +42,7 @@ extension LeadershipWorld {
 
   func hazards(
     of row: WriteLedger.Row, before epoch: PlacementEpoch = PlacementEpoch(.max)
-  ) -> [Hazard] {
+  ) -> [Peril] {
     hazards.filter {
       $0.table == row.table.table && $0.range?.contains(Array(row.key.utf8), by: .hash) != false
         && !ledger.hasAnswer(of: row, between: $0.since, and: epoch)

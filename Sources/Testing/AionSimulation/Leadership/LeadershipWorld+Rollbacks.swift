@@ -126,7 +126,7 @@ extension LeadershipWorld {
       note("unseen rollback", "\(host.node)")
       for table in Set((placed + original.tables.keys).map(\.table)).sorted() {
         hazards.append(
-          Hazard(
+          Peril(
             table: table, range: nil, since: state.snapshot.applied, excuse: .diskRollback,
             original: original))
       }

@@ -75,7 +75,7 @@ package final class LeadershipWorld {
   var lastEntry = Moment.start
 
   var ledger = WriteLedger()
-  var hazards: [Hazard] = []
+  var hazards: [Peril] = []
   /// The disks of which an old copy has started, until one registers in their place.
   var originals: [StoreDisk] = []
   /// The tables whose orphans the operator has purged.

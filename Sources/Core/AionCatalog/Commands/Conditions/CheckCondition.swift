@@ -8,6 +8,8 @@ struct CheckCondition: CatalogCommand {
   let condition: StateCondition
 
   var levels: CommandLevels { .since(.checksConditions) }
+  var proposer: Proposer { .client }
+  var hazards: [Hazard] { [] }
   var subjects: CommandSubjects { .init(movesNoVersion: true) }
 
   var fields: JSONFields {

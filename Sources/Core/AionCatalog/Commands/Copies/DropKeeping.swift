@@ -11,6 +11,8 @@ struct DropKeeping: CatalogCommand {
   let until: WallTime?
 
   var levels: CommandLevels { .since(.keepsCopies) }
+  var proposer: Proposer { .clientOnceConfirmed }
+  var hazards: [Hazard] { [] }
   var subjects: CommandSubjects {
     .init(replicas: target.table.map { .removedTable($0) } ?? .removedDatabase(target.database))
   }

@@ -9,6 +9,8 @@ struct Purge: CatalogCommand {
   let target: DropTarget
 
   var levels: CommandLevels { .since(.keepsCopies) }
+  var proposer: Proposer { .clientOnceConfirmed }
+  var hazards: [Hazard] { [] }
   var subjects: CommandSubjects {
     .init(database: target.database, table: target.table, kept: target)
   }

@@ -13,6 +13,8 @@ struct RebuildCopy: CatalogCommand {
   let isForced: Bool
 
   var levels: CommandLevels { .since(.keepsCopies) }
+  var proposer: Proposer { .clientOnceConfirmed }
+  var hazards: [Hazard] { [.rebuild(key, on: node, isForced: isForced)] }
   var subjects: CommandSubjects { .init(nodes: [node], replicas: .stepped(key)) }
   var fields: JSONFields {
     ["shard": .described(key), "node": .text(node.name), "force": .flag(isForced)]

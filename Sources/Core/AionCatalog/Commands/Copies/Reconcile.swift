@@ -10,6 +10,8 @@ struct Reconcile: CatalogCommand {
   let step: Reconciliation
 
   var levels: CommandLevels { .since(step.level) }
+  var proposer: Proposer { .leader }
+  var hazards: [Hazard] { [] }
   var subjects: CommandSubjects { step.subjects }
   var fields: JSONFields {
     [

@@ -10,6 +10,11 @@ struct Undrop: CatalogCommand {
   let name: String?
 
   var levels: CommandLevels { .since(.keepsCopies) }
+  var proposer: Proposer { .clientOnceConfirmed }
+  var hazards: [Hazard] {
+    guard case .database(let id) = target else { return [] }
+    return [.returningDatabase(id)] + (name.map { [.databaseName($0, of: id)] } ?? [])
+  }
   var subjects: CommandSubjects {
     target.table == nil
       ? .init(newDatabase: target.database, databaseName: name, kept: target)

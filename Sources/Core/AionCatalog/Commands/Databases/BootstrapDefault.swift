@@ -8,6 +8,8 @@ struct BootstrapDefault: CatalogCommand {
   let owner: String
 
   var levels: CommandLevels { .first }
+  var proposer: Proposer { .clientOnceConfirmed }
+  var hazards: [Hazard] { [] }
   var subjects: CommandSubjects {
     .init(newDatabase: .default, named: (ClusterRoleDescriptor.self, owner))
   }

@@ -10,6 +10,8 @@ struct CreateDatabase: CatalogCommand {
   let createdAt: WallTime
 
   var levels: CommandLevels { .first }
+  var proposer: Proposer { .clientOnceConfirmed }
+  var hazards: [Hazard] { [.databaseName(request.name, of: nil)] }
   var subjects: CommandSubjects {
     .init(databaseName: request.name, named: (ClusterRoleDescriptor.self, request.owner))
   }

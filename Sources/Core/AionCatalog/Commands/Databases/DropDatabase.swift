@@ -8,6 +8,8 @@ struct DropDatabase: CatalogCommand {
   let id: DatabaseID
 
   var levels: CommandLevels { .first }
+  var proposer: Proposer { .clientOnceConfirmed }
+  var hazards: [Hazard] { [.finalDrop(.database(id))] }
   var subjects: CommandSubjects { .init(replicas: .removedDatabase(id)) }
   var fields: JSONFields { ["database": .identity(id)] }
 

@@ -8,6 +8,8 @@ struct DropIdleDatabase: CatalogCommand {
   let drop: DropDatabase
 
   var levels: CommandLevels { .since(2) }
+  var proposer: Proposer { .clientOnceConfirmed }
+  var hazards: [Hazard] { drop.hazards }
   var subjects: CommandSubjects { drop.subjects }
   var fields: JSONFields { drop.fields }
 

@@ -9,6 +9,8 @@ struct RenameDatabase: CatalogCommand {
   let name: String
 
   var levels: CommandLevels { .first }
+  var proposer: Proposer { .clientOnceConfirmed }
+  var hazards: [Hazard] { [.databaseName(name, of: id)] }
   var subjects: CommandSubjects { .init(database: id, databaseName: name) }
   var fields: JSONFields { ["database": .identity(id), "to": .text(name)] }
 

@@ -9,6 +9,8 @@ struct RestoreDatabase: CatalogCommand {
 
   var levels: CommandLevels { .since(1) }
 
+  var proposer: Proposer { .clientOnceConfirmed }
+  var hazards: [Hazard] { [] }
   var subjects: CommandSubjects {
     .init(
       newDatabase: database.id, databaseName: database.name,

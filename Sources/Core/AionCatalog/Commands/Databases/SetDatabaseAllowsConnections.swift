@@ -9,6 +9,8 @@ struct SetDatabaseAllowsConnections: CatalogCommand {
   let isAllowed: Bool
 
   var levels: CommandLevels { .first }
+  var proposer: Proposer { .clientOnceConfirmed }
+  var hazards: [Hazard] { [] }
   var subjects: CommandSubjects { .init(database: id) }
   var fields: JSONFields { ["database": .identity(id), "to": .flag(isAllowed)] }
 

@@ -9,6 +9,8 @@ struct SetDatabaseConnectionLimit: CatalogCommand {
   let limit: UInt32?
 
   var levels: CommandLevels { .first }
+  var proposer: Proposer { .clientOnceConfirmed }
+  var hazards: [Hazard] { [] }
   var subjects: CommandSubjects { .init(database: id) }
   var fields: JSONFields { ["database": .identity(id), "to": .limit(limit)] }
 

@@ -9,6 +9,8 @@ struct SetDatabaseOwner: CatalogCommand {
   let owner: String
 
   var levels: CommandLevels { .first }
+  var proposer: Proposer { .clientOnceConfirmed }
+  var hazards: [Hazard] { [] }
   var subjects: CommandSubjects { .init(database: id, named: (ClusterRoleDescriptor.self, owner)) }
   var fields: JSONFields { ["database": .identity(id), "to": .text(owner)] }
 

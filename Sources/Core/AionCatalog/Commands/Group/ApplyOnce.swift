@@ -10,6 +10,8 @@ struct ApplyOnce: CatalogCommand {
 
   var recordKey: MetadataKey { MetadataKey(database: .cluster, bytes: key) }
   var levels: CommandLevels { .since(2) }
+  var proposer: Proposer { .client }
+  var hazards: [Hazard] { [] }
   var subjects: CommandSubjects { .init(movesNoVersion: true) }
   var fields: JSONFields { ["key": .text(key.escaped), "fingerprint": .unsigned(fingerprint)] }
 

@@ -8,6 +8,8 @@ struct CloseSession: CatalogCommand {
   let session: SessionID
 
   var levels: CommandLevels { .first }
+  var proposer: Proposer { .client }
+  var hazards: [Hazard] { [] }
   var subjects: CommandSubjects { .init() }
   var fields: JSONFields { ["session": .identity(session)] }
 

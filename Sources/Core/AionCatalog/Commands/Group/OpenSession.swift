@@ -7,6 +7,8 @@ struct OpenSession: CatalogCommand {
   static let field: UInt32 = 25
 
   var levels: CommandLevels { .first }
+  var proposer: Proposer { .client }
+  var hazards: [Hazard] { [] }
   var subjects: CommandSubjects { .init() }
   var fields: JSONFields { [:] }
 

@@ -9,6 +9,8 @@ struct RaiseFeatureLevel: CatalogCommand {
 
   // Release 0.1.0 does not know the command itself.
   var levels: CommandLevels { CommandLevels(needed: .first, known: max(level, 1)) }
+  var proposer: Proposer { .client }
+  var hazards: [Hazard] { [] }
   var subjects: CommandSubjects { .init() }
   var fields: JSONFields { ["to": .identity(level)] }
 

@@ -10,6 +10,8 @@ struct AdvanceShard: CatalogCommand {
   let step: ShardStep
 
   var levels: CommandLevels { .since(step.action.level) }
+  var proposer: Proposer { .leader }
+  var hazards: [Hazard] { [] }
   var subjects: CommandSubjects { .init(nodes: step.nodes, replicas: .stepped(step.shard)) }
 
   var fields: JSONFields {

@@ -13,6 +13,15 @@ struct ChangeShard: CatalogCommand {
 
   var levels: CommandLevels { .since(2) }
 
+  var proposer: Proposer { .clientOnceConfirmed }
+  var hazards: [Hazard] {
+    switch goal {
+    case .leader: []
+    case .placements(let wanted): wanted.count == 1 ? [.oneCopy(key)] : []
+    case .split: [.split(key)]
+    case .survivor: [.force(key)]
+    }
+  }
   var subjects: CommandSubjects {
     switch goal {
     case .leader(let node): .init(nodes: [node], replicas: .stepped(key))

@@ -7,6 +7,8 @@ struct ConfirmRestore: CatalogCommand {
   static let field: UInt32 = 51
 
   var levels: CommandLevels { .since(2) }
+  var proposer: Proposer { .leader }
+  var hazards: [Hazard] { [] }
   var subjects: CommandSubjects { .init(movesNoVersion: true) }
   var fields: JSONFields { [:] }
 

@@ -25,6 +25,8 @@ struct RegisterHost: CatalogCommand {
   let host: HostIdentity
 
   var levels: CommandLevels { .since(host.traits == nil ? 2 : .keepsCopies) }
+  var proposer: Proposer { .leader }
+  var hazards: [Hazard] { [] }
   var subjects: CommandSubjects { .init(registeredNode: host.node) }
 
   var fields: JSONFields {

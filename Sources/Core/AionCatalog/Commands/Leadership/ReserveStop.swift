@@ -14,6 +14,8 @@ struct ReserveStop: CatalogCommand {
   let others: [NodeID]
 
   var levels: CommandLevels { .since(2) }
+  var proposer: Proposer { limit == nil ? .client : .leader }
+  var hazards: [Hazard] { [] }
   var subjects: CommandSubjects { .init(nodes: nodes) }
 
   var fields: JSONFields {

@@ -8,6 +8,8 @@ struct DeleteMetadata: CatalogCommand {
   let target: MetadataTarget
 
   var levels: CommandLevels { .since(2) }
+  var proposer: Proposer { .ofMetadata(in: target.key.database) }
+  var hazards: [Hazard] { [] }
   var subjects: CommandSubjects { target.key.subjects }
 
   var fields: JSONFields {

@@ -8,6 +8,8 @@ struct DeleteMetadataPrefix: CatalogCommand {
   let prefix: MetadataKey
 
   var levels: CommandLevels { .since(.checksConditions) }
+  var proposer: Proposer { .ofMetadata(in: prefix.database) }
+  var hazards: [Hazard] { [] }
   var subjects: CommandSubjects { prefix.subjects }
 
   var fields: JSONFields {

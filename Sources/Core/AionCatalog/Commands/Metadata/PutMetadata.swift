@@ -9,6 +9,8 @@ struct PutMetadata: CatalogCommand {
   let value: [UInt8]
 
   var levels: CommandLevels { .since(2) }
+  var proposer: Proposer { .ofMetadata(in: target.key.database) }
+  var hazards: [Hazard] { [] }
   var subjects: CommandSubjects { target.key.subjects }
 
   var fields: JSONFields {

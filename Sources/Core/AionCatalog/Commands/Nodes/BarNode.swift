@@ -9,6 +9,8 @@ struct BarNode: CatalogCommand {
   let id: NodeID
 
   var levels: CommandLevels { .since(.keepsCopies) }
+  var proposer: Proposer { .client }
+  var hazards: [Hazard] { [.removal(id, mayReturn: false)] }
   var subjects: CommandSubjects { .init(nodes: [id]) }
   var fields: JSONFields { ["node": .text(id.name)] }
 

@@ -9,6 +9,8 @@ struct ExpireNode: CatalogCommand {
   let registration: PlacementEpoch
 
   var levels: CommandLevels { .first }
+  var proposer: Proposer { .client }
+  var hazards: [Hazard] { [] }
   var subjects: CommandSubjects { .init(nodes: [id]) }
   var fields: JSONFields { ["node": .text(id.name), "registration": .identity(registration)] }
 

@@ -9,6 +9,8 @@ struct MarkNode: CatalogCommand {
   let isLive: Bool
 
   var levels: CommandLevels { .first }
+  var proposer: Proposer { .client }
+  var hazards: [Hazard] { isLive ? [] : [.lostVoters(on: id)] }
   var subjects: CommandSubjects { .init(nodes: [id]) }
   var fields: JSONFields { ["node": .text(id.name), "live": .flag(isLive)] }
 

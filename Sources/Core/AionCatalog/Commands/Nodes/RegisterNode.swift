@@ -12,6 +12,8 @@ struct RegisterNode: CatalogCommand {
   let renewing: PlacementEpoch?
 
   var levels: CommandLevels { .first }
+  var proposer: Proposer { .client }
+  var hazards: [Hazard] { [] }
   var subjects: CommandSubjects { .init(registeredNode: id) }
 
   var fields: JSONFields {

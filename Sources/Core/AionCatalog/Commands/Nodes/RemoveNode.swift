@@ -8,6 +8,8 @@ struct RemoveNode: CatalogCommand {
   let id: NodeID
 
   var levels: CommandLevels { .first }
+  var proposer: Proposer { .client }
+  var hazards: [Hazard] { [.removal(id, mayReturn: true)] }
   var subjects: CommandSubjects { .init(nodes: [id]) }
   var fields: JSONFields { ["node": .text(id.name)] }
 

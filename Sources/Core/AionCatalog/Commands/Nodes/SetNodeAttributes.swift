@@ -10,6 +10,8 @@ struct SetNodeAttributes: CatalogCommand {
   let removed: [String]
 
   var levels: CommandLevels { .since(2) }
+  var proposer: Proposer { .client }
+  var hazards: [Hazard] { [] }
   var subjects: CommandSubjects { .init(registeredNode: id, movesNoVersion: true) }
 
   var fields: JSONFields {

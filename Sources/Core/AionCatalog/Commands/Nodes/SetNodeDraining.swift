@@ -9,6 +9,8 @@ struct SetNodeDraining: CatalogCommand {
   let isDraining: Bool
 
   var levels: CommandLevels { .first }
+  var proposer: Proposer { .client }
+  var hazards: [Hazard] { [] }
   var subjects: CommandSubjects { .init(nodes: [id]) }
   var fields: JSONFields { ["node": .text(id.name), "to": .flag(isDraining)] }
 

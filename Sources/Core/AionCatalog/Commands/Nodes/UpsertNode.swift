@@ -8,6 +8,8 @@ struct UpsertNode: CatalogCommand {
   let node: NodeDescriptor
 
   var levels: CommandLevels { .first }
+  var proposer: Proposer { .client }
+  var hazards: [Hazard] { [.nodeAddress(node)] + (node.isLive ? [] : [.heldDown(node.id)]) }
   var subjects: CommandSubjects { .init(registeredNode: node.id) }
   var fields: JSONFields { node.properties }
 

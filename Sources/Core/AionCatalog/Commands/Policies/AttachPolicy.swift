@@ -10,6 +10,8 @@ struct AttachPolicy: CatalogCommand {
 
   var levels: CommandLevels { .since(2) }
 
+  var proposer: Proposer { .clientOnceConfirmed }
+  var hazards: [Hazard] { [.oneCopyByPolicy] }
   var subjects: CommandSubjects {
     .init(
       database: database, table: table, named: name.map { (PlacementPolicy.self, $0) },

@@ -8,6 +8,8 @@ struct DropPolicy: CatalogCommand {
   let name: String
 
   var levels: CommandLevels { .since(2) }
+  var proposer: Proposer { .client }
+  var hazards: [Hazard] { [] }
   var subjects: CommandSubjects { .init(named: (PlacementPolicy.self, name), movesNoVersion: true) }
   var fields: JSONFields { ["name": .text(name)] }
 

@@ -8,6 +8,8 @@ struct SetMaintenancePaused: CatalogCommand {
   let isPaused: Bool
 
   var levels: CommandLevels { .since(2) }
+  var proposer: Proposer { .client }
+  var hazards: [Hazard] { [] }
   var subjects: CommandSubjects { .init(movesNoVersion: true) }
   var fields: JSONFields { ["to": .flag(isPaused)] }
 

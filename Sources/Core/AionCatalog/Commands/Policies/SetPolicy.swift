@@ -9,6 +9,8 @@ struct SetPolicy: CatalogCommand {
 
   var levels: CommandLevels { .since(2) }
 
+  var proposer: Proposer { .client }
+  var hazards: [Hazard] { [.unmetPolicy(policy)] + (policy.voters == 1 ? [.oneCopyByPolicy] : []) }
   var subjects: CommandSubjects {
     .init(named: (PlacementPolicy.self, policy.name), movesNoVersion: true)
   }

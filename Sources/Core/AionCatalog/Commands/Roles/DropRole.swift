@@ -8,6 +8,8 @@ struct DropRole: CatalogCommand {
   let name: String
 
   var levels: CommandLevels { .first }
+  var proposer: Proposer { .client }
+  var hazards: [Hazard] { [] }
   var subjects: CommandSubjects { .init(named: (ClusterRoleDescriptor.self, name)) }
   var fields: JSONFields { ["name": .text(name)] }
 

@@ -8,6 +8,8 @@ struct DropUnusedRole: CatalogCommand {
   let drop: DropRole
 
   var levels: CommandLevels { .since(2) }
+  var proposer: Proposer { .client }
+  var hazards: [Hazard] { [] }
   var subjects: CommandSubjects { drop.subjects }
   var fields: JSONFields { drop.fields }
 

@@ -8,6 +8,8 @@ struct UpsertRole: CatalogCommand {
   let role: ClusterRoleDescriptor
 
   var levels: CommandLevels { .first }
+  var proposer: Proposer { .client }
+  var hazards: [Hazard] { [] }
   var subjects: CommandSubjects { .init(named: (ClusterRoleDescriptor.self, role.name)) }
   var fields: JSONFields { role.properties }
 

@@ -8,6 +8,8 @@ struct RemoveShard: CatalogCommand {
   let key: ShardKey
 
   var levels: CommandLevels { .since(1) }
+  var proposer: Proposer { .clientOnceConfirmed }
+  var hazards: [Hazard] { [] }
   var subjects: CommandSubjects { .init(replicas: .removed(key)) }
   var fields: JSONFields { ["shard": .described(key)] }
 

@@ -8,6 +8,8 @@ struct RemoveShards: CatalogCommand {
   let table: TableKey
 
   var levels: CommandLevels { .first }
+  var proposer: Proposer { .clientOnceConfirmed }
+  var hazards: [Hazard] { [] }
   var subjects: CommandSubjects { .init(replicas: .removedTable(table)) }
   var fields: JSONFields { ["table": .described(table)] }
 

@@ -9,6 +9,9 @@ struct TransferLeadership: CatalogCommand {
   let node: NodeID
 
   var levels: CommandLevels { .first }
+  /// Recorded shards have no hosts, and must also fail over while a restore is not confirmed.
+  var proposer: Proposer { .client }
+  var hazards: [Hazard] { [] }
   var subjects: CommandSubjects { .init(replicas: .led(key, by: node)) }
   var fields: JSONFields { ["shard": .described(key), "to": .text(node.name)] }
 

@@ -10,6 +10,9 @@ struct UpdatePlacement: CatalogCommand {
   let expected: [ShardPlacement]?
 
   var levels: CommandLevels { .first }
+  /// Recorded shards have no hosts, and must also fail over while a restore is not confirmed.
+  var proposer: Proposer { .client }
+  var hazards: [Hazard] { placements.count == 1 ? [.oneCopy(key)] : [] }
   var subjects: CommandSubjects { .init(replicas: .placed(key, placements, expected: expected)) }
 
   var fields: JSONFields {

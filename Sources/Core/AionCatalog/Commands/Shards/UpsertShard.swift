@@ -8,6 +8,8 @@ struct UpsertShard: CatalogCommand {
   let shard: ShardDescriptor
 
   var levels: CommandLevels { .first }
+  var proposer: Proposer { .clientOnceConfirmed }
+  var hazards: [Hazard] { shard.placements.count == 1 ? [.oneCopy(shard.key)] : [] }
   var subjects: CommandSubjects { .init(replicas: .placed(shard.key, shard.placements)) }
 
   var fields: JSONFields {

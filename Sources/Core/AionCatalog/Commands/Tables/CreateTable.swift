@@ -11,6 +11,8 @@ struct CreateTable: CatalogCommand {
 
   var levels: CommandLevels { .since(2) }
 
+  var proposer: Proposer { .clientOnceConfirmed }
+  var hazards: [Hazard] { subjects.table.map { [.reusedTable($0)] } ?? [] }
   var subjects: CommandSubjects {
     .init(
       database: request.database,

@@ -8,6 +8,8 @@ struct DropTable: CatalogCommand {
   let key: TableKey
 
   var levels: CommandLevels { .since(2) }
+  var proposer: Proposer { .clientOnceConfirmed }
+  var hazards: [Hazard] { [.finalDrop(.table(key))] }
   var subjects: CommandSubjects { .init(replicas: .removedTable(key)) }
   var fields: JSONFields { ["table": .described(key)] }
 

@@ -10,6 +10,8 @@ struct RenameTable: CatalogCommand {
   let schema: String?
 
   var levels: CommandLevels { .since(2) }
+  var proposer: Proposer { .clientOnceConfirmed }
+  var hazards: [Hazard] { [] }
   var subjects: CommandSubjects { .init(database: key.database, table: key) }
 
   var fields: JSONFields {

@@ -9,6 +9,8 @@ struct SplitShard: CatalogCommand {
   let point: [UInt8]?
 
   var levels: CommandLevels { .since(2) }
+  var proposer: Proposer { .clientOnceConfirmed }
+  var hazards: [Hazard] { [.split(key)] }
   var subjects: CommandSubjects { .init(replicas: .split(key)) }
   var fields: JSONFields { ["shard": .described(key), "at": .described(point?.hexadecimal)] }
 

@@ -8,6 +8,8 @@ struct AllocateReadSnapshot: CatalogCommand {
   let shards: [ShardKey]
 
   var levels: CommandLevels { .first }
+  var proposer: Proposer { .client }
+  var hazards: [Hazard] { [] }
   var subjects: CommandSubjects { .init(shards: shards) }
   var fields: JSONFields { ["shards": .shards(shards)] }
 

@@ -9,6 +9,8 @@ struct BeginTxn: CatalogCommand {
 
   var levels: CommandLevels { .first }
 
+  var proposer: Proposer { .client }
+  var hazards: [Hazard] { [] }
   var subjects: CommandSubjects {
     guard case .multiShardWrite(let coordinator, let shards) = scope else {
       return .init(shards: scope.shards)

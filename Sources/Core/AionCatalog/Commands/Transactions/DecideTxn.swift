@@ -9,6 +9,8 @@ struct DecideTxn: CatalogCommand {
   let decision: TxnDecision
 
   var levels: CommandLevels { .first }
+  var proposer: Proposer { .client }
+  var hazards: [Hazard] { [] }
   var subjects: CommandSubjects { .init() }
   var fields: JSONFields { ["txn": .identity(txn), "decision": .described(decision)] }
 

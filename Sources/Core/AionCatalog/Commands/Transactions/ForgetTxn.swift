@@ -8,6 +8,8 @@ struct ForgetTxn: CatalogCommand {
   let txn: TxnID
 
   var levels: CommandLevels { .first }
+  var proposer: Proposer { .client }
+  var hazards: [Hazard] { [] }
   var subjects: CommandSubjects { .init() }
   var fields: JSONFields { ["txn": .identity(txn)] }
 

@@ -10,6 +10,8 @@ struct PrepareTxn: CatalogCommand {
 
   var levels: CommandLevels { .first }
 
+  var proposer: Proposer { .client }
+  var hazards: [Hazard] { [] }
   var subjects: CommandSubjects {
     .init(nodes: participants.compactMap(\.leader), shards: participants.map(\.shard))
   }

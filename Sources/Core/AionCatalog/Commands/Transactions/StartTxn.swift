@@ -11,6 +11,8 @@ struct StartTxn: CatalogCommand {
 
   var levels: CommandLevels { .since(2) }
 
+  var proposer: Proposer { .client }
+  var hazards: [Hazard] { [] }
   var subjects: CommandSubjects {
     .init(nodes: begin.subjects.nodes + [coordinator], shards: begin.scope.shards)
   }

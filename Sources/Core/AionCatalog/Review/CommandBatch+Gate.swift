@@ -8,14 +8,14 @@ extension CommandBatch {
     var concernsDatabases = false
     for place in commands.indices {
       if case .rebuildCopy(_, _, false) = commands[place] { return true }
-      if commands[place].concernsDatabaseOrTable { concernsDatabases = true }
+      if commands[place].proposer == .clientOnceConfirmed { concernsDatabases = true }
     }
     return concernsDatabases && isUnconfirmed()
   }
 
   /// A program that makes sure at its start that its tables exist changes nothing.
   package func changesDatabaseOrTable(in state: ClusterSnapshot) -> Bool {
-    commands.contains { $0.concernsDatabaseOrTable && !$0.createsWhatExists(in: state) }
+    commands.contains { $0.proposer == .clientOnceConfirmed && !$0.createsWhatExists(in: state) }
   }
 
   /// Whether it repeats a batch that was applied, and so only gets that one's outcome.
@@ -31,28 +31,6 @@ extension ClusterSnapshot {
 }
 
 extension Command {
-  fileprivate var concernsDatabaseOrTable: Bool {
-    switch self {
-    case .bootstrapDefault, .createDatabase, .dropDatabase, .dropIdleDatabase, .renameDatabase,
-      .setDatabaseOwner, .setDatabaseTablespace, .setDatabaseConnectionLimit,
-      .setDatabaseAllowsConnections, .setDatabaseIsTemplate, .restoreDatabase, .createTable,
-      .renameTable, .alterTable, .dropTable, .splitShard, .attachPolicy, .dropKeeping, .undrop,
-      .purge, .upsertShard, .removeShards, .removeShard, .changeShard, .rebuildCopy:
-      true
-    case .putMetadata(_, _, let database, _), .deleteMetadata(_, let database, _),
-      .deleteMetadataPrefix(_, let database):
-      database != .cluster
-    // Recorded shards have no hosts, and must still fail over.
-    case .updatePlacement, .transferLeadership: false
-    case .upsertRole, .dropRole, .dropUnusedRole, .upsertNode, .markNode, .removeNode, .barNode,
-      .setNodeDraining, .setNodeAttributes, .registerNode, .expireNode, .reserveStop, .beginTxn,
-      .startTxn, .allocateReadSnapshot, .prepareTxn, .decideTxn, .forgetTxn, .openSession,
-      .closeSession, .applyOnce, .raiseFeatureLevel, .setPolicy, .dropPolicy, .setMaintenancePaused,
-      .registerHost, .advanceShard, .reconcile, .confirmRestore, .check:
-      false
-    }
-  }
-
   fileprivate func createsWhatExists(in state: ClusterSnapshot) -> Bool {
     if case .bootstrapDefault = self { return state.database(.default) != nil }
     if case .createDatabase(let new, _) = self { return state.database(named: new.name) != nil }
