@@ -6,8 +6,8 @@ import SupervisorSupport
 import Testing
 
 extension HostedCluster {
-  fileprivate func risks(_ commands: Command...) -> Risks {
-    watch.elector.risks(of: commands, at: now)
+  fileprivate func risks(_ commands: Command...) -> Review {
+    watch.elector.review(commands, at: now).only(.risk)
   }
 }
 
@@ -32,7 +32,7 @@ struct RiskTests {
     arguments: [Command.markNode("c", live: false), .rebuildCopy(HostedCluster.key, on: "c")])
   func quorum(_ command: Command) throws {
     let cluster = try HostedCluster()
-    #expect(cluster.risks(command) == Risks())
+    #expect(cluster.risks(command).findings == [])
     cluster.engine = { if $0 == "b" { $1 = .failed("no disk") } }
     try cluster.pass(.seconds(9))
     #expect(cluster.risks(command).warnings.joined().contains("quorum"))
@@ -58,7 +58,7 @@ struct RiskTests {
     #expect(drains.first?.obstacle?.description.contains("dropped table default.public.t") == true)
     let forecast = try DrainForecast(draining: ["a"], in: cluster.state, by: cluster.watch)
     #expect(forecast.shards.map { $0.obstacle != nil } == [true])
-    #expect(cluster.risks(.removeNode("a")) == Risks())
+    #expect(cluster.risks(.removeNode("a")).findings == [])
     try cluster.apply(.removeNode("a"))
     #expect(cluster.risks(.removeNode("b")).warnings.joined().contains("takes the quorum"))
   }

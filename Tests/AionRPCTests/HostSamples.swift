@@ -123,8 +123,8 @@ enum HostSamples {
     report.disks = ["a": space]
     report.nodes = ["a": ByteCount(70)]
     report.tables = [key.table: ByteCount(71)]
-    var risks = Risks()
-    risks.warnings = ["warning"]
+    var risks = Review()
+    risks.findings = [Review.Finding(.risk, "warning")]
     risks.endangered = [key]
     let findings: [RestoreComparison.Finding] = [
       .missingNode("a"), .unknownShard(key), .split(key, at: [109]), .notHeld(other),

@@ -1,5 +1,4 @@
 import AionCatalog
-import AionLeadership
 import AionModel
 import AionOutput
 import AionRPC
@@ -57,34 +56,22 @@ enum Question {
 }
 
 extension RemoteControlPlane {
-  /// Says what else the command would do. With `asks`, a person must then confirm it.
-  func caution(_ command: Command, asks: Bool) async throws {
-    guard let query = CautionQuery(command) else { return }
-    try Question.warn(of: await ask(query), asks: asks)
+  enum Mistakes { case refused, printed, leftToCaller }
+
+  /// Prints the findings of the review. A person must confirm a caution or a risk.
+  func approve(
+    _ command: Command, isConfirmed: Bool = false, mistakes: Mistakes = .refused
+  ) async throws {
+    guard command.needsReview else { return }
+    let review = try await review([command]) { try await snapshot() }
+    if mistakes == .refused, let first = review.findings.compactMap(\.refusal).first { throw first }
+    try Question.warn(
+      of: mistakes == .printed ? review.warnings : review.only(.notice, .caution, .risk).warnings,
+      asks: !isConfirmed && !review.only(.caution, .risk).findings.isEmpty)
   }
 
-  /// Nil if the leader is of a release that cannot tell.
-  func risks(of commands: [Command]) async throws(ClusterError) -> Risks? {
-    var all = Risks()
-    for batch in commands.inBatches {
-      do {
-        guard let own = try await askLeader(RiskRequest(of: batch.commands)) else {
-          return nil
-        }
-        all.warnings += own.warnings
-        all.endangered += own.endangered
-      } catch {
-        guard case .other = error else { throw error }
-        return nil
-      }
-    }
-    return all
-  }
-
-  /// Proposes a command, after it has said whether that takes a quorum away or may lose writes.
-  func propose(dangerous command: Command, isConfirmed: Bool) async throws {
-    try await caution(command, asks: false)
-    try Question.warn(of: await risks(of: [command])?.warnings ?? [], asks: !isConfirmed)
+  func propose(approving command: Command, isConfirmed: Bool) async throws {
+    try await approve(command, isConfirmed: isConfirmed)
     _ = try await propose(command)
   }
 }

@@ -15,7 +15,7 @@ struct CopyCommandTests {
   }
 
   private func cautions(_ command: Command) -> String {
-    CautionQuery(command)?.answer(from: machine.snapshot).joined() ?? ""
+    CautionQuery(about: command).answer(from: machine.snapshot).joined()
   }
 
   @Test("A database comes back sealed, with the identity of its tables and its metadata")

@@ -189,7 +189,8 @@ struct RefusalTextTests {
   @Test("Every named refusal is among the samples")
   func complete() throws {
     // A control plane refuses before the log, so its texts are in no state.
-    let made = try Self.files().filter { !$0.key.contains("/Planes/") }.values.flatMap { text in
+    let made = try Self.files().filter { !$0.key.contains(#//(Planes|Review)//#) }.values.flatMap {
+      text in
       text.matches(of: #/static let (\w+) =\s+NamedRefusal/#).map { String($0.1) }
     }
     #expect(
@@ -256,7 +257,7 @@ struct RefusalTextTests {
     "AionCatalog/Backup/ClusterSnapshot+Refounding.swift",
     "AionCatalog/Backup/DatabaseRestoration.swift",
     "AionCatalog/Encoding/ClusterError+Decoding.swift",
-    "AionCatalog/Queries/Objections.swift", "AionCatalog/Planes/ClusterError+Embedded.swift",
+    "AionCatalog/Review/Lookalikes.swift", "AionCatalog/Planes/ClusterError+Embedded.swift",
     "AionCatalog/Planes/CommandProposer+Restoring.swift",
     "AionModel/Identities/Identities+Codable.swift",
   ]

@@ -5,16 +5,6 @@ package protocol PolicyChecker: CommandProposer {
   func shortfalls(of policy: PlacementPolicy) async throws(ClusterError) -> [String]
 }
 
-extension Refusals {
-  /// The live nodes cannot satisfy a policy.
-  public static let policyUnsatisfiable = NamedRefusal("ZA013") {
-    (refused: (policy: String, missing: [String])) in
-    "policy \(refused.policy.quoted) cannot be satisfied: "
-      + refused.missing.joined(separator: ". ")
-      + ". Add nodes or set their attributes, or store it anyway with --accept"
-  }
-}
-
 extension CommandProposer {
   /// Stores a policy, in place of the one with its name. Maintenance then moves the replicas of the
   /// shards to which it is attached.

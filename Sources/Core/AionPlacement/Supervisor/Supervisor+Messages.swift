@@ -58,7 +58,7 @@ extension Supervisor {
     /// Lists the orphans of a table, or of all.
     case orphans(of: TableKey?, purge: Bool, by: ChangeOrigin?)
     /// Changes nothing.
-    case risks(of: [Command])
+    case review([Command])
     /// Asks whether a client's batch may enter the log.
     case vet(CommandBatch)
   }
@@ -71,7 +71,7 @@ extension Supervisor {
     case vetted
     case restore(RestoreComparison)
     case orphans([Orphan])
-    case risks(Risks)
+    case review(Review)
   }
 
   /// The time and the catalog when a request arrived. It is a class, because it is passed on often.
@@ -112,7 +112,7 @@ extension Supervisor {
       /// `recorded`: the other shards that the nodes lead, which no stop moves.
       case leadersLeft(Int, recorded: Int)
       case survey(RestoreSurvey)
-      case risks(Risks)
+      case review(Review)
       case census(Census)
       case formerLeaders(FormerLeaders)
     }

@@ -120,7 +120,7 @@ package struct Supervisor: Sendable {
     case .finished(let id, .leadersLeft(let count, let recorded)):
       finishStop(id, leadersLeft: count, beside: recorded)
     case .finished(let id, .survey(let survey)): continueRestore(id, with: survey)
-    case .finished(let id, .risks(let risks)): answer(id, .success(.risks(risks)))
+    case .finished(let id, .review(let review)): answer(id, .success(.review(review)))
     case .finished(_, .census(let census)): note(census)
     case .finished(_, .formerLeaders(let leaders)): route(to: leaders)
     case .planned(let outcomes, let pass): watch.note(outcomes, by: pass, in: state)
@@ -215,8 +215,8 @@ package struct Supervisor: Sendable {
     case .vet(let batch):
       let verdict = Result { () throws(ClusterError) in try watch.elector.vet(batch, at: now) }
       answer(id, verdict.map { _ in .vetted })
-    case .risks(let commands):
-      startJob(for: id) { [now] in .risks($0.risks(of: commands, at: now)) }
+    case .review(let commands):
+      startJob(for: id) { [now] in .review($0.review(commands, at: now)) }
     }
   }
 

@@ -53,7 +53,10 @@ extension Databases {
       let backup = try CatalogBackup(file: from)
       var remarks = backup.isUnconfirmed ? [backup.unconfirmedWords] : []
       let plan = try await connection.run { plane in
-        if let newName { try await plane.checkNew(databaseName: newName) }
+        if let newName {
+          let request = CreateDatabaseRequest(name: newName, owner: "")
+          try await plane.approve(.createDatabase(request, createdAt: plane.now))
+        }
         let options = DatabaseRestoration.Options(
           name: newName, cluster: try await plane.status().cluster, takesNewID: takesNewID,
           substitute: substitute)

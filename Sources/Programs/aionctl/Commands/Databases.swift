@@ -28,7 +28,7 @@ struct Databases: AsyncParsableCommand {
     func run() async throws {
       let request = CreateDatabaseRequest(name: name, owner: owner, template: template)
       try await connection.show { plane in
-        try await plane.checkNew(databaseName: name)
+        try await plane.approve(.createDatabase(request, createdAt: plane.now))
         let database = try await plane.createDatabase(request)
         return Sheet(DatabaseListing.self, rows: [DatabaseListing.row(of: database)])
       }
@@ -47,7 +47,7 @@ struct Databases: AsyncParsableCommand {
     func run() async throws {
       try await connection.run { plane in
         let id = try await plane.id(ofDatabase: name)
-        try await plane.checkNew(databaseName: newName, of: id)
+        try await plane.approve(.renameDatabase(id, to: newName))
         try await plane.renameDatabase(id, to: newName)
       }
     }
@@ -80,7 +80,7 @@ struct Databases: AsyncParsableCommand {
         if !purge, try await plane.supports(.keepsCopies) {
           return try await plane.dropKeeping(.database(id))
         }
-        try await plane.caution(.dropDatabase(id), asks: false)
+        try await plane.approve(.dropDatabase(id))
         try await plane.propose(.dropIdleDatabase(id), orBelowItsLevel: .dropDatabase(id))
       }
     }
@@ -105,15 +105,5 @@ extension RemoteControlPlane {
       throw .unknownDatabase(.name(name))
     }
     return database.id
-  }
-
-  /// Refuses names that the catalog would accept, but that people could not tell apart.
-  ///
-  /// - Throws: `invalidName`; `databaseExists`, also if the other name has other code points and
-  ///   looks the same.
-  func checkNew(
-    databaseName name: String, of id: DatabaseID? = nil
-  ) async throws(ClusterError) {
-    if let objection = try await databases().objection(toName: name, of: id) { throw objection }
   }
 }

@@ -123,6 +123,7 @@ extension RemoteControlPlane {
   }
 
   fileprivate func bringBack(_ target: DropTarget, as name: String?) async throws {
+    try await approve(.undrop(target, as: name), mistakes: .printed)
     do throws(ClusterError) { try await undrop(target, as: name) } catch {
       let taken = [
         Refusals.tableExists("").sqlState, ClusterError.databaseExists(name: "").sqlState,

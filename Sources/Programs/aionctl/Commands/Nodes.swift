@@ -136,8 +136,7 @@ struct Nodes: AsyncParsableCommand {
       try await connection.run { plane in
         let nodes = try await plane.nodes()
         let new = NodeDescriptor(node, at: endpoint.text, replacing: nodes.first { $0.id == node })
-        if let objection = nodes.objection(to: new) { throw objection }
-        try await plane.caution(.upsertNode(new), asks: false)
+        try await plane.approve(.upsertNode(new))
         try await plane.upsertNode(new)
       }
     }
@@ -194,7 +193,7 @@ struct Nodes: AsyncParsableCommand {
         switch mark {
         case .live: try await plane.markNode(node, live: true)
         case .down:
-          try await plane.propose(dangerous: .markNode(node, live: false), isConfirmed: yes)
+          try await plane.propose(approving: .markNode(node, live: false), isConfirmed: yes)
         case .draining: try await plane.markNode(node, draining: true)
         case .staying: try await plane.markNode(node, draining: false)
         }
@@ -215,7 +214,7 @@ struct Nodes: AsyncParsableCommand {
 
     func run() async throws {
       let command: Command = keepOut ? .barNode(node) : .removeNode(node)
-      try await connection.run { try await $0.propose(dangerous: command, isConfirmed: yes) }
+      try await connection.run { try await $0.propose(approving: command, isConfirmed: yes) }
     }
   }
 }

@@ -86,7 +86,7 @@ struct Policies: AsyncParsableCommand {
         name: name, voters: voters, requiredAttributes: require, spreadAttributes: spread,
         leasePreferences: prefer)
       try await connection.run { plane in
-        try await plane.caution(.setPolicy(policy), asks: !yes)
+        try await plane.approve(.setPolicy(policy), isConfirmed: yes, mistakes: .leftToCaller)
         try await plane.setPolicy(policy, accepting: accept)
       }
     }
@@ -144,7 +144,7 @@ struct Policies: AsyncParsableCommand {
 
     func attach(_ policy: String?, on plane: RemoteControlPlane) async throws {
       let target = try await resolved(on: plane)
-      try await plane.caution(.attachPolicy(policy, to: target), asks: !yes)
+      try await plane.approve(.attachPolicy(policy, to: target), isConfirmed: yes)
       try await plane.attachPolicy(policy, to: target)
       try? await plane.leadersStatus().warnIfNothingMoves()
     }

@@ -26,7 +26,7 @@ extension Shards {
       try await connection.run { plane in
         let key = try await plane.key(of: shard)
         try await plane.propose(
-          dangerous: .rebuildCopy(key, on: node, force: force), isConfirmed: yes)
+          approving: .rebuildCopy(key, on: node, force: force), isConfirmed: yes)
         StandardError.print("aionctl: the rebuild has begun; see aionctl shards why \(key)")
       }
     }

@@ -81,7 +81,7 @@ extension Shards {
 
     private func blockedShards(
       in state: ClusterSnapshot, on plane: RemoteControlPlane
-    ) async throws -> ([ShardKey], Risks) {
+    ) async throws -> ([ShardKey], Review) {
       let isSingle = ShardName(argument: shard) != nil
       // A narrowed shard goes on once its sibling does.
       let named = try await namedShards(in: state, on: plane).filter { key in
@@ -89,11 +89,18 @@ extension Shards {
           || state.hostedShard(key).map { $0.record.sibling == nil || $0.record.guards.isWithheld }
             == true
       }
-      guard let risks = try await plane.risks(of: Self.forcing(named)) else {
-        // The catalog alone cannot show that a shard is safe.
-        var risks = Risks()
-        risks.endangered = named.filter { isSingle || state.isSealed($0) || state.lacksQuorum($0) }
-        return (risks.endangered, risks)
+      var risks = Review()
+      for batch in Self.forcing(named).inBatches {
+        let own = try await plane.review(batch.commands) { state }
+        guard own.hasReports else {
+          // The catalog alone cannot show that a shard is safe.
+          risks.endangered = named.filter {
+            isSingle || state.isSealed($0) || state.lacksQuorum($0)
+          }
+          return (risks.endangered, risks)
+        }
+        risks.findings += own.findings
+        risks.endangered += own.endangered
       }
       let endangered = Set(risks.endangered)
       return (named.filter { isSingle || state.isSealed($0) || endangered.contains($0) }, risks)

@@ -86,10 +86,10 @@ struct Shards: AsyncParsableCommand {
           throw ClusterError.unknownDatabase(.id(key.database))
         }
         guard try await plane.leadership(of: key.table) == .recorded else {
-          try await plane.caution(.changeShard(key, to: .placements(placements)), asks: !yes)
+          try await plane.approve(.changeShard(key, to: .placements(placements)), isConfirmed: yes)
           return try await plane.finish(.placements(placements), of: key)
         }
-        try await plane.caution(.updatePlacement(key, to: placements), asks: !yes)
+        try await plane.approve(.updatePlacement(key, to: placements), isConfirmed: yes)
         let (nodes, before) = (try await plane.nodes(), try await plane.shards(of: key.table))
         if try await plane.supports(TableDescriptor.kind.level),
           try await plane.table(key.table) != nil,

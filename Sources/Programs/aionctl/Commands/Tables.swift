@@ -229,7 +229,7 @@ struct Tables: AsyncParsableCommand {
         let database = try await plane.database(table.key.database)?.name ?? ""
         let rows =
           table.leadership == .recorded ? "" : keeps ? ", and its rows" : ", and its rows for ever"
-        if !keeps { try await plane.caution(.dropTable(table.key), asks: false) }
+        if !keeps { try await plane.approve(.dropTable(table.key)) }
         try Question.confirmDrop(of: "\(subject) in \(database.shown)\(rows)", isConfirmed: yes)
         _ = try await plane.propose(keeps ? .dropKeeping(.table(table.key)) : .dropTable(table.key))
         StandardError.print("aionctl: dropped \(subject)")
@@ -259,13 +259,13 @@ extension Shards {
         let point = try at.map((table?.routing ?? .modulo).value(of:))
         var sibling: ShardKey?
         if table?.leadership == .granted {
-          try await plane.caution(.changeShard(key, to: .split(at: point)), asks: false)
+          try await plane.approve(.changeShard(key, to: .split(at: point)))
           try await plane.finish(.split(at: point), of: key)
           let ranges = try await plane.table(key.table)?.ranges.map(\.shard) ?? []
           sibling = ranges.drop { $0 != key.shard }.dropFirst().first
             .map { ShardKey(table: key.table, shard: $0) }
         } else {
-          try await plane.caution(.splitShard(key, at: point), asks: false)
+          try await plane.approve(.splitShard(key, at: point))
           sibling = try await plane.splitShard(key, at: point)
         }
         let shards = try await plane.shards(of: key.table)
@@ -278,7 +278,7 @@ extension Shards {
 extension RemoteControlPlane {
   fileprivate func sheet(creating request: CreateTableRequest) async throws -> Sheet {
     try request.check()
-    try await caution(.createTable(request), asks: true)
+    try await approve(.createTable(request))
     guard case .createdTable(let key)? = try await propose(.createTable(request)).outcomes.first
     else { throw ClusterError.outcomeUnknown }
     return try await sheet(of: TableListing(key))

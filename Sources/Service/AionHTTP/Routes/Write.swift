@@ -1,5 +1,4 @@
 import AionCatalog
-import AionLeadership
 import AionModel
 import AionRPC
 import AionText
@@ -89,7 +88,7 @@ extension Route {
         // Only the finished commands show for which nodes the request speaks.
         try call.requireRight(for: Operation.propose(drafted.batch).nodes)
         // Before the write, because the warnings come from trying its commands on the state.
-        let cautions = try await call.cautions(about: drafted.batch)
+        let cautions = await call.cautions(about: drafted.batch)
         var applied = try await drafted.propose(in: call)
         applied.warnings += cautions
         // The client did not send `applyOnce`, and expects one outcome for each of its commands.
@@ -103,21 +102,14 @@ extension Route {
 }
 
 extension Call {
-  /// Of the first commands that can have any: a `CautionQuery` may look at all shards.
-  fileprivate func cautions(about batch: CommandBatch) async throws -> [String] {
-    let doubtful = batch.commands.filter(\.mayHaveCautions)
-    let commands =
-      doubtful.filter { CautionQuery($0) != nil }.prefix(4)
-      + doubtful.filter { CautionQuery($0) == nil }.prefix(100)
-    let dangerous = Array(batch.commands.filter(Risks.concern).prefix(16))
-    // Without a leader, the write itself says so.
-    let answer =
-      dangerous.isEmpty ? nil : try? await askLeader(RiskRequest(of: dangerous))
-    let risks = answer?.warnings ?? []
-    guard !commands.isEmpty else { return risks }
-    let state = try await state()
-    return await withTaskExecutorPreference(BulkExecutor.shared) {
-      commands.flatMap { state.cautions(about: $0, settings: source.settings) } + risks
+  /// Released calls must succeed, so even a mistake is only a warning.
+  fileprivate func cautions(about batch: CommandBatch) async -> [String] {
+    let commands = batch.commands.filter(\.needsReview)
+    guard !commands.isEmpty else { return [] }
+    let review = try? await withTaskExecutorPreference(BulkExecutor.shared) {
+      try await self.review(commands, settings: source.settings) { try await state() }
     }
+    // Without a leader, the write itself says so.
+    return review?.warnings ?? ["the commands were not reviewed: no leader answered in time"]
   }
 }

@@ -39,10 +39,9 @@ extension PostgresSource {
       var batch = CommandBatch(commands, expecting: state.catalogVersion)
       batch.origin = origin
       let applied = try await propose(batch)
-      if let caution = commands.filter(\.mayHaveCautions).flatMap({ state.cautions(about: $0) })
-        .first
-      {
-        return .changedWithWarning(PostgresError("01000", caution))
+      let warnings = state.review(commands.filter(\.needsReview)).warnings
+      guard warnings.isEmpty else {
+        return .changedWithWarning(PostgresError("01000", warnings.joined(separator: "; ")))
       }
       // Scripts create and drop empty databases, and expect PostgreSQL's answers.
       guard case .dropKeeping(let target, _) = commands[0],

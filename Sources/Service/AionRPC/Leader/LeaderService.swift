@@ -8,7 +8,7 @@ package enum KnownRequests {
     QueryRequest.self, HostRequest.self, MaintenanceRequest.self, ShardHealthRequest.self,
     PolicyRequest.self, ForecastRequest.self, StopRequest.self, FailOverRequest.self,
     OrphanRequest.self, SpaceRequest.self, RiskRequest.self, BackupNote.self, ViewRequest.self,
-    RestoreRequest.self,
+    RestoreRequest.self, ReviewRequest.self,
   ]
 }
 
@@ -36,7 +36,7 @@ package protocol LeaderService: Sendable {
     _ request: RestoreRequest, by author: Author?
   ) async throws(ClusterError) -> RestoreComparison
   func space() throws(ClusterError) -> SpaceReport
-  func risks(of commands: [Command]) async throws(ClusterError) -> Risks
+  func review(_ commands: [Command]) async throws(ClusterError) -> Review
   func view(_ request: ViewRequest) async throws(ClusterError) -> ConsoleView
   /// Any member takes it.
   func noteBackup()

@@ -1,11 +1,11 @@
 package import AionCatalog
-package import AionLeadership
 package import AionModel
 package import AionWire
 
-/// What commands would cost; nil from a leader before release 0.5.0.
+/// The risks of a `Review`, as release 0.5.0 asks and answers them; nil from a leader before
+/// release 0.5.0.
 package struct RiskRequest: ElectorRequest, Hashable {
-  package typealias Answer = Risks?
+  package typealias Answer = Review?
 
   private let commands: [Command]
 
@@ -16,7 +16,7 @@ package struct RiskRequest: ElectorRequest, Hashable {
   package func answer(
     by leader: some LeaderService, for client: ClientIdentity
   ) async throws(ClusterError) -> Answer {
-    try await leader.risks(of: commands)
+    try await leader.review(commands).only(.risk)
   }
 
   package init?(fields: MessageFields) throws(WireError) {
@@ -38,8 +38,9 @@ package struct RiskRequest: ElectorRequest, Hashable {
 
   package static func decodeAnswer(_ fields: MessageFields) throws(WireError) -> Answer {
     guard let found = try fields.message(9) else { return nil }
-    var risks = Risks()
-    risks.warnings = try found.texts(1)
+    var risks = Review()
+    risks.hasReports = true
+    risks.findings = try found.texts(1).map { Review.Finding(.risk, $0) }
     for key in try found.messages(2) { risks.endangered.append(try ShardKey(MessageFields(key))) }
     return risks
   }

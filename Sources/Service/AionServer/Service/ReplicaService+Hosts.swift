@@ -15,7 +15,7 @@ extension ReplicaService: LeaderService {
     let runtime = try switchboard.watch.runtime(of: switchboard.leading())
     switch request {
     case .heartbeat, .host: switchboard.watch.meters.heartbeats.add()
-    case .stop, .failOver, .surveyRestore, .confirmRestore, .orphans, .risks, .vet: break
+    case .stop, .failOver, .surveyRestore, .confirmRestore, .orphans, .review, .vet: break
     }
     return try await runtime.ask(request)
   }
@@ -60,9 +60,15 @@ extension ReplicaService: LeaderService {
     return found
   }
 
-  func risks(of commands: [Command]) async throws(ClusterError) -> Risks {
-    let answer = try await supervise(.risks(of: commands))
-    guard case .risks(let found) = answer else { preconditionFailure("no risks: \(answer)") }
+  func review(_ commands: [Command]) async throws(ClusterError) -> Review {
+    guard commands.contains(where: \.needsReports) else {
+      let leading = try switchboard.leading()
+      try await leading.confirm()
+      return leading.plane.snapshot()
+        .review(commands, settings: switchboard.replication.sharding.policy)
+    }
+    let answer = try await supervise(.review(commands))
+    guard case .review(let found) = answer else { preconditionFailure("no review: \(answer)") }
     return found
   }
 

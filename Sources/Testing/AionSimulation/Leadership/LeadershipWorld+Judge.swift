@@ -215,8 +215,8 @@ extension LeadershipWorld {
   /// As `aionctl shards recover --force`, which leaves a shard alone if its writes are called safe.
   func force(_ key: ShardKey) {
     let command = Command.changeShard(key, to: .survivor)
-    leader?.ask(.risks(of: [command])) { [self] result in
-      guard case .success(.risks(let risks)) = result, risks.endangered == [key] else { return }
+    leader?.ask(.review([command])) { [self] result in
+      guard case .success(.review(let review)) = result, review.endangered == [key] else { return }
       propose(CommandBatch(command))
     }
   }
@@ -227,7 +227,7 @@ extension LeadershipWorld {
       guard let shard = state.snapshot.hostedShard(key), shard.kind == .granted,
         case .sealed(_, .majority) = shard.record.stage,
         !shard.isMajority({ !broken.contains($0.node) }), let elector = leader?.look().elector,
-        elector.risks(of: [.changeShard(key, to: .survivor)], at: instant(drift: 0)).endangered
+        elector.review([.changeShard(key, to: .survivor)], at: instant(drift: 0)).endangered
           .isEmpty
       else { continue }
       fail("a false promise: the writes of \(key) are called safe, and no majority answers")
