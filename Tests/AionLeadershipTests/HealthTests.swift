@@ -86,6 +86,12 @@ struct HealthTests {
     #expect(cluster.steps("seal") == 2)
     #expect(cluster.condition.cause == .stalledLeader)
     #expect(cluster.condition.advice?.contains("stallLimit") == true)
+    let health = ClusterFacts(cluster.counts().health).judged().health
+    #expect(
+      health.reasons?.filter { $0.contains(" leader") && $0.hasPrefix("shards") } == [
+        "shards whose leader is stalled: 1"
+      ])
+    #expect(health.withoutLeader == 1, "the released count still has it")
   }
 
   @Test("A failed follower is listed unasked, and is replaced after 30 s, learner first")

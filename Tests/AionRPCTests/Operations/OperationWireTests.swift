@@ -169,7 +169,10 @@ struct OperationWireTests {
       try expectKnown(request.encoded(), as: "Operation")
     }
     var health = ShardHealth()
-    (health.total, health.stuck, health.withheldNodes, health.warnings) = (9, 2, 3, ["a", "b"])
+    (health.total, health.stuck, health.withheldNodes) = (9, 2, 3)
+    for text in ["a", "b"] { health.warn(text) }
+    health.causes = CauseCounts()
+    health.causes?[.stalledLeader] = 4
     let shard = ShardDescriptor(
       key: Self.key, placements: [ShardPlacement(shard: 7, node: "n", role: .leader)])
     let pages = [

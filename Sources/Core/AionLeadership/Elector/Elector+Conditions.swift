@@ -162,7 +162,7 @@ extension ShardJudgement {
     if state.cluster.isBehindHosts {
       return ShardCondition(
         .unconfirmedRestore, "a host has seen a later version than the control plane's log has",
-        for: now - elector.start, advice: state.forkAdvice)
+        for: now - elector.start, advice: "\(state.forkAdvice)")
     }
     if shard.record.guards.isWithheld, !state.awaitsConfirmation {
       return ShardCondition(
@@ -183,7 +183,7 @@ extension ShardJudgement {
     }
     if let stall {
       let awaited = isExplainedByWork(stalledFor: stall.duration) ? "that work" : "the failover"
-      let advice =
+      let advice: Remedy =
         hasMajority(without: leader.node)
         ? "wait for \(awaited), or: aionctl shards lead \(shard.key) NODE --force"
         : "look at the disks of \(shard.voters.map(\.node).names), and the network between them"
@@ -193,8 +193,10 @@ extension ShardJudgement {
       return ShardCondition(
         .stalledLeader, "its leader \(leader.node) shows no write as acknowledged",
         for: doubtedStall,
-        advice: "look at the network to \(leader.node); if writes succeed, its engine must keep "
-          + "acknowledged current, or set stallLimit to nil")
+        advice: """
+          look at the network to \(leader.node); if writes succeed, its engine must keep \
+          acknowledged current, or set stallLimit to nil
+          """)
     }
     if timeUnconfirmed >= ElectorTime.pause {
       return ShardCondition(

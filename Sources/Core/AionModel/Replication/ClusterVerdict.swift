@@ -21,7 +21,7 @@ package struct ClusterVerdict: Hashable, Sendable {
     package enum Subject: Hashable, Sendable {
       case members, restore, other
       case node(NodeID)
-      case shards(ShardCondition.Cause?)
+      case shards(ShardCondition.Cause)
     }
 
     package var level: Level
@@ -43,4 +43,19 @@ package struct ClusterVerdict: Hashable, Sendable {
   }
 
   package var level: Level { findings.first?.level ?? .well }
+}
+
+extension ClusterVerdict.Finding: Codable {
+  package init(from decoder: any Decoder) throws { self.init(try String(from: decoder)) }
+  package func encode(to encoder: any Encoder) throws { try text.encode(to: encoder) }
+}
+
+extension ShardCondition.State {
+  package var level: ClusterVerdict.Level {
+    switch self {
+    case .unavailable: .critical
+    case .degraded: .warning
+    case .changing, .serving: .well
+    }
+  }
 }

@@ -17,8 +17,10 @@ package struct ShardHealth: Hashable, Sendable, Codable {
   package var suspectReplicas = 0
   /// The silent nodes whose replicas are not replaced, because too many nodes are silent.
   package var withheldNodes = 0
-  /// The causes that an operator should look at, in words.
-  package var warnings: [String] = []
+  /// Nil from releases before 0.6.0.
+  package var causes: CauseCounts?
+  /// What an operator should look at beside the counts. JSON and the wire have only their texts.
+  package var findings: [ClusterVerdict.Finding] = []
 
   /// Nil where they are unknown: on a member that does not lead, and in releases up to 0.3.0.
   package var conditions: Conditions?
@@ -32,6 +34,36 @@ package struct ShardHealth: Hashable, Sendable, Codable {
   package var reasons: [String]?
 
   package init() {}
+
+  package var warnings: [String] { findings.map(\.text) }
+
+  package mutating func warn(
+    _ text: String, about subject: ClusterVerdict.Finding.Subject = .other,
+    _ level: ClusterVerdict.Level = .warning
+  ) {
+    findings.append(ClusterVerdict.Finding(text, about: subject, level))
+  }
+
+  /// Also sets the released fields.
+  package mutating func count(shards: CauseCounts, replicas: CauseCounts) {
+    causes = shards
+    for cause in ShardCondition.Cause.allCases {
+      switch cause.declaration.counter {
+      case .shards(let field): self[keyPath: field] = shards[cause]
+      case .replicas(let field): self[keyPath: field] = replicas[cause]
+      case .ofLeader(let field): conditions?[keyPath: field] = shards[cause]
+      case nil: break
+      }
+    }
+    withoutLeader += shards[.stalledLeader]
+  }
+
+  private enum CodingKeys: String, CodingKey {
+    case total, withoutLeader, withoutQuorum, underReplicated, badlySpread, stuck, overReplicated
+    case unneededLearners, suspectReplicas, withheldNodes, conditions, space, tolerance, verdict
+    case reasons, causes
+    case findings = "warnings"
+  }
 
   package struct Conditions: Hashable, Sendable, Codable {
     package var unavailable = 0

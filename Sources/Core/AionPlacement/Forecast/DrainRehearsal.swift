@@ -75,7 +75,7 @@ struct DrainRehearsal {
       for (index, shard) in group.shards.enumerated() {
         obstacles[shard.key] =
           original.hasUnknownPolicy(shard.key.table)
-          ? ShardSurvey.policyNotice(about: shard.key.table)
+          ? ShardSurvey.policyNotice(about: shard.key.table).description
           : judge.obstacle(of: index) ?? "the planners find no safe change for it"
       }
     }

@@ -9,8 +9,7 @@ extension ShardSurvey {
     let size = watch.space.known.sizes[key].map { "its \($0)" } ?? "another replica"
     examined.add(
       ShardCondition(
-        .noRoom, "it waits for room: no node can take \(size)", for: watch.lookedAt - since,
-        advice: ShardCondition.roomAdvice))
+        .noRoom, "it waits for room: no node can take \(size)", for: watch.lookedAt - since))
   }
 
   /// The full nodes whose disks do not show that replicas have left, in words.
@@ -36,7 +35,7 @@ extension ShardSurvey {
     space.fullNodes = full.count
     if !full.isEmpty {
       let named = full.prefix(5).map { "\($0.key) (\($0.value.percentUsed) %)" }
-      health.warnings.append(
+      health.warn(
         "disks above \(known.marks.shed) %: \(named.joined(separator: ", "))"
           + (full.count > 5 ? " and \(full.count - 5) more" : "")
           + "; maintenance moves replicas away where other nodes have room")

@@ -75,7 +75,7 @@ package indirect enum DrainObstacle: Equatable, Sendable, CustomStringConvertibl
     case .kept(let names):
       "it keeps copies of the dropped \(names); wait for the purge, or run aionctl tables undrop "
         + "or purge"
-    case .unknownPolicy(let table): ShardSurvey.policyNotice(about: table)
+    case .unknownPolicy(let table): ShardSurvey.policyNotice(about: table).description
     case .noProgress(let time):
       "it has made no progress for \(time.components.seconds) s; aionctl shards list --node NODE "
         + "lists its shards, and aionctl shards why says what each waits for"

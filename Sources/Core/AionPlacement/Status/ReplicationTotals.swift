@@ -22,40 +22,30 @@ package struct ReplicationTotals: Sendable {
   /// Shards by how many of their voters are live.
   package struct ShardTotals: Equatable, Sendable {
     package fileprivate(set) var all = 0
-    package fileprivate(set) var withLiveQuorum = 0
     package fileprivate(set) var underReplicated = 0
-    package fileprivate(set) var withoutAllVotersLive = 0
     package fileprivate(set) var withDownVoters = 0
     package fileprivate(set) var withMisplacedVoters = 0
-    package fileprivate(set) var withoutLeader = 0
-    package fileprivate(set) var overReplicated = 0
-    package fileprivate(set) var badlySpread = 0
-    package fileprivate(set) var stuck = 0
+    package fileprivate(set) var causes = CauseCounts()
     fileprivate(set) var conditions = ShardHealth.Conditions()
     fileprivate(set) var tolerance = LossTolerance()
     fileprivate(set) var ignoringZones = 0
 
     package init() {}
 
+    package var withLiveQuorum: Int { all - causes[.noQuorum] }
+    package var withoutAllVotersLive: Int { causes[.underReplicated] }
+
     fileprivate mutating func count(
       _ findings: ShardFindings, by change: Int
     ) {
       let tally = findings.tally
       all += change
-      if !findings.has(.noQuorum) { withLiveQuorum += change }
+      for cause in ShardCondition.Cause.allCases where findings.has(cause) {
+        causes[cause] += change
+      }
       if tally.voters < findings.wantedVoters { underReplicated += change }
-      if findings.has(.underReplicated) { withoutAllVotersLive += change }
       if tally.downVoters > 0 { withDownVoters += change }
       if tally.misplacedVoters > 0 { withMisplacedVoters += change }
-      if findings.has(.noLeader) { withoutLeader += change }
-      if findings.has(.overReplicated) { overReplicated += change }
-      if findings.has(.badlySpread) { badlySpread += change }
-      if findings.has(.stuck) { stuck += change }
-      if findings.has(.sealed) { conditions.sealed += change }
-      if findings.has(.lostDisk) { conditions.withLostDisk += change }
-      if findings.has(.failedEngine) { conditions.withFailedEngine += change }
-      if findings.has(.maintenanceOff) { conditions.waitingForMaintenance += change }
-      if findings.has(.noRoom) { conditions.waitingForRoom += change }
       if findings.tolerance == .nothing { tolerance.shardsNeedingNode += change }
       if findings.tolerance != .zone { tolerance.shardsNeedingZone += change }
       if findings.ignoresZones { ignoringZones += change }

@@ -30,33 +30,34 @@ struct ShardFindings {
     if cause.state == .unavailable { tally.isLeaderLive = false }
   }
 
-  func has(_ cause: ShardCondition.Cause) -> Bool {
-    if observed & 1 << cause.rawValue != 0 { return true }
-    return switch cause {
-    case .noQuorum: !tally.hasLiveQuorum
-    case .noLeader: !tally.isLeaderLive
-    case .stuck: lacksNode
-    case .maintenanceOff: awaitsMaintenance
-    case .underReplicated: tally.liveVoters < wantedVoters
-    case .badlySpread: isBadlySpread
-    case .overReplicated: tally.voters > wantedVoters
-    case .unconfirmedRestore, .formerLeader, .sealed, .noRoom, .lostDisk, .failedEngine,
-      .stalledLeader,
-      .voterBehind,
-      .unstableNode, .suspectReplica, .change,
-      .unneededLearner:
-      false
-    }
-  }
+  func has(_ cause: ShardCondition.Cause) -> Bool { causes & 1 << cause.rawValue != 0 }
 
   /// The cause of the shard's condition. Every count and every list goes by it.
-  var worstCause: ShardCondition.Cause? { Self.causes.first(where: has) }
+  var worstCause: ShardCondition.Cause? {
+    ShardCondition.Cause(rawValue: UInt8(causes.trailingZeroBitCount))
+  }
+
+  /// A bit for each cause.
+  private var causes: UInt32 {
+    var all = observed
+    func add(_ cause: ShardCondition.Cause, if holds: Bool) {
+      if holds { all |= 1 << cause.rawValue }
+    }
+    add(.noQuorum, if: !tally.hasLiveQuorum)
+    add(.noLeader, if: !tally.isLeaderLive)
+    add(.stuck, if: lacksNode)
+    add(.maintenanceOff, if: awaitsMaintenance)
+    add(.underReplicated, if: tally.liveVoters < wantedVoters)
+    add(.badlySpread, if: isBadlySpread)
+    add(.overReplicated, if: tally.voters > wantedVoters)
+    // A stalled leader does not work, but it is there.
+    let isStalled = observed & 1 << ShardCondition.Cause.stalledLeader.rawValue != 0
+    return isStalled ? all & ~(1 << ShardCondition.Cause.noLeader.rawValue) : all
+  }
 
   var tolerance: LossTolerance.Level {
     let needed = quorum(of: tally.voters)
     guard tally.isLeaderLive, survivors.ofNode >= needed else { return .nothing }
     return survivors.ofZone >= needed ? .zone : .node
   }
-
-  private static let causes = ShardCondition.Cause.allCases
 }

@@ -110,7 +110,7 @@ extension ShardSurvey {
     else { return ShardCondition() }
     // A seal may be only the last chapter of an outage.
     worst.duration = causes.filter { $0.state == worst.state }.compactMap(\.duration).max()
-    worst.advice = worst.advice ?? advice(for: cause, of: examined)
+    worst.remedy = worst.remedy ?? advice(for: cause, of: examined)
     return worst
   }
 
@@ -147,11 +147,11 @@ extension ShardSurvey {
     return causes
   }
 
-  private func advice(for cause: ShardCondition.Cause, of examined: ExaminedShard) -> String? {
+  private func advice(for cause: ShardCondition.Cause, of examined: ExaminedShard) -> Remedy? {
     let key = examined.shard.key
     let lost = examined.hosted?.lostDisks ?? []
     let absent = absentVoters(of: examined).map(\.node).filter { !lost.contains($0) }
-    let force = "accept that writes may be lost: aionctl shards recover \(key) --force"
+    let force: Remedy = "accept that writes may be lost: aionctl shards recover \(key) --force"
     // Such a node may well be running.
     let marked = absent.first { state.node($0)?.isHeldDown == true }
     let running = absent.filter(elector.hasHost)
@@ -162,40 +162,36 @@ extension ShardSurvey {
         : "bring back \(away.names)" + (marked.map { " (aionctl nodes mark \($0) live)" } ?? ""),
       running.isEmpty ? nil : "check the engine and the disk of \(running.names)",
     ].compactMap(\.self).joined(separator: ", and ")
-    if [.underReplicated, .overReplicated, .badlySpread].contains(cause),
-      state.hasUnknownPolicy(key.table)
-    {
-      return Self.policyNotice(about: key.table)
-    }
-    switch cause {
-    case .sealed, .noQuorum, .noLeader:
+    switch cause.declaration.advice {
+    case .bringBackOrForce:
       if examined.hosted?.needsForce == true {
         // Force chooses among the replicas that answer, and those may all be empty.
         return absent.isEmpty ? force : "first \(bringBack); then \(force)"
       }
       guard !absent.isEmpty else { break }
       let mayForce = examined.group.kind == .granted && examined.known.has(.noQuorum)
-      return bringBack + (mayForce ? ", or \(force)" : "")
-    case .stuck where examined.known.lacksNode: return "start another node that can take the shard"
-    case .maintenanceOff:
+      return mayForce ? "\(bringBack), or \(force)" : "\(bringBack)"
+    case .addNode:
+      if examined.known.lacksNode { return "start another node that can take the shard" }
+    case .makeRoom: return "\(ShardCondition.roomAdvice)"
+    case .runMaintenance:
       guard let setting = watch.rules.maintenanceOff, !state.isMaintenancePaused else {
         return "aionctl maintenance resume"
       }
       return "turn \(setting) on, or: aionctl maintenance \(key.database) --apply"
-    case .underReplicated where !absent.isEmpty: return bringBack
-    case .unneededLearner: return "aionctl maintenance \(key.database) --drop-learners"
-    case .change: return nil
-    case .unconfirmedRestore, .formerLeader, .stuck, .noRoom, .lostDisk, .failedEngine,
-      .stalledLeader,
-      .voterBehind,
-      .unstableNode, .suspectReplica, .underReplicated,
-      .badlySpread, .overReplicated:
-      break
+    case .bringBack:
+      if state.hasUnknownPolicy(key.table) { return Self.policyNotice(about: key.table) }
+      if !absent.isEmpty { return "\(bringBack)" }
+    case .awaitPlanners:
+      if state.hasUnknownPolicy(key.table) { return Self.policyNotice(about: key.table) }
+    case .dropLearners: return "aionctl maintenance \(key.database) --drop-learners"
+    case .askWhy: break
+    case .nothing: return nil
     }
     return Self.question(about: key)
   }
 
-  static func question(about key: ShardKey) -> String { "aionctl shards why \(key)" }
+  static func question(about key: ShardKey) -> Remedy { "aionctl shards why \(key)" }
 
   private func absentVoters(of examined: ExaminedShard) -> [(node: NodeID, duration: Duration?)] {
     let down = examined.shard.voters.map(\.node).filter { !state.isLive($0) }

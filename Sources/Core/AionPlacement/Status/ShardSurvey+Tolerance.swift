@@ -14,7 +14,7 @@ extension ShardSurvey {
     health.tolerance = totals.shards.tolerance
     health.tolerance?.zones = zones.count(among: state.nodes().map(\.id))
     if case let count = totals.shards.ignoringZones, count > 0 {
-      health.warnings.append(
+      health.warn(
         "the loss of one zone could stop \(count) of the shards, because nothing spreads them; set "
           + "placement_spread_attributes to zone, or attach a policy with --spread zone")
     }
@@ -26,7 +26,7 @@ extension ShardSurvey {
       }
     }
     for (attribute, nodes) in unlabelled.sorted(by: { $0.key < $1.key }) {
-      health.warnings.append(
+      health.warn(
         "without a \(attribute), and so the last choice for replicas: "
           + "\(Array(nodes.sorted().prefix(8)).names); run aionctl nodes set NODE \(attribute)=NAME"
       )

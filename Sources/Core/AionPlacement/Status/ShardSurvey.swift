@@ -21,9 +21,11 @@ package struct ShardSurvey {
   package static let restoreNotice =
     "the restore is not confirmed, so no shard is granted; run aionctl shards confirm"
 
-  static func policyNotice(about table: TableKey) -> String {
-    "table \(table) was adopted without its policy, so it is neither repaired nor moved; run "
-      + "aionctl policies attach or detach for it"
+  static func policyNotice(about table: TableKey) -> Remedy {
+    """
+    table \(table) was adopted without its policy, so it is neither repaired nor moved; run \
+    aionctl policies attach or detach for it
+    """
   }
 
   /// - Parameter watch: The leader's; on another member, a new one.
@@ -57,7 +59,7 @@ package struct ShardSurvey {
       lines = all.map { "\($0.cause == .change ? "change" : "problem"): \($0.text)" }
       let worst = condition(of: examined, among: all)
       if worst.state != .serving { lines.insert("it is \(worst)", at: 0) }
-      if let advice = worst.advice, advice != Self.question(about: shard.key) {
+      if let advice = worst.remedy, advice != Self.question(about: shard.key) {
         lines.append("what to do: \(advice)")
       }
     }
@@ -127,11 +129,11 @@ extension ShardSurvey {
     var health = ShardHealth()
     var outages = longestOutages(in: plain)
     var stuck: [String] = []
+    var replicas = CauseCounts()
     examine(watchedShards()) { examined in
       totals.correct(examined.plain, to: examined.known, in: examined.group)
       for each in examined.observed {
-        if each.cause == .suspectReplica { health.suspectReplicas += 1 }
-        if each.cause == .unneededLearner { health.unneededLearners += 1 }
+        if let cause = each.cause { replicas[cause] += 1 }
         guard each.cause == .stuck, stuck.count < Self.namedLimit else { continue }
         stuck.append("\(examined.shard.key): \(each.text.trimmingPrefix("stuck: "))")
       }
@@ -141,25 +143,23 @@ extension ShardSurvey {
     }
     let shards = totals.shards
     health.total = shards.all
-    health.withoutLeader = shards.withoutLeader
-    health.withoutQuorum = shards.all - shards.withLiveQuorum
-    health.underReplicated = shards.withoutAllVotersLive
-    health.badlySpread = shards.badlySpread
-    health.stuck = shards.stuck
-    health.overReplicated = shards.overReplicated
     health.conditions = watch.hasLooked ? shards.conditions : nil
+    health.count(shards: shards.causes, replicas: replicas)
     health.conditions?.longestOutageSeconds = outages.values.max() ?? 0
     health.conditions?.longestGrantedOutageSeconds = outages[.granted] ?? 0
     addWarnings(to: &health)
-    health.warnings += Self.findings(aboutNodesOf: state).map(\.text)
+    health.findings += findingsAboutNodes
     addTolerance(to: &health, by: totals)
     addSpace(to: &health)
-    health.warnings = (health.warnings + unfreedSpace + stuck).map(state.withTableNames)
+    for text in unfreedSpace + stuck { health.warn(text) }
+    for place in health.findings.indices {
+      health.findings[place].text = state.withTableNames(health.findings[place].text)
+    }
     return (health, totals)
   }
 
   /// The first nodes with replicas that are down, or about to stop.
-  package static func findings(aboutNodesOf state: ClusterSnapshot) -> [ClusterVerdict.Finding] {
+  private var findingsAboutNodes: [ClusterVerdict.Finding] {
     let all = state.nodes().compactMap { node -> ClusterVerdict.Finding? in
       let count = state.placementCount(on: node.id)
       let stop = state.host(of: node.id)?.stop
@@ -171,9 +171,9 @@ extension ShardSurvey {
         "node \(node.id) \(condition), with \(count) \(count == 1 ? "replica" : "replicas")",
         about: .node(node.id))
     }
-    guard all.count > namedLimit + 1 else { return all }
-    return all.prefix(namedLimit) + [
-      .init("\(all.count - namedLimit) more nodes are down or stopping; see aionctl nodes")
+    guard all.count > Self.namedLimit + 1 else { return all }
+    return all.prefix(Self.namedLimit) + [
+      .init("\(all.count - Self.namedLimit) more nodes are down or stopping; see aionctl nodes")
     ]
   }
 
@@ -181,51 +181,51 @@ extension ShardSurvey {
     let nodes = state.nodes()
     if nodes.areManySilent {
       health.withheldNodes = nodes.count(where: \.isSilent)
-      health.warnings.append(
+      health.warn(
         "\(health.withheldNodes) of \(nodes.count) nodes are silent, so none of their replicas is "
           + "replaced; bring them back, or mark those that are lost: aionctl nodes mark NODE down")
     }
     if case let slow = elector.overloadedNodes(at: watch.lastLook), !slow.isEmpty {
-      health.warnings.append(
+      health.warn(
         "\(slow.names) all look slow, so nothing is replaced for slowness; check their load")
     }
     if case let unstable = elector.unstableNodes(at: watch.lastLook).sorted(), !unstable.isEmpty {
-      health.warnings.append(
+      health.warn(
         "unstable, and so the last choice for leaders and new replicas: \(unstable.names)")
     }
-    if state.isMaintenancePaused { health.warnings.append(Self.pauseNotice) }
+    if state.isMaintenancePaused { health.warn(Self.pauseNotice) }
     if let off = watch.rules.maintenanceOff, health.conditions?.waitingForMaintenance ?? 0 > 0 {
-      health.warnings.append(
+      health.warn(
         "repairs wait because \(off) is off; turn it on, or run "
           + "aionctl maintenance DATABASE --apply"
       )
     }
     if case let count = elector.orphans().count, count > 0 {
       health.conditions?.orphans = count
-      health.warnings.append(
+      health.warn(
         "the hosts keep \(count == 1 ? "1 copy" : "\(count) copies") that no shard needs; "
           + "see aionctl shards orphans")
     }
     if state.cluster.isBehindHosts {
-      health.warnings.append(Refusals.behindHosts(()).message)
-      if !state.forkWitnesses.isEmpty { health.warnings.append(state.forkAdvice) }
+      health.warn(Refusals.behindHosts(()).message)
+      if !state.forkWitnesses.isEmpty { health.warn(state.forkAdvice) }
     } else if state.awaitsConfirmation {
-      health.warnings.append(Self.restoreNotice)
+      health.warn(Self.restoreNotice, about: .restore, .critical)
     }
     if state.policy(named: PlacementPolicy.unknownName) != nil,
       case let held = state.tables().map(\.key).filter(state.hasUnknownPolicy), !held.isEmpty
     {
-      health.warnings.append(
-        Self.policyNotice(about: held[0])
+      health.warn(
+        Self.policyNotice(about: held[0]).description
           + (held.count > 1 ? "; likewise \(held.count - 1) more" : ""))
     }
     if state.metadataLength.bytes >= Limits.metadataLength.bytes / 10 * 9 {
-      health.warnings.append(
+      health.warn(
         "metadata takes \(state.metadataLength) of \(Limits.metadataLength), and more is refused; "
           + "delete some with aionctl metadata")
     }
     if let failure = watch.stalled.passFailure {
-      health.warnings.append("the last maintenance pass has failed: \(failure.message)")
+      health.warn("the last maintenance pass has failed: \(failure.message)")
     }
   }
 

@@ -13,18 +13,23 @@ extension ShardHealth {
 
   /// The counts on one line. All but the first five are left out while they are 0.
   var summary: String {
+    let leaderless = causes?[.noLeader] ?? withoutLeader
     let counts = [
-      "\(withoutLeader) without a leader", "\(withoutQuorum) without a quorum",
+      "\(leaderless) without a leader", "\(withoutQuorum) without a quorum",
       "\(underReplicated) under-replicated", "\(badlySpread) badly spread", "\(stuck) stuck",
     ]
     let known = conditions ?? Conditions()
-    let others = [
+    var others = [
       (known.sealed, "sealed"), (known.withLostDisk, "with a lost disk"),
       (known.withFailedEngine, "with a failed engine"),
       (known.waitingForRoom, "waiting for room"), (overReplicated, "over-replicated"),
       (unneededLearners, unneededLearners == 1 ? "unneeded learner" : "unneeded learners"),
       (suspectReplicas, suspectReplicas == 1 ? "suspect replica" : "suspect replicas"),
     ].filter { $0.0 > 0 }.map { "\($0) \($1)" }
+    for (cause, count) in causes?.present ?? []
+    where cause.declaration.counter == nil && cause.state.level != .well {
+      others.append("\(count) \(cause.heading)")
+    }
     let isWell = !hasUnavailableShards && underReplicated + badlySpread + stuck == 0
     return
       "\(total) \(total == 1 ? "shard" : "shards"): \((counts + others).joined(separator: ", "))"
@@ -56,6 +61,7 @@ extension ShardHealth {
       ("canLose", tolerance.map { .text($0.level.rawValue) }),
       ("limitedBy", tolerance.map { .list($0.obstacles) }),
       ("verdict", verdict.map { .text($0.rawValue) }),
+      ("causes", causes.map { .object(cells($0.present.map { ("\($0)", $1) })) }),
     ]
     return .object(cells(counts) + further.compactMap { name, cell in cell.map { (name, $0) } })
   }

@@ -5,13 +5,12 @@ import AionRPC
 
 extension Console {
   func overview() async -> Content {
-    var health = source.health(of: state, by: watch)
+    let members = await source.statusesOfMembers()
+    var (verdict, health) = source.facts(of: state, by: watch).judged()
     if health.total <= Self.refreshedShardLimit {
       ShardSurvey(of: state, by: watch).nameObstacles(in: &health)
     }
     let nodes = state.nodes()
-    let members = await source.statusesOfMembers()
-    let verdict = source.verdict(on: state, with: health)
     let worst = Condition(verdict.level)
     let rows = verdict.findings.prefix(20).map(row)
     let tolerance: HTML = health.tolerance.map { "<small>\($0.summary.asSentence)</small>" } ?? ""
@@ -43,7 +42,7 @@ extension Console {
       text = "<a href=\"/console/node?name=\(query: node)\">\(text)</a>"
       command = "aionctl shards list --node \(node.name.forShell)"
     case .shards(let cause):
-      text = "<a href=\"/console/problems\(cause.map { "?cause=\($0)" } ?? "")\">\(text)</a>"
+      text = "<a href=\"/console/problems?cause=\(String(describing: cause))\">\(text)</a>"
       command = "aionctl shards list --problems"
     case .other: break
     }

@@ -29,7 +29,7 @@ extension Console {
   func problems() throws -> Content {
     let causes = ShardCondition.Cause.allCases
     let name = try take("cause", .choice(causes.map { "\($0)" }))
-    let cause = causes.first { "\($0)" == name }
+    let cause = name.flatMap(ShardCondition.Cause.init(name:))
     let node = try take("node", .node)
     let shards = (try table(named: "table").map { state.shards(of: $0) } ?? Array(state.shards()))
       .filter { shard in node.map { shard.placement(on: $0) != nil } ?? true }
@@ -51,9 +51,8 @@ extension Console {
   private func section(
     of cause: ShardCondition.Cause, _ entries: [ShardProblems], isOnly: Bool
   ) -> HTML {
-    let remedies = Dictionary(grouping: entries) { entry in
-      entry.condition?.advice?.split(separator: " ").filter { $0.leadingTable == nil }
-    }.values.sorted { ($1.count, $0[0].shard.key) < ($0.count, $1[0].shard.key) }
+    let remedies = Dictionary(grouping: entries) { $0.condition?.remedy?.pattern }
+      .values.sorted { ($1.count, $0[0].shard.key) < ($0.count, $1[0].shard.key) }
     let shown = remedies.prefix(isOnly ? 10 : 3)
     let blocks = shown.map { block(of: $0, naming: isOnly ? 24 : 8) }
     let others = remedies.dropFirst(shown.count).joined().count

@@ -8,12 +8,11 @@ package protocol ConsoleSource: Sendable {
   /// The state, and the leader's observations; on another member they are empty.
   func situation() -> (watch: ClusterWatch, state: ClusterSnapshot)
   func status() async -> ServiceStatus
-  func health(of state: ClusterSnapshot, by watch: ClusterWatch) -> ShardHealth
+  func facts(of state: ClusterSnapshot, by watch: ClusterWatch) -> ClusterFacts
   /// Those in the catalog, and those of the settings.
   func attributes(of node: NodeID, in state: ClusterSnapshot) -> [NodeAttributeConstraint]
   /// The recent statuses of the members that answer.
   func statusesOfMembers() async -> [ServiceStatus]
-  func verdict(on state: ClusterSnapshot, with shards: ShardHealth) -> ClusterVerdict
   func newestChanges(in range: Range<LogIndex>) throws(ClusterError) -> RecentChanges
   func forecast(_ request: ForecastRequest) async throws(ClusterError) -> ForecastPage
 }

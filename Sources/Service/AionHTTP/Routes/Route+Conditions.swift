@@ -68,6 +68,11 @@ extension Form<JudgedShard> {
 }
 
 extension Form<Survey> {
+  private static let cause = Form<(cause: ShardCondition.Cause, count: Int)>.shape("CauseCount") {
+    Property("cause", .text) { "\($0.cause)" }
+    Property("shards", .count) { $0.count }
+  }
+
   fileprivate static let survey = shape("Problems") {
     Property(
       maybe: "verdict", .choice(ClusterVerdict.Level.allCases.map(\.rawValue)),
@@ -87,6 +92,9 @@ extension Form<Survey> {
     Property("unavailable", .count) { $0.counts.unavailable }
     Property("degraded", .count) { $0.counts.degraded }
     Property("changing", .count) { $0.counts.changing }
+    Property(maybe: "causes", .list(of: cause), "Those that any shard has.") {
+      $0.health.causes?.present
+    }
     Property(maybe: "canLoseLargestNode", .flag, "None unless nodes report their disks.") {
       $0.health.space?.canLoseLargestNode
     }

@@ -140,6 +140,7 @@ extension ShardHealth {
     }
     if let verdict { writer.string(15, verdict.rawValue) }
     for reason in reasons ?? [] { writer.string(16, reason) }
+    if let causes { writer.message(17) { causes.encode(into: &$0) } }
     guard let conditions else { return }
     writer.message(12) { fields in
       for (number, each) in zip((1 as UInt32)..., Conditions.all) {
@@ -153,7 +154,8 @@ extension ShardHealth {
     for (number, count) in zip((1 as UInt32)..., Self.counts) {
       self[keyPath: count] = Int(clamping: try MessageFields(message).number(number))
     }
-    warnings = try message.strings(11)
+    for text in try message.strings(11) { warn(text) }
+    if let fields = try MessageFields(message).message(17) { causes = try CauseCounts(fields) }
     if let fields = try MessageFields(message).message(13) { space = try SpaceHealth(fields) }
     if let fields = try MessageFields(message).message(14) {
       tolerance = LossTolerance()
@@ -173,8 +175,6 @@ extension ShardHealth {
 }
 
 extension ShardCondition {
-  private static let causes = Dictionary(uniqueKeysWithValues: Cause.allCases.map { ("\($0)", $0) })
-
   fileprivate func encode(into writer: inout WireWriter) {
     writer.string(1, state.rawValue)
     if let cause { writer.string(2, "\(cause)") }
@@ -187,9 +187,27 @@ extension ShardCondition {
     guard let known = State(rawValue: try fields.text(1)) else { return nil }
     self.init()
     state = known
-    cause = Self.causes[try fields.text(2)]
+    cause = Cause(name: try fields.text(2))
     text = try fields.text(3)
     if try fields.has(4) { duration = .seconds(try fields.number32(4)) }
-    advice = try fields.texts(5).last
+    remedy = try fields.texts(5).last.map { "\($0)" }
+  }
+}
+
+extension CauseCounts {
+  fileprivate func encode(into writer: inout WireWriter) {
+    for (cause, count) in present {
+      writer.message(1) { fields in
+        fields.string(1, "\(cause)")
+        fields.varint(2, UInt64(clamping: count))
+      }
+    }
+  }
+
+  fileprivate init(_ fields: MessageFields) throws(WireError) {
+    self.init()
+    for entry in try fields.messages(1).map(MessageFields.init(_:)) {
+      if let cause = Cause(name: try entry.text(1)) { self[cause] = try entry.count(2) }
+    }
   }
 }

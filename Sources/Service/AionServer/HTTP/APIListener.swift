@@ -172,8 +172,8 @@
       try plane().newestChanges(in: range)
     }
 
-    func health(of state: ClusterSnapshot, by watch: ClusterWatch) -> ShardHealth {
-      switchboard.replication.count(state, by: watch).health
+    func facts(of state: ClusterSnapshot, by watch: ClusterWatch) -> ClusterFacts {
+      switchboard.facts(of: state, with: switchboard.replication.count(state, by: watch).health)
     }
 
     func attributes(of node: NodeID, in state: ClusterSnapshot) -> [NodeAttributeConstraint] {
@@ -182,10 +182,6 @@
         + (switchboard.replication.sharding.nodeAttributes[node] ?? []).filter { set in
           !stored.contains { $0.key == set.key }
         }
-    }
-
-    func verdict(on state: ClusterSnapshot, with shards: ShardHealth) -> ClusterVerdict {
-      switchboard.verdict(on: state, with: shards)
     }
 
     func statusesOfMembers() async -> [ServiceStatus] {

@@ -141,6 +141,10 @@ extension MetricsPage {
         page.sample("aion_shards", [("condition", state.rawValue)], count)
       }
     }
+    page.family("aion_shards_by_cause", .gauge, "Shards that have each cause; leader only.")
+    for cause in ShardCondition.Cause.allCases where health.conditions != nil {
+      page.sample("aion_shards_by_cause", [("cause", "\(cause)")], health.causes?[cause] ?? 0)
+    }
     let gauges: [(String, String, KeyPath<ShardHealth.Conditions, Int>)] = [
       ("sealed", "Granted shards that wait for a failover", \.sealed),
       ("with_lost_disk", "Shards with a voter that has lost its disk or copy", \.withLostDisk),

@@ -38,9 +38,8 @@ struct MetricsPage {
     add(counts.health)
     addConditions(counts.health)
     let isJudge = counts.health.conditions != nil
-    add(
-      isJudge ? switchboard.verdict(on: snapshot, with: counts.health) : nil,
-      counts.health.tolerance)
+    let judged = isJudge ? switchboard.facts(of: snapshot, with: counts.health).judged() : nil
+    add(judged?.verdict, judged?.health.tolerance)
     add(watch.latest.spaceReport(in: snapshot), counts.health.space, in: snapshot)
     addReplication(of: NodeReplicationStatus.all(in: snapshot).prefix(Self.sampleLimit))
     addReplication(of: replication.shards(of: snapshot, atMost: Self.sampleLimit))

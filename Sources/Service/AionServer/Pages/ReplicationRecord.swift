@@ -33,7 +33,7 @@ final class ReplicationRecord: Sendable {
     var counts = ShardSurvey(of: snapshot, by: observer).count(
       from: totals(of: snapshot, by: observer))
     if let problem = watch.standbys?.problem {
-      counts.health.warnings.append("PostgreSQL: \(problem)")
+      counts.health.warn("PostgreSQL: \(problem)")
     }
     return counts
   }

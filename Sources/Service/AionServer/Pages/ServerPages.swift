@@ -88,7 +88,7 @@ struct ServerPages: Sendable {
       page.followerSessions = StatusPage.Sessions(postgres.streams)
     }
     if let shards = page.shards, shards.conditions != nil {
-      page.shards?.verdict = switchboard.verdict(on: plane.snapshot(), with: shards).level
+      page.shards = switchboard.facts(of: plane.snapshot(), with: shards).judged().health
     }
     page.differingSettings = switchboard.differingSettings
     page.postgres = switchboard.watch.standbys.map { StatusPage.Primary($0.status) }

@@ -44,10 +44,8 @@ extension ReplicaService {
     // Like a status, the counts need no quorum.
     if request.listsShards || request.shard != nil { try await leading.confirm() }
     let (watch, state) = try switchboard.watch.current(under: leading)
-    var health = switchboard.replication.count(state, by: watch).health
-    let verdict = switchboard.verdict(on: state, with: health)
-    health.verdict = verdict.level
-    if verdict.level != .well { health.reasons = verdict.findings.map(\.text) }
+    let counts = switchboard.replication.count(state, by: watch).health
+    var health = switchboard.facts(of: state, with: counts).judged().health
     let survey = ShardSurvey(of: state, by: watch)
     if request.shard == nil { survey.nameObstacles(in: &health) }
     var shards: [ShardProblems] = []

@@ -1,0 +1,75 @@
+/// All that one member knows for the verdict, which follows from these values alone.
+package struct ClusterFacts: Sendable {
+  private typealias Finding = ClusterVerdict.Finding
+
+  package struct Member: Sendable {
+    package let id: ReplicaID
+    package let name: String
+    package var leads = false
+    /// The worst one, in words.
+    package var problem: String?
+    /// False if its problem keeps it from logging writes.
+    package var works = true
+    package var warnings: [String] = []
+
+    package init(_ id: ReplicaID, name: String) {
+      self.id = id
+      self.name = name
+    }
+  }
+
+  package var shards: ShardHealth
+  /// None while this one starts or closes.
+  package var members: [Member] = []
+  package var differingSettings: String?
+  package var stuckDrains: [(node: NodeID, obstacle: String)] = []
+
+  package init(_ shards: ShardHealth) { self.shards = shards }
+
+  /// The one verdict of `aionctl`, HTTP, the metrics and the console, and the counts that go with
+  /// it.
+  package func judged() -> (verdict: ClusterVerdict, health: ShardHealth) {
+    var health = shards
+    let drains = stuckDrains.prefix(3).map { node, obstacle in
+      Finding("the drain of \(node) is stuck: \(obstacle)", about: .node(node))
+    }
+    let verdict = ClusterVerdict(
+      findingsAboutMembers + findingsAboutShards + health.findings + drains)
+    health.verdict = verdict.level
+    if verdict.level != .well { health.reasons = verdict.findings.map(\.text) }
+    return (verdict, health)
+  }
+
+  private var findingsAboutMembers: [Finding] {
+    guard !members.isEmpty else {
+      return [Finding("this member is starting or closing", .critical)]
+    }
+    var found: [Finding] = []
+    if !members.contains(where: \.leads) {
+      found.append(
+        Finding("the control plane has no leader, and takes no writes", about: .members, .critical))
+    }
+    for member in members {
+      if let problem = member.problem {
+        let level: ClusterVerdict.Level = member.leads && !member.works ? .critical : .warning
+        found.append(Finding("member \(member.name): \(problem)", about: .members, level))
+      }
+      found += member.warnings.map { Finding("member \(member.name): \($0)", about: .members) }
+    }
+    if let differingSettings { found.append(Finding(differingSettings)) }
+    return found
+  }
+
+  private var findingsAboutShards: [Finding] {
+    var found = (shards.causes?.present ?? []).map { cause, count in
+      Finding("shards \(cause.heading): \(count)", about: .shards(cause), cause.state.level)
+    }.filter { $0.level != .well }
+    if let space = shards.space, space.shardsWithoutRoom > 0 {
+      found.append(Finding("there is \(space.verdict)"))
+    }
+    if shards.conditions == nil {
+      found.append(Finding("only the leader knows all problems of shards"))
+    }
+    return found
+  }
+}
