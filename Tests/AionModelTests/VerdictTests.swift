@@ -49,4 +49,56 @@ struct VerdictTests {
     #expect(remedy.description == "bring back 1/2, or recover 1/2/shard-3")
     #expect(remedy.pattern == "bring back 1/2, or recover ")
   }
+
+  /// A letter is a member's zone, `?` a member without one, and `-` one that is down.
+  private mutating func place(_ members: String) {
+    facts.members = members.enumerated().map { place, zone in
+      var member = ClusterFacts.Member(ReplicaID(UInt64(place + 1)), name: "m\(place + 1)")
+      member.leads = place == 0
+      member.zone = zone.isLetter ? "\(zone)" : nil
+      member.answers = zone != "-"
+      member.works = member.answers
+      return member
+    }
+  }
+
+  @Test(
+    "What can be lost counts the members",
+    arguments: [
+      ("abc", "zone", "you can lose any one zone, or any one node"),
+      ("aabbc", "zone", "or any one node"), ("abcd?", "zone", "or any one node"),
+      ("ab?", "zone", "the zone of m3 is not known (aiond --zone)"),
+      ("aab", "node", "no zone: zone a has 2 of 3 working members"),
+      ("aa?", "node", "zone a has 2 of 3 working members"),
+      ("aabc-", "node", "zone a has 2 of 4 working members"),
+      ("ab-", "node", "cannot spare a member (2 of 3 work)"),
+      ("abc-", "node", "(3 of 4 work)"), ("a", "node", "(it has only one)"),
+    ])
+  mutating func loss(members: String, level: String, words: String) throws {
+    place(members)
+    let tolerance = try #require(facts.judged().health.tolerance)
+    #expect(tolerance.level.rawValue == level)
+    #expect(tolerance.summary.hasSuffix(words))
+  }
+
+  @Test("A learner is no reserve")
+  mutating func learner() {
+    place("ab-d")
+    facts.members[3].votes = false
+    #expect(facts.judged().health.tolerance?.level == .node)
+  }
+
+  @Test(
+    "A dead member beside its successor is named, with the command", arguments: ["ab-", "ab-c"])
+  mutating func replaced(members: String) {
+    place(members)
+    let isNamed = facts.judged().health.warnings.joined().hasSuffix("aionctl members remove 3")
+    #expect(isNamed == (members.count == 4))
+  }
+
+  @Test("The first certificate of a node to expire is named")
+  mutating func certificates() {
+    facts.expiringNodes = ["n1": .epoch.later(by: .seconds(9)), "n2": .epoch]
+    #expect(facts.judged().verdict.findings.map(\.subject) == [.node("n2")])
+  }
 }

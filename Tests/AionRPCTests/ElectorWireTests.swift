@@ -84,4 +84,13 @@ struct ElectorWireTests {
   func unknown(payload: [UInt8]) {
     #expect(Request(payload, timeout: .zero).further?.encoded() == nil)
   }
+
+  @Test("A certificate that any member has seen renewed does not expire")
+  func facts() throws {
+    let later = WallTime.epoch.later(by: .seconds(15 * 86_400))
+    let own = MemberFacts(zone: nil, nodeExpiries: ["a": .epoch, "b": .epoch, "removed": .epoch])
+    let other = MemberFacts(zone: "z", nodeExpiries: ["a": later])
+    #expect(try MemberFacts(decoding: other.encoded()) == other)
+    #expect([own, other].expiring(among: ["a", "b", "c"], at: .epoch) == ["b": .epoch])
+  }
 }

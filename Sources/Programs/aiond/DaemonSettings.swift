@@ -162,6 +162,9 @@ extension DaemonSettings {
   enum GroupSection: SettingSection {
     static let rows: [SettingRow] = [
       SettingRow(processName),
+      SettingRow(
+        "zone", \.zone, .optional(.text("a name of up to 255 bytes", limit: 255)),
+        help: "The zone that the member runs in, so that the status knows what you can lose."),
       SettingRow(listen),
       SettingRow(
         "advertise", \.advertise, .optional(.address), standardInWords: "where it listens",
@@ -242,7 +245,9 @@ extension DaemonSettings {
         SettingRow(
           "nodes.keep_dropped", \.nodes.keepDropped,
           .duration(.seconds(1) ... .seconds(365 * 86_400)),
-          help: "How long a table or database that aionctl or SQL has dropped can be brought back."),
+          help: """
+            How long a table or database that aionctl or SQL has dropped can be brought back.
+            """),
         SettingRow(
           "maintenance.interval", \.maintenanceInterval,
           .optional(.duration(.milliseconds(100) ... .seconds(86_400))),

@@ -128,6 +128,9 @@ public final class MemberServer: Sendable {
       relay: LeaderRelay(configuration, of: start.identity.cluster, logger: logger),
       replication: ReplicationRecord(configuration.sharding, watch),
       followers: { [weak postgres = listeners.postgres] in postgres?.streams },
+      outerFacts: { [weak api = listeners.api, zone = configuration.zone] in
+        MemberFacts(zone: zone, nodeExpiries: api?.nodeExpiries ?? [:])
+      },
       watcherLimit: configuration.watchers, logger: logger)
     let loop = ReplicaLoop()
     let plane: ReplicatedControlPlane

@@ -173,6 +173,8 @@ struct OperationWireTests {
     for text in ["a", "b"] { health.warn(text) }
     health.causes = CauseCounts()
     health.causes?[.stalledLeader] = 4
+    health.tolerance = LossTolerance()
+    health.tolerance?.members = MemberReserve(.member, limit: "words")
     let shard = ShardDescriptor(
       key: Self.key, placements: [ShardPlacement(shard: 7, node: "n", role: .leader)])
     let pages = [

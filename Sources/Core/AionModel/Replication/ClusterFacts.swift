@@ -5,7 +5,10 @@ package struct ClusterFacts: Sendable {
   package struct Member: Sendable {
     package let id: ReplicaID
     package let name: String
+    package var zone: String?
     package var leads = false
+    package var votes = true
+    package var answers = true
     /// The worst one, in words.
     package var problem: String?
     /// False if its problem keeps it from logging writes.
@@ -23,6 +26,8 @@ package struct ClusterFacts: Sendable {
   package var members: [Member] = []
   package var differingSettings: String?
   package var stuckDrains: [(node: NodeID, obstacle: String)] = []
+  /// The nodes whose certificates end soon, or have ended.
+  package var expiringNodes: [NodeID: WallTime] = [:]
 
   package init(_ shards: ShardHealth) { self.shards = shards }
 
@@ -30,6 +35,8 @@ package struct ClusterFacts: Sendable {
   /// it.
   package func judged() -> (verdict: ClusterVerdict, health: ShardHealth) {
     var health = shards
+    health.tolerance?.members = MemberReserve(members)
+    health.findings += findingsAboutReplacedMembers + findingsAboutCertificates
     let drains = stuckDrains.prefix(3).map { node, obstacle in
       Finding("the drain of \(node) is stuck: \(obstacle)", about: .node(node))
     }
@@ -71,5 +78,26 @@ package struct ClusterFacts: Sendable {
       found.append(Finding("only the leader knows all problems of shards"))
     }
     return found
+  }
+
+  /// With fewer than three others, a dead member needs a successor, not only its removal.
+  private var findingsAboutReplacedMembers: [Finding] {
+    let voters = members.filter(\.votes)
+    let answering = voters.filter(\.answers)
+    return voters.filter { dead in
+      !dead.answers && (answering.count >= 3 || answering.contains { $0.name == dead.name })
+    }.map { dead in
+      Finding(
+        "member \(dead.name) is down, and still counts among \(voters.count) voters; if it was "
+          + "replaced: aionctl members remove \(dead.id)", about: .members)
+    }
+  }
+
+  private var findingsAboutCertificates: [Finding] {
+    guard let (node, end) = expiringNodes.min(by: { ($0.value, $0.key) < ($1.value, $1.key) })
+    else { return [] }
+    let others = expiringNodes.count > 1 ? ", and \(expiringNodes.count - 1) more soon after" : ""
+    let text = "the certificate of node \(node) expires on \(end)\(others); run aionctl certs renew"
+    return [Finding(text, about: .node(node))]
   }
 }

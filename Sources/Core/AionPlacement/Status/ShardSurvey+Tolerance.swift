@@ -35,15 +35,16 @@ extension ShardSurvey {
 
   /// Names the first shards that prevent the next level. It may have to go through all shards.
   package func nameObstacles(in health: inout ShardHealth) {
-    guard let tolerance = health.tolerance, tolerance.level != .zone,
-      tolerance.level == .nothing || tolerance.zones > 0
+    guard let tolerance = health.tolerance, tolerance.levelOfShards != .zone,
+      tolerance.levelOfShards == .nothing || tolerance.zones > 0
     else { return }
     var keys: Set<ShardKey> = []
     examine(watchedShards()) {
-      if $0.known.tolerance == tolerance.level { keys.insert($0.shard.key) }
+      if $0.known.tolerance == tolerance.levelOfShards { keys.insert($0.shard.key) }
     }
     let count =
-      tolerance.level == .nothing ? tolerance.shardsNeedingNode : tolerance.shardsNeedingZone
+      tolerance.levelOfShards == .nothing
+      ? tolerance.shardsNeedingNode : tolerance.shardsNeedingZone
     // The tolerance of a shard does not depend on its policy, so one judge serves for all.
     let attributes = watch.rules.policy.overridden(by: nil, in: state).nodeAttributes
     var judge = ShardJudge(
@@ -51,7 +52,7 @@ extension ShardSurvey {
       withoutHost: [])
     for shard in state.shards() {
       guard keys.count < min(count, Self.obstacleLimit) else { break }
-      if judge.findings(of: ReplicaNodes(shard.placements)).tolerance == tolerance.level {
+      if judge.findings(of: ReplicaNodes(shard.placements)).tolerance == tolerance.levelOfShards {
         keys.insert(shard.key)
       }
     }

@@ -61,6 +61,7 @@ extension ShardHealth {
       ("canLose", tolerance.map { .text($0.level.rawValue) }),
       ("limitedBy", tolerance.map { .list($0.obstacles) }),
       ("verdict", verdict.map { .text($0.rawValue) }),
+      ("membersCanLose", tolerance?.members.map { .text($0.level.rawValue) }),
       ("causes", causes.map { .object(cells($0.present.map { ("\($0)", $1) })) }),
     ]
     return .object(cells(counts) + further.compactMap { name, cell in cell.map { (name, $0) } })

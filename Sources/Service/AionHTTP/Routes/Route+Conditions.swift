@@ -83,8 +83,12 @@ extension Form<Survey> {
     }
     Property(
       maybe: "canLose", .choice(LossTolerance.Level.allCases.map(\.rawValue)),
-      "All shards keep a quorum without any one of these."
+      "All shards keep a quorum without any one of these, and can fail over."
     ) { $0.health.tolerance?.level.rawValue }
+    Property(
+      maybe: "membersCanLose", .choice(MemberReserve.Level.allCases.map(\.rawValue)),
+      "The same for the control plane; unknown if members name no zone."
+    ) { $0.health.tolerance?.members?.level.rawValue }
     Property(maybe: "limitedBy", .list(of: .text), "The first 100 shards that prevent more.") {
       $0.health.tolerance?.obstacles
     }

@@ -64,6 +64,15 @@ extension LeaderRequest {
   }
 }
 
+extension LeaderRequest where Answer: WireMessage {
+  /// By default a message is one page.
+  package static func pages(of answer: Answer) -> [[UInt8]] { [answer.encoded()] }
+
+  package static func read(page: [UInt8], into answer: inout Answer?) throws(WireError) {
+    answer = try Answer(decoding: page)
+  }
+}
+
 /// Gets the leader's answers, wherever the leader is.
 package protocol LeaderClient {
   /// - Throws: Code 0A000 if the leader's release does not know the request.

@@ -8,7 +8,7 @@ package enum KnownRequests {
     QueryRequest.self, HostRequest.self, MaintenanceRequest.self, ShardHealthRequest.self,
     PolicyRequest.self, ForecastRequest.self, StopRequest.self, FailOverRequest.self,
     OrphanRequest.self, SpaceRequest.self, RiskRequest.self, BackupNote.self, ViewRequest.self,
-    RestoreRequest.self, ReviewRequest.self,
+    RestoreRequest.self, ReviewRequest.self, MemberFactsRequest.self,
   ]
 }
 
@@ -38,8 +38,10 @@ package protocol LeaderService: Sendable {
   func space() throws(ClusterError) -> SpaceReport
   func review(_ commands: [Command]) async throws(ClusterError) -> Review
   func view(_ request: ViewRequest) async throws(ClusterError) -> ConsoleView
-  /// Any member takes it.
+
+  // Any member answers these.
   func noteBackup()
+  var ownFacts: MemberFacts { get }
 }
 
 extension ControlPlaneService {

@@ -30,12 +30,6 @@ package struct ReviewRequest: LeaderRequest {
     var names = NodeNames()
     commands = try CommandBatch(from: &batch, names: &names).commands
   }
-
-  package static func pages(of answer: Review) -> [[UInt8]] { [answer.encoded()] }
-
-  package static func read(page: [UInt8], into answer: inout Review?) throws(WireError) {
-    answer = try Review(decoding: page)
-  }
 }
 
 extension LeaderClient {
@@ -46,10 +40,12 @@ extension LeaderClient {
   ) async throws -> Review {
     guard !commands.isEmpty else { return Review() }
     if let review = try await answerIfKnown(to: ReviewRequest(of: commands)) { return review }
+    let risky = commands.filter(\.needsReports)
+    let risks = risky.isEmpty ? nil : try await answerIfKnown(to: RiskRequest(of: risky)) ?? nil
+    // These have nothing but risks, and are often urgent. A large state would take long.
+    if let risks, commands.allSatisfy({ $0.needsReports && $0.removedNode == nil }) { return risks }
     let own = try await state().review(commands, settings: settings)
-    guard case let risky = commands.filter(\.needsReports), !risky.isEmpty,
-      var review = try await answerIfKnown(to: RiskRequest(of: risky)) ?? nil
-    else { return own }
+    guard var review = risks else { return own }
     review.findings = own.only(.mistake, .caution, .notice).findings + review.findings
     return review
   }

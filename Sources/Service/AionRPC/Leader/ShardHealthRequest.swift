@@ -136,6 +136,8 @@ extension ShardHealth {
         fields.varint(2, UInt64(clamping: tolerance.shardsNeedingZone))
         fields.varint(3, UInt64(clamping: tolerance.zones))
         for name in tolerance.obstacles { fields.string(4, name) }
+        fields.string(5, tolerance.members?.level.rawValue ?? "")
+        fields.string(6, tolerance.members?.limit ?? "")
       }
     }
     if let verdict { writer.string(15, verdict.rawValue) }
@@ -163,6 +165,9 @@ extension ShardHealth {
       tolerance?.shardsNeedingZone = try fields.count(2)
       tolerance?.zones = try fields.count(3)
       tolerance?.obstacles = try fields.texts(4)
+      if let level = MemberReserve.Level(rawValue: try fields.text(5)) {
+        tolerance?.members = MemberReserve(level, limit: try fields.text(6))
+      }
     }
     if case let texts = try message.strings(16), !texts.isEmpty { reasons = texts }
     verdict = try message.strings(15).last.flatMap(ClusterVerdict.Level.init(rawValue:))

@@ -12,6 +12,9 @@ public struct ServerConfiguration: Sendable {
   public var directory: String
   /// The name of the member.
   public var name: NodeID
+  /// The zone that the member runs in, as in the attribute `zone` of nodes. Only "what can I lose?"
+  /// reads it.
+  public var zone: String?
   /// The address for members and clients; port 0 lets the system choose.
   public var listen: Address
   /// The address that others use to reach this process; nil if it is `listen`.

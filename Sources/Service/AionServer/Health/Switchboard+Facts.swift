@@ -14,6 +14,12 @@ extension Switchboard {
     }
   }
 
+  var ownFacts: MemberFacts {
+    let outer = outerFacts()
+    let all = outer.nodeExpiries.merging(endpoint?.nodeExpiries ?? [:], uniquingKeysWith: max)
+    return MemberFacts(zone: outer.zone, nodeExpiries: all)
+  }
+
   func facts(of state: ClusterSnapshot, with shards: ShardHealth) -> ClusterFacts {
     var facts = ClusterFacts(shards)
     facts.differingSettings = differingSettings
@@ -27,6 +33,7 @@ extension Switchboard {
     own.problem = (problems.first(where: \.kind.stopsWrites) ?? problems.first)?.text
     own.works = !problems.contains(where: \.kind.stopsWrites)
     own.warnings = warnings
+    own.zone = ownFacts.zone
     let statuses = memberStatuses.latest(at: answeringAddresses)
     facts.members =
       [own]
@@ -36,8 +43,11 @@ extension Switchboard {
         member.problem = health.problem(of: peer.replica) ?? status?.problems.first
         member.works = health.problem(of: peer.replica) == nil && status?.problem == nil
         member.warnings = status?.accessWarnings ?? []
+        member.zone = Address(peer.address).flatMap(memberStatuses.facts)?.zone
         return member
       }
+    let known = [ownFacts] + answeringAddresses.compactMap(memberStatuses.facts)
+    facts.expiringNodes = known.expiring(among: state.nodes().map(\.id), at: .now)
     return facts
   }
 }
@@ -52,6 +62,8 @@ extension MemberHealth {
   fileprivate func member(_ peer: PeerIdentity) -> ClusterFacts.Member {
     var member = ClusterFacts.Member(peer.replica, name: peer.name)
     member.leads = peer.replica == status.leader
+    member.votes = status.membership.isVoter(peer.replica)
+    member.answers = peer.replica == identity.replica || answers(peer.replica) != false
     return member
   }
 }

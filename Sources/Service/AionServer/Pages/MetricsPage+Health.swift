@@ -33,6 +33,11 @@ extension MetricsPage {
     for level in verdict == nil ? [] : ClusterVerdict.Level.allCases {
       page.sample("aion_verdict", [("verdict", level.rawValue)], level == verdict?.level ? 1 : 0)
     }
+    let reserve = "aion_members_can_lose"
+    page.family(reserve, .gauge, "1 for the loss that the members outlive, else 0; leader only.")
+    for level in tolerance == nil ? [] : MemberReserve.Level.allCases {
+      page.sample(reserve, [("loss", level.rawValue)], level == tolerance?.members?.level ? 1 : 0)
+    }
     let name = "aion_shards_at_risk"
     page.family(name, .gauge, "Shards that the loss of one node or zone could stop; leader only.")
     guard let tolerance else { return }

@@ -102,9 +102,7 @@ struct ServerPages: Sendable {
     else { return nil }
     var page = MetricsPage(of: plane, health, over: endpoint.meters, switchboard)
     for door in [postgres, api] { door?.addMetrics(to: &page, of: plane.snapshot().applied) }
-    page.add(
-      certificateEnds: endpoint.nodeExpiries.merging(
-        api?.nodeExpiries ?? [:], uniquingKeysWith: max), of: plane.snapshot().nodes())
+    page.add(certificateEnds: switchboard.ownFacts.nodeExpiries, of: plane.snapshot().nodes())
     page.page.single(
       "aion_watchers", .gauge, "Watches of clients, caches included.", switchboard.watchers.count)
     page.page.single(

@@ -9,6 +9,8 @@ final class MemberStatuses: Sendable {
     var asked: [Address: (time: ContinuousClock.Instant, answer: Task<Void, Never>)] = [:]
     /// The outcome of the last request that has ended; nil for no answer.
     var known: [Address: (time: ContinuousClock.Instant, status: ServiceStatus?)] = [:]
+    /// The last ones that each has given. A member before release 0.6.0 gives none.
+    var facts: [Address: MemberFacts] = [:]
   }
 
   private let state = Mutex(State())
@@ -35,15 +37,22 @@ final class MemberStatuses: Sendable {
     return state.withLock { state in addresses.compactMap { state.known[$0]?.status } }
   }
 
+  func facts(at address: Address) -> MemberFacts? { state.withLock { $0.facts[address] } }
+
   /// Asks each once a second at most.
   private func ask(_ addresses: [Address]) -> [Task<Void, Never>] {
     state.withLock { state in
       state.known = state.known.filter { addresses.contains($0.key) }
+      state.facts = state.facts.filter { addresses.contains($0.key) }
       state.asked = state.asked.filter { .now - $0.value.time < .seconds(1) }
       for address in addresses where state.asked[address] == nil {
         let answer = Task { [client = state.client] in
           let status = try? await client?.statuses(at: [address]).first?.get()
           self.state.withLock { $0.known[address] = (.now, status) }
+          guard status != nil,
+            let facts = try? await client?.askLeader(MemberFactsRequest(), at: address)
+          else { return }
+          self.state.withLock { $0.facts[address] = facts }
         }
         state.asked[address] = (.now, answer)
       }

@@ -25,6 +25,8 @@ final class Switchboard: Host, ReplicaDelegate {
   let backups: BackupRecord
   /// Counters of PostgreSQL clients that follow the catalog; nil if there is no address for them.
   let followers: @Sendable () -> ServiceStatus.Streams?
+  /// Those that come from the settings and from the HTTP interface.
+  let outerFacts: @Sendable () -> MemberFacts
   private let directory: String
   private let logger: Logger
   private let state: Mutex<State>
@@ -33,10 +35,12 @@ final class Switchboard: Host, ReplicaDelegate {
   init(
     _ identity: PeerIdentity, of cluster: ClusterID, in directory: String, book: PeerBook,
     watch: NodeWatch, settings: PeerSettings, relay: LeaderRelay, replication: ReplicationRecord,
-    followers: @escaping @Sendable () -> ServiceStatus.Streams?, watcherLimit: Int, logger: Logger
+    followers: @escaping @Sendable () -> ServiceStatus.Streams?,
+    outerFacts: @escaping @Sendable () -> MemberFacts, watcherLimit: Int, logger: Logger
   ) {
     watchers = WatcherQuota(limit: watcherLimit)
     self.cluster = cluster
+    self.outerFacts = outerFacts
     self.directory = directory
     (self.watch, peerSettings) = (watch, settings)
     (self.relay, self.replication, self.followers) = (relay, replication, followers)

@@ -78,6 +78,7 @@ extension ReplicaService: LeaderService {
   }
 
   func noteBackup() { switchboard.backups.note() }
+  var ownFacts: MemberFacts { switchboard.ownFacts }
 
   func view(_ request: ViewRequest) async throws(ClusterError) -> ConsoleView {
     try await switchboard.leading().confirm()
