@@ -101,4 +101,15 @@ struct VerdictTests {
     facts.expiringNodes = ["n1": .epoch.later(by: .seconds(9)), "n2": .epoch]
     #expect(facts.judged().verdict.findings.map(\.subject) == [.node("n2")])
   }
+
+  @Test(
+    "Stray hosts are critical if they outnumber the known ones",
+    arguments: [(1, 0), (3, 1), (1, 1), (1, 3)])
+  mutating func strays(count: Int, known: Int) {
+    facts.strayHosts = Array((["n1", "n2", "n3"] as [NodeID]).prefix(count))
+    facts.knownHostCount = known
+    let health = facts.judged().health
+    #expect(health.verdict == (count > known ? .critical : .warning))
+    #expect(health.catalog == (count > known ? .discredited : nil))
+  }
 }

@@ -173,6 +173,7 @@ struct OperationWireTests {
     for text in ["a", "b"] { health.warn(text) }
     health.causes = CauseCounts()
     health.causes?[.stalledLeader] = 4
+    health.catalog = .discredited
     health.tolerance = LossTolerance()
     health.tolerance?.members = MemberReserve(.member, limit: "words")
     let shard = ShardDescriptor(

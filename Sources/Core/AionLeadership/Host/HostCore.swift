@@ -74,6 +74,7 @@ package struct HostCore: Sendable {
     return wanted.epoch
   }
 
+  package var hasReplicas: Bool { !replicas.isEmpty }
   /// The shards that would pause if the process ended now.
   package var leaderCount: Int {
     replicas.values.count { $0.wanted.map { $0.duty != .follow && $0.voters.count > 1 } ?? false }

@@ -28,6 +28,10 @@ package struct ClusterFacts: Sendable {
   package var stuckDrains: [(node: NodeID, obstacle: String)] = []
   /// The nodes whose certificates end soon, or have ended.
   package var expiringNodes: [NodeID: WallTime] = [:]
+  /// The hosts that have lately called with copies that this catalog does not know, ascending.
+  package var strayHosts: [NodeID] = []
+  /// With the other nodes that have replicas.
+  package var knownHostCount = 0
 
   package init(_ shards: ShardHealth) { self.shards = shards }
 
@@ -37,6 +41,7 @@ package struct ClusterFacts: Sendable {
     var health = shards
     health.tolerance?.members = MemberReserve(members)
     health.findings += findingsAboutReplacedMembers + findingsAboutCertificates
+    addStrayHosts(to: &health)
     let drains = stuckDrains.prefix(3).map { node, obstacle in
       Finding("the drain of \(node) is stuck: \(obstacle)", about: .node(node))
     }
@@ -99,5 +104,21 @@ package struct ClusterFacts: Sendable {
     let others = expiringNodes.count > 1 ? ", and \(expiringNodes.count - 1) more soon after" : ""
     let text = "the certificate of node \(node) expires on \(end)\(others); run aionctl certs renew"
     return [Finding(text, about: .node(node))]
+  }
+
+  /// If most hosts are strays, it is the catalog that is wrong.
+  private func addStrayHosts(to health: inout ShardHealth) {
+    guard !strayHosts.isEmpty else { return }
+    let more = strayHosts.count > 5 ? " and \(strayHosts.count - 5) more" : ""
+    let fact =
+      "nodes call with copies that this catalog does not know: "
+      + strayHosts.prefix(5).map(\.name).joined(separator: ", ") + more
+    guard strayHosts.count > knownHostCount else {
+      return health.warn("\(fact); check their names, directories and the address that they call")
+    }
+    health.catalog = .discredited
+    health.warn(
+      "\(fact). If the members have lost their directories, keep those of the nodes, and start "
+        + "aiond on its old directory, or with --restore", .critical)
   }
 }

@@ -28,6 +28,8 @@ package struct ShardHealth: Hashable, Sendable, Codable {
   package var space: SpaceHealth?
   /// Nil without shards, and where `conditions` is.
   package var tolerance: LossTolerance?
+  /// Nil from releases before 0.6.0.
+  package var catalog: CatalogStanding?
   /// About the whole cluster; nil from releases up to 0.4.0.
   package var verdict: ClusterVerdict.Level?
   /// The texts of its findings; nil if there are none, or they were not asked for.
@@ -61,7 +63,7 @@ package struct ShardHealth: Hashable, Sendable, Codable {
   private enum CodingKeys: String, CodingKey {
     case total, withoutLeader, withoutQuorum, underReplicated, badlySpread, stuck, overReplicated
     case unneededLearners, suspectReplicas, withheldNodes, conditions, space, tolerance, verdict
-    case reasons, causes
+    case reasons, causes, catalog
     case findings = "warnings"
   }
 
@@ -112,4 +114,13 @@ package struct ShardProblems: Hashable, Sendable {
     self.problems = problems
     self.condition = condition
   }
+}
+
+/// Whether the catalog is the one by which the hosts hold their copies. Programs read the names.
+package enum CatalogStanding: String, Sendable, Codable {
+  case current
+  /// It was restored, and grants nothing yet.
+  case unconfirmed
+  /// Hosts have shown that it was emptied or rolled back.
+  case discredited
 }

@@ -206,10 +206,13 @@ extension ShardSurvey {
         "the hosts keep \(count == 1 ? "1 copy" : "\(count) copies") that no shard needs; "
           + "see aionctl shards orphans")
     }
+    health.catalog = .current
     if state.cluster.isBehindHosts {
-      health.warn(Refusals.behindHosts(()).message)
+      health.catalog = .discredited
+      health.warn(Refusals.behindHosts(()).message, .critical)
       if !state.forkWitnesses.isEmpty { health.warn(state.forkAdvice) }
     } else if state.awaitsConfirmation {
+      health.catalog = .unconfirmed
       health.warn(Self.restoreNotice, about: .restore, .critical)
     }
     if state.policy(named: PlacementPolicy.unknownName) != nil,

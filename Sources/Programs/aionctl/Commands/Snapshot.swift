@@ -28,6 +28,9 @@ struct Snapshot: AsyncParsableCommand {
         If no leader is known, the newest state among the members that answer is saved. It may \
         lack acknowledged writes, so the file is marked as unconfirmed, and a warning says so. A \
         member that was removed, or has received nothing from its group, gives no backup.
+
+        A catalog that is behind its hosts is also marked as unconfirmed, and replaces no file. \
+        If it is empty, nothing is saved.
         """)
 
     @Argument(
@@ -66,7 +69,7 @@ struct Snapshot: AsyncParsableCommand {
 
     private func backup() async throws -> CatalogBackup {
       switch try await connection.run(source) {
-      case .leader(let backup): return backup
+      case .leader(let backup): return try await vetted(backup)
       case .member(let address, let status):
         var connection = connection
         connection.server = [ServerList(argument: "\(address)")].compactMap(\.self)
@@ -78,7 +81,40 @@ struct Snapshot: AsyncParsableCommand {
         )
         var backup = CatalogBackup(snapshot, savedAt: .now, cluster: status.cluster)
         backup.isUnconfirmed = true
-        return backup
+        return try await vetted(backup)
+      }
+    }
+
+    /// A catalog that its hosts have discredited must not pass for the newest state, nor replace
+    /// a good file.
+    private func vetted(_ backup: CatalogBackup) async throws -> CatalogBackup {
+      try await connection.run { plane in
+        let state = backup.snapshot
+        var isDiscredited = state.cluster.isBehindHosts
+        if !isDiscredited, !backup.isUnconfirmed {
+          do throws(ClusterError) {
+            isDiscredited =
+              try await plane.askLeader(ShardHealthRequest()).health.catalog == .discredited
+          } catch {
+            // Earlier releases do not know the request.
+            if confirmed, error.sqlState != "0A000" { throw error }
+          }
+        }
+        guard isDiscredited else { return backup }
+        let reason =
+          "nodes have copies that this catalog does not know, so it was emptied or rolled back; "
+          + "keep your earlier backups, and see aionctl status"
+        let isEmpty =
+          state.shardCount == 0 && state.metadataLength == .zero
+          && state.databases().allSatisfy { $0.id == .default }
+        guard !confirmed, !isEmpty else { throw Self.refusal(reason) }
+        guard !FileManager.default.fileExists(atPath: file) else {
+          throw Self.refusal("\(reason). To save it anyway, name a new file")
+        }
+        StandardError.print("aionctl: warning: \(reason)")
+        var marked = backup
+        marked.isUnconfirmed = true
+        return marked
       }
     }
 

@@ -30,8 +30,9 @@ struct Status: AsyncParsableCommand {
       of each object have everything that is no problem of that server itself.
 
       Exit codes with --check: 0 no problem; 2 no server was reached; 3 the group takes writes, \
-      and PROBLEM says what is wrong, a granted shard has been unavailable for 15 s, or a restore \
-      is not confirmed; 4 the group takes no writes. Without --check: 0 if any server was reached.
+      and PROBLEM says what is wrong, a granted shard has been unavailable for 15 s, or the \
+      catalog is unconfirmed or behind its hosts; 4 the group takes no writes. Without --check: 0 \
+      if any server was reached.
       """)
 
   @Flag(help: "Report problems by the exit code.") var check = false
@@ -63,7 +64,7 @@ struct Status: AsyncParsableCommand {
     }
     guard check || strict else { return }
     if report.verdict != .well { throw ExitCode(report.verdict.rawValue) }
-    if strict && report.overall != .well || report.shards?.awaitsConfirmation == true {
+    if strict && report.overall != .well || report.shards?.grantsNothing == true {
       throw ExitCode(GroupReport.Verdict.impaired.rawValue)
     }
     if shards

@@ -9,6 +9,8 @@ final class OwnCluster: Sendable {
     var id: ClusterID?
     /// The servers of other clusters that were reported, so that each is reported once.
     var reported: [Address: ClusterID] = [:]
+    /// Where another cluster was met since `takeStranger`, and when that last gave one.
+    var stranger: (address: Address?, taken: ContinuousClock.Instant?)
     var greeting: Task<ClusterError?, Never>?
   }
 
@@ -52,8 +54,23 @@ final class OwnCluster: Sendable {
       move(from: own, to: found, at: address)
     }
     if id == found { return await greet(address, as: found) }
+    state.withLock { $0.stranger.address = address }
     report(found, at: address, insteadOf: own)
     return .failure(.refused(.cluster(asked: own, found: found)))
+  }
+
+  /// Well below the time for which a leader remembers a stray host.
+  private static let strangerPause = Duration.seconds(10)
+
+  /// The address at which another cluster has answered last.
+  func takeStranger(at now: ContinuousClock.Instant) -> Address? {
+    state.withLock { state in
+      guard let address = state.stranger.address,
+        state.stranger.taken.map({ now - $0 >= Self.strangerPause }) ?? true
+      else { return nil }
+      state.stranger = (nil, now)
+      return address
+    }
   }
 
   /// - Returns: The client's cluster: this one, if it is the first.

@@ -39,7 +39,7 @@ extension RemoteControlPlane {
     }
   }
 
-  private func client(ofAnyClusterAt address: Address) -> RemoteControlPlane {
+  func client(ofAnyClusterAt address: Address) -> RemoteControlPlane {
     var configuration = link.configuration
     (configuration.addresses, configuration.cluster) = ([address], nil)
     configuration.remembered = nil

@@ -64,6 +64,7 @@ public final class ShardHost: Sendable {
   private let ending = Latch<NodeStanding?>()
   private let isListing = Atomic(false)
   private let refusal = Mutex<ClusterError?>(nil)
+  private let lastAnswer = Mutex(ContinuousClock.now)
   private let answerTime: Mutex<AdaptiveTimeout>
 
   private init(
@@ -266,11 +267,17 @@ extension ShardHost {
       let answer = try await plane.within(limit).askLeader(request)
       answerTime.withLock { $0.noteAnswer(after: .now - endOfWait) }
       refusal.withLock { $0 = nil }
+      lastAnswer.withLock { $0 = .now }
       change { $0.handle(answer, request: request.sequence, at: .now) }
     } catch {
       answerTime.withLock { $0.noteTimeout(after: .now - endOfWait) }
       refusal.withLock { $0 = error }
       change { $0.fail(request: request.sequence, at: .now) }
+      // In a mere election, an outdated address must not alarm the cluster that has it now.
+      let isAbandoned = .now - lastAnswer.withLock { $0 } >= configuration.timeToLive
+      if isAbandoned, core.withLock({ $0.hasReplicas }) {
+        await plane.tellStranger(of: request.node)
+      }
     }
   }
 

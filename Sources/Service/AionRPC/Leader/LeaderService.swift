@@ -8,7 +8,7 @@ package enum KnownRequests {
     QueryRequest.self, HostRequest.self, MaintenanceRequest.self, ShardHealthRequest.self,
     PolicyRequest.self, ForecastRequest.self, StopRequest.self, FailOverRequest.self,
     OrphanRequest.self, SpaceRequest.self, RiskRequest.self, BackupNote.self, ViewRequest.self,
-    RestoreRequest.self, ReviewRequest.self, MemberFactsRequest.self,
+    RestoreRequest.self, ReviewRequest.self, MemberFactsRequest.self, StrayNote.self,
   ]
 }
 
@@ -35,6 +35,7 @@ package protocol LeaderService: Sendable {
   func compare(
     _ request: RestoreRequest, by author: Author?
   ) async throws(ClusterError) -> RestoreComparison
+  func noteStray(_ node: NodeID) throws(ClusterError)
   func space() throws(ClusterError) -> SpaceReport
   func review(_ commands: [Command]) async throws(ClusterError) -> Review
   func view(_ request: ViewRequest) async throws(ClusterError) -> ConsoleView

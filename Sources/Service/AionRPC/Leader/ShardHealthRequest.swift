@@ -143,6 +143,7 @@ extension ShardHealth {
     if let verdict { writer.string(15, verdict.rawValue) }
     for reason in reasons ?? [] { writer.string(16, reason) }
     if let causes { writer.message(17) { causes.encode(into: &$0) } }
+    if let catalog { writer.string(18, catalog.rawValue) }
     guard let conditions else { return }
     writer.message(12) { fields in
       for (number, each) in zip((1 as UInt32)..., Conditions.all) {
@@ -170,6 +171,7 @@ extension ShardHealth {
       }
     }
     if case let texts = try message.strings(16), !texts.isEmpty { reasons = texts }
+    catalog = try message.strings(18).last.flatMap(CatalogStanding.init(rawValue:))
     verdict = try message.strings(15).last.flatMap(ClusterVerdict.Level.init(rawValue:))
     guard let fields = try MessageFields(message).message(12) else { return }
     conditions = Conditions()

@@ -1,9 +1,11 @@
 import AionCatalog
 import AionCluster
+import AionLeadership
 import AionModel
 import AionPlacement
 import AionRPC
 import AionRaft
+import Synchronization
 
 extension Switchboard {
   /// The addresses of the other members, without those that this leader knows to be silent.
@@ -25,6 +27,10 @@ extension Switchboard {
     facts.differingSettings = differingSettings
     facts.stuckDrains = replication.drains(in: state).compactMap { drain in
       drain.obstacle.map { (drain.node, "\($0)") }
+    }
+    facts.strayHosts = watch.strays.withLock { $0.current(in: state, at: .now) }
+    facts.knownHostCount = state.nodes().count {
+      state.host(of: $0.id) != nil || state.placementCount(on: $0.id) > 0
     }
     guard let health else { return facts }
     var own = health.member(identity)

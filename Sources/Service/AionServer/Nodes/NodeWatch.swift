@@ -24,6 +24,7 @@ final class NodeWatch: Sendable {
   let keepDropped: Duration
   /// When a failed proposal was last logged.
   let lastFailure = Mutex<ContinuousClock.Instant?>(nil)
+  let strays = Mutex(StrayHosts())
   let script = Mutex<MemberServer.HostScript?>(nil)
   private let settings: Supervisor.Settings
   private let state = Mutex(State())

@@ -22,11 +22,25 @@ extension ReplicaService: LeaderService {
 
   func answer(host request: HostRequest) async throws(ClusterError) -> HostAnswer {
     if let script = switchboard.watch.script.withLock({ $0 }) { return try await script(request) }
-    guard case .host(let draft) = try await supervise(.host(request)) else {
+    let answer: Supervisor.Answer
+    do { answer = try await supervise(.host(request)) } catch {
+      if case Refusals.foreignDisk = error { try? noteStray(request.node) }
+      // From feature level 3 on, the catalog itself notes this.
+      if case Refusals.behindHosts = error, switchboard.plane?.snapshot().keepsCopies == false {
+        try? noteStray(request.node)
+      }
+      throw error
+    }
+    guard case .host(let draft) = answer else {
       preconditionFailure("the request of \(request.node) has another kind of answer")
     }
     guard draft.isLarge else { return draft.completed() }
     return await withTaskExecutorPreference(BulkExecutor.shared) { draft.completed() }
+  }
+
+  func noteStray(_ node: NodeID) throws(ClusterError) {
+    let state = try switchboard.leading().plane.snapshot()
+    switchboard.watch.strays.withLock { $0.note(node, in: state, at: .now) }
   }
 
   func reserveStop(_ request: StopRequest, by author: Author?) async throws(ClusterError) {
