@@ -42,6 +42,8 @@ struct ToleranceTests {
         == "you can afford to lose nothing: 1 shard cannot spare a voter (\(WatchedCluster.key(2)))"
     )
     #expect(health.warnings == ["node b2 is down, with 1 replica"])
+    try cluster.stop("b1")
+    #expect(cluster.health.warnings.contains("zone b is down, with all 2 nodes"))
   }
 
   @Test("Metadata near its limit is a warning", arguments: [229, 231])

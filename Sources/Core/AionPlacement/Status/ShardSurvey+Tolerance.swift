@@ -9,6 +9,21 @@ extension ShardSurvey {
     ZoneMap(state.nodes().map(\.id), watch.rules.policy.overridden(by: nil, in: state))
   }
 
+  /// The first zones with replicas in which no node is live.
+  var findingsAboutZones: [ClusterVerdict.Finding] {
+    let policy = watch.rules.policy.overridden(by: nil, in: state)
+    var nodes: [String: [NodeDescriptor]] = [:]
+    for node in state.nodes() {
+      if let zone = ZoneMap.zone(of: node.id, by: policy) { nodes[zone, default: []].append(node) }
+    }
+    let down = nodes.filter { _, own in
+      !own.contains(where: \.isLive) && own.contains { state.placementCount(on: $0.id) > 0 }
+    }
+    return down.sorted { $0.key < $1.key }.prefix(Self.namedLimit).map { zone, own in
+      .init("zone \(zone) is down, with \(own.count == 1 ? "its node" : "all \(own.count) nodes")")
+    }
+  }
+
   func addTolerance(to health: inout ShardHealth, by totals: ReplicationTotals) {
     guard watch.hasLooked, health.total > 0 else { return }
     health.tolerance = totals.shards.tolerance

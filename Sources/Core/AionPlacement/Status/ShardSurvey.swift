@@ -12,8 +12,8 @@ package struct ShardSurvey {
   private let observed: ClusterObservations
   private let facts: ShardJudge.Facts
 
-  /// The most stuck shards that `warnings` names.
-  private static let namedLimit = 5
+  /// The most shards, nodes or zones that the findings name.
+  static let namedLimit = 5
 
   static let pauseNotice =
     "maintenance is paused, and only failover goes on; run aionctl maintenance resume"
@@ -148,7 +148,7 @@ extension ShardSurvey {
     health.conditions?.longestOutageSeconds = outages.values.max() ?? 0
     health.conditions?.longestGrantedOutageSeconds = outages[.granted] ?? 0
     addWarnings(to: &health)
-    health.findings += findingsAboutNodes
+    health.findings += findingsAboutZones + findingsAboutNodes
     addTolerance(to: &health, by: totals)
     addSpace(to: &health)
     for text in unfreedSpace + stuck { health.warn(text) }

@@ -9,12 +9,14 @@ struct ZoneMap: Sendable {
   init(_ nodes: [NodeID], _ policy: ReplicaPlacementPolicy) {
     var known: [String: Int] = [:]
     for node in nodes {
-      guard let zone = policy.value(of: Self.attribute, on: node), zone != "unknown" else {
-        continue
-      }
+      guard let zone = Self.zone(of: node, by: policy) else { continue }
       if known[zone] == nil { known[zone] = known.count }
       numbers[node] = known[zone]
     }
+  }
+
+  static func zone(of node: NodeID, by policy: ReplicaPlacementPolicy) -> String? {
+    policy.value(of: attribute, on: node).flatMap { $0 == "unknown" ? nil : $0 }
   }
 
   func count(among nodes: [NodeID]) -> Int { Set(nodes.compactMap { numbers[$0] }).count }

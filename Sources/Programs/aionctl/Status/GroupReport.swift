@@ -93,6 +93,15 @@ struct GroupReport {
     }
   }
 
+  /// Why the group takes no writes; nil if it does.
+  var outage: String? {
+    guard verdict == .down else { return nil }
+    let isCause = best?.role == .leader || best?.members.count(where: \.votes) == 1
+    let own = best.flatMap { best in best.problem.map { "member \(best.replica.name): \($0)" } }
+    let reason = (isCause ? own : nil) ?? leaderlessness ?? "no member answers"
+    return "the control plane takes no writes, and no shard fails over; \(reason)"
+  }
+
   var verdict: Verdict {
     // A former leader that is stalled may not know of its successor, which has a later term.
     if !isLed || best?.role == .leader && best?.problem != nil { return .down }

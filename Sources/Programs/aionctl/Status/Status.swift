@@ -27,7 +27,8 @@ struct Status: AsyncParsableCommand {
       certificate expires soon, or that a reload has failed.
 
       -o json lists only servers. The leader's object has the numbers as "shards". The "warnings" \
-      of each object have everything that is no problem of that server itself.
+      of each object have everything that is no problem of that server itself, and "verdict" is \
+      about the whole cluster.
 
       Exit codes with --check: 0 no problem; 2 no server was reached; 3 the group takes writes, \
       and PROBLEM says what is wrong, a granted shard has been unavailable for 15 s, or the \
@@ -90,6 +91,7 @@ struct Status: AsyncParsableCommand {
           .list(
             (server.status?.warnings ?? []) + (report.isBest(server) ? common : []))
         })
+      sheet.add(column: "verdict", report.servers.map { _ in Sheet.Cell(report.overall?.rawValue) })
       return connection.printing.print(sheet)
     }
     for other in others {
@@ -102,14 +104,14 @@ struct Status: AsyncParsableCommand {
     let own = report.servers.compactMap(\.status).flatMap { status in
       status.warnings.map { "\(status.replica.name): \($0)" }
     }
-    let outage = report.shards?.outage.map { [$0] } ?? []
+    let outage = [report.outage, report.shards?.outage].compactMap(\.self)
     let space = report.shards?.space.map { [$0.summary] } ?? []
     let answers = [report.overall?.headline, report.shards?.tolerance?.summary].compactMap(\.self)
     // The leader may see what this client does not, such as a member that only it cannot reach.
     let problems = outage + warnings + own
     let isExplained = report.verdict != .well || !problems.isEmpty || !others.isEmpty
     let details = counts + space + (isExplained ? problems : report.shards?.reasons ?? [])
-    // A group without shards is judged by its table alone.
+    // A working group without shards is judged by its table alone.
     let notes = details.isEmpty ? [] : (answers + details).map(\.shown.fitted)
     StandardOutput.print(
       ([sheet.table] + (notes.isEmpty ? [] : [""] + notes)).joined(separator: "\n"))

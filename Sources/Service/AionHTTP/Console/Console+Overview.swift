@@ -133,7 +133,7 @@ extension Condition {
 extension String {
   /// With a capital, unless it begins with a name.
   fileprivate var asSentence: String {
-    let words = ["member", "node", "only", "shards", "the", "there", "you"]
+    let words = ["member", "node", "nodes", "only", "shards", "the", "there", "you", "zone"]
     return words.contains { hasPrefix("\($0) ") } ? prefix(1).uppercased() + dropFirst() : self
   }
 }

@@ -87,7 +87,7 @@ struct ServerPages: Sendable {
       page.followers = postgres.followers(of: plane.snapshot().applied)
       page.followerSessions = StatusPage.Sessions(postgres.streams)
     }
-    if let shards = page.shards, shards.conditions != nil {
+    if let shards = page.shards, shards.conditions != nil || health.status.leader == nil {
       page.shards = switchboard.facts(of: plane.snapshot(), with: shards).judged().health
     }
     page.differingSettings = switchboard.differingSettings
