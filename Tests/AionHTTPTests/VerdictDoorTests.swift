@@ -25,4 +25,66 @@ struct VerdictDoorTests {
       #expect(try await servers[1].aionctl("status").contains("zone west has 2 of 3"))
     }
   }
+
+  @Test("Without a leader, status has a verdict")
+  func leaderless() async throws {
+    try await withWebGroup(of: 3) { servers, _ in
+      for server in [servers[1], servers[0]] { await server.close() }
+      try await keepLooking(for: "the loss of the leader") {
+        servers[2].member.status().leader == nil
+      }
+      let text = try await servers[2].aionctl("status --check", exiting: 4)
+      #expect(text.contains("\nSomething needs you now\nthe control plane takes no writes"))
+      #expect(try await servers[2].aionctl("status --json").contains(#""verdict":"critical""#))
+    }
+  }
+
+  @Test(
+    "An emptied member is critical, and gives no backup", arguments: [false, true], [false, true])
+  func emptied(keepsItsIdentity: Bool, hostRestarts: Bool) async throws {
+    let members = try LoopbackMembers()
+    defer { members.remove() }
+    let address = try members.addresses()[0]
+    func start(in folder: String) async throws -> MemberServer {
+      let founders = [FoundingMember(name: "a", address: address)]
+      let server = try await members.start(
+        "a", at: address, keepsItsIdentity ? .founding(founders) : .alone
+      ) {
+        $0.directory = "\(members.folder)/\(folder)"
+      }
+      try await server.untilReady()
+      return server
+    }
+    let old = try await start(in: "old")
+    var settings = try members.hostConfiguration("n1")
+    settings.timeToLive = .seconds(10)
+    let host = try await ShardHost.start(settings, engine: SharedLog(), on: [old].client)
+    for words in ["databases create shop", "tables create shop.orders --leadership granted"] {
+      try await old.aionctl(words)
+    }
+    try await keepLooking(for: "the lease") {
+      old.member.snapshot().shards().contains { shard in
+        host.holdsLease(of: shard.key, epoch: shard.leader?.leaseEpoch ?? .zero)
+      }
+    }
+    await old.close()
+    if hostRestarts { await host.stop(within: .zero) }
+    let new = try await start(in: "new")
+    try await keepLooking(for: "the verdict") { () -> Bool in
+      if hostRestarts {
+        _ = try? await ShardHost.start(settings, engine: SharedLog(), on: new.client)
+      }
+      return try await new.client.askLeader(ShardHealthRequest()).health.verdict == .critical
+    }
+    #expect(try await new.aionctl("status --check", exiting: 3).contains("--restore"))
+    try await new.aionctl("snapshot save \(members.folder)/backup", exiting: 1)
+    #expect(!FileManager.default.fileExists(atPath: "\(members.folder)/backup"))
+    try await new.aionctl("metadata put key value")
+    let save = "snapshot save \(members.folder)/backup"
+    try await new.aionctl(save + " --confirmed", exiting: 1)
+    #expect(try await new.aionctl(save).contains("warning: nodes have copies"))
+    #expect(try await new.aionctl(save, exiting: 1).contains("name a new file"))
+    await host.stop(within: .zero)
+    await new.close()
+  }
 }

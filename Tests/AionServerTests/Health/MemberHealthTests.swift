@@ -40,6 +40,16 @@ struct MemberHealthTests {
     healthy = health
   }
 
+  @Test("A lone member that has stepped down for a full disk names the disk first")
+  func fullAndAlone() {
+    let found = problems {
+      $0.status.membership = Membership(voters: [1])
+      $0.status.leader = nil
+      $0.status.storage.health = .diskFull
+    }
+    #expect(found.kinds == [.diskFull, .noLeader])
+  }
+
   private func problems(
     _ change: (inout MemberHealth) -> Void
   ) -> (kinds: [MemberProblem.Kind], text: String) {

@@ -35,15 +35,17 @@ package struct MemberHealth: Sendable {
 
   /// The problems of this member, the worst first.
   package var problems: [MemberProblem] {
-    [
+    // A member that cannot write cannot vote either, so its disk may be why it knows no leader.
+    let working = status.leader == nil ? [progress, storage, leader] : [progress, storage]
+    let worst = [
       isLeaving ? MemberProblem(.leaving, "it is shutting down") : nil,
       fault.map {
         MemberProblem(.failed, "\($0)" + (status.storage.lostFiles.map { ": \($0)" } ?? ""))
       },
       expired.map { MemberProblem(.certificateExpired, $0) }, introduction, membership, recovery,
-      leader,
-      progress, storage, status.storage.lostFiles.map { MemberProblem(.filesDeleted, $0) },
-    ].compactMap { $0 } + slowParts
+    ]
+    let files = status.storage.lostFiles.map { MemberProblem(.filesDeleted, $0) }
+    return (worst + working + [files]).compactMap(\.self) + slowParts
   }
 
   /// The group takes writes despite these.
