@@ -12,6 +12,7 @@ extension World {
     coverage.note(.truncation, if: truncates)
     try ledger.check(core, &process.mark)
     try checkIdentity(of: replica, core)
+    process.node.checkInvariants()
     guard process.node.applied > process.mark.applied else { return }
     let view = process.node.machine.view
     let seen = view.trail.lastIndex { $0.index <= process.mark.applied }
