@@ -6,6 +6,8 @@
 #       tls_config: { ca_file: ca.pem }
 #       static_configs: [{ targets: ["ha:7480", "hb:7480", "hc:7480"] }]
 #
+# Give each further group a job of its own, such as `aiond-staging`. Every alert has the label `job`.
+#
 # Each runbook_url is a page of the manual. Put the address of your copy before it:
 #
 #   sed 's|runbook_url: |&https://git.example.org/aion-cluster/blob/main/|' alerts.yaml
@@ -13,16 +15,19 @@ groups:
   - name: aiond
     rules:
       - alert: AiondDown
-        expr: up{job="aiond"} == 0
+        expr: up{job=~"aiond(-.*)?"} == 0
         for: 1m
         labels: { severity: warning }
         annotations:
           runbook_url: Docs/Operating/Troubleshooting.md#a-member-is-down
           summary: "{{ $labels.instance }} does not answer; the group bears the loss of a minority."
 
-      # Without members the metrics of the other critical alerts are gone too.
+      # Without members the metrics of the other critical alerts are gone too. A group that
+      # service discovery no longer finds counts for a day.
       - alert: AiondGroupDown
-        expr: absent(aion_raft_has_leader{job="aiond"})
+        expr: >
+          group by (job) (last_over_time(up{job=~"aiond(-.*)?"}[1d])) unless on (job) aion_raft_has_leader
+          or absent(aion_raft_has_leader{job="aiond"}) unless on () last_over_time(up{job=~"aiond(-.*)?"}[1d])
         for: 1m
         labels: { severity: critical }
         annotations:
@@ -38,7 +43,7 @@ groups:
           summary: "No member knows a leader: the control plane takes no writes."
 
       - alert: AiondProblem
-        expr: max by (instance, problem) (aion_problem) == 1
+        expr: max by (job, instance, problem) (aion_problem) == 1
         for: 1m
         labels: { severity: warning }
         annotations:
@@ -46,7 +51,7 @@ groups:
           summary: "{{ $labels.instance }}: {{ $labels.problem }}. Its /status says more."
 
       - alert: AiondMemberDown
-        expr: min by (replica) (aion_raft_member_up) == 0
+        expr: min by (job, replica) (aion_raft_member_up) == 0
         for: 1m
         labels: { severity: warning }
         annotations:
@@ -54,7 +59,7 @@ groups:
           summary: "Member {{ $labels.replica }} does not answer the leader."
 
       - alert: AiondMemberStalled
-        expr: max by (replica) (aion_raft_member_stalled_seconds) > 60
+        expr: max by (job, replica) (aion_raft_member_stalled_seconds) > 60
         labels: { severity: warning }
         annotations:
           runbook_url: Docs/Operating/Troubleshooting.md#a-member-is-slow
@@ -78,7 +83,7 @@ groups:
       - alert: AiondSlowSyncs
         expr: >
           histogram_quantile(0.99,
-          sum by (instance, le) (rate(aion_log_sync_seconds_bucket[5m]))) > 0.1
+          sum by (job, instance, le) (rate(aion_log_sync_seconds_bucket[5m]))) > 0.1
         for: 10m
         labels: { severity: warning }
         annotations:
@@ -117,7 +122,7 @@ groups:
           summary: "The members run different releases: an upgrade has not been finished."
 
       - alert: AiondDrainBlocked
-        expr: max by (node) (aion_nodes_drain_blocked) == 1
+        expr: max by (job, node) (aion_nodes_drain_blocked) == 1
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -125,7 +130,7 @@ groups:
           summary: "Node {{ $labels.node }} cannot be emptied; the leader's /status says why."
 
       - alert: AiondShardsWithoutQuorum
-        expr: max(aiondb_distributed_replication_shards_without_live_quorum) > 0
+        expr: max by (job) (aiondb_distributed_replication_shards_without_live_quorum) > 0
         for: 1m
         labels: { severity: critical }
         annotations:
@@ -133,7 +138,7 @@ groups:
           summary: "{{ $value }} shards have no live majority: they accept no writes."
 
       - alert: AiondShardsWithoutLeader
-        expr: max(aiondb_distributed_replication_shards_without_leader) > 0
+        expr: max by (job) (aiondb_distributed_replication_shards_without_leader) > 0
         for: 1m
         labels: { severity: critical }
         annotations:
@@ -141,7 +146,7 @@ groups:
           summary: "{{ $value }} shards have no leader: aionctl shards list --problems."
 
       - alert: AiondShardsStuck
-        expr: max(aiondb_distributed_replication_stuck_shards) > 0
+        expr: max by (job) (aiondb_distributed_replication_stuck_shards) > 0
         for: 30m
         labels: { severity: warning }
         annotations:
@@ -149,7 +154,7 @@ groups:
           summary: "{{ $value }} shards are not being repaired: aionctl shards list --problems."
 
       - alert: AiondShardsUnderReplicated
-        expr: max(aiondb_distributed_replication_shards_without_all_voters_live) > 0
+        expr: max by (job) (aiondb_distributed_replication_shards_without_all_voters_live) > 0
         for: 30m
         labels: { severity: warning }
         annotations:
@@ -157,22 +162,22 @@ groups:
           summary: "{{ $value }} shards have fewer voters than they should."
 
       - alert: AiondShardsUnavailable
-        expr: max(aion_shards_longest_outage_seconds) > 30
+        expr: max by (job) (aion_shards_longest_outage_seconds) > 30
         labels: { severity: critical }
         annotations:
           runbook_url: Docs/Operating/Troubleshooting.md#a-shard-has-no-quorum
           summary: "A shard has taken no writes for {{ $value }} s: aionctl shards list --problems."
 
       - alert: AiondVerdictCritical
-        expr: max(aion_verdict{verdict="critical"}) == 1
+        expr: max by (job) (aion_verdict{verdict="critical"}) == 1
         for: 5m
         labels: { severity: critical }
         annotations:
           runbook_url: Docs/Operating/Troubleshooting.md#alerts
-          summary: "The verdict is critical, as while a restore is not confirmed: aionctl status."
+          summary: "The verdict is critical, as for an emptied or unconfirmed catalog: aionctl status."
 
       - alert: AiondShardsUnwatched
-        expr: absent(aion_shards)
+        expr: group by (job) (up{job=~"aiond(-.*)?"}) unless on (job) aion_shards
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -181,14 +186,14 @@ groups:
 
       - alert: AiondShardsFailOverOften
         expr: >
-          count_over_time((sum by (cause) (increase(aion_shard_seals_total[2m])) > 0)[30m:2m]) > 5
+          count_over_time((sum by (job, cause) (increase(aion_shard_seals_total[2m])) > 0)[30m:2m]) > 5
         labels: { severity: warning }
         annotations:
           runbook_url: Docs/Operating/Troubleshooting.md#frequent-failovers
           summary: "Shards keep losing their leaders: {{ $labels.cause }}."
 
       - alert: AiondRepairsWait
-        expr: max(aion_shards_waiting_for_maintenance) > 0
+        expr: max by (job) (aion_shards_waiting_for_maintenance) > 0
         for: 30m
         labels: { severity: warning }
         annotations:
@@ -196,7 +201,7 @@ groups:
           summary: "{{ $value }} shards need a voter, and maintenance is off or paused."
 
       - alert: AiondNodeFull
-        expr: max(aion_nodes_full) > 0
+        expr: max by (job) (aion_nodes_full) > 0
         for: 30m
         labels: { severity: warning }
         annotations:
@@ -204,7 +209,7 @@ groups:
           summary: "{{ $value }} nodes stay above the shed watermark: aionctl nodes."
 
       - alert: AiondShardsWaitForRoom
-        expr: max(aion_shards_waiting_for_room) > 0
+        expr: max by (job) (aion_shards_waiting_for_room) > 0
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -212,7 +217,7 @@ groups:
           summary: "{{ $value }} shards need a replica, and no node has room: add a node."
 
       - alert: AiondNoRoomToLoseANode
-        expr: max(aion_shards_without_spare_room) > 0
+        expr: max by (job) (aion_shards_without_spare_room) > 0
         for: 1h
         labels: { severity: warning }
         annotations:
@@ -221,8 +226,8 @@ groups:
 
       - alert: AiondNodeDown
         expr: >
-          min by (node) (aiondb_distributed_control_plane_node_live
-            and on (instance) aion_raft_has_leader == 1) == 0
+          min by (job, node) (aiondb_distributed_control_plane_node_live
+            and on (job, instance) aion_raft_has_leader == 1) == 0
         for: 2m
         labels: { severity: warning }
         annotations:
@@ -230,7 +235,7 @@ groups:
           summary: "Node {{ $labels.node }} is down."
 
       - alert: AiondNodeOutOfSpace
-        expr: min by (node) (aion_nodes_disk_free_bytes / aion_nodes_disk_capacity_bytes) < 0.03
+        expr: min by (job, node) (aion_nodes_disk_free_bytes / aion_nodes_disk_capacity_bytes) < 0.03
         for: 2m
         labels: { severity: critical }
         annotations:
@@ -238,7 +243,7 @@ groups:
           summary: "The disk of node {{ $labels.node }} is more than 97 % full."
 
       - alert: AiondNodeCertificateExpires
-        expr: max by (node) (aion_nodes_certificate_expiry_seconds) - time() < 14 * 86400
+        expr: max by (job, node) (aion_nodes_certificate_expiry_seconds) - time() < 14 * 86400
         for: 2m
         labels: { severity: warning }
         annotations:
@@ -246,7 +251,7 @@ groups:
           summary: "The certificate of node {{ $labels.node }} has less than 14 days left."
 
       - alert: AiondMetadataFillsUp
-        expr: max(aion_metadata_bytes) > 0.9 * 256 * 2 ^ 20
+        expr: max by (job) (aion_metadata_bytes) > 0.9 * 256 * 2 ^ 20
         for: 2m
         labels: { severity: warning }
         annotations:
@@ -254,7 +259,7 @@ groups:
           summary: "Metadata is near its limit of 256 MiB, where new entries are refused."
 
       - alert: AiondBackupIsOld
-        expr: time() - max(aion_backup_timestamp_seconds) > 26 * 3600
+        expr: time() - max by (job) (aion_backup_timestamp_seconds) > 26 * 3600
         for: 1h
         labels: { severity: warning }
         annotations:
