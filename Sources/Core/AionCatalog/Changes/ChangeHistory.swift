@@ -3,6 +3,7 @@ public import AionModel
 /// The latest changes, for subscribers that have fallen behind.
 ///
 /// Both the number of commands and their size are limited. The oldest changes are dropped first.
+@_documentation(visibility: internal)
 public struct ChangeHistory: Sendable {
   private struct Slot: Sendable {
     var index = LogIndex.zero

@@ -9,6 +9,7 @@ public import AionWire
 ///
 /// It refuses impossible states: records out of order, duplicate records or names, and invalid
 /// placements. The caller has to compare the digest of the result with the stored one.
+@_documentation(visibility: internal)
 public struct SnapshotDecoder: Sendable {
   private var snapshot = ClusterSnapshot()
   private var hasCounters = false

@@ -8,6 +8,7 @@ public import AionWire
 /// Equal states give equal bytes: first the counters, then each kind of record in the order of its
 /// keys. Each chunk has complete records, and all chunks together are one message. The memory that
 /// a chunk takes does not depend on the size of the state.
+@_documentation(visibility: internal)
 public struct SnapshotEncoder: Sendable {
   private let snapshot: ClusterSnapshot
   /// The kinds that are not complete yet, and the rank of the next record of the first one.

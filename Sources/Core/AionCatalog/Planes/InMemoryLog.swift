@@ -5,6 +5,7 @@ import Synchronization
 /// process.
 ///
 /// The in-memory control planes write to it. Several of them can share one log.
+@_documentation(visibility: internal)
 public final class InMemoryLog: CommandProposer {
   private let state: Mutex<ClusterState>
   let feed: ChangeFeed

@@ -2,6 +2,7 @@ public import AionModel
 import CWallClock
 
 /// A control plane in memory. Several of them may share one `InMemoryLog`.
+@_documentation(visibility: internal)
 public protocol InMemoryPlane: CommandProposer {
   /// The log for reading and writing.
   var log: InMemoryLog { get }

@@ -7,6 +7,7 @@ public import AionModel
 ///     batch.stamp = session.stamp(sequence)      // anew for each attempt
 ///     … send it until there is an answer: `ClientSession.retry(after:)` …
 ///     session.end(sequence)
+@_documentation(visibility: internal)
 public struct ClientSession: Hashable, Sendable {
   /// The id that `openSession` returned.
   public let id: SessionID

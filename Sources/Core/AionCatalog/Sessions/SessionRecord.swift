@@ -1,6 +1,7 @@
 public import AionModel
 
 /// A client's session in the state. The outcomes of its unanswered writes are separate records.
+@_documentation(visibility: internal)
 public struct SessionRecord: Hashable, Sendable {
   /// The id of the session.
   public var id: SessionID

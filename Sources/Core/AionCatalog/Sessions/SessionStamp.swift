@@ -5,6 +5,7 @@ public import AionModel
 /// The state stores the outcome of the first batch with a sequence number, refusals included. Later
 /// batches with the same number change nothing and get the same outcome. A client gets its stamps
 /// from a `ClientSession`.
+@_documentation(visibility: internal)
 public struct SessionStamp: Hashable, Sendable {
   /// The client's session.
   public var session: SessionID

@@ -7,6 +7,7 @@ import AionWire
 /// It uses no clock, no random numbers and no environment. A refused command changes nothing, and a
 /// batch with a refused command changes nothing either. The rules are in
 /// Docs/Reference/Semantics.md.
+@_documentation(visibility: internal)
 public struct ClusterState: Sendable {
   /// The current state. While a copy of it exists, a change copies the tree nodes that it touches.
   public internal(set) var snapshot: ClusterSnapshot

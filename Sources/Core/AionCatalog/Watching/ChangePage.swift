@@ -28,6 +28,7 @@ public struct ChangePage: Hashable, Sendable {
 
 /// How current the state of a member is. Without it, a member that is cut off from its group looks
 /// like one of a group in which nothing changes.
+@_documentation(visibility: internal)
 public struct MemberContact: Hashable, Sendable {
   /// The last entry that the member has applied. It may be before the first one that was asked for.
   public var applied: LogIndex

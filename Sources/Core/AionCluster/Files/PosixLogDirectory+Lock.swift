@@ -86,6 +86,7 @@ extension PosixLogDirectory {
 }
 
 /// The lock of a directory. It lasts until this object is released.
+@_documentation(visibility: internal)
 public final class PosixLock: Sendable {
   let file: PosixLogFile
   private let folder: PosixLogFile

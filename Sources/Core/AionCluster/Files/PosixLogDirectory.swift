@@ -10,6 +10,7 @@ public import AionLog
 #endif
 
 /// A directory of the operating system. Files are created with mode 0600, directories with 0700.
+@_documentation(visibility: internal)
 public struct PosixLogDirectory: LogDirectory {
   private let handle: PosixLogFile
   /// The path by which the directory was opened, for messages.

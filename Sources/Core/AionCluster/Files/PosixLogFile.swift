@@ -11,6 +11,7 @@ public import AionModel
 #endif
 
 /// An open file of the operating system.
+@_documentation(visibility: internal)
 public final class PosixLogFile: LogFile {
   let descriptor: Int32
   /// The path at which the file was opened, for messages.

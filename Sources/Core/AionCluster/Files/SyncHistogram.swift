@@ -2,6 +2,7 @@ package import AionModel
 import Synchronization
 
 /// The durations of file syncs, for metrics.
+@_documentation(visibility: internal)
 public final class SyncHistogram: Sendable {
   /// Upper bounds of the buckets; one more bucket holds longer syncs.
   public static let bounds: [Duration] = LatencyCounts.bounds

@@ -39,4 +39,5 @@ extension ReplicaDelegate {
 
 /// The former name of `ReplicaDelegate`.
 @available(*, deprecated, renamed: "ReplicaDelegate")
+@_documentation(visibility: internal)
 public typealias ReplicaOutlet = ReplicaDelegate

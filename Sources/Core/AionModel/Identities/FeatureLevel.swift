@@ -38,6 +38,7 @@ public struct FeatureLevel: Identity {
 
 /// The feature levels that a command needs.
 @frozen
+@_documentation(visibility: internal)
 public struct CommandLevels: Hashable, Sendable {
   /// The level that the group must have reached before the command may be proposed.
   public var needed: FeatureLevel

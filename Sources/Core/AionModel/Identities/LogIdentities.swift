@@ -46,6 +46,7 @@ public struct LogIndex: Identity, Strideable {
 
 /// The term and index of an entry. Ordered by term, then by index, as Raft §5.4.1 compares logs.
 @frozen
+@_documentation(visibility: internal)
 public struct LogPosition: Hashable, Comparable, Sendable, Codable, CustomStringConvertible {
   public var term: Term
   public var index: LogIndex
@@ -96,6 +97,7 @@ public struct ClusterID: Identity {
 ///
 /// A member that lost its disk has a new incarnation, by which the others notice the loss.
 @frozen
+@_documentation(visibility: internal)
 public struct Incarnation: Identity {
   public var rawValue: UInt64
 
@@ -107,6 +109,7 @@ public struct Incarnation: Identity {
 /// acknowledged data and begins to recover (Docs/Internals/Decisions.md, 11). A new
 /// directory has 0.
 @frozen
+@_documentation(visibility: internal)
 public struct Generation: Identity {
   public var rawValue: UInt64
 

@@ -9,6 +9,7 @@ public struct SessionID: Identity {
 
 /// The number of a write in its session. The first is 1; a retry has the number of the original.
 @frozen
+@_documentation(visibility: internal)
 public struct SequenceNumber: Identity {
   public var rawValue: UInt64
 

@@ -1,4 +1,5 @@
 /// A message that a node's agent regularly sends to the leader of the control plane.
+@_documentation(visibility: internal)
 public struct Heartbeat: Hashable, Sendable {
   public var node: NodeID
   /// The address at which other nodes reach the node.
@@ -32,6 +33,7 @@ public struct Heartbeat: Hashable, Sendable {
 }
 
 /// The leader's answer to a heartbeat.
+@_documentation(visibility: internal)
 public struct HeartbeatAnswer: Hashable, Sendable {
   /// Whether the node is live, and for how long.
   public var standing: NodeStanding

@@ -3,6 +3,7 @@
 ///
 /// The same seed gives the same numbers in every process and release. Not for secrets.
 @frozen
+@_documentation(visibility: internal)
 public struct SplitMix64: RandomNumberGenerator, Hashable, Sendable {
   @usableFromInline var state: UInt64
 

@@ -7,6 +7,7 @@ public import AionModel
 /// A new leader begins with an empty table. The table is not replicated, reads no clock, and its
 /// decisions take effect through the log. When it first sees a node in the catalog, the node's time
 /// to live begins anew, so a change of leaders shortens the time of no node.
+@_documentation(visibility: internal)
 public struct LivenessTable: Sendable {
   /// A time by the monotonic clock, which goes on while the machine sleeps.
   public typealias Instant = ContinuousClock.Instant
@@ -107,6 +108,7 @@ extension LivenessTable {
 }
 
 /// A node to mark down, unless it has registered again.
+@_documentation(visibility: internal)
 public struct SilentNode: Hashable, Sendable {
   public var node: NodeID
   /// The registration that has expired. A newer one keeps the node live.
@@ -190,6 +192,7 @@ extension LivenessTable {
 }
 
 /// The response to a heartbeat.
+@_documentation(visibility: internal)
 public enum HeartbeatStep: Hashable, Sendable {
   /// The node is live and keeps its registration.
   case extend(NodeRegistration)

@@ -4,6 +4,7 @@ import AionWire
 
 /// A step that brings the catalog in line with the copies that the hosts have. Only the leader of
 /// the control plane makes one.
+@_documentation(visibility: internal)
 public struct Reconciliation: Hashable, Sendable, CustomStringConvertible {
   package enum Action: Hashable, Sendable {
     /// Awaits a confirmation, and takes the assignments of all hosted shards away.

@@ -3,6 +3,7 @@ import AionText
 import AionWire
 
 /// A host, as it introduces itself. Only the leader of the control plane proposes it.
+@_documentation(visibility: internal)
 public struct HostIdentity: Hashable, Sendable {
   package var node: NodeID
   package var agent: AgentID

@@ -5,6 +5,7 @@ import AionWire
 
 /// One step of a hand-over, failover, split or change of voters. Only the leader of the control
 /// plane makes one, from the reports of the hosts.
+@_documentation(visibility: internal)
 public struct ShardStep: Hashable, Sendable, CustomStringConvertible {
   package var shard: ShardKey
   package var action: Action
