@@ -3,6 +3,8 @@ import AionModel
 
 /// Limits the hand-overs in which one node takes part at a time. A shard takes no writes during its
 /// hand-over, so it had better wait here than in the queue of an engine.
+///
+/// Invariant: a shard gets a place only while its nodes have room in their windows.
 struct HandOverWindow: Sendable {
   typealias Instant = Elector.Instant
 
