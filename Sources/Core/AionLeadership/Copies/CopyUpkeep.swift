@@ -52,9 +52,13 @@ struct CopyUpkeep: Sendable {
   ) {
     noteLateCopies(copies, on: node, by: process, in: state)
     let reach = state.cluster.lastTableID.rawValue + 1 << 32
-    for copy in copies
-    where copy.shard.table.relation.rawValue < reach && state.run(of: copy.shard.table).isEmpty {
-      lastTableID = max(lastTableID, copy.shard.table.relation)
+    var previous: TableKey?
+    for place in copies.indices {
+      let table = copies[place].shard.table
+      guard exchange(&previous, with: table) != table, table.relation.rawValue < reach,
+        state.run(of: table).isEmpty
+      else { continue }
+      lastTableID = max(lastTableID, table.relation)
     }
   }
 

@@ -39,15 +39,14 @@ package struct AnswerDraft: Sendable {
     rest = Rest(shards, stored, node, state)
   }
 
-  /// Whether completing it takes more than about a millisecond.
+  /// Whether completing it takes more than about a millisecond. All hosts may need all their
+  /// assignments at the same time, so such an answer may take only an eighth of that.
   package var isLarge: Bool {
     guard let rest else { return false }
-    let count =
-      switch rest.shards {
-      case .all(let keys): keys.count
-      case .changed(let keys): keys.count
-      }
-    return count + rest.stored.count > 128
+    return switch rest.shards {
+    case .all(let keys): keys.count + rest.stored.count > 16
+    case .changed(let keys): keys.count + rest.stored.count > 128
+    }
   }
 
   package func completed() -> HostAnswer {

@@ -99,6 +99,7 @@ extension Elector {
 
   /// For each tick.
   package mutating func workOffBacklog(at now: Instant) {
+    hosts.freeList()
     backlog.beginTick()
     continueBacklog(atMost: rules.workLimit, at: now)
   }

@@ -18,6 +18,9 @@ struct HostTable: Sendable {
   private var listRound: UInt64
   /// The nodes with news since `takeWoken`.
   private var woken: Set<NodeID> = []
+  /// Lists of copies that are no longer needed. After a restore all hosts give theirs up at once,
+  /// and freeing them would hold up the heartbeats for half a second. So each tick frees one.
+  private var discarded: [NodeID: [HeldCopy]] = [:]
 
   init(round: UInt64) {
     self.round = round
@@ -27,6 +30,7 @@ struct HostTable: Sendable {
   mutating func wake(_ node: NodeID) { woken.insert(node) }
   mutating func takeWoken() -> [NodeID] { exchange(&woken, with: []).sorted() }
   mutating func beginRound() { round += 1 }
+  mutating func freeList() { _ = discarded.popFirst() }
 
   mutating func noteSlowness(of node: NodeID, at now: Instant) {
     nodes[node]?.health.lastSlow = now
@@ -146,7 +150,9 @@ extension HostTable {
     if contact.hasNewestReports { process.sequence = request.sequence }
     if request.isLeaving { contact.beginsToLeave = !exchange(&process.isLeaving, with: true) }
     contact.listedCopies = process.noteCopies(of: request, inRounds: listRound...round)
+    let listed = process.stored ?? []
     process.noteTidiness(by: request, in: state)
+    if !listed.isEmpty, process.stored?.isEmpty == true { discarded[node] = listed }
     if state.awaitsConfirmation {
       contact.concernsFormerLeaders = process.noteInterimReports(in: request)
     }
