@@ -40,7 +40,7 @@ extension Switchboard {
     own.works = !problems.contains(where: \.kind.stopsWrites)
     own.warnings = warnings
     own.zone = ownFacts.zone
-    let statuses = memberStatuses.latest(at: answeringAddresses)
+    let statuses = health.status.leader == nil ? [] : memberStatuses.latest(at: answeringAddresses)
     facts.members =
       [own]
       + health.others.map { peer in

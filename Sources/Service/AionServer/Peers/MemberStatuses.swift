@@ -11,12 +11,23 @@ final class MemberStatuses: Sendable {
     var known: [Address: (time: ContinuousClock.Instant, status: ServiceStatus?)] = [:]
     /// The last ones that each has given. A member before release 0.6.0 gives none.
     var facts: [Address: MemberFacts] = [:]
+    /// The number of calls of `outdate`.
+    var generation = 0
   }
 
   private let state = Mutex(State())
 
   func attach(_ client: RemoteControlPlane) {
     state.withLock { $0.client = client.within(.seconds(1)) }
+  }
+
+  /// For a change of the leader: what members have said during the election no longer holds.
+  func outdate() {
+    state.withLock { state in
+      state.generation += 1
+      state.asked = [:]
+      state.known = [:]
+    }
   }
 
   /// Returns once the statuses are at most five seconds old. Only a member that has no such outcome
@@ -46,9 +57,11 @@ final class MemberStatuses: Sendable {
       state.facts = state.facts.filter { addresses.contains($0.key) }
       state.asked = state.asked.filter { .now - $0.value.time < .seconds(1) }
       for address in addresses where state.asked[address] == nil {
-        let answer = Task { [client = state.client] in
+        let answer = Task { [client = state.client, generation = state.generation] in
           let status = try? await client?.statuses(at: [address]).first?.get()
-          self.state.withLock { $0.known[address] = (.now, status) }
+          self.state.withLock {
+            if $0.generation == generation { $0.known[address] = (.now, status) }
+          }
           guard status != nil,
             let facts = try? await client?.askLeader(MemberFactsRequest(), at: address)
           else { return }

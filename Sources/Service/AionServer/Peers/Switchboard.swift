@@ -290,6 +290,7 @@ extension Switchboard {
       state.leadership = leadership
       state.standing.follow(leadership.leader)
     }
+    memberStatuses.outdate()
     if let leader = leadership.leader { relay.follow(leader) }
     logger.info(
       "leadership changed",
