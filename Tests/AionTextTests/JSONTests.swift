@@ -126,6 +126,24 @@ struct JSONTests {
     }
   }
 
+  @Test("An indented value breaks only what does not fit")
+  func indented() {
+    let short = JSONValue.list([.number(1), .number(2)])
+    let value = JSONValue.object([.init("a", short), .init("b", .list([short, short, short]))])
+    #expect(value.indented() == value.description)
+    #expect(
+      value.indented(width: 20) == """
+        {
+          "a": \(short),
+          "b": [
+            \(short),
+            \(short),
+            \(short)
+          ]
+        }
+        """)
+  }
+
   private static func text(_ generator: inout SplitMix64) -> String {
     let ranges: [Range<UInt32>] = [0..<0x30, 0x5A..<0xA2, 0x2000..<0x2070, 0xFEFF..<0x11_0000]
     let scalars = (0..<Int.random(in: 0...6, using: &generator)).compactMap { place in

@@ -22,4 +22,12 @@ struct TextTableTests {
     table.add(["lead", "b"])
     #expect(table.text(hasHeader: false) == "lead     b")
   }
+
+  @Test("Minor columns give way before the last ones")
+  func minor() {
+    var table = TextTable([("name", .left), ("since", .left), ("count", .left)])
+    table.add(["a", "noon", "3"])
+    #expect(table.text(within: 12).hasPrefix("name  since\n"))
+    #expect(table.text(within: 12, minor: [1]).hasPrefix("name  count\n"))
+  }
 }

@@ -49,8 +49,9 @@ extension TextTable {
   private static let proseWidth = 40
 
   /// The table within a width. Columns that do not fit stand below each row, with their headings:
-  /// first those that are empty, then prose, then the last ones. Empty cells are left out there.
-  package func text(within width: Int?) -> String {
+  /// first those that are empty, then prose, then those of `minor` in its order, then the last
+  /// ones. Empty cells are left out there.
+  package func text(within width: Int?, minor: [Int] = []) -> String {
     guard let width else { return text() }
     let rows = lines.dropFirst()
     func cell(_ row: [String], _ column: Int) -> String? {
@@ -59,7 +60,7 @@ extension TextTable {
     let others = widths.indices.dropFirst().reversed()
     let empty = others.filter { column in rows.allSatisfy { cell($0, column) == nil } }
     var kept = Array(widths.indices)
-    for column in empty + others.filter({ widths[$0] > Self.proseWidth }) + others
+    for column in empty + others.filter({ widths[$0] > Self.proseWidth }) + minor + others
     where kept.reduce(0, { $0 + widths[$1] + 2 }) - 2 > width {
       kept.removeAll { $0 == column }
     }

@@ -65,7 +65,30 @@ extension JSONValue {
     }
   }
 
-  /// The same as a string.
+  /// For a file that people review: a list or an object that does not fit into the width has a
+  /// line for each element.
+  ///
+  /// - Parameter taken: The columns before the value in its first line.
+  package func indented(by depth: Int = 0, after taken: Int = 0, width: Int = 100) -> String {
+    let flat = description
+    guard taken + flat.utf8.count > width else { return flat }
+    let margin = String(repeating: "  ", count: depth + 1)
+    func block(_ open: String, _ parts: [(String, JSONValue)], _ close: String) -> String {
+      let lines = parts.map { label, value in
+        margin + label
+          + value.indented(by: depth + 1, after: margin.count + label.count, width: width)
+      }
+      return "\(open)\n\(lines.joined(separator: ",\n"))\n\(margin.dropLast(2))\(close)"
+    }
+    switch self {
+    case .list(let elements): return block("[", elements.map { ("", $0) }, "]")
+    case .object(let members):
+      return block("{", members.map { ("\(JSONValue.text($0.name)): ", $0.value) }, "}")
+    case .null, .flag, .number, .unsigned, .text: return flat
+    }
+  }
+
+  /// As `write`, as a string.
   package func written(escaping: JSONEscaping) -> String {
     var bytes: [UInt8] = []
     write(to: &bytes, escaping: escaping)
