@@ -32,6 +32,15 @@ extension Group {
   fileprivate var timeouts: Set<Int> { Set(ids.map { self[$0].node.electionTicks }) }
 }
 
+extension Envelope {
+  fileprivate func commits(_ index: LogIndex) -> Bool {
+    guard case .raft(let message) = body, case .append(_, _, _, let commit) = message.body else {
+      return false
+    }
+    return commit >= index
+  }
+}
+
 @Suite("Groups on slow disks and links")
 struct GroupSlownessTests {
   private func group(seed: UInt64 = 42, options: NodeOptions = .grouped) throws -> Group {
@@ -93,8 +102,68 @@ struct GroupSlownessTests {
     #expect(group[1].status.term == term)
     #expect(group.timeouts == [160])
     group.setSyncs(1, 1, 1)
-    try group.write(30..<32)
+    try group.write(30..<35)
     #expect(group.timeouts == [10])
+  }
+
+  @Test("Equal disks whose syncs vary widely keep their leader", arguments: 1...4)
+  func uneven(seed: UInt64) throws {
+    let group = try group(seed: seed)
+    let term = group[1].status.term
+    var generator = SplitMix64(seed: seed)
+    func sync() -> Int { Int.random(in: 1...2_000, using: &generator) }
+    var shortest = Int.max
+    for number in 1..<60 {
+      group.setSyncs(sync(), sync(), sync())
+      try group.write(number..<number + 1)
+      if number > 8 { shortest = min(shortest, group.timeouts.min() ?? 0) }
+    }
+    #expect(group[1].status.term == term)
+    #expect(shortest > 10)
+  }
+
+  @Test("A leader that saves a new membership on a slow disk keeps its term", arguments: 1...4)
+  func membership(seed: UInt64) throws {
+    let group = try group(seed: seed)
+    let term = group[1].status.term
+    group.setSyncs(600, 600, 600)
+    try group.write(1..<10)
+    let usual = group.timeouts
+    _ = try #require(group.change(.addLearner(4))).get()
+    // Five syncs, of twice the usual time.
+    for _ in 0..<60 {
+      for id in [2, 3] as [ReplicaID] { group.with(id) { $0.node.tick(effects: &$0.effects) } }
+      group.deliverAll()
+    }
+    #expect(group[2].status.term == term)
+    group.run(ticks: 100)
+    #expect(group.timeouts == usual)
+  }
+
+  @Test("A leader announces a new membership before it saves it", arguments: [false, true])
+  func announcesFirst(writesFollow: Bool) throws {
+    let group = try group()
+    let (disk, node) = (group[1].disk, group[1].node.sendAtOnce)
+    let before = (record: disk.contents(of: "/group"), last: group[1].status.last)
+    var recordAtAnnouncement: [UInt8]??
+    group[1].node.sendAtOnce = { envelopes in
+      node?(envelopes)
+      guard recordAtAnnouncement == nil, envelopes.contains(where: { $0.commits(before.last.next) })
+      else { return }
+      recordAtAnnouncement = disk.contents(of: "/group")
+    }
+    group.with(1) {
+      $0.node.changeMembership(
+        ConfigurationChange(steps: [.addLearner(4)]), 1, at: .epoch, effects: &$0.effects)
+    }
+    while !group.network.isEmpty {
+      let envelope = group.network.removeFirst()
+      group.with(envelope.to) {
+        $0.node.receive([envelope], writesFollow: writesFollow, effects: &$0.effects)
+      }
+    }
+    #expect(disk.contents(of: "/group") != before.record)
+    #expect(recordAtAnnouncement == .some(before.record))
   }
 
   @Test("A snapshot crosses a slow link once, also under writes", arguments: [5, 100])

@@ -13,8 +13,8 @@ package struct Timing: Hashable, Sendable {
   }
 }
 
-/// How long syncs and round trips take, as one member has measured it. Each figure is the least of
-/// its recent samples, so that one hiccup changes nothing, and one quick answer ends a slowness.
+/// How long syncs and round trips take, as one member has measured it. One hiccup changes no
+/// figure.
 struct GroupDelays {
   /// What a leader knows of one follower.
   struct Follower {
@@ -28,7 +28,7 @@ struct GroupDelays {
   /// From here on a disk or a link counts as slow: half of the default election timeout.
   static let slow = Duration.milliseconds(500)
   private static let mostSlowSyncs = 256
-  private static let syncSamples = 3
+  private static let syncSamples = 8
   /// An idle member measures nothing, and its disk may have recovered since.
   private static let syncMemory = Duration.seconds(120)
   private static let windowTicks = 20
@@ -38,6 +38,7 @@ struct GroupDelays {
   private(set) var now = 1
   private var syncs = [Duration](repeating: .zero, count: syncSamples)
   private var lastSync = 0
+  private var lastLongSync = Duration.zero
   private(set) var followers: [Follower] = []
   /// The slow syncs less the quick ones, since this member's role last changed. A slow disk has
   /// some quick syncs, too.
@@ -48,12 +49,19 @@ struct GroupDelays {
   var quorum = Duration.zero
   /// `Timing.tick` of the last heartbeat; nil if it had none.
   var leadersTick: Int?
+  /// The tick at which this member last stored or applied a change of the membership.
+  private(set) var lastMembershipChange: Int?
 
   init(tickLength: Duration) { self.tickLength = max(tickLength, .milliseconds(1)) }
 
-  var ownSync: Duration {
-    now - lastSync > ticks(in: Self.syncMemory) ? .zero : syncs.min() ?? .zero
-  }
+  /// What syncs take at least, so one quick sync ends a slowness.
+  var ownSync: Duration { isSyncKnown ? syncs.suffix(3).min() ?? .zero : .zero }
+
+  /// What syncs often take. Those of a busy disk vary widely, so by their least, timeouts would be
+  /// too short, and one of several equal disks would always seem faster than the leader's.
+  var longSync: Duration { isSyncKnown ? lastLongSync : .zero }
+
+  private var isSyncKnown: Bool { now - lastSync <= ticks(in: Self.syncMemory) }
 
   var newestSync: Duration { syncs.last ?? .zero }
 
@@ -71,6 +79,8 @@ struct GroupDelays {
     syncs.removeFirst()
     syncs.append(time)
     lastSync = now
+    // The second longest, until four syncs in a row were quicker.
+    lastLongSync = min(syncs.sorted()[Self.syncSamples - 2], syncs.suffix(4).max() ?? time)
     slowSyncs = time >= Self.slow ? min(slowSyncs + 1, Self.mostSlowSyncs) : max(slowSyncs - 1, 0)
   }
 
@@ -91,6 +101,8 @@ struct GroupDelays {
     follower.shortest.now = min(follower.shortest.now, ticks)
     followers[place] = follower
   }
+
+  mutating func noteMembershipChange() { lastMembershipChange = now }
 
   mutating func noteNewRole() {
     followers = []

@@ -20,6 +20,9 @@ package struct Slowness: Hashable, Sendable, Codable {
 extension Node {
   /// A leader may sync twice in a row, as for a new segment, and the times of syncs vary.
   private static var delaysPerTimeout: Int { 3 }
+  /// Applying a change of the membership takes five syncs in a row: one for the commit index, and
+  /// two for each copy of the group record.
+  private static var delaysPerMembershipChange: Int { 5 * delaysPerTimeout }
   /// A successor must be so many times as fast. Members that are alike never pass the lead around.
   private static var handOverGain: Int { 4 }
   /// The slow syncs before a hand-over. They double with each one, up to 256, in case it
@@ -47,13 +50,19 @@ extension Node {
   /// An election has too few syncs to wait for more samples.
   private var expectedDelay: Duration {
     let isElecting = raft.term(at: raft.committed) != raft.term
-    return max(delays.quorum, isElecting ? delays.newestSync : delays.ownSync)
+    return max(delays.quorum, delays.longSync, isElecting ? delays.newestSync : .zero)
+  }
+
+  private var leastElectionTicks: Int {
+    let long = delays.ticks(in: expectedDelay * Self.delaysPerMembershipChange)
+    if let change = delays.lastMembershipChange, delays.now - change <= long { return long }
+    return delays.ticks(in: expectedDelay * Self.delaysPerTimeout)
   }
 
   mutating func tickDelays(effects: inout Effects<Machine>) {
     delays.tick()
-    if let quorum = timeOfQuorum(own: delays.ownSync, delays.delay(of:)) { delays.quorum = quorum }
-    raft.stretchElectionTimeout(to: delays.ticks(in: expectedDelay * Self.delaysPerTimeout))
+    if let quorum = timeOfQuorum(own: delays.longSync, delays.delay(of:)) { delays.quorum = quorum }
+    raft.stretchElectionTimeout(to: leastElectionTicks)
     guard delays.slowSyncs >= syncsBeforeHandOver, delays.ownSync >= GroupDelays.slow,
       let successor = fasterVoter
     else { return }
@@ -79,7 +88,7 @@ extension Node {
     if case .heartbeat = message.body { return Timing(tick: delays.now, delay: delays.quorum) }
     if message.isGrantedVote { return Timing(tick: 0, delay: expectedDelay) }
     guard case .heartbeatReply = message.body, let tick = delays.leadersTick else { return nil }
-    return Timing(tick: tick, delay: delays.ownSync)
+    return Timing(tick: tick, delay: delays.longSync)
   }
 
   private var measuredVoters: [GroupDelays.Follower] {

@@ -16,9 +16,14 @@ extension Node {
     while fault == nil, raft.hasOutput {
       let output = raft.takeOutput()
       send(output.messages, effects: &effects)
-      if output.requiresSync { flushEnvelopes(&effects) }
+      // Then all members save the new membership at the same time, and not after the leader.
+      let changesMembership = output.committed.contains(where: \.isConfiguration)
+      if output.requiresSync || changesMembership { flushEnvelopes(&effects) }
+      if changesMembership || output.entries.contains(where: \.isConfiguration) {
+        delays.noteMembershipChange()
+      }
       do throws(LogFault) {
-        try persist(output, effects: &effects)
+        try persist(output, changesMembership: changesMembership, effects: &effects)
       } catch {
         fail(error, writing: output, effects: &effects)
         if fault == nil { continue }
@@ -50,17 +55,15 @@ extension Node {
   /// A membership change is the exception: its commit index is synced, because a removed member may
   /// be shut down once the change is applied.
   @inline(__always)
-  private mutating func persist(_ output: Output, effects: inout Effects<Machine>) throws(LogFault)
-  {
+  private mutating func persist(
+    _ output: Output, changesMembership: Bool, effects: inout Effects<Machine>
+  ) throws(LogFault) {
     if let hardState = output.hardState { unsavedHardState = hardState }
     if let snapshot = output.snapshot {
       try install(snapshot, unsavedHardState, effects: &effects)
       unsavedHardState = nil
       coreBeforeSnapshot = nil
       guard !output.entries.isEmpty else { return }
-    }
-    let changesMembership = output.committed.contains { entry in
-      if case .configuration = entry.payload { true } else { false }
     }
     guard output.requiresSync || changesMembership else { return }
     try log.append(hardState: unsavedHardState, entries: output.entries)
@@ -143,5 +146,11 @@ extension Node {
     } catch {
       throw .undecodableCommand(at: index, error)
     }
+  }
+}
+
+extension Entry {
+  fileprivate var isConfiguration: Bool {
+    if case .configuration = payload { true } else { false }
   }
 }

@@ -36,7 +36,8 @@ extension Node {
   public mutating func receive(
     _ envelopes: [Envelope], writesFollow: Bool = false, effects: inout Effects<Machine>
   ) {
-    if writesFollow { raft.deferCommitAnnouncements() }
+    // The commit of a membership change must leave before this member saves it.
+    if writesFollow, raft.isReadyForConfigurationChange { raft.deferCommitAnnouncements() }
     for envelope in envelopes { handle(envelope, effects: &effects) }
     advance(effects: &effects)
   }
