@@ -74,13 +74,14 @@ struct ChaosTests {
       "chaos",
       [
         "--minutes", "0.001", "--seed", "1", "--nodes", "2", "--founders", founders, "--clients",
-        "4", "--heartbeat", "50", "--faults", "clock", "--json",
+        "4", "--heartbeat", "50", "--faults", "clock", "--slow-syncs", "5", "--json",
       ])
     #expect(ended.status == 0, "\(ended.errors)")
     let figures = try JSONDecoder().decode(Figures.self, from: Data(ended.output.utf8))
     #expect(figures.seed == 1 && figures.lost == 0)
     #expect(figures.faults.map(\.kind) == faults)
     #expect(figures.acknowledgedWrites > 0 && figures.outages.longestMilliseconds > 0)
+    #expect(figures.longestSyncMilliseconds > 0)
   }
 
   @Test("tools/chaos checks the rows of the sharded store", .processGroup)
@@ -104,6 +105,7 @@ struct ChaosTests {
     var outages: Outages
     var acknowledgedWrites: Int
     var lost: Int
+    var longestSyncMilliseconds: Double
   }
 
   @Test("tools/chaos refuses faults that it does not know, or that a group is too small for")

@@ -30,6 +30,9 @@ struct ChaosSummary: Encodable {
   var complaints: [String: Int]
   var faults: [Fault]
   var outages: Outages
+  /// Of the machine, apart from the group.
+  var longestSyncMilliseconds: Double
+  var latestWakeMilliseconds: Double
   /// nil: the history is linearizable.
   var violation: String?
   /// 0, or nil when there is a violation: some may be lost.
@@ -54,6 +57,8 @@ struct ChaosSummary: Encodable {
       aboveMilliseconds: limit.milliseconds, count: longer.count,
       longestMilliseconds: report.trial.silences.first?.milliseconds ?? 0,
       totalMilliseconds: longer.reduce(.zero, +).milliseconds)
+    longestSyncMilliseconds = report.stalls.sync.milliseconds
+    latestWakeMilliseconds = report.stalls.wake.milliseconds
     violation = report.trial.violation
     lost = report.trial.violation == nil ? 0 : nil
   }
@@ -97,6 +102,8 @@ extension ChaosSummary {
       "outages        \(outages.count) above \(above), "
         + "\(Self.text(outages.totalMilliseconds)) in all",
       "no write for   \(Self.text(outages.longestMilliseconds)) at most",
+      "machine        an fsync took \(Self.text(longestSyncMilliseconds)) at most, and a thread "
+        + "woke \(Self.text(latestWakeMilliseconds)) late",
     ]
     if let store { lines.append("store          \(store)") }
     if let violation {

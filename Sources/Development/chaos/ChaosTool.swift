@@ -53,6 +53,12 @@ struct ChaosTool: AsyncParsableCommand {
   @Option(help: "Milliseconds between heartbeats.")
   var heartbeat = 100
 
+  @Option(
+    help: ArgumentHelp(
+      "Let each fsync of a member take a random time up to this, as on a busy disk.",
+      valueName: "milliseconds"))
+  var slowSyncs = 0
+
   @Option(help: "Write the history there (Docs/Internals/Testing.md).")
   var history: String?
 
@@ -78,6 +84,9 @@ struct ChaosTool: AsyncParsableCommand {
     }
     guard (1...1_024).contains(clients) else { throw ValidationError("--clients: 1 to 1024") }
     guard heartbeat >= 5 else { throw ValidationError("--heartbeat: at least 5") }
+    guard (0...10_000).contains(slowSyncs) else {
+      throw ValidationError("--slow-syncs: 0 to 10000")
+    }
     guard !store || !tls else { throw ValidationError("--store: not with --tls") }
     let lonely = faults.filter { $0.leastNodes > nodes }.map(\.rawValue)
     guard lonely.isEmpty else {
@@ -94,12 +103,7 @@ struct ChaosTool: AsyncParsableCommand {
       .appendingPathComponent("aion-chaos-\(ProcessInfo.processInfo.processIdentifier)").path
     let hasFailed = Atomic(false)
     do {
-      let rig = try ClusterRig(
-        program: program, folder: folder, founders: founders ?? nodes,
-        heartbeat: .milliseconds(heartbeat),
-        settings: Chaos.settings.merging(store ? StoreCluster.settings : [:]) { $1 },
-        certificates: tls ? try DevelopmentCertificates(in: "\(folder)/certs") : nil,
-        hostility: faults.reduce(into: Hostility()) { $0.formUnion($1.hostility) }, hasAPI: store)
+      let rig = try makeRig(of: program, in: folder)
       RigInterruption.onExit { rig.close(keepingFiles: hasFailed.load(ordering: .relaxed)) }
       defer { rig.close(keepingFiles: true) }
       say("seed \(seed)")
@@ -118,6 +122,17 @@ struct ChaosTool: AsyncParsableCommand {
       say(repetition)
       throw ExitCode.failure
     }
+  }
+
+  private func makeRig(of program: String, in folder: String) throws -> ClusterRig {
+    var settings = Chaos.settings.merging(store ? StoreCluster.settings : [:]) { $1 }
+    settings["AION_HOSTILE_SYNC_MS"] = "\(slowSyncs)"
+    return try ClusterRig(
+      program: program, folder: folder, founders: founders ?? nodes,
+      heartbeat: .milliseconds(heartbeat), settings: settings,
+      certificates: tls ? try DevelopmentCertificates(in: "\(folder)/certs") : nil,
+      hostility: faults.reduce(into: slowSyncs > 0 ? .system : []) { $0.formUnion($1.hostility) },
+      hasAPI: store, timeout: .seconds(60) + .milliseconds(slowSyncs * 200))
   }
 
   private func inject(into rig: ClusterRig) async throws -> Chaos.Report {
@@ -172,7 +187,7 @@ struct ChaosTool: AsyncParsableCommand {
     return "repeat with tools/chaos --minutes \(minutes) --seed \(seed) --nodes \(nodes) "
       + (founders.map { "--founders \($0) " } ?? "")
       + "--clients \(clients) --heartbeat \(heartbeat) --faults \(kinds)" + (tls ? " --tls" : "")
-      + (store ? " --store" : "")
+      + (store ? " --store" : "") + (slowSyncs > 0 ? " --slow-syncs \(slowSyncs)" : "")
   }
 
   private func say(_ line: String) { StandardError.print(line) }

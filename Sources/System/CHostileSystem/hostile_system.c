@@ -3,6 +3,7 @@
 //
 //   AION_HOSTILE_CONTROL    the control file
 //   AION_HOSTILE_DIRECTORY  the directory, as the system writes its path
+//   AION_HOSTILE_SYNC_MS    optional: each sync there takes a random time up to so many milliseconds
 //   AION_HOSTILE_LACKS      instead of both: "locks" or "folder syncs", which no file system then offers
 //
 // and never linked. The control file is 72 bytes, mapped here and written by whoever has the process
@@ -53,6 +54,7 @@ struct control {
 
 static struct control *control;
 static const char *directory;
+static long slowest_sync;
 
 // The next definition of a function: the C library's. Found at the first call, which may come before
 // any constructor has run.
@@ -80,6 +82,9 @@ __attribute__((constructor)) static void map_control(void) {
   }
   close(file);
   control = mapped;
+  const char *milliseconds = getenv("AION_HOSTILE_SYNC_MS");
+  slowest_sync = milliseconds ? atol(milliseconds) : 0;
+  if (slowest_sync > 0) srandom((unsigned)getpid());
 }
 
 static bool is_disk_hostile(void) {
@@ -125,6 +130,10 @@ static ssize_t admit_write(int descriptor, size_t wanted) {
 }
 
 static bool admit_sync(int descriptor) {
+  if (slowest_sync > 0 && is_below_directory(descriptor)) {
+    long milliseconds = random() % (slowest_sync + 1);
+    nanosleep(&(struct timespec){milliseconds / 1000, milliseconds % 1000 * 1000000}, NULL);
+  }
   if (!is_disk_hostile() || !is_below_directory(descriptor)) return true;
   wait_while_stalled();
   if (!atomic_load(&control->failing_syncs)) return true;

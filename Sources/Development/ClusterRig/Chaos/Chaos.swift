@@ -16,6 +16,7 @@ package struct Chaos: Sendable {
   package struct Report: Sendable {
     package var faults: [Fault]
     package var trial: Trial.Report
+    package var stalls: MachineWatch.Stalls
   }
 
   package var clients: Int
@@ -47,6 +48,8 @@ package struct Chaos: Sendable {
     on rig: ClusterRig, _ report: (Fault) -> Void = { _ in }
   ) async throws -> Report {
     var faults: [Fault] = []
+    let machine = try MachineWatch(in: rig.folder)
+    defer { _ = machine.end() }
     let trial = try await Trial(clients: clients, seed: seed).run(on: rig) { recorder in
       var injector = FaultInjector(at: rig, watching: recorder, seed: seed)
       func done(_ kind: FaultKind, since begun: Duration, _ text: String) {
@@ -67,6 +70,6 @@ package struct Chaos: Sendable {
         done(kind, since: recorder.now, try await injector.inject(kind))
       }
     }
-    return Report(faults: faults, trial: trial)
+    return Report(faults: faults, trial: trial, stalls: machine.end())
   }
 }
