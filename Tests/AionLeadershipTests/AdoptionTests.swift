@@ -258,7 +258,7 @@ struct AdoptionTests {
     #expect(throws: Refusals.behindHosts(())) {
       try cluster.ask(.confirmRestore(force: false, by: nil))
     }
-    #expect(cluster.why.joined().contains("--restore"))
+    #expect(cluster.why.joined().contains("aiond restore"))
     for node in cluster.hosts.keys { try cluster.start(node) }
     try cluster.restore(cluster.state)
     #expect(cluster.served() != nil && cluster.voters == ["b", "c", "d"])

@@ -18,6 +18,7 @@ package enum Proposer {
 enum Hazard {
   case databaseName(String, of: DatabaseID?)
   case nodeAddress(NodeDescriptor)
+  case attributes([NodeAttributeConstraint], of: NodeID)
   case unmetPolicy(PlacementPolicy)
   case heldDown(NodeID)
   case finalDrop(DropTarget)
@@ -42,7 +43,7 @@ enum Hazard {
     switch self {
     case .heldDown, .finalDrop, .reusedTable, .returningDatabase, .oneCopy, .split:
       (.fewRecords, false)
-    case .databaseName, .nodeAddress, .unmetPolicy: (.allNames, false)
+    case .databaseName, .nodeAddress, .attributes, .unmetPolicy: (.allNames, false)
     case .oneCopyByPolicy: (.allShards, false)
     case .removal: (.allShards, true)
     // All nodes that a batch marks down share one look at the shards.

@@ -43,6 +43,7 @@ struct Reviewer {
     switch hazard {
     case .databaseName(let name, let id): add(state.databases().objection(toName: name, of: id))
     case .nodeAddress(let node): add(state.nodes().objection(to: node))
+    case .attributes(let attributes, let node): examineSpelling(of: attributes, on: node)
     case .unmetPolicy(let policy):
       guard outcome(of: command) != nil else { return }
       let missing = settings.overridden(by: policy, in: state).shortfalls(on: state.nodes())
@@ -142,6 +143,16 @@ extension Reviewer {
 // MARK: - Nodes
 
 extension Reviewer {
+  private mutating func examineSpelling(of attributes: [NodeAttributeConstraint], on id: NodeID) {
+    let others = Set(state.nodes().filter { $0.id != id }.flatMap { state.attributes(of: $0.id) })
+    for own in attributes where !others.contains(own) {
+      guard let twin = others.filter({ "\($0)".lowercased() == "\(own)".lowercased() }).min() else {
+        continue
+      }
+      add(.notice, "\(own) counts as another value than \(twin), which other nodes have")
+    }
+  }
+
   private mutating func examineRemoval(of id: NodeID, mayReturn: Bool) {
     if mayReturn, let node = state.node(id), node.isLive, node.registration != nil {
       add(

@@ -53,7 +53,7 @@ extension Elector {
 extension ClusterSnapshot {
   /// What to do while hosts have discredited the catalog.
   package var forkAdvice: String {
-    let advice = "start aiond on its newest directory, or with --restore"
+    let advice = "start aiond on its newest directory, or run aiond restore"
     guard case let nodes = forkWitnesses, !nodes.isEmpty else { return advice }
     return "\(advice); if the fault is with \(nodes.names), mark those nodes down, and run aionctl "
       + "shards confirm --apply"

@@ -12,7 +12,7 @@ extension Refusals {
   /// A host has seen a later version than the log has. New grants would use old epochs again.
   public static let behindHosts = NamedRefusal("ZA024") { (_: Void) in
     "a host has seen a later version than the control plane's log has; start the control plane "
-      + "on its newest directory, or found it anew from this one with aiond --restore"
+      + "on its newest directory, or found it anew from this one with aiond restore"
   }
 
   /// The host must take a new number for its disk, and call again. A `ShardHost` does that itself.

@@ -24,7 +24,9 @@ extension Elector {
     for (id, own) in backlog.index?.byNode ?? [:] where state.isLive(id) && !hasHost(id) {
       keys.formUnion(own.keys.filter { state.shard($0) != nil && needsHost(id, for: $0) })
     }
-    for id in restartingNodes { keys.formUnion(shards(on: id).filter { state.shard($0) != nil }) }
+    for id in Set(restartingNodes).union(state.stoppingNodes()) {
+      keys.formUnion(shards(on: id).filter { state.shard($0) != nil })
+    }
     guard state.awaitsConfirmation else { return keys }
     keys.formUnion(interim.found.leaders.keys)
     for table in state.tables() where table.leadership == .granted {
@@ -167,7 +169,7 @@ extension ShardJudgement {
     if shard.record.guards.isWithheld, !state.awaitsConfirmation {
       return ShardCondition(
         .unconfirmedRestore, "since the restore it waits for the nodes that may hold it", for: age,
-        advice: "start those nodes; aionctl shards confirm names them")
+        advice: "start those nodes, or mark them live; aionctl shards confirm says which")
     }
     // Until the confirmation, the catalog records no election of a reported shard either.
     if state.awaitsConfirmation, shard.kind == .granted || tracked.leaderlessSince != nil {

@@ -14,6 +14,8 @@ package struct RestoreSurvey: Sendable {
 
   /// The nodes with hosts that have not told their copies.
   package var missing: [NodeID] = []
+  /// Those of them that are marked down.
+  var markedDown: [NodeID] = []
   /// The copies of shards that the catalog does not have. Confirming drops them.
   package var unknown: [ShardKey] = []
   /// The shards that differ from the backup.
@@ -25,14 +27,16 @@ package struct RestoreSurvey: Sendable {
   package var report: RestoreComparison {
     RestoreComparison(
       .unconfirmed,
-      findings: consequences + missing.map { .missingNode($0) } + unknown.map { .unknownShard($0) }
-        + differences)
+      findings: consequences + missing.map { .missingNode($0) }
+        + markedDown.map { .markedDown($0) } + unknown.map { .unknownShard($0) } + differences)
   }
 }
 
 extension Elector {
   package func restoreSurvey(_ scope: RestoreSurvey.Scope) -> RestoreSurvey {
-    state.keepsCopies ? AdoptionPlanner(self, scope).survey() : surveyWithoutAdoption()
+    var survey = state.keepsCopies ? AdoptionPlanner(self, scope).survey() : surveyWithoutAdoption()
+    survey.markedDown = survey.missing.filter { state.node($0)?.isHeldDown == true }
+    return survey
   }
 
   /// Below feature level 3, which has no commands for adopting.

@@ -29,6 +29,8 @@ package struct RestoreComparison: Hashable, Sendable {
   package enum Finding: Hashable, Sendable {
     /// Its host has not listed its copies.
     case missingNode(NodeID)
+    /// A missing node that the backup has as marked down, so that its host is refused.
+    case markedDown(NodeID)
     /// The catalog does not have it. Confirming drops its copies.
     case unknownShard(ShardKey)
     case split(ShardKey, at: [UInt8])
@@ -68,13 +70,40 @@ package struct RestoreComparison: Hashable, Sendable {
 
   /// For people: the findings, the number of omitted ones if there are any, and the stage.
   package var lines: [String] {
+    let awaited = awaitedNodes
+    return findings.map { line(of: $0, awaiting: awaited) } + closingLines
+  }
+
+  package var closingLines: [String] {
     let last =
       switch stage {
       case .notRestored: "no restore waits for its confirmation"
       case .unconfirmed: "the restore is not confirmed yet; add --apply"
       case .confirmed: "the restore is confirmed"
       }
-    return findings.map(\.line) + (omitted > 0 ? ["and \(omitted) more"] : []) + [last]
+    return (omitted > 0 ? ["and \(omitted) more"] : []) + [last]
+  }
+
+  /// The nodes that shards wait for; nil if the findings do not show all of them.
+  package var awaitedNodes: Set<NodeID>? {
+    var nodes: Set<NodeID> = []
+    var isComplete = false
+    for finding in findings {
+      // Only a survey that can adopt has consequences, and only it says what a shard waits for.
+      if case .consequence = finding { isComplete = omitted == 0 }
+      guard case .waiting(_, let awaited) = finding else { continue }
+      guard !awaited.isEmpty else { return nil }
+      nodes.formUnion(awaited)
+    }
+    return isComplete ? nodes : nil
+  }
+
+  package func line(of finding: Finding, awaiting awaited: Set<NodeID>?) -> String {
+    guard case .missingNode(let node) = finding, awaited?.contains(node) == false else {
+      return finding.line
+    }
+    return "node \(node) has not told its replicas, but no known shard needs it; start it, or "
+      + "remove it again if it was removed since the backup"
   }
 }
 
@@ -83,6 +112,8 @@ extension RestoreComparison.Finding {
     switch self {
     case .missingNode(let node):
       "node \(node) has not told its replicas; it may have the newest writes"
+    case .markedDown(let node):
+      "node \(node) is marked down in the backup; if it runs: aionctl nodes mark \(node) live"
     case .unknownShard(let key):
       "shard \(key) is not in the backup; confirming drops its replicas, unless you run "
         + "aionctl upgrade --apply first"

@@ -16,6 +16,8 @@ public struct Heartbeat: Hashable, Sendable {
   /// Whether this is the agent's last heartbeat: the node is then marked down at once.
   public var isGoodbye: Bool
   package var turn = ReportTurn()
+  /// The entry that first registers this process also stores them.
+  package var attributes: [NodeAttributeConstraint] = []
 
   public init(
     node: NodeID, rpcEndpoint: String, agent: AgentID, timeToLive: TimeToLive,

@@ -68,6 +68,11 @@ package struct ClusterFacts: Sendable {
       }
       found += member.warnings.map { Finding("member \(member.name): \($0)", about: .members) }
     }
+    if let (one, other) = members.compactMap(\.zone).caseTwins {
+      found.append(
+        Finding(
+          "the members' zones \(one) and \(other) count as two; write them alike", about: .members))
+    }
     if let differingSettings { found.append(Finding(differingSettings)) }
     return found
   }
@@ -119,6 +124,6 @@ package struct ClusterFacts: Sendable {
     health.catalog = .discredited
     health.warn(
       "\(fact). If the members have lost their directories, keep those of the nodes, and start "
-        + "aiond on its old directory, or with --restore", .critical)
+        + "aiond on its old directory, or run aiond restore", .critical)
   }
 }

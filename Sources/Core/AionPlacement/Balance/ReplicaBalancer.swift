@@ -138,12 +138,20 @@ struct ReplicaBalancer {
   }
 
   private mutating func widenSpread() {
-    guard !pass.nodes.spread.attributes.isEmpty else { return }
+    guard !pass.nodes.spread.attributes.isEmpty, !pass.nodes.awaitsLabels else { return }
+    var crowded: [(replica: Replica, conflicts: NodeChooser.Conflicts)] = []
     for shard in pass.table.shards.indices where isOpen[shard] {
       if pass.isFull { return }
+      crowded.removeAll(keepingCapacity: true)
       for replica in pass.table[shard] where replica.role == .follower {
         let own = pass.conflicts(of: replica.node, in: shard, apartFrom: .voters)
-        guard own > 0,
+        if own > 0 { crowded.append((replica, own)) }
+      }
+      if crowded.count > 1, pass.nodes.observed.spreadsTables {
+        crowded.sort { pass.burden(of: $0.replica.node) > pass.burden(of: $1.replica.node) }
+      }
+      for (replica, own) in crowded {
+        guard
           let choice = pass.choose(
             for: shard, apartFrom: .voters, moving: replica.node, conflictsBelow: own)
         else { continue }

@@ -39,6 +39,12 @@ extension ClusterWatch {
     for group in StoredRules(original).groups(of: [shard], rules.policy) {
       var judge = MoveJudge(group, in: state, options: rules.options, observed: pass.observed)
       reasons += judge.reasons(of: 0, caughtUp: pass.caughtUp)
+      guard let end = labelling.end,
+        NodeTable(state.nodes(), policy: group.rules, observed: pass.observed).awaitsLabels
+      else { continue }
+      reasons.append(
+        "no replica moves for the spread until each node has its attributes, or for "
+          + "\((end - lookedAt).components.seconds) s more (replace_after)")
     }
     return reasons
   }

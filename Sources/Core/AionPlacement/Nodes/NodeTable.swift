@@ -80,6 +80,14 @@ struct NodeTable {
   /// Whether the node is a candidate whenever it is live.
   func isFit(_ node: Int) -> Bool { isRegistered(node) && !isVacating[node] && !lacksHost[node] }
 
+  /// Whether nodes are being labelled, and a fit one still lacks a spread attribute.
+  var awaitsLabels: Bool {
+    observed.isBeingLabelled
+      && (0..<registeredCount).contains { node in
+        isFit(node) && spread.attributes.contains { policy.value(of: $0, on: ids[node]) == nil }
+      }
+  }
+
   func isUnstable(_ node: Int) -> Bool {
     !observed.unstable.isEmpty && observed.unstable.contains(ids[node])
   }

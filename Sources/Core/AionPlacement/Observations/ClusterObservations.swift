@@ -21,6 +21,8 @@ public struct ClusterObservations: Hashable, Sendable {
   package var spreadsTables = false
   /// See `SpreadTable.doubted`. Released calls take a missing attribute for one more place.
   package var doubtsUnlabelled = false
+  /// Whether a node with replicas has lately got an attribute, and others may follow.
+  var isBeingLabelled = false
   /// Whether a shard keeps its leader, even one that is down, if none of its nodes reports a
   /// position.
   var keepsUnreportedLeaders = false

@@ -24,6 +24,8 @@ struct StoredRules: Sendable {
   var isPaused: Bool { records.isMaintenancePaused }
   var hasPolicies: Bool { !records.policyRecords.isEmpty }
 
+  func attributes(of node: NodeID) -> [NodeAttributeConstraint] { records.attributes(of: node) }
+
   /// nil if the settings hold.
   func policy(of table: TableKey) -> PlacementPolicy? {
     hasPolicies ? records.policy(of: .table(table)) : nil

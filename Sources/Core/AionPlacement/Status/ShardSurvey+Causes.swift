@@ -64,7 +64,10 @@ extension ShardSurvey {
     // Nothing would replace a former leader.
     guard examined.hosted?.interimQuorum == nil else { return examined.known.survivors = (0, 0) }
     let useless = absentVoters(of: examined).map(\.node) + examined.suspects
-    let working = examined.shard.voters.map(\.node).filter { !useless.contains($0) }
+    // A node with a reserved stop may go at any moment.
+    let working = examined.shard.voters.map(\.node).filter {
+      !useless.contains($0) && state.host(of: $0)?.stop == nil
+    }
     examined.known.survivors = (working.count - 1, zones.survivors(among: working))
   }
 

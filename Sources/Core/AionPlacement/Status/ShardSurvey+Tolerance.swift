@@ -24,6 +24,20 @@ extension ShardSurvey {
     }
   }
 
+  /// One zone that counts as two may get a majority of a shard's voters.
+  var findingsAboutSpelling: [ClusterVerdict.Finding] {
+    let policy = watch.rules.policy.overridden(by: nil, in: state)
+    let keys =
+      [ZoneMap.attribute] + policy.spreadAttributes + state.policies().flatMap(\.spreadAttributes)
+    let nodes = state.nodes().map(\.id)
+    return Set(keys).sorted().compactMap { key in
+      nodes.compactMap { policy.value(of: key, on: $0) }.caseTwins.map { one, other in
+        .init(
+          "\(key)=\(one) and \(key)=\(other) count as two; write them alike with aionctl nodes set")
+      }
+    }
+  }
+
   func addTolerance(to health: inout ShardHealth, by totals: ReplicationTotals) {
     guard watch.hasLooked, health.total > 0 else { return }
     health.tolerance = totals.shards.tolerance

@@ -148,7 +148,7 @@ extension ShardSurvey {
     health.conditions?.longestOutageSeconds = outages.values.max() ?? 0
     health.conditions?.longestGrantedOutageSeconds = outages[.granted] ?? 0
     addWarnings(to: &health)
-    health.findings += findingsAboutZones + findingsAboutNodes
+    health.findings += findingsAboutZones + findingsAboutNodes + findingsAboutSpelling
     addTolerance(to: &health, by: totals)
     addSpace(to: &health)
     for text in unfreedSpace + stuck { health.warn(text) }

@@ -13,6 +13,7 @@ extension Supervisor {
     if restores.isEmpty, watch.elector.hasWithheldShards {
       beginRestore(Self.ownRequest, PendingRestore(confirms: true, scope: .withheld))
     }
+    dropPolicyOfRestoreIfUnused()
     // The hosts first get the time to show that this catalog is an old copy.
     guard !state.keptRecords.isEmpty, let calendar,
       calendar.steadyFor >= state.longestLease?.duration ?? .zero
@@ -24,6 +25,21 @@ extension Supervisor {
       return Command(.expire(target, dropped: kept.dropped))
     }
     if let batch = expired.inBatches.first { propose(batch, for: .purge) }
+  }
+
+  /// An adoption makes the policy in one entry, and uses it in the next, so none may be under way.
+  private mutating func dropPolicyOfRestoreIfUnused() {
+    let name = PlacementPolicy.unknownName
+    guard restores.isEmpty, state.policy(named: name) != nil, nextPolicyCheck <= now else { return }
+    // The check goes through all tables.
+    nextPolicyCheck = now + .seconds(10)
+    // A kept table would come back without it, and could then be moved.
+    guard !state.tables().contains(where: { $0.policy == name }),
+      !state.keptRecords.elements.contains(where: { $0.value.record.table?.policy == name })
+    else { return }
+    let batch = CommandBatch(.dropPolicy(name: name))
+    var future = ClusterState(state)
+    if case .success = future.apply(batch, at: state.applied.next) { propose(batch, for: .purge) }
   }
 
   mutating func listOrphans(

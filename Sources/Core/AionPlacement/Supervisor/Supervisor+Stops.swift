@@ -99,7 +99,7 @@ extension Supervisor {
       let sample = stride(from: 0, to: obstacles.count, by: obstacles.count / Self.stopSample + 1)
       return wait(
         id, .hindered(by: sample.map { obstacles[$0].shard }[...]),
-        orRefuse: "no caught-up majority would stay of \(shown)\(more)")
+        orRefuse: "no caught-up majority would stay of \(state.withTableNames(shown))\(more)")
     }
     var batch = CommandBatch(.reserveStop(stop.nodes, for: stop.limit, beside: others))
     batch.origin = stop.origin

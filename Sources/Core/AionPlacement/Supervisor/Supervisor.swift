@@ -65,6 +65,7 @@ package struct Supervisor: Sendable {
   /// Nil if kept tables never expire.
   private(set) var calendar: SteadyClock?
   var nextUpkeep: Instant
+  var nextPolicyCheck: Instant
   /// Whether a search for former leaders, or its entry, is under way.
   var isRouting = false
   private var proposals: [ProposalID: (purpose: Purpose, batch: CommandBatch)] = [:]
@@ -82,6 +83,7 @@ package struct Supervisor: Sendable {
   package init(_ settings: Settings, seed: UInt64, from start: Instant) {
     self.settings = settings
     nextUpkeep = start
+    nextPolicyCheck = start
     watch = ClusterWatch(
       settings.rules, settings.tenure, from: start, longestLook: settings.longestLook, term: seed)
     if let absences = settings.absences { watch.inherit(absences) }

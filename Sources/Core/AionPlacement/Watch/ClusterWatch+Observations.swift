@@ -105,6 +105,7 @@ extension ClusterWatch {
       replaceAfter: rules.replaceAfter, settlingTime: rules.settlingTime)
     observed.keepsUnreportedLeaders = rules.keepsUnreportedLeaders
     observed.doubtsUnlabelled = true
+    observed.isBeingLabelled = labelling.end != nil
     observed.followsOutage = outageEnd != nil
     observed.space = space.known
     // Without heartbeats there are no reports to wait for, and the application judges the nodes.

@@ -29,6 +29,7 @@ package struct ClusterWatch: Sendable {
   var space: SpaceLedger
   var rounds = MaintenanceRound.Memory()
   var prompts = Prompts()
+  private(set) var labelling = Labelling()
   /// False on a member that does not lead.
   private(set) var hasLooked = false
   /// Until when the replicas of silent nodes stay after many nodes were silent.
@@ -125,9 +126,7 @@ extension ClusterWatch {
     let held = Set(isFailoverOpen ? current.values.filter(sharesOutage).map(\.node.id) : [])
     if isFailoverOpen, !heldBack.isSubset(of: held) { makePassDue() }
     heldBack = held
-    let newest = StoredRules(state)
-    if newest.differs(from: stored) { makePassDue() }
-    stored = newest
+    followRules(in: state)
     followShards(in: state)
     let news = elector.takeNews()
     for (key, judged) in news.learners.sorted(by: { $0.key < $1.key }) {
@@ -142,6 +141,16 @@ extension ClusterWatch {
     if news.hasChanges { isPassDue = true }
     followDrains(of: nodes.filter(\.isDraining).map(\.id), in: state)
     hasLooked = true
+  }
+
+  private mutating func followRules(in state: ClusterSnapshot) {
+    let newest = StoredRules(state)
+    if newest.differs(from: stored) { makePassDue() }
+    if hasLooked, newest.differsInAttributes(from: stored) {
+      labelling.note(state, after: stored, awaitingUntil: clock.time + rules.replaceAfter)
+    }
+    if labelling.takeEnd(at: clock.time) { makePassDue() }
+    stored = newest
   }
 
   /// A large shard takes long to copy, so a learner that advances is progress, too.
@@ -271,11 +280,7 @@ extension ClusterWatch {
       noteReport(in: heartbeat, as: registration, arrival: arrival, in: state)
       return answer(.live(for: registration.timeToLive.duration), registration.epoch)
     case .register(let renewing):
-      return .propose([
-        .registerNode(
-          heartbeat.node, rpcEndpoint: heartbeat.rpcEndpoint, agent: heartbeat.agent,
-          timeToLive: heartbeat.timeToLive, renewing: renewing)
-      ])
+      return .propose(heartbeat.registering(renewing: renewing, in: state))
     case .depart(let registration):
       return .propose([.expireNode(heartbeat.node, registration: registration)])
     case .tell(let standing): return answer(standing)

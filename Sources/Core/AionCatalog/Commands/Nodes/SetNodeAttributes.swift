@@ -11,7 +11,7 @@ struct SetNodeAttributes: CatalogCommand {
 
   var levels: CommandLevels { .since(2) }
   var proposer: Proposer { .client }
-  var hazards: [Hazard] { [] }
+  var hazards: [Hazard] { attributes.isEmpty ? [] : [.attributes(attributes, of: id)] }
   var subjects: CommandSubjects { .init(registeredNode: id, movesNoVersion: true) }
 
   var fields: JSONFields {
