@@ -28,6 +28,7 @@ let nioEmbedded = Target.Dependency.product(name: "NIOEmbedded", package: "swift
 let nioSSL = Target.Dependency.product(name: "NIOSSL", package: "swift-nio-ssl")
 let lifecycle = Target.Dependency.product(
   name: "ServiceLifecycle", package: "swift-service-lifecycle")
+let signals = Target.Dependency.product(name: "UnixSignals", package: "swift-service-lifecycle")
 let metrics = Target.Dependency.product(name: "CoreMetrics", package: "swift-metrics")
 let asn1 = Target.Dependency.product(name: "SwiftASN1", package: "swift-asn1")
 // A dependent fetches a package unless every use of it names a trait that is off.
@@ -78,7 +79,7 @@ let core: [Target] = [
     name: "AionCluster",
     dependencies: [
       "AionModel", "AionRaft", "AionCatalog", "AionPlacement", "AionLog", "AionNode", "AionErrors",
-      "AionFiles", "AionMetadata",
+      "AionFiles", "AionMetadata", "AionText",
     ]),
   .target(
     name: "AionInspection",
@@ -122,7 +123,7 @@ let service: [Target] = [
     dependencies: [
       "AionModel", "AionWire", "AionText", "AionRaft", "AionCatalog", "AionPlacement", "AionLog",
       "AionNode", "AionCluster", "AionRPC", "AionOutput", "AionLeadership", "AionErrors", logging,
-      metrics, lifecycle, nioCore, nioPosix, nioSSL, "AionFiles",
+      metrics, lifecycle, nioCore, nioPosix, nioSSL, "AionFiles", "AionMetadata",
       .target(name: "AionSQL", condition: .when(traits: ["PostgreSQL"])),
       .target(name: "AionPostgres", condition: .when(traits: ["PostgreSQL"])),
       .target(name: "AionHTTP", condition: .when(traits: ["HTTP"])),
@@ -137,7 +138,7 @@ let programs: [Target] = [
     dependencies: [
       "AionModel", "AionText", "AionPlacement", "AionLog", "AionCluster", "AionRPC", "AionPostgres",
       "AionConfiguration", "AionOutput", "AionServer", "CJemalloc", argumentParser, logging,
-      .product(name: "UnixSignals", package: "swift-service-lifecycle"),
+      "AionCatalog", "AionRaft", "AionInspection", signals,
     ]),
   .executableTarget(
     name: "aionctl",
@@ -242,7 +243,7 @@ let examples: [Target] = [
     name: "sharded-store",
     dependencies: [
       "AionRPC", "AionServer", "AionOutput", "ClusterRig", "StoreRig", "StoreEngine",
-      "StoreService", "AionEngineChecks", "AionText", "aiond", argumentParser,
+      "StoreService", "AionEngineChecks", "AionText", "aiond", argumentParser, signals,
     ], swiftSettings: driver),
   .target(
     name: "PostgresCapture", dependencies: ["AionText", "AionCluster"], swiftSettings: driver),

@@ -38,3 +38,10 @@ func openCarefully(directory: String) async throws -> DurableControlPlane {
   let plane = try await DurableControlPlane.open(at: directory, configuration: configuration)
   return plane
 }
+
+func openWithBackups(directory: String, folder: String) async throws -> DurableControlPlane {
+  var configuration = DurableConfiguration()
+  configuration.backups = BackupSchedule(folder: folder, every: .seconds(3_600), keep: 48)
+  let plane = try await DurableControlPlane.open(at: directory, configuration: configuration)
+  return plane
+}

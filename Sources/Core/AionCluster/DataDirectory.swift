@@ -1,3 +1,4 @@
+import AionCatalog
 import AionLog
 import AionModel
 public import AionNode
@@ -32,6 +33,16 @@ enum DataDirectory {
         directory.path, because: NodeFault.reasonOfCopy,
         advice: "Make a new directory from it with DurableControlPlane.restore(_:into:). If it was "
           + "only moved, open it once without refusesCopies"))
+  }
+
+  /// Writes what the first start of a member writes, and closes the directory again.
+  static func begin(
+    at path: String, as identity: LogIdentity, _ beginning: NodeBeginning
+  ) throws(NodeFault) {
+    let member = try MemberRunner.Member(
+      opening: .real(try open(at: path)), as: identity, beginning: beginning,
+      seed: .random(in: 0...UInt64.max), now: .now)
+    member.close()
   }
 
   /// The identity in a directory; nil when there is none.

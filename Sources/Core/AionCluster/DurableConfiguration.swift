@@ -34,6 +34,8 @@ public struct DurableConfiguration: Hashable, Sendable {
   /// Whether a copy of the directory is refused. An old copy would give out ids and epochs again
   /// that its original has given out since.
   public var refusesCopies = false
+  /// The backups that the control plane saves by itself while it is open; nil for none.
+  public var backups: BackupSchedule?
 
   // Only for `DurableControlPlane`. A server has these in its own configuration.
 

@@ -36,6 +36,9 @@ extension DurableControlPlane {
   package static func open(
     on disk: InMemoryDisk, configuration: DurableConfiguration = DurableConfiguration()
   ) async throws(NodeFault) -> DurableControlPlane {
+    var configuration = configuration
+    // A simulated state must not reach a real folder.
+    configuration.backups = nil
     var setup = MemberSetup(embedding: "simulated disk", configuration)
     setup.simulated = disk
     // Writes that share a sync here may not share one on a real disk.

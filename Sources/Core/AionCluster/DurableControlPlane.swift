@@ -57,6 +57,7 @@ public final class DurableControlPlane: ControlPlane, ClusterCatalog, TxnCoordin
   let purgesKeptDrops: Bool
   private let maximumFeatureLevel: FeatureLevel?
   private let settings: Mutex<ShardingConfiguration>
+  private let backups: Task<Void, Never>?
 
   init(_ replica: OpenMember, _ configuration: DurableConfiguration) {
     eventBoard = replica.events
@@ -72,10 +73,19 @@ public final class DurableControlPlane: ControlPlane, ClusterCatalog, TxnCoordin
     ending = replica.ending
     runner = replica.runner
     executor = MemberExecutor(replica.queue)
+    backups = replica.keepBackups(configuration, post: replica.events.post) {
+      [catalog, cluster = replica.identity.cluster, first = replica.incarnation] in
+      BackupKeeper.Source(
+        backup: CatalogBackup(catalog.snapshot, savedAt: .now, cluster: cluster),
+        founding: .init(of: cluster, incarnation: first.rawValue))
+    }
   }
 
   /// Without `close`, the accepted writes are finished and the files are closed all the same.
-  deinit { queue.close() }
+  deinit {
+    backups?.cancel()
+    queue.close()
+  }
 }
 
 extension DurableControlPlane: ShardingOwner {
@@ -225,6 +235,7 @@ extension DurableControlPlane {
   /// Returns once another process can open the directory. Reads still work afterwards. Another call
   /// does nothing.
   public func close() async {
+    backups?.cancel()
     queue.close()
     await ending.wait()
   }

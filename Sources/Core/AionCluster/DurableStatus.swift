@@ -31,6 +31,10 @@ public struct DurableStatus: Hashable, Sendable, Codable {
   /// That the file system offers no lock, so that nothing keeps a second process out of the
   /// directory; nil if the directory is locked.
   public var lockWarning: String?
+  /// The time of the newest backup of `DurableConfiguration.backups`; nil before the first.
+  public var lastBackup: WallTime?
+  /// Why the backup that is due is not saved, or older ones are not deleted; nil if all is well.
+  public var backupFailure: String?
 
   // The log
   /// The newest Raft term that this member knows.

@@ -3,7 +3,7 @@ import AionWire
 import CCRC32C
 
 /// A backup of the complete state, as one `aion.v1.SnapshotFile`. `backup(to:)` and `aionctl
-/// snapshot save` write it; `restore` and `aiond --restore` make a new control plane from it.
+/// snapshot save` write it; `restore` and `aiond restore` make a new control plane from it.
 public struct CatalogBackup: Sendable {
   /// The state at the time of the backup.
   public var snapshot: ClusterSnapshot
@@ -70,6 +70,30 @@ extension CatalogBackup {
     }
     throw .unusableBackup(
       "the backup is not complete, or was changed: its checksum is wrong; take another one")
+  }
+
+  /// The number of bytes that `checkHead` needs.
+  package static let headLength = 65_536
+
+  /// Refuses a large file of another kind before all of it is read into memory.
+  ///
+  /// - Parameter head: Its first `headLength` bytes, or more.
+  package static func checkHead(_ head: [UInt8]) throws(ClusterError) {
+    // Each backup begins with its origin or its counters, and the counters are never left out.
+    let hasCounters = try? WireReader.reading(head) { reader throws(WireError) in
+      var field = try reader.next()
+      if let origin = field, origin.number == SnapshotField.origin {
+        var nested = try reader.message(origin)
+        _ = try Origin(from: &nested)
+        field = try reader.next()
+      }
+      guard let field, field.number == SnapshotField.counters else { return false }
+      var counters = try reader.message(field)
+      while let counter = try counters.next() { try counters.skip(counter) }
+      return true
+    }
+    guard hasCounters != true else { return }
+    throw .unusableBackup("this is no backup of a control plane, or its beginning is damaged")
   }
 
   /// Decodes a file, and compares the state with the digest in the file.
@@ -143,6 +167,13 @@ extension CatalogBackup {
       let number = UInt128(words[6]) << 64 | UInt128(words[5])
       cluster = number == 0 ? nil : ClusterID(number)
     }
+  }
+}
+
+extension ClusterSnapshot {
+  /// Whether it has no more than a new cluster: no shards, no metadata, and no own database.
+  package var isEmpty: Bool {
+    shardCount == 0 && metadataLength == .zero && databases().allSatisfy { $0.id == .default }
   }
 }
 

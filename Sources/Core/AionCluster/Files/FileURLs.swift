@@ -1,5 +1,6 @@
 public import AionCatalog
 public import AionLog
+import AionMetadata
 public import AionModel
 public import AionNode
 
@@ -11,10 +12,10 @@ public import AionNode
 
 // Each function that takes a path also takes a file URL.
 
-extension URL {
-  /// The path of a remote URL must not name a local file. With its scheme it names none.
-  package var localPath: String {
-    isFileURL || scheme == nil ? absoluteURL.path(percentEncoded: false) : absoluteString
+extension BackupSchedule {
+  /// Saves to a file URL, as to a path.
+  public init(folder: URL, every interval: Duration = .seconds(3_600), keep: Int = 48) {
+    self.init(folder: folder.localPath, every: interval, keep: keep)
   }
 }
 

@@ -42,9 +42,9 @@ extension PosixLogFile {
   }
 
   /// The contents of a file that a person names.
-  static func contents(of path: String) throws(FileError) -> [UInt8] {
+  static func contents(of path: String, atMost limit: Int) throws(FileError) -> [UInt8] {
     let file = try PosixLogFile(reading: path)
-    var bytes = [UInt8](repeating: 0, count: try file.size().bytes)
+    var bytes = [UInt8](repeating: 0, count: min(try file.size().bytes, limit))
     var filled = 0
     while filled < bytes.count {
       let count = try retrying(.read, path) {

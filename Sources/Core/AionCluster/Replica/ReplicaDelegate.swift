@@ -22,7 +22,8 @@ public protocol ReplicaDelegate: Sendable {
   func failed(_ fault: NodeFault)
   /// Files were deleted under the member. The report is that of `DurableStatus.lostFiles`.
   func lostFiles(_ report: String)
-  /// An event for the log that none of the other functions reports.
+  /// An event for the log that none of the other functions reports. Those about scheduled
+  /// backups come from other threads.
   func noted(_ event: PlaneEvent)
 }
 

@@ -3,6 +3,7 @@ public import AionLog
 public import AionModel
 public import AionNode
 import AionRaft
+import Synchronization
 
 /// One member of a replicated control plane: databases, roles, nodes, shards and transactions,
 /// durable on a majority of the members.
@@ -42,12 +43,13 @@ public final class ReplicatedControlPlane: ControlPlane, ClusterCatalog, TxnCoor
   package let ending: Ending
   /// Holds it weakly, because the gate holds this control plane.
   private let gate: @Sendable () -> (any WriteGate)?
+  private let backups = Mutex<Task<Void, Never>?>(nil)
 
   init(
     _ replica: OpenMember, room: EnvelopeRoom, syncs: SyncHistogram,
-    _ configuration: ReplicaConfiguration, gate: (any WriteGate)?
+    _ configuration: ReplicaConfiguration, delegate: any ReplicaDelegate
   ) {
-    self.gate = { [weak gate] in gate }
+    gate = { [weak gate = delegate as? any WriteGate] in gate }
     path = replica.path
     identity = replica.identity
     incarnation = replica.incarnation
@@ -60,6 +62,16 @@ public final class ReplicatedControlPlane: ControlPlane, ClusterCatalog, TxnCoor
     self.room = room
     self.syncs = syncs
     requestLimit = configuration.maximumQueuedRequests
+    let witness = delegate as? any BackupWitness
+    let keeping = replica.keepBackups(configuration.storage) {
+      delegate.noted($0)
+    } noteTime: {
+      witness?.noteScheduledBackup(at: $0, isNew: $1)
+    } take: { [weak self] () async throws(ClusterError) in
+      guard let self else { throw .closed }
+      return try await backupSource(vettedBy: witness)
+    }
+    backups.withLock { $0 = keeping }
   }
 
   /// The identity in a directory; nil if the directory is missing or empty.
@@ -69,8 +81,24 @@ public final class ReplicatedControlPlane: ControlPlane, ClusterCatalog, TxnCoor
     try DataDirectory.identity(at: path)
   }
 
+  /// Whether the member of a directory has joined its group, or founded it alone, as by a restore.
+  package static func hasNoFellowFounders(at path: String) -> Bool {
+    let group = try? GroupRecord.read(from: PosixLogDirectory(path: path, creating: false))
+    return group.map { $0.founders.count <= 1 } ?? false
+  }
+
+  /// Begins a data directory, and runs no member in it. It blocks meanwhile.
+  package static func prepare(
+    at path: String, as identity: LogIdentity, _ beginning: NodeBeginning
+  ) throws(NodeFault) {
+    try DataDirectory.begin(at: path, as: identity, beginning)
+  }
+
   /// Without `close`, the member stops without handing over its leadership, and closes its files.
-  deinit { queue.close() }
+  deinit {
+    backups.withLock { $0?.cancel() }
+    queue.close()
+  }
 
   /// Opens a member's directory, or begins one, and takes part in the group.
   ///
@@ -101,7 +129,7 @@ public final class ReplicatedControlPlane: ControlPlane, ClusterCatalog, TxnCoor
       progress: progress)
     return ReplicatedControlPlane(
       try await OpenMember.start(setup), room: room, syncs: syncs, configuration,
-      gate: delegate as? any WriteGate)
+      delegate: delegate)
   }
 
   /// The former name of `open(at:configuration:delegate:on:progress:)`.
@@ -300,6 +328,7 @@ extension ReplicatedControlPlane {
   /// Returns once another process can open the directory. `snapshot()` still works afterwards.
   /// Another call does nothing.
   public func close() async {
+    backups.withLock { $0?.cancel() }
     queue.refuseWrites()
     try? queue.submit(.leave)
     await ending.wait()

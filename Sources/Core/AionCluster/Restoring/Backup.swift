@@ -65,6 +65,14 @@ extension ClusterError {
         sqlState: "58030", message: reason.contains(path) ? reason : "\(path): \(reason)")
     }
   }
+
+  fileprivate static func inBackup<Answer>(
+    _ path: String, _ body: () throws(ClusterError) -> Answer
+  ) throws(ClusterError) -> Answer {
+    do throws(ClusterError) { return try body() } catch {
+      throw .unusableBackup("\(path): \(error.message)")
+    }
+  }
 }
 
 extension CatalogBackup {
@@ -85,12 +93,17 @@ extension CatalogBackup {
       self = snapshot
       return
     }
-    let bytes = try ClusterError.naming(path) { () throws(FileError) in
-      try PosixLogFile.contents(of: path)
+    func read(atMost limit: Int) throws(ClusterError) -> [UInt8] {
+      try ClusterError.naming(path) { () throws(FileError) in
+        try PosixLogFile.contents(of: path, atMost: limit)
+      }
     }
-    do throws(ClusterError) { try self.init(decoding: bytes) } catch {
-      throw .unusableBackup("\(path): \(error.message)")
+    var bytes = try read(atMost: Self.headLength)
+    if bytes.count == Self.headLength {
+      try ClusterError.inBackup(path) { () throws(ClusterError) in try Self.checkHead(bytes) }
+      bytes = try read(atMost: .max)
     }
+    self = try ClusterError.inBackup(path) { () throws(ClusterError) in try Self(decoding: bytes) }
   }
 
   /// Nil if the file is no snapshot out of a data directory.

@@ -15,6 +15,8 @@ package struct Restoration: Sendable {
   package var identity: LogIdentity
   /// Whether the clock is right although it is behind the backup.
   package var trustsClock = false
+  /// Whether the new cluster names no origin, so that no client takes it for the successor.
+  package var isRehearsal = false
   private let wait: @Sendable (_ until: WallTime) -> Void
 
   /// Waits by the clock of this machine.
@@ -80,7 +82,7 @@ package struct Restoration: Sendable {
     wait(state.endOfFirstSecond)
     var identity = identity
     let random = UInt64(truncatingIfNeeded: identity.cluster.rawValue)
-    identity.cluster = (backup.cluster ?? 0).restored(random: random)
+    if !isRehearsal { identity.cluster = (backup.cluster ?? 0).restored(random: random) }
     try ClusterError.naming(path) { () throws(NodeFault) in
       try write(state, as: identity, into: root, now: now)
     }

@@ -68,7 +68,7 @@ extension MemberRunner {
         (try? PosixLogDirectory(path: folder, creating: false).writeAtomically(bytes, as: name))
           != nil
       else { continue }
-      let use = group == nil ? "restore(_:into:)" : "--restore"
+      let use = group == nil ? "restore(_:into:)" : "aiond restore"
       return report(lost, "the member has stopped. Its state is in \(folder)\(name), for \(use)")
     }
     let saving = group == nil ? "Call backup(to:)" : "Run aionctl snapshot save"

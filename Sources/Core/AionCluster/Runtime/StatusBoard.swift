@@ -49,6 +49,18 @@ final class StatusBoard: Sendable {
 
   func post(lostFiles report: String) { state.withLock { $0.storage.lostFiles = report } }
 
+  func post(backupAt time: WallTime) {
+    state.withLock { state in
+      state.storage.lastBackup = time
+      state.storage.backupFailure = nil
+    }
+  }
+
+  /// - Returns: Whether this is news.
+  func post(backupFailure reason: String) -> Bool {
+    state.withLock { exchange(&$0.storage.backupFailure, with: reason) != reason }
+  }
+
   func post(_ report: GroupReport, at now: SuspendingClock.Instant) {
     state.withLock { ($0.group, $0.reported) = (report, now) }
   }

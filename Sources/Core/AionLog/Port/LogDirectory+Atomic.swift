@@ -17,15 +17,7 @@ extension LogDirectory {
     let temporary = temporary ?? name + Self.temporaryExtension
     do throws(FileError) {
       let file = try create(temporary)
-      let bytes = bytes(mark(of: temporary))
-      do throws(IncompleteWrite) {
-        try bytes.withBytes { (raw) throws(IncompleteWrite) in
-          try file.writeAll(raw, at: .zero)
-        }
-      } catch {
-        throw error.cause
-      }
-      try file.sync()
+      try file.fill(with: bytes(mark(of: temporary)))
       try rename(temporary, to: name)
       try sync()
     } catch {

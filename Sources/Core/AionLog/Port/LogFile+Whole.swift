@@ -21,6 +21,16 @@ extension LogFile {
     }
   }
 
+  /// Writes the contents of a new file, and syncs them.
+  package func fill(with bytes: [UInt8]) throws(FileError) {
+    do throws(IncompleteWrite) {
+      try bytes.withBytes { (raw) throws(IncompleteWrite) in try writeAll(raw, at: .zero) }
+    } catch {
+      throw error.cause
+    }
+    try sync()
+  }
+
   /// Overwrites `range` with zeros.
   func writeZeros(_ range: Range<ByteCount>) throws(IncompleteWrite) {
     let zeros = ZeroPage.shared

@@ -103,7 +103,7 @@ extension CatalogBackup {
 }
 
 extension PosixLogDirectory {
-  fileprivate func isPart(ofDataDirectory path: String) -> Bool {
+  func isPart(ofDataDirectory path: String) -> Bool {
     ["", "/log", "/snapshots"].contains { folder in
       (try? PosixLogDirectory(path: path + folder, creating: false))?.isSame(as: self) == true
     }

@@ -1,0 +1,87 @@
+package import AionCatalog
+import AionLog
+package import AionModel
+
+/// What a `BackupKeeper` needs of its folder. Each call may block for ever.
+package protocol BackupStore: Sendable {
+  /// The scheduled backups of all foundings.
+  func files() throws(ClusterError) -> [BackupFile]
+  /// The file gets its name only once it is synced and verified.
+  func add(_ backup: CatalogBackup, as file: BackupFile) throws(ClusterError)
+  func remove(_ files: [BackupFile]) throws(ClusterError)
+}
+
+/// A folder of the operating system. It is opened for each call, because it may be mounted again.
+package struct BackupFolder: BackupStore {
+  let path: String
+  let dataDirectory: String
+  /// The member that writes. Others may use the same folder.
+  let writer: ReplicaID
+
+  package init(path: String, dataDirectory: String, writer: ReplicaID) {
+    self.path = path
+    self.dataDirectory = dataDirectory
+    self.writer = writer
+  }
+
+  func makeIfMissing() {
+    guard !isInDataDirectory else { return }
+    _ = try? PosixLogDirectory(path: path, creating: true)
+  }
+
+  package func files() throws(ClusterError) -> [BackupFile] {
+    let folder = try open()
+    return try ClusterError.naming(path) { () throws(FileError) in try folder.names() }
+      .compactMap(BackupFile.init(name:))
+  }
+
+  package func add(_ backup: CatalogBackup, as file: BackupFile) throws(ClusterError) {
+    let folder = try open()
+    // Always the same name, so that what a crash has left goes with the next attempt.
+    let draft = ".aion-\(file.founding)-\(writer).tmp"
+    try? folder.remove(draft)
+    defer { try? folder.remove(draft) }
+    try ClusterError.naming(path) { () throws(FileError) in
+      try folder.create(draft).fill(with: backup.encoded())
+    }
+    let read = try CatalogBackup(path: folder.child(draft))
+    guard read.isChecked, read.snapshot.digest == backup.snapshot.digest else {
+      throw .unusableBackup("\(folder.child(draft)) does not have what was written to it")
+    }
+    try ClusterError.naming(path) { () throws(FileError) in
+      // Another member has then saved the same state in the same second.
+      guard try folder.status(of: file.name) == nil else { return }
+      try folder.rename(draft, to: file.name)
+      try folder.sync()
+    }
+  }
+
+  package func remove(_ files: [BackupFile]) throws(ClusterError) {
+    let folder = try open()
+    try ClusterError.naming(path) { () throws(FileError) in
+      for file in files {
+        do throws(FileError) { try folder.remove(file.name) } catch {
+          guard error.kind == .notFound else { throw error }
+        }
+      }
+    }
+  }
+
+  private func open() throws(ClusterError) -> PosixLogDirectory {
+    guard !isInDataDirectory else {
+      throw Refusals.invalidArgument("\(path) is in the data directory; name a folder outside")
+    }
+    return try ClusterError.naming(path) { () throws(FileError) in
+      try PosixLogDirectory(path: path, creating: false)
+    }
+  }
+
+  private var isInDataDirectory: Bool {
+    let root = path.hasPrefix("/") ? "/" : "./"
+    let parent = root + path.split(separator: "/").dropLast().joined(separator: "/")
+    return [path, parent].contains {
+      (try? PosixLogDirectory(path: $0, creating: false))?.isPart(ofDataDirectory: dataDirectory)
+        == true
+    }
+  }
+}
