@@ -26,9 +26,23 @@ extension Operation {
 }
 
 extension RemoteControlPlane {
-  /// Stores attributes of the client's own node without a session, which the role `node` cannot
-  /// open. A repetition sets the same values.
-  func setOwnAttributes(
+  /// Stores the attributes of the client's own node, unless its registration has done that, as it
+  /// does under a leader of release 0.6.0 or later.
+  func storeOwnAttributes(
+    _ attributes: [NodeAttributeConstraint], of node: NodeID
+  ) async throws(ClusterError) {
+    guard !attributes.isEmpty else { return }
+    // An earlier release would answer the query with the complete state.
+    let (level, needed) = (try await status().featureLevel, NodeAttributes.kind.level)
+    guard level >= needed else { throw .needsFeatureLevel(needed, current: level) }
+    let stored = try await ask(AttributeQuery(of: node)).first?.attributes ?? []
+    if !attributes.allSatisfy(stored.contains) {
+      try await setOwnAttributes(of: node, to: attributes)
+    }
+  }
+
+  /// It has no session, which the role `node` cannot open. A repetition sets the same values.
+  private func setOwnAttributes(
     of node: NodeID, to attributes: [NodeAttributeConstraint]
   ) async throws(ClusterError) {
     var batch = CommandBatch(.setNodeAttributes(node, to: attributes, removing: []))

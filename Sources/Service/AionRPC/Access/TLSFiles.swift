@@ -1,4 +1,5 @@
 package import NIOSSL
+import Synchronization
 
 /// How connections of a process are protected.
 public enum TransportSecurity: Sendable {
@@ -16,6 +17,8 @@ public struct TLSFiles: Hashable, Sendable {
     public var certificate: String
     /// The key's file; it has no password.
     public var key: String
+    /// All copies of this value share it.
+    fileprivate let lastUsable = PairMemory()
 
     /// Reads nothing yet.
     public init(certificate: String, key: String) {
@@ -50,9 +53,9 @@ extension TLSFiles {
   ///
   /// - Parameter authorities: The file `authority`, if it has been read.
   package func serverContext(_ authorities: Authorities? = nil) throws(TLSFault) -> NIOSSLContext {
-    guard let identity else { throw .noIdentity }
+    guard let pair = try identity?.pair() else { throw .noIdentity }
     var configuration = TLSConfiguration.makeServerConfiguration(
-      certificateChain: try identity.chain(), privateKey: .privateKey(try identity.privateKey()))
+      certificateChain: pair.chain.map { .certificate($0) }, privateKey: .privateKey(pair.key))
     configuration.certificateVerification = .optionalVerification
     return try context(configuration, authorities)
   }
@@ -61,13 +64,39 @@ extension TLSFiles {
   package func clientContext(
     _ authorities: Authorities? = nil, checksName: Bool = true
   ) throws(TLSFault) -> NIOSSLContext {
+    try clientContext(showing: try identity?.pair(), authorities, checksName: checksName)
+  }
+
+  /// As `clientContext`. While certificate and key are being replaced, or do not match, it shows
+  /// the last pair that could be used.
+  ///
+  /// - Returns: Also the certificate that it shows.
+  func contextForDialling(
+    checksName: Bool
+  ) throws(TLSFault) -> (context: NIOSSLContext, shown: NIOSSLCertificate?) {
+    do throws(TLSFault) {
+      let pair = try identity?.pair()
+      return (try clientContext(showing: pair, nil, checksName: checksName), pair?.chain.first)
+    } catch {
+      guard let identity, let pair = identity.lastUsable.pair(of: identity.files) else {
+        throw error
+      }
+      return (try clientContext(showing: pair, nil, checksName: checksName), pair.chain.first)
+    }
+  }
+
+  private func clientContext(
+    showing pair: KeyPair?, _ authorities: Authorities?, checksName: Bool
+  ) throws(TLSFault) -> NIOSSLContext {
     var configuration = TLSConfiguration.makeClientConfiguration()
     configuration.certificateVerification = checksName ? .fullVerification : .noHostnameVerification
-    if let identity {
-      configuration.certificateChain = try identity.chain()
-      configuration.privateKey = .privateKey(try identity.privateKey())
+    if let pair {
+      configuration.certificateChain = pair.chain.map { .certificate($0) }
+      configuration.privateKey = .privateKey(pair.key)
     }
-    return try context(configuration, authorities)
+    let made = try context(configuration, authorities)
+    if let pair { identity?.lastUsable.keep(pair) }
+    return made
   }
 
   /// The revoked certificates, as the file has them now.
@@ -98,21 +127,43 @@ extension TLSFiles.Identity {
 
   fileprivate var files: String { "\(certificate) and \(key)" }
 
-  fileprivate func chain() throws(TLSFault) -> [NIOSSLCertificateSource] {
+  fileprivate func pair() throws(TLSFault) -> KeyPair {
+    KeyPair(files: files, chain: try chain(), key: try privateKey())
+  }
+
+  private func chain() throws(TLSFault) -> [NIOSSLCertificate] {
     let certificates = try NIOSSLCertificate.all(in: certificate)
     if let kind = certificates[0].keyKind, !kind.isUsable {
       throw .unusable(
         "\(certificate) is for a key that TLS 1.3 is not spoken with here, \(kind); make a key on "
           + "P-256 or P-384, or for RSA one of 2,048 bits or more, and a certificate for it")
     }
-    return certificates.map { .certificate($0) }
+    return certificates
   }
 
-  fileprivate func privateKey() throws(TLSFault) -> NIOSSLPrivateKey {
+  private func privateKey() throws(TLSFault) -> NIOSSLPrivateKey {
     do { return try NIOSSLPrivateKey(bytes: try TextFile.pem(of: key), format: .pem) } catch {
       throw .notAKey(file: key)
     }
   }
+}
+
+private struct KeyPair {
+  /// The paths that it was read from.
+  let files: String
+  let chain: [NIOSSLCertificate]
+  let key: NIOSSLPrivateKey
+}
+
+/// It is no part of an identity's value, so all are equal.
+private final class PairMemory: Hashable, Sendable {
+  private let last = Mutex<KeyPair?>(nil)
+
+  func keep(_ pair: KeyPair) { last.withLock { $0 = pair } }
+  func pair(of files: String) -> KeyPair? { last.withLock { $0?.files == files ? $0 : nil } }
+
+  static func == (left: PairMemory, right: PairMemory) -> Bool { true }
+  func hash(into hasher: inout Hasher) {}
 }
 
 /// Why a process cannot speak TLS with the files that it was given.

@@ -107,6 +107,7 @@ final class AgentPulse: Sendable {
       node: configuration.node, rpcEndpoint: configuration.rpcEndpoint, agent: agent,
       timeToLive: timeToLive, progress: progress, isGoodbye: isGoodbye)
     heartbeat.turn = turn
+    heartbeat.attributes = configuration.attributes
     let sent = ContinuousClock.now
     heartbeat.registration = state.withLock { state in
       state.heartbeats += 1

@@ -179,19 +179,10 @@ public final class NodeAgent: Sendable {
 }
 
 extension NodeAgent.Configuration {
-  /// Writes only if an attribute differs.
-  ///
   /// - Returns: Why they are not stored; nil if they are.
   fileprivate func storeAttributes(on plane: RemoteControlPlane) async -> ClusterError? {
-    guard !attributes.isEmpty else { return nil }
     do throws(ClusterError) {
-      // An earlier release would answer the query with the complete state.
-      let (level, needed) = (try await plane.status().featureLevel, NodeAttributes.kind.level)
-      guard level >= needed else { return .needsFeatureLevel(needed, current: level) }
-      let stored = try await plane.ask(AttributeQuery(of: node)).first?.attributes ?? []
-      if !attributes.allSatisfy(stored.contains) {
-        try await plane.setOwnAttributes(of: node, to: attributes)
-      }
+      try await plane.storeOwnAttributes(attributes, of: node)
       return nil
     } catch {
       return error

@@ -1,6 +1,7 @@
 public import AionModel
 import NIOCore
 import NIOPosix
+import NIOSSL
 import Synchronization
 
 /// A client's connection to one process, over which any number of tasks ask at a time.
@@ -10,11 +11,16 @@ public final class ClientConnection: Sendable {
   /// The server's introduction, and this client's role.
   public let welcome: Welcome
 
+  /// The certificate with which this client has connected.
+  let shown: NIOSSLCertificate?
   private let outbox: Outbox
   private let requests: OpenRequests
 
-  private init(_ welcome: Welcome, outbox: Outbox, requests: OpenRequests) {
+  private init(
+    _ welcome: Welcome, shown: NIOSSLCertificate?, outbox: Outbox, requests: OpenRequests
+  ) {
     self.welcome = welcome
+    self.shown = shown
     self.outbox = outbox
     self.requests = requests
   }
@@ -27,7 +33,8 @@ public final class ClientConnection: Sendable {
   ///   - cluster: The cluster that the server must belong to; nil: any.
   ///   - addressee: The member or node that it must be; nil: any member.
   ///   - name: The client's name in the server's log.
-  ///   - security: Its files are read anew for each connection, the revocation list included.
+  ///   - security: Its files are read anew for each connection, the revocation list included. If
+  ///     certificate and key cannot be used now, the last usable pair of this value is shown.
   /// - Throws: Why there is no connection: unreachable, refused, or another protocol; `tls` when a
   ///   file cannot be used, or the server's certificate is not trusted or was revoked.
   public static func open(
@@ -58,7 +65,7 @@ public final class ClientConnection: Sendable {
       caller: .client(name: name.cut(to: Limits.nodeIDLength), token: token),
       frameLimit: limits.frame)
     let outcome = await withCheckedContinuation { continuation in
-      let opening = Opening(continuation)
+      let opening = Opening(continuation, showing: dialer.shown)
       dialer.dial(address, outbox: limits.clientOutbox, on: loop) { [revoked = dialer.revoked] in
         CallerConversation(hello, revoked: revoked) { outcome in opening.settle(outcome, on: loop) }
       }.whenFailure { opening.fail(ConnectionEnd($0)) }
@@ -189,8 +196,10 @@ extension ClientConnection {
     typealias Outcome = Result<ClientConnection, ConnectionEnd>
 
     private let continuation: Mutex<CheckedContinuation<Outcome, Never>?>
+    private let shown: NIOSSLCertificate?
 
-    init(_ continuation: CheckedContinuation<Outcome, Never>) {
+    init(_ continuation: CheckedContinuation<Outcome, Never>, showing shown: NIOSSLCertificate?) {
+      self.shown = shown
       self.continuation = Mutex(continuation)
     }
 
@@ -203,7 +212,9 @@ extension ClientConnection {
         return nil
       case .admitted(let welcome, let connection):
         let requests = OpenRequests(on: loop)
-        resume(.success(ClientConnection(welcome, outbox: connection.outbox, requests: requests)))
+        let opened = ClientConnection(
+          welcome, shown: shown, outbox: connection.outbox, requests: requests)
+        resume(.success(opened))
         return requests
       }
     }

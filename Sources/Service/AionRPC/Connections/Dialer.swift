@@ -8,15 +8,19 @@ final class Dialer: Sendable {
   private let limits: ConnectionLimits
   private let context: @Sendable () -> NIOSSLContext?
   private let list: @Sendable () -> RevocationList
+  /// The certificate that a client shows.
+  let shown: NIOSSLCertificate?
 
   init(limits: ConnectionLimits, security: TransportSecurity, checksName: Bool) throws(TLSFault) {
     self.limits = limits
     switch security {
     case .plaintext:
+      shown = nil
       context = { nil }
       list = { RevocationList() }
     case .tls(let files):
-      let read = try files.clientContext(checksName: checksName)
+      let read: NIOSSLContext
+      (read, shown) = try files.contextForDialling(checksName: checksName)
       let revoked = try files.revocations()
       context = { read }
       list = { revoked }
@@ -25,6 +29,7 @@ final class Dialer: Sendable {
 
   init(limits: ConnectionLimits, keys: Keyring.Keys) {
     self.limits = limits
+    shown = nil
     context = { keys.client }
     list = { keys.policy.revoked }
   }

@@ -1,11 +1,13 @@
 import AionModel
 
 extension GroupLink {
-  /// Asks for the members of the group, in parallel with the current call.
+  /// Takes up a renewed certificate, and asks for the members, in parallel with the current call.
   func discover(at now: ContinuousClock.Instant) {
     guard directory.isDiscoveryDue(at: now) else { return }
     Task {
-      guard let status = try? await status(), !status.members.isEmpty else { return }
+      await directory.followCertificate()
+      guard !configuration.isRelayed, let status = try? await status(), !status.members.isEmpty
+      else { return }
       let members = status.members.compactMap { Address($0.peer.address) }
       // A member without a leader may be cut off or removed, and its list may lack the newest ones.
       directory.learn(members: status.leader == nil ? members + directory.addresses : members)

@@ -87,7 +87,7 @@ extension GroupLink {
     /// Nothing was done.
     case notDone(ClusterError)
     /// There is no connection to the member.
-    case notReached(ClusterError, isHangUp: Bool)
+    case notReached(ClusterError, at: Address, isHangUp: Bool)
     /// The member refuses this client, and will refuse it again; another one may accept it.
     case turnedAway(ClusterError)
     /// The server belongs to another cluster.
@@ -141,6 +141,7 @@ extension GroupLink {
     var first: Attempt? = first
     var (attempts, refusals, misses, hangUps) = (0, 0, 0, 0)
     var strangers: Set<Address> = []
+    var unreached = UnreachedMembers()
     while true {
       let failure: ClusterError
       let attempt: Attempt
@@ -158,7 +159,8 @@ extension GroupLink {
         discover(at: time())
         return answer
       case .notDone(let error): failure = error
-      case .notReached(let error, let isHangUp):
+      case .notReached(let own, let member, let isHangUp):
+        let error = unreached.adding(own, at: member)
         misses += 1
         hangUps = isHangUp ? hangUps + 1 : 0
         if let limit = configuration.hangUpLimit, hangUps >= limit * directory.addresses.count {
@@ -267,12 +269,13 @@ extension GroupLink {
     guard case .failure(let end) = opened else {
       directory.unanswered(address)
       throw .notReached(
-        ClusterError(.network("no connection in time"), at: address), isHangUp: false)
+        ClusterError(.network("no connection in time"), at: address), at: address, isHangUp: false)
     }
     if end.isFinal { directory.refused(address) } else { directory.unreached(address) }
     let failure = ClusterError(end, at: address)
     if case .refused(.cluster) = end { throw .otherCluster(failure, at: address) }
-    throw end.isFinal ? .turnedAway(failure) : .notReached(failure, isHangUp: end.isHangUp)
+    throw end.isFinal
+      ? .turnedAway(failure) : .notReached(failure, at: address, isHangUp: end.isHangUp)
   }
 
   func decode(

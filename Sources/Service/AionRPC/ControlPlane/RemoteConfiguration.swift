@@ -18,8 +18,9 @@ public struct RemoteConfiguration: Sendable {
   /// of the old one answers.
   public var cluster: ClusterID?
   /// Gets a sentence for the application's log when the client passes over a server of another
-  /// cluster, moves to a restored group, or leaves a member that is cut off. Called by any thread.
-  /// By default the sentence goes to standard error, as the notices of libpq do.
+  /// cluster, moves to a restored group, leaves a member that is cut off, or cannot use a changed
+  /// certificate. Called by any thread. By default the sentence goes to standard error, as the
+  /// notices of libpq do.
   public var notice: @Sendable (String) -> Void = { printNotice($0) }
   /// The cluster that an earlier run has met, and the addresses of its members then.
   package var remembered: (cluster: ClusterID, members: [Address])?
@@ -49,7 +50,8 @@ public struct RemoteConfiguration: Sendable {
   /// next quick answer. `timeout` never grows.
   public var attemptTimeout = Duration.seconds(2)
   /// How often a client that makes calls or follows changes also asks for the members of the group:
-  /// over time all members that it was given may be replaced.
+  /// over time all members that it was given may be replaced. As often, it looks whether its
+  /// certificate was renewed, and then connects again with the new one.
   public var discoveryInterval = Duration.seconds(30)
   /// Whether the client uses only the addresses that it was given, and the members there pass on,
   /// once, the requests that only the leader handles: for a forwarded port, or the one address of a

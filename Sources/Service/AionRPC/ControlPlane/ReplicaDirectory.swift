@@ -1,4 +1,5 @@
 import AionModel
+import NIOSSL
 import Synchronization
 
 /// The addresses of a group's members as a client knows them, the leader among them, and the
@@ -25,6 +26,8 @@ package final class ReplicaDirectory: Sendable {
     var unreached: [Address: ContinuousClock.Instant] = [:]
     /// The time of the next question for the members.
     var nextDiscovery: ContinuousClock.Instant
+    /// Why the changed certificate is not in use, as it was last reported.
+    var certificateFailure: String?
     var isClosed = false
   }
 
@@ -118,12 +121,11 @@ package final class ReplicaDirectory: Sendable {
     former.endMovableRequests()
   }
 
-  /// Whether it is time to ask for the members; the caller that gets true must ask.
+  /// Whether it is time to look at the certificate and ask for the members. The caller that gets
+  /// true must do so.
   func isDiscoveryDue(at now: ContinuousClock.Instant) -> Bool {
     state.withLock { state in
-      guard now >= state.nextDiscovery, !state.isClosed, !configuration.isRelayed else {
-        return false
-      }
+      guard now >= state.nextDiscovery, !state.isClosed else { return false }
       state.nextDiscovery = now + (isOnDetour ? Self.detourCheck : configuration.discoveryInterval)
       return true
     }
@@ -258,6 +260,32 @@ extension ReplicaDirectory {
     if let open { return .success(open) }
     guard let opening else { return .failure(.closed) }
     return await FirstOf.wait(atMost: time) { await opening.value }
+  }
+
+  /// Replaces the connections that were made with another certificate than the file has now. Each
+  /// stays in use until its successor is open, and ends after its last request.
+  func followCertificate() async {
+    guard case .tls(let files) = configuration.credentials?().security ?? configuration.security,
+      let file = files.identity?.certificate
+    else { return }
+    var failure: String?
+    do throws(TLSFault) {
+      let newest = try NIOSSLCertificate.all(in: file)[0]
+      let outdated = state.withLock { $0.open.filter { $1.isOpen && $1.shown != newest }.keys }
+      if !outdated.isEmpty {
+        _ = try files.clientContext()
+        try files.checkValidity(at: .now)
+      }
+      for address in outdated {
+        if case .failure(let end) = await open(address) { failure = "\(address): \(end)" }
+      }
+    } catch {
+      failure = "\(error)"
+    }
+    let before = state.withLock { exchange(&$0.certificateFailure, with: failure) }
+    guard let failure, failure != before, !isClosed else { return }
+    configuration.notice(
+      "\(file) has changed, and the previous certificate stays in use: \(failure)")
   }
 
   private func open(_ address: Address) async -> Opened {

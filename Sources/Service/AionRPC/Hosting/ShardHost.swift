@@ -29,7 +29,8 @@ public final class ShardHost: Sendable {
     public var leadership = LeadershipKind.granted
     /// The length of a lease. The shards of a node that dies pause for about so long.
     public var timeToLive = Duration.seconds(10)
-    /// Attributes of the node, such as its zone. They replace stored ones with the same keys.
+    /// Attributes of the node, such as its zone. They replace stored ones with the same keys when
+    /// this process first registers, also in a catalog that was restored from an older backup.
     public var attributes: [NodeAttributeConstraint] = []
     /// Whether the engine can split a shard. If not, splits of its shards are refused.
     public var splits = true
@@ -101,9 +102,10 @@ public final class ShardHost: Sendable {
     }
     try configuration.attributes.check()
     let disk = try DiskMark(in: configuration.directory)
-    let heartbeat = Heartbeat(
+    var heartbeat = Heartbeat(
       node: configuration.node, rpcEndpoint: configuration.address,
       agent: AgentID(.random(in: 1...UInt64.max)), timeToLive: timeToLive)
+    heartbeat.attributes = configuration.attributes
     let copies: [StoredReplica]
     do { copies = try await engine.replicas() } catch {
       throw .other(sqlState: "58030", message: "the engine cannot list its replicas: \(error)")
@@ -119,9 +121,7 @@ public final class ShardHost: Sendable {
       core.statusLimit = configuration.statusLimit
       return core
     }
-    if !configuration.attributes.isEmpty {
-      try await plane.setOwnAttributes(of: configuration.node, to: configuration.attributes)
-    }
+    try await plane.storeOwnAttributes(configuration.attributes, of: configuration.node)
     let host = ShardHost(configuration, engine, plane, disk, file, core)
     host.running.withLock { $0 = Task { await host.work() } }
     plane.link.nodes.add(host)

@@ -2,7 +2,7 @@ package import AionCatalog
 package import AionModel
 package import AionWire
 
-/// Tells the member that is asked that a backup was saved, for its metrics.
+/// Tells the member that is asked that a backup was saved just now.
 package struct BackupNote: ElectorRequest, Hashable {
   package typealias Answer = Void
 
@@ -25,5 +25,26 @@ package struct BackupNote: ElectorRequest, Hashable {
 
   package func encodeFields(into writer: inout WireWriter) {
     writer.bool(11, true)
+  }
+}
+
+extension RemoteControlPlane {
+  /// Tells each member that answers soon. The others learn the time from their statuses.
+  ///
+  /// - Returns: The refusal of a client whose role is not meant for backups.
+  @discardableResult
+  package func announceBackup() async -> ClusterError? {
+    let plane = within(.seconds(1))
+    return await withTaskGroup(of: ClusterError?.self) { group in
+      for address in addresses {
+        group.addTask {
+          do throws(ClusterError) { try await plane.askLeader(BackupNote(), at: address) } catch {
+            return error.sqlState == "42501" ? error : nil
+          }
+          return nil
+        }
+      }
+      return await group.reduce(nil) { $0 ?? $1 }
+    }
   }
 }

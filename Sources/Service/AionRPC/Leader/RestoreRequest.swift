@@ -66,8 +66,8 @@ extension RestoreComparison.Finding {
       if let key { writer.message(2) { key.encode(into: &$0) } }
     }
     switch self {
-    case .missingNode(let node):
-      head(1, nil)
+    case .missingNode(let node), .markedDown(let node):
+      head(self == .missingNode(node) ? 1 : 16, nil)
       writer.nodes(3, [node])
     case .unknownShard(let key): head(2, key)
     case .split(let key, let start):
@@ -130,6 +130,7 @@ extension RestoreComparison.Finding {
       self = .forcing(
         try fields.shard(2), holders: try fields.nodes(3), leftOut: try fields.nodes(9))
     case 15: self = .consequence(try fields.enumerated(10), shards: try fields.count(11))
+    case 16: self = .markedDown(try fields.node(3))
     default: return nil
     }
   }

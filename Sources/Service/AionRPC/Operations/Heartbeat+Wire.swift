@@ -20,9 +20,11 @@ extension Heartbeat: WireMessage {
     }
     writer.bool(8, isGoodbye)
     writer.varint(9, turn.report)
-    guard turn.count > 1 else { return }
-    writer.varint(10, UInt64(turn.index))
-    writer.varint(11, UInt64(turn.count))
+    if turn.count > 1 {
+      writer.varint(10, UInt64(turn.index))
+      writer.varint(11, UInt64(turn.count))
+    }
+    writer.attributes(12, attributes)
   }
 
   package init(from reader: inout WireReader) throws(WireError) {
@@ -32,6 +34,7 @@ extension Heartbeat: WireMessage {
     var registration: PlacementEpoch?
     var progress = NodeProgress()
     var turn = ReportTurn()
+    var attributes: [NodeAttributeConstraint] = []
     var names = NodeNames()
     while let field = try reader.next() {
       switch field.number {
@@ -48,6 +51,10 @@ extension Heartbeat: WireMessage {
       case 11:
         turn.count = max(1, Int(try reader.uint32(field)))
         guard turn.count <= ReportTurn.limit else { throw reader.outOfRange(field) }
+      case 12:
+        guard attributes.count < Limits.attributes else { throw reader.outOfRange(field) }
+        let pair = MessageFields(try reader.message(field))
+        attributes.append(NodeAttributeConstraint(key: try pair.text(1), value: try pair.text(2)))
       default: try reader.skip(field)
       }
     }
@@ -59,6 +66,7 @@ extension Heartbeat: WireMessage {
       node: node, rpcEndpoint: endpoint, agent: agent, timeToLive: timeToLive,
       registration: registration, progress: progress, isGoodbye: isGoodbye)
     self.turn = turn
+    self.attributes = attributes
   }
 }
 

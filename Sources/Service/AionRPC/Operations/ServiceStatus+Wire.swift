@@ -35,6 +35,7 @@ extension ServiceStatus: WireMessage {
     if let lostFiles { writer.string(28, lostFiles) }
     if let slowness { writer.string(29, slowness) }
     if let keptFiles { writer.string(30, keptFiles) }
+    if let lastBackup { writer.sint(31, lastBackup.nanosecondsSince1970) }
   }
 
   package init(from reader: inout WireReader) throws(WireError) {
@@ -78,6 +79,7 @@ extension ServiceStatus: WireMessage {
       case 28: lostFiles = try reader.string(field)
       case 29: slowness = try reader.string(field)
       case 30: keptFiles = try reader.string(field)
+      case 31: lastBackup = WallTime(nanosecondsSince1970: try reader.sint(field))
       default: try reader.skip(field)
       }
     }

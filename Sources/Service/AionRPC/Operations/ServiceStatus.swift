@@ -114,7 +114,7 @@ public struct ServiceStatus: Hashable, Sendable, Codable {
   package var isMaintenancePaused = false
   /// The settings of placement in which other members differ, in words; nil if there are none.
   package var differingSettings: String?
-  /// Warnings about its certificates and tokens, and the lock of its directory.
+  /// Warnings about its certificates and tokens, its backups, and the lock of its directory.
   package var accessWarnings: [String] = []
   /// Files that were deleted under it. Unlike `problem`, this does not keep a leader from writing.
   package var lostFiles: String?
@@ -122,6 +122,8 @@ public struct ServiceStatus: Hashable, Sendable, Codable {
   package var slowness: String?
   /// Only in the answer to a compaction: the old files that stay, with the reasons.
   package var keptFiles: String?
+  /// The group's newest backup that this member knows of.
+  package var lastBackup: WallTime?
 
   /// All that is wrong with the member, the worst first.
   package var problems: [String] { [problem, lostFiles, slowness].compactMap(\.self) }

@@ -20,6 +20,11 @@ public final class FragmentServer: Sendable {
     public var address: Address
     /// TLS, or none; without it the node listens on loopback only, unless this says otherwise.
     public var security = TransportSecurity.plaintext()
+    /// How often to look whether the files of `security` have changed; nil for never. Changed files
+    /// take effect as with `renew`, once two looks agree and they are valid together.
+    public var reloadInterval: Duration?
+    /// Called with the reason why changed files are not in force; from any thread.
+    public var reloadFailed: @Sendable (String) -> Void = { _ in }
     /// The accepted clients and their roles. By default every client is an admin.
     public var policy = AccessPolicy.trustful
     /// The limits of each connection, and the maximum number of connections.
@@ -67,11 +72,23 @@ public final class FragmentServer: Sendable {
 
   private let listener: Listener
   private let service: FragmentService
+  private let files: CredentialFiles
+  private let following: Task<Void, Never>?
 
-  private init(_ listener: Listener, _ service: FragmentService) {
+  private init(
+    _ setup: Setup, _ listener: Listener, _ service: FragmentService, _ files: CredentialFiles
+  ) {
     self.listener = listener
     self.service = service
+    self.files = files
+    following = setup.reloadInterval.map { interval in
+      Task {
+        await files.follow(every: interval, applying: listener.renew) { $0.map(setup.reloadFailed) }
+      }
+    }
   }
+
+  deinit { following?.cancel() }
 
   /// Begins to listen.
   ///
@@ -80,12 +97,13 @@ public final class FragmentServer: Sendable {
     _ setup: Setup, catalog: any CatalogView, handler: any FragmentHandler
   ) async throws(ListenFault) -> FragmentServer {
     let service = FragmentService(setup, catalog: catalog, handler: handler)
+    let files = CredentialFiles(setup.security, setup.policy)
     let listener = try await Listener.start(
       Listener.Setup(
         address: setup.address, security: setup.security, policy: setup.policy,
         limits: setup.limits, threads: setup.threads),
       for: service)
-    return FragmentServer(listener, service)
+    return FragmentServer(setup, listener, service, files)
   }
 
   /// Reads the TLS files again, and sets another policy. New connections use both. An open one
@@ -93,12 +111,13 @@ public final class FragmentServer: Sendable {
   ///
   /// - Throws: Why the files cannot be used; nothing has changed then.
   public func renew(_ security: TransportSecurity, _ policy: AccessPolicy) throws(TLSFault) {
-    try listener.renew(security, policy)
+    try files.renew(security, policy, applying: listener.renew)
   }
 
   /// Takes no more fragments, cancels those that are not done after `grace`, closes all
   /// connections, and waits until the engine has stopped.
   public func close(grace: Duration = .zero) async {
+    following?.cancel()
     service.running.close()
     if grace > .zero {
       _ = await FirstOf.wait(atMost: grace) { [listener] in await listener.waitForRequests() }

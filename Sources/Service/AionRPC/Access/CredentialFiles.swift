@@ -1,0 +1,137 @@
+package import AionModel
+import Synchronization
+
+/// The certificates and the policy that a server has in force, and whether their files have changed
+/// since (Docs/Internals/Decisions.md, 25). One change is applied at a time, so that a changed file
+/// cannot bring back a token that was just removed.
+package final class CredentialFiles: Sendable {
+  package enum Look: Equatable, Sendable {
+    /// The files are those in force.
+    case inForce
+    /// They have changed since the last look, and may still be being written.
+    case changing
+    case refused(String)
+  }
+
+  /// Of each file; nil if it cannot be read.
+  private struct Contents: Equatable {
+    var identity: [[UInt8]?] = []
+    var authority: [UInt8]?
+    var revoked: [UInt8]?
+    /// Whether the certificate leads to a CA of the file.
+    var isTrusted = false
+
+    init(_ security: TransportSecurity) {
+      guard case .tls(let files) = security else { return }
+      func read(_ path: String?) -> [UInt8]? {
+        path.flatMap { try? TextFile.bytes(of: $0, atMost: TextFile.listLimit) }
+      }
+      identity = [read(files.identity?.certificate), read(files.identity?.key)]
+      authority = read(files.authority)
+      revoked = read(files.revoked)
+      isTrusted =
+        files.identity.flatMap {
+          try? Authorities(file: files.authority).chain(ofFile: $0.certificate).isTrusted
+        } == true
+    }
+  }
+
+  private struct State {
+    var security: TransportSecurity
+    var policy: AccessPolicy
+    var inForce: Contents
+    var lastSeen: Contents
+  }
+
+  private let state: Mutex<State>
+
+  /// Call it before the server reads the files, so that no change is missed.
+  package init(_ security: TransportSecurity, _ policy: AccessPolicy) {
+    let contents = Contents(security)
+    state = Mutex(State(security: security, policy: policy, inForce: contents, lastSeen: contents))
+  }
+
+  package func renew<Failure>(
+    _ security: TransportSecurity, _ policy: AccessPolicy,
+    applying apply: (TransportSecurity, AccessPolicy) throws(Failure) -> Void
+  ) throws(Failure) {
+    try state.withLock { state throws(Failure) in
+      let contents = Contents(security)
+      try apply(security, policy)
+      state = State(security: security, policy: policy, inForce: contents, lastSeen: contents)
+    }
+  }
+
+  /// Looks until the task is cancelled.
+  ///
+  /// - Parameter report: Gets each new reason why changed files are refused, and nil when it ends.
+  package func follow(
+    every interval: Duration, applying apply: (TransportSecurity, AccessPolicy) throws -> Void,
+    report: (String?) -> Void
+  ) async {
+    var reported: String?
+    while (try? await Task.sleep(for: max(interval.bounded, .milliseconds(10)))) != nil {
+      switch look(at: .now, applying: apply) {
+      case .changing: break
+      case .inForce: if reported.take() != nil { report(nil) }
+      case .refused(let reason): if exchange(&reported, with: reason) != reason { report(reason) }
+      }
+    }
+  }
+
+  /// Applies the files if they have changed, and are as at the last look. Refused ones are tried
+  /// again at each look, because a certificate may not be valid yet.
+  package func look(
+    at now: WallTime, applying apply: (TransportSecurity, AccessPolicy) throws -> Void
+  ) -> Look {
+    state.withLock { state in
+      let contents = Contents(state.security)
+      let isSettled = exchange(&state.lastSeen, with: contents) == contents
+      guard contents != state.inForce, case .tls(let files) = state.security else {
+        return .inForce
+      }
+      guard isSettled else { return .changing }
+      do {
+        // A revocation must not wait for a certificate that has expired, and was not touched.
+        if contents.identity != state.inForce.identity { try files.checkValidity(at: now) }
+        if state.inForce.isTrusted { try files.checkChain() }
+        var policy = state.policy
+        let listed = try files.revocations()
+        policy.revoked.replace(state.inForce.revoked.flatMap { try? .init(bytes: $0) }, by: listed)
+        try apply(state.security, policy)
+        state.policy = policy
+        state.inForce = contents
+        return .inForce
+      } catch {
+        return .refused("\(error)")
+      }
+    }
+  }
+}
+
+extension TLSFiles {
+  func checkValidity(at now: WallTime) throws(TLSFault) {
+    guard let file = identity?.certificate else { return }
+    let certificate = try Certificate(file: file)
+    guard now < certificate.notBefore || now > certificate.notAfter else { return }
+    throw .unusable(
+      "\(file) is valid only from \(certificate.notBefore) to \(certificate.notAfter)")
+  }
+
+  /// A file that was cut short between two certificates can still be read.
+  fileprivate func checkChain() throws(TLSFault) {
+    guard let file = identity?.certificate,
+      try !Authorities(file: authority).chain(ofFile: file).isTrusted
+    else { return }
+    throw .unusable("\(file) is not from a CA in \(authority)")
+  }
+}
+
+extension RevocationList {
+  /// Keeps the numbers that did not come from the old list.
+  fileprivate mutating func replace(_ old: RevocationList?, by new: RevocationList) {
+    let others = serials.subtracting(old?.serials ?? [])
+    self = new
+    for serial in others { insert(serial) }
+  }
+}
