@@ -30,6 +30,7 @@ public final class MemberServer: Sendable {
   public var apiAddress: Address? { api?.address }
 
   let switchboard: Switchboard
+  let renewal: Renewal
   private let loop: ReplicaLoop
   private let endpoint: Endpoint
   private let pages: (any Door)?
@@ -39,7 +40,6 @@ public final class MemberServer: Sendable {
   /// and shards.
   private let tasks: [Task<Void, Never>]
   private let closing = Mutex<Task<Void, Never>?>(nil)
-  private let configuration: ServerConfiguration
   let logger: Logger
 
   private init(
@@ -54,8 +54,12 @@ public final class MemberServer: Sendable {
     (postgres, api) = (listeners.postgres, listeners.api)
     opened.switchboard.memberStatuses.attach(client)
     opened.switchboard.relay.attach(ownClient: client)
-    self.tasks = tasks
-    self.configuration = configuration
+    renewal = Renewal(
+      files: listeners.credentials, configuration: configuration, endpoint: endpoint,
+      doors: ([listeners.pages, listeners.postgres, listeners.api] as [(any Door)?]).compactMap(
+        \.self), switchboard: opened.switchboard,
+      logger: logger)
+    self.tasks = tasks + [Task { [renewal] in await renewal.followFiles() }]
     self.logger = logger
     switchboard = opened.switchboard
     loop = opened.loop
@@ -79,6 +83,23 @@ public final class MemberServer: Sendable {
   public static func start(
     _ configuration: ServerConfiguration, logger: Logger = Logger(label: "aion")
   ) async throws(ServerFault) -> MemberServer {
+    let server = try await openAll(configuration, logger: logger)
+    guard server.switchboard.awaitsJoins.load(ordering: .relaxed) else { return server }
+    // Of two restored members that start together, only one that listens is sure to be seen.
+    do throws(ServerFault) {
+      try await configuration.refuseLoneDirectory(
+        of: server.member, at: server.switchboard.identity.address)
+      return server
+    } catch {
+      await server.close()
+      throw error
+    }
+  }
+
+  private static func openAll(
+    _ configuration: ServerConfiguration, logger: Logger
+  ) async throws(ServerFault) -> MemberServer {
+    let credentials = CredentialFiles(configuration.security, configuration.policy)
     let certificate = try OwnCertificate(configuration)
     certificate?.check(at: .now, logger: logger)
     if let warning = configuration.policy.warningOfRepeatedToken { logger.warning("\(warning)") }
@@ -97,7 +118,8 @@ public final class MemberServer: Sendable {
         throw .listen(error)
       }
       let listeners = Listeners(
-        address: address, starting: starting, pages: pages, postgres: postgres, api: api)
+        address: address, starting: starting, credentials: credentials, pages: pages,
+        postgres: postgres, api: api)
       return try await open(configuration, certificate, listeners, logger)
     } catch {
       await api?.close()
@@ -111,6 +133,7 @@ public final class MemberServer: Sendable {
   private struct Listeners {
     var address: ReservedAddress
     var starting: StartingPages
+    var credentials: CredentialFiles
     var pages: (any Door)?
     var postgres: (any PostgresDoor)?
     var api: (any APIDoor)?
@@ -153,7 +176,8 @@ public final class MemberServer: Sendable {
     let opened = Opened(switchboard: switchboard, loop: loop)
     do throws(ServerFault) {
       if start.hasBegun {
-        try configuration.refuseLoneDirectory(of: plane, at: start.peer.address)
+        let isAlone = try await configuration.refuseLoneDirectory(of: plane, at: start.peer.address)
+        switchboard.awaitsJoins.store(isAlone, ordering: .relaxed)
         if let warning = configuration.warningOfOtherFounding(of: plane) {
           logger.warning("\(warning)")
         }
@@ -162,6 +186,7 @@ public final class MemberServer: Sendable {
       return try await listen(opened, plane, start, listeners, configuration, logger)
     } catch {
       switchboard.detach()
+      await switchboard.closeFiles()
       await plane.close()
       await loop.close()
       throw error
@@ -224,6 +249,7 @@ public final class MemberServer: Sendable {
           Task { await MetricsReporter.run(source, to: factory) }
         },
         Task { await switchboard.reloads.watchExpiry(logger: logger) },
+        Task { await switchboard.learnLastBackup() },
         Task { await AddressWatch(switchboard: switchboard, logger: logger).run() },
       ].compactMap { $0 }, logger: logger)
   }
@@ -239,42 +265,6 @@ public final class MemberServer: Sendable {
   /// As `untilFailed`, but only for the failures after which `aiond` ends.
   package func untilRejected() async throws(ServerFault) {
     if case let fault?? = await switchboard.fate.rejection.wait() { throw fault }
-  }
-
-  /// Reads the TLS files again and applies a new access policy, for instance after a certificate
-  /// was renewed or revoked, an authority added or a token changed. New connections use them. An
-  /// open one ends if its token or certificate holds no more, or gives other rights now.
-  ///
-  /// - Throws: The reason why the files cannot be used. Nothing has changed then.
-  public func renew(
-    _ security: TransportSecurity, _ policy: AccessPolicy
-  ) throws(ServerFault) {
-    var renewed = configuration
-    renewed.security = security
-    let (own, earlier) = (try OwnCertificate(renewed), endpoint.keys)
-    do throws(TLSFault) { try endpoint.renew(security, policy) } catch {
-      throw .listen(.tls(error))
-    }
-    try pages?.renew(security, policy)
-    try postgres?.renew(security, policy)
-    try api?.renew(security, policy)
-    switchboard.relay.renew(security, policy)
-    if endpoint.keys.distrustMore(than: earlier) { switchboard.relay.disconnect() }
-    switchboard.reloads.note(own?.expiry)
-    logger.info(
-      "reloaded certificates and tokens",
-      metadata: [
-        "certificate": "\(own?.certificate.serial.description ?? "none")",
-        "until": "\(own?.expiry.time.description ?? "none")",
-        "tokens": "\(policy.tokens.count)", "revoked": "\(policy.revoked.serials.count)",
-      ])
-    own?.check(at: .now, logger: logger)
-    if let warning = policy.warningOfRepeatedToken { logger.warning("\(warning)") }
-    let released = earlier.policy.revoked.serials.subtracting(policy.revoked.serials)
-    guard !released.isEmpty else { return }
-    logger.warning(
-      "certificates have left the list of revoked ones, and are accepted again",
-      metadata: ["count": "\(released.count)"])
   }
 
   /// Answers the accepted requests, transfers the leadership and closes the files. Another call
@@ -296,6 +286,7 @@ public final class MemberServer: Sendable {
     logger.info("shutting down")
     await postgres?.close()
     await switchboard.watch.standbys?.rest()
+    await switchboard.closeFiles()
     await member.close()
     await switchboard.relay.close()
     // Let requests finish whose answers are ready. The loop is bounded because a task may wait for

@@ -1,3 +1,4 @@
+import AionCatalog
 import AionCluster
 import AionLog
 import AionModel
@@ -8,13 +9,27 @@ extension ServerConfiguration {
   /// Refuses a directory that founded a group alone, if no other member has ever joined and the
   /// flags name other members. The process would lead a group of its own, and report no problem.
   ///
+  /// A restored directory keeps the flags of the old group, and waits for the others to join. It
+  /// is refused only while another cluster runs at their addresses.
+  ///
   /// - Parameter own: The address of this process.
+  /// - Returns: Whether it is such a restored directory.
+  @discardableResult
   func refuseLoneDirectory(
     of plane: ReplicatedControlPlane, at own: String
-  ) throws(ServerFault) {
+  ) async throws(ServerFault) -> Bool {
     let isRefused = GroupFlags(beginning).refusesDirectory(
       of: name.name, at: Address(own), hasAlwaysBeenAlone: plane.hasAlwaysBeenAlone)
-    guard isRefused, let option = beginning.option else { return }
+    guard isRefused, let option = beginning.option else { return false }
+    if plane.applied.isOfRestoredLog {
+      guard let other = await stranger(to: plane.identity.cluster, among: namedMembers) else {
+        return true
+      }
+      throw .configuration(
+        "\(directory) was restored, and a member of another cluster runs at \(other), which "
+          + "\(option) names. Two groups must not command the same nodes. Restore on one machine "
+          + "only; on the others, stop aiond, move the directory aside, and run aiond join")
+    }
     throw .configuration(
       "\(directory) has a control plane of one member, which no other member has ever joined, and "
         + "\(option) names others. Start without \(option) to keep this control plane, and start "
@@ -22,12 +37,41 @@ extension ServerConfiguration {
         + "directory aside to be one of them")
   }
 
+  /// One of these addresses at which a member of another cluster answers.
+  func stranger(to cluster: ClusterID, among addresses: [Address]) async -> Address? {
+    await withTaskGroup(of: Address?.self) { group in
+      for address in addresses {
+        group.addTask {
+          await FirstOf.wait(atMost: Self.greetingTime) {
+            await isStranger(at: address, to: cluster)
+          } == true ? address : nil
+        }
+      }
+      let found = await group.reduce(into: []) { $0.append($1) }
+      return addresses.first(where: found.contains)
+    }
+  }
+
+  /// A machine that is lost for good may swallow the packets, and must not hold up the restore.
+  private static let greetingTime = Duration.seconds(2)
+
+  private func isStranger(at address: Address, to cluster: ClusterID) async -> Bool {
+    do throws(ConnectionEnd) {
+      try await ClientConnection.open(
+        to: address, cluster: cluster, as: name.name, security: security, limits: limits
+      ).close()
+      return false
+    } catch {
+      return if case .refused(.cluster) = error { true } else { false }
+    }
+  }
+
   /// The fault of an opening. A directory that only a restore can take gets the server's advice.
   func fault(ofOpening fault: NodeFault) -> ServerFault {
     guard case .log(let cause) = fault, let reason = cause.refusal else { return .directory(fault) }
     return .configuration(
-      "\(directory): \(reason). Found a new group from it: start with another, empty --data, and "
-        + "--restore \(directory)")
+      "\(directory): \(reason). Found a new group from it: move it aside, and give it to aiond "
+        + "restore; or start with another, empty --data, and --restore \(directory)")
   }
 
   /// The warning for a directory that was begun with another list of founders, before all of them

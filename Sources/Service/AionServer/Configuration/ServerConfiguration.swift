@@ -48,6 +48,10 @@ public struct ServerConfiguration: Sendable {
   /// The certificates of this process, and the authority for those of others. Without TLS the
   /// process serves loopback only, unless this value explicitly allows more.
   public var security = TransportSecurity.plaintext()
+  /// How often to look whether the files of `security` have changed; nil for never. Changed files
+  /// take effect as with `MemberServer.renew`, once two looks agree and they are valid together.
+  /// The certificates in `TLSFiles.revoked` then count as revoked.
+  public var reloadInterval: Duration?
   /// The rights of clients, by certificate, token or neither.
   public var policy = AccessPolicy.trustful
   /// Limits of all connections: from clients, from members and to members.

@@ -24,7 +24,7 @@ public enum ServerFault: DescribedError, Sendable {
     case .strangeDirectory(let member, let path):
       "member \(member) of the group has another data directory than \(path); is its disk mounted? "
         + "If that directory is lost, and aionctl status shows a leader, remove the member, move "
-        + "this directory aside, and let this process join (--join)"
+        + "this directory aside, and let this process join (aiond join)"
     }
   }
 

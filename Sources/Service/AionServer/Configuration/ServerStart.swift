@@ -19,8 +19,7 @@ struct ServerStart {
   init(
     _ configuration: ServerConfiguration, at listening: Address, logger: Logger
   ) async throws(ServerFault) {
-    let own = configuration.ownAddress(at: listening)
-    try configuration.checkAddresses(own: own)
+    let own = try configuration.ownAddress(at: listening)
     do throws(ClusterError) { try configuration.sharding.check() } catch {
       throw .configuration(error.message)
     }
@@ -47,12 +46,8 @@ struct ServerStart {
       hasBegun = true
     } else {
       hasBegun = false
-      if case .joining = configuration.beginning {
-        guard !own.isUnspecified else { throw .unreachable(at: own) }
-        if let obstacle = configuration.obstacle(at: listening) { throw .configuration(obstacle) }
-      }
       (identity, beginning) = try await Self.begin(
-        configuration, at: own, book: &book, logger: logger)
+        configuration, at: listening, book: &book, logger: logger)
     }
     peer = PeerIdentity(
       replica: identity.replica, name: identity.nodeName,
@@ -64,14 +59,16 @@ struct ServerStart {
     }
     if let obstacle = configuration.obstacle(at: listening) { logger.warning("\(obstacle)") }
     // The initial IDs of the founders. They may be wrong for a group whose members were replaced.
-    if case .founding(let members) = configuration.beginning {
+    if case .founding(let members) = configuration.beginning,
+      !ReplicatedControlPlane.hasNoFellowFounders(at: configuration.directory)
+    {
       for member in members.identities() where member.replica != identity.replica {
         _ = book.note(member, from: .others)
       }
     }
   }
 
-  private static func identity(in directory: String) throws(ServerFault) -> LogIdentity? {
+  static func identity(in directory: String) throws(ServerFault) -> LogIdentity? {
     do throws(NodeFault) {
       return try ReplicatedControlPlane.identity(at: directory)
     } catch {
@@ -88,23 +85,25 @@ struct ServerStart {
     guard let source = configuration.restore else {
       if Restoration.isInterrupted(at: configuration.directory) {
         throw .configuration(
-          "\(configuration.directory): restoring a backup was interrupted; start again with "
-            + "--restore, which restores it from the beginning")
+          "\(configuration.directory): restoring a backup was interrupted; run aiond restore "
+            + "again, or start again with --restore")
       }
       guard configuration.storage.mustExist else { return nil }
       throw .configuration(
         "\(configuration.directory): there is no data here, and --must-exist is given; is the "
-          + "disk mounted? Leave --must-exist out to begin a new data directory")
+          + "disk mounted? To begin a new data directory, run aiond join, aiond restore or aiond "
+          + "bootstrap")
     }
     guard !configuration.storage.mustExist else {
       throw .configuration(
         "\(configuration.directory): there is no data here, and --must-exist is given, so nothing "
-          + "is restored; is the disk mounted? To restore \(source), start once without "
-          + "--must-exist")
+          + "is restored; is the disk mounted? To restore \(source), run aiond restore, or "
+          + "start once without --must-exist")
     }
     guard case .alone = configuration.beginning else {
       throw .configuration(
-        "--restore founds a group of one; let the other members --join it, with empty directories")
+        "--restore founds a group of one; let the other members --join it, with empty directories. "
+          + "aiond restore works with these settings as they are")
     }
     var identity = LogIdentity(
       cluster: ClusterID(.random(in: 1...UInt128.max)), replica: 1,
@@ -122,8 +121,10 @@ struct ServerStart {
     return identity
   }
 
-  private static func begin(
-    _ configuration: ServerConfiguration, at own: Address, book: inout PeerBook, logger: Logger
+  /// The identity for an empty directory. A process that joins gets it from its group.
+  static func begin(
+    _ configuration: ServerConfiguration, at listening: Address, book: inout PeerBook,
+    logger: Logger
   ) async throws(ServerFault) -> (LogIdentity, NodeBeginning) {
     let name = configuration.name.name
     switch configuration.beginning {
@@ -141,6 +142,9 @@ struct ServerStart {
         .bootstrap(identities.map(\.replica))
       )
     case .joining(let addresses):
+      let own = try configuration.ownAddress(at: listening)
+      guard !own.isUnspecified else { throw .unreachable(at: own) }
+      if let obstacle = configuration.obstacle(at: listening) { throw .configuration(obstacle) }
       let admission = try await Admission.ask(
         configuration, at: addresses, from: own, logger: logger)
       for peer in admission.peers { _ = book.note(peer, from: .others) }
@@ -162,18 +166,24 @@ struct ServerStart {
 
 extension ServerConfiguration {
   /// The address at which other members reach this process.
-  fileprivate func ownAddress(at listening: Address) -> Address {
-    if let advertise { return advertise }
-    if case .founding(let members) = beginning,
-      let own = members.first(where: { $0.name == name })
-    {
-      return own.address
-    }
-    return listening
+  func ownAddress(at listening: Address) throws(ServerFault) -> Address {
+    let own = advertise ?? addressAmongFounders ?? listening
+    try checkAddresses(own: own)
+    return own
+  }
+
+  var addressAmongFounders: Address? {
+    guard case .founding(let members) = beginning else { return nil }
+    return members.first { $0.name == name }?.address
+  }
+
+  /// The addresses of other members in `--initial-cluster` or `--join`.
+  var namedMembers: [Address] {
+    GroupFlags(beginning).searched(by: name.name, hasBegun: true) ?? []
   }
 
   /// Checks the addresses that would be written into the log.
-  fileprivate func checkAddresses(own: Address) throws(ServerFault) {
+  private func checkAddresses(own: Address) throws(ServerFault) {
     let founders =
       if case .founding(let members) = beginning { members.map(\.address) } else { [own] }
     guard founders.count <= GroupRecord.maximumMembers else {
@@ -190,13 +200,6 @@ extension ServerConfiguration {
   /// The reason why members that the flags name cannot reach the address at which this process
   /// listens. With `--advertise`, something else may forward connections to it.
   fileprivate func obstacle(at listening: Address) -> String? {
-    guard advertise == nil else { return nil }
-    let others: [Address] =
-      switch beginning {
-      case .alone: []
-      case .founding(let members): members.filter { $0.name != name }.map(\.address)
-      case .joining(let addresses): addresses
-      }
-    return network.obstacle(to: listening, from: others)
+    advertise == nil ? network.obstacle(to: listening, from: namedMembers) : nil
   }
 }

@@ -33,7 +33,8 @@ package struct CertificateExpiry: Equatable, Sendable {
   }
 
   private var advice: String {
-    "renew it (aionctl certs renew\(authority == nil ? "" : " ca")), and send SIGHUP"
+    "renew it (aionctl certs renew\(authority == nil ? "" : " ca")), and send SIGHUP unless "
+      + "tls.reload_interval is set"
   }
 
   private var subject: String {

@@ -1,6 +1,7 @@
 import AionCluster
 package import AionNode
 import AionRPC
+import Synchronization
 
 extension Switchboard {
   /// The health of this member; nil until the directory is open, and after it was closed.
@@ -21,9 +22,14 @@ extension Switchboard {
     return health
   }
 
-  /// What an operator should mend although the member works: its certificates, tokens and lock.
+  /// What an operator should mend although the member works.
   var warnings: [String] {
-    reloads.warnings(at: .now) + [plane?.status().storage.lockWarning].compactMap(\.self)
+    let storage = plane?.status().storage
+    let backups = storage?.backupFailure.map { "its scheduled backups fail: \($0)" }
+    let isAlone = awaitsJoins.load(ordering: .relaxed) && plane?.hasAlwaysBeenAlone == true
+    let joins = "it was restored, and is still alone; run aiond join for each other member"
+    return reloads.warnings(at: .now)
+      + [storage?.lockWarning, backups, isAlone ? joins : nil].compactMap(\.self)
   }
 }
 

@@ -19,6 +19,12 @@ extension MetricsPage {
       let isUp = health.answers(member.replica) == true
       page.sample(answers, [("replica", "\(member.replica)")], isUp ? 1 : 0)
     }
+    let names = "aion_raft_member_info"
+    page.family(names, .gauge, "Always 1; its labels give each member's name. Leader only.")
+    for peer in [health.identity] + health.peers.filter({ $0.replica != health.identity.replica })
+    where health.status.progress.contains(where: { $0.replica == peer.replica }) {
+      page.sample(names, [("replica", "\(peer.replica)"), ("name", peer.name)], 1)
+    }
     let stalled = "aion_raft_member_stalled_seconds"
     page.family(
       stalled, .gauge, "How long a member has lagged without progress; leader only.")

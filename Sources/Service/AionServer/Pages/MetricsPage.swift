@@ -55,10 +55,7 @@ struct MetricsPage {
     page.histogram(
       "aion_request_seconds", "Latency of clients' writes and short reads.",
       transport.latencies.withLock { $0 })
-    page.single(
-      "aion_backup_timestamp_seconds", .gauge,
-      "The last backup that this member was told of, in Unix time; 0 if none.",
-      switchboard.backups.lastSecond)
+    addBackups(last: switchboard.backups.last, fail: status.storage.backupFailure != nil)
     add(transport)
     if let expiry = reloads.value.expiry { add(expiry.time) }
     add(reloads.value)
@@ -203,13 +200,23 @@ extension MetricsPage {
     }
   }
 
+  private mutating func addBackups(last: WallTime?, fail: Bool) {
+    page.single(
+      "aion_backup_timestamp_seconds", .gauge,
+      "The group's last backup, in Unix time; 0 if none.",
+      (last?.nanosecondsSince1970 ?? 0) / 1_000_000_000)
+    page.single(
+      "aion_backup_failed", .gauge, "1 while this member's scheduled backups fail.", fail ? 1 : 0)
+  }
+
   private mutating func add(_ reloads: ReloadRecord.Outcomes) {
     page.single(
       "aion_reload_failed", .gauge,
-      "1 if the last reload (SIGHUP) failed and the previous files are still in use.",
+      "1 if the last reload failed and the previous files are still in use.",
       reloads.failure == nil ? 0 : 1)
     page.single(
-      "aion_reloads_failed_total", .counter, "Reloads (SIGHUP) that failed.", reloads.failures)
+      "aion_reloads_failed_total", .counter, "Reloads of certificates or tokens that failed.",
+      reloads.failures)
   }
 
   private mutating func add(_ certificateEnd: WallTime) {

@@ -90,6 +90,7 @@ struct ServerPages: Sendable {
     if let shards = page.shards, shards.conditions != nil || health.status.leader == nil {
       page.shards = switchboard.facts(of: plane.snapshot(), with: shards).judged().health
     }
+    page.lastBackup = switchboard.backups.last?.description
     page.differingSettings = switchboard.differingSettings
     page.postgres = switchboard.watch.standbys.map { StatusPage.Primary($0.status) }
     return Page(type: "application/json", body: page.json)

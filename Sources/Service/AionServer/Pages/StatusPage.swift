@@ -51,8 +51,12 @@ package struct StatusPage: Codable, Equatable {
   package var isReady: Bool
   /// The problems of this member, the worst first.
   package var problems: [String]?
-  /// The reason why the last reload (SIGHUP) failed; nil if it succeeded.
+  /// The reason why the last reload failed; nil if it succeeded.
   package var reloadFailure: String?
+  /// The time of the group's last backup.
+  package var lastBackup: String?
+  /// The reason why this member's scheduled backups fail.
+  package var backupFailure: String?
   package var members: [Member]
   /// The nodes with agents, by name; 1,000 at most.
   package var agents: [Agent]
@@ -93,6 +97,7 @@ package struct StatusPage: Codable, Equatable {
     isReady = own.unreadiness == nil
     problems = own.problems.map(\.text)
     reloadFailure = reloads.value.failure
+    backupFailure = storage.backupFailure
     members = status.membership.members.map { Member($0, own) }
     agents = Agent.all(of: state.nodes(), table)
     shards = replication.count(state).health

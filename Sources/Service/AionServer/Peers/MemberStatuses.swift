@@ -16,6 +16,10 @@ final class MemberStatuses: Sendable {
   }
 
   private let state = Mutex(State())
+  private let backups: BackupRecord
+
+  /// - Parameter backups: Gets the times of backups that the statuses have.
+  init(_ backups: BackupRecord) { self.backups = backups }
 
   func attach(_ client: RemoteControlPlane) {
     state.withLock { $0.client = client.within(.seconds(1)) }
@@ -62,6 +66,7 @@ final class MemberStatuses: Sendable {
           self.state.withLock {
             if $0.generation == generation { $0.known[address] = (.now, status) }
           }
+          if let time = status?.lastBackup { self.backups.note(time, at: .now) }
           guard status != nil,
             let facts = try? await client?.askLeader(MemberFactsRequest(), at: address)
           else { return }

@@ -16,9 +16,11 @@ final class Switchboard: Host, ReplicaDelegate {
   let peerSettings: PeerSettings
   let reloads = ReloadRecord()
   let pulse = ReadPulse()
-  let memberStatuses = MemberStatuses()
+  let memberStatuses: MemberStatuses
   /// False until the feature level of a new group is decided.
   let isFounded = Atomic(false)
+  /// Whether it has started alone on a restored directory, and its settings name other members.
+  let awaitsJoins = Atomic(false)
   let relay: LeaderRelay
   let watchers: WatcherQuota
   let replication: ReplicationRecord
@@ -28,6 +30,7 @@ final class Switchboard: Host, ReplicaDelegate {
   /// Those that come from the settings and from the HTTP interface.
   let outerFacts: @Sendable () -> MemberFacts
   private let directory: String
+  private let bookFile: HintFile
   private let logger: Logger
   private let state: Mutex<State>
   let fate = MemberFate()
@@ -42,9 +45,11 @@ final class Switchboard: Host, ReplicaDelegate {
     self.cluster = cluster
     self.outerFacts = outerFacts
     self.directory = directory
+    bookFile = HintFile("\(directory)/\(PeerBook.fileName)")
     (self.watch, peerSettings) = (watch, settings)
     (self.relay, self.replication, self.followers) = (relay, replication, followers)
     backups = BackupRecord(in: directory)
+    memberStatuses = MemberStatuses(backups)
     self.logger = logger
     state = Mutex(
       State(identity: identity, book: book, standing: OwnMembership(identity.replica)))
@@ -87,6 +92,12 @@ final class Switchboard: Host, ReplicaDelegate {
       state.plane = nil
       state.endpoint = nil
     }
+  }
+
+  /// Call it while the member still holds its directory.
+  func closeFiles() async {
+    await bookFile.close()
+    await backups.close()
   }
 
   func leave() { state.withLock { $0.isLeaving = true } }
@@ -183,13 +194,14 @@ extension Switchboard {
         return (false, state.book, state.plane)
       }
       state.makeRoomInBook()
-      return (state.book.note(peer, from: source), state.book, state.plane)
+      let isNews = state.book.note(peer, from: source)
+      if isNews { bookFile.replace(by: state.book.text) }
+      return (isNews, state.book, state.plane)
     }
     guard isNews else { return false }
     logger.info(
       "learned the address of a member",
       metadata: ["replica": "\(peer.replica)", "address": "\(peer.address)"])
-    book.save(in: directory)
     plane?.name(book.names)
     connect()
     return true

@@ -1,5 +1,6 @@
 import AionCatalog
 import AionCluster
+import AionLog
 import AionModel
 import AionNode
 import AionRPC
@@ -24,7 +25,9 @@ struct FoundingLevel {
     if configuration.isUpgradeSet, configuration.upgrade == .manual { return nil }
     if case .joining = configuration.beginning { return nil }
     // A founder may be restarted while it waits for the others.
-    guard !hasBegun || switchboard.plane?.status().isIntroduced == false else { return nil }
+    guard let plane = switchboard.plane,
+      !hasBegun || !plane.status().isIntroduced || plane.wasOnlyPrepared
+    else { return nil }
     (self.configuration, self.switchboard, self.logger) = (configuration, switchboard, logger)
   }
 
@@ -85,5 +88,12 @@ struct FoundingLevel {
     guard let level else { return false }
     guard level > .first else { return true }
     return await Upgrade.raise(to: level, by: group, logger: logger)
+  }
+}
+
+extension ReplicatedControlPlane {
+  /// Whether a group of one runs for the first time in a directory of `aiond bootstrap`.
+  fileprivate var wasOnlyPrepared: Bool {
+    hasAlwaysBeenAlone && recoveryReport.entries == 0 && status().storage.snapshotIndex == .zero
   }
 }

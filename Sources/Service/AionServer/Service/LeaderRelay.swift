@@ -82,6 +82,8 @@ final class LeaderRelay: Sendable {
 
   func attach(ownClient: RemoteControlPlane) { state.withLock { $0.ownClient = ownClient } }
 
+  var ownClient: RemoteControlPlane? { state.withLock { $0.ownClient } }
+
   /// Lets the requests move on that wait for a former leader, which may be frozen.
   func follow(_ leader: ReplicaID) {
     let former = state.withLock { $0.connection?.leader == leader ? nil : $0.connection.take() }
@@ -90,7 +92,7 @@ final class LeaderRelay: Sendable {
     where connection.welcome.host.addressee != .replica(leader) {
       connection.endMovableRequests()
     }
-    state.withLock { $0.ownClient }?.noteNewLeader(leader)
+    ownClient?.noteNewLeader(leader)
   }
 
   /// Stops forwarding, and ends the requests in progress.

@@ -2,6 +2,18 @@ public import AionRPC
 import Logging
 
 extension MemberServer {
+  /// Reads the TLS files again and applies a new access policy, for instance after a certificate
+  /// was renewed or revoked, an authority added or a token changed. New connections use them. An
+  /// open one ends if its token or certificate holds no more, or gives other rights now.
+  ///
+  /// - Throws: The reason why the files cannot be used. Nothing has changed then.
+  public func renew(
+    _ security: TransportSecurity, _ policy: AccessPolicy
+  ) throws(ServerFault) {
+    try renewal.files.renew(security, policy, applying: renewal.apply)
+    switchboard.reloads.noteChangedFiles(failure: nil)
+  }
+
   /// Reloads certificates, tokens and revoked certificates with `read`, as `aiond` does at SIGHUP.
   ///
   /// If the files cannot be used, the previous ones stay in use. The log then has the reason;

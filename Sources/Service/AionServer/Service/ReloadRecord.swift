@@ -3,15 +3,20 @@ import AionRPC
 import Logging
 import Synchronization
 
-/// The result of reading certificates and tokens, at the start and at each reload (SIGHUP).
+/// The result of reading certificates and tokens, at the start and at each reload.
 final class ReloadRecord: Sendable {
   struct Outcomes {
-    /// The reason why the last reload failed; nil if it succeeded or there was none.
-    var failure: String?
+    /// Why the last reload that was asked for has failed. Only another one ends that, because the
+    /// reloads of changed files leave the tokens as they are.
+    fileprivate var askedFailure: String?
+    /// Why the changed TLS files are not in force.
+    fileprivate var fileFailure: String?
     /// The number of failed reloads since the process started.
     var failures = 0
     /// Of the certificate in use; nil without TLS.
     var expiry: CertificateExpiry?
+
+    var failure: String? { askedFailure ?? fileFailure }
   }
 
   private let outcomes = Mutex(Outcomes())
@@ -20,12 +25,19 @@ final class ReloadRecord: Sendable {
 
   func note(_ expiry: CertificateExpiry?) { outcomes.withLock { $0.expiry = expiry } }
 
-  func noteSuccess() { outcomes.withLock { $0.failure = nil } }
+  func noteSuccess() { outcomes.withLock { $0.askedFailure = nil } }
 
   func noteFailure(_ reason: String) {
     outcomes.withLock { outcomes in
-      outcomes.failure = reason
+      outcomes.askedFailure = reason
       outcomes.failures += 1
+    }
+  }
+
+  func noteChangedFiles(failure: String?) {
+    outcomes.withLock { outcomes in
+      outcomes.fileFailure = failure
+      if failure != nil { outcomes.failures += 1 }
     }
   }
 

@@ -91,7 +91,7 @@ extension ReplicaService: LeaderService {
     return watch.spaceReport(in: state)
   }
 
-  func noteBackup() { switchboard.backups.note() }
+  func noteBackup() { switchboard.backups.note(.now, at: .now) }
   var ownFacts: MemberFacts { switchboard.ownFacts }
 
   func view(_ request: ViewRequest) async throws(ClusterError) -> ConsoleView {

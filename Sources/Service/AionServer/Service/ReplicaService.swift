@@ -136,6 +136,7 @@ struct ReplicaService: ControlPlaneService, FeedService {
     status.maintenanceOff = switchboard.watch.maintenanceOff
     status.differingSettings = switchboard.differingSettings
     status.accessWarnings = switchboard.warnings
+    status.lastBackup = switchboard.backups.last
     status.lostFiles = plane.status().storage.lostFiles
     status.slowness = health?.slowParts.first?.text
     status.followers = switchboard.followers()

@@ -1,0 +1,92 @@
+package import AionCluster
+package import AionLog
+import AionModel
+import AionNode
+package import AionRPC
+package import Logging
+
+/// Fills an empty data directory, once, so that its member then starts with its usual settings. It
+/// ignores `mustExist`, which guards against the starts that nobody has asked for.
+package struct Preparation: Sendable {
+  private let configuration: ServerConfiguration
+  private let logger: Logger
+
+  /// - Throws: If the directory has a member's data, or the certificate is not this member's.
+  package init(_ configuration: ServerConfiguration, logger: Logger) throws(ServerFault) {
+    if let found = try ServerStart.identity(in: configuration.directory) {
+      throw .configuration(
+        "\(configuration.directory) has the data of member \(found.nodeName) already, and nothing "
+          + "was changed. Start aiond to go on with it. To replace it, stop aiond, and move the "
+          + "directory aside")
+    }
+    _ = try OwnCertificate(configuration)
+    self.configuration = configuration
+    self.logger = logger
+  }
+
+  /// Prepares an initial member of a new, empty cluster, or its only one.
+  package func bootstrap() async throws(ServerFault) -> LogIdentity {
+    if case .joining = configuration.beginning {
+      throw .configuration(
+        "the setting join says that this member joins a group; run aiond join, or take it out")
+    }
+    _ = try configuration.ownAddress(at: configuration.listen)
+    return try await begin(configuration)
+  }
+
+  /// Has a running group add a learner. It becomes a voter once it is started, and has caught up.
+  ///
+  /// - Parameter addresses: Of members; with none, those that the settings name.
+  package func join(at addresses: [Address]) async throws(ServerFault) -> LogIdentity {
+    let members = addresses.isEmpty ? configuration.namedMembers : addresses
+    guard !members.isEmpty else {
+      throw .configuration("the settings name no other member; give one: aiond join HOST:PORT")
+    }
+    let own = try configuration.ownAddress(at: configuration.listen)
+    guard own.port != 0 else { throw .unreachable(at: own) }
+    var joining = configuration
+    joining.advertise = own == configuration.listen ? configuration.advertise : own
+    joining.beginning = .joining(members)
+    _ = try OwnCertificate(joining)
+    return try await begin(joining)
+  }
+
+  /// Prepares the first member of a group that replaces a lost one.
+  package func restore(
+    by run: (Restoration) async throws(ClusterError) -> RestoreReport
+  ) async throws(ServerFault) -> RestoreReport {
+    let identity = LogIdentity(
+      cluster: ClusterID(.random(in: 1...UInt128.max)), replica: 1,
+      nodeName: configuration.name.name)
+    let own = try configuration.ownAddress(at: configuration.listen)
+    let addresses = configuration.namedMembers + [own]
+    if let address = await configuration.stranger(to: identity.cluster, among: addresses) {
+      throw .configuration(
+        "nothing was restored, because a member runs at \(address). If it is of the old group, "
+          + "stop it first. If it was restored already, run aiond join here instead")
+    }
+    var restoration = Restoration(path: configuration.directory, identity: identity)
+    restoration.trustsClock = configuration.trustsClock
+    do throws(ClusterError) { return try await run(restoration) } catch {
+      throw .configuration("nothing was restored: \(error)")
+    }
+  }
+
+  private func begin(_ settings: ServerConfiguration) async throws(ServerFault) -> LogIdentity {
+    let directory = settings.directory
+    guard !Restoration.isInterrupted(at: directory) else {
+      throw .configuration(
+        "\(directory): restoring a backup was interrupted; run aiond restore again, or empty it")
+    }
+    var book = PeerBook()
+    let (identity, beginning) = try await ServerStart.begin(
+      settings, at: settings.listen, book: &book, logger: logger)
+    do throws(NodeFault) {
+      try ReplicatedControlPlane.prepare(at: directory, as: identity, beginning)
+    } catch {
+      throw .directory(error)
+    }
+    if !book.peers.isEmpty { book.save(in: directory) }
+    return identity
+  }
+}
