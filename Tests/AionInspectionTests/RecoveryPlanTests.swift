@@ -105,7 +105,7 @@ struct RecoveryPlanTests {
     try shop.log?.save(group)
     let known = try RecoveryPlan(for: [shop.path]).start(of: "/new", as: "node-a")
     #expect(known.contains("aiond --data /new --name node-a --listen a.example.org:7400"))
-    #expect(known.last?.hasSuffix("--join a.example.org:7400") == true)
+    #expect(known.last?.contains("aiond join a.example.org:7400") == true)
   }
 
   @Test("Beside a majority that is whole, a damaged member is missed only if it shows more")

@@ -84,7 +84,7 @@ struct RepairAdviceTests {
     let data = try shop.data()
     let plan = try RepairPlan(for: data)
     let advice = Advice(after: plan, of: data, into: repaired).lines
-    #expect(advice.first?.hasSuffix("aiond --data NEW --restore \(repaired)") == true, "\(advice)")
+    #expect(advice.first?.hasSuffix("aiond restore --data NEW \(repaired)") == true, "\(advice)")
 
     let now = Workshop.time(400)
     try plan.write(from: data, into: repaired, acceptingLossFrom: plan.firstLost, now: now)
@@ -126,7 +126,7 @@ struct RepairAdviceTests {
     #expect(try Overview(of: data).advice.first?.hasPrefix("start it") == !isAlone)
     let plan = try RepairPlan(for: try shop.data())
     let advice = Advice(after: plan, of: data, into: repaired).lines
-    #expect(advice.first?.contains("--restore") == isAlone, "\(advice)")
+    #expect(advice.first?.contains("aiond restore") == isAlone, "\(advice)")
     try plan.write(
       from: try shop.data(), into: repaired, acceptingLossFrom: plan.firstLost,
       now: Workshop.time(400))
@@ -172,7 +172,7 @@ struct RepairAdviceTests {
     for name in ["group", "group.copy"] { try FileManager.default.removeItem(at: shop.file(name)) }
     let advice = try Overview(of: try shop.data()).advice
     #expect(advice.first?.hasPrefix("1 other member") == isPromoted, "\(advice)")
-    #expect(advice.last?.hasSuffix("--restore \(shop.path)") == !isPromoted, "\(advice)")
+    #expect(advice.last?.hasSuffix("restore --data NEW \(shop.path)") == !isPromoted, "\(advice)")
   }
 
   @Test("The record of the group tells the name of a member that has lost its identity")

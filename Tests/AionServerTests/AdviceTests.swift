@@ -189,6 +189,25 @@ struct AdviceTests {
     }
   }
 
+  @Test("At a terminal a confirmation uses names", .processGroup, .needs("script"))
+  func summary() async throws {
+    try await Shop.run { shop in
+      try await shop.aionctl("databases create later")
+      try await shop.aionctl("tables create later.items --shards 4 --leadership granted")
+      try await shop.aionctl("snapshot save \(shop.rig.folder)/backup")
+      for node in ["n1", "n2", "n3"] as [NodeID] { try await shop.store.kill(node) }
+      try shop.rig.restore(from: "\(shop.rig.folder)/backup")
+      let words = [try #require(ProgramPath.find("aionctl")), "shards", "confirm"]
+      let line = "stty cols 300; " + (words + shop.rig.clientOptions).joined(separator: " ")
+      let lines = try await Program.run("script", ["-qec", line, "/dev/null"]).output
+        .split(whereSeparator: \.isNewline)
+      let ofShards = lines.filter { $0.hasPrefix("shard later.items/") }
+      #expect(ofShards.count == 1, "\(lines)")
+      #expect(ofShards.first?.contains("(and 3 more of this table)") == true)
+      #expect(lines.contains("--shards lists each shard"))
+    }
+  }
+
   @Test("After a restore a shard waits, and has its rows once its nodes start", .processGroup)
   func noCopy() async throws {
     try await Shop.run { shop in

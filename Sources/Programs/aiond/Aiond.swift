@@ -29,6 +29,9 @@ struct Aiond: AsyncParsableCommand {
       BACKUP bootstraps a group of one that begins with a backup. These options have no effect on \
       a data directory that exists already: its member goes on in its group.
 
+      In production, set must_exist, and fill an empty directory once with aiond bootstrap, aiond \
+      join or aiond restore. The settings then never have to change.
+
       Every setting has a flag, an environment variable (AIOND_… in capitals) and a name in the \
       file of --config. --print-config shows them with their values.
 
@@ -41,7 +44,8 @@ struct Aiond: AsyncParsableCommand {
     version: """
       aiond \(Release.version), protocol \(ProtocolVersion.supported.upperBound), files of version \
       \(FormatVersion.current), memory from \(Allocator.description)
-      """)
+      """,
+    subcommands: [Bootstrap.self, Join.self, Restore.self, Rehearse.self])
 
   @OptionGroup var options: DaemonOptions
 
@@ -59,9 +63,9 @@ struct Aiond: AsyncParsableCommand {
 
   func run() async throws {
     let hangups = await UnixSignalsSequence(trapping: .sighup)
-    let configuration = try configuration()
+    let configuration = try options.configuration()
     if options.printConfig {
-      for warning in configuration.effective.warnings { Self.complain(warning) }
+      for warning in configuration.effective.warnings { StandardError.print("aiond: \(warning)") }
       return StandardOutput.print("\(configuration.effective)", terminator: "")
     }
     let logger = Logger.lines(configuration.logFormat, from: configuration.logLevel, as: "aiond")
@@ -81,17 +85,6 @@ struct Aiond: AsyncParsableCommand {
       logger.critical("\(fault.explained(for: configuration.server))")
       throw ExitCode(fault.exitCode)
     }
-  }
-
-  private func configuration() throws -> DaemonConfiguration {
-    do { return try DaemonConfiguration(options.sources) } catch {
-      Self.complain(error is ConfigurationFileFault ? "--config: \(error)" : "\(error)")
-      throw ExitCode(ServerFault.configuration("").exitCode)
-    }
-  }
-
-  private static func complain(_ text: String) {
-    StandardError.print("aiond: \(text)")
   }
 }
 

@@ -34,6 +34,7 @@ struct DaemonConfiguration {
     server.security = Self.security(&reading)
     let access = DaemonAccess(&reading)
     server.nodes = Self.nodes(&reading)
+    server.storage.backups = Self.backups(&reading)
     for row in DaemonSettings.rows { row.read(&reading, &server) }
     let upgrade = reading.read(DaemonSettings.upgrade)
     if reading.isGiven(DaemonSettings.upgrade) { server.upgrade = upgrade }
@@ -86,6 +87,23 @@ struct DaemonConfiguration {
       return own.address
     }
     return DaemonSettings.standardAddress
+  }
+
+  private static func backups(_ reading: inout ConfigurationReading) -> BackupSchedule? {
+    let interval = reading.read(DaemonSettings.backupInterval)
+    let count = reading.read(DaemonSettings.backupsKept)
+    guard let folder = reading.read(DaemonSettings.backupFolder) else {
+      // The file of --print-config has the defaults, and no folder.
+      if interval != DaemonSettings.backupInterval.standard
+        || count != DaemonSettings.backupsKept.standard
+      {
+        reading.refuseMissing(
+          DaemonSettings.backupFolder, as: "DIR",
+          because: "backup.interval and backup.keep need it")
+      }
+      return nil
+    }
+    return BackupSchedule(folder: folder, every: interval, keep: count)
   }
 
   private static func nodes(_ reading: inout ConfigurationReading) -> NodeSettings {

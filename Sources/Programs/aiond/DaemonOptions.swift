@@ -1,4 +1,6 @@
 import AionConfiguration
+import AionOutput
+import AionServer
 import ArgumentParser
 
 #if canImport(FoundationEssentials)
@@ -51,6 +53,14 @@ struct DaemonSources: Sendable {
 
 extension DaemonOptions {
   var sources: DaemonSources { DaemonSources(given: given, config: config) }
+
+  /// - Throws: `ExitCode`, after the reason was printed.
+  func configuration() throws -> DaemonConfiguration {
+    do { return try DaemonConfiguration(sources) } catch {
+      StandardError.print("aiond: \(error is ConfigurationFileFault ? "--config: " : "")\(error)")
+      throw ExitCode(ServerFault.configuration("").exitCode)
+    }
+  }
 
   private var given: [String: String] {
     [directory.given, group.given, clients.given, access.given, sharding.given, log.given]

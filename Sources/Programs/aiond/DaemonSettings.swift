@@ -25,6 +25,16 @@ enum DaemonSettings {
     name("data"), .optional(.directory), standard: nil,
     help: "The data directory, which must be given; made when it is missing.")
 
+  static let backupFolder = Setting(
+    name("backup.folder"), .optional(.text("the path of a folder")), standard: nil,
+    help: "Save backups of the catalog there, and delete the old ones.")
+  static let backupInterval = Setting(
+    name("backup.interval"), .duration(.seconds(1) ... .seconds(30 * 86_400)),
+    standard: BackupSchedule(folder: "").interval, help: "Time between two of those backups.")
+  static let backupsKept = Setting(
+    name("backup.keep"), .number(1...100_000), standard: BackupSchedule(folder: "").keep,
+    help: "How many of those backups stay.")
+
   static let processName = Setting(
     name("name"), .text("a name of up to 255 bytes", limit: 255), standard: server.name.name,
     help: "The member's name in its group.")
@@ -114,7 +124,7 @@ extension DaemonSettings {
       SettingRow(data),
       SettingRow(
         "must_exist", \.storage.mustExist, .flag,
-        help: "Refuse to begin a new data directory: a disk may not be mounted."),
+        help: "Refuse to start without data: a disk may not be mounted."),
       SettingRow(
         "moved", \.isMoved, .flag,
         help: """
@@ -156,6 +166,9 @@ extension DaemonSettings {
         "log.history_time", \.storage.historyTime,
         .duration(.seconds(60) ... .seconds(10 * 366 * 86_400)),
         help: "How far back that history goes at most."),
+      SettingRow(backupFolder),
+      SettingRow(backupInterval),
+      SettingRow(backupsKept),
     ]
   }
 
@@ -231,6 +244,10 @@ extension DaemonSettings {
       SettingRow(key),
       SettingRow(authority),
       SettingRow(revoked),
+      SettingRow(
+        "tls.reload_interval", \.reloadInterval,
+        .optional(.duration(.milliseconds(100) ... .seconds(86_400))),
+        help: "How often to look whether those four files have changed, and then read them again."),
       SettingRow(tokens),
       SettingRow(anonymous),
       SettingRow(insecure),

@@ -17,8 +17,8 @@ struct Recover: ParsableCommand {
       None of them is changed, and without --into nothing is written.
 
       The new directory is a group of one member with a new cluster identity. Start it, let new \
-      members join, and give its address to clients and agents. `aiond --restore DIR` does the \
-      same with one directory, or with a file from `aionctl snapshot save`.
+      members join, and give its address to clients and agents. `aiond restore` does the same \
+      with a member's settings, and also takes a backup.
 
       Examples:
         aionlog recover /mnt/a /mnt/b

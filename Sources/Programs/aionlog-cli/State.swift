@@ -13,7 +13,7 @@ struct State: ParsableCommand {
       Without --at, prints the newest state. The log records a commit only with its next batch, so \
       the last entries may be marked as not known to be committed.
 
-      --save writes the state to a backup, for `aionctl databases restore` or `aiond --restore`. \
+      --save writes the state to a backup, for `aionctl databases restore` or `aiond restore`. \
       `aionlog history` finds the entry of a mistake; save the state of the entry before it.
 
       Examples:

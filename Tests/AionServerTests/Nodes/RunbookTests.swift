@@ -47,7 +47,9 @@ private struct Runbook {
   }
 }
 
-@Suite("The steps of Troubleshooting work", .serialized, .timeLimit(.minutes(10)))
+@Suite(
+  "The steps of the manual work, with the settings of its checklist", .serialized,
+  .timeLimit(.minutes(10)))
 struct RunbookTests {
   @Test("The page has each cause of a shard's condition, and each alert")
   func isComplete() throws {
@@ -61,13 +63,16 @@ struct RunbookTests {
 
   /// Three nodes with one row, which must be there after the steps.
   private func follow(
-    _ heading: String, _ body: (inout Runbook, StoreCluster, ClusterRig) async throws -> Void
+    _ heading: String, members: Int = 1,
+    _ body: (inout Runbook, StoreCluster, ClusterRig) async throws -> Void
   ) async throws {
-    try await Shop.run { shop in
-      var book = try Runbook(heading, on: shop.rig)
-      try await body(&book, shop.store, shop.rig)
-      #expect(book.isFinished)
-      #expect(try await shop.row() == "v")
+    try await Checklist.run(members: members) { rig in
+      try await Shop.run(on: rig) { shop in
+        var book = try Runbook(heading, on: rig)
+        try await body(&book, shop.store, rig)
+        #expect(book.isFinished)
+        #expect(try await shop.row() == "v")
+      }
     }
   }
 
@@ -139,7 +144,8 @@ struct RunbookTests {
   func gone() async throws {
     let folder = try LoopbackMembers()
     defer { folder.remove() }
-    try await ClusterRig.run(founders: 1, settings: StoreCluster.settings) { rig in
+    try await Checklist.run(members: 1) { rig in
+      try rig.startAll()
       let plane = rig.client()
       let engine = SharedLog()
       _ = try await plane.propose(.raiseFeatureLevel(to: .newest))
@@ -148,8 +154,8 @@ struct RunbookTests {
       try await plane.createTable("rows", in: .default, shards: 1)
       await hosts.removeLast().stop(within: .zero)
       var book = try Runbook("Replace a node that is gone for good", on: rig)
-      try await book.next()
       hosts += try await folder.startHosts(["n4"], engine: engine, on: plane)
+      try await book.next()
       try await book.next { !$0.contains("shard-0") }
       try await book.next()
       let state = try await plane.snapshot()
@@ -161,7 +167,7 @@ struct RunbookTests {
 
   @Test("A restore under running nodes keeps a newer table", .processGroup)
   func restore() async throws {
-    try await follow("Bootstrap a new cluster") { book, store, rig in
+    try await follow("Disaster recovery", members: 3) { book, store, rig in
       let backup = "\(rig.folder)/backup"
       #expect(
         try await Ended("aionctl", ["snapshot", "save", backup] + rig.clientOptions).status == 0)
@@ -169,7 +175,7 @@ struct RunbookTests {
       let client = try await StoreClient(of: newer, routedBy: ShardRouter(store.catalog))
       _ = try await client.perform(.put("k", "w"), within: .seconds(120), mayRepeat: true)
       try rig.restore(from: backup)
-      try await book.next(showing: "the restore is not confirmed")
+      try await rig.untilAllVote()
       try await book.next()
       try await book.next {
         $0.contains("is newer than the backup") && !$0.contains("has not told")
@@ -187,7 +193,8 @@ struct RunbookTests {
   func full() async throws {
     let folder = try LoopbackMembers()
     defer { folder.remove() }
-    try await ClusterRig.run(founders: 1, settings: StoreCluster.settings) { rig in
+    try await Checklist.run(members: 1) { rig in
+      try rig.startAll()
       let plane = rig.client()
       let engine = SharedLog()
       let free = Mutex<ByteCount>(50)
@@ -210,7 +217,6 @@ struct RunbookTests {
       var adding = try Runbook("Add a node", on: rig)
       hosts.append(try await start("n4"))
       try await adding.next(showing: "n4")
-      try await adding.next()
       try await adding.next(showing: "n4:follower")
       free.withLock { $0 = 50 }
       try await full.next { $0.contains("disks: ") && !$0.contains("disks above") }

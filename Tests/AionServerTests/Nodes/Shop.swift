@@ -45,6 +45,10 @@ struct Shop {
       program: try #require(ProgramPath.find("aiond")), folder: "\(folder.folder)/rig", founders: 1,
       hasAPI: true)
     defer { rig.close() }
+    try await run(on: rig, body)
+  }
+
+  static func run(on rig: ClusterRig, _ body: (Shop) async throws -> Void) async throws {
     let store = try await StoreCluster(rig, folder: rig.folder, nodes: 3, shards: 1, timeToLive: 3)
     defer { store.close() }
     try await keepLooking(for: "a write") {

@@ -21,7 +21,7 @@ package struct Advice: Sendable {
       lines = [
         "copy the newest files of log/ again, if the original is still there",
         "else found a new group from it, which goes on without what is missing: "
-          + "aiond --data NEW --restore \(path)",
+          + "aiond restore --data NEW \(path)",
       ]
     case (.refuses, _) where start.needsRestore: lines = [Self.restoring(path)]
     case (.recovers, _) where data.hasNoOthersLeft: lines = Self.alone(path)
@@ -129,7 +129,7 @@ package struct Advice: Sendable {
   }
 
   static func restoring(_ path: String) -> String {
-    "found a new group from it: aiond --data NEW --restore \(path)"
+    "found a new group from it: aiond restore --data NEW \(path)"
   }
 
   /// A repair often runs as root, so the new directory may have the wrong owner.

@@ -156,12 +156,11 @@ extension RecoveryPlan {
     let listen = address ?? "HOST:PORT"
     return [
       "stop all members of the old group, and never start one again with its old directory",
-      "take initial_cluster and join out of aiond.json or the service file: with them aiond "
-        + "refuses the new directory",
       Advice.owner(of: shellWord(path)),
       "aiond --data \(shellWord(path)) --name \(shellWord(name)) --listen \(listen)",
       "if the group had certificates, add its --tls-certificate, --tls-key and --tls-authority",
-      "let new members join, each in an empty directory: aiond --data NEW --join \(listen)",
+      "let new members join, each in an empty directory: aiond join \(listen), with their "
+        + "usual settings",
     ]
   }
 }

@@ -134,7 +134,20 @@ public final class ClusterRig: Sendable {
 extension ClusterRig {
   /// Starts the founders.
   public func startAll() throws(RigFailure) {
-    for number in 1...founders { try start(number) }
+    for number in 1...founders {
+      if mustExist { try prepare(number, by: ["bootstrap"]) }
+      try start(number)
+    }
+  }
+
+  /// With this setting, directories are prepared as in production, and the flags never change.
+  private var mustExist: Bool { settings["AIOND_MUST_EXIST"] == "true" }
+
+  /// Runs a subcommand of `aiond` with the settings of a member, and waits for its end.
+  package func prepare(_ number: Int, by subcommand: [String]) throws(RigFailure) {
+    try start(number, running: program, as: founding, subcommand: subcommand)
+    guard let status = try exitStatus(of: number), status != 0 else { return }
+    throw .ended(node: number, status: status, log: try log(of: number))
   }
 
   /// Starts a member in its folder as it is.
@@ -151,15 +164,24 @@ extension ClusterRig {
       try kill(number)
       try wipe(number)
     }
+    guard !mustExist else {
+      for number in numbers {
+        try prepare(number, by: number == numbers[0] ? ["restore", backup] : ["join"])
+        try start(number)
+      }
+      return
+    }
     isRestored.store(true, ordering: .relaxed)
     try start(numbers[0], running: program, as: ["--restore", backup])
     for number in numbers.dropFirst() { try start(number) }
   }
 
-  private func start(_ number: Int, running program: String, as role: [String]) throws(RigFailure) {
+  private func start(
+    _ number: Int, running program: String, as role: [String], subcommand: [String] = []
+  ) throws(RigFailure) {
     let node = try node(number)
     let arguments = ["--heartbeat", "\(heartbeat.milliseconds)ms"] + options + role
-    do { try node.start(program, arguments) } catch {
+    do { try node.start(program, arguments, subcommand: subcommand) } catch {
       throw .system("cannot start \(program): \(error)")
     }
     network?.note(node.processIdentifier, of: number)

@@ -59,7 +59,7 @@ final class RigNode: Sendable {
   /// - Parameters:
   ///   - program: The path of `aiond`.
   ///   - arguments: In addition to those for folder, ports and certificates.
-  func start(_ program: String, _ arguments: [String]) throws {
+  func start(_ program: String, _ arguments: [String], subcommand: [String] = []) throws {
     if !FileManager.default.fileExists(atPath: logPath) {
       _ = FileManager.default.createFile(atPath: logPath, contents: nil)
     }
@@ -67,12 +67,13 @@ final class RigNode: Sendable {
     try log.seekToEnd()
     let child = Process()
     child.executableURL = URL(fileURLWithPath: program)
+    let own = [
+      "--data", data, "--name", name, "--listen", "127.0.0.1:\(ports.own)", "--http",
+      "127.0.0.1:\(ports.pages)",
+    ]
     child.arguments =
-      [
-        "--data", data, "--name", name, "--listen", "127.0.0.1:\(ports.own)", "--http",
-        "127.0.0.1:\(ports.pages)",
-      ] + (ports.advertised == ports.own ? [] : ["--advertise", "\(address)"]) + tlsArguments
-      + (ports.api.map { ["--api", "127.0.0.1:\($0)"] } ?? []) + arguments
+      subcommand + own + (ports.advertised == ports.own ? [] : ["--advertise", "\(address)"])
+      + tlsArguments + (ports.api.map { ["--api", "127.0.0.1:\($0)"] } ?? []) + arguments
     child.environment = ProcessInfo.processInfo.environment.merging(settings) { $1 }
       .merging(system?.environment ?? [:]) { $1 }
     child.standardError = log

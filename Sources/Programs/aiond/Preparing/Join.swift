@@ -1,0 +1,38 @@
+import AionRPC
+import AionServer
+import AionText
+import ArgumentParser
+
+struct Join: PreparingCommand {
+  static let configuration = CommandConfiguration(
+    abstract: "Prepare the data directory of a new member of a running group.",
+    discussion: """
+      The group adds a learner, which becomes a voter once you have started it and it has caught \
+      up. If it replaces a member of the same name, first run aionctl members remove NAME.
+
+        aiond join --config /etc/aiond/aiond.json ha:7400
+
+      \(commonHelp)
+      """)
+
+  @Argument(
+    help: ArgumentHelp(
+      "A running member. (default: those in initial_cluster or join)", valueName: "host:port"))
+  var members: [String] = []
+  @Flag(help: "Print the result as one JSON object.") var json = false
+  @OptionGroup(visibility: .private) var daemon: DaemonOptions
+
+  func run() async throws {
+    let addresses = try members.flatMap(\.listItems).map { text in
+      guard let address = Address(text) else {
+        throw ValidationError("'\(text)' is not host:port, such as ha:7400")
+      }
+      return address
+    }
+    try await prepare { preparation, _ in
+      .init(
+        identity: try await preparation.join(at: addresses),
+        next: "start aiond; it votes once it has caught up")
+    }
+  }
+}

@@ -1,0 +1,72 @@
+import AionConfiguration
+import AionLog
+import AionModel
+import AionOutput
+import AionServer
+import AionText
+import ArgumentParser
+import Logging
+
+/// A command that fills a data directory. It has the options itself, because each further level of
+/// option groups multiplies the time of ArgumentParser's checks in a debug build.
+protocol PreparingCommand: AsyncParsableCommand {
+  var daemon: DaemonOptions { get }
+  var json: Bool { get }
+}
+
+/// What a command has made.
+struct Prepared {
+  var identity: LogIdentity
+  /// For people, and for programs.
+  var lines: [String] = []
+  var fields: [JSONValue.Member] = []
+  var next: String
+}
+
+extension PreparingCommand {
+  static var commonHelp: String {
+    """
+    Give it the settings that the member starts with: the same --config, environment or flags \
+    (aiond --help). It ends when the directory is ready, and never changes one that has data.
+
+    Exit status: 0, or 64 for wrong options, 69 for a certificate that cannot be used, 74 when the \
+    directory cannot be written, 75 when no group admitted the member, 78 for all else.
+    """
+  }
+
+  func validate() throws {
+    if daemon.printConfig { throw ValidationError("--print-config goes with no subcommand") }
+  }
+
+  func prepare(by work: (Preparation, ServerConfiguration) async throws -> Prepared) async throws {
+    let configuration = try daemon.configuration()
+    let server = configuration.server
+    let logger = Logger.lines(configuration.logFormat, from: configuration.logLevel, as: "aiond")
+    for warning in configuration.effective.warnings { logger.warning("\(warning)") }
+    do {
+      print(try await work(try Preparation(server, logger: logger), server), in: server.directory)
+    } catch let fault as ServerFault {
+      StandardError.print("aiond: \(fault.explained(for: server).shown)")
+      throw ExitCode(fault.exitCode)
+    }
+  }
+
+  private func print(_ result: Prepared, in directory: String) {
+    let identity = result.identity
+    guard json else {
+      let made =
+        "made      \(directory): member \(identity.replica) (\(identity.nodeName)) of cluster "
+        + "\(identity.cluster)"
+      for line in result.lines + [made, "next      \(result.next)"] {
+        StandardOutput.print(line.shown)
+      }
+      return
+    }
+    let fields: [JSONValue.Member] = [
+      .init("made", .text(directory)), .init("cluster", .text("\(identity.cluster)")),
+      .init("replica", .unsigned(identity.replica.rawValue)),
+      .init("name", .text(identity.nodeName)),
+    ]
+    StandardOutput.print(JSONValue.object(fields + result.fields).description)
+  }
+}
