@@ -22,6 +22,8 @@ struct Sheet {
 
   private(set) var columns: [String]
   private(set) var rows: [[Cell]]
+  /// The columns that first give way in a narrow terminal.
+  var minorColumns: [String] = []
 
   init(_ columns: String...) { self.init(columns: columns, rows: []) }
   init(columns: [String], rows: [[Cell]]) { (self.columns, self.rows) = (columns, rows) }
@@ -56,7 +58,10 @@ struct Sheet {
 
 extension Sheet {
   /// A table with aligned columns. Numbers are aligned to the right.
-  var table: String { textTable(atLeast: nil).text(within: StandardOutput.width) }
+  var table: String {
+    textTable(atLeast: nil)
+      .text(within: StandardOutput.width, minor: minorColumns.compactMap(columns.firstIndex))
+  }
 
   /// A part of a table that is printed while it grows.
   ///

@@ -35,7 +35,7 @@ struct CertificateProgramTests {
     #expect(try await certs("member", "b").exitCode == 0, "the same by its plain name")
     #expect(try await certs("client", "anna", "--role", "writer", "--days", "7").exitCode == 0)
     let names = ["ca", "client-anna", "replica-a", "replica-b"]
-    #expect(try files == names.flatMap { ["\($0).key", "\($0).pem"] })
+    #expect(try files == names.flatMap { ["\($0).key", "\($0).pem"] } + ["revoked.txt"])
     for name in names { #expect(try mode("\(name).key") == 0o600) }
     #expect(try mode("") == 0o700)
 
@@ -71,7 +71,7 @@ struct CertificateProgramTests {
     #expect(try await certs("revoke", "--serial", "0a:bc").exitCode == 0)
     let serial = try Certificate(file: path("client-anna.pem")).serial
     let text = try String(contentsOfFile: path("revoked.txt"), encoding: .utf8)
-    #expect(text == "\(serial) client-anna, client admin\nABC\n")
+    #expect(text.drop { $0 != "\n" } == "\n\(serial) client-anna, client admin\nABC\n")
     #expect(try RevocationList(text: text).contains(serial))
     #expect(try await certs("list").output.contains("it is revoked"))
 
@@ -176,7 +176,7 @@ struct CertificateProgramTests {
       let ended = try await Program.aionctl(["certs"] + misuse + ["--directory", folder.path])
       #expect(ended.exitCode == 64, "\(misuse): \(ended.errors)")
     }
-    #expect(try files == ["ca.key", "ca.pem"])
+    #expect(try files == ["ca.key", "ca.pem", "revoked.txt"])
   }
 
   @Test("It needs no other program")

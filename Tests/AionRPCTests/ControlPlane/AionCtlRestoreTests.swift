@@ -66,6 +66,6 @@ struct AionCtlRestoreTests {
     let names = try FileManager.default.subpathsOfDirectory(atPath: fixtures)
     let name = try #require(names.filter { $0.hasSuffix(".snap") }.min())
     let told = try await Program.aionctl(["snapshot", "verify", fixtures + "/" + name])
-    #expect(told.exitCode == 1 && told.errors.contains("aiond --data NEW --restore"), "\(told)")
+    #expect(told.exitCode == 1 && told.errors.contains("aiond rehearse --stay"), "\(told)")
   }
 }

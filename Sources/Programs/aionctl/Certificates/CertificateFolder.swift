@@ -130,6 +130,12 @@ struct CertificateFolder {
     }
   }
 
+  /// A member that has the list from its first start needs no restart for the first revocation.
+  func beginRevocationList() throws(CertificateFault) {
+    guard !FileManager.default.fileExists(atPath: revocationFile) else { return }
+    try Self.replace(revocationFile, by: "# Revoked certificates; aionctl certs revoke adds one.\n")
+  }
+
   /// Adds a serial number, unless the list has it already. The file is replaced atomically.
   func revoke(_ serial: CertificateSerial, _ remark: String) throws(CertificateFault) {
     guard try !revoked().contains(serial) else { return }

@@ -18,6 +18,7 @@ extension CertificateOrder {
     do { made = try sign(by: authority) } catch { throw .notSigned(error) }
     if isAuthority { try folder.make() }
     try folder.add(fileName, certificate: made.certificate + "\n", key: made.key + "\n")
+    if isAuthority { try folder.beginRevocationList() }
     return try CertificateFolder.read(folder.certificate(fileName))[0]
   }
 

@@ -162,7 +162,9 @@ extension RemoteControlPlane {
   }
 
   fileprivate func purge(_ target: DropTarget, isConfirmed: Bool) async throws {
-    try Question.confirmDrop(of: "the rows of \(target) for ever", isConfirmed: isConfirmed)
+    let kept = try await ask(KeptQuery()).first { $0.target == target }
+    let name = (kept?.table?.qualifiedName ?? kept?.database?.name).map { " (\($0.shown))" } ?? ""
+    try Question.confirmDrop(of: "the rows of \(target)\(name) for ever", isConfirmed: isConfirmed)
     try await purge(target)
   }
 }

@@ -51,13 +51,14 @@ struct Metadata: AsyncParsableCommand {
     @Option(help: "Only keys above this one.") var after: String?
     @Option(help: "The most entries to list. (default: all)") var limit: UInt32?
     @OptionGroup var place: Place
+    @OptionGroup var reading: Reading
     @OptionGroup var connection: Connection
 
     func run() async throws {
       let prefix = try [UInt8](argument: prefix)
       var after = try after.map { try [UInt8](argument: $0) }
       let limit = limit.map { Int($0) } ?? .max
-      try await connection.show { plane in
+      try await connection.show(reading) { plane in
         let database = try await place.id(on: plane)
         var entries: [MetadataEntry] = []
         while entries.count < limit {
@@ -80,11 +81,15 @@ struct Metadata: AsyncParsableCommand {
 
     @Argument(help: "The key.") var key: String
     @OptionGroup var place: Place
+    @OptionGroup var reading: Reading
     @OptionGroup var connection: Connection
 
     func run() async throws {
       let key = try [UInt8](argument: key)
-      let entry = try await connection.run { try await $0.metadata(key, in: place.id(on: $0)) }
+      let entry = try await connection.run { plane in
+        let plane = try await reading.source(in: plane)
+        return try await plane.metadata(key, in: place.id(on: plane))
+      }
       guard let entry else {
         StandardError.print("aionctl: there is no key \(key.escaped)")
         throw ExitCode(1)

@@ -85,6 +85,7 @@ struct Nodes: AsyncParsableCommand {
         sheet.add(
           column: "stop", nodes.map { Sheet.Cell(stops[$0.id].map { "reserved for \($0)" }) })
       }
+      sheet.minorColumns = ["registered", "host", "ttl", "capacity", "free", "size", "endpoint"]
       guard printing.format == .json else { return sheet }
       sheet.add(
         column: "timeToLiveMilliseconds",
@@ -164,6 +165,7 @@ struct Nodes: AsyncParsableCommand {
 
     func run() async throws {
       try await connection.run {
+        try await $0.approve(.setNodeAttributes(node, to: attributes, removing: remove))
         try await $0.setAttributes(of: node, to: attributes, removing: remove)
       }
     }

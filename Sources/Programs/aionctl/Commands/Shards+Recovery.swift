@@ -141,6 +141,7 @@ extension Shards {
     @Flag(help: "Do not wait for nodes that are down. Writes may be lost.")
     var force = false
     @Flag(name: .shortAndLong, help: "Do not ask.") var yes = false
+    @Flag(help: "List each shard, also at a terminal.") var shards = false
     @OptionGroup var connection: Connection
 
     func validate() throws {
@@ -152,7 +153,13 @@ extension Shards {
         if force { try Question.warn(of: await costOfForce(on: plane), asks: !yes) }
         let answer = try await plane.askLeader(
           apply ? RestoreRequest.confirm(force: force) : .survey)
-        var sheet = Sheet(columns: ["finding"], rows: answer.lines.map { [.text($0)] })
+        var lines = answer.lines
+        if let report = answer.comparison, connection.printing.format == .table, !shards,
+          StandardOutput.width != nil
+        {
+          lines = report.summary(naming: await TableNames(on: plane).all)
+        }
+        var sheet = Sheet(columns: ["finding"], rows: lines.map { [.text($0)] })
         if let report = answer.comparison, connection.printing.format != .table {
           report.addFacts(to: &sheet)
         }

@@ -21,7 +21,7 @@ struct Snapshot: AsyncParsableCommand {
       commandName: "save",
       abstract: "Write the complete state to a file.",
       discussion: """
-        `aiond --restore FILE` bootstraps a cluster from the file. The file is one \
+        `aiond restore FILE` bootstraps a cluster from the file. The file is one \
         aion.v1.SnapshotFile (Docs/schema/aion/v1/snapshot.proto), which protoc can read. It \
         contains password hashes, so only its owner can read it.
 
@@ -55,8 +55,12 @@ struct Snapshot: AsyncParsableCommand {
         try NamedFile.write(bytes, to: file, isSecret: true)
       }
       // Only now, so that monitoring does not count a backup that could not be written.
-      if !backup.isUnconfirmed {
-        try? await connection.run { try? await $0.askLeader(BackupNote()) }
+      if !backup.isUnconfirmed,
+        let refusal = try? await connection.run({ await $0.announceBackup() })
+      {
+        StandardError.print(
+          "aionctl: warning: \(refusal.message.shown): this one does not count for the alerts, and "
+            + "it fails once a role has a password. Give the job the role reader")
       }
       guard file != "-" else { return StandardError.print(connection.printing.text(of: sheet)) }
       connection.printing.print(sheet)
@@ -72,7 +76,7 @@ struct Snapshot: AsyncParsableCommand {
       case .leader(let backup): return try await vetted(backup)
       case .member(let address, let status):
         var connection = connection
-        connection.server = [ServerList(argument: "\(address)")].compactMap(\.self)
+        connection.server = [ServerList(address)]
         let snapshot = try await connection.run {
           try await $0.reading(.local(atLeast: status.applied)).snapshot()
         }
@@ -104,10 +108,7 @@ struct Snapshot: AsyncParsableCommand {
         let reason =
           "nodes have copies that this catalog does not know, so it was emptied or rolled back; "
           + "keep your earlier backups, and see aionctl status"
-        let isEmpty =
-          state.shardCount == 0 && state.metadataLength == .zero
-          && state.databases().allSatisfy { $0.id == .default }
-        guard !confirmed, !isEmpty else { throw Self.refusal(reason) }
+        guard !confirmed, !state.isEmpty else { throw Self.refusal(reason) }
         guard !FileManager.default.fileExists(atPath: file) else {
           throw Self.refusal("\(reason). To save it anyway, name a new file")
         }
@@ -201,7 +202,7 @@ extension Snapshot {
     @Argument(help: "The file.", completion: .file())
     var file: String
     @Flag(help: "Refuse a backup that is marked as unconfirmed.") var confirmed = false
-    @Flag(help: "Check it as for aiond --restore --trust-clock.") var trustClock = false
+    @Flag(help: "Check it as for aiond restore --trust-clock.") var trustClock = false
 
     @OptionGroup var printing: Printing
 
@@ -257,13 +258,26 @@ extension CatalogBackup {
   init(file: String) throws {
     var bytes: [UInt8] = []
     do {
-      bytes = [UInt8](try Data(contentsOf: URL(filePath: file)))
+      var isHeadChecked = false
+      var refusal: (any Error)?
+      try TextFile.forEachChunk(of: file) { chunk in
+        bytes += chunk
+        guard bytes.count >= Self.headLength, !exchange(&isHeadChecked, with: true) else {
+          return true
+        }
+        do { try Self.checkHead(bytes) } catch { refusal = error }
+        return refusal == nil
+      }
+      if let refusal { throw refusal }
       self = try CatalogBackup(decoding: bytes)
       if !isChecked { StandardError.print("aionctl: \(file): \(Self.uncheckedWords)") }
+    } catch TextFileFault.unreadable(_, let number) {
+      StandardError.print("aionctl: \(file): \(OutputFailure(number))")
+      throw ExitCode(1)
     } catch {
       let reason =
         Self.isOfDataDirectory(bytes)
-        ? Self.snapshotAdvice : (error as? ClusterError)?.message ?? error.reason
+        ? Self.snapshotAdvice : (error as? ClusterError)?.message ?? "\(error)"
       StandardError.print("aionctl: \(file): \(reason)")
       throw ExitCode(1)
     }
@@ -276,7 +290,7 @@ extension CatalogBackup {
 
   private static let snapshotAdvice = """
     this is a snapshot out of a data directory, which aionctl does not read. `aionlog snapshot \
-    verify DIR` checks it in its directory. `aiond --data NEW --restore FILE` founds a group from \
+    verify DIR` checks it in its directory. `aiond rehearse --stay FILE` runs a group with \
     it; `aionctl snapshot save` then writes a file that aionctl reads
     """
 }

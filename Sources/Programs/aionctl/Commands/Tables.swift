@@ -224,13 +224,14 @@ struct Tables: AsyncParsableCommand {
       try await connection.run { plane in
         let table = try await plane.record(of: table)
         let count = try await plane.shards(of: table.key).count
-        let subject = "\(table.title) with \(counted(count, "shard"))"
         let keeps = purge ? false : try await plane.supports(.keepsCopies)
         let database = try await plane.database(table.key.database)?.name ?? ""
+        let name = "\(database).\(table.qualifiedName)".shown
+        let subject = "table \(name) with \(counted(count, "shard"))"
         let rows =
           table.leadership == .recorded ? "" : keeps ? ", and its rows" : ", and its rows for ever"
         if !keeps { try await plane.approve(.dropTable(table.key)) }
-        try Question.confirmDrop(of: "\(subject) in \(database.shown)\(rows)", isConfirmed: yes)
+        try Question.confirmDrop(of: "\(subject)\(rows)", isConfirmed: yes)
         _ = try await plane.propose(keeps ? .dropKeeping(.table(table.key)) : .dropTable(table.key))
         StandardError.print("aionctl: dropped \(subject)")
       }

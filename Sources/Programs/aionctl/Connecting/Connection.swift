@@ -21,7 +21,7 @@ struct Connection: ParsableArguments {
       \(ConnectionSettings.local))
       """,
       valueName: "address"),
-    completion: .default)
+    completion: .default, transform: { try ServerList($0) })
   var server: [ServerList] = []
 
   @Option(
@@ -208,13 +208,31 @@ extension ClusterError {
 }
 
 /// What one `--server` names.
-struct ServerList: ExpressibleByArgument {
+struct ServerList {
   var addresses: [Address]
 
-  init?(argument: String) {
+  init(_ address: Address) { addresses = [address] }
+
+  init(_ argument: String) throws {
     let parts = argument.listItems.filter { !$0.isEmpty }
-    addresses = parts.compactMap { Address($0) }
-    guard !parts.isEmpty, addresses.count == parts.count else { return nil }
+    addresses = try (parts.isEmpty ? [argument] : parts).map { text in
+      guard let address = Address(text) else {
+        throw ValidationError(Address.complaint(about: text))
+      }
+      return address
+    }
+  }
+}
+
+extension Address {
+  /// Why a text is no address.
+  static func complaint(about text: String) -> String {
+    guard let scheme = text.firstRange(of: "://") else {
+      return "'\(text.shown)' is not host:port, such as ha:7400 or [::1]:7400"
+    }
+    return
+      "'\(text.shown)' is not host:port; leave out \(String(text[..<scheme.upperBound]).shown). "
+      + "TLS is turned on by --authority"
   }
 }
 

@@ -114,7 +114,7 @@ extension ConnectionSettings {
   init(_ value: (Name) -> String?, _ title: (Name) -> String) throws {
     servers = try (value(.servers) ?? "").split { $0 == "," || $0.isWhitespace }.map {
       guard let address = Address(String($0)) else {
-        throw ValidationError("\(title(.servers)): '\($0)' is not host:port")
+        throw ValidationError("\(title(.servers)): \(Address.complaint(about: String($0)))")
       }
       return address
     }

@@ -61,6 +61,8 @@ struct GroupReport {
     missing.first { Address($0.peer.address) == address }?.peer
   }
 
+  var lastBackup: WallTime? { statuses.compactMap(\.lastBackup).max() }
+
   /// The highest commit index that a server reports.
   var committed: LogIndex { statuses.map(\.committed).max() ?? .zero }
 

@@ -24,7 +24,8 @@ struct Status: AsyncParsableCommand {
       nothing. Then come the numbers of shards with problems, which aionctl shards list \
       --problems lists, and warnings: that too many nodes are silent to be replaced, that a \
       learner makes no progress, that members differ in their settings of placement, that a \
-      certificate expires soon, or that a reload has failed.
+      certificate expires soon, or that a reload or a scheduled backup has failed. The last line \
+      has the time of the last backup, if there was one.
 
       -o json lists only servers. The leader's object has the numbers as "shards". The "warnings" \
       of each object have everything that is no problem of that server itself, and "verdict" is \
@@ -92,6 +93,8 @@ struct Status: AsyncParsableCommand {
             (server.status?.warnings ?? []) + (report.isBest(server) ? common : []))
         })
       sheet.add(column: "verdict", report.servers.map { _ in Sheet.Cell(report.overall?.rawValue) })
+      sheet.add(
+        column: "lastBackup", report.servers.map { Sheet.Cell($0.status?.lastBackup?.description) })
       return connection.printing.print(sheet)
     }
     for other in others {
@@ -112,7 +115,8 @@ struct Status: AsyncParsableCommand {
     let isExplained = report.verdict != .well || !problems.isEmpty || !others.isEmpty
     let details = counts + space + (isExplained ? problems : report.shards?.reasons ?? [])
     // A working group without shards is judged by its table alone.
-    let notes = details.isEmpty ? [] : (answers + details).map(\.shown.fitted)
+    let backup = report.lastBackup.map { ["last backup: \($0)"] } ?? []
+    let notes = (details.isEmpty ? [] : (answers + details).map(\.shown.fitted)) + backup
     StandardOutput.print(
       ([sheet.table] + (notes.isEmpty ? [] : [""] + notes)).joined(separator: "\n"))
   }
