@@ -87,6 +87,7 @@ class Settings:
     certificate: Path | None = None  # of the node, with its key
     key: Path | None = None
     token: str | None = field(default=None, repr=False)  # in place of a certificate
+    attributes: dict[str, str] = field(default_factory=dict)  # such as {"zone": "a"}
 
 
 class HostEnded(Exception):
@@ -172,6 +173,65 @@ def opener_for(settings: Settings) -> urllib.request.OpenerDirector:
     except OSError as error:
         raise HostEnded(f"{files} cannot be read: {error}") from None
     return urllib.request.build_opener(NoRedirects, urllib.request.HTTPSHandler(context=context))
+
+
+class Caller:
+    """Makes the HTTP calls, and takes up renewed TLS files once a member has accepted them."""
+
+    def __init__(self, settings: Settings) -> None:
+        self._settings, self._lock = settings, threading.Lock()
+        self._files = self._read_files()
+        self._proven = self._newest = opener_for(settings)
+        self._complaint = ""
+
+    def call(self, request: urllib.request.Request) -> tuple[int, str, bytes]:
+        """Returns the status, the cluster and the body of the answer."""
+        if (newest := self._follow_files()) is not self._proven:
+            try:
+                if (answer := self._send(newest, request))[0] != 401:
+                    self._proven, self._complaint = newest, ""
+                    return answer
+                reason = repr(answer[2][:200])
+            except (OSError, http.client.HTTPException) as error:
+                if isinstance(getattr(error, "reason", error), TimeoutError):
+                    raise
+                reason = repr(error)
+            answer = self._send(self._proven, request)
+            self._complain(reason)
+            return answer
+        return self._send(newest, request)
+
+    def _send(
+        self, opener: urllib.request.OpenerDirector, request: urllib.request.Request
+    ) -> tuple[int, str, bytes]:
+        try:
+            answer = opener.open(request, timeout=self._settings.ttl * 0.6)
+        except urllib.error.HTTPError as refusal:
+            answer = refusal
+        with answer:
+            return answer.status, answer.headers.get("Aion-Cluster", ""), answer.read()
+
+    def _read_files(self) -> list[bytes]:
+        contents = []
+        for path in (self._settings.authority, self._settings.certificate, self._settings.key):
+            with contextlib.suppress(OSError):
+                contents.append(Path(path).read_bytes() if path else b"")
+        return contents
+
+    def _follow_files(self) -> urllib.request.OpenerDirector:
+        with self._lock:
+            if (files := self._read_files()) != self._files:
+                self._files = files
+                try:
+                    self._newest = opener_for(self._settings)
+                except HostEnded as fault:
+                    self._complain(str(fault))
+            return self._newest
+
+    def _complain(self, reason: str) -> None:
+        if reason != self._complaint:
+            self._complaint = reason
+            log.warning("the TLS files have changed, and the previous ones stay in use: %s", reason)
 
 
 def parsed(body: bytes, *keys: str) -> Json:
@@ -294,7 +354,7 @@ class Host:
 
     def __init__(self, settings: Settings, engine: Engine) -> None:
         """Locks the directory until run ends. Let the engine open its copies only after this."""
-        self._opener = opener_for(settings)
+        self._caller = Caller(settings)
         self._lock = contextlib.ExitStack()
         self._lock.enter_context(locked(settings.directory))
         self._settings, self._engine = settings, engine
@@ -321,7 +381,7 @@ class Host:
         self._stored: list[Json] | None = None  # a list of copies that is still to be sent
         self._sequence = self._highest = 0
         self._lease_end = self._answered = self._restored = 0.0
-        self._awaits_confirmation = self._is_leaving = False
+        self._awaits_confirmation = self._is_leaving = self._is_labelled = False
         self._news, self._needs_list = asyncio.Event(), asyncio.Event()
         self._has_new_mark, self._saving = asyncio.Event(), asyncio.Lock()
         self._tasks = asyncio.TaskGroup()
@@ -578,7 +638,7 @@ class Host:
         """After a failure the next call goes to another member."""
         members = self._settings.api
         try:
-            status, cluster, body = self._exchange(members[0], request)
+            status, cluster, body = self._call_as_host(members[0], request)
         except (OSError, ValueError, http.client.HTTPException) as error:
             reason = repr(error)
         else:
@@ -603,22 +663,27 @@ class Host:
         self._failures += 1
         return None
 
-    def _exchange(self, member: str, request: Json) -> tuple[int, str, bytes]:
-        """Returns the status, the cluster and the body of the answer."""
+    def _exchange(self, member: str, route: str, request: Json) -> tuple[int, str, bytes]:
         scheme = "https" if self._settings.authority else "http"
-        url = f"{scheme}://{member}/v1/nodes/{self._settings.name}/host"
+        url = f"{scheme}://{member}/v1/nodes/{self._settings.name}/{route}"
         headers = {"Content-Type": "application/json"}
         if self._cluster:
             headers["Aion-Cluster"] = self._cluster
         if self._settings.token:
             headers["Authorization"] = f"Bearer {self._settings.token}"
-        asked = urllib.request.Request(url, json.dumps(request).encode(), headers)
-        try:
-            answer = self._opener.open(asked, timeout=self._settings.ttl * 0.6)
-        except urllib.error.HTTPError as refusal:
-            answer = refusal
-        with answer:
-            return answer.status, answer.headers.get("Aion-Cluster", ""), answer.read()
+        return self._caller.call(urllib.request.Request(url, json.dumps(request).encode(), headers))
+
+    def _call_as_host(self, member: str, request: Json) -> tuple[int, str, bytes]:
+        """Members before 0.6.0 refuse attributes, or drop them, so those get a call of their own."""
+        labels = [f"{key}={value}" for key, value in self._settings.attributes.items()]
+        answer = self._exchange(member, "host", request | ({"attributes": labels} if labels else {}))
+        if labels and answer[0] == 400 and b'attributes\\" is unknown' in answer[2]:
+            answer = self._exchange(member, "host", request)
+        if labels and answer[0] == 200 and not self._is_labelled:
+            is_old = parsed(answer[2]).get("featureLevel", 0) < 5
+            status = self._exchange(member, "attributes", {"to": labels})[0] if is_old else 200
+            self._is_labelled = status < 500
+        return answer
 
     def _consider(self, other: str) -> None:
         """Moves to a restored group once no old member answers. Its name begins with its origin."""

@@ -51,12 +51,15 @@ groups:
           summary: "{{ $labels.instance }}: {{ $labels.problem }}. Its /status says more."
 
       - alert: AiondMemberDown
-        expr: min by (job, replica) (aion_raft_member_up) == 0
+        expr: >
+          (min by (job, replica) (aion_raft_member_up) == 0) + on (job, replica) group_left (name)
+            0 * topk by (job, replica) (1, aion_raft_member_info)
+          or on (job, replica) min by (job, replica) (aion_raft_member_up) == 0
         for: 1m
         labels: { severity: warning }
         annotations:
           runbook_url: Docs/Operating/Troubleshooting.md#a-member-is-down
-          summary: "Member {{ $labels.replica }} does not answer the leader."
+          summary: "Member {{ or $labels.name $labels.replica }} does not answer the leader."
 
       - alert: AiondMemberStalled
         expr: max by (job, replica) (aion_raft_member_stalled_seconds) > 60
@@ -228,6 +231,8 @@ groups:
         expr: >
           min by (job, node) (aiondb_distributed_control_plane_node_live
             and on (job, instance) aion_raft_has_leader == 1) == 0
+          unless on (job, node) sum by (job, node) (aiondb_distributed_replication_node_voters
+            + aiondb_distributed_replication_node_learners) == 0
         for: 2m
         labels: { severity: warning }
         annotations:
@@ -258,10 +263,18 @@ groups:
           runbook_url: Docs/Operating/Troubleshooting.md#metadata-is-full
           summary: "Metadata is near its limit of 256 MiB, where new entries are refused."
 
+      - alert: AiondBackupFails
+        expr: aion_backup_failed == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          runbook_url: Docs/Operating/Troubleshooting.md#backups-fail
+          summary: "The scheduled backups of {{ $labels.instance }} fail; its /status says why."
+
       - alert: AiondBackupIsOld
         expr: time() - max by (job) (aion_backup_timestamp_seconds) > 26 * 3600
         for: 1h
         labels: { severity: warning }
         annotations:
-          runbook_url: Docs/Operating/Troubleshooting.md#the-last-backup-is-old
+          runbook_url: Docs/Operating/Troubleshooting.md#backups-fail
           summary: "No backup of the catalog was saved in the last 26 hours."

@@ -10,6 +10,7 @@ import asyncio
 import contextlib
 import json
 import os
+import signal
 import struct
 import sys
 import zlib
@@ -168,6 +169,7 @@ class Node:
         settings = Settings(options.name, self.folder, options.api, options.ttl, status_limit=3)
         settings.authority, settings.token = options.authority, options.token_file
         settings.certificate, settings.key = options.certificate, options.key
+        settings.attributes = dict(options.attribute)
         self.host = Host(settings, self)
         shards = [path.stem.replace("_", "/") for path in self.folder.glob("*.copy")]
         self.copies = {shard: Replica(self, shard) for shard in shards}
@@ -269,6 +271,8 @@ class Node:
         host, port = listen.rsplit(":", 1)
         server = await asyncio.start_server(self.serve, host, int(port))
         asyncio.get_running_loop().add_reader(0, self.read_commands)
+        for number in (signal.SIGTERM, signal.SIGINT):
+            asyncio.get_running_loop().add_signal_handler(number, self.host.leave)
         hosting = asyncio.create_task(self.host.run(f"{host}:{server.sockets[0].getsockname()[1]}"))
         ticks = 0
         while not hosting.done():
@@ -294,13 +298,23 @@ def token_in(path: str) -> str:
     return words[0]
 
 
+def attribute_in(text: str) -> tuple[str, str]:
+    key, _, value = text.partition("=")
+    if not (key and value):
+        raise argparse.ArgumentTypeError("write key=value, such as zone=a")
+    return key, value
+
+
 if __name__ == "__main__":
-    parser = argparse.ArgumentParser(description="Run one node until standard input ends.")
+    parser = argparse.ArgumentParser(description="Run one node until its input ends, or SIGTERM.")
     parser.add_argument("--name", required=True)
     parser.add_argument("--directory", required=True, help="an existing directory for its data")
     parser.add_argument("--listen", default="127.0.0.1:0")
     parser.add_argument("--api", action="append", required=True, help="host:port of aiond --api")
     parser.add_argument("--ttl", type=int, default=10, help="its time to live, in seconds")
+    parser.add_argument(
+        "--attribute", type=attribute_in, action="append", default=[], help="a label, such as zone=a"
+    )
     parser.add_argument("--authority", type=Path, help="the members' CA; it turns TLS on")
     parser.add_argument("--certificate", type=Path, help="from aionctl certs node")
     parser.add_argument("--key", type=Path, help="of that certificate")

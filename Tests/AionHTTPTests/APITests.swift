@@ -189,7 +189,7 @@ struct APITests {
         """,
         404, "ZA001"
       ),
-      ("POST /v1/batch", "{'commands':[{'kind':'confirmRestore'}]}", 400, "known kind"),
+      ("POST /v1/batch", "{'commands':[{'kind':'confirmRestore'}]}", 400, "confirmRestore"),
       ("GET /v1/nodes?limit=1001", nil, 400, "1 to 1000"), ("GET /v1/nodes/%ff", nil, 400, "UTF-8"),
       ("GET /v1/nodes/n1", nil, 404, "no such node"), ("GET /v1/nothing", nil, 404, "openapi"),
       ("GET /v1/nodes?atLeast=99", nil, 409, "not reached"),

@@ -21,6 +21,20 @@ struct ConsoleTests {
     try await plane.createTable(name, in: database.id, shards: 2)
   }
 
+  @Test("A member that has never answered this leader has no lag")
+  func unknownLag() async throws {
+    try await withWebGroup(of: 3) { servers, _ in
+      try await servers[0].fillShop()
+      await servers[2].close()
+      try await servers[0].aionctl("members transfer \(servers[1].member.identity.nodeName)")
+      let row = try await keepLooking(for: "the new leader's view") {
+        try await WebClient(servers[1]).ok("GET /console").raw.text
+          .replacing(/<[^>]*>/, with: " ").firstMatch(of: /no answer +(\S+)/)
+      }
+      #expect(row.1 == "–")
+    }
+  }
+
   @Test("Every link leads to a view, in which names stay text")
   func links() async throws {
     try await withWebGroup(of: 3) { servers, _ in

@@ -72,7 +72,9 @@ struct OperatorTests {
       try await servers[0].fillShop()
       let steps: [(String, Int32, String)] = [
         ("shards list", 0, "2/16384/shard-0 .* shop.orders\\n"),
-        ("nodes show n1", 0, "replicas +2"),
+        ("nodes show n1", 0, "replicas +2"), ("resolve shop.orders", 0, "ADDRESS\\n.* n\\d:1\\n"),
+        ("status -s https://a:7400", 64, "leave out https://"),
+        ("nodes set n1 zone=eu-1a", 0, #"\A\z"#), ("nodes set n2 zone=EU-1a", 0, "warning.*EU-1a"),
         ("nodes mark n2 down", 0, ""), ("nodes mark n3 down", 0, ""),
         ("shards list --problems", 0, "noQuorum +shop.orders"),
         ("changes --since 1d --table shop.orders", 0, #"\A\d+  \S+  create table.*\n\z"#),
@@ -82,7 +84,8 @@ struct OperatorTests {
           "tables create shop.orders --if-not-exists --leadership granted", 1,
           "recorded, not granted"
         ),
-        ("tables drop shop.orders --yes", 0, ""), ("tables dropped", 0, "TIME\\n.*Z .*Z"),
+        ("tables drop shop.orders --yes", 0, "dropped table shop.public.orders"),
+        ("tables dropped", 0, "TIME\\n.*Z .*Z"),
         ("tables show shop.orders", 1, "tables undrop 2/16384"),
         ("tables create shop.orders", 0, ""),
         ("tables undrop shop.orders", 1, "--as NAME"),
@@ -117,10 +120,37 @@ struct OperatorTests {
     }
   }
 
+  @Test("In 80 columns, nodes keeps its counts of replicas", .linux, .needs("script"))
+  func hostsAtTerminal() async throws {
+    try await withWebGroup { servers, members in
+      let server = servers[0]
+      let hosts = try await members.startHosts(
+        ["n1", "n2", "n3"], engine: SharedLog(), on: server.client)
+      try await server.client.bootstrapDefault(owner: "anna")
+      try await server.client.createTable("t", in: .default, shards: 3)
+      let line = "\(try #require(Program.find("aionctl"))) nodes -s \(server.address)"
+      let run = try await Program.run(
+        "script", ["-qec", "\(line) --timeout 120 2>/dev/null", "/dev/null"])
+      let header = try #require(run.output.split(whereSeparator: \.isNewline).first)
+      #expect(header.contains("LEADERS"))
+      #expect(!header.contains("REGISTERED"))
+      for host in hosts { await host.stop(within: .zero) }
+    }
+  }
+
+  @Test("With all members down, the error names each address")
+  func unreached() async throws {
+    let addresses = try FreePorts.take(3).map { "127.0.0.1:\($0)" }
+    let run = try await Program.run(
+      "aionctl", ["databases", "--timeout", "5", "-s", addresses.joined(separator: ",")])
+    #expect(addresses.filter { !run.errors.contains($0) } == [])
+  }
+
   @Test("Lists need no leader with --local")
   func local() async throws {
     try await withWebGroup(of: 3) { servers, _ in
       try await servers[0].fillShop()
+      try await servers[0].aionctl("metadata put colour blue")
       try await servers[2].member.confirmRead()
       for server in servers.prefix(2).reversed() { await server.close() }
       for (words, text) in [
@@ -128,6 +158,8 @@ struct OperatorTests {
       ] {
         #expect(try await servers[2].aionctl("\(words) list --local").contains(text))
       }
+      #expect(try await servers[2].aionctl("metadata get colour --local").contains("blue"))
+      #expect(try await servers[2].aionctl("metadata list --local").contains("colour"))
     }
   }
 

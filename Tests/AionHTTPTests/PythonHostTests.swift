@@ -220,6 +220,25 @@ struct PythonHostTests {
         """)
   }
 
+  @Test("A member of an earlier release gets the attributes by a call of their own")
+  func attributes() async throws {
+    try await runHost(
+      with: """
+        def run():
+            settings = Settings(name, folder, ["a:1"], attributes=dict(zone="b"))
+            host, calls = Host(settings, Fake()), []
+            def exchange(member, route, request):
+                calls.append((route, *request.values()))
+                if "attributes" not in request: return 200, "", b'{"featureLevel": 4}'
+                return 400, "", json.dumps(dict(detail='"attributes" is unknown')).encode()
+            host._exchange = exchange
+            for _ in range(2): assert host._call_as_host("a:1", {})[0] == 200
+            twice = [("host", ["zone=b"]), ("host",)]
+            assert calls == twice + [("attributes", ["zone=b"])] + twice, calls
+            sys.exit("labelled")
+        """, ending: "labelled")
+  }
+
   @Test("Progress is sent while assign blocks the engine's thread")
   func progress() async throws {
     try await runHost(

@@ -76,7 +76,7 @@ struct VerdictDoorTests {
       }
       return try await new.client.askLeader(ShardHealthRequest()).health.verdict == .critical
     }
-    #expect(try await new.aionctl("status --check", exiting: 3).contains("--restore"))
+    #expect(try await new.aionctl("status --check", exiting: 3).contains("aiond restore"))
     try await new.aionctl("snapshot save \(members.folder)/backup", exiting: 1)
     #expect(!FileManager.default.fileExists(atPath: "\(members.folder)/backup"))
     try await new.aionctl("metadata put key value")

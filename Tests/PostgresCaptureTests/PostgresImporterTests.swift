@@ -122,6 +122,22 @@ struct PostgresImporterTests {
     #expect(fault?.reason == "line 2: text that is not UTF-8; save the file as UTF-8")
   }
 
+  @Test(
+    "A mistake in a file is told in words",
+    arguments: [
+      ("[{]", "it is not complete JSON"), ("[{}]", "row 1 lacks \""),
+      ("{}", "the file has the wrong type"), ("[null]", "row 1 is null"),
+    ])
+  func words(contents: String, reason: String) throws {
+    let folder = FileManager.default.temporaryDirectory
+      .appendingPathComponent("aion-capture-\(UUID().uuidString)")
+    try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: false)
+    defer { try? FileManager.default.removeItem(at: folder) }
+    try Data(contents.utf8).write(to: folder.appendingPathComponent("databases.json"))
+    let fault = #expect(throws: CaptureError.self) { try PostgresCapture(directory: folder.path) }
+    #expect(fault?.reason.hasPrefix(reason) == true, "\(fault?.reason ?? "")")
+  }
+
   @Test("Two roles whose names differ in case only are refused: one would replace the other")
   func caseConflict() throws {
     let folder = FileManager.default.temporaryDirectory

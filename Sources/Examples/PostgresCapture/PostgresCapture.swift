@@ -55,8 +55,26 @@ public struct PostgresCapture: Sendable {
       contents = try Data(contentsOf: URL(fileURLWithPath: path))
       return try JSONDecoder().decode(type, from: contents)
     } catch {
-      let reason = LineReader.fault(in: [UInt8](contents))?.description ?? "\(error)"
+      let reason = LineReader.fault(in: [UInt8](contents))?.description ?? words(for: error)
       throw CaptureError(path: path, reason: reason)
+    }
+  }
+
+  private static func words(for error: any Error) -> String {
+    func place(_ keys: [any CodingKey]) -> String {
+      let steps = keys.map { key in key.intValue.map { "row \($0 + 1)" } ?? "\"\(key.stringValue)\""
+      }
+      return steps.isEmpty ? "the file" : steps.joined(separator: ", ")
+    }
+    switch error as? DecodingError {
+    case .keyNotFound(let key, let context):
+      return "\(place(context.codingPath)) lacks \"\(key.stringValue)\""
+    case .valueNotFound(_, let context): return "\(place(context.codingPath)) is null"
+    case .typeMismatch(_, let context): return "\(place(context.codingPath)) has the wrong type"
+    case .dataCorrupted(let context) where !context.codingPath.isEmpty:
+      return "\(place(context.codingPath)) has a value that is not allowed"
+    case .some: return "it is not complete JSON, or a number in it is out of range"
+    case nil: return (error as? CocoaError)?.localizedDescription ?? "\(error)"
     }
   }
 }

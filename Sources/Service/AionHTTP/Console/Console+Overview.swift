@@ -60,7 +60,9 @@ extension Console {
         own == nil ? .bad : own?.problems.first == nil ? .good : .warn
       let role =
         member.peer.replica == status.leader ? "leader" : member.votes ? "follower" : "learner"
-      let lag = member.matched.map { Int(status.last.rawValue - min($0, status.last).rawValue) }
+      // A leader does not know how far a member is that has never answered it.
+      let matched = own == nil && member.matched == .zero ? nil : member.matched
+      let lag = matched.map { Int(status.last.rawValue - min($0, status.last).rawValue) }
       let disk = own?.usedSpace.map { "\($0) used, \(own?.freeSpace ?? .zero) free" }
       return (
         condition,

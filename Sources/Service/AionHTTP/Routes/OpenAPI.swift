@@ -5,7 +5,7 @@ import NIOHTTP1
 
 /// The description of all routes, in OpenAPI 3.0.
 struct OpenAPI {
-  /// Docs/schema/openapi.json: a line for each path and each schema.
+  /// Docs/schema/openapi.json, in lines that are short enough to review.
   static let text: String = {
     var file = OpenAPI()
     let paths = Dictionary(grouping: Route.all, by: \.path).sorted { $0.key < $1.key }.map {
@@ -18,7 +18,8 @@ struct OpenAPI {
     }
     let problem = file.hoist(content("application/problem+json", Problem.form.schema))
     func lines(_ members: [(String, JSONValue)]) -> String {
-      members.map { "  \"\($0)\": \($1)" }.joined(separator: ",\n")
+      members.map { "  \"\($0)\": \($1.indented(by: 1, after: $0.count + 6))" }
+        .joined(separator: ",\n")
     }
     return """
       {"openapi": "3.0.3",

@@ -19,6 +19,7 @@ extension Route {
       try call.requireRight(for: [request.node])
       // Zero stands for "no former disk" in the host's record, and would pass as a known disk.
       guard request.disk != 0 else { throw Problem.invalid("\"disk\" must be above zero") }
+      try request.heartbeat.attributes.check()
       var held = request
       held.waits = true
       held.reports = []
@@ -74,6 +75,9 @@ extension Fields {
     heartbeat.registration = try take("registration", .id, "From the last answer.")
     heartbeat.isGoodbye =
       try take("isGoodbye", .flag, "The process has given up its leases for ever.") ?? false
+    heartbeat.attributes =
+      try take("attributes", .list(of: .attribute), "Stored when this process first registers.")
+      ?? []
     var request = HostRequest(
       heartbeat,
       disk: try need("disk", .id, "A random number above zero that is lost with the copies."),

@@ -54,8 +54,12 @@ struct Write: Sendable {
       read: { content in
         guard case .object(let members) = content,
           case .text(let kind)? = members.first(where: { $0.name == "kind" })?.value.content
-        else { return nil }
-        return try all.firstIndex { $0.kind == kind }.flatMap { try forms[$0].read(content) }
+        else { throw Problem.invalid("a command is an object with a \"kind\"") }
+        guard let place = all.firstIndex(where: { $0.kind == kind }) else {
+          throw Problem.invalid(
+            "\"\(kind.cut(to: ByteCount(64)))\" is no known kind; /v1/openapi.json has the names")
+        }
+        return try forms[place].read(content)
       })
   }()
 }
