@@ -1,25 +1,97 @@
-# A group of three on one machine, to develop against; the image is that of the Containerfile.
+# A group of three on one machine, to develop against, with the settings of the production
+# checklist; the image is that of the Containerfile. Its command lines are tested as plain
+# processes. No container engine has run it. In this folder:
 #
-#   podman compose --file Docs/Examples/compose.yaml up --detach
-#   podman compose --file Docs/Examples/compose.yaml exec a aionctl status
+#   podman compose run --rm certs
+#   for m in a b c; do podman compose run --rm $m bootstrap; done
+#   podman compose up --detach
+#   podman compose exec a aionctl status
 #
-# It has no certificates: whoever reaches the network of these containers may do everything.
+# Running "certs" again renews the certificates that end within 30 days; the members follow.
+#
+# To replace the member c, after its volume was lost:
+#
+#   podman compose exec a aionctl members remove c
+#   podman compose run --rm c join
+#   podman compose up --detach
+#
+# Disaster recovery, from the old directory of a, or from a file of /var/backups/aiond. Go on with
+# step 4 in Docs/Operating/Backup.md.
+#
+#   podman compose stop
+#   for m in a b c; do podman compose run --rm --entrypoint mv $m -T data old; done
+#   podman compose run --rm a restore old
+#   podman compose up --detach a
+#   for m in b c; do podman compose run --rm $m join; done
+#   podman compose up --detach
 x-member: &member
   image: aiond:0.6.0
   restart: on-failure
-  environment:
-    AIOND_LISTEN: 0.0.0.0:7400
-    AIOND_INITIAL_CLUSTER: a=a:7400,b=b:7400,c=c:7400
-    AIOND_INSECURE_BEYOND_LOOPBACK: "true"
-    AIONDB_SHARDING_ENABLED: "true"
-    AIONDB_SHARDING_LEADERSHIP_PACED: "true"
-    AIONDB_SHARDING_PLACEMENT_SPREAD_ATTRIBUTES: zone
+  working_dir: /var/lib/aiond
   healthcheck:
     test: [CMD, aionctl, status]
 
-services:
-  a: { <<: *member, command: [--name=a, --advertise=a:7400], volumes: [data-a:/var/lib/aiond] }
-  b: { <<: *member, command: [--name=b, --advertise=b:7400], volumes: [data-b:/var/lib/aiond] }
-  c: { <<: *member, command: [--name=c, --advertise=c:7400], volumes: [data-c:/var/lib/aiond] }
+x-settings: &settings
+  AIOND_DATA: /var/lib/aiond/data
+  AIOND_MUST_EXIST: "true"
+  AIOND_LISTEN: 0.0.0.0:7400
+  AIOND_INITIAL_CLUSTER: a=a:7400,b=b:7400,c=c:7400
+  AIOND_BACKUP_FOLDER: /var/backups/aiond
+  AIOND_LOG_HISTORY: 1GiB
+  AIOND_TLS_AUTHORITY: /certificates/ca.pem
+  AIOND_TLS_REVOKED: /certificates/revoked.txt
+  AIOND_TLS_RELOAD_INTERVAL: 10s
+  AIONDB_SHARDING_ENABLED: "true"
+  AIONDB_SHARDING_LEADERSHIP_PACED: "true"
+  AIONDB_SHARDING_PLACEMENT_SPREAD_ATTRIBUTES: zone
+  AIONCTL_SERVERS: localhost:7400
+  AIONCTL_AUTHORITY: /certificates/ca.pem
+  AIONCTL_CERTIFICATE: /certificates/client-admin.pem
+  AIONCTL_KEY: /certificates/client-admin.key
 
-volumes: { data-a: {}, data-b: {}, data-c: {} }
+services:
+  a:
+    <<: *member
+    environment:
+      <<: *settings
+      AIOND_NAME: a
+      AIOND_ADVERTISE: a:7400
+      AIOND_TLS_CERTIFICATE: /certificates/replica-a.pem
+      AIOND_TLS_KEY: /certificates/replica-a.key
+    volumes: [data-a:/var/lib/aiond, backups:/var/backups/aiond, "certificates:/certificates:ro"]
+  b:
+    <<: *member
+    environment:
+      <<: *settings
+      AIOND_NAME: b
+      AIOND_ADVERTISE: b:7400
+      AIOND_TLS_CERTIFICATE: /certificates/replica-b.pem
+      AIOND_TLS_KEY: /certificates/replica-b.key
+    volumes: [data-b:/var/lib/aiond, backups:/var/backups/aiond, "certificates:/certificates:ro"]
+  c:
+    <<: *member
+    environment:
+      <<: *settings
+      AIOND_NAME: c
+      AIOND_ADVERTISE: c:7400
+      AIOND_TLS_CERTIFICATE: /certificates/replica-c.pem
+      AIOND_TLS_KEY: /certificates/replica-c.key
+    volumes: [data-c:/var/lib/aiond, backups:/var/backups/aiond, "certificates:/certificates:ro"]
+  # Only this service has the key of the CA.
+  certs:
+    image: aiond:0.6.0
+    profiles: [tools]
+    working_dir: /var/lib/aiond
+    volumes: [authority:/var/lib/aiond, certificates:/certificates]
+    entrypoint: [sh, -ec]
+    command:
+      - |
+        if [ ! -e certs ]; then
+          aionctl certs ca
+          for m in a b c; do aionctl certs replica $$m --host $$m --host localhost; done
+          aionctl certs client admin --role admin
+        fi
+        aionctl certs renew --expires-within 30
+        cp certs/ca.pem certs/revoked.txt certs/replica-* certs/client-* /certificates
+
+volumes: { data-a: {}, data-b: {}, data-c: {}, backups: {}, certificates: {}, authority: {} }

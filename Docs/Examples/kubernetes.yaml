@@ -1,5 +1,8 @@
-# A group of three with certificates; the image is that of the Containerfile. The certificates name
-# the pod, the Service and, for a forwarded port, localhost. Put your namespace for "default".
+# A group of three with the settings of the production checklist; the image is that of the
+# Containerfile. Its command lines are tested as plain processes. No Kubernetes cluster has run it.
+#
+# BOOTSTRAP. The certificates name the pod, the Service and, for a forwarded port, localhost. Put
+# your namespace for "default". A pod without data waits in its init container, "prepare".
 #
 #   aionctl certs ca
 #   for i in 0 1 2; do
@@ -7,26 +10,38 @@
 #       --host aiond.default.svc.cluster.local --host localhost
 #   done
 #   kubectl create secret generic aiond-certificates --from-file=certs/ca.pem \
-#     $(for f in certs/replica-*; do echo --from-file=$f; done)
+#     --from-file=certs/revoked.txt $(for f in certs/replica-*; do echo --from-file=$f; done)
 #   kubectl apply --filename kubernetes.yaml
-#   kubectl exec aiond-0 -- aionctl status
+#   for i in 0 1 2; do until kubectl exec aiond-$i -c prepare -- true; do sleep 1; done; done
+#   for i in 0 1 2; do kubectl exec aiond-$i -c prepare -- aiond bootstrap; done
+#   until kubectl exec aiond-0 -c aiond -- aionctl status --check; do sleep 1; done
 #
 # Clients in other namespaces cannot resolve the members' addresses, and need --relay.
+# To renew or revoke a certificate, replace the secret. The members follow its files.
 #
-# To upgrade, or after any other change of this file, apply it and restart the pods like this. Each
-# waits until all three are ready:
+# UPGRADE, or any other change of this file: apply it, and restart the pods like this. Each waits
+# until all three are ready.
 #
 #   for i in 2 1 0; do
 #     until kubectl wait --for=condition=Ready pod/aiond-0 pod/aiond-1 pod/aiond-2; do sleep 1; done
 #     kubectl delete pod aiond-$i
 #   done
 #
-# After `aionctl certs renew --all`, replace the secret, wait until the members have its files (a
-# minute or two), and have each read them: kubectl exec aiond-0 -- sh -c 'kill -HUP 1'
+# Kubernetes adds no claim to a StatefulSet. If yours lacks "backups", first add revoked.txt to the
+# secret, and run: kubectl delete statefulset aiond --cascade=orphan
 #
-# A pod that has lost its volume replaces its former member by itself, while the other two run. To
-# replace a member by hand, first check that `aionctl members` shows the other two as up. Only then
-# delete its claim and its pod.
+# REPLACE A MEMBER. A pod that has lost its volume does that by itself, while the other two run. To
+# do it by hand, check that `aionctl members` shows the other two as up. Only then delete the pod
+# and its claim "data".
+#
+# DISASTER RECOVERY. Stop all pods. Give SET_ASIDE below a new name, such as "old", and apply this
+# file. Restore in one pod, from its old directory or from a file of /backups; the others then join
+# by themselves. Go on with step 4 in Docs/Operating/Backup.md.
+#
+#   kubectl scale statefulset aiond --replicas=0
+#   kubectl wait --for=delete pod --selector app=aiond
+#   kubectl apply --filename kubernetes.yaml
+#   kubectl exec aiond-0 -c prepare -- aiond restore /var/lib/aiond/old
 apiVersion: v1
 kind: Service
 metadata:
@@ -81,26 +96,44 @@ spec:
                 topologyKey: kubernetes.io/hostname
                 labelSelector:
                   matchLabels: { app: aiond }
-      containers:
-        - name: aiond
-          image: aiond:0.6.0
-          securityContext:
+      topologySpreadConstraints:
+        - maxSkew: 1
+          topologyKey: topology.kubernetes.io/zone
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels: { app: aiond }
+      initContainers:
+        - name: prepare
+          image: &image aiond:0.6.0
+          securityContext: &restricted
             allowPrivilegeEscalation: false
             capabilities: { drop: [ALL] }
-          env:
+          env: &settings
+            # Each new name moves the data of all pods aside, once, at their next start.
+            - { name: SET_ASIDE, value: "" }
             - name: POD
               valueFrom: { fieldRef: { fieldPath: metadata.name } }
+            # Pods have this label from Kubernetes 1.35 on. Before, the zone stays unknown.
+            - name: AIOND_ZONE
+              valueFrom: { fieldRef: { fieldPath: "metadata.labels['topology.kubernetes.io/zone']" } }
             - { name: AIOND_DATA, value: /var/lib/aiond/data }
+            - { name: AIOND_MUST_EXIST, value: "true" }
             - { name: AIOND_NAME, value: $(POD) }
+            - name: AIOND_INITIAL_CLUSTER
+              value: aiond-0=aiond-0.aiond:7400,aiond-1=aiond-1.aiond:7400,aiond-2=aiond-2.aiond:7400
             - { name: AIOND_LISTEN, value: "0.0.0.0:7400" }
             - { name: AIOND_ADVERTISE, value: "$(POD).aiond:7400" }
             - { name: AIOND_HTTP, value: "0.0.0.0:7480" }
+            - { name: AIOND_BACKUP_FOLDER, value: /backups }
+            - { name: AIOND_LOG_HISTORY, value: 1GiB }
             - { name: AIONDB_SHARDING_ENABLED, value: "true" }
             - { name: AIONDB_SHARDING_LEADERSHIP_PACED, value: "true" }
             - { name: AIONDB_SHARDING_PLACEMENT_SPREAD_ATTRIBUTES, value: zone }
             - { name: AIOND_TLS_CERTIFICATE, value: /certificates/replica-$(POD).pem }
             - { name: AIOND_TLS_KEY, value: /certificates/replica-$(POD).key }
             - { name: AIOND_TLS_AUTHORITY, value: /certificates/ca.pem }
+            - { name: AIOND_TLS_REVOKED, value: /certificates/revoked.txt }
+            - { name: AIOND_TLS_RELOAD_INTERVAL, value: 10s }
             # For aionctl in the container; a member's certificate is an admin's.
             - name: AIONCTL_SERVERS
               value: aiond-0.aiond:7400,aiond-1.aiond:7400,aiond-2.aiond:7400
@@ -111,22 +144,26 @@ spec:
             - sh
             - -c
             - |
-              # A pod is a founder until the group refuses its directory (76), as after the loss of
-              # its volume. The refused directory stays, as the mark that this pod has to join.
-              if [ ! -e "$AIOND_DATA.refused" ]; then
-                aiond --initial-cluster=aiond-0=aiond-0.aiond:7400,aiond-1=aiond-1.aiond:7400,aiond-2=aiond-2.aiond:7400 &
-                trap 'kill -TERM $!' TERM
-                trap 'kill -HUP $!' HUP
-                # A signal interrupts the wait.
-                while wait $!; status=$?; kill -0 $! 2>/dev/null; do :; done
-                [ $status = 76 ] || exit $status
-                trap exit TERM
-                mv "$AIOND_DATA" "$AIOND_DATA.refused" || exit
+              trap 'exit 143' TERM
+              if [ -n "$SET_ASIDE" ] && [ ! -e "/var/lib/aiond/$SET_ASIDE" ]; then
+                mkdir -p "$AIOND_DATA" && mv "$AIOND_DATA" "/var/lib/aiond/$SET_ASIDE" || exit
               fi
-              # If the former member is not removed, the group refuses the join, and the next start
-              # tries again.
-              [ -e "$AIOND_DATA/identity" ] || aionctl members remove "$POD"
-              exec aiond --join="$AIONCTL_SERVERS"
+              # Without a group, only an operator's bootstrap or restore ends this.
+              until [ -e "$AIOND_DATA/identity" ]; do
+                aionctl members remove "$POD" --timeout 3
+                aiond join --join-patience 3s || sleep 2
+              done
+              # The end of this container would kill such a command.
+              while grep -qsx aiond /proc/[0-9]*/comm; do sleep 1; done
+          volumeMounts: &mounts
+            - { name: data, mountPath: /var/lib/aiond }
+            - { name: backups, mountPath: /backups }
+            - { name: certificates, mountPath: /certificates, readOnly: true }
+      containers:
+        - name: aiond
+          image: *image
+          securityContext: *restricted
+          env: *settings
           ports:
             - { name: members, containerPort: 7400 }
             - { name: pages, containerPort: 7480 }
@@ -136,15 +173,20 @@ spec:
           readinessProbe:
             httpGet: { path: /readyz, port: pages, scheme: HTTPS }
             periodSeconds: 5
-          volumeMounts:
-            - { name: data, mountPath: /var/lib/aiond }
-            - { name: certificates, mountPath: /certificates, readOnly: true }
+          volumeMounts: *mounts
       volumes:
         - name: certificates
           secret: { secretName: aiond-certificates, defaultMode: 0440 }
   volumeClaimTemplates:
     - metadata:
         name: data
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources:
+          requests: { storage: 10Gi }
+    # Best of a storage class that does not fail together with the data.
+    - metadata:
+        name: backups
       spec:
         accessModes: [ReadWriteOnce]
         resources:

@@ -16,8 +16,21 @@ struct DeploymentExamplesTests {
   func volumes() throws {
     let text = try example("compose.yaml")
     let names = Set(text.matches(of: #/([\w-]+):/var/lib/aiond/#).map { String($0.1) })
-    #expect(names.count == 3)
+    #expect(names.subtracting(["authority"]).count == 3)
     for name in names { #expect(name.count > 1 && text.contains("\(name): {}"), "\(name)") }
+  }
+
+  @Test("Each has the settings of the checklist", arguments: ["compose.yaml", "kubernetes.yaml"])
+  func checklist(file: String) throws {
+    let text = try example(file)
+    // Compose has one machine, and the console is a choice.
+    let optional = ["AIOND_API"] + (file == "compose.yaml" ? ["AIOND_ZONE", "AIOND_HTTP"] : [])
+    for (name, value) in try Checklist.written() where !optional.contains(name) {
+      let line = text.split(separator: "\n").first { $0.contains(name) }
+      #expect(line != nil, "\(name)")
+      guard ["true", "zone", "10s", "1GiB"].contains(value) else { continue }
+      #expect(line?.contains(value) == true, "\(name)")
+    }
   }
 
   @Test("Kubernetes updates no pod by itself: it would not wait for one that is down")
@@ -37,6 +50,6 @@ struct DeploymentExamplesTests {
 
   @Test("The image has a version, without which it is pulled at each start")
   func image() throws {
-    #expect(try example("kubernetes.yaml").contains(#/image: aiond:\d/#))
+    #expect(try example("kubernetes.yaml").contains(#/image: &image aiond:\d/#))
   }
 }

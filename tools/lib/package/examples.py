@@ -1,196 +1,242 @@
 """Usage: examples.py PROGRAMS EXAMPLES
 
-Starts the groups of compose.yaml and kubernetes.yaml as a container engine would: each member in a
-network of its own, with the command, variables and names that stand there. Pods are also restarted,
-and lose their volumes. To be run by root in mount and network namespaces of its own; see trial.sh.
+Runs the groups of compose.yaml and kubernetes.yaml with the commands, variables and names that
+stand there, and follows the procedures in their headers. See containers.py and trial.sh.
 """
+
 import json
 import os
 import re
 import shutil
-import signal
-import subprocess
 import sys
-import tempfile
-import time
+from collections.abc import Callable
+from pathlib import Path
+from typing import Any
 
 import yaml
+from containers import Container, Engine, running_engine, shell, until
 
-programs, examples = sys.argv[1:]
-os.environ["PATH"] = f"{programs}:{os.environ['PATH']}"
-work = tempfile.mkdtemp()
-# Under nohup the pods would inherit an ignored SIGHUP, which a shell cannot trap.
-if signal.getsignal(signal.SIGHUP) == signal.SIG_IGN:
-    signal.signal(signal.SIGHUP, lambda *_: None)
+Yaml = dict[str, Any]
 
 
-def shell(command):
-    subprocess.run(command, shell=True, check=True)
+def procedures(text: str) -> list[str]:
+    """The blocks of commands in a file's header."""
+    blocks = re.findall(r"(?:^#   .*\n)+", text, re.MULTILINE)
+    return [re.sub(r"^#   ", "", block, flags=re.MULTILINE) for block in blocks]
 
 
-class Container:
-    """A member, which finds its volume and all names where it expects them."""
-
-    def __init__(self, name, place, hosts, command, variables):
-        self.name, self.host, self.command, self.variables = name, hosts[0], command, variables
-        self.volume = f"{work}/{name}"
-        with open(f"{work}/hosts", "a") as file:
-            file.write(f"10.9.0.{place + 2} {' '.join(hosts)}\n")
-        shell(f"""
-            ip netns add {name}
-            ip link add name at-{name} type veth peer name eth0 netns {name}
-            ip link set dev at-{name} master members up
-            ip -n {name} address add 10.9.0.{place + 2}/24 dev eth0
-            ip -n {name} link set dev eth0 up
-            ip -n {name} link set dev lo up
-            mkdir {self.volume}""")
-
-    def execute(self, command, **options):
-        mounts = f"mount --bind {work}/hosts /etc/hosts; mount --bind {self.volume} /var/lib/aiond"
-        return subprocess.Popen(
-            ["ip", "netns", "exec", self.name, "unshare", "--mount", "sh", "-c", f'{mounts}; exec "$@"', "sh"]
-            + command, env=os.environ | self.variables, **options)
-
-    def output(self, command):
-        """None if the command fails."""
-        process = self.execute(command, stdout=subprocess.PIPE, text=True)
-        text, _ = process.communicate()
-        return None if process.returncode else text
-
-    def start(self):
-        self.process = self.execute(self.command)
-
-    def stop(self):
-        self.process.terminate()
-        if self.process.wait():
-            sys.exit(f"{self.name} ended with {self.process.returncode}, not with 0")
+def steps(procedure: str) -> list[list[str]]:
+    """Its commands, with the loops of one line unrolled."""
+    lines = []
+    for line in procedure.splitlines():
+        if loop := re.fullmatch(r"for (\w) in (.*?); do (.*); done", line):
+            lines += [loop[3].replace(f"${loop[1]}", value) for value in loop[2].split()]
+        else:
+            lines.append(line)
+    return [line.split() for line in lines]
 
 
-def until(what, condition):
-    end = time.monotonic() + 60
-    while not condition():
-        if time.monotonic() > end:
-            sys.exit(f"not so: {what}")
-        time.sleep(0.2)
+class Group:
+    """What an operator sees through aionctl in the first member."""
+
+    def __init__(self, execute: Callable[[list[str]], str | None]) -> None:
+        self._execute = execute
+
+    def aionctl(self, *words: str) -> str:
+        return self._execute(["aionctl", *words, "--timeout", "3"]) or ""
+
+    def check(self, numbers: list[int]) -> None:
+        def voters() -> list[int]:
+            members = json.loads(self.aionctl("members", "--json") or "[]")
+            return sorted(member["replica"] for member in members if member["votes"])
+
+        until(f"the voters are {numbers}", lambda: voters() == numbers)
+        until("the status is well", lambda: self.aionctl("status", "--check"))
+        if numbers == [1, 2, 3] and "precious" not in self.aionctl("databases"):
+            until("a write", lambda: self.aionctl("databases", "create", "precious"))
+
+    def check_recovery(self, recover: Callable[[], None]) -> None:
+        until("a write", lambda: self.aionctl("databases", "create", "newest"))
+        recover()
+        self.check([1, 2, 3])
+        # The log of a restored group begins far ahead.
+        is_restored = json.loads(self.aionctl("status", "--json"))[0]["committed"] > 2**40
+        if not is_restored or "newest" not in self.aionctl("databases"):
+            sys.exit("the group was not restored")
 
 
-def check(members, probes):
-    """probes: the commands that must succeed for a host."""
-    for member in members:
-        for probe in [["aionctl", "status", "--check"], *probes(member.host)]:
-            until(f"{member.name}: {' '.join(probe)}", lambda: member.output(probe) is not None)
+def check_backup(folder: Path) -> None:
+    until(f"{folder} has a backup", lambda: list(folder.glob("*.backup")))
 
 
-def run(members, probes, trial=lambda: None):
-    for member in members:
-        member.start()
-    try:
-        check(members, probes)
-        trial()
-        for member in members:
-            member.stop()
-    finally:
-        for member in members:
-            member.process.terminate()
+class Compose:
+    def __init__(self, engine: Engine, text: str) -> None:
+        self.engine, self.services = engine, yaml.safe_load(text)["services"]
+        self.running: dict[str, Container] = {}
+        self.sandboxes = {}
+        for name, service in self.services.items():
+            volumes = [volume.split(":") for volume in service["volumes"]]
+            mounts = {volume[1]: engine.volume(volume[0]) for volume in volumes}
+            self.sandboxes[name] = engine.sandbox([name], mounts, service.get("environment", {}))
+            self.sandboxes[name].folder = service["working_dir"]
+
+    def start(self, name: str, entry: list[str], words: list[str]) -> Container:
+        service = self.services[name]
+        own = [word.replace("$$", "$") for word in service.get("command", [])]
+        command = (entry or service.get("entrypoint", ["aiond"])) + (words or own)
+        return self.engine.start(self.sandboxes[name], command)
+
+    def follow(self, procedure: str) -> None:
+        members = [name for name, service in self.services.items() if "profiles" not in service]
+        for step in steps(procedure):
+            match step[2:]:
+                case ["run", "--rm", "--entrypoint", entry, name, *words]:
+                    self.start(name, [entry], words).wait()
+                case ["run", "--rm", name, *words]:
+                    self.start(name, [], words).wait()
+                case ["up", "--detach", *names]:
+                    for name in set(names or members) - self.running.keys():
+                        self.running[name] = self.start(name, [], [])
+                case ["exec", name, *words]:
+                    self.running[name].retry(words)
+                case ["stop"]:
+                    while self.running:
+                        self.running.popitem()[1].stop()
+                case _:
+                    sys.exit(f"unknown command: {step}")
 
 
-def compose():
-    with open(f"{examples}/compose.yaml") as file:
-        services = yaml.safe_load(file)["services"]
-    probe = next(iter(services.values()))["healthcheck"]["test"][1:]
-    data = {"AIOND_DATA": "/var/lib/aiond"}  # As in the Containerfile.
-    members = [
-        Container(name, place, [name], ["aiond", *service["command"]], service["environment"] | data)
-        for place, (name, service) in enumerate(services.items())]
-    run(members, lambda _: [probe])
+def try_compose(engine: Engine, text: str) -> None:
+    compose = Compose(engine, text)
+    group = Group(lambda command: compose.running["a"].output(command))
+    bootstrap, replace, recover = procedures(text)
+    compose.follow(bootstrap)
+    group.check([1, 2, 3])
+    for name in compose.running:
+        probe = " ".join(compose.services[name]["healthcheck"]["test"][1:])
+        compose.follow(f"podman compose exec {name} {probe}")
+    compose.follow("podman compose run --rm certs")
+    compose.running.pop("c").stop()
+    shutil.rmtree(engine.volume("data-c") / "data")
+    compose.follow(replace)
+    group.check([1, 2, 4])
+    group.check_recovery(lambda: compose.follow(recover))
+    check_backup(engine.volume("backups"))
+    compose.follow("podman compose stop")
 
 
-def pod(group, number, service_names):
-    [container] = group["spec"]["template"]["spec"]["containers"]
-    name = f"{group['metadata']['name']}-{number}"
-    variables = {}
+class Pod:
+    def __init__(self, engine: Engine, stateful_set: Yaml, number: int) -> None:
+        self.engine, self.name = engine, f"{stateful_set['metadata']['name']}-{number}"
+        spec, service = (
+            stateful_set["spec"]["template"]["spec"],
+            stateful_set["spec"]["serviceName"],
+        )
+        [self.first], [self.main] = spec["initContainers"], spec["containers"]
+        self.hosts = [f"{self.name}.{service}", service, f"{service}.default.svc"]
+        self.hosts.append(f"{service}.default.svc.cluster.local")
+        self.volumes = {"certificates": engine.volume("certs")}
+        for claim in stateful_set["spec"]["volumeClaimTemplates"]:
+            name = claim["metadata"]["name"]
+            self.volumes[name] = engine.volume(f"{name}-{self.name}")
+        mounts = {own["mountPath"]: self.volumes[own["name"]] for own in self.main["volumeMounts"]}
+        self.sandbox = engine.sandbox(self.hosts, mounts, {})
+        # The first pod has no label, as before Kubernetes 1.35.
+        fields = {"metadata.name": self.name}
+        fields["metadata.labels['topology.kubernetes.io/zone']"] = f"z{number}" if number else ""
+        for variable in self.main["env"]:
+            field = variable.get("valueFrom", {}).get("fieldRef", {}).get("fieldPath")
+            value = fields[field] if field else self.expanded(variable["value"])
+            self.sandbox.variables[variable["name"]] = value
 
-    def expanded(text):
-        return re.sub(r"\$\$|\$\((\w+)\)", lambda m: variables.get(m[1], m[0]) if m[1] else "$", text)
+    def expanded(self, text: str) -> str:
+        known = self.sandbox.variables
+        return re.sub(r"\$\$|\$\((\w+)\)", lambda m: known.get(m[1], m[0]) if m[1] else "$", text)
 
-    for variable in container["env"]:
-        variables[variable["name"]] = expanded(variable.get("value", name))
-    command = container.get("command", ["aiond"]) + container.get("args", [])
-    hosts = [f"{name}.{group['spec']['serviceName']}", *service_names]
-    return Container(name, 10 + number, hosts, [expanded(word) for word in command], variables)
+    def start(self) -> None:
+        command = [self.expanded(word) for word in self.first["command"]]
+        self.container, self.is_prepared = self.engine.start(self.sandbox, command), False
 
+    def advance(self) -> None:
+        if not self.is_prepared and self.container.status is not None:
+            self.container.wait()
+            self.container, self.is_prepared = self.engine.start(self.sandbox, ["aiond"]), True
 
-def kubernetes():
-    with open(f"{examples}/kubernetes.yaml") as file:
-        text = file.read()
-    [group] = [part for part in yaml.safe_load_all(text) if part["kind"] == "StatefulSet"]
-    [container] = group["spec"]["template"]["spec"]["containers"]
-    os.chdir(work)
-    # The commands at the head of the file make the certificates.
-    recipe = re.search(r"^#   aionctl certs ca\n.*?(?=^#   kubectl)", text, re.M | re.S)[0]
-    shell(re.sub(r"^#", "", recipe, flags=re.M) + "mount --bind certs /certificates")
-    service = group["spec"]["serviceName"]
-    names = [service, f"{service}.default.svc", f"{service}.default.svc.cluster.local"]
-    pods = [pod(group, number, names) for number in range(group["spec"]["replicas"])]
-    ports = {port["name"]: port["containerPort"] for port in container["ports"]}
-    gets = [container[probe]["httpGet"] for probe in ("livenessProbe", "readinessProbe")]
-
-    def probes(host):
-        return [
-            ["curl", "--silent", "--fail", "--insecure", "--noproxy", "*",
-             f"{get['scheme'].lower()}://{host}:{ports[get['port']]}{get['path']}"] for get in gets]
-
-    def trial():
-        for name in names:
-            command = ["aionctl", "databases", "--relay", "-s", f"{name}:{ports['members']}"]
-            until(f"a client gets in at {name}", lambda: pods[0].output(command) is not None)
-        reload_and_replace(pods, lambda: check(pods, probes))
-
-    run(pods, probes, trial)
+    def passes_probes(self) -> bool:
+        ports = {port["name"]: port["containerPort"] for port in self.main["ports"]}
+        gets = [self.main[probe]["httpGet"] for probe in ("livenessProbe", "readinessProbe")]
+        urls = [
+            f"{g['scheme'].lower()}://{self.hosts[0]}:{ports[g['port']]}{g['path']}" for g in gets
+        ]
+        curl = ["curl", "--silent", "--fail", "--insecure", "--noproxy", "*"]
+        return all(self.container.output([*curl, url]) is not None for url in urls)
 
 
-def reload_and_replace(pods, check_all):
-    first, last = pods[0], pods[-1]
+class Kubernetes:
+    def __init__(self, engine: Engine, text: str) -> None:
+        [own] = [part for part in yaml.safe_load_all(text) if part["kind"] == "StatefulSet"]
+        self.pods = [Pod(engine, own, number) for number in range(own["spec"]["replicas"])]
 
-    def answer(*command):
-        return json.loads(first.output(["aionctl", *command, "--json"]) or "[]")
+    def execute(self, command: list[str]) -> str | None:
+        for pod in self.pods:
+            pod.advance()
+        return self.pods[0].container.output(command) if self.pods[0].is_prepared else None
 
-    def check_voters(numbers):
-        check_all()
-        voters = [member["replica"] for member in answer("members") if member["votes"]]
-        if voters != numbers:
-            sys.exit(f"the voters are {voters}, not {numbers}")
+    def follow(self, procedure: str) -> None:
+        for step in steps(procedure):
+            match step:
+                case ["kubectl", "apply", *_]:
+                    for pod in self.pods:
+                        pod.start()
+                case ["kubectl", "scale", *_]:
+                    for pod in self.pods:
+                        pod.container.stop()
+                case ["kubectl", "exec", name, "-c", "prepare", "--", *words]:
+                    # As an operator would, it comes when the pod has tried to join.
+                    [pod] = [pod for pod in self.pods if pod.name == name]
+                    pod.container.retry(["sh", "-c", "grep -qsx sleep /proc/[0-9]*/comm"])
+                    if pod.container.output(words) is None:
+                        sys.exit(f"{step} has failed")
 
+
+def try_kubernetes(engine: Engine, text: str) -> None:
+    bootstrap, _, recover = procedures(text)
+    os.chdir(engine.work)
+    shell(bootstrap.partition("kubectl")[0])
+    cluster = Kubernetes(engine, text)
+    group, last = Group(cluster.execute), cluster.pods[-1]
+    cluster.follow(bootstrap)
+    group.check([1, 2, 3])
+    for pod in cluster.pods:
+        until(f"{pod.name} passes its probes", pod.passes_probes)
+        check_backup(pod.volumes["backups"])
+    for host in last.hosts:
+        last.container.retry(["aionctl", "databases", "--relay", "-s", f"{host}:7400"])
     # Only a reload that fails can be seen from outside.
-    os.rename(f"certs/replica-{last.name}.key", "key")
-    last.process.send_signal(signal.SIGHUP)
-    until("SIGHUP reaches aiond", lambda: any(server["warnings"] for server in answer("status")))
-    os.rename("key", f"certs/replica-{last.name}.key")
-    # A restart keeps the member. The second loss hits one that is no founder.
+    key = Path(f"certs/replica-{last.name}.key").rename("key")
+    until("aiond follows its files", lambda: f"{last.name}.key" in group.aionctl("status"))
+    key.rename(f"certs/replica-{last.name}.key")
+    # A restart keeps the member. The second loss hits one that is no initial member.
     for is_lost, number in [(False, 3), (True, 4), (False, 4), (True, 5)]:
-        last.stop()
+        last.container.stop()
         if is_lost:
-            shutil.rmtree(last.volume)
-            os.mkdir(last.volume)
+            shutil.rmtree(last.volumes["data"] / "data")
         last.start()
-        check_voters([1, 2, number])
+        group.check([1, 2, number])
+    for pod in cluster.pods:
+        pod.sandbox.variables["SET_ASIDE"] = "old"
+    group.check_recovery(lambda: cluster.follow(recover))
+    # The name stays in the file, and sets nothing aside again.
+    cluster.follow("kubectl scale\nkubectl apply")
+    group.check([1, 2, 3])
+    cluster.follow("kubectl scale")
 
 
-folders = ["/run/netns", "/var/lib/aiond", "/certificates"]
-made = [folder for folder in folders if not os.path.isdir(folder)]
-for folder in made:
-    os.mkdir(folder)
-try:
-    shell("""
-        mount -t tmpfs tmpfs /run/netns
-        ip link add name members type bridge
-        ip link set dev members up""")
-    compose()
-    kubernetes()
-finally:
-    # Each network is a mount below /run/netns, and `ip` may mount that folder once more.
-    for folder in ("/certificates", "/run/netns", "/run/netns"):
-        subprocess.run(["umount", "--lazy", folder], stderr=subprocess.DEVNULL)
-    shutil.rmtree(work)
-    for folder in made:
-        os.rmdir(folder)
+if __name__ == "__main__":
+    programs, examples = (Path(path).resolve() for path in sys.argv[1:])
+    os.environ["PATH"] = f"{programs}:{os.environ['PATH']}"
+    with running_engine(
+        ["/var/lib/aiond", "/var/backups/aiond", "/backups", "/certificates"]
+    ) as own:
+        try_compose(own, (examples / "compose.yaml").read_text())
+        try_kubernetes(own, (examples / "kubernetes.yaml").read_text())

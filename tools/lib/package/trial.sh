@@ -10,8 +10,9 @@ try_package() {
   expect "a reload leaves the process, a kill brings another" reload_and_kill
   expect "a wrong setting ends it once and for all" refuse_setting
   expect "an upgrade restarts it, and leaves the settings" upgrade_package
+  expect "it saves a backup, and recovers from a disaster as the manual says" recover
   expect "the archive runs where it is unpacked" run_archive "$2"
-  expect "the groups of Docs/Examples form, and their probes are well" run_examples "$1"
+  expect "the groups of Docs/Examples form, replace a member, and are restored" run_examples "$1"
   expect "removing it leaves the data, and nothing else" remove_package
   say "The package works."
 }
@@ -43,6 +44,10 @@ install_package() {
   [[ $(in_debian systemctl is-active aiond) == inactive ]]
   [[ $(in_debian stat -c '%U %a' /var/lib/aiond) == "aiond 700" ]]
   in_debian aiond --config /etc/aiond/aiond.json --print-config | grep 'enabled.*true'
+  in_debian aiond --config /etc/aiond/aiond.json --print-config | grep 'reload_interval.*10s'
+  in_debian grep '"revoked": "/etc/aiond/revoked.txt"' /etc/aiond/aiond.json
+  in_debian test -e /etc/aiond/revoked.txt
+  in_debian test -e /usr/share/man/man8/aiond-restore.8.gz
   in_debian test -e /usr/share/man/man8/aiond.8.gz
   in_debian bash -n /usr/share/bash-completion/completions/aionctl
 }
@@ -105,6 +110,19 @@ upgrade_package() {
   [[ $(main_process) != "$process" ]]
 }
 
+recover() {
+  in_debian sed -i '/^  "data":/a "must_exist": true, "backup.folder": "/var/backups/aiond",' /etc/aiond/aiond.json
+  in_debian systemctl restart aiond
+  within 30 "there is a backup" in_debian sh -c 'ls /var/backups/aiond/*.backup'
+  in_debian sh -c 'aiond rehearse /var/backups/aiond/*.backup'
+  # The second machine of the example is not there.
+  in_debian sh -ec "$(sed -n '/^sudo systemctl stop aiond/,/^sudo systemctl start aiond/ s/^sudo //p' \
+    "$package_root/Docs/Operating/Backup.md" | sed 's, /mnt/b,,')"
+  holds_databases before after
+  in_debian test -s /var/lib/aiond.old/identity
+  in_debian aionctl databases create restored
+}
+
 run_archive() {
   mkdir "$debian_root/opt/aiond"
   tar -xzf "$1" --strip-components=1 -C "$debian_root/opt/aiond"
@@ -115,7 +133,7 @@ run_archive() {
 # With the package's programs, beside the clean Debian, which has only a loopback.
 run_examples() {
   dpkg-deb --extract "$1" "$debian_root/opt/examples"
-  unshare --mount --net /usr/bin/python3 "$package_root/tools/lib/package/examples.py" \
+  unshare --mount --net /usr/bin/python3 -B "$package_root/tools/lib/package/examples.py" \
     "$debian_root/opt/examples/usr/bin" "$package_root/Docs/Examples"
   rm -r "$debian_root/opt/examples"
 }
