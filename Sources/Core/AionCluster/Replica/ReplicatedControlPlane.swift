@@ -298,6 +298,9 @@ extension ReplicatedControlPlane {
   /// The random incarnation of the group's first directory, as far as this member knows it.
   package var foundingNumber: UInt64? { board.group.foundingNumber }
 
+  /// Known as soon as the status shows it, which is before the delegate hears of it.
+  package var fault: NodeFault? { board.fault }
+
   /// What makes this member slow, as of the last tick.
   package var slowness: Slowness { board.group.slowness }
 

@@ -29,6 +29,7 @@ final class StatusBoard: Sendable {
 
   private struct State {
     var storage: DurableStatus
+    var fault: NodeFault?
     var group = GroupReport()
     /// When the thread last posted a report. It does at each tick.
     var reported = SuspendingClock.now
@@ -39,7 +40,10 @@ final class StatusBoard: Sendable {
   init(_ status: DurableStatus) { state = Mutex(State(storage: status)) }
 
   func post(_ status: NodeStatus, versions: (CatalogVersion, PlacementEpoch), disk: DiskUsage?) {
-    state.withLock { $0.storage.update(status, versions: versions, disk: disk) }
+    state.withLock { state in
+      state.storage.update(status, versions: versions, disk: disk)
+      state.fault = status.fault
+    }
   }
 
   func post(snapshot outcome: Result<LogIndex, ClusterError>) {
@@ -71,6 +75,7 @@ final class StatusBoard: Sendable {
     return status
   }
 
+  var fault: NodeFault? { state.withLock { $0.fault } }
   var group: GroupReport { state.withLock { $0.group } }
 
   /// The time since the thread last posted a report.

@@ -110,7 +110,7 @@ final class Switchboard: Host, ReplicaDelegate {
   var membership: Membership { state.withLock { $0.standing.membership } }
   var serving: Int { state.withLock { $0.serving } }
   var isLeaving: Bool { state.withLock { $0.isLeaving } }
-  var fault: NodeFault? { state.withLock { $0.fault } }
+  var fault: NodeFault? { plane?.fault ?? state.withLock { $0.fault } }
   /// Whether this member belongs to its group.
   var standing: OwnMembership { state.withLock { $0.standing } }
   /// Whether this process must search for its group.
