@@ -40,7 +40,8 @@ final class LostFounderTests {
     let plane = others.client
     try await servers[0].leave(group: plane)
     let fault = try await begin(founders)
-    #expect(fault?.exitCode == 76 && fault?.description.contains("aiond join") == true)
+    #expect(fault?.exitCode == 76)
+    #expect(fault?.description.contains("aiond join") == true)
     await plane.close()
     await members.close(others)
   }

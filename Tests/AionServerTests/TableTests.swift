@@ -104,7 +104,8 @@ struct TableTests {
       #expect(try await run("databases", "drop", "shop").errors.contains("ZA007"))
       try await plane.abort(txn)
       let unasked = try await run("tables", "drop", name)
-      #expect(unasked.status == 1 && unasked.errors.contains("3 shards, add --yes"))
+      #expect(unasked.status == 1)
+      #expect(unasked.errors.contains("3 shards, add --yes"))
       #expect(try await run("tables", "drop", name, "--yes").status == 0)
       #expect(try await plane.shards(in: 2).isEmpty)
     }

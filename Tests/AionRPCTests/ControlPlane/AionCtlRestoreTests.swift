@@ -66,6 +66,7 @@ struct AionCtlRestoreTests {
     let names = try FileManager.default.subpathsOfDirectory(atPath: fixtures)
     let name = try #require(names.filter { $0.hasSuffix(".snap") }.min())
     let told = try await Program.aionctl(["snapshot", "verify", fixtures + "/" + name])
-    #expect(told.exitCode == 1 && told.errors.contains("aiond rehearse --stay"), "\(told)")
+    #expect(told.exitCode == 1)
+    #expect(told.errors.contains("aiond rehearse --stay"), "\(told)")
   }
 }
