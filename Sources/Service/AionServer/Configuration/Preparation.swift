@@ -6,7 +6,7 @@ package import AionRPC
 package import Logging
 
 /// Fills an empty data directory, once, so that its member then starts with its usual settings. It
-/// ignores `mustExist`, which guards against the starts that nobody has asked for.
+/// ignores `mustExist`, which guards only the ordinary start of a member.
 package struct Preparation: Sendable {
   private let configuration: ServerConfiguration
   private let logger: Logger

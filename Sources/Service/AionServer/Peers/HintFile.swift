@@ -2,7 +2,7 @@ import AionCluster
 import AionFiles
 import Synchronization
 
-/// A small file whose former content would do after a crash. Another thread writes it, because a
+/// A small file that may lose its last write in a crash. Another thread writes the file, because a
 /// member that waits for an fsync sends no heartbeats.
 final class HintFile: Sendable {
   private struct State {
@@ -22,7 +22,8 @@ final class HintFile: Sendable {
   func replace(by text: String) {
     state.withLock { state in
       guard !state.isClosed, text != state.newest else { return }
-      (state.newest, state.isUnsaved) = (text, true)
+      state.newest = text
+      state.isUnsaved = true
       if !state.isWriting { state.isWriting = DedicatedThread.start { self.write() } }
     }
   }
