@@ -104,7 +104,7 @@ spec:
             matchLabels: { app: aiond }
       initContainers:
         - name: prepare
-          image: &image aiond:0.6.0
+          image: &image aiond:0.7.0
           securityContext: &restricted
             allowPrivilegeEscalation: false
             capabilities: { drop: [ALL] }

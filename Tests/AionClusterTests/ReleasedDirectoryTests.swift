@@ -45,6 +45,27 @@ struct ReleasedDirectoryTests {
     #expect(!state.diskEvidence(of: "x").stamps.isEmpty)
   }
 
+  @Test("A directory of 0.6.0 opens whole, from its interim snapshot and the conditions after it")
+  func levelFive() async throws {
+    let state = try await state(of: "0.6.0")
+    #expect(state.featureLevel == 5)
+    #expect(state.metadata(Array("plan/3".utf8))?.value == Array("gold".utf8))
+    for database in [2, 3] as [DatabaseID] {
+      let keys = state.metadata(prefix: [], in: database).entries.map(\.key)
+      #expect(keys == [Array("seat/\(database)/ben".utf8)])
+    }
+  }
+
+  @Test("A scheduled backup of 0.6.0 is known by its name, and has the state")
+  func scheduled() throws {
+    let fixture = Checkout.file("fixtures/releases/0.6.0").path
+    let name = try #require(
+      try FileManager.default.contentsOfDirectory(atPath: fixture + "/scheduled").first)
+    let state = try CatalogBackup(path: "\(fixture)/scheduled/\(name)").snapshot
+    #expect(BackupFile(name: name)?.index == state.applied)
+    #expect(try state.digest == CatalogBackup(path: fixture + "/backup").snapshot.digest)
+  }
+
   @Test("The spare snapshot of 0.5.0 makes up for a damaged snapshot and log")
   func spare() async throws {
     let folder = try DataFolder()

@@ -158,7 +158,11 @@ struct UpgradeTests {
       try await plane.put(7, at: "ab", in: numbers)
       #expect(try await plane.get("a", from: numbers) == nil)
       #expect(try await plane.observe("a", in: numbers).first { _ in true } == .some(nil))
-      await #expect(throws: ClusterError.needsFeatureLevel(5, current: release.level)) {
+      if release.level < .checksConditions {
+        await #expect(throws: ClusterError.needsFeatureLevel(5, current: release.level)) {
+          try await increment()
+        }
+      } else {
         try await increment()
       }
       try rig.stop(1)

@@ -1,7 +1,7 @@
 # Programs of the releases that every later one works with, built once from their commits.
 
 # Those of Docs/Reference/Releases.md, the oldest first: the commit, and the highest feature level that it knows.
-releases=("018fed0 0" "0d31ef4 1" "9f1af95 2" "7ff2fded 3" "78764ac0 4")
+releases=("018fed0 0" "0d31ef4 1" "9f1af95 2" "7ff2fded 3" "78764ac0 4" "8a1e764c 5")
 [[ -z ${AION_TWO_RELEASES:-} ]] || releases=("${releases[0]}" "${releases[${#releases[@]} - 1]}")
 
 # The releases take turns in one folder, so that the packages they depend on are compiled once.

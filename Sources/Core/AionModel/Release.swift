@@ -2,5 +2,5 @@
 public enum Release {
   /// The name of the release (Docs/Reference/Releases.md). Files and messages have their own
   /// versions.
-  public static let version = "0.6.0"
+  public static let version = "0.7.0"
 }

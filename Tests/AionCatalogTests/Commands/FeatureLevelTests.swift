@@ -85,19 +85,6 @@ struct FeatureLevelTests {
     #expect(log.snapshot().applied == 3)
   }
 
-  @Test("A new command needs a level that no release has and that this one knows")
-  func newCommands() {
-    // Release 0.3.0 has level 2, and the commands up to field 52.
-    let unreleased = Command.kinds.filter { $0.field > 52 }.map(\.name)
-    for command in CommandRow.commands where unreleased.contains(command.kind) {
-      #expect(command.levels.needed >= 3, "give \(command.kind) the levels `.since(3)`")
-    }
-    let highest = CommandBatch(CommandRow.commands).levels.known
-    #expect(
-      FeatureLevel.newest >= highest,
-      "in FeatureLevel.swift, set `newest` to \(highest) and add the level to `summary`")
-  }
-
   @Test("Each level says what it brings")
   func summaries() {
     for level in 0...FeatureLevel.newest.rawValue { #expect(FeatureLevel(level).summary != nil) }

@@ -200,12 +200,22 @@ extension CommandRow {
     unused.sample(
       .registerHost(HostIdentity(node: "a", agent: 2, disk: 3, leadership: .granted)),
       "register the host of node a, agent 2, disk 3, granted leadership",
-      #"{"kind":"registerHost","node":"a","agent":2,"disk":3,"leadership":"granted"}"#),
+      #"{"kind":"registerHost","node":"a","agent":2,"disk":3,"leadership":"granted"}"#
+    ).sample(
+      .registerHost(hostWithTraits),
+      "register the host of node b, agent 4, disk 5, reported leadership",
+      #"{"kind":"registerHost","node":"b","agent":4,"disk":5,"leadership":"reported"}"#),
     unused.sample(
       .reserveStop(["a"], for: .seconds(9), beside: ["b"]), "reserve a stop of 9s for a",
       #"{"kind":"reserveStop","nodes":["a"],"for":"9s","beside":["b"]}"#),
     unused.sample(.confirmRestore, "confirm the restore", #"{"kind":"confirmRestore"}"#),
   ]
+
+  private static var hostWithTraits: HostIdentity {
+    var host = HostIdentity(node: "b", agent: 4, disk: 5, leadership: .reported)
+    host.traits = HostTraits(hasInventory: true, splits: true)
+    return host
+  }
 
   static let unused = CommandRow(weight: 0) { _ in .confirmRestore }
 

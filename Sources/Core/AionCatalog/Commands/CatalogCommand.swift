@@ -13,7 +13,7 @@ protocol CatalogCommand: Sendable {
   /// Its field in `aion.v1.Command` (Docs/schema/aion/v1/command.proto).
   static var field: UInt32 { get }
 
-  /// `.since(3)` for a new command. Below that level it is refused before `apply` is called.
+  /// For a new command, a level that no release has. Below it, `apply` is not called.
   var levels: CommandLevels { get }
   /// Who may propose it.
   var proposer: Proposer { get }

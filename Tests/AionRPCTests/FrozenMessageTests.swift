@@ -1,3 +1,4 @@
+import AionCatalog
 import AionModel
 import AionRPC
 import AionWire
@@ -8,8 +9,8 @@ import Testing
 
 /// A fixture has a paragraph for each sample: its bytes in base64, and what protoc reads in them.
 /// `AION_REWRITE=1` writes a fixture that is missing, and never one anew.
-@Suite("The messages of hosts and of the elector keep their bytes", .needs("protoc"))
-struct FrozenHostMessageTests {
+@Suite("Released messages keep their bytes", .needs("protoc"))
+struct FrozenMessageTests {
   private let ttl: TimeToLive
 
   init() throws { ttl = try #require(TimeToLive(.seconds(4))) }
@@ -47,6 +48,27 @@ struct FrozenHostMessageTests {
     #expect(pages.map(\.again) == frozen)
   }
 
+  @Test("The requests that came with release 0.6.0 are as they were")
+  func laterRequests() throws {
+    let key = MetadataKey(database: 2, bytes: [3])
+    var read = CheckedRead()
+    read.conditions = [.metadata([4], hasIndex: 5)]
+    read.checkedAt = 6
+    read.steps = [.dropRole(name: "anna")]
+    read.subject = StateCondition(.prefix(key, count: 7, highest: 8))
+    read.after = [9]
+    let filters: [ChangeFilter] = [.table(TableKey(database: 10, relation: 11)), .node("a")]
+    let samples = [
+      QueryRequest(read, .local(atLeast: 12)).encoded(),
+      QueryRequest(MetadataQuery(key: key), .linearizable).encoded(),
+      WatchRequest(.entries(prefix: [13], 14), from: 15).encoded(),
+      WatchRequest(.batches(filters), from: 16).encoded(),
+      ReviewRequest(of: read.steps).encoded(), MemberFactsRequest().encoded(),
+      StrayNote(of: "b").encoded(),
+    ]
+    _ = try check(bytes: samples, as: "Operation", in: "requests", of: "0.6.0")
+  }
+
   private func check<Message: WireMessage & Equatable>(
     _ samples: [Message], as message: String, in fixture: String
   ) throws {
@@ -56,7 +78,7 @@ struct FrozenHostMessageTests {
 
   /// - Returns: The frozen bytes of each sample.
   private func check(
-    bytes samples: [[UInt8]], as message: String, in fixture: String
+    bytes samples: [[UInt8]], as message: String, in fixture: String, of release: String = "0.5.0"
   ) throws -> [[UInt8]] {
     let paragraphs = try samples.map { bytes -> String in
       let text = try Protoc.decode(bytes, as: message, in: "operation")
@@ -64,7 +86,7 @@ struct FrozenHostMessageTests {
       #expect(try Protoc.encode(text, as: message, in: "operation").sorted() == bytes.sorted())
       return Data(bytes).base64EncodedString() + "\n" + text
     }
-    let file = Checkout.file("fixtures/releases/0.5.0/messages/\(fixture).txt")
+    let file = Checkout.file("fixtures/releases/\(release)/messages/\(fixture).txt")
     let separator = "---\n"
     if ProcessInfo.processInfo.environment["AION_REWRITE"] != nil {
       let text = paragraphs.joined(separator: separator)
