@@ -108,6 +108,33 @@ struct EarlierClientTests {
     #expect(deliveries == [.nothing, .change, .state])
   }
 
+  @Test(
+    "They get the writes of random sessions without the stamps, and never fetch the state for them",
+    arguments: [2, 4, 5] as [FeatureLevel])
+  func randomSessions(level: FeatureLevel) throws {
+    let (first, second) = (SessionID.firstRandom, SessionID(.max))
+    var state = ClusterState(
+      try Machine.shop(with: .raiseFeatureLevel(to: 6), .openRandomSession(first)).snapshot)
+    var follower = ClusterState(try state.snapshot.fetched(at: level))
+    let once = Command.applyOnce(key: [1], fingerprint: 1)
+    let steps: [([Command], Change.Delivery)] = [
+      ([.openRandomSession(second)], .nothing), ([.createDatabase("a")], .change),
+      ([.createDatabase("a")], .nothing), ([.dropRole(name: "absent")], .nothing), ([], .nothing),
+      ([once, .putMetadata([1], value: [2])], .change), ([once], .nothing),
+      ([.closeSession(second), .createDatabase("b")], .change), ([.closeSession(first)], .nothing),
+    ]
+    for (number, (commands, expected)) in zip(UInt64(1)..., steps) {
+      let stamp = SessionStamp(session: first, sequence: SequenceNumber(number), answeredBelow: 1)
+      let batch = CommandBatch(commands, stamp: stamp)
+      let index = state.snapshot.applied.next
+      let change = Change(at: index, batch: batch, outcome: state.apply(batch, at: index))
+      try #require(change.delivery(knowing: level, in: state.snapshot) == expected, "\(batch)")
+      let fits = expected == .nothing || follower.apply(change.readable(at: level))
+      try #require(fits, "\(batch)")
+      #expect(try follower.snapshot.digest == state.snapshot.fetched(at: level).digest)
+    }
+  }
+
   @Test("The outcomes of tables in a session, which they cannot decode, become `done`")
   func outcomes() throws {
     var machine = try Machine.shop(with: .openSession)

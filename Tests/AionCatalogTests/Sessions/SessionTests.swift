@@ -36,6 +36,24 @@ struct SessionTests {
     #expect(try machine.apply(.openSession).outcomes == [.opened(3)])
   }
 
+  @Test("From level 6 on a leader draws the ids, and the counter stays where it is")
+  mutating func drawn() throws {
+    var generator = SplitMix64(seed: 1)
+    let asked = CommandBatch([.openSession, .openSession])
+    #expect(asked.drawingSessions(at: 5, using: &generator) == asked)
+    try machine.apply(.raiseFeatureLevel(to: 6))
+    let batch = asked.drawingSessions(at: 6, using: &generator)
+    try machine.apply(batch)
+    #expect(machine.snapshot.sessions().map(\.id.isRandom) == [false, true, true])
+    #expect(machine.snapshot.lastSessionID == 1)
+    for refused in [batch.commands[0], .openRandomSession(2)] {
+      #expect(duplicate(CommandBatch(refused)).ofCommand(at: 0) == nil)
+    }
+    var decoder = SnapshotDecoder()
+    try decoder.read(machine.snapshot.encoded())
+    #expect(try decoder.finish(appliedThrough: 9).digest == machine.snapshot.digest)
+  }
+
   @Test("A duplicate gets the first answer, index and versions included, and changes nothing")
   mutating func duplicates() throws {
     let batch = stamped(.createDatabase("a"), .beginTxn(.local), .upsertNode("n"), sequence: 1)

@@ -33,7 +33,7 @@ struct RecordKindTests {
 
   @Test(
     "A client that lacks the level of a kind gets the state without it, and finds its digest",
-    arguments: [0, 1, 2, 3] as [FeatureLevel])
+    arguments: [0, 1, 2, 3, 4, 5] as [FeatureLevel])
   func laterKind(level: FeatureLevel) throws {
     let old = state.readable(at: level)
     var decoder = SnapshotDecoder()
@@ -42,8 +42,9 @@ struct RecordKindTests {
     #expect(received.digest == old.digest && received.undecided() == old.undecided())
     #expect(received.featureLevel == level)
     for records in kinds where !(records is ShardDescriptor.Type) {
-      let count = records.count(in: state)
-      #expect(count > 0 && records.count(in: received) == (records.kind.level > level ? 0 : count))
+      let count = records.count(in: state.withoutRandomSessions)
+      #expect(count > 0)
+      #expect(records.count(in: received) == (records.kind.level > level ? 0 : count))
     }
     #expect(
       Array(received.shards())

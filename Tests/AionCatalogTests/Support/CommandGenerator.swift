@@ -74,8 +74,15 @@ struct CommandGenerator {
     let sequence =
       oneIn(40) ? UInt64.max : oneIn(20) ? base + 1_500 : base + UInt64(small(6))
     return SessionStamp(
-      session: SessionID(UInt64(small(5))), sequence: SequenceNumber(sequence),
+      session: session(), sequence: SequenceNumber(sequence),
       answeredBelow: SequenceNumber(oneIn(3) ? base + UInt64(small(3)) : base / 2))
+  }
+
+  /// One of a few counted ids, or now and then of a few random ones.
+  mutating func session() -> SessionID {
+    let canBeRandom = state.snapshot.featureLevel >= .hasRandomSessions
+    let first = canBeRandom && oneIn(2) ? SessionID.firstRandom.rawValue : 0
+    return SessionID(first + UInt64(small(5)))
   }
 
   private var stamps: UInt64 = 0

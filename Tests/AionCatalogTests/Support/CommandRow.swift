@@ -29,7 +29,11 @@ extension CommandRow {
   static let group: [CommandRow] = [
     CommandRow(weight: 15) { _ in .openSession }
       .sample(.openSession, "open a session", #"{"kind":"openSession"}"#),
-    CommandRow(weight: 7) { .closeSession(SessionID(UInt64($0.small(5)))) }
+    CommandRow(weight: 7) { .openRandomSession($0.session()) }
+      .sample(
+        .openRandomSession(.firstRandom), "open session 9223372036854775808",
+        #"{"kind":"openRandomSession","session":9223372036854775808}"#),
+    CommandRow(weight: 7) { .closeSession($0.session()) }
       .sample(.closeSession(12), "close session 12", #"{"kind":"closeSession","session":12}"#),
     CommandRow(weight: 3) {
       .raiseFeatureLevel(to: FeatureLevel(UInt32($0.small(Int(FeatureLevel.newest.rawValue) + 1))))

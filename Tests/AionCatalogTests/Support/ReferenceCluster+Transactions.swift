@@ -37,13 +37,14 @@ extension ReferenceCluster {
       txns.remove(at: place)
       extras.starts[id] = nil
     case .openSession:
-      if sessions.count == Limits.sessions {
-        let oldest = sessions.min { ($0.lastUsed, $0.id) < ($1.lastUsed, $1.id) }
-        sessions.removeAll { $0.id == oldest?.id }
-      }
       lastSession += 1
-      sessions.append(ReferenceSession(id: SessionID(lastSession), lastUsed: index))
-      return .opened(SessionID(lastSession))
+      return open(SessionID(lastSession), at: index)
+    case .openRandomSession(let id):
+      if featureLevel < 6 { throw .needsFeatureLevel(6, current: featureLevel) }
+      if id.rawValue >> 63 == 0 || sessions.contains(where: { $0.id == id }) {
+        throw Refusals.invalidArgument("session \(id) is no new random id; use openSession")
+      }
+      return open(id, at: index)
     case .closeSession(let id): sessions.removeAll { $0.id == id }
     case .raiseFeatureLevel(let level): if level > featureLevel { featureLevel = level }
     case .check(let condition):
@@ -114,5 +115,17 @@ extension ReferenceCluster {
       throw .unknownTransaction(id)
     }
     return place
+  }
+}
+
+extension ReferenceCluster {
+  fileprivate mutating func open(_ id: SessionID, at index: UInt64) -> CommandOutcome {
+    if sessions.count == Limits.sessions {
+      let oldest = sessions.min { ($0.lastUsed, $0.id) < ($1.lastUsed, $1.id) }
+      sessions.removeAll { $0.id == oldest?.id }
+    }
+    let place = sessions.lastIndex { $0.id < id }.map { $0 + 1 } ?? 0
+    sessions.insert(ReferenceSession(id: id, lastUsed: index), at: place)
+    return .opened(id)
   }
 }

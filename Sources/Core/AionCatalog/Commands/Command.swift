@@ -78,7 +78,8 @@ public enum Command: Hashable, Sendable {
   /// Removes the record of a decided transaction.
   case forgetTxn(TxnID)
 
-  /// Opens a session under the next id.
+  /// Opens a session under the next id. From feature level 6 on, the leader of a group logs
+  /// `openRandomSession` in its place.
   case openSession
   /// Removes a session with its stored outcomes; does nothing if it is not open.
   case closeSession(SessionID)
@@ -163,6 +164,11 @@ public enum Command: Hashable, Sendable {
   case check(StateCondition)
   /// Removes all values of the engine with keys that begin with a prefix, which must not be empty.
   case deleteMetadataPrefix([UInt8], in: DatabaseID = .cluster)
+
+  // The commands below need feature level 6.
+
+  /// Opens a session under an id that the leader has drawn. Clients propose `openSession`.
+  case openRandomSession(SessionID)
 }
 
 extension Command {
@@ -272,6 +278,7 @@ extension Command {
     case .check(let condition): try Visitor.visit(CheckCondition(condition: condition), &target)
     case .deleteMetadataPrefix(let bytes, let id):
       try Visitor.visit(DeleteMetadataPrefix(prefix: .init(database: id, bytes: bytes)), &target)
+    case .openRandomSession(let id): try Visitor.visit(OpenRandomSession(session: id), &target)
     }
   }
 
@@ -292,6 +299,6 @@ extension Command {
     ChangeShard.decoder, RegisterHost.decoder, AdvanceShard.decoder, ReserveStop.decoder,
     ConfirmRestore.decoder, ApplyOnce.decoder, DropKeeping.decoder, Undrop.decoder, Purge.decoder,
     RebuildCopy.decoder, BarNode.decoder, Reconcile.decoder, CheckCondition.decoder,
-    DeleteMetadataPrefix.decoder,
+    DeleteMetadataPrefix.decoder, OpenRandomSession.decoder,
   ]
 }

@@ -69,11 +69,15 @@ public struct SnapshotDecoder: Sendable {
     guard hasCounters else { throw WireError(.missingField(SnapshotField.counters), at: 0) }
     let database = snapshot.databaseRecords.last?.key ?? .default
     let txn = snapshot.txnRecords.last?.key ?? 0
-    let session = snapshot.sessionRecords.last?.key ?? 0
+    let session = snapshot.sessionRecords.elements.map(\.key).last(where: isCounted) ?? 0
     guard max(database, .default) <= snapshot.lastDatabaseID, txn <= snapshot.lastTxnID,
       snapshot.lastTxnID < TxnID(.max), session <= snapshot.lastSessionID,
       snapshot.lastSessionID < SessionID(.max)
     else { throw WireError(.valueOutOfRange(field: SnapshotField.counters), at: 0) }
+  }
+
+  private func isCounted(_ session: SessionID) -> Bool {
+    !session.isRandom || snapshot.featureLevel < .hasRandomSessions
   }
 
   private mutating func read(_ reader: inout WireReader) throws(WireError) {

@@ -8,11 +8,18 @@ extension ClusterSnapshot {
   /// records and the level that it does not know, and would then compute another digest.
   package func readable(at level: FeatureLevel) -> ClusterSnapshot {
     guard featureLevel > level else { return self }
-    var state = ClusterState(self)
+    var state = ClusterState(level < .hasRandomSessions ? withoutRandomSessions : self)
     if level < TableDescriptor.kind.level { state.hideTablesOfRanges() }
     for records in Self.recordKinds where records.kind.level > level { state.removeAll(records) }
     if level < .keepsCopies { state.hideFieldsOfLevel3() }
     state.snapshot.featureLevel = level
+    return state.snapshot
+  }
+
+  /// Releases before 0.7.0 refuse a state with a session above its counter.
+  package var withoutRandomSessions: ClusterSnapshot {
+    var state = ClusterState(self)
+    for (id, _) in sessionRecords.elements where id.isRandom { state.closeSession(id) }
     return state.snapshot
   }
 }
@@ -81,14 +88,17 @@ extension Change {
   }
 
   /// The change as a client gets it that knows feature levels up to `level`. A condition that has
-  /// held has no effect, so such a client need not know it.
+  /// held has no effect, so such a client need not know it. Nor has it the random sessions.
   package func readable(at level: FeatureLevel) -> Change {
-    guard level < .checksConditions, batch.commands.contains(where: \.isCondition),
-      case .success(var applied) = outcome
-    else { return self }
-    applied.outcomes = zip(batch.commands, applied.outcomes).filter { !$0.0.isCondition }.map(\.1)
+    func isHidden(_ command: Command) -> Bool {
+      level < .checksConditions && command.isCondition || command.isOfRandomSession
+    }
+    guard level < .hasRandomSessions, case .success(var applied) = outcome else { return self }
     var change = self
-    change.batch.commands.removeAll(where: \.isCondition)
+    if batch.stamp?.session.isRandom == true { change.batch.stamp = nil }
+    guard batch.commands.contains(where: isHidden) else { return change }
+    applied.outcomes = zip(batch.commands, applied.outcomes).filter { !isHidden($0.0) }.map(\.1)
+    change.batch.commands.removeAll(where: isHidden)
     change.outcome = .success(applied)
     return change
   }
@@ -102,7 +112,15 @@ extension Change {
     {
       return .nothing
     }
+    if level < .hasRandomSessions, changesOnlyRandomSessions { return .nothing }
     return readable(at: level).deliveryOfWrites(knowing: level, in: state)
+  }
+
+  private var changesOnlyRandomSessions: Bool {
+    if !batch.commands.isEmpty, batch.commands.allSatisfy(\.isOfRandomSession) { return true }
+    guard batch.stamp?.session.isRandom == true else { return false }
+    // A batch that `applyOnce` has skipped has the outcome of the earlier one.
+    return outcome.ofCommand(at: 0) == nil || (try? outcome.get())?.index != index
   }
 
   private func deliveryOfWrites(knowing level: FeatureLevel, in state: ClusterSnapshot) -> Delivery

@@ -26,6 +26,15 @@ extension ClusterState {
     return outcome
   }
 
+  /// Makes room by closing the session that was unused for the longest time.
+  mutating func openSession(_ id: SessionID) {
+    while snapshot.sessionRecords.count >= Limits.sessions, let oldest = snapshot.sessionUses.first
+    {
+      closeSession(oldest.key.session)
+    }
+    put(SessionRecord(id: id, lastUsed: index))
+  }
+
   /// Does nothing if the session is not open.
   mutating func closeSession(_ id: SessionID) {
     guard let session = snapshot.session(id) else { return }

@@ -154,7 +154,14 @@ extension ReplicatedControlPlane {
   @discardableResult
   public func propose(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
     if meetsGate(batch) { try await gate()?.vet(batch) }
-    return try await proposeAsSupervisor(batch)
+    return try await proposeAsSupervisor(drawingSessions(of: batch))
+  }
+
+  @inline(never)
+  private func drawingSessions(of batch: CommandBatch) -> CommandBatch {
+    guard batch.opensSession else { return batch }
+    var generator = SystemRandomNumberGenerator()
+    return batch.drawingSessions(at: catalog.read { $0.featureLevel }, using: &generator)
   }
 
   package func meetsGate(_ batch: CommandBatch) -> Bool {
@@ -181,7 +188,8 @@ extension ReplicatedControlPlane {
       if case .success = outcome { commits.add(.now - start) }
       done(outcome)
     }
-    do throws(ClusterError) { try queue.propose(Submission(batch), from: caller) } catch {
+    let submission = Submission(drawingSessions(of: batch))
+    do throws(ClusterError) { try queue.propose(submission, from: caller) } catch {
       caller.resume(.failure(error))
     }
   }

@@ -13,7 +13,7 @@ public struct FeatureLevel: Identity {
   /// The level that every release knows. Every log begins with it.
   public static let first: FeatureLevel = 0
   /// The highest level that this release knows.
-  public static let newest: FeatureLevel = 5
+  public static let newest: FeatureLevel = 6
 
   /// From this level on, copies are deleted only on evidence (Docs/Internals/Safety.md).
   package static let keepsCopies: FeatureLevel = 3
@@ -21,6 +21,8 @@ public struct FeatureLevel: Identity {
   package static let seesRollbacks: FeatureLevel = 4
   /// From this level on, a batch can have conditions, and delete a prefix of the metadata.
   package static let checksConditions: FeatureLevel = 5
+  /// From this level on, the leader of a group gives each new session a random id.
+  package static let hasRandomSessions: FeatureLevel = 6
 
   /// The features that the level adds, for people; nil for a level that this release does not know.
   public var summary: String? {
@@ -31,6 +33,7 @@ public struct FeatureLevel: Identity {
     case 3: "drops can be undone, lost copies are noticed, and a restore keeps newer tables"
     case 4: "rollbacks of members and nodes are noticed, and routes follow shards after a restore"
     case 5: "transactions on metadata, conditions in a batch, and the deletion of a prefix"
+    case 6: "sessions have random ids, so no two clients share one after a bootstrap or a rollback"
     default: nil
     }
   }

@@ -187,12 +187,5 @@ extension Change {
   fileprivate var isTimeKnown: Bool { proposedAt != .epoch }
 
   /// Whether the change only opens or closes sessions of clients.
-  var isOfSession: Bool {
-    batch.commands.allSatisfy { command in
-      switch command {
-      case .openSession, .closeSession: true
-      default: false
-      }
-    }
-  }
+  var isOfSession: Bool { batch.commands.allSatisfy(\.isOfSession) }
 }

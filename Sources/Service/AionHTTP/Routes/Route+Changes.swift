@@ -82,7 +82,6 @@ extension Found<Change> {
 extension Change {
   /// False for refusals, and for the bookkeeping of sessions.
   var isOfCatalog: Bool {
-    outcome.ofCommand(at: 0) != nil
-      && !batch.commands.allSatisfy { ["openSession", "closeSession"].contains($0.kind) }
+    outcome.ofCommand(at: 0) != nil && !batch.commands.allSatisfy(\.isOfSession)
   }
 }

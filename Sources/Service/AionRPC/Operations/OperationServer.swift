@@ -190,7 +190,10 @@ extension ClusterSnapshot {
   fileprivate func shown(to client: ClientIdentity) throws(ClusterError) -> ClusterSnapshot {
     let known = readable(at: client.knownLevel)
     let shown = client.readsPasswords ? known : known.hidingPasswords()
-    guard client.name == "aionctl", !shown.hasSameRecords(as: self) else { return shown }
+    // No backup needs the sessions, because a restore closes them.
+    guard client.name == "aionctl", !shown.hasSameRecords(as: self),
+      !shown.hasSameRecords(as: withoutRandomSessions)
+    else { return shown }
     guard client.readsPasswords else {
       throw .other(
         sqlState: "42501",

@@ -21,14 +21,9 @@ struct OpenSession: CatalogCommand {
   }
 
   func apply(to state: inout ClusterState) throws(ClusterError) -> CommandOutcome {
-    while state.snapshot.sessionRecords.count >= Limits.sessions,
-      let oldest = state.snapshot.sessionUses.first
-    {
-      state.closeSession(oldest.key.session)
-    }
     let id = SessionID(state.snapshot.lastSessionID.rawValue + 1)
     state.snapshot.lastSessionID = id
-    state.put(SessionRecord(id: id, lastUsed: state.index))
+    state.openSession(id)
     return .opened(id)
   }
 }

@@ -6,7 +6,7 @@ struct CatalogCommands {
   private let nodes: [NodeID] = ["a", "b", "c", "d", "e", "f"]
   private let names = ["ada", "bob", "carol", "dave"]
   /// The feature level of the group.
-  private var level = FeatureLevel.first
+  private(set) var level = FeatureLevel.first
   private var tables = TableCommands()
   /// The newest registration of each node that a client has seen.
   private var registrations: [NodeID: NodeRegistration] = [:]

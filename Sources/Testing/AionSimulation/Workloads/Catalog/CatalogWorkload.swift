@@ -57,6 +57,8 @@ public struct CatalogWorkload: Workload {
       }
       batch.stamp = sessions.begin(for: client)
       invoke(batch, by: client, at: now)
+    } else {
+      batch = batch.drawingSessions(at: commands.level, using: &generator)
     }
     return .write(batch, encoded: batch.encoded(), isRepeatable: batch.stamp != nil)
   }

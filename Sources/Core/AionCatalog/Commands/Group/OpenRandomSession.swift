@@ -1,0 +1,67 @@
+package import AionModel
+import AionText
+import AionWire
+
+/// A client may outlive its group. If the next group counted its sessions from 1 again, it would
+/// give that client's id to another one, and answer the writes of each with the outcomes of the
+/// other. A random id belongs to one client in every history.
+struct OpenRandomSession: CatalogCommand {
+  static let kind = "openRandomSession"
+  static let field: UInt32 = 61
+  let session: SessionID
+
+  var levels: CommandLevels { .since(.hasRandomSessions) }
+  var proposer: Proposer { .leader }
+  var hazards: [Hazard] { [] }
+  var subjects: CommandSubjects { .init(movesNoVersion: true) }
+  var fields: JSONFields { ["session": .identity(session)] }
+
+  func write(to words: inout Words) { words.add("open session ", session) }
+
+  func encode(into writer: inout WireWriter) { writer.varint(1, session.rawValue) }
+
+  static func read(_ message: MessageFields, names: inout NodeNames) throws(WireError) -> Command {
+    .openRandomSession(SessionID(try message.number(1)))
+  }
+
+  func apply(to state: inout ClusterState) throws(ClusterError) -> CommandOutcome {
+    guard session.isRandom, state.snapshot.session(session) == nil else {
+      throw Refusals.invalidArgument("session \(session) is no new random id; use openSession")
+    }
+    state.openSession(session)
+    return .opened(session)
+  }
+}
+
+extension CommandBatch {
+  package var opensSession: Bool {
+    commands.contains { if case .openSession = $0 { true } else { false } }
+  }
+
+  /// The batch as a leader logs it. The leader draws the ids, so clients of every release get
+  /// random ones, and none can choose its own.
+  package func drawingSessions(
+    at level: FeatureLevel, using generator: inout some RandomNumberGenerator
+  ) -> CommandBatch {
+    guard level >= .hasRandomSessions else { return self }
+    var drawn = self
+    for case (let place, .openSession) in commands.enumerated() {
+      let id = SessionID(generator.next() | SessionID.firstRandom.rawValue)
+      drawn.commands[place] = .openRandomSession(id)
+    }
+    return drawn
+  }
+}
+
+extension Command {
+  /// Whether it only opens or closes a client's session.
+  package var isOfSession: Bool {
+    if case .closeSession = self { return true }
+    return self == .openSession || isOfRandomSession
+  }
+
+  var isOfRandomSession: Bool {
+    if case .closeSession(let id) = self { return id.isRandom }
+    return if case .openRandomSession = self { true } else { false }
+  }
+}
