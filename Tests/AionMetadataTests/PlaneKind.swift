@@ -6,7 +6,11 @@ import Testing
 enum PlaneKind: CaseIterable {
   case memory, embedded, member, remote, cache, session
 
-  func run(_ body: (TestedPlane) async throws -> Void) async throws {
+  /// - Parameter sharding: The settings of an embedded control plane or a server.
+  func run(
+    sharding: ShardingConfiguration = ShardingConfiguration(),
+    _ body: (TestedPlane) async throws -> Void
+  ) async throws {
     let members = try LoopbackMembers()
     defer { members.remove() }
     switch self {
@@ -15,12 +19,15 @@ enum PlaneKind: CaseIterable {
       _ = try plane.propose(CommandBatch(.raiseFeatureLevel(to: .newest)))
       try await body(TestedPlane(plane: plane, other: plane) { plane.feed.close() })
     case .embedded:
-      try await withDurableControlPlane(at: members.folder + "/a") { plane in
+      var settings = DurableConfiguration()
+      settings.sharding = sharding
+      try await withDurableControlPlane(at: members.folder + "/a", configuration: settings) {
+        plane in
         _ = try await plane.propose(.raiseFeatureLevel(to: .newest))
         try await body(TestedPlane(plane: plane, other: plane) { await plane.close() })
       }
     case .member, .remote, .cache, .session:
-      try await members.withServer { server in
+      try await members.withServer(sharding: sharding) { server in
         let remote = [server].client
         let tested = try await client(of: server, remote)
         do { try await body(tested) } catch { Issue.record(error) }
@@ -84,8 +91,13 @@ struct TestedPlane: Sendable {
 
 extension LoopbackMembers {
   /// A lone member at the newest feature level, in the folder `a`.
-  func withServer(_ body: (MemberServer) async throws -> Void) async throws {
-    let server = try await start("a", at: Address(host: "127.0.0.1", port: 0))
+  func withServer(
+    sharding: ShardingConfiguration = ShardingConfiguration(),
+    _ body: (MemberServer) async throws -> Void
+  ) async throws {
+    let server = try await start("a", at: Address(host: "127.0.0.1", port: 0)) {
+      $0.sharding = sharding
+    }
     try await keepLooking(for: "the first entries of a leader") {
       let state = server.member.snapshot()
       return state.featureLevel == .newest && server.member.status().role == .leader

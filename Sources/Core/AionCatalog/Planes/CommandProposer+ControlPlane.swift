@@ -10,7 +10,7 @@ extension MetadataReader where Self: CommandProposer {
   }
 
   public func shards(in database: DatabaseID) async throws(ClusterError) -> [ShardDescriptor] {
-    try await snapshot().shards(in: database)
+    try await read { $0 }.shards(in: database)
   }
 
   public func shards(of table: TableKey) async throws(ClusterError) -> [ShardDescriptor] {

@@ -1,6 +1,6 @@
 public import AionModel
 
-/// A control plane whose leader checks policies, because its settings may have attributes of nodes.
+/// A control plane that checks policies itself, because settings may have attributes of nodes.
 package protocol PolicyChecker: CommandProposer {
   func shortfalls(of policy: PlacementPolicy) async throws(ClusterError) -> [String]
 }
@@ -10,7 +10,7 @@ extension CommandProposer {
   /// shards to which it is attached.
   ///
   /// - Parameter accepting: Whether to store it even if the live nodes cannot satisfy it. Their
-  ///   stored attributes count and, over the network, those in the leader's settings.
+  ///   stored attributes count, and those in the settings; over the network, in the leader's.
   /// - Throws: `policyUnsatisfiable`, `invalidArgument` and `overLimit` of `Refusals`.
   public func setPolicy(
     _ policy: PlacementPolicy, accepting: Bool = false

@@ -29,8 +29,9 @@ public protocol CommandProposer: Sendable {
 
   /// The control plane to which this one passes its calls; nil by default.
   ///
-  /// Give it if your type wraps a client or a cache, as for logging. Transactions and metadata are
-  /// then read as on that one, and not from the whole state of `read`. Writes still use `propose`.
+  /// Give it if your type wraps another control plane, as for logging. Yours then reads, watches
+  /// and places tables as that one does, and its `propose` still sees every write. Without it all
+  /// reads go through `read` and `snapshot()`, which on a client fetch the whole state.
   var wrappedPlane: (any CommandProposer)? { get }
 }
 
@@ -38,7 +39,8 @@ extension CommandProposer {
   /// By default a control plane wraps none.
   public var wrappedPlane: (any CommandProposer)? { nil }
 
-  /// This control plane, or else the first of this kind that it wraps.
+  /// This control plane, or else the first of this kind that it wraps. Every ability beyond the
+  /// requirements above is looked up here, so that no wrapper hides one.
   package func unwrapped<Kind>(as kind: Kind.Type) -> Kind? {
     self as? Kind ?? wrappedPlane?.unwrapped(as: kind)
   }

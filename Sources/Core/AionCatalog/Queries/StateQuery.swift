@@ -48,14 +48,3 @@ extension CommandProposer {
     return try query.answer(from: try await snapshot())
   }
 }
-
-extension SessionProposer: QuerySender where Base: QuerySender {
-  package func answer<Asked: StateQuery>(to query: Asked) async throws(ClusterError) -> Asked.Answer
-  {
-    try await base.answer(to: query)
-  }
-
-  package func appliedPage(from index: LogIndex) async throws(ClusterError) -> ChangePage {
-    try await base.appliedPage(from: index)
-  }
-}

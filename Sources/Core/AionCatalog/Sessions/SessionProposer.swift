@@ -57,6 +57,9 @@ public final class SessionProposer<Base: CommandProposer>: CommandProposer, Cont
   /// The clock of the other proposer.
   public var now: WallTime { base.now }
 
+  /// The other proposer.
+  public var wrappedPlane: (any CommandProposer)? { base }
+
   /// The current session; nil before the first write.
   public var session: SessionID? { state.withLock { $0.session?.id } }
 
@@ -284,13 +287,7 @@ extension ClusterError {
   }
 }
 
-extension SessionProposer: ServerClient where Base: ServerClient {}
-
-extension SessionProposer: ChangeSource, FilteringSource where Base: ChangeSource {
-  package func watch(_ interest: Interest, from index: LogIndex) -> any PageReader {
-    base.pages(of: interest, from: index)
-  }
-
+extension SessionProposer: ChangeSource where Base: ChangeSource {
   public func changePage(from index: LogIndex) async throws(ClusterError) -> ChangePage {
     try await base.changePage(from: index)
   }

@@ -8,21 +8,25 @@ package struct MetadataFollower: Sendable {
     case edits([MetadataChange.Edit])
   }
 
-  private let source: any ChangeSource
+  private let plane: any CommandProposer
+  /// Nil if neither the control plane nor one that it wraps has changes.
+  private let source: (any ChangeSource)?
   private let query: MetadataQuery
   /// Nil when the entries must be listed.
   private var changes: MetadataChangeStream.Iterator?
   /// The index of the last update.
   private var reached: LogIndex?
 
-  package init(of query: MetadataQuery, on source: some ChangeSource) {
-    self.source = source
+  package init(of query: MetadataQuery, on plane: some CommandProposer) {
+    self.plane = plane
+    source = plane.unwrapped(as: (any ChangeSource).self)
     self.query = query
   }
 
   /// - Throws: `closed`, `cancelled`. Only the first call throws if the database does not exist or
   ///   the group is away.
   package mutating func next() async throws(ClusterError) -> Update {
+    guard let source else { throw .noChanges(of: type(of: plane)) }
     var isGroupAway = false
     while true {
       if Task.isCancelled { throw .cancelled }
@@ -30,12 +34,14 @@ package struct MetadataFollower: Sendable {
         // This call waits for a member, and ends when the client is closed.
         if isGroupAway { _ = try await source.changePage(from: 1) }
         isGroupAway = false
-        guard let change = try await changes?.next() else { return .all(try await list()) }
+        guard let change = try await changes?.next() else {
+          return .all(try await list(andWatch: source))
+        }
         reached = change.index
         return .edits(change.edits.filter { isFollowed($0.key) })
       } catch {
         changes = nil
-        isGroupAway = reached != nil && source.querySender != nil && error.passesWithTime
+        isGroupAway = reached != nil && plane.querySender != nil && error.passesWithTime
         if case .compacted = error { continue }
         guard isGroupAway else { throw error }
       }
@@ -46,7 +52,9 @@ package struct MetadataFollower: Sendable {
 
   /// The pages may be of different states. The changes between the oldest and the newest of those
   /// make one state of them.
-  private mutating func list() async throws(ClusterError) -> OrderedTree<MetadataKey, [UInt8]> {
+  private mutating func list(
+    andWatch source: any ChangeSource
+  ) async throws(ClusterError) -> OrderedTree<MetadataKey, [UInt8]> {
     let prefix = query.prefix
     var entries = OrderedTree<MetadataKey, [UInt8]>()
     func set(_ key: [UInt8], to value: [UInt8]?) {
@@ -60,7 +68,7 @@ package struct MetadataFollower: Sendable {
     var sieve = ChangeSieve(.entries(prefix: prefix.bytes, prefix.database))
     while through < newest {
       if let gap = sieve.gap { throw gap }
-      let page = sieve.sift(try await appliedPage(from: through.next))
+      let page = sieve.sift(try await appliedPage(from: through.next, of: source))
       for edit in page.entries.flatMap(\.edits) { set(edit.key, to: edit.value) }
       through = max(through, page.through)
     }
@@ -70,21 +78,23 @@ package struct MetadataFollower: Sendable {
     return entries
   }
 
-  private func appliedPage(from index: LogIndex) async throws(ClusterError) -> ChangePage {
-    guard let sender = source.querySender else {
+  private func appliedPage(
+    from index: LogIndex, of source: any ChangeSource
+  ) async throws(ClusterError) -> ChangePage {
+    guard let sender = plane.querySender else {
       return try await source.changePage(from: index)
     }
     return try await sender.appliedPage(from: index)
   }
 
   private func pages() async throws(ClusterError) -> [MetadataPage] {
-    guard reached != nil else { return try await pages(from: PageSource(source)) }
+    guard reached != nil else { return try await pages(from: PageSource(plane)) }
     // Unlike the first listing, a later one needs no leader to confirm a local state.
     let own: PageSource
-    if let sender = source.querySender {
+    if let sender = plane.querySender {
       own = .member(sender)
     } else {
-      own = .state(try await source.snapshot())
+      own = .state(try await plane.snapshot())
     }
     let before = try await own.emptyPage()
     do { return try await pages(from: own) } catch {
@@ -112,6 +122,13 @@ extension PageSource {
 }
 
 extension ClusterError {
+  fileprivate static func noChanges(of type: any CommandProposer.Type) -> ClusterError {
+    .other(
+      sqlState: "0A000",  // feature_not_supported
+      message: "\(type) has no changes to observe; let it name its wrappedPlane, or conform to "
+        + "ChangeSource")
+  }
+
   fileprivate var passesWithTime: Bool {
     if case .unreachable = self { return true }
     return if case .notLeader = self { true } else { false }

@@ -13,7 +13,7 @@ package protocol FilteringSource {
 
 extension ChangeSource {
   func pages(of interest: Interest, from index: LogIndex) -> any PageReader {
-    (self as? any FilteringSource)?.watch(interest, from: index)
+    unwrapped(as: (any FilteringSource).self)?.watch(interest, from: index)
       ?? SiftingReader(of: self, for: interest, from: index)
   }
 }

@@ -2,6 +2,7 @@ public import AionCatalog
 public import AionLog
 public import AionModel
 public import AionNode
+package import AionPlacement
 import AionRaft
 import Synchronization
 
@@ -19,7 +20,7 @@ import Synchronization
 /// The application provides the network: it passes received envelopes to `receive`, and sends those
 /// that the `ReplicaDelegate` gets.
 public final class ReplicatedControlPlane: ControlPlane, ClusterCatalog, TxnCoordinator,
-  CommandProposer, ChangeSource, FeedOwner
+  CommandProposer, ChangeSource, FeedOwner, ShardingOwner
 {
   /// The data directory.
   public let path: String
@@ -41,6 +42,7 @@ public final class ReplicatedControlPlane: ControlPlane, ClusterCatalog, TxnCoor
   let room: EnvelopeRoom
   let requestLimit: Int
   package let ending: Ending
+  package let sharding: ShardingConfiguration
   /// Holds it weakly, because the gate holds this control plane.
   private let gate: @Sendable () -> (any WriteGate)?
   private let backups = Mutex<Task<Void, Never>?>(nil)
@@ -61,6 +63,7 @@ public final class ReplicatedControlPlane: ControlPlane, ClusterCatalog, TxnCoor
     ending = replica.ending
     self.room = room
     self.syncs = syncs
+    sharding = configuration.storage.sharding
     requestLimit = configuration.maximumQueuedRequests
     let witness = delegate as? any BackupWitness
     let keeping = replica.keepBackups(configuration.storage) {

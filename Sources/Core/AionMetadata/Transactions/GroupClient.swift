@@ -2,7 +2,7 @@ package import AionCatalog
 package import AionModel
 
 /// What a transaction needs of a control plane that reaches its group over a network.
-package protocol GroupClient: CommandProposer {
+package protocol GroupClient: ServerClient {
   /// The same for all control planes that share their connections.
   var connections: ObjectIdentifier { get }
   /// It changes when the client moves to a restored group.
@@ -17,36 +17,12 @@ package protocol GroupClient: CommandProposer {
     _ read: CheckedRead
   ) async throws(ClusterError) -> CheckedRead.Answer
 
-  /// As `propose`, but the batch is never applied in another cluster than this one.
+  /// Proposes the batch, which is never applied in another cluster than this one.
   ///
-  /// - Parameter wrapper: Gets the batch in place of this client, to which it passes it.
+  /// - Parameter plane: This client, or a wrapper that passes the batch on to it.
   nonisolated(nonsending) func commit(
-    _ batch: CommandBatch, in cluster: ClusterID?, through wrapper: (any CommandProposer)?)
+    _ batch: CommandBatch, in cluster: ClusterID?, through plane: any CommandProposer)
     async throws(ClusterError)
-}
-
-extension SessionProposer: GroupClient where Base: GroupClient {
-  package var connections: ObjectIdentifier { base.connections }
-  package var currentCluster: ClusterID? { base.currentCluster }
-
-  nonisolated(nonsending) package func synchronizedCopy() async throws(ClusterError)
-    -> ClusterSnapshot?
-  {
-    try await base.synchronizedCopy()
-  }
-
-  nonisolated(nonsending) package func send(
-    _ read: CheckedRead
-  ) async throws(ClusterError) -> CheckedRead.Answer {
-    try await base.send(read)
-  }
-
-  /// The client has a session of its own.
-  nonisolated(nonsending) package func commit(
-    _ batch: CommandBatch, in cluster: ClusterID?, through wrapper: (any CommandProposer)?
-  ) async throws(ClusterError) {
-    try await base.commit(batch, in: cluster, through: wrapper)
-  }
 }
 
 extension ClusterError {

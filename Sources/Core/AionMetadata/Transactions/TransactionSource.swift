@@ -6,6 +6,8 @@ import AionPlacement
 // An edit lets one task read at a time, and none once it is finished.
 final class TransactionSource: @unchecked Sendable {
   let plane: any CommandProposer
+  /// The same for all control planes that lead to one log by one way, however they are wrapped.
+  let identity: ObjectIdentifier
   private let client: (any GroupClient)?
   /// The state that this attempt reads; nil before its first read, and if members answer the reads.
   private var state: ClusterSnapshot?
@@ -15,10 +17,8 @@ final class TransactionSource: @unchecked Sendable {
   init(_ plane: some CommandProposer) {
     self.plane = plane
     client = plane.unwrapped(as: (any GroupClient).self)
+    identity = client?.connections ?? plane.localIdentity
   }
-
-  /// Transactions with the same one take turns.
-  var identity: ObjectIdentifier { client?.connections ?? ObjectIdentifier(plane as AnyObject) }
 
   nonisolated(nonsending) func answer(
     to read: CheckedRead
@@ -75,9 +75,17 @@ final class TransactionSource: @unchecked Sendable {
 
   nonisolated(nonsending) func commit(_ batch: CommandBatch) async throws(ClusterError) {
     if let client {
-      return try await client.commit(
-        batch, in: cluster, through: plane is any GroupClient ? nil : plane)
+      return try await client.commit(batch, in: cluster, through: plane)
     }
     _ = try await plane.propose(batch.hasUnplacedTables ? plane.placingNewTables(of: batch) : batch)
+  }
+}
+
+extension CommandProposer {
+  fileprivate var localIdentity: ObjectIdentifier {
+    if let feed = unwrapped(as: (any FeedOwner).self)?.feed { return ObjectIdentifier(feed) }
+    if let wrappedPlane { return wrappedPlane.localIdentity }
+    // A value has no identity.
+    return Self.self is AnyClass ? ObjectIdentifier(self as AnyObject) : ObjectIdentifier(Self.self)
   }
 }

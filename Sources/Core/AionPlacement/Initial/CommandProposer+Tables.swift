@@ -20,8 +20,8 @@ extension CommandProposer {
   /// Creates a table with one log entry. Its shards are placed by the nearest stored policy, or
   /// else by the settings.
   ///
-  /// - Parameter settings: For a control plane in this process. If they are all defaults, a
-  ///   `DurableControlPlane` uses its own, as a server always does.
+  /// - Parameter settings: For a control plane in this process. If they are all defaults, an
+  ///   embedded one or a member uses its own, as a server always does.
   /// - Throws: `unknownDatabase`; `tableExists`, `tableNotPlaced`, `unknownPolicy`,
   ///   `invalidArgument` and `overLimit` of `Refusals`.
   @discardableResult
@@ -44,7 +44,7 @@ extension CommandProposer {
   ) async throws(ClusterError) -> CommandBatch {
     if isServerClient { return batch }
     var settings = settings
-    if let own = self as? any ShardingOwner, settings == ShardingConfiguration() {
+    if let own = unwrapped(as: (any ShardingOwner).self), settings == ShardingConfiguration() {
       settings = own.sharding
     }
     try settings.check()
@@ -53,6 +53,13 @@ extension CommandProposer {
 }
 
 /// A control plane in this process that has settings of its own.
-package protocol ShardingOwner: CommandProposer {
+package protocol ShardingOwner: PolicyChecker {
   var sharding: ShardingConfiguration { get }
+}
+
+extension ShardingOwner {
+  package func shortfalls(of policy: PlacementPolicy) async throws(ClusterError) -> [String] {
+    let state = try await snapshot()
+    return sharding.policy.overridden(by: policy, in: state).shortfalls(on: state.nodes())
+  }
 }

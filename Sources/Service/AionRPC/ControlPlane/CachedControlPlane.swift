@@ -148,7 +148,7 @@ extension CachedControlPlane {
 
 // MARK: - Writing
 
-extension CachedControlPlane: ServerClient {
+extension CachedControlPlane {
   /// The wall clock of this machine.
   public var now: WallTime { remote.now }
 

@@ -38,11 +38,10 @@ extension RemoteControlPlane: GroupClient {
   }
 
   nonisolated(nonsending) package func commit(
-    _ batch: CommandBatch, in cluster: ClusterID?, through wrapper: (any CommandProposer)?
+    _ batch: CommandBatch, in cluster: ClusterID?, through plane: any CommandProposer
   ) async throws(ClusterError) {
     _ = try await OwnCluster.$required.withValue(cluster) { () -> BatchOutcome in
-      do throws(ClusterError) { return .success(try await (wrapper ?? self).propose(batch)) } catch
-      {
+      do throws(ClusterError) { return .success(try await plane.propose(batch)) } catch {
         return .failure(await withUpgradeAdvice(error))
       }
     }.get()
@@ -75,8 +74,8 @@ extension CachedControlPlane: GroupClient {
   }
 
   nonisolated(nonsending) package func commit(
-    _ batch: CommandBatch, in cluster: ClusterID?, through wrapper: (any CommandProposer)?
+    _ batch: CommandBatch, in cluster: ClusterID?, through plane: any CommandProposer
   ) async throws(ClusterError) {
-    try await remote.commit(batch, in: cluster, through: wrapper ?? self)
+    try await remote.commit(batch, in: cluster, through: plane)
   }
 }

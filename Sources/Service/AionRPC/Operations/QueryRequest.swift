@@ -68,7 +68,7 @@ extension StateQuery {
   }
 }
 
-extension RemoteControlPlane: QuerySender, ServerClient {
+extension RemoteControlPlane: QuerySender {
   /// Has a member answer the query. If the member's release does not know the query or a column,
   /// or if the answer is longer than a frame, it is computed here from the complete state.
   package func answer<Asked: StateQuery>(

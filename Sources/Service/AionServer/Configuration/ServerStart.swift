@@ -160,6 +160,7 @@ struct ServerStart {
       tick: configuration.tick, electionTicks: configuration.electionTicks,
       commitDelay: configuration.commitDelay)
     replica.isMoved = configuration.isMoved
+    replica.storage.sharding = configuration.sharding
     return replica
   }
 }

@@ -1,7 +1,7 @@
 public import AionCatalog
 public import AionModel
 
-extension ChangeSource {
+extension CommandProposer {
   /// All entries of a keyspace in the order of their keys: at once, and then after each change.
   ///
   ///     for try await all in plane.observe(tenants) { show(all) }
@@ -10,6 +10,8 @@ extension ChangeSource {
   /// falls far behind skips to the newest state. After its first element the sequence waits while
   /// the group is away, and a dropped database has no entries. It ends when the control plane is
   /// closed, and throws `Refusals.invalidValue` and `cancelled`.
+  ///
+  /// A `CommandProposer` of your own must name its `wrappedPlane`, or be a `ChangeSource`.
   public func observe<Value>(
     _ keyspace: Keyspace<Value>
   ) -> some AsyncSequence<[Keyspace<Value>.Entry], ClusterError> & Sendable {
