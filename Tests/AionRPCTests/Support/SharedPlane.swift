@@ -297,11 +297,12 @@ extension SharedPlane {
   ///   level that the client reports.
   func serve(
     _ replica: ReplicaID, heartbeat: Duration = .seconds(1), clientLevel: FeatureLevel? = nil,
+    founding: FoundingMarks? = nil,
     _ change: (inout Endpoint.Setup) -> Void = { _ in }
   ) async throws -> Endpoint {
     let server = OperationServer(
       SharedReplica(plane: self, replica: replica), heartbeat: heartbeat)
-    let host = TestHost(replica, cluster: cluster) { request, client, items in
+    let host = TestHost(replica, cluster: cluster, founding: founding) { request, client, items in
       var client = client
       if let clientLevel { client.knownLevel = clientLevel }
       return await server.serve(request, for: client, through: items)

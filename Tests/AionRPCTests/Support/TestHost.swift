@@ -4,7 +4,7 @@ import Synchronization
 import Testing
 
 /// A process that records messages, and answers requests as the test specifies.
-final class TestHost: Host {
+final class TestHost: Host, FoundedHost {
   typealias Service =
     @Sendable (Request, ClientIdentity, ItemStream) async -> Response
 
@@ -15,6 +15,7 @@ final class TestHost: Host {
 
   let cluster: ClusterID
   let identity: PeerIdentity
+  let foundingMarks: FoundingMarks?
   private let service: Service
   /// Envelopes in the order in which they came.
   let heard: AsyncStream<Heard>
@@ -41,9 +42,11 @@ final class TestHost: Host {
 
   init(
     _ replica: ReplicaID, cluster: ClusterID = 7, address: String = "127.0.0.1:1",
+    founding: FoundingMarks? = nil,
     service: @escaping Service = { request, _, _ in .answer(request.payload) }
   ) {
     self.cluster = cluster
+    foundingMarks = founding
     identity = PeerIdentity(replica: replica, name: "node-\(replica)", address: address)
     self.service = service
     (heard, hear) = AsyncStream.makeStream()

@@ -14,6 +14,7 @@ package final class ChangeFeed: Sendable {
     /// Every change up to this index has been published.
     var through: LogIndex
     var watchers = WatcherIndex()
+    var era: Era
     var isClosed = false
     /// The number of coming changes to keep decoded, because a reader has asked lately.
     var decodedAhead = 0
@@ -29,11 +30,13 @@ package final class ChangeFeed: Sendable {
   ///   - start: The index of the state that the feed begins with; changes up to it are not kept.
   ///   - limit: Commands to keep.
   ///   - size: Their total size when encoded.
-  package init(after start: LogIndex, limit: Int, size: ByteCount = .mebibytes(16)) {
+  package init(
+    after start: LogIndex, in era: Era = .first, limit: Int, size: ByteCount = .mebibytes(16)
+  ) {
     self.limit = limit
     self.size = size
     let history = ChangeHistory(after: start, limit: limit, size: size)
-    state = Mutex(State(history: history, through: start))
+    state = Mutex(State(history: history, through: start, era: era))
   }
 
   /// How often a change has woken a watcher.
@@ -43,8 +46,11 @@ package final class ChangeFeed: Sendable {
 
   /// Drops all changes, because a snapshot up to `index` has replaced the state. Readers get
   /// `compacted`.
-  package func beginAgain(after index: LogIndex) {
+  ///
+  /// - Parameter era: That of the snapshot, if it is of another log. Every watch ends then.
+  package func beginAgain(after index: LogIndex, in era: Era? = nil) {
     wakeAll { state in
+      state.era = era ?? state.era
       for watcher in state.watchers.all where max(watcher.start, state.through.next) <= index {
         watcher.miss(from: state.through.next)
       }
@@ -174,7 +180,9 @@ package protocol FeedOwner: FilteringSource {
 }
 
 extension FeedOwner {
-  package func watch(_ interest: Interest, from index: LogIndex) -> any PageReader {
-    ChangeWatch(interest, from: index, in: feed)
+  package var era: Era { feed.state.withLock { $0.era } }
+
+  package func watch(_ interest: Interest, from index: LogIndex, in era: Era) -> any PageReader {
+    ChangeWatch(interest, from: index, in: feed, era: era)
   }
 }

@@ -21,15 +21,16 @@ extension ChangeSource {
 
   /// The same with a list of filters.
   public func changes(from index: LogIndex, matching filters: [ChangeFilter]) -> ChangeStream {
-    ChangeStream(start: PageCursor(at: index) { self.pages(of: .batches(filters), from: $0) })
+    ChangeStream(start: cursor(of: .batches(filters), at: index))
   }
 }
 
 /// The applied changes from an index on, in order. The stream waits for new ones.
 ///
 /// A reader may stop, and continue later from any index. If the next change is no longer kept, the
-/// stream throws `ClusterError.compacted`: start again from a new snapshot. When the control plane
-/// closes, the stream throws `closed`.
+/// stream throws `ClusterError.compacted`: start again from a new snapshot. So it does when a
+/// client finds its group restored or bootstrapped again. When the control plane closes, the stream
+/// throws `closed`.
 public struct ChangeStream: AsyncSequence, Sendable {
   public typealias Element = Change
   public typealias Failure = ClusterError

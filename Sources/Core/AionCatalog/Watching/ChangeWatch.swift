@@ -7,20 +7,23 @@ import Synchronization
 package final class ChangeWatch: PageReader {
   package let feed: ChangeFeed
   private let watcher: Watcher
+  private let era: Era
   private let ended: (@Sendable () -> Void)?
   private let lastSize = Atomic(0)
 
   /// Matching, decoding or encoding this much takes well under a millisecond.
   private static var briefSize: ByteCount { .kibibytes(4) }
 
+  /// - Parameter era: That of the index; by default the feed's.
   package init(
-    _ interest: Interest, from index: LogIndex, in feed: ChangeFeed,
+    _ interest: Interest, from index: LogIndex, in feed: ChangeFeed, era: Era? = nil,
     ended: (@Sendable () -> Void)? = nil
   ) {
     let watcher = Watcher(interest, from: index)
-    feed.state.withLock { state in
+    self.era = feed.state.withLock { state in
       if index <= state.through { watcher.miss(from: index) }
       state.watchers.add(watcher)
+      return era ?? state.era
     }
     self.feed = feed
     self.watcher = watcher
@@ -67,8 +70,9 @@ package final class ChangeWatch: PageReader {
   /// The next page, without a wait. If it is empty, it covers all that is published.
   package func available() async throws(ClusterError) -> ChangePage {
     while true {
-      let buffered = feed.state.withLock { state in
-        watcher.hasBuffered || watcher.missedFrom == nil
+      let buffered = try feed.state.withLock { state throws(ClusterError) in
+        try requireEra(of: state)
+        return watcher.hasBuffered || watcher.missedFrom == nil
           ? watcher.takePage(published: state.through) : nil
       }
       if let buffered {
@@ -80,13 +84,17 @@ package final class ChangeWatch: PageReader {
     }
   }
 
+  private func requireEra(of state: ChangeFeed.State) throws(ClusterError) {
+    guard state.era == era else { throw .otherLog(asked: watcher.start) }
+  }
+
   private func sleep() async {
     await withTaskCancellationHandler {
       await withUnsafeContinuation { (sleeper: Watcher.Sleeper) in
         let hasNews = feed.state.withLock { state in
           let hasNews =
             watcher.hasBuffered || watcher.missedFrom != nil || watcher.isInterrupted
-            || state.isClosed || Task.isCancelled
+            || state.isClosed || state.era != era || Task.isCancelled
           if !hasNews { watcher.sleeper = sleeper }
           return hasNews
         }
@@ -125,6 +133,7 @@ extension ChangeWatch {
       try self.select(from: summaries)
     }
     let kept = try feed.state.withLock { state throws(ClusterError) -> [KeptChange] in
+      try requireEra(of: state)
       if let rest = selection.rest {
         // Later changes may be in the buffer by now. They come again.
         watcher.missedFrom = rest

@@ -53,8 +53,7 @@ extension ChangeSource {
   public func metadataChanges(
     prefix: [UInt8], in database: DatabaseID = .cluster, from index: LogIndex
   ) -> MetadataChangeStream {
-    let interest = Interest.entries(prefix: prefix, database)
-    return MetadataChangeStream(start: PageCursor(at: index) { self.pages(of: interest, from: $0) })
+    MetadataChangeStream(start: cursor(of: .entries(prefix: prefix, database), at: index))
   }
 }
 
@@ -67,7 +66,7 @@ public struct MetadataChangeStream: AsyncSequence, Sendable {
   public typealias Element = MetadataChange
   public typealias Failure = ClusterError
 
-  fileprivate let start: PageCursor
+  let start: PageCursor
 
   public func makeAsyncIterator() -> Iterator { Iterator(cursor: start) }
 

@@ -2,7 +2,7 @@ package import AionModel
 
 /// Follows one key or a prefix from its present entries on. After a gap it lists them again.
 package struct MetadataFollower: Sendable {
-  /// Leads to a state that the entries have had, and never to an older one.
+  /// Leads to a state that the entries have had, and never to an older one of the same log.
   package enum Update: Sendable {
     case all(OrderedTree<MetadataKey, [UInt8]>)
     case edits([MetadataChange.Edit])
@@ -16,6 +16,8 @@ package struct MetadataFollower: Sendable {
   private var changes: MetadataChangeStream.Iterator?
   /// The index of the last update.
   private var reached: LogIndex?
+  /// That of `reached`.
+  private var era: Era?
 
   package init(of query: MetadataQuery, on plane: some CommandProposer) {
     self.plane = plane
@@ -48,6 +50,8 @@ package struct MetadataFollower: Sendable {
     }
   }
 
+  private var presentEra: Era? { plane.unwrapped(as: (any FilteringSource).self)?.era }
+
   private func isFollowed(_ key: [UInt8]) -> Bool { !query.isExact || key == query.prefix.bytes }
 
   /// The pages may be of different states. The changes between the oldest and the newest of those
@@ -60,20 +64,24 @@ package struct MetadataFollower: Sendable {
     func set(_ key: [UInt8], to value: [UInt8]?) {
       if isFollowed(key) { entries[MetadataKey(database: prefix.database, bytes: key)] = value }
     }
+    if era != presentEra, reached != nil { reached = .zero }
+    era = presentEra
     let pages = try await pages()
     for entry in pages.lazy.flatMap(\.entries) { set(entry.key, to: entry.value) }
     var through = pages.map(\.index).min() ?? .zero
     let newest = pages.map(\.index).reduce(reached ?? .zero, max)
     // A filtered watch would not say at once that nothing has changed up to there.
     var sieve = ChangeSieve(.entries(prefix: prefix.bytes, prefix.database))
-    while through < newest {
+    while through < newest, era == presentEra {
       if let gap = sieve.gap { throw gap }
       let page = sieve.sift(try await appliedPage(from: through.next, of: source))
       for edit in page.entries.flatMap(\.edits) { set(edit.key, to: edit.value) }
       through = max(through, page.through)
     }
+    guard era == presentEra else { throw .otherLog(asked: through.next) }
     reached = through
-    changes = source.metadataChanges(prefix: prefix.bytes, in: prefix.database, from: through.next)
+    let interest = Interest.entries(prefix: prefix.bytes, prefix.database)
+    changes = MetadataChangeStream(start: source.cursor(of: interest, at: through.next, in: era))
       .makeAsyncIterator()
     return entries
   }

@@ -7,14 +7,22 @@ package protocol PageReader: Sendable {
 }
 
 /// A source that applies a watcher's interest before it wakes the watcher.
-package protocol FilteringSource {
-  func watch(_ interest: Interest, from index: LogIndex) -> any PageReader
+package protocol FilteringSource: Sendable {
+  var era: Era { get }
+
+  /// - Parameter era: That of the index. The watch throws `compacted` once the source has another.
+  func watch(_ interest: Interest, from index: LogIndex, in era: Era) -> any PageReader
 }
 
 extension ChangeSource {
-  func pages(of interest: Interest, from index: LogIndex) -> any PageReader {
-    unwrapped(as: (any FilteringSource).self)?.watch(interest, from: index)
-      ?? SiftingReader(of: self, for: interest, from: index)
+  /// A position in the log that the source has now.
+  func cursor(of interest: Interest, at index: LogIndex, in era: Era? = nil) -> PageCursor {
+    let filtering = unwrapped(as: (any FilteringSource).self)
+    guard let filtering else {
+      return PageCursor(at: index) { SiftingReader(of: self, for: interest, from: $0) }
+    }
+    let era = era ?? filtering.era
+    return PageCursor(at: index) { filtering.watch(interest, from: $0, in: era) }
   }
 }
 

@@ -139,6 +139,9 @@ extension MemberRunner {
     report.refusedEnvelopes = status.refusedEnvelopes
     report.knownReplicas = member.instances.map(\.replica)
     report.foundingNumber = member.instances.first?.incarnation.rawValue
+    report.foundingMarks = FoundingMarks(
+      Set(member.instances.prefix(4).map(\.incarnation) + [member.incarnation]),
+      isFormed: status.isIntroduced && !status.membership.members.isEmpty)
     let now = SuspendingClock.now
     let matches = report.progress.map { ($0.replica, $0.match) }
     group?.stalls.note(

@@ -309,6 +309,8 @@ extension ReplicatedControlPlane {
   /// The random incarnation of the group's first directory, as far as this member knows it.
   package var foundingNumber: UInt64? { board.group.foundingNumber }
 
+  package var foundingMarks: FoundingMarks? { board.group.foundingMarks }
+
   /// Known as soon as the status shows it, which is before the delegate hears of it.
   package var fault: NodeFault? { board.fault }
 

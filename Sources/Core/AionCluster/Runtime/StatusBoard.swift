@@ -18,6 +18,7 @@ final class StatusBoard: Sendable {
     var wonElections = 0
     var knownReplicas: [ReplicaID] = []
     var foundingNumber: UInt64?
+    var foundingMarks: FoundingMarks?
     var recoveringMembers: Set<ReplicaID> = []
     var stalls: [ReplicaID: Duration] = [:]
     var memberLevels: [MemberLevel] = []

@@ -5,27 +5,52 @@ package import AionModel
 package protocol GroupClient: ServerClient {
   /// The same for all control planes that share their connections.
   var connections: ObjectIdentifier { get }
-  /// It changes when the client moves to a restored group.
-  var currentCluster: ClusterID? { get }
+  var currentLog: LogOfClient { get }
 
   /// A local copy with every acknowledged write; nil if the client keeps none.
   nonisolated(nonsending) func synchronizedCopy() async throws(ClusterError) -> ClusterSnapshot?
 
   /// Never fetches the whole state. The first read of a transaction is linearizable, and each later
   /// one gets a state that includes `checkedAt`.
+  ///
+  /// - Parameter era: That of `checkedAt`.
   nonisolated(nonsending) func send(
-    _ read: CheckedRead
+    _ read: CheckedRead, in era: Era
   ) async throws(ClusterError) -> CheckedRead.Answer
 
-  /// Proposes the batch, which is never applied in another cluster than this one.
+  /// Proposes the batch, which is never applied in another log than this one.
   ///
   /// - Parameter plane: This client, or a wrapper that passes the batch on to it.
   nonisolated(nonsending) func commit(
-    _ batch: CommandBatch, in cluster: ClusterID?, through plane: any CommandProposer)
+    _ batch: CommandBatch, in log: LogOfClient?, through plane: any CommandProposer)
     async throws(ClusterError)
 }
 
+/// The log that a client uses at one time. A restore changes the cluster, and a bootstrap or a
+/// rollback the era.
+package struct LogOfClient: Hashable, Sendable {
+  /// Nil until the client has met a server.
+  let cluster: ClusterID?
+  package let era: Era
+
+  package init(cluster: ClusterID?, era: Era) {
+    self.cluster = cluster
+    self.era = era
+  }
+
+  /// The end of a transaction that has read from this log, if the client has another by now.
+  package func refusal(after present: LogOfClient) -> ClusterError? {
+    if let cluster, cluster != present.cluster { return .leftCluster(cluster) }
+    return era == present.era ? nil : .leftEra
+  }
+}
+
 extension ClusterError {
+  package static let leftEra = ClusterError.other(
+    sqlState: "55000",  // object_not_in_prerequisite_state
+    message: "the transaction has read from a cluster that has since been bootstrapped again or "
+      + "rolled back; nothing was written, so check and try again")
+
   package static func leftCluster(_ cluster: ClusterID) -> ClusterError {
     .other(
       sqlState: "55000",  // object_not_in_prerequisite_state

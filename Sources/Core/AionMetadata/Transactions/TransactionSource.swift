@@ -11,8 +11,8 @@ final class TransactionSource: @unchecked Sendable {
   private let client: (any GroupClient)?
   /// The state that this attempt reads; nil before its first read, and if members answer the reads.
   private var state: ClusterSnapshot?
-  /// The cluster that has answered the first read.
-  private var cluster: ClusterID?
+  /// The log that has answered the first read.
+  private var log: LogOfClient?
 
   init(_ plane: some CommandProposer) {
     self.plane = plane
@@ -29,23 +29,37 @@ final class TransactionSource: @unchecked Sendable {
       state = current
       return try answer(to: read, from: current)
     }
-    if read.checkedAt == nil { state = try await client.synchronizedCopy() }
-    let answer: CheckedRead.Answer
-    do throws(ClusterError) {
-      if let state {
-        answer = try read.answer(from: state)
-      } else {
-        answer = try await client.send(read)
-      }
-    } catch {
-      try keepToCluster(of: client)
-      throw error
-    }
-    try keepToCluster(of: client)
+    let answer = try await answer(to: read, by: client)
     guard answer.level >= .checksConditions else {
       throw .needsFeatureLevel(.checksConditions, current: answer.level)
     }
     return answer
+  }
+
+  /// A client may move to another log before the first answer, and not afterwards.
+  nonisolated(nonsending) private func answer(
+    to read: CheckedRead, by client: some GroupClient
+  ) async throws(ClusterError) -> CheckedRead.Answer {
+    while true {
+      let before = log ?? client.currentLog
+      let outcome: Result<CheckedRead.Answer, ClusterError>
+      do throws(ClusterError) {
+        if read.checkedAt == nil { state = try await client.synchronizedCopy() }
+        if let state {
+          outcome = .success(try read.answer(from: state))
+        } else {
+          outcome = .success(try await client.send(read, in: before.era))
+        }
+      } catch {
+        outcome = .failure(error)
+      }
+      let present = client.currentLog
+      guard let refusal = before.refusal(after: present) else {
+        log = present
+        return try outcome.get()
+      }
+      guard log == nil else { throw refusal }
+    }
   }
 
   private func answer(
@@ -54,12 +68,6 @@ final class TransactionSource: @unchecked Sendable {
     do { return try read.answer(from: state) } catch {
       throw client == nil ? error.forEmbedder : error
     }
-  }
-
-  private func keepToCluster(of client: some GroupClient) throws(ClusterError) {
-    let current = client.currentCluster
-    if let cluster, cluster != current { throw .leftCluster(cluster) }
-    cluster = current
   }
 
   /// Finds a conflict without an entry in the log, if that is cheap or a conflict is likely.
@@ -75,7 +83,7 @@ final class TransactionSource: @unchecked Sendable {
 
   nonisolated(nonsending) func commit(_ batch: CommandBatch) async throws(ClusterError) {
     if let client {
-      return try await client.commit(batch, in: cluster, through: plane)
+      return try await client.commit(batch, in: log, through: plane)
     }
     _ = try await plane.propose(batch.hasUnplacedTables ? plane.placingNewTables(of: batch) : batch)
   }

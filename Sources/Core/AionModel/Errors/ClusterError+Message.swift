@@ -119,6 +119,9 @@ extension ClusterError: CustomStringConvertible {
   private var serviceMessage: String {
     switch self {
     case .preconditionFailed(let mismatch): mismatch.message
+    case .compacted(let asked, let oldest) where oldest <= asked:
+      "index \(asked) is of another log: the cluster was bootstrapped again or rolled back; start "
+        + "from a snapshot"
     case .compacted(let asked, let oldest):
       "changes from index \(asked) are compacted, the oldest kept is \(oldest); "
         + "start from a snapshot"

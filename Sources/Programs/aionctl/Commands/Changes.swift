@@ -97,10 +97,11 @@ struct Changes: AsyncParsableCommand {
     // Only the beginning may be missing: a gap in the list is refused.
     var (next, maySkip) = (start, first == 0)
     var hasLeft = false
+    let era = plane.era
     let names = connection.printing.format == .table ? await TableNames(on: plane) : nil
     while isWanted(next) {
       do throws(ClusterError) {
-        let reason = try await plane.followWhileCurrent(from: next) { page in
+        let reason = try await plane.followWhileCurrent(from: next, in: era) { page in
           var lines: [UInt8] = []
           for change in page.changes where isWanted(change.index) {
             if filter.accepts(change), let line = line(for: change, names) {

@@ -36,6 +36,12 @@ extension Metadata {
           }
         } catch let error as ClusterError {
           guard case .compacted(let asked, let oldest) = error else { throw error }
+          guard oldest > asked else {
+            throw ClusterError.other(
+              sqlState: error.sqlState,
+              message: "the cluster was bootstrapped again or rolled back; list the prefix again, "
+                + "and watch it from there")
+          }
           throw ClusterError.other(
             sqlState: error.sqlState,
             message: "the changed keys at index \(asked) are not kept; list the prefix again, and "

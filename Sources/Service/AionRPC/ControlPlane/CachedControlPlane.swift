@@ -12,7 +12,8 @@ import AionWire
 /// A read sees the changes that have arrived so far. A write through this plane returns once the
 /// copy includes it. To see every acknowledged write of all clients, call `synchronize()` first.
 /// When the connection is lost, reads go on, `staleness` grows, and the copy catches up later; if
-/// it missed too much, it fetches the complete state again.
+/// it missed too much, it fetches the complete state again. So it does if the group was restored or
+/// bootstrapped again, and only then can its versions go back.
 public final class CachedControlPlane: ControlPlane, ClusterCatalog, TxnCoordinator,
   CommandProposer, ChangeSource, FeedOwner
 {
@@ -34,7 +35,9 @@ public final class CachedControlPlane: ControlPlane, ClusterCatalog, TxnCoordina
   private let mirror: Mirror
   private let following: Task<Void, Never>
 
-  private init(_ remote: RemoteControlPlane, _ mirror: Mirror) {
+  private init(_ remote: RemoteControlPlane, from state: ClusterSnapshot, in era: Era) {
+    let mirror = Mirror(state, in: era, now: remote.link.time)
+    remote.link.directory.cluster.withFounding { $0.note(state.applied, in: era) }
     self.remote = remote
     self.mirror = mirror
     following = Task { await MirrorUpdater(remote: remote, mirror: mirror).run() }
@@ -48,7 +51,11 @@ public final class CachedControlPlane: ControlPlane, ClusterCatalog, TxnCoordina
   public static func start(
     _ remote: RemoteControlPlane
   ) async throws(ClusterError) -> CachedControlPlane {
-    CachedControlPlane(remote, Mirror(try await remote.snapshot(), now: remote.link.time))
+    while true {
+      let era = remote.era
+      let state = try await remote.snapshot()
+      if remote.era == era { return CachedControlPlane(remote, from: state, in: era) }
+    }
   }
 
   /// Starts from the result of `saved()`, without waiting for the group, and catches up when that
@@ -58,15 +65,25 @@ public final class CachedControlPlane: ControlPlane, ClusterCatalog, TxnCoordina
   public static func start(
     _ remote: RemoteControlPlane, from saved: [UInt8]
   ) throws(ClusterError) -> CachedControlPlane {
-    guard let state = try? SavedCache(decoding: saved).state else {
+    guard let saved = try? SavedCache(decoding: saved) else {
       throw Refusals.invalidArgument("the saved cache is damaged; start without it")
     }
-    return CachedControlPlane(remote, Mirror(state, now: remote.link.time))
+    let era = remote.link.directory.cluster.withFounding { founding in
+      if let marks = saved.founding { founding.learn(marks) }
+      return founding.isOwn(saved.founding) ? founding.era : founding.era.previous
+    }
+    return CachedControlPlane(remote, from: saved.state, in: era)
   }
 
   /// The local copy as bytes, from which a later process can start. It has the hashes of
   /// passwords, if this client may read them.
-  public func saved() -> [UInt8] { SavedCache(state: mirror.snapshot).encoded() }
+  public func saved() -> [UInt8] {
+    // In this order, so that an old copy never gets the marks of a new group.
+    let (era, state) = (mirror.era, mirror.snapshot)
+    let known = remote.link.directory.cluster.founding
+    let marks = known.era == era ? known.marks : FoundingMarks([], isFormed: true)
+    return SavedCache(state: state, founding: marks).encoded()
+  }
 
   /// Stops following; reads go on from the local copy.
   public func close() {
@@ -119,7 +136,8 @@ extension CachedControlPlane {
     _ index: LogIndex, within timeout: Duration? = nil
   ) async throws(ClusterError) {
     let clock = timeout.map { self.remote.within($0) } ?? self.remote
-    try await clock.timed { () async throws(ClusterError) in try await self.mirror.wait(for: index)
+    try await clock.timed { () async throws(ClusterError) in
+      try await self.mirror.wait(for: index, in: self.remote.era)
     }
   }
 
@@ -139,8 +157,8 @@ extension CachedControlPlane {
   @discardableResult
   public func synchronize() async throws(ClusterError) -> LogIndex {
     try await remote.timed { () async throws(ClusterError) in
-      let index = try await self.remote.reading(.linearizable).answer(to: .versions).index
-      try await self.mirror.wait(for: index)
+      let index = try await self.remote.confirmedIndex()
+      try await self.mirror.wait(for: index, in: self.remote.era)
       return index
     }
   }
@@ -164,14 +182,20 @@ extension CachedControlPlane {
 /// aion.v1.SavedCache (Docs/schema/aion/v1/leadership.proto)
 private struct SavedCache: WireMessage {
   let state: ClusterSnapshot
+  /// Without any incarnation if the state is of a group that the client had left.
+  private(set) var founding: FoundingMarks?
 
-  init(state: ClusterSnapshot) { self.state = state }
+  init(state: ClusterSnapshot, founding: FoundingMarks?) {
+    self.state = state
+    self.founding = founding
+  }
 
   func encode(into writer: inout WireWriter) {
     var (encoder, chunk) = (SnapshotEncoder(state), WireWriter())
     while encoder.fill(&chunk, upTo: 1 << 18) { writer.alwaysBytes(1, chunk.take()) }
     writer.varint(2, state.applied.rawValue)
     writer.string(3, "\(state.digest)")
+    if let founding { writer.message(4) { founding.encode(into: &$0) } }
   }
 
   init(from reader: inout WireReader) throws(WireError) {
@@ -182,5 +206,6 @@ private struct SavedCache: WireMessage {
     }
     state = try decoder.finish(appliedThrough: LogIndex(try fields.number(2)))
     guard try fields.text(3) == "\(state.digest)" else { throw reader.missing(3) }
+    if var marks = try fields.messages(4).last { founding = try FoundingMarks(from: &marks) }
   }
 }

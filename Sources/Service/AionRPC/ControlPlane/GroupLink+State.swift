@@ -12,6 +12,15 @@ extension GroupLink {
     return answer
   }
 
+  /// The index of a state with every acknowledged write. The client notices by it if the log has
+  /// lost entries that it has seen.
+  func confirmedIndex() async throws(ClusterError) -> LogIndex {
+    let known = directory.cluster.founding
+    let index = try await answer(to: .versions, .linearizable).index
+    directory.cluster.noteEndOfLog(index, after: known)
+    return index
+  }
+
   func status(
     at address: Address? = nil, isTriedOnce: Bool = false
   ) async throws(ClusterError) -> ServiceStatus {
@@ -56,10 +65,11 @@ extension GroupLink {
   /// - Parameter page: Called with each page as it arrives; returning false ends it.
   /// - Throws: The reason why it ended; `cancelled` when `page` ended it.
   func follow(
-    _ interest: Interest = .everything, from index: LogIndex, for time: StreamTime = .long,
+    _ interest: Interest = .everything, from index: LogIndex, in era: Era,
+    for time: StreamTime = .long,
     eachPage page: (ChangePage) async -> Bool
   ) async throws(ClusterError) {
-    let operation = WatchRequest(interest, from: index)
+    let operation = WatchRequest(interest, from: index, in: era)
     _ = try await answer(to: operation, isTriedOnce: true, stream: time) { payload in
       guard let changes = try? ChangePage(decoding: payload) else { return false }
       // A client that only follows gets no other answer, and would never hear of new members.

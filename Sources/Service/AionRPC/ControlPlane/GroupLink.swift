@@ -37,11 +37,20 @@ final class GroupLink: CommandProposer {
   nonisolated(nonsending) func propose(
     _ batch: CommandBatch
   ) async throws(ClusterError) -> Applied {
-    if batch.stamp != nil, let refusal = directory.cluster.refusalOfWrite { throw refusal }
-    guard case .applied(let applied) = try await answer(to: Operation.propose(batch)) else {
-      throw .unreadable
+    while true {
+      let era = directory.cluster.era
+      guard case .applied(let applied) = try await answer(to: Operation.propose(batch)) else {
+        throw .unreadable
+      }
+      let isUsable = directory.cluster.withFounding { founding in
+        if let closed = batch.closedSession { founding.noteClosed(closed) }
+        guard case .opened(let session)? = applied.outcomes.first else { return true }
+        founding.noteOpened(session, in: era)
+        return !founding.isFormer(session)
+      }
+      // Writes of an earlier era may still carry that id, so the client needs another.
+      if isUsable || batch != CommandBatch(.openSession) { return applied }
     }
-    return applied
   }
 
   func read<Answer: Sendable>(
@@ -221,7 +230,15 @@ extension GroupLink {
       } catch {
         return error
       }
+      // A member without a group has nothing to tell but its status, and may end up in any group.
+      if fixed == nil, !directory.cluster.isOwn(member.connection.welcome),
+        operation as? Operation != .status
+      {
+        directory.failed(member.address)
+        return .notDone(.notLeader(leader: nil, address: nil))
+      }
     }
+    if let refusal = directory.cluster.refusal(of: operation) { return .notDone(refusal) }
     let left = timeLeft
     let time = stream != nil ? StreamTime.day : operation.isShort ? min(left, limit ?? left) : left
     let silence: Duration? = if case .whileAlive(let silence) = stream { silence } else { nil }

@@ -1,4 +1,5 @@
-import AionCatalog
+package import AionCatalog
+package import AionModel
 
 /// A request to a group, with the properties that decide which member to ask, and whether to ask
 /// again.
@@ -10,10 +11,18 @@ package protocol GroupRequest: WireMessage, Sendable {
   var isShort: Bool { get }
   /// Whether it may go to a new leader while the old one has not answered.
   var isMovable: Bool { get }
+  /// The session in which it writes, or which it closes.
+  var session: SessionID? { get }
+
+  /// Its error if it names an index of another era than the client has now.
+  func refusal(inEra era: () -> Era) -> ClusterError?
 }
 
 extension GroupRequest {
   package var isMovable: Bool { mayBeRepeated }
+  package var session: SessionID? { nil }
+
+  package func refusal(inEra era: () -> Era) -> ClusterError? { nil }
 }
 
 extension Operation: GroupRequest {
@@ -29,10 +38,21 @@ extension Operation: GroupRequest {
     return if case .applyOnce? = batch.commands.first { true } else { batch.stamp != nil }
   }
 
+  package var session: SessionID? {
+    guard case .propose(let batch) = self else { return nil }
+    return batch.stamp?.session ?? batch.closedSession
+  }
+
   package var isShort: Bool {
     switch self {
     case .propose, .read, .status, .heartbeat: true
     case .snapshot, .changes, .manage: false
     }
+  }
+}
+
+extension CommandBatch {
+  var closedSession: SessionID? {
+    if case .closeSession(let session)? = commands.first { session } else { nil }
   }
 }

@@ -7,6 +7,7 @@ import Synchronization
 final class Mirror: Sendable {
   fileprivate struct State {
     var cluster: ClusterState
+    var era: Era
     var lastContact = ContinuousClock.now
     /// The last time at which the copy is known to have had every acknowledged write.
     var lastConfirmed = ContinuousClock.now
@@ -18,6 +19,7 @@ final class Mirror: Sendable {
 
   fileprivate struct Waiting {
     var index: LogIndex
+    var era: Era
     /// nil until the wait has begun.
     var continuation: CheckedContinuation<Bool, Never>?
   }
@@ -28,13 +30,16 @@ final class Mirror: Sendable {
   private let state: Mutex<State>
 
   /// - Parameter now: The clock of the client that the copy belongs to.
-  init(_ snapshot: ClusterSnapshot, now: @escaping @Sendable () -> ContinuousClock.Instant) {
+  init(
+    _ snapshot: ClusterSnapshot, in era: Era, now: @escaping @Sendable () -> ContinuousClock.Instant
+  ) {
     self.now = now
-    state = Mutex(State(cluster: ClusterState(snapshot)))
-    feed = ChangeFeed(after: snapshot.applied, limit: 16_384, size: .mebibytes(4))
+    state = Mutex(State(cluster: ClusterState(snapshot), era: era))
+    feed = ChangeFeed(after: snapshot.applied, in: era, limit: 16_384, size: .mebibytes(4))
   }
 
   var snapshot: ClusterSnapshot { state.withLock { $0.cluster.snapshot } }
+  var era: Era { state.withLock { $0.era } }
   var lastContact: ContinuousClock.Instant { state.withLock { $0.lastContact } }
   var activity: CachedControlPlane.Activity { state.withLock { $0.activity } }
 
@@ -56,16 +61,20 @@ final class Mirror: Sendable {
     return fits
   }
 
-  /// Replaces the copy by a complete state, unless that is older: reads never go back.
-  func begin(from snapshot: ClusterSnapshot) {
+  /// Replaces the copy by a complete state, unless that is older: within one era, reads never go
+  /// back.
+  func begin(from snapshot: ClusterSnapshot, in era: Era) {
     let (isTaken, reached) = state.withLock { state in
       state.activity.snapshots += 1
       state.lastContact = .now
-      let isTaken = snapshot.applied >= state.cluster.snapshot.applied
-      if isTaken { state.cluster = ClusterState(snapshot) }
+      let isTaken = (era, snapshot.applied) >= (state.era, state.cluster.snapshot.applied)
+      if isTaken {
+        state.cluster = ClusterState(snapshot)
+        state.era = era
+      }
       return (isTaken, state.takeReached())
     }
-    if isTaken { feed.beginAgain(after: snapshot.applied) }
+    if isTaken { feed.beginAgain(after: snapshot.applied, in: era) }
     for continuation in reached { continuation.resume(returning: true) }
   }
 
@@ -109,11 +118,15 @@ extension Mirror.State {
     lastContact = age > limit ? lastConfirmed : .now
   }
 
+  /// An index of an earlier era will never come, and the copy is newer than it.
+  fileprivate func hasReached(_ wanted: Mirror.Waiting) -> Bool {
+    (era, cluster.snapshot.applied) >= (wanted.era, wanted.index)
+  }
+
   fileprivate mutating func takeReached() -> [CheckedContinuation<Bool, Never>] {
     guard !waiting.isEmpty else { return [] }
-    let applied = cluster.snapshot.applied
     // In any order: the callers are independent of each other.
-    let reached = waiting.filter { $0.value.index <= applied && $0.value.continuation != nil }
+    let reached = waiting.filter { hasReached($0.value) && $0.value.continuation != nil }
     for name in reached.keys { waiting[name] = nil }
     return reached.values.compactMap(\.continuation)
   }
@@ -123,17 +136,18 @@ extension Mirror.State {
 
 extension Mirror {
   /// Waits until everything up to `index` is here, or the call's time is over.
-  func wait(for index: LogIndex) async throws(ClusterError) {
+  func wait(for index: LogIndex, in era: Era) async throws(ClusterError) {
+    let wanted = Waiting(index: index, era: era)
     let left = CallDeadline.left(at: now(), else: .seconds(86_400))
     let name = state.withLock { state in
       state.lastWaiting += 1
-      if !state.isClosed { state.waiting[state.lastWaiting] = Waiting(index: index) }
+      if !state.isClosed { state.waiting[state.lastWaiting] = wanted }
       return state.lastWaiting
     }
     let timer = Alarm.set(after: left) { self.giveUp(name) }
     defer { timer.cancel() }
     let isHere = await withTaskCancellationHandler {
-      await reach(index, as: name)
+      await reach(wanted, as: name)
     } onCancel: {
       giveUp(name)
     }
@@ -143,10 +157,10 @@ extension Mirror {
     throw .unreachable(reason: "index \(index) did not come to the cache in time")
   }
 
-  private func reach(_ index: LogIndex, as name: UInt64) async -> Bool {
+  private func reach(_ wanted: Waiting, as name: UInt64) async -> Bool {
     await withCheckedContinuation { continuation in
       let known = state.withLock { state -> Bool? in
-        guard state.cluster.snapshot.applied < index else {
+        guard !state.hasReached(wanted) else {
           state.waiting[name] = nil
           return true
         }

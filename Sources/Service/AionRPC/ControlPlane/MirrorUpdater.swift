@@ -28,20 +28,29 @@ struct MirrorUpdater {
       guard end == .snapshotNeeded else { continue }
       hasFetched = true
       do throws(ClusterError) {
-        let least = mirror.snapshot.applied
-        mirror.begin(from: try await remote.reading(.local(atLeast: least)).snapshot())
+        try await fetch()
       } catch {
         say("the cache cannot fetch the complete state: \(error.message)")
       }
     }
   }
 
+  private func fetch() async throws(ClusterError) {
+    let era = remote.era
+    let least = mirror.snapshot.applied
+    let state = try await remote.reading(era == mirror.era ? .local(atLeast: least) : .linearizable)
+      .snapshot()
+    // Otherwise it may be of either log.
+    if remote.era == era { mirror.begin(from: state, in: era) }
+  }
+
   private enum End: Equatable { case snapshotNeeded, lost, left(reason: String) }
 
   private func follow() async -> End {
     var fits = true
+    let next = mirror.snapshot.applied.next
     do throws(ClusterError) {
-      let reason = try await remote.followWhileCurrent(from: mirror.snapshot.applied.next) { page in
+      let reason = try await remote.followWhileCurrent(from: next, in: mirror.era) { page in
         fits = mirror.apply(page, contactLimit: remote.followingLimit)
         return fits
       }

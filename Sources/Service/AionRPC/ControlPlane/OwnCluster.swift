@@ -1,3 +1,4 @@
+import AionCatalog
 import AionMetadata
 import AionModel
 import Synchronization
@@ -7,6 +8,7 @@ import Synchronization
 final class OwnCluster: Sendable {
   private struct State {
     var id: ClusterID?
+    var founding = KnownFounding()
     /// The servers of other clusters that were reported, so that each is reported once.
     var reported: [Address: ClusterID] = [:]
     /// Where another cluster was met since `takeStranger`, and when that last gave one.
@@ -25,17 +27,52 @@ final class OwnCluster: Sendable {
   /// Nil until a server has welcomed the client.
   var id: ClusterID? { state.withLock { $0.id } }
 
-  /// The only cluster in which the writes of this task may apply.
-  @TaskLocal static var required: ClusterID?
+  var founding: KnownFounding { state.withLock { $0.founding } }
+  var era: Era { state.withLock { $0.founding.era } }
+  var log: LogOfClient { state.withLock { LogOfClient(cluster: $0.id, era: $0.founding.era) } }
 
-  /// Ask once the write has its stamp. If the client moves later, the restored group refuses the
-  /// stamp, because it has none of the old sessions.
-  var refusalOfWrite: ClusterError? { Self.required.flatMap { $0 == id ? nil : .leftCluster($0) } }
+  @discardableResult
+  func withFounding<Answer: Sendable>(_ body: (inout KnownFounding) -> Answer) -> Answer {
+    state.withLock { body(&$0.founding) }
+  }
 
-  /// Connects to a server of this cluster, or of its successor.
+  /// Whether the server is known to be a member of the client's group.
+  func isOwn(_ welcome: Welcome) -> Bool {
+    state.withLock { $0.id == welcome.cluster && $0.founding.isOwn(welcome.founding) }
+  }
+
+  /// The only log in which the writes of this task may apply.
+  @TaskLocal static var required: LogOfClient?
+
+  /// Why a request must not go to the group that the client has now.
+  ///
+  /// Ask after choosing the connection. If the client moves later, that connection still leads to
+  /// the old group.
+  func refusal(of request: some GroupRequest) -> ClusterError? {
+    if let refusal = request.refusal(inEra: { era }) { return refusal }
+    guard let session = request.session else { return nil }
+    if let refusal = Self.required?.refusal(after: log) { return refusal }
+    guard !session.isRandom, withFounding({ $0.isFormer(session) }) else { return nil }
+    return .sessionExpired(session)
+  }
+
+  /// Connects to a server of this cluster, or of its successor. The connection may lead to a member
+  /// that has no group yet, and is then not `isOwn`.
   ///
   /// - Parameter members: The addresses at which members of this cluster may be.
   func connect(to address: Address, among members: [Address]) async -> ReplicaDirectory.Opened {
+    let opened = await connectToCluster(at: address, among: members)
+    guard case .success(let connection) = opened, !learn(from: connection.welcome),
+      connection.welcome.founding?.isFormed == true,
+      await !moves(toFoundingOf: connection.welcome, at: address, among: members)
+    else { return opened }
+    connection.close()
+    return .failure(.network(Self.otherFounding))
+  }
+
+  private func connectToCluster(
+    at address: Address, among members: [Address]
+  ) async -> ReplicaDirectory.Opened {
     let opened = await greet(address, as: id)
     let found: ClusterID
     switch opened {
@@ -82,10 +119,7 @@ final class OwnCluster: Sendable {
   }
 
   private func isAnswering(_ cluster: ClusterID, at addresses: [Address]) async -> Bool {
-    let known = Set(addresses + (configuration.remembered?.members ?? []))
-    // A load balancer may choose another server for each connection.
-    let all = known.flatMap { repeatElement($0, count: configuration.isRelayed ? 16 : 1) }
-    return await greet(all, as: cluster, within: configuration.attemptTimeout).contains {
+    await greetMembers(of: cluster, at: addresses).contains {
       switch $0 {
       case .refused(.cluster), .refused(.addressee): false
       // A server that refuses the client for another reason may be a member.
@@ -95,10 +129,18 @@ final class OwnCluster: Sendable {
     }
   }
 
+  private func greetMembers(of cluster: ClusterID, at addresses: [Address]) async -> [Greeting] {
+    let known = Set(addresses + (configuration.remembered?.members ?? []))
+    // A load balancer may choose another server for each connection.
+    let all = known.flatMap { repeatElement($0, count: configuration.isRelayed ? 16 : 1) }
+    return await greet(all, as: cluster, within: configuration.attemptTimeout)
+  }
+
   private func move(from old: ClusterID, to restored: ClusterID, at address: Address) {
     let isFirst = state.withLock { state in
       guard state.id == old else { return false }
       state.id = restored
+      state.founding.moveToRestored()
       return true
     }
     guard isFirst else { return }
@@ -108,12 +150,74 @@ final class OwnCluster: Sendable {
   }
 
   private func report(_ other: ClusterID, at address: Address, insteadOf own: ClusterID) {
-    guard state.withLock({ $0.reported.updateValue(other, forKey: address) != other }) else {
-      return
-    }
+    guard isNews(other, at: address) else { return }
     configuration.notice(
       "passing over \(address): it belongs to cluster \(other), not to \(own)"
         + (other.wasRestored(from: own) ? ", from which it was restored" : ""))
+  }
+
+  private func isNews(_ other: ClusterID, at address: Address) -> Bool {
+    state.withLock { $0.reported.updateValue(other, forKey: address) != other }
+  }
+}
+
+// MARK: - Another log under the same id
+
+extension OwnCluster {
+  private static let otherFounding =
+    "it belongs to another bootstrap of this cluster, and a member of the client's own still runs"
+
+  /// - Returns: As `isOwn`.
+  @discardableResult
+  private func learn(from welcome: Welcome) -> Bool {
+    state.withLock { state in
+      guard state.id == welcome.cluster else { return false }
+      if let met = welcome.founding { state.founding.learn(met) }
+      return state.founding.isOwn(welcome.founding)
+    }
+  }
+
+  /// As after a restore, the client moves only if no member of its own founding answers.
+  private func moves(
+    toFoundingOf welcome: Welcome, at address: Address, among members: [Address]
+  ) async -> Bool {
+    // A member that had no group when the client met it may know the others by now.
+    let own = await greetMembers(of: welcome.cluster, at: members).compactMap { greeting in
+      if case .welcomed(let other) = greeting, learn(from: other) { other.founding } else { nil }
+    }
+    if learn(from: welcome) { return true }
+    guard !own.contains(where: \.isFormed) else {
+      let notice = "passing over \(address): \(Self.otherFounding)"
+      if isNews(welcome.cluster, at: address) { configuration.notice(notice) }
+      return false
+    }
+    let isNewEra = state.withLock { state in
+      guard state.id == welcome.cluster, let met = welcome.founding, !state.founding.isOwn(met)
+      else { return false }
+      let wasEmpty = !own.isEmpty && state.founding.marks?.isFormed == false
+      state.founding.move(to: met, wasEmpty: wasEmpty)
+      return !wasEmpty
+    }
+    guard isNewEra else { return true }
+    configuration.notice(
+      "cluster \(welcome.cluster) was bootstrapped again; going on with the new group at "
+        + "\(address)")
+    return true
+  }
+
+  /// Begins a new era, because a leader has confirmed a log that ends before what was seen.
+  ///
+  /// - Parameter known: What the client knew before it asked that leader.
+  func noteEndOfLog(_ end: LogIndex, after known: KnownFounding) {
+    let isNewEra = withFounding { founding in
+      guard founding.era == known.era, end < known.highest else { return false }
+      founding.beginEra()
+      return true
+    }
+    guard isNewEra else { return }
+    configuration.notice(
+      "the cluster's log ends at entry \(end), and had reached \(known.highest): it was rolled "
+        + "back or bootstrapped again; going on without the lost writes")
   }
 }
 
@@ -122,7 +226,7 @@ final class OwnCluster: Sendable {
 extension OwnCluster {
   /// A server's answer to a hello.
   private enum Greeting: Sendable {
-    case welcomed(ClusterID)
+    case welcomed(Welcome)
     case refused(HelloRefusal)
     case silent
   }
@@ -145,7 +249,7 @@ extension OwnCluster {
     let addresses = configuration.addresses
     let moment = min(configuration.attemptTimeout / 2, .seconds(2))
     let met = zip(addresses, await greet(addresses, as: nil, within: moment)).compactMap {
-      if case .welcomed(let cluster) = $1 { (address: $0, cluster: cluster) } else { nil }
+      if case .welcomed(let met) = $1 { (address: $0, cluster: met.cluster) } else { nil }
     }
     guard let first = met.first?.cluster else { return nil }
     // A server that was too slow for this greeting must not get the write either.
@@ -171,7 +275,7 @@ extension OwnCluster {
           let opened = await FirstOf.wait(atMost: time) { await self.greet(address, as: cluster) }
           switch opened {
           case .success(let connection):
-            return (place, Greeting.welcomed(connection.welcome.cluster))
+            return (place, Greeting.welcomed(connection.welcome))
           case .failure(.refused(let refusal)): return (place, .refused(refusal))
           case .failure(.tls(let reason)): return (place, .refused(.unauthenticated(reason)))
           case .failure, nil: return (place, .silent)

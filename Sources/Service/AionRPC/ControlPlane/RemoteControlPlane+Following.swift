@@ -13,10 +13,11 @@ extension RemoteControlPlane {
   /// Follows the changes at one member, until `page` returns false or the member is out of date.
   /// The next call goes to another member.
   ///
+  /// - Parameter era: That of the index.
   /// - Returns: Why the member was left, as a sentence.
   /// - Throws: As `follow(from:eachPage:)`; `unreachable` also if the member sends nothing.
   package func followWhileCurrent(
-    _ interest: Interest = .everything, from index: LogIndex,
+    _ interest: Interest = .everything, from index: LogIndex, in era: Era,
     eachPage handle: (ChangePage) async -> Bool
   ) async throws(ClusterError) -> String {
     let (member, begun) = (link.directory.next, link.time())
@@ -25,7 +26,9 @@ extension RemoteControlPlane {
     defer { comparing.cancel() }
     var reason: String?
     do throws(ClusterError) {
-      try await link.follow(interest, from: index, for: .whileAlive(followingLimit)) { page in
+      try await link.follow(interest, from: index, in: era, for: .whileAlive(followingLimit)) {
+        page in
+        guard await isPage(page, of: era, askedFrom: index) else { return false }
         progress.note(page)
         guard await handle(page) else { return false }
         reason =
@@ -35,11 +38,31 @@ extension RemoteControlPlane {
       }
     } catch {
       if let member, case Refusals.tooManyWatchers = error { link.directory.failed(member) }
+      if self.era != era { throw .otherLog(asked: progress.through.next) }
       if reason == nil { throw error }
     }
     guard let reason, let member else { throw .unreadable }
     link.directory.failed(member)
     return "leaving \(member): \(reason)"
+  }
+
+  /// A member that lacks an entry which the client has seen either lags, or has another log. Only
+  /// the leader can tell which.
+  private func isPage(_ page: ChangePage, of era: Era, askedFrom index: LogIndex) async -> Bool {
+    guard let contact = page.contact else { return self.era == era }
+    let seen = link.directory.cluster.withFounding { founding in
+      founding.note(contact.applied, in: era)
+      return founding.highest
+    }
+    if contact.applied < min(seen, index.previous), contact.age.map({ $0 < followingLimit }) == true
+    {
+      _ = try? await within(attemptTimeout).confirmedIndex()
+    }
+    return self.era == era
+  }
+
+  func confirmedIndex() async throws(ClusterError) -> LogIndex {
+    try await timed { () async throws(ClusterError) in try await self.link.confirmedIndex() }
   }
 
   /// Members of earlier releases do not say how current they are. A linearizable read shows whether
@@ -52,7 +75,7 @@ extension RemoteControlPlane {
     while !Task.isCancelled, !progress.hasContact {
       let through = progress.through
       guard await stays(at: through, for: attemptTimeout * 2), !progress.hasContact,
-        let newest = try? await reading(.linearizable).answer(to: .versions).index,
+        let newest = try? await confirmedIndex(),
         newest > through, await stays(at: through, for: attemptTimeout / 2)
       else { continue }
       progress.noteBehind(at: through)
@@ -74,15 +97,17 @@ extension RemoteControlPlane: ChangeSource, FilteringSource {
     from index: LogIndex, until deadline: ContinuousClock.Instant?
   ) async throws(ClusterError) -> ChangePage {
     var found = ChangePage(changes: [], through: .zero)
-    try await followAnyMember(.everything, from: index, until: deadline) { page in
+    try await followAnyMember(.everything, from: index, in: era, until: deadline) { page in
       found = page
       return page.through < index
     }
     return found
   }
 
-  package func watch(_ interest: Interest, from index: LogIndex) -> any PageReader {
-    RemoteWatch(interest, from: index, at: self)
+  package var era: Era { link.directory.cluster.era }
+
+  package func watch(_ interest: Interest, from index: LogIndex, in era: Era) -> any PageReader {
+    RemoteWatch(interest, from: index, in: era, at: self)
   }
 
   /// The failures in a row that an election can cause. Only more are worth a notice.
@@ -90,7 +115,8 @@ extension RemoteControlPlane: ChangeSource, FilteringSource {
 
   /// Goes on at the next member from where the last one has stopped, until `handle` returns false.
   func followAnyMember(
-    _ interest: Interest, from index: LogIndex, until deadline: ContinuousClock.Instant? = nil,
+    _ interest: Interest, from index: LogIndex, in era: Era,
+    until deadline: ContinuousClock.Instant? = nil,
     eachPage handle: (ChangePage) async -> Bool
   ) async throws(ClusterError) {
     var next = index
@@ -99,7 +125,7 @@ extension RemoteControlPlane: ChangeSource, FilteringSource {
     while !link.directory.isClosed {
       let reason: String
       do throws(ClusterError) {
-        reason = try await followWhileCurrent(interest, from: next) { page in
+        reason = try await followWhileCurrent(interest, from: next, in: era) { page in
           refusals = 0
           if page.through >= next { failures = 0 }
           next = max(next, page.through.next)

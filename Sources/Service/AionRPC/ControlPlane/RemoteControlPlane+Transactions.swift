@@ -1,20 +1,21 @@
 package import AionCatalog
-import AionMetadata
+package import AionMetadata
 package import AionModel
 
 extension RemoteControlPlane: GroupClient {
   package var connections: ObjectIdentifier { ObjectIdentifier(link) }
-  package var currentCluster: ClusterID? { cluster }
+  package var currentLog: LogOfClient { link.directory.cluster.log }
 
   nonisolated(nonsending) package func synchronizedCopy() async -> ClusterSnapshot? { nil }
 
   nonisolated(nonsending) package func send(
-    _ read: CheckedRead
+    _ read: CheckedRead, in era: Era
   ) async throws(ClusterError) -> CheckedRead.Answer {
-    let request = QueryRequest(read, read.checkedAt.map { .local(atLeast: $0) } ?? .linearizable)
-    let call = link.directory.connected.map {
-      ShortCall(request, to: $0, over: link, within: timeout)
-    }
+    var request = QueryRequest(read, read.checkedAt.map { .local(atLeast: $0) } ?? .linearizable)
+    request.era = era
+    let member = link.directory.connected
+    if let refusal = link.directory.cluster.refusal(of: request) { throw refusal }
+    let call = member.map { ShortCall(request, to: $0, over: link, within: timeout) }
     await call?.wait()
     var answer = call?.readAnswer()
     if answer == nil { answer = try await send(request, after: call) }
@@ -38,9 +39,9 @@ extension RemoteControlPlane: GroupClient {
   }
 
   nonisolated(nonsending) package func commit(
-    _ batch: CommandBatch, in cluster: ClusterID?, through plane: any CommandProposer
+    _ batch: CommandBatch, in log: LogOfClient?, through plane: any CommandProposer
   ) async throws(ClusterError) {
-    _ = try await OwnCluster.$required.withValue(cluster) { () -> BatchOutcome in
+    _ = try await OwnCluster.$required.withValue(log) { () -> BatchOutcome in
       do throws(ClusterError) { return .success(try await plane.propose(batch)) } catch {
         return .failure(await withUpgradeAdvice(error))
       }
@@ -58,7 +59,7 @@ extension RemoteControlPlane: GroupClient {
 
 extension CachedControlPlane: GroupClient {
   package var connections: ObjectIdentifier { remote.connections }
-  package var currentCluster: ClusterID? { remote.cluster }
+  package var currentLog: LogOfClient { remote.currentLog }
 
   nonisolated(nonsending) package func synchronizedCopy() async throws(ClusterError)
     -> ClusterSnapshot?
@@ -68,14 +69,14 @@ extension CachedControlPlane: GroupClient {
   }
 
   nonisolated(nonsending) package func send(
-    _ read: CheckedRead
+    _ read: CheckedRead, in era: Era
   ) async throws(ClusterError) -> CheckedRead.Answer {
-    try await remote.send(read)
+    try await remote.send(read, in: era)
   }
 
   nonisolated(nonsending) package func commit(
-    _ batch: CommandBatch, in cluster: ClusterID?, through plane: any CommandProposer
+    _ batch: CommandBatch, in log: LogOfClient?, through plane: any CommandProposer
   ) async throws(ClusterError) {
-    try await remote.commit(batch, in: cluster, through: plane)
+    try await remote.commit(batch, in: log, through: plane)
   }
 }

@@ -130,14 +130,14 @@ extension RemoteControlPlane {
   /// Sends the first attempt, if a session and a connection are open.
   @inline(never)
   private func begin(_ batch: CommandBatch) -> (ShortCall, SessionStamp)? {
-    guard batch.stamp == nil, let member = link.directory.connected,
+    guard batch.stamp == nil, !batch.opensSession, let member = link.directory.connected,
       let stamp = writes.beginWrite()
     else { return nil }
-    guard link.directory.cluster.refusalOfWrite == nil else {
+    let operation = Operation.propose(completed(batch, with: stamp))
+    guard link.directory.cluster.refusal(of: operation) == nil else {
       writes.endWrite(stamp)
       return nil
     }
-    let operation = Operation.propose(completed(batch, with: stamp))
     return (ShortCall(operation, to: member, over: link, within: timeout), stamp)
   }
 
@@ -288,6 +288,6 @@ extension RemoteControlPlane {
   public func follow(
     from index: LogIndex, eachPage page: (ChangePage) async -> Bool
   ) async throws(ClusterError) {
-    try await link.follow(from: index, eachPage: page)
+    try await link.follow(from: index, in: era, eachPage: page)
   }
 }

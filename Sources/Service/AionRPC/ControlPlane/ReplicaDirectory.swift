@@ -291,8 +291,8 @@ extension ReplicaDirectory {
   private func open(_ address: Address) async -> Opened {
     let opened = await cluster.connect(to: address, among: addresses)
     return state.withLock { state in
-      state.keep(to: cluster.id)
-      return state.settle(opened, at: address, of: cluster.id, limit: addressLimit)
+      state.keep(to: cluster)
+      return state.settle(opened, at: address, of: cluster, limit: addressLimit)
     }
   }
 }
@@ -310,28 +310,30 @@ extension ReplicaDirectory.State {
   }
 
   /// Ends the connections to a group that the client has left: one that hung may answer again.
-  fileprivate mutating func keep(to cluster: ClusterID?) {
-    for connection in made.compactMap(\.connection) where connection.welcome.cluster != cluster {
+  fileprivate mutating func keep(to cluster: OwnCluster) {
+    for connection in made.compactMap(\.connection) where !cluster.isOwn(connection.welcome) {
       connection.close()
     }
-    for (address, connection) in open where connection.welcome.cluster != cluster {
+    for (address, connection) in open where !cluster.isOwn(connection.welcome) {
       open[address] = nil
       if leader == address { leader = nil }
     }
   }
 
   fileprivate mutating func settle(
-    _ opened: ReplicaDirectory.Opened, at address: Address, of cluster: ClusterID?, limit: Int
+    _ opened: ReplicaDirectory.Opened, at address: Address, of cluster: OwnCluster, limit: Int
   ) -> ReplicaDirectory.Opened {
     opening[address] = nil
     guard case .success(let connection) = opened else { return opened }
-    if isClosed || connection.welcome.cluster != cluster {
+    if isClosed || connection.welcome.cluster != cluster.id {
       connection.close()
       return .failure(.closed)
     }
+    add(connection.welcome.peers.compactMap { Address($0.address) }, limit: limit)
+    // The next request greets such a member again, and learns which group it has formed.
+    guard cluster.isOwn(connection.welcome) else { return opened }
     open[address] = connection
     made = made.filter { $0.connection != nil } + [.init(connection: connection)]
-    add(connection.welcome.peers.compactMap { Address($0.address) }, limit: limit)
     return opened
   }
 }

@@ -133,6 +133,7 @@ extension Welcome: WireMessage {
     for peer in peers { writer.message(7) { peer.encode(into: &$0) } }
     if case .node(let node) = host { writer.string(8, node.name) }
     if let narrowRole { writer.string(9, narrowRole) }
+    if let founding { writer.message(10) { founding.encode(into: &$0) } }
   }
 
   package init(from reader: inout WireReader) throws(WireError) {
@@ -141,6 +142,7 @@ extension Welcome: WireMessage {
     var host: HostIdentity?
     var role: ClientRole?
     var narrowRole: String?
+    var founding: FoundingMarks?
     var frameLimit = ByteCount.zero
     var peers: [PeerIdentity] = []
     while let field = try reader.next() {
@@ -159,6 +161,9 @@ extension Welcome: WireMessage {
         peers.append(try PeerIdentity(from: &nested))
       case 8: host = .node(try reader.node(field))
       case 9: narrowRole = try reader.string(field)
+      case 10:
+        var nested = try reader.message(field)
+        founding = try FoundingMarks(from: &nested)
       default: try reader.skip(field)
       }
     }
@@ -169,6 +174,7 @@ extension Welcome: WireMessage {
       version: version, cluster: cluster, host: host, role: role, frameLimit: frameLimit,
       peers: peers)
     self.narrowRole = narrowRole
+    self.founding = founding
   }
 }
 

@@ -78,6 +78,8 @@ public struct Welcome: Hashable, Sendable {
   public var frameLimit: ByteCount
   /// The members that the server knows, itself included, by ascending id.
   public var peers: [PeerIdentity]
+  /// For a client. Nil from nodes, and from members before release 0.7.0.
+  package var founding: FoundingMarks?
 
   public init(
     version: ProtocolVersion, cluster: ClusterID, host: HostIdentity, role: ClientRole?,

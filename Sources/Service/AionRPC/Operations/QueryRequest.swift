@@ -8,6 +8,8 @@ package import AionWire
 package struct QueryRequest: Sendable {
   let query: any StateQuery
   let freshness: Freshness
+  /// That of the index in `freshness`. It is not sent.
+  var era: Era?
 
   package init(_ query: some StateQuery, _ freshness: Freshness) {
     self.query = query
@@ -18,6 +20,11 @@ package struct QueryRequest: Sendable {
 extension QueryRequest: FurtherRequest {
   package var mayBeRepeated: Bool { true }
   package var isShort: Bool { true }
+
+  package func refusal(inEra present: () -> Era) -> ClusterError? {
+    guard let era, era != present(), case .local(let index) = freshness else { return nil }
+    return .otherLog(asked: index)
+  }
 
   /// Trying commands costs as much as applying them.
   package var neededRole: ClientRole {

@@ -153,6 +153,7 @@ final class HostConversation: Conversation {
       version: version, cluster: host.cluster, host: host.introduction, role: rights.role,
       frameLimit: connection.limits.frame, peers: host.replicaHost?.peers ?? [])
     welcome.narrowRole = rights.narrowRole
+    if case .client = hello.caller { welcome.founding = (host as? any FoundedHost)?.foundingMarks }
     return Admitted(hello: hello, welcome: welcome, rights: rights) {
       [host, keyring, callerAddress] in
       let refusal = credentials.objection(to: rights, under: keyring.current)

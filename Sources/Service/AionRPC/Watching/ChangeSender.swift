@@ -34,6 +34,8 @@ struct ChangeSender: Sendable {
   /// - Throws: The reason why it ended; it does not end by itself.
   func send(_ interest: Interest, from index: LogIndex) async throws(ClusterError) -> Never {
     let watch = try (service as? any FeedService)?.watch(interest, from: index)
+    // A client that is ahead may have followed another log. It must see that before this one grows.
+    if let contact = member?.contact, contact.applied < index.previous { watch?.interrupt() }
     let tolerance = heartbeat / Self.bursts
     var next = index
     while true {

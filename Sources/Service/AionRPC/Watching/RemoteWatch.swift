@@ -11,14 +11,14 @@ final class RemoteWatch: PageReader {
   private let room: AsyncStream<Void>.Continuation
   private let following: Task<Void, Never>
 
-  init(_ interest: Interest, from index: LogIndex, at plane: RemoteControlPlane) {
+  init(_ interest: Interest, from index: LogIndex, in era: Era, at plane: RemoteControlPlane) {
     let (pages, outlet) = AsyncStream<Result<ChangePage, ClusterError>>.makeStream()
     let (permits, room) = AsyncStream<Void>.makeStream()
     self.pages = pages
     self.room = room
     room.yield()
     following = Task.detached {
-      let end = await Self.follow(interest, from: index, at: plane) { page in
+      let end = await Self.follow(interest, from: index, in: era, at: plane) { page in
         for await _ in permits { break }
         outlet.yield(.success(page))
       }
@@ -38,13 +38,13 @@ final class RemoteWatch: PageReader {
 
   /// - Returns: Why it has ended.
   private static func follow(
-    _ interest: Interest, from index: LogIndex, at plane: RemoteControlPlane,
+    _ interest: Interest, from index: LogIndex, in era: Era, at plane: RemoteControlPlane,
     eachPage deliver: (ChangePage) async -> Void
   ) async -> ClusterError {
     var sieve: ChangeSieve?
     var failure: ClusterError?
     do throws(ClusterError) {
-      try await plane.followAnyMember(interest, from: index) { page in
+      try await plane.followAnyMember(interest, from: index, in: era) { page in
         // While a group is upgraded, only some members filter. A sieve must see every change.
         sieve = page.isFiltered ? nil : sieve ?? ChangeSieve(interest)
         do throws(ClusterError) { try await sieve?.prepare(by: plane) } catch { failure = error }

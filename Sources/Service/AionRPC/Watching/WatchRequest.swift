@@ -7,14 +7,21 @@ package import AionWire
 package struct WatchRequest: Hashable, GroupRequest {
   let interest: Interest
   let start: LogIndex
+  /// That of `start`. It is not sent.
+  private var era: Era?
 
-  package init(_ interest: Interest, from index: LogIndex) {
+  package init(_ interest: Interest, from index: LogIndex, in era: Era? = nil) {
     self.interest = interest
+    self.era = era
     start = index
   }
 
   package var mayBeRepeated: Bool { true }
   package var isShort: Bool { false }
+
+  package func refusal(inEra present: () -> Era) -> ClusterError? {
+    era == nil || era == present() ? nil : .otherLog(asked: start)
+  }
 
   package func encode(into writer: inout WireWriter) {
     Operation.changes(from: start).encode(into: &writer)

@@ -9,7 +9,7 @@ import Synchronization
 
 /// Connects a member to the network: it decides which connections are needed, and passes messages
 /// and requests on.
-final class Switchboard: Host, ReplicaDelegate {
+final class Switchboard: Host, FoundedHost, ReplicaDelegate {
   let cluster: ClusterID
   /// Handles the heartbeats of node agents.
   let watch: NodeWatch
@@ -133,6 +133,7 @@ final class Switchboard: Host, ReplicaDelegate {
 
 extension Switchboard {
   var identity: PeerIdentity { state.withLock { $0.identity } }
+  var foundingMarks: FoundingMarks? { plane?.foundingMarks }
 
   /// The members that this process tells to those that connect. Former members are left out,
   /// because a new member would try to connect to them.
