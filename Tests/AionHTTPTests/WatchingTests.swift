@@ -56,6 +56,22 @@ struct WatchingTests {
     }
   }
 
+  @Test("An index beyond the end of the log is of another log, and gives 410")
+  func ahead() async throws {
+    try await withWebGroup { servers, _ in
+      let web = try WebClient(servers[0])
+      let next = try await servers[0].member.propose(put("b")).index.next
+      for path in ["changes", "metadata-changes"] {
+        try await web.ok("GET /v1/\(path)?from=\(next)&wait=0")
+        for wait in [0, 60] {
+          let answer = try await web("GET /v1/\(path)?from=\(next.next)&wait=\(wait)")
+          #expect(answer.status == 410)
+          #expect(answer["detail"]?.contains("bootstrapped again") == true)
+        }
+      }
+    }
+  }
+
   @Test("Other writes wake no client's watch, and do not compact it")
   func quiet() async throws {
     try await withWebGroup {

@@ -30,7 +30,11 @@ final class ChangePoll: Sendable {
 
   private func page(waiting limit: Duration) async throws -> ChangePage {
     // Without a wait, the page must have every change that was acknowledged before.
-    if limit == .zero { _ = try await call.state() }
+    let local = try await call.source.snapshot(.local(atLeast: .zero)).applied
+    // A client learns every index from this log, so one beyond its end comes from another.
+    if limit == .zero || start > local.next, try await start > call.state().applied.next {
+      throw ClusterError.otherLog(asked: start)
+    }
     var found = try await available()
     guard found.isEmpty, limit > .zero else { return found }
     // Only now, so that a request is never refused for lack of a place if its changes are there.
