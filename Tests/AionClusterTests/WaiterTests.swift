@@ -43,6 +43,20 @@ struct WaiterTests {
     #expect(try await other.value == 2)
   }
 
+  @Test("The answer to a cancelled caller goes to its callback", arguments: [false, true])
+  func late(isAnsweredFirst: Bool) async {
+    let waiter = Waiter<Int>()
+    let waiting = Task { try await waiter.wait() }
+    waiting.cancel()
+    _ = await waiting.result
+    let calls = Mutex(0)
+    if isAnsweredFirst { waiter.resume(.success(1)) }
+    waiter.whenAnswered { calls.withLock { $0 += 1 } }
+    #expect(calls.withLock { $0 } == (isAnsweredFirst ? 1 : 0))
+    waiter.resume(.success(1))
+    #expect(calls.withLock { $0 } == 1)
+  }
+
   @Test("A callback is called once, with the first answer")
   func calls() {
     let heard = Mutex<[Waiter<Int>.Answer]>([])

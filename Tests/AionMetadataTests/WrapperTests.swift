@@ -102,7 +102,7 @@ struct WrapperTests {
   }
 }
 
-private final class RecordingPlane: CommandProposer {
+final class RecordingPlane: CommandProposer {
   let base: any CommandProposer
   let calls = Mutex<[String]>([])
   private let hurdle: @Sendable () async throws(ClusterError) -> Void

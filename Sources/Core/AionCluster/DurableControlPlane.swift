@@ -24,7 +24,8 @@ import Synchronization
 /// A write returns once its log entry is synced and applied. A crash at any moment loses no
 /// acknowledged write, and a command batch is applied completely or not at all. Reads and snapshots
 /// do not access the disk. If the task of a caller is cancelled, the caller stops waiting, and its
-/// change may still be applied.
+/// change may still be applied. Awaited reads and transactions come after such a change;
+/// `snapshot()` and the synchronous `read` do not wait for it.
 ///
 /// It is a Raft group with one voter. `MemberServer` of the product `AionServer` opens its
 /// directory as a member that others can join.
@@ -49,6 +50,7 @@ public final class DurableControlPlane: ControlPlane, ClusterCatalog, TxnCoordin
 
   let catalog: SharedCatalog
   let queue: MemberQueue
+  private let unsettled: UnsettledWrites
   package let feed: ChangeFeed
   let board: StatusBoard
   package let ending: Ending
@@ -68,6 +70,7 @@ public final class DurableControlPlane: ControlPlane, ClusterCatalog, TxnCoordin
     recoveryReport = replica.recoveryReport
     catalog = replica.catalog
     queue = replica.queue
+    unsettled = replica.unsettled
     feed = replica.feed
     board = replica.board
     ending = replica.ending
@@ -111,7 +114,7 @@ extension DurableControlPlane {
   public func propose(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
     do throws(ClusterError) {
       if let level = try missingLevel(for: batch) { try await raiseFeatureLevel(to: level) }
-      return try await queue.propose(batch)
+      return try await queue.propose(batch, unsettled: unsettled)
     } catch {
       throw error.forEmbedder
     }
@@ -120,7 +123,7 @@ extension DurableControlPlane {
   // Never inlined: every waiting task would hold the memory that it needs.
   @inline(never)
   private func raiseFeatureLevel(to level: FeatureLevel) async throws(ClusterError) {
-    _ = try await queue.propose(CommandBatch(.raiseFeatureLevel(to: level)))
+    _ = try await queue.propose(CommandBatch(.raiseFeatureLevel(to: level)), unsettled: unsettled)
   }
 
   /// Does the same as `propose`, but blocks the calling thread until the batch is synced and
@@ -191,12 +194,16 @@ extension DurableControlPlane {
   /// The complete state at one version, in O(1). The value does not change while writes continue.
   public func snapshot() -> ClusterSnapshot { catalog.snapshot }
 
-  /// Runs a short closure on the current state. Writes are not applied until it returns.
+  /// Runs a short closure on the current state. Writes are not applied until it returns. It does
+  /// not wait for a write that has ended without an outcome, also if it is called through a protocol.
   public func read<Answer: Sendable>(
     _ body: (ClusterSnapshot) throws(ClusterError) -> Answer
   ) throws(ClusterError) -> Answer {
     try catalog.read(body)
   }
+
+  /// Not for use outside this package.
+  public var _settler: _SettlerReference { _SettlerReference(unsettled) }
 
   /// The changes at `index` and after it, in order, as they are applied.
   ///

@@ -103,6 +103,36 @@ struct SessionProposerTests {
     #expect(way.log.snapshot().transactions().count == 1)
   }
 
+  @Test(
+    "What a read says after an unknown outcome stays true, whatever arrives later",
+    arguments: 0..<30 as Range<UInt64>)
+  func settled(seed: UInt64) async throws {
+    let way = LossyWay(seed: seed)
+    let plane = SessionProposer(way) { _ in false }
+    var said: [String: Bool] = [:]
+    for name in (0..<100).map({ "r\($0)" }) {
+      _ = try? await plane.upsertRole(ClusterRoleDescriptor(name: name))
+      said[name] = try? await plane.roles().contains { $0.name == name }
+    }
+    let state = way.log.snapshot()
+    #expect(said.filter { $1 != (state.role(named: $0) != nil) } == [:], "seed \(seed)")
+    #expect(Set(said.values) == [false, true], "seed \(seed)")
+  }
+
+  @Test("Any number of abandoned writes take bounded room, and one read shuts them all out")
+  func manyAbandoned() async throws {
+    let count = UnsettledWrites.limit + 10
+    let way = LossyWay(seed: 0, script: [.take] + Array(repeating: .loseWrite, count: count))
+    let plane = SessionProposer(way) { _ in false }
+    for number in 0..<count { _ = try? await plane.dropRole(named: "r\(number)") }
+    let before = way.log.snapshot().applied
+    _ = try await plane.roles()
+    #expect(before.distance(to: way.log.snapshot().applied) <= 11)
+    let session = try #require(plane.session)
+    let stamp = SessionStamp(session: session, sequence: 7, answeredBelow: 7)
+    #expect(throws: ClusterError.self) { try way.log.propose(CommandBatch([], stamp: stamp)) }
+  }
+
   @Test("A write waits for room in its session while an older write is unanswered")
   func fullSession() async throws {
     let log = InMemoryLog()

@@ -15,7 +15,7 @@ final class SharedPlane: Sendable {
     var leader: ReplicaID? = 1
     var addresses: [ReplicaID: String] = [:]
     var waiting: [CheckedContinuation<Void, Never>] = []
-    /// The faults of the next writes. The writes are applied in any case.
+    /// The faults of the next writes.
     var mishaps: [Mishap] = []
     var proposals = 0
     var heartbeats: [Heartbeat] = []
@@ -34,8 +34,12 @@ final class SharedPlane: Sendable {
     var claims: [ReplicaID: Claim] = [:]
   }
 
-  /// A fault of a write that is applied.
-  enum Mishap { case none, loseAnswer(@Sendable () async -> Void), forgetSession }
+  /// A fault of a write.
+  enum Mishap {
+    case none, loseAnswer(@Sendable () async -> Void), forgetSession
+    /// The write is not applied: `arrive` gets it, and no answer comes.
+    case delay(arrive: @Sendable (CommandBatch) -> Void)
+  }
 
   typealias Claim = @Sendable (inout ServiceStatus) -> Void
 
@@ -226,6 +230,10 @@ struct SharedReplica: ControlPlaneService {
       plane.apply(batch)
       await meanwhile()
       throw .outcomeUnknown
+    case .delay(let arrive):
+      arrive(batch)
+      await untilCancelled()
+      throw .cancelled
     case .forgetSession:
       if let stamp = batch.stamp { plane.apply(CommandBatch(.closeSession(stamp.session))) }
       return try plane.apply(batch).get()

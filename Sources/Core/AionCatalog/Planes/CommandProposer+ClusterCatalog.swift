@@ -2,15 +2,15 @@ public import AionModel
 
 extension ClusterCatalog where Self: CommandProposer {
   public func databases() async throws(ClusterError) -> [DatabaseDescriptor] {
-    try await read { $0.databases() }
+    try await read(.catalog) { $0.databases() }
   }
 
   public func database(_ id: DatabaseID) async throws(ClusterError) -> DatabaseDescriptor? {
-    try await read { $0.database(id) }
+    try await read(.catalog) { $0.database(id) }
   }
 
   public func database(named name: String) async throws(ClusterError) -> DatabaseDescriptor? {
-    try await read { $0.database(named: name) }
+    try await read(.catalog) { $0.database(named: name) }
   }
 
   /// Creates the default database if it does not exist, and returns it.
@@ -79,11 +79,11 @@ extension ClusterCatalog where Self: CommandProposer {
   }
 
   public func roles() async throws(ClusterError) -> [ClusterRoleDescriptor] {
-    try await read { $0.roles() }
+    try await read(.catalog) { $0.roles() }
   }
 
   public func role(named name: String) async throws(ClusterError) -> ClusterRoleDescriptor? {
-    try await read { $0.role(named: name) }
+    try await read(.catalog) { $0.role(named: name) }
   }
 
   @discardableResult

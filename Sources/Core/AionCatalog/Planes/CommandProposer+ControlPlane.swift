@@ -2,19 +2,19 @@ public import AionModel
 
 extension MetadataReader where Self: CommandProposer {
   public var catalogVersion: CatalogVersion {
-    get async throws(ClusterError) { try await read { $0.catalogVersion } }
+    get async throws(ClusterError) { try await read(.catalog) { $0.catalogVersion } }
   }
 
   public var placementEpoch: PlacementEpoch {
-    get async throws(ClusterError) { try await read { $0.placementEpoch } }
+    get async throws(ClusterError) { try await read(.catalog) { $0.placementEpoch } }
   }
 
   public func shards(in database: DatabaseID) async throws(ClusterError) -> [ShardDescriptor] {
-    try await read { $0 }.shards(in: database)
+    try await read(.catalog) { $0 }.shards(in: database)
   }
 
   public func shards(of table: TableKey) async throws(ClusterError) -> [ShardDescriptor] {
-    try await read { $0.shards(of: table) }
+    try await read(.catalog) { $0.shards(of: table) }
   }
 }
 
@@ -64,15 +64,15 @@ extension NodeMembership where Self: CommandProposer {
   }
 
   public func node(_ id: NodeID) async throws(ClusterError) -> NodeDescriptor? {
-    try await read { $0.node(id) }
+    try await read(.catalog) { $0.node(id) }
   }
 
   public func nodes() async throws(ClusterError) -> [NodeDescriptor] {
-    try await read { $0.nodes() }
+    try await read(.catalog) { $0.nodes() }
   }
 
   public func liveNodes() async throws(ClusterError) -> [NodeDescriptor] {
-    try await read { $0.liveNodes() }
+    try await read(.catalog) { $0.liveNodes() }
   }
 }
 
@@ -80,13 +80,15 @@ extension ShardResolver where Self: CommandProposer {
   public func resolveReadShards(
     of table: TableKey
   ) async throws(ClusterError) -> [ShardPlacement] {
-    try await read { snapshot throws(ClusterError) in try snapshot.resolveReadShards(of: table) }
+    try await read(.catalog) { snapshot throws(ClusterError) in
+      try snapshot.resolveReadShards(of: table)
+    }
   }
 
   public func resolveWriteShard(
     of table: TableKey, key: [UInt8]
   ) async throws(ClusterError) -> ShardPlacement {
-    try await read { snapshot throws(ClusterError) in
+    try await read(.catalog) { snapshot throws(ClusterError) in
       try snapshot.resolveWriteShard(of: table, key: key)
     }
   }
@@ -96,7 +98,7 @@ extension ReplicaController where Self: CommandProposer {
   public func leader(
     of shard: ShardReference
   ) async throws(ClusterError) -> ShardPlacement? {
-    try await read { snapshot throws(ClusterError) in try snapshot.leader(of: shard) }
+    try await read(.catalog) { snapshot throws(ClusterError) in try snapshot.leader(of: shard) }
   }
 
   @discardableResult @inlinable @inline(__always)
@@ -110,6 +112,7 @@ extension ReplicaController where Self: CommandProposer {
   public func currentLease(
     of shard: ShardReference
   ) async throws(ClusterError) -> EpochLease? {
-    try await read { snapshot throws(ClusterError) in try snapshot.currentLease(of: shard) }
+    try await read(.catalog) { snapshot throws(ClusterError) in try snapshot.currentLease(of: shard)
+    }
   }
 }

@@ -39,10 +39,10 @@ extension TxnCoordinator where Self: CommandProposer {
   }
 
   public func record(_ txn: TxnID) async throws(ClusterError) -> TxnRecord? {
-    try await read { $0.record(txn) }
+    try await read(.catalog) { $0.record(txn) }
   }
 
   public func undecided() async throws(ClusterError) -> [TxnRecord] {
-    try await read { $0.undecided() }
+    try await read(.catalog) { $0.undecided() }
   }
 }

@@ -31,6 +31,15 @@ package struct CheckedRead: StateQuery {
 
   package init() {}
 
+  package var scope: ReadScope {
+    switch subject?.fact {
+    case nil: .nothing
+    case .key(let key, _): .key(key)
+    case .prefix(let prefix, _, _): .prefix(prefix)
+    case .database, .table: .catalog
+    }
+  }
+
   package var isBrief: Bool {
     func isKey(_ condition: StateCondition) -> Bool {
       if case .key = condition.fact { true } else { false }

@@ -12,6 +12,7 @@ package struct MetadataQuery: StateQuery {
   var isExact = false
 
   package var isBrief: Bool { isExact }
+  package var scope: ReadScope { isExact ? .key(prefix) : .prefix(prefix) }
 
   package init(prefix: MetadataKey, after: [UInt8]? = nil, limit: Int = .max) {
     self.prefix = prefix

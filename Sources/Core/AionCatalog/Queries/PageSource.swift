@@ -5,12 +5,13 @@ package enum PageSource: Sendable {
   case state(ClusterSnapshot)
   case member(any QuerySender)
 
-  package init(_ plane: some CommandProposer) async throws(ClusterError) {
+  package init(_ plane: some CommandProposer, for scope: ReadScope) async throws(ClusterError) {
     if let sender = plane.querySender {
+      try await plane.pendingSettler?.settle(before: scope)
       self = .member(sender)
     } else {
       // On a member of a group, `snapshot()` may lack acknowledged writes.
-      self = .state(try await plane.read { $0 })
+      self = .state(try await plane.read(scope) { $0 })
     }
   }
 

@@ -16,6 +16,8 @@ package protocol StateQuery: Sendable {
   /// Whether the answer takes only a few lookups, so that the thread of a connection can make it.
   var isBrief: Bool { get }
 
+  var scope: ReadScope { get }
+
   func answer(from state: ClusterSnapshot) throws(ClusterError) -> Answer
 
   /// The wire form of the question.
@@ -29,6 +31,7 @@ package protocol StateQuery: Sendable {
 
 extension StateQuery {
   package var isBrief: Bool { false }
+  package var scope: ReadScope { .catalog }
 }
 
 /// A control plane that has a member answer its queries, because it has no state of its own.
@@ -44,6 +47,7 @@ extension CommandProposer {
   var querySender: (any QuerySender)? { unwrapped(as: (any QuerySender).self) }
 
   package func ask<Asked: StateQuery>(_ query: Asked) async throws(ClusterError) -> Asked.Answer {
+    try await pendingSettler?.settle(before: query.scope)
     if let sender = querySender { return try await sender.answer(to: query) }
     return try query.answer(from: try await snapshot())
   }

@@ -8,7 +8,8 @@ import Synchronization
 ///     try await plane.createDatabase(…)
 ///
 /// It opens a session with the first write, and a new one when that session has expired. Any number
-/// of tasks may use it at the same time. The other proposer answers the reads.
+/// of tasks may use it at the same time. The other proposer answers the reads. They come after
+/// the writes that it has given up, which an empty batch under the same stamp settles.
 public final class SessionProposer<Base: CommandProposer>: CommandProposer, ControlPlane,
   ClusterCatalog, TxnCoordinator
 {
@@ -35,9 +36,10 @@ public final class SessionProposer<Base: CommandProposer>: CommandProposer, Cont
 
   /// The proposer that receives the batches.
   public let base: Base
-  private let pause: @Sendable (Attempt) async -> Bool
+  let pause: @Sendable (Attempt) async -> Bool
   private let wait: Wait
   private let state = Mutex(State())
+  let unsettled = UnsettledWrites()
 
   /// - Parameter pause: Waits before the next attempt. If it returns false, there is no further
   ///   attempt, and the caller gets the last error.
@@ -63,11 +65,15 @@ public final class SessionProposer<Base: CommandProposer>: CommandProposer, Cont
   /// The current session; nil before the first write.
   public var session: SessionID? { state.withLock { $0.session?.id } }
 
+  /// Not for use outside this package.
+  public var _settler: _SettlerReference { _SettlerReference(self) }
+
   /// Reads through the other proposer, once and without a session.
   public func read<Answer: Sendable>(
     _ body: (ClusterSnapshot) throws(ClusterError) -> Answer
   ) async throws(ClusterError) -> Answer {
-    try await base.read(body)
+    if hasUnsettledWrites { try await settle(before: .ofClosure) }
+    return try await base.read(body)
   }
 
   /// The state of the other proposer.
@@ -101,14 +107,14 @@ extension SessionProposer {
     }
   }
 
-  /// Ends a write that was answered.
+  /// Ends a write that was answered, or never sent.
   package func endWrite(_ stamp: SessionStamp) { end(stamp.sequence, in: stamp.session) }
 
   /// Goes on as `propose` does after its first attempt.
   package func continueWrite(
     _ batch: CommandBatch, _ stamp: SessionStamp, after first: BatchOutcome
   ) async throws(ClusterError) -> Applied {
-    var progress = Progress(unhandled: first)
+    var progress = Progress(unhandled: first, firstStamp: stamp)
     if let applied = try await write(batch, stamp.sequence, in: stamp.session, &progress) {
       return applied
     }
@@ -131,6 +137,14 @@ extension SessionProposer {
     _ progress: inout Progress
   ) async throws(ClusterError) -> Applied? {
     let outcome = await outcome(of: batch, sequence, in: session, &progress)
+    if let stamp = progress.firstStamp.take() {
+      do throws(ClusterError) {
+        _ = try progress.result(outcome)
+        noteApplied(stamp)
+      } catch {
+        if error.leavesChangeOpen { noteAbandoned(batch, stamp) }
+      }
+    }
     end(sequence, in: session)
     guard case .failure(.sessionExpired(session)) = outcome, !progress.mayHaveTakenEffect,
       await mayRetry(&progress, after: .sessionExpired(session))
@@ -156,6 +170,8 @@ extension SessionProposer {
     var mayHaveTakenEffect = false
     /// The outcome of an attempt that the caller has made itself.
     var unhandled: BatchOutcome?
+    /// That of the first attempt in the present session.
+    var firstStamp: SessionStamp?
 
     /// The result for the caller.
     func result(_ outcome: BatchOutcome) throws(ClusterError) -> Applied {
@@ -176,6 +192,7 @@ extension SessionProposer {
           return .failure(.sessionExpired(session))
         }
         stamped.stamp = stamp
+        if progress.firstStamp == nil { progress.firstStamp = stamp }
         return .success(try await base.propose(stamped))
       } catch {
         if error.leavesChangeOpen { progress.mayHaveTakenEffect = true }
@@ -208,12 +225,9 @@ extension SessionProposer {
       switch await wait(opening, isOwn) {
       case .success(let session): return session
       case .failure(let error):
-        let retry = ClientSession.retry(after: error)
-        // The call that has begun the opening may have had less time than this one.
-        let hasTimedOut = if case .unreachable = error { !isOwn } else { false }
-        guard retry == .again || retry == .elsewhere || hasTimedOut,
-          await mayRetry(&progress, after: error)
-        else { throw error }
+        guard error.isWorthRepeating(isOwn: isOwn), await mayRetry(&progress, after: error) else {
+          throw error
+        }
       }
     }
   }
@@ -272,13 +286,15 @@ extension SessionProposer {
 
   private func forget(_ session: SessionID) {
     state.withLock { if $0.session?.id == session { $0.session = nil } }
+    // No write of an expired session applies any more.
+    unsettled.remove { $0?.session == session }
   }
 }
 
 extension ClusterError {
   /// Whether the error may come from before the log: from the connection, or from a check of the
   /// server. Such an error says nothing about earlier attempts.
-  fileprivate var mayPrecedeLog: Bool {
+  var mayPrecedeLog: Bool {
     switch self {
     case .other(let sqlState, _): !Refusals.isOfStateMachine(sqlState)
     case .unreachable, .membershipRefused, .limitExceeded(.commandBatchLength, _, _): true

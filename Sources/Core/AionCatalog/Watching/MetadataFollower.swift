@@ -96,7 +96,8 @@ package struct MetadataFollower: Sendable {
   }
 
   private func pages() async throws(ClusterError) -> [MetadataPage] {
-    guard reached != nil else { return try await pages(from: PageSource(plane)) }
+    // A write that is unsettled now comes as a change.
+    guard reached != nil else { return try await pages(from: PageSource(plane, for: .nothing)) }
     // Unlike the first listing, a later one needs no leader to confirm a local state.
     let own: PageSource
     if let sender = plane.querySender {

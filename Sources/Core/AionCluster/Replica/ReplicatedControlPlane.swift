@@ -37,6 +37,7 @@ public final class ReplicatedControlPlane: ControlPlane, ClusterCatalog, TxnCoor
 
   let catalog: SharedCatalog
   let queue: MemberQueue
+  private let unsettled: UnsettledWrites
   package let feed: ChangeFeed
   let board: StatusBoard
   let room: EnvelopeRoom
@@ -58,6 +59,7 @@ public final class ReplicatedControlPlane: ControlPlane, ClusterCatalog, TxnCoor
     recoveryReport = replica.recoveryReport
     catalog = replica.catalog
     queue = replica.queue
+    unsettled = replica.unsettled
     feed = replica.feed
     board = replica.board
     ending = replica.ending
@@ -175,7 +177,7 @@ extension ReplicatedControlPlane {
   @inline(__always)
   package func proposeAsSupervisor(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
     let start = ContinuousClock.now
-    let applied = try await queue.propose(batch)
+    let applied = try await queue.propose(batch, unsettled: unsettled)
     commits.add(.now - start)
     return applied
   }
@@ -216,6 +218,8 @@ extension ReplicatedControlPlane {
   }
 
   /// Waits until this member has applied every write acknowledged before the call, by any member.
+  /// A write through this member that has ended without an outcome is then applied, or never will
+  /// be.
   ///
   /// - Returns: The index that it had to apply.
   /// - Throws: `notLeader` when no leader answers, or when this member cannot catch up
@@ -223,10 +227,15 @@ extension ReplicatedControlPlane {
   @discardableResult
   public func confirmRead() async throws(ClusterError) -> LogIndex {
     if Task.isCancelled { throw .cancelled }
+    // After `outcomeUnknown` only a later leader can confirm the read, and its log has decided.
+    if unsettled.hasUnsettledWrites { try await unsettled.settle(before: .ofClosure) }
     let waiter = Waiter<LogIndex>()
     try confirmRead(for: waiter)
     return try await waiter.wait()
   }
+
+  /// Not for use outside this package.
+  public var _settler: _SettlerReference { _SettlerReference(unsettled) }
 
   /// Does the same as `confirmRead()`, with a callback, for callers without a task.
   ///

@@ -5,15 +5,21 @@ import AionNode
 extension SubmissionQueue<Submission<CommandBatch>, Waiter<Applied>, MemberRequest> {
   /// Queues a write for the member, and waits for the outcome.
   ///
+  /// - Parameter unsettled: Has the write from the cancellation of its task until its outcome.
   /// - Throws: The error that the member answers; `limitExceeded`, `busy`, `closed`, `cancelled`.
   @inline(__always)
   nonisolated(nonsending) func propose(
-    _ batch: CommandBatch
+    _ batch: CommandBatch, unsettled: UnsettledWrites
   ) async throws(ClusterError) -> Applied {
     let (caller, encoded) = try begin(batch)
     // So this task frees the bytes, and its next write gets the same memory.
     defer { extendLifetime(encoded) }
-    return try await caller.wait()
+    do throws(ClusterError) { return try await caller.wait() } catch {
+      if error == .cancelled, let ticket = unsettled.add(batch) {
+        caller.whenAnswered { unsettled.remove(ticket) }
+      }
+      throw error
+    }
   }
 
   // Never inlined: every waiting task would hold the memory that it needs.

@@ -18,6 +18,7 @@ struct MemberRunner: ~Copyable {
   private var disk: DiskUsage?
   let queue: MemberQueue
   private let feed: ChangeFeed
+  private let unsettled: UnsettledWrites
   let board: StatusBoard
   let background: BackgroundWorker
   var effects: CatalogEffects
@@ -63,6 +64,7 @@ struct MemberRunner: ~Copyable {
     disk = shared.board.status(queuedWrites: 0).disk
     queue = shared.queue
     feed = shared.feed
+    unsettled = shared.unsettled
     board = shared.board
     events = shared.events
   }
@@ -203,7 +205,7 @@ struct MemberRunner: ~Copyable {
   }
 
   @inline(never)
-  private func reportFaults() {
+  private mutating func reportFaults() {
     if member.isDiskFull, !effects.warnings.isEmpty { try? queue.submit(.checkFiles) }
     // The delegate of a group has functions for these.
     guard !isInGroup else { return }
@@ -211,6 +213,12 @@ struct MemberRunner: ~Copyable {
       post(PlaneEvent(.warning, "a file could not be written", ["reason": "\(fault)"]))
     }
     if let fault = member.fault {
+      let doubt = ClusterError.storageFailed(
+        path: path,
+        reason: "the log failed during a write that could affect this read; close and reopen the "
+          + "directory to learn whether that write took effect")
+      let commands = member.takeCommandsInDoubt().flatMap(\.commands)
+      unsettled.addSuccessor(WriteFootprint(of: commands)) { doubt }
       events.fail(with: .storageFailed(path: path, reason: "\(fault)"))
     }
   }

@@ -17,6 +17,7 @@ struct OpenMember: Sendable {
   var board: StatusBoard
   var events: EventBoard
   var ending: Ending
+  let unsettled = UnsettledWrites()
   /// Runs a lone member for callers that block; nil for a member of a larger group.
   var runner: LoneMemberRunner?
 }

@@ -4,8 +4,8 @@ import Synchronization
 /// A caller that waits for an answer from the member's thread: a task, a blocked thread, or a
 /// callback.
 ///
-/// It is answered exactly once: by the member's thread, or by the cancellation of its task. Another
-/// answer has no effect.
+/// It is answered exactly once, and another answer has no effect. A task that is cancelled stops
+/// waiting, and can leave the answer to a callback (`whenAnswered`).
 package final class Waiter<Value: Sendable>: Sendable {
   package typealias Answer = Result<Value, ClusterError>
 
@@ -17,6 +17,8 @@ package final class Waiter<Value: Sendable>: Sendable {
     // `answered` already prevents a second resume.
     case suspended(UnsafeContinuation<Answer, Never>)
     case callback(@Sendable (Answer) -> Void)
+    /// The task has stopped waiting, or will not begin to.
+    case cancelled
     /// The answer came before the wait began.
     indirect case early(Answer)
     case answered
@@ -41,9 +43,26 @@ package final class Waiter<Value: Sendable>: Sendable {
     let answer = await withTaskCancellationHandler {
       await withUnsafeContinuation { suspend($0) }
     } onCancel: {
-      resume(.failure(.cancelled))
+      cancel()
     }
     return try answer.get()
+  }
+
+  private func cancel() {
+    let before = lock.withLock { _ in
+      let before = state
+      switch before {
+      case .idle, .suspended: state = .cancelled
+      case .callback, .cancelled, .early, .answered: break
+      }
+      return before
+    }
+    if case .suspended(let task) = before { task.resume(returning: .failure(.cancelled)) }
+  }
+
+  /// After `wait` has thrown `cancelled`: calls `done` once the member has answered.
+  package func whenAnswered(_ done: @escaping @Sendable () -> Void) {
+    if begin(.callback { _ in done() }) != nil { done() }
   }
 
   // Never inlined: every waiting task would hold the memory that it needs.
@@ -64,7 +83,7 @@ package final class Waiter<Value: Sendable>: Sendable {
     let waiting = lock.withLock { _ in
       let before = state
       switch before {
-      case .idle: state = .early(answer)
+      case .idle, .cancelled: state = .early(answer)
       case .suspended, .callback: state = .answered
       case .early, .answered: break
       }
@@ -73,7 +92,7 @@ package final class Waiter<Value: Sendable>: Sendable {
     switch waiting {
     case .suspended(let continuation): continuation.resume(returning: answer)
     case .callback(let done): done(answer)
-    case .idle, .early, .answered: break
+    case .idle, .cancelled, .early, .answered: break
     }
   }
 
@@ -90,7 +109,7 @@ package final class Waiter<Value: Sendable>: Sendable {
   package var isAnswered: Bool {
     switch lock.withLock({ _ in state }) {
     case .idle, .suspended, .callback: false
-    case .early, .answered: true
+    case .cancelled, .early, .answered: true
     }
   }
 
@@ -100,6 +119,7 @@ package final class Waiter<Value: Sendable>: Sendable {
   private func begin(_ waiting: State) -> Answer? {
     lock.withLock { _ in
       if case .early(let answer) = state { return answer }
+      if case (.cancelled, .suspended) = (state, waiting) { return .failure(.cancelled) }
       state = waiting
       return nil
     }

@@ -24,6 +24,7 @@ final class Transaction {
     defer { turn?.end() }
     var conflicts = 0
     while true {
+      try await source.begin()
       let edit = AtomicEdit(of: source)
       let outcome = await outcome(of: body, with: edit)
       let hasReturned = if case .success = outcome { true } else { false }

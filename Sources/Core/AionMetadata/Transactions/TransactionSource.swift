@@ -13,6 +13,8 @@ final class TransactionSource: @unchecked Sendable {
   private var state: ClusterSnapshot?
   /// The log that has answered the first read.
   private var log: LogOfClient?
+  /// The earlier writes that could not be settled, and why.
+  private var unsettled: (footprint: WriteFootprint, reason: ClusterError)?
 
   init(_ plane: some CommandProposer) {
     self.plane = plane
@@ -20,12 +22,28 @@ final class TransactionSource: @unchecked Sendable {
     identity = client?.connections ?? plane.localIdentity
   }
 
+  /// Begins an attempt, after the writes that have ended without an outcome. It cannot know yet
+  /// which of them it will read. If one stays unsettled, it may only read what that cannot affect.
+  nonisolated(nonsending) func begin() async throws(ClusterError) {
+    unsettled = nil
+    guard let settler = plane.pendingSettler else { return }
+    do throws(ClusterError) { try await settler.settle(before: .transaction) } catch {
+      guard error != .cancelled else { throw error }
+      unsettled = (settler.unsettledFootprint, error)
+    }
+  }
+
+  private func requireSettled(_ scope: ReadScope) throws(ClusterError) {
+    if let unsettled, unsettled.footprint.affects(scope) { throw unsettled.reason }
+  }
+
   nonisolated(nonsending) func answer(
     to read: CheckedRead
   ) async throws(ClusterError) -> CheckedRead.Answer {
+    try requireSettled(read.scope)
     guard let client else {
       if read.checkedAt != nil, let state { return try answer(to: read, from: state) }
-      let current = try await plane.read { $0 }
+      let current = try await plane.read(.nothing) { $0 }
       state = current
       return try answer(to: read, from: current)
     }
@@ -82,6 +100,7 @@ final class TransactionSource: @unchecked Sendable {
   }
 
   nonisolated(nonsending) func commit(_ batch: CommandBatch) async throws(ClusterError) {
+    try requireSettled(.transaction)
     if let client {
       return try await client.commit(batch, in: log, through: plane)
     }

@@ -21,7 +21,7 @@ struct KeyspaceListing<Value: Codable & Sendable>: AsyncSequence, AsyncIteratorP
   mutating func next(
     isolation actor: isolated (any Actor)?
   ) async throws(ClusterError) -> Keyspace<Value>.Entry? {
-    if source == nil { source = try await PageSource(plane) }
+    if source == nil { source = try await PageSource(plane, for: .prefix(keyspace.storedPrefix)) }
     if entries.isEmpty, let query = nextPage, let page = try await source?.page(for: query) {
       entries = page.entries[...]
       nextPage = page.next.map { MetadataQuery(prefix: keyspace.storedPrefix, after: $0) }

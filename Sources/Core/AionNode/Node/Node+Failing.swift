@@ -32,10 +32,17 @@ extension Node {
   mutating func fail(_ fault: NodeFault, effects: inout Effects<Machine>) {
     self.fault = fault
     let error = ClusterError.storageFailed(path: path, reason: "\(fault)")
+    commandsInDoubt += pending.commands
     answerPending(from: .zero, error, effects: &effects)
     reads.failAll(error, into: &effects.reads)
     leadership = NodeLeadership(role: .follower, leader: nil, term: raft.term)
     effects.leadership = leadership
+  }
+
+  /// The commands that were being written when the writing ended. Those that were proposed later
+  /// get the same error, and have not reached the log.
+  package mutating func takeCommandsInDoubt() -> [Machine.Command] {
+    exchange(&commandsInDoubt, with: [])
   }
 
   private mutating func answerPending(

@@ -27,6 +27,7 @@ public struct Node<Directory: LogDirectory, Machine: StateMachine>: ~Copyable {
   /// The findings and repairs of the opening.
   public let recoveryReport: RecoveryReport
   var pending = PendingProposals<Machine.Command>()
+  var commandsInDoubt: [Machine.Command] = []
   var pendingMembership: PendingMembership?
   var reads: WaitingReads
   /// The snapshots that are being sent, by ascending follower.

@@ -16,6 +16,8 @@ struct PendingProposals<Command: Sendable> {
   /// half.
   private var head = 0
 
+  var commands: [Command] { proposals[head...].map { $0.submissions[$0.place].command } }
+
   mutating func append(_ proposal: Proposal) { proposals.append(proposal) }
 
   /// Removes and returns the proposal that became the entry at `position`.

@@ -11,6 +11,7 @@ import AionWire
 ///
 /// A read sees the changes that have arrived so far. A write through this plane returns once the
 /// copy includes it. To see every acknowledged write of all clients, call `synchronize()` first.
+/// After a write without an outcome, the awaited reads that it could affect wait for that outcome.
 /// When the connection is lost, reads go on, `staleness` grows, and the copy catches up later; if
 /// it missed too much, it fetches the complete state again. So it does if the group was restored or
 /// bootstrapped again, and only then can its versions go back.
@@ -32,7 +33,8 @@ public final class CachedControlPlane: ControlPlane, ClusterCatalog, TxnCoordina
 
   /// Where writes go.
   public let remote: RemoteControlPlane
-  private let mirror: Mirror
+  let mirror: Mirror
+  let unsettled = UnsettledWrites()
   private let following: Task<Void, Never>
 
   private init(_ remote: RemoteControlPlane, from state: ClusterSnapshot, in era: Era) {
@@ -40,7 +42,9 @@ public final class CachedControlPlane: ControlPlane, ClusterCatalog, TxnCoordina
     remote.link.directory.cluster.withFounding { $0.note(state.applied, in: era) }
     self.remote = remote
     self.mirror = mirror
-    following = Task { await MirrorUpdater(remote: remote, mirror: mirror).run() }
+    following = Task { [unsettled] in
+      await MirrorUpdater(remote: remote, mirror: mirror, unsettled: unsettled).run()
+    }
   }
 
   deinit { following.cancel() }
@@ -102,7 +106,8 @@ extension CachedControlPlane {
   /// The local copy at its current version, unaffected by later changes.
   public func snapshot() -> ClusterSnapshot { mirror.snapshot }
 
-  /// Runs `body` on the local copy, without a request to the group.
+  /// Runs `body` on the local copy, without a request to the group. It does not wait for a write
+  /// that has ended without an outcome, also if it is called through a protocol.
   public func read<Answer: Sendable>(
     _ body: (ClusterSnapshot) throws(ClusterError) -> Answer
   ) throws(ClusterError) -> Answer {
@@ -151,16 +156,14 @@ extension CachedControlPlane {
     try await waitFor(epoch.index)
   }
 
-  /// Waits until the copy includes every write that was acknowledged to any client before.
+  /// Waits until the copy includes every write that was acknowledged to any client before, and
+  /// each write of this client that has ended without an outcome, unless that can never apply.
   ///
   /// - Returns: Up to where that was.
   @discardableResult
   public func synchronize() async throws(ClusterError) -> LogIndex {
-    try await remote.timed { () async throws(ClusterError) in
-      let index = try await self.remote.confirmedIndex()
-      try await self.mirror.wait(for: index, in: self.remote.era)
-      return index
-    }
+    if remote.hasUnsettledWrites { try await remote.settle(before: .transaction) }
+    return try await mirror.catchUp(with: remote)
   }
 }
 
@@ -173,7 +176,11 @@ extension CachedControlPlane {
   /// Proposes, and returns once the change is here too. When it does not come here in time the
   /// write is made all the same, and reads may not show it yet.
   public func propose(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
-    let applied = try await remote.propose(batch)
+    let applied: Applied
+    do throws(ClusterError) { applied = try await remote.propose(batch) } catch {
+      if error.leavesChangeOpen { noteAbandoned(batch) }
+      throw error
+    }
     try? await waitFor(applied.index)
     return applied
   }

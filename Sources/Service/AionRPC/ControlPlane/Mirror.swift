@@ -135,6 +135,18 @@ extension Mirror.State {
 // MARK: - Waiting
 
 extension Mirror {
+  /// Waits until every acknowledged write is here.
+  ///
+  /// - Returns: Up to where that was.
+  @discardableResult
+  func catchUp(with remote: RemoteControlPlane) async throws(ClusterError) -> LogIndex {
+    try await remote.timed { () async throws(ClusterError) in
+      let index = try await remote.confirmedIndex()
+      try await self.wait(for: index, in: remote.era)
+      return index
+    }
+  }
+
   /// Waits until everything up to `index` is here, or the call's time is over.
   func wait(for index: LogIndex, in era: Era) async throws(ClusterError) {
     let wanted = Waiting(index: index, era: era)

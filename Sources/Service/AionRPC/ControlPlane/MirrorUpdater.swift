@@ -5,6 +5,7 @@ import AionModel
 struct MirrorUpdater {
   let remote: RemoteControlPlane
   let mirror: Mirror
+  let unsettled: UnsettledWrites
 
   func run() async {
     var failures = 0
@@ -52,6 +53,8 @@ struct MirrorUpdater {
     do throws(ClusterError) {
       let reason = try await remote.followWhileCurrent(from: next, in: mirror.era) { page in
         fits = mirror.apply(page, contactLimit: remote.followingLimit)
+        // Left to a read, they might wait until the next outage, and fail that read.
+        if unsettled.hasUnsettledWrites { unsettled.tryAll() }
         return fits
       }
       return .left(reason: reason)

@@ -64,7 +64,7 @@ extension CachedControlPlane: GroupClient {
   nonisolated(nonsending) package func synchronizedCopy() async throws(ClusterError)
     -> ClusterSnapshot?
   {
-    try await synchronize()
+    try await mirror.catchUp(with: remote)
     return snapshot()
   }
 

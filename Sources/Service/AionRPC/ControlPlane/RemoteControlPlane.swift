@@ -14,12 +14,12 @@ public import AionModel
 /// unless `reading` says otherwise.
 ///
 /// After `outcomeUnknown` and `cancelled` a write may have taken effect; after `unreachable` it has
-/// not.
+/// not. A later linearizable read or transaction comes after such a write, if that applies at all.
 public final class RemoteControlPlane: ControlPlane, ClusterCatalog, TxnCoordinator,
   CommandProposer
 {
   let link: GroupLink
-  private let writes: SessionProposer<GroupLink>
+  let writes: SessionProposer<GroupLink>
   let timeout: Duration
   let freshness: Freshness
   let cause: String?
@@ -115,6 +115,7 @@ extension RemoteControlPlane {
     guard let applied = call.applied() else {
       return noted(try await write(batch, stamp, after: call))
     }
+    writes.noteApplied(stamp)
     writes.endWrite(stamp)
     return noted(applied)
   }
@@ -173,7 +174,8 @@ extension RemoteControlPlane {
     }
   }
 
-  /// Fetches the complete state. To read more than once or twice, use `CachedControlPlane`.
+  /// Fetches the complete state. To read more than once or twice, use `CachedControlPlane`. Unlike
+  /// `read`, it does not wait for writes that have ended without an outcome.
   public func snapshot() async throws(ClusterError) -> ClusterSnapshot {
     try await timed { () async throws(ClusterError) in try await self.link.snapshot(self.freshness)
     }
@@ -183,12 +185,14 @@ extension RemoteControlPlane {
   public func read<Answer: Sendable>(
     _ body: (ClusterSnapshot) throws(ClusterError) -> Answer
   ) async throws(ClusterError) -> Answer {
-    try body(try await snapshot())
+    if hasUnsettledWrites { try await settle(before: .ofClosure) }
+    return try body(try await snapshot())
   }
 
   /// Answers one query. If the answer is longer than a frame, it is computed here from the complete
   /// state.
   public func answer(to query: Query) async throws(ClusterError) -> ReadAnswer {
+    if hasUnsettledWrites { try await settle(before: .catalog) }
     guard let call = begin(query) else { return try await answer(to: query, after: nil) }
     await call.wait()
     if let answer = call.readAnswer() { return answer }

@@ -34,7 +34,7 @@ public struct ShardRouter: Sendable {
     self.init(state: catalog.snapshot) {
       (try? await catalog.waitFor($0)) != nil
     } catchUp: {
-      _ = try? await catalog.synchronize()
+      _ = try? await catalog.mirror.catchUp(with: catalog.remote)
     }
   }
 

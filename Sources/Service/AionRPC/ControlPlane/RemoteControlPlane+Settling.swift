@@ -1,0 +1,65 @@
+public import AionCatalog
+package import AionModel
+
+extension RemoteControlPlane: Settler {
+  /// Not for use outside this package.
+  public var _settler: _SettlerReference { _SettlerReference(self) }
+
+  package var hasUnsettledWrites: Bool { writes.hasUnsettledWrites }
+  package var unsettledFootprint: WriteFootprint { writes.unsettledFootprint }
+
+  package func settle(before scope: ReadScope) async throws(ClusterError) {
+    guard freshness == .linearizable || scope == .transaction, scope != .nothing else { return }
+    try await inTime { [writes] () async throws(ClusterError) in
+      try await writes.settle(before: scope)
+    }
+  }
+
+  /// Ends the wait at this call's deadline. It may share the work of a call that has more time.
+  fileprivate func inTime(
+    _ settle: @escaping @Sendable () async throws(ClusterError) -> Void
+  ) async throws(ClusterError) {
+    try await timed { () async throws(ClusterError) in
+      let outcome = await FirstOf.wait(atMost: self.link.timeLeft) { () -> ClusterError? in
+        do throws(ClusterError) { try await settle() } catch { return error }
+        return nil
+      }
+      guard let failure = outcome ?? .unsettled(because: "no answer in time") else { return }
+      throw Task.isCancelled ? .cancelled : failure
+    }
+  }
+}
+
+extension CachedControlPlane: Settler {
+  /// Not for use outside this package.
+  public var _settler: _SettlerReference { _SettlerReference(self) }
+
+  package var hasUnsettledWrites: Bool { unsettled.hasUnsettledWrites }
+  package var unsettledFootprint: WriteFootprint { unsettled.unsettledFootprint }
+
+  package func settle(before scope: ReadScope) async throws(ClusterError) {
+    guard scope != .nothing else { return }
+    try await remote.inTime { [unsettled] () async throws(ClusterError) in
+      try await unsettled.settle(before: scope) { error, isOwn in
+        !isOwn && error.isWorthRepeating(isOwn: isOwn)
+      }
+    }
+  }
+
+  /// For a cache, a write is settled only once the copy has it, too.
+  func noteAbandoned(_ batch: CommandBatch) {
+    let attempt: UnsettledWrites.Attempt = { [remote, mirror] in
+      do throws(ClusterError) {
+        try await remote.settle(before: .transaction)
+        try await mirror.catchUp(with: remote)
+      } catch {
+        return error
+      }
+      return nil
+    }
+    if unsettled.count >= UnsettledWrites.limit {
+      unsettled.addSuccessor(.everything, replacing: { _ in true }, attempt: attempt)
+    }
+    unsettled.add(batch, attempt: attempt)
+  }
+}

@@ -1,0 +1,117 @@
+import AionCatalog
+import AionModel
+import AionRPC
+import Testing
+
+@Suite("A client settles a write that it has given up", .timeLimit(.minutes(5)))
+struct UnsettledWriteTests {
+  private let numbers = Keyspace<Int>("n/")
+  private let shared = SharedPlane()
+
+  private func run(
+    isCached: Bool,
+    _ body: (any ChangeSource & ControlPlane, RemoteControlPlane) async throws -> Void
+  ) async throws {
+    shared.apply(CommandBatch(.raiseFeatureLevel(to: 5)))
+    let endpoint = try await shared.serve(1, heartbeat: .seconds(3_600))
+    let remote = RemoteControlPlane(to: endpoint) { $0.attemptTimeout = .seconds(3_600) }
+    try await remote.put(0, at: "other", in: numbers)
+    if isCached {
+      let cache = try await CachedControlPlane.start(remote)
+      try await body(cache, remote)
+      cache.close()
+    } else {
+      try await body(remote, remote)
+    }
+    await endpoint.close()
+  }
+
+  /// Cancels a put once the leader has it.
+  ///
+  /// - Returns: Its batch, which the leader has not applied.
+  private func abandon(on plane: some CommandProposer) async throws -> CommandBatch {
+    let (arrivals, sink) = AsyncStream<CommandBatch>.makeStream()
+    shared.next(.delay { sink.yield($0) })
+    let write = Task { try await plane.put(1, at: "a", in: numbers) }
+    let batch = try #require(await arrivals.first { _ in true })
+    write.cancel()
+    await #expect(throws: ClusterError.cancelled) { try await write.value }
+    return batch
+  }
+
+  @Test("A write that a read has not seen never applies", arguments: [false, true])
+  func late(isCached: Bool) async throws {
+    try await run(isCached: isCached) { plane, _ in
+      let batch = try await abandon(on: plane)
+      #expect(try await plane.get("a", from: numbers) == nil)
+      shared.apply(batch)
+      #expect(try shared.snapshot.get("a", from: numbers) == nil)
+      let before = shared.proposals
+      #expect(try await plane.get("a", from: numbers) == nil)
+      #expect(shared.proposals == before)
+    }
+  }
+
+  @Test("A write that has applied is seen, and applies once", arguments: [false, true])
+  func early(isCached: Bool) async throws {
+    try await run(isCached: isCached) { plane, _ in
+      let index = try shared.apply(await abandon(on: plane)).get().index
+      #expect(try await plane.get("a", from: numbers) == 1)
+      #expect(shared.snapshot.metadata(Array("n/a".utf8))?.index == index)
+    }
+  }
+
+  @Test("A transaction comes after it, also one that reads nothing", arguments: [false, true])
+  func transaction(isCached: Bool) async throws {
+    try await run(isCached: isCached) { plane, remote in
+      // An earlier write stays open, so the commit alone does not shut the abandoned one out.
+      let (arrivals, sink) = AsyncStream<Void>.makeStream()
+      shared.next(.delay { _ in sink.yield() })
+      let open = Task { try await remote.put(1, at: "open", in: numbers) }
+      _ = await arrivals.first { _ in true }
+      let batch = try await abandon(on: plane)
+      try await plane.atomically { try $0.put(2, at: "a", in: numbers) }
+      shared.apply(batch)
+      #expect(try shared.snapshot.get("a", from: numbers) == 2)
+      open.cancel()
+    }
+  }
+
+  @Test("A later write settles it without a further batch")
+  func superseded() async throws {
+    try await run(isCached: false) { plane, remote in
+      let batch = try await abandon(on: plane)
+      try await plane.put(1, at: "b", in: numbers)
+      #expect(!remote.hasUnsettledWrites)
+      #expect(throws: ClusterError.self) { try shared.apply(batch).get() }
+    }
+  }
+
+  @Test(
+    "While it cannot be settled, only the reads that it could affect fail",
+    arguments: [false, true]
+  )
+  func unsettled(isCached: Bool) async throws {
+    try await run(isCached: isCached) { plane, remote in
+      _ = try await abandon(on: plane)
+      shared.next(.delay { _ in })
+      #expect(try await plane.get("other", from: numbers) == 0)
+      #expect(try await plane.nodes().isEmpty)
+      #expect(try await plane.snapshot().get("a", from: numbers) == nil)
+      #expect(try await plane.observe("a", in: numbers).first { _ in true } == .some(nil))
+      #expect(try await remote.status().role == .leader)
+      #expect(try await remote.reading(.local(atLeast: 0)).get("a", from: numbers) == nil)
+      let error = await #expect(throws: ClusterError.self) {
+        try await remote.within(.milliseconds(50)).get("a", from: numbers)
+      }
+      #expect(error?.leavesChangeOpen == false)
+      let cancelled = Task {
+        withUnsafeCurrentTask { $0?.cancel() }
+        return try await plane.get("a", from: numbers)
+      }
+      await #expect(throws: ClusterError.cancelled) { try await cancelled.value }
+      shared.next()
+      #expect(try await plane.get("a", from: numbers) == nil)
+    }
+  }
+}
