@@ -4,6 +4,26 @@ import Testing
 
 @Suite("The closure of a transaction", .serialized, .timeLimit(.minutes(5)))
 struct EditTests {
+  @Test(
+    "A transaction tells the index of the attempt that has committed, and none if it only reads",
+    arguments: PlaneKind.allCases)
+  func commitIndex(on kind: PlaneKind) async throws {
+    try await kind.run { tested in
+      var runs = 0
+      let (answer, index) = try await tested.plane.atomicallyWithIndex { edit in
+        runs += 1
+        try await edit.add(1, to: "a")
+        if runs == 1 { try await tested.fill(["a": 5]) }
+        return runs
+      }
+      #expect(answer == 2)
+      #expect(try await index == tested.state.metadata(Array("n/a".utf8))?.index)
+      let read = try await tested.plane.atomicallyWithIndex { try await $0.number("a") }
+      #expect(read.answer == 6)
+      #expect(read.index == nil)
+    }
+  }
+
   @Test("It sees its own writes, and they commit as one entry", arguments: PlaneKind.allCases)
   func ownWrites(on kind: PlaneKind) async throws {
     try await kind.run { tested in
@@ -203,7 +223,8 @@ struct EditTests {
     await #expect(throws: ClusterError.self) {
       try await plane.atomically(attempts: 2) { edit in
         try await edit.add(100, to: "a")
-        try await plane.atomically { try await $0.add(1, to: "a") }
+        try await Task.detached { try await plane.atomically { try await $0.add(1, to: "a") } }
+          .value
       }
     }
     #expect(try await plane.get("a", from: numbers) == 2)

@@ -28,7 +28,11 @@ package struct MetadataFollower: Sendable {
   /// - Throws: `closed`, `cancelled`. Only the first call throws if the database does not exist or
   ///   the group is away.
   package mutating func next() async throws(ClusterError) -> Update {
-    guard let source else { throw .noChanges(of: type(of: plane)) }
+    guard let source else {
+      throw Refusals.invalidArgument(
+        "\(type(of: plane)) has no changes to observe; let it name its wrappedPlane, or conform to "
+          + "ChangeSource")
+    }
     var isGroupAway = false
     while true {
       if Task.isCancelled { throw .cancelled }
@@ -131,13 +135,6 @@ extension PageSource {
 }
 
 extension ClusterError {
-  fileprivate static func noChanges(of type: any CommandProposer.Type) -> ClusterError {
-    .other(
-      sqlState: "0A000",  // feature_not_supported
-      message: "\(type) has no changes to observe; let it name its wrappedPlane, or conform to "
-        + "ChangeSource")
-  }
-
   fileprivate var passesWithTime: Bool {
     if case .unreachable = self { return true }
     return if case .notLeader = self { true } else { false }

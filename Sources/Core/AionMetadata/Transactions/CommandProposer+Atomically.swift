@@ -15,6 +15,9 @@ extension CommandProposer {
   /// A transaction has at most 65,536 reads and writes, and 8 MiB of keys and written values.
   /// Of those, 2,048 may concern the catalog; a creation counts twice.
   ///
+  /// A transaction inside the closure commits by itself. If the closure runs again after that, the
+  /// next one is refused (`Refusals.nestedTransaction`). Pass the edit to other functions instead.
+  ///
   /// On a `CommandProposer` of your own, the state comes from `wrappedPlane`, or else from `read`.
   ///
   /// - Parameter attempts: How often the closure may run.
@@ -26,8 +29,24 @@ extension CommandProposer {
   nonisolated(nonsending) public func atomically<Answer>(
     attempts: Int = 100, _ body: nonisolated(nonsending) (AtomicEdit) async throws -> Answer
   ) async throws -> Answer {
+    try await atomicallyWithIndex(attempts: attempts, body).answer
+  }
+
+  /// As `atomically`, and also returns the log index of the commit. It is the new index of each key
+  /// that the transaction has put, and later commits have higher ones, so it can serve as a fence.
+  ///
+  ///     let (_, fence) = try await plane.atomicallyWithIndex { edit in
+  ///       try edit.put(me, at: "scheduler", in: owners)
+  ///     }
+  ///
+  /// - Returns: The result of the closure, and the index; nil if the closure has written nothing.
+  nonisolated(nonsending) public func atomicallyWithIndex<Answer>(
+    attempts: Int = 100, _ body: nonisolated(nonsending) (AtomicEdit) async throws -> Answer
+  ) async throws -> (answer: Answer, index: LogIndex?) {
     guard attempts > 0 else { throw Refusals.invalidArgument("a transaction needs an attempt") }
-    return try await Transaction(on: TransactionSource(self)).run(body, atMost: attempts)
+    let transaction = Transaction(on: TransactionSource(self))
+    let answer = try await transaction.run(body, atMost: attempts)
+    return (answer, transaction.index)
   }
 }
 

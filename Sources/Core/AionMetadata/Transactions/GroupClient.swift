@@ -22,8 +22,9 @@ package protocol GroupClient: ServerClient {
   ///
   /// - Parameter plane: This client, or a wrapper that passes the batch on to it.
   nonisolated(nonsending) func commit(
-    _ batch: CommandBatch, in log: LogOfClient?, through plane: any CommandProposer)
-    async throws(ClusterError)
+    _ batch: CommandBatch, in log: LogOfClient?, through plane: any CommandProposer
+  )
+    async throws(ClusterError) -> Applied
 }
 
 /// The log that a client uses at one time. A restore changes the cluster, and a bootstrap or a

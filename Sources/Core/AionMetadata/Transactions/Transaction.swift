@@ -7,7 +7,10 @@ import AionModel
 /// a turn, so that other transactions of this process cannot outdate it again.
 final class Transaction {
   private let source: TransactionSource
+  private let nested: NestedCommits
   private var turn: Turn?
+  /// Nil until it has committed, and if it has written nothing.
+  private(set) var index: LogIndex?
 
   /// How long a closure may hold up others. It may be slow, or even wait for one of them.
   private static let longestTurn = Duration.seconds(1)
@@ -16,12 +19,18 @@ final class Transaction {
   private static let attemptsBetweenPauses = 4
   private static let longestPause = Duration.milliseconds(200)
 
-  init(on source: TransactionSource) { self.source = source }
+  init(on source: TransactionSource) {
+    self.source = source
+    nested = NestedCommits(on: source.identity)
+  }
 
   nonisolated(nonsending) func run<Answer>(
     _ body: nonisolated(nonsending) (AtomicEdit) async throws -> Answer, atMost attempts: Int
   ) async throws -> Answer {
-    defer { turn?.end() }
+    defer {
+      turn?.end()
+      nested.noteEnd()
+    }
     var conflicts = 0
     while true {
       try await source.begin()
@@ -37,9 +46,16 @@ final class Transaction {
         throw failure
       }
       conflicts += 1
-      guard conflicts < attempts else { throw Refusals.tooManyConflicts((attempts, failure)) }
+      guard conflicts < attempts else { throw refusal(after: attempts, last: failure) }
+      nested.noteRerun()
       try await prepareAttempt(after: conflicts, like: edit.draft)
     }
+  }
+
+  private func refusal(after attempts: Int, last conflict: ClusterError) -> ClusterError {
+    let refusal = Refusals.tooManyConflicts((attempts, conflict))
+    guard let words = nested.words else { return refusal }
+    return .other(sqlState: refusal.sqlState, message: "\(refusal.message). But \(words)")
   }
 
   nonisolated(nonsending) private func outcome<Answer>(
@@ -52,7 +68,9 @@ final class Transaction {
       }
     }
     defer { timer?.cancel() }
-    do { return .success(try await body(edit)) } catch { return .failure(error) }
+    return await NestedCommits.$innermost.withValue(nested) {
+      do { return .success(try await body(edit)) } catch { return .failure(error) }
+    }
   }
 
   /// - Returns: The error of the edit or of the commit. The closure may have caught the former.
@@ -62,16 +80,25 @@ final class Transaction {
     do throws(ClusterError) {
       let draft = try edit.finish()
       guard commits, draft.hasWrites else { return nil }
+      try nested.checkCommit()
       let needsTurn = turn?.isOver ?? true
       if needsTurn { await takeTurn(for: draft.updateClaims) }
       if Task.isCancelled { throw .cancelled }
       try await source.recheck(
         draft.reads, isConflictLikely: needsTurn && turn?.isContended == true)
-      try await source.commit(draft.batch)
+      try await commit(draft.batch)
       return nil
     } catch {
       return error
     }
+  }
+
+  nonisolated(nonsending) private func commit(_ batch: CommandBatch) async throws(ClusterError) {
+    do { index = try await source.commit(batch).index } catch {
+      if error.leavesChangeOpen { nested.noteCommit(of: batch, at: nil) }
+      throw error
+    }
+    nested.noteCommit(of: batch, at: index)
   }
 
   nonisolated(nonsending) private func prepareAttempt(

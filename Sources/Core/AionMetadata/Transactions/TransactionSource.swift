@@ -99,12 +99,13 @@ final class TransactionSource: @unchecked Sendable {
     }
   }
 
-  nonisolated(nonsending) func commit(_ batch: CommandBatch) async throws(ClusterError) {
+  nonisolated(nonsending) func commit(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
     try requireSettled(.transaction)
     if let client {
       return try await client.commit(batch, in: log, through: plane)
     }
-    _ = try await plane.propose(batch.hasUnplacedTables ? plane.placingNewTables(of: batch) : batch)
+    return try await plane.propose(
+      batch.hasUnplacedTables ? plane.placingNewTables(of: batch) : batch)
   }
 }
 

@@ -40,8 +40,8 @@ extension RemoteControlPlane: GroupClient {
 
   nonisolated(nonsending) package func commit(
     _ batch: CommandBatch, in log: LogOfClient?, through plane: any CommandProposer
-  ) async throws(ClusterError) {
-    _ = try await OwnCluster.$required.withValue(log) { () -> BatchOutcome in
+  ) async throws(ClusterError) -> Applied {
+    try await OwnCluster.$required.withValue(log) { () -> BatchOutcome in
       do throws(ClusterError) { return .success(try await plane.propose(batch)) } catch {
         return .failure(await withUpgradeAdvice(error))
       }
@@ -76,7 +76,7 @@ extension CachedControlPlane: GroupClient {
 
   nonisolated(nonsending) package func commit(
     _ batch: CommandBatch, in log: LogOfClient?, through plane: any CommandProposer
-  ) async throws(ClusterError) {
+  ) async throws(ClusterError) -> Applied {
     try await remote.commit(batch, in: log, through: plane)
   }
 }
