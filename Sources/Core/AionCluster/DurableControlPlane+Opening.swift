@@ -36,6 +36,12 @@ extension DurableControlPlane {
   package static func open(
     on disk: InMemoryDisk, configuration: DurableConfiguration = DurableConfiguration()
   ) async throws(NodeFault) -> DurableControlPlane {
+    try await open(on: disk, configuration: configuration, fault: nil)
+  }
+
+  static func open(
+    on disk: InMemoryDisk, configuration: DurableConfiguration, fault: InjectedFault?
+  ) async throws(NodeFault) -> DurableControlPlane {
     var configuration = configuration
     // A simulated state must not reach a real folder.
     configuration.backups = nil
@@ -46,7 +52,7 @@ extension DurableControlPlane {
     // Mebibytes of zeros would only make each run slower.
     setup.options.log.growth = .kibibytes(4)
     setup.options.log.preallocation = min(configuration.preallocation, .kibibytes(4))
-    return DurableControlPlane(try await OpenMember.start(setup), configuration)
+    return DurableControlPlane(try await OpenMember.start(setup), configuration, fault: fault)
   }
 }
 

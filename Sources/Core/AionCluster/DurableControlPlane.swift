@@ -60,8 +60,11 @@ public final class DurableControlPlane: ControlPlane, ClusterCatalog, TxnCoordin
   private let maximumFeatureLevel: FeatureLevel?
   private let settings: Mutex<ShardingConfiguration>
   private let backups: Task<Void, Never>?
+  /// Only in a `CrashTest`.
+  let fault: InjectedFault?
 
-  init(_ replica: OpenMember, _ configuration: DurableConfiguration) {
+  init(_ replica: OpenMember, _ configuration: DurableConfiguration, fault: InjectedFault? = nil) {
+    self.fault = fault
     eventBoard = replica.events
     purgesKeptDrops = configuration.purgesKeptDrops
     maximumFeatureLevel = configuration.maximumFeatureLevel
@@ -112,6 +115,16 @@ extension DurableControlPlane {
   ///   `cancelled` and `storageFailed` the change may still be applied.
   @discardableResult
   public func propose(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
+    guard let fault, fault.hits(write: batch) else { return try await write(batch) }
+    if fault.kind == .appliedWrite { await writeUnanswered(batch) }
+    throw .outcomeUnknown
+  }
+
+  @inline(never)
+  private func writeUnanswered(_ batch: CommandBatch) async { _ = try? await write(batch) }
+
+  @inline(__always)
+  private func write(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
     do throws(ClusterError) {
       if let level = try missingLevel(for: batch) { try await raiseFeatureLevel(to: level) }
       return try await queue.propose(batch, unsettled: unsettled)
@@ -145,6 +158,12 @@ extension DurableControlPlane {
   @available(*, noasync, message: "it blocks the thread of the task; await propose(_:)")
   @discardableResult
   public func proposeAndWait(_ batch: CommandBatch) throws(ClusterError) -> Applied {
+    guard let fault, fault.hits(write: batch) else { return try writeAndWait(batch) }
+    if fault.kind == .appliedWrite { _ = try? writeAndWait(batch) }
+    throw .outcomeUnknown
+  }
+
+  private func writeAndWait(_ batch: CommandBatch) throws(ClusterError) -> Applied {
     guard let runner else { preconditionFailure("a lone member has a runner to share") }
     do throws(ClusterError) {
       if let level = try missingLevel(for: batch) {

@@ -3,7 +3,8 @@ public import AionErrors
 import AionLog
 public import AionModel
 
-/// One loss of power in a `CrashTest`: the operation that it interrupts, and what the disk keeps.
+/// One fault of a `CrashTest`. For a loss of power it has the operation that is interrupted, and
+/// what the disk keeps.
 public struct CrashPoint: Sendable, CustomStringConvertible {
   /// Counts from 1, with gaps. `CrashTest(only:)` takes it.
   public let number: Int
@@ -17,6 +18,8 @@ public struct CrashPoint: Sendable, CustomStringConvertible {
   var isAfterProgram = false
   /// The second loss of power, during the program's recovery, in words.
   var cutInRecovery: String?
+  /// One of `CrashTest.Faults` in words, in place of a loss of power.
+  var survivedFault: String?
 
   let operationsBefore: Int
   let survival: InMemoryDisk.Survival
@@ -52,6 +55,7 @@ public struct CrashPoint: Sendable, CustomStringConvertible {
   }
 
   var circumstances: String {
+    if let survivedFault { return survivedFault }
     // An open segment is known by the temporary name under which it was created.
     let cut = interrupted.map { "at a \($0.operation) of " + (isInLog ? "the log" : $0.path) }
     let moment = cut ?? "after the close"
@@ -74,7 +78,7 @@ public struct CrashPoint: Sendable, CustomStringConvertible {
 /// The first crash point of a `CrashTest` at which the check has failed.
 public struct CrashTestFailure: DescribedError {
   public let point: CrashPoint
-  /// The error of the check.
+  /// The error of the check, of the recovery, or of a program whose closure was only run again.
   public let cause: any Error
 
   public var description: String {

@@ -17,9 +17,29 @@ import AionNode
 ///     }
 ///
 /// The crash points are the same in every run, unless the program writes from several tasks.
+///
+/// A group does two more things to a program, which it survives. `faults` adds runs for those.
 public struct CrashTest: Sendable {
+  /// Faults after which the program goes on. Each run has one, and no loss of power.
+  public struct Faults: OptionSet, Hashable, Sendable {
+    public let rawValue: Int
+
+    public init(rawValue: Int) { self.rawValue = rawValue }
+
+    /// Each write in turn throws `outcomeUnknown`: once without an effect, and once after it was
+    /// applied. The program may end with any error then.
+    public static let unknownOutcomes = Faults(rawValue: 1)
+    /// The closure of each `atomically` in turn runs twice, as after a conflict, unless it has only
+    /// one attempt. The program must not fail for that.
+    public static let repeatedClosures = Faults(rawValue: 2)
+    /// Later releases may add to it.
+    public static let all: Faults = [.unknownOutcomes, .repeatedClosures]
+  }
+
   /// The settings of the control planes.
   public var configuration: DurableConfiguration
+  /// What to try in the program besides losses of power; nothing by default.
+  public var faults: Faults = []
   /// The number of the only crash point to try, to repeat a failure; nil for all.
   public var only: Int?
   /// Whether to cut at every operation, from the opening to the close. That tests the log, and
@@ -35,6 +55,14 @@ public struct CrashTest: Sendable {
     self.only = only
   }
 
+  /// A test that also tries these faults.
+  public init(
+    configuration: DurableConfiguration = DurableConfiguration(), faults: Faults, only: Int? = nil
+  ) {
+    self.init(configuration: configuration, only: only)
+    self.faults = faults
+  }
+
   /// - Parameters:
   ///   - prepare: Writes the state that the program begins with. It runs once, without a crash.
   ///   - program: After the power has failed, its writes throw `storageFailed`. It must end then.
@@ -42,7 +70,7 @@ public struct CrashTest: Sendable {
   ///     run the program's own recovery.
   /// - Returns: The number of crash points that were tried.
   /// - Throws: `CrashTestFailure` for the first crash point whose check throws. An error of
-  ///   `prepare`, or of the program while the power is on, is thrown as it is.
+  ///   `prepare`, or of the program without a fault, is thrown as it is.
   @discardableResult
   nonisolated(nonsending) public func run(
     preparing prepare: (nonisolated(nonsending) (DurableControlPlane) async throws -> Void)? = nil,
@@ -51,7 +79,7 @@ public struct CrashTest: Sendable {
   ) async throws -> Int {
     let start = try await disk(preparedBy: prepare)
     var count = 0
-    var next: CrashPoint? = CrashPoint(only ?? 1)
+    var next = firstLossOfPower
     while let planned = next {
       let disk = start.copy()
       let point = try await crash(disk, at: planned, exactly: isExact, in: program)
@@ -59,7 +87,7 @@ public struct CrashTest: Sendable {
       count += 1
       next = successor(of: point)
     }
-    return count
+    return try await count + tryFaults(from: start, in: program, check: check)
   }
 
   /// As `run(preparing:_:check:)`, and the power also fails within the program's recovery.
@@ -85,7 +113,7 @@ public struct CrashTest: Sendable {
   ) async throws -> Int {
     let start = try await disk(preparedBy: prepare)
     var count = 0
-    var next: CrashPoint? = CrashPoint(only ?? 1)
+    var next = firstLossOfPower
     var inRecovery = CrashPoint(1)
     // The program runs each time, because it may also change things outside the control plane.
     while let planned = next {
@@ -105,7 +133,15 @@ public struct CrashTest: Sendable {
       inRecovery = second.nextDistinct ?? CrashPoint(1)
       if second.isAfterProgram { next = successor(of: point) }
     }
-    return count
+    let survived = try await tryFaults(from: start, in: program) { plane, point in
+      try await recover(plane)
+      try await check(plane, point)
+    }
+    return count + survived
+  }
+
+  private var firstLossOfPower: CrashPoint? {
+    InjectedFault(number: only ?? 1) == nil ? CrashPoint(only ?? 1) : nil
   }
 
   private var isExact: Bool { isExhaustive || only != nil }
@@ -171,7 +207,54 @@ public struct CrashTest: Sendable {
     }
   }
 
-  private func open(_ disk: InMemoryDisk) async throws(NodeFault) -> DurableControlPlane {
-    try await DurableControlPlane.open(on: disk, configuration: configuration)
+  private func open(
+    _ disk: InMemoryDisk, with fault: InjectedFault? = nil
+  ) async throws(NodeFault) -> DurableControlPlane {
+    try await DurableControlPlane.open(on: disk, configuration: configuration, fault: fault)
+  }
+}
+
+// MARK: - Faults that the program survives
+
+extension CrashTest {
+  /// Moves each kind of fault on through the program, until a run ends before it.
+  ///
+  /// - Returns: The number of runs.
+  nonisolated(nonsending) private func tryFaults(
+    from start: InMemoryDisk, in program: Program, check: Check
+  ) async throws -> Int {
+    let kinds = InjectedFault.Kind.allCases.filter { faults.contains($0.option) }
+    var count = 0
+    for first in only.map({ [$0] }) ?? kinds.map(\.firstNumber) {
+      var number = first
+      while let fault = InjectedFault(number: number) {
+        let disk = start.copy()
+        let point = try await survive(fault, as: CrashPoint(number), on: disk, in: program)
+        try await examine(disk, after: point, by: check)
+        count += 1
+        guard only == nil, fault.words != nil else { break }
+        number += 1
+      }
+    }
+    return count
+  }
+
+  nonisolated(nonsending) private func survive(
+    _ fault: InjectedFault, as planned: CrashPoint, on disk: InMemoryDisk, in program: Program
+  ) async throws -> CrashPoint {
+    try Task.checkCancellation()
+    let plane = try await open(disk, with: fault)
+    var failure: (any Error)?
+    do { try await plane.closing(after: program) } catch { failure = error }
+    var point = planned
+    point.acknowledged = plane.snapshot().applied
+    point.hasProgramReturned = failure == nil
+    point.survivedFault = fault.words ?? "the program ran without a fault"
+    guard let failure else { return point }
+    guard fault.words != nil, !Task.isCancelled else { throw failure }
+    guard fault.kind != .repeatedClosure else {
+      throw CrashTestFailure(point: point, cause: failure)
+    }
+    return point
   }
 }

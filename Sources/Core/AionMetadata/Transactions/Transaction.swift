@@ -32,10 +32,16 @@ final class Transaction {
       nested.noteEnd()
     }
     var conflicts = 0
+    var repeater = attempts > 1 ? source.plane.unwrapped(as: (any ClosureRepeater).self) : nil
     while true {
       try await source.begin()
       let edit = AtomicEdit(of: source)
       let outcome = await outcome(of: body, with: edit)
+      if repeater.take()?.repeatsClosure(writing: edit.draft.batch) == true {
+        _ = try? edit.finish()
+        nested.noteRerun()
+        continue
+      }
       let hasReturned = if case .success = outcome { true } else { false }
       let failure = await conclude(edit, commits: hasReturned)
       guard let failure else { return try outcome.get() }
