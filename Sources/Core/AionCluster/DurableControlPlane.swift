@@ -214,7 +214,7 @@ extension DurableControlPlane {
   public func snapshot() -> ClusterSnapshot { catalog.snapshot }
 
   /// Runs a short closure on the current state. Writes are not applied until it returns. It does
-  /// not wait for a write that has ended without an outcome, also if it is called through a protocol.
+  /// not wait for a write that has ended without an outcome, also if called through a protocol.
   public func read<Answer: Sendable>(
     _ body: (ClusterSnapshot) throws(ClusterError) -> Answer
   ) throws(ClusterError) -> Answer {

@@ -1,8 +1,8 @@
 package import AionModel
 
-// Of all batches with one stamp, only the first in the log counts. So an empty batch under the stamp
-// of an abandoned write settles it: either the write came first, or it will get the outcome of the
-// empty batch. The write itself is never sent again, because its caller may have gone on without it.
+// Of all batches with one stamp, only the first in the log counts. So an empty batch under the
+// stamp of an abandoned write settles it: either the write came first, or it will get the outcome
+// of the empty batch. The write is never sent again, because its caller has gone on without it.
 
 extension SessionProposer: Settler {
   package var hasUnsettledWrites: Bool {

@@ -6,7 +6,7 @@ import Synchronization
 ///
 /// An inner transaction commits by itself, and often changes what the outer one has read. The outer
 /// closure then runs again, and so does the inner commit: one call would write a hundred times. So
-/// once the closure runs again after an inner commit, the next one on that control plane is refused.
+/// once the closure runs again after an inner commit, the next one on that plane is refused.
 final class NestedCommits: Sendable {
   private struct State {
     /// The index is nil if the outcome is not known.
