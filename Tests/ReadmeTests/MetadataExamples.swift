@@ -1,5 +1,6 @@
 import AionCluster
 import Foundation
+import Synchronization
 import Testing
 
 struct Plan: Codable { var seats: Int }
@@ -28,14 +29,27 @@ struct Registry {
   }
 
   func addSeat(to name: String) async throws {
+    try await plane.atomically { edit in try await changeSeats(of: name, by: 1, in: edit) }
+  }
+
+  func moveSeat(from old: String, to new: String) async throws {
     try await plane.atomically { edit in
-      guard var tenant = try await edit.get(name, from: tenants),
-        let plan = try await edit.get(tenant.plan, from: plans)
-      else { throw RegistryError.unknownTenant }
-      guard tenant.seats < plan.seats else { throw RegistryError.full }
-      tenant.seats += 1
-      try edit.put(tenant, at: name, in: tenants)
+      try await changeSeats(of: old, by: -1, in: edit)
+      try await changeSeats(of: new, by: 1, in: edit)
     }
+  }
+
+  func changeSeats(of name: String, by count: Int, in edit: AtomicEdit) async throws {
+    guard var tenant = try await edit.get(name, from: tenants),
+      let plan = try await edit.get(tenant.plan, from: plans)
+    else { throw RegistryError.unknownTenant }
+    tenant.seats += count
+    guard (0...plan.seats).contains(tenant.seats) else { throw RegistryError.full }
+    try edit.put(tenant, at: name, in: tenants)
+  }
+
+  func watch(_ show: ([Keyspace<Tenant>.Entry]) -> Void) async throws {
+    for try await all in plane.observe(tenants) { show(all) }
   }
 }
 
@@ -56,7 +70,42 @@ func save(_ row: Int, of job: String, as token: UUID, on plane: some CommandProp
   }
 }
 
-func keepCustomers(on plane: any ChangeSource, show: ([String]) -> Void) async throws {
+func claim(_ job: String, as token: UUID, on plane: any CommandProposer) async throws -> LogIndex? {
+  try await plane.atomicallyWithIndex { edit in
+    guard try await edit.get(job, from: owners) == nil else { return }
+    try edit.put(token, at: job, in: owners)
+  }.index
+}
+
+let commits = Keyspace<[String]>("commit/")
+
+struct Publisher {
+  let remove: @Sendable ([String]) -> Void
+
+  func publish(_ files: [String], as id: String, on plane: any CommandProposer) async throws {
+    do {
+      try await plane.atomically { try $0.put(files, at: id, in: commits) }
+    } catch {
+      // In a new task, because this one may be cancelled. If the read fails, the files stay.
+      let stored = try await Task { try await plane.get(id, from: commits) }.value
+      guard stored == nil else { return }
+      remove(files)
+      throw error
+    }
+  }
+}
+
+enum Fate: Codable { case committed, abandoned }
+let fates = Keyspace<Fate>("fate/")
+
+/// The writer passes `committed`, and a cleanup `abandoned`. The first commit wins.
+func decide(_ id: String, as wanted: Fate, in edit: AtomicEdit) async throws -> Fate {
+  if let decided = try await edit.get(id, from: fates) { return decided }
+  try edit.put(wanted, at: id, in: fates)
+  return wanted
+}
+
+func keepCustomers(on plane: any CommandProposer, show: ([String]) -> Void) async throws {
   struct Customer: Codable { var database: DatabaseID }
   let customers = Keyspace<Customer>("customer/")
 
@@ -101,8 +150,10 @@ struct MetadataExamples {
       shown = all.map(\.value.seats)
       plane.feed.close()
     }
-    for try await all in plane.observe(tenants) { show(all) }
-    #expect(shown == [1])
+    try await registry.create("zeta", plan: "free")
+    try await registry.moveSeat(from: "acme", to: "zeta")
+    try await registry.watch(show)
+    #expect(shown == [0, 1])
   }
 
   @Test("The README's transaction can run twice")
@@ -112,6 +163,36 @@ struct MetadataExamples {
     var shown: [[String]] = []
     for _ in 0..<2 { try await keepCustomers(on: plane) { shown.append($0) } }
     #expect(shown == [["acme"], ["acme"]])
+  }
+
+  @Test("A publisher removes its files exactly if its commit has not applied")
+  func publishing() async throws {
+    let isRemoved = Mutex(false)
+    try await CrashTest(faults: .all).run { plane in
+      isRemoved.withLock { $0 = false }
+      let publisher = Publisher { _ in isRemoved.withLock { $0 = true } }
+      try await publisher.publish(["file"], as: "1", on: plane)
+    } check: { plane, point in
+      let isStored = try await plane.get("1", from: commits) != nil
+      try #require(!isStored || !isRemoved.withLock { $0 })
+      try #require(isStored || !point.hasProgramReturned)
+    }
+  }
+
+  @Test("A write and its cleanup agree on which came first", arguments: [false, true])
+  func deciding(isCleanupFirst: Bool) async throws {
+    let plane = InMemoryControlPlane()
+    let order: [Fate] = isCleanupFirst ? [.abandoned, .committed] : [.committed, .abandoned]
+    for wanted in order {
+      #expect(try await plane.atomically { try await decide("1", as: wanted, in: $0) } == order[0])
+    }
+  }
+
+  @Test("Only the first claim of a job gets a fence")
+  func claiming() async throws {
+    let plane = InMemoryControlPlane()
+    #expect(try await claim("backfill", as: UUID(), on: plane) == plane.snapshot().applied)
+    #expect(try await claim("backfill", as: UUID(), on: plane) == nil)
   }
 
   @Test("A former owner of a job cannot save")

@@ -35,4 +35,23 @@ struct ProtectionTests {
       try #require(hasPlan == (plane.snapshot().role(named: "acme") != nil))
     }
   }
+
+  @Test("An order is charged once, also after an unknown outcome")
+  func charge() async throws {
+    let (paid, receipts) = (Keyspace<Int>("paid/"), Keyspace<Bool>("receipt/"))
+    try await CrashTest(faults: .all).run { plane in
+      for _ in 1...3 {
+        do {
+          return try await plane.atomically { edit in
+            guard try await edit.get("order-1", from: receipts) == nil else { return }
+            try edit.put(true, at: "order-1", in: receipts)
+            let before = try await edit.get("anna", from: paid) ?? 0
+            try edit.put(before + 10, at: "anna", in: paid)
+          }
+        } catch ClusterError.outcomeUnknown {}
+      }
+    } check: { plane, _ in
+      try #require(await plane.get("anna", from: paid) ?? 0 <= 10)
+    }
+  }
 }
