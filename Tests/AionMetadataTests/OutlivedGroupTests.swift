@@ -1,3 +1,4 @@
+import AionRPC
 import AionServer
 import Foundation
 import ServerSupport
@@ -50,6 +51,39 @@ struct OutlivedGroupTests {
       }
       #expect(group.notices.filter { $0.contains("bootstrapped again") }.count == 1)
     }
+  }
+
+  @Test("A loop over pages ends, although another call has moved the client between two pages")
+  func pages() async throws {
+    try await OutlivedGroup.run(.remote, .bootstrap) { group, plane in
+      var index = LogIndex.zero
+      for number in 1...20 { index = try await plane.put(number, at: "old", in: numbers) }
+      let next = try await plane.changePage(from: index).through.next
+      try await group.lose()
+      try await plane.put(1, at: "new", in: numbers)
+      await #expect(throws: ClusterError.otherLog(asked: next)) {
+        try await plane.changePage(from: next)
+      }
+    }
+  }
+
+  @Test("Clients that wait for a new group get random sessions, as if it had begun at level 6")
+  func firstMoments() async throws {
+    let members = try LoopbackMembers()
+    defer { members.remove() }
+    let servers = try await members.found()
+    try await withThrowingDiscardingTaskGroup { group in
+      for server in servers {
+        group.addTask {
+          let connection = try await ClientConnection.open(to: server.address, as: "early")
+          let open = Request(
+            AionRPC.Operation.propose(CommandBatch(.openSession)).encoded(), timeout: .hour)
+          while server.member.snapshot().sessionCount == 0 { _ = try await connection.call(open) }
+        }
+      }
+    }
+    #expect(servers[0].member.snapshot().sessions().filter { !$0.id.isRandom } == [])
+    await members.close(servers)
   }
 
   @Test("A stream and an observer notice a directory that is put back", arguments: clients)

@@ -15,6 +15,8 @@ package struct KnownFounding: Sendable {
   package private(set) var marks: FoundingMarks?
   /// The highest index that a watch has seen in this era.
   package private(set) var highest = LogIndex.zero
+  /// The same for all earlier eras. A caller may still hold such an index.
+  package private(set) var formerHighest = LogIndex.zero
   /// The open sessions with counted ids, which groups below feature level 6 give.
   private var sessions: Set<SessionID> = []
   /// Those of earlier eras. The present log may give their ids to other clients.
@@ -58,6 +60,7 @@ package struct KnownFounding: Sendable {
 
   package mutating func beginEra() {
     era = era.next
+    formerHighest = max(formerHighest, highest)
     highest = .zero
     formerSessions.formUnion(sessions)
     sessions = []

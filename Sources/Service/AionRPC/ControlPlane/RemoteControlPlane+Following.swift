@@ -25,10 +25,12 @@ extension RemoteControlPlane {
     let comparing = Task { await compareWithGroup(progress) }
     defer { comparing.cancel() }
     var reason: String?
+    var isOtherLog = false
     do throws(ClusterError) {
       try await link.follow(interest, from: index, in: era, for: .whileAlive(followingLimit)) {
         page in
-        guard await isPage(page, of: era, askedFrom: index) else { return false }
+        isOtherLog = await !isPage(page, of: era, askedFrom: index)
+        guard !isOtherLog else { return false }
         progress.note(page)
         guard await handle(page) else { return false }
         reason =
@@ -38,7 +40,7 @@ extension RemoteControlPlane {
       }
     } catch {
       if let member, case Refusals.tooManyWatchers = error { link.directory.failed(member) }
-      if self.era != era { throw .otherLog(asked: progress.through.next) }
+      if isOtherLog || self.era != era { throw .otherLog(asked: progress.through.next) }
       if reason == nil { throw error }
     }
     guard let reason, let member else { throw .unreadable }
@@ -47,16 +49,18 @@ extension RemoteControlPlane {
   }
 
   /// A member that lacks an entry which the client has seen either lags, or has another log. Only
-  /// the leader can tell which.
+  /// the leader can tell which. A watch from an index that the client has never seen just waits.
   private func isPage(_ page: ChangePage, of era: Era, askedFrom index: LogIndex) async -> Bool {
     guard let contact = page.contact else { return self.era == era }
     let seen = link.directory.cluster.withFounding { founding in
       founding.note(contact.applied, in: era)
-      return founding.highest
+      return max(founding.highest, founding.formerHighest)
     }
-    if contact.applied < min(seen, index.previous), contact.age.map({ $0 < followingLimit }) == true
+    if contact.applied < index.previous, index.previous <= seen,
+      contact.age.map({ $0 < followingLimit }) == true,
+      let end = try? await within(attemptTimeout).confirmedIndex(), end < index.previous
     {
-      _ = try? await within(attemptTimeout).confirmedIndex()
+      return false
     }
     return self.era == era
   }

@@ -6,6 +6,7 @@ import AionNode
 import AionRPC
 import AionRaft
 import Logging
+import Synchronization
 
 /// Raises a group that is founded empty to the newest feature level that all its founders know. It
 /// has no earlier release to go back to.
@@ -95,5 +96,17 @@ extension ReplicatedControlPlane {
   /// Whether a group of one runs for the first time in a directory of `aiond bootstrap`.
   fileprivate var wasOnlyPrepared: Bool {
     hasAlwaysBeenAlone && recoveryReport.entries == 0 && status().storage.snapshotIndex == .zero
+  }
+}
+
+extension Switchboard {
+  /// Clients that have waited for a new group call its leader before that has raised the level, and
+  /// would get counted sessions. The wait is short, because a founder may have failed meanwhile.
+  func untilLevelIsDecided() async throws(ClusterError) {
+    let end = ContinuousClock.now + .seconds(1)
+    while !isFounded.load(ordering: .acquiring), .now < end {
+      guard leadership.role == .leader else { throw notLeader }
+      do { try await Task.sleep(for: .milliseconds(5)) } catch { throw .cancelled }
+    }
   }
 }

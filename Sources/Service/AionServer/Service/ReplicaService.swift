@@ -25,6 +25,7 @@ struct ReplicaService: ControlPlaneService, FeedService {
     guard let plane = switchboard.planeForWrites else { throw .nobodyLeads }
     do throws(ClusterError) {
       try batch.checkForHosts(by: plane)
+      if batch.opensSession { try await switchboard.untilLevelIsDecided() }
       if batch.hasUntimedDrops { return try await dropKeeping(batch) }
       return try await batch.hasUnplacedTables ? createTables(of: batch) : plane.propose(batch)
     } catch {
@@ -36,7 +37,7 @@ struct ReplicaService: ControlPlaneService, FeedService {
     _ batch: CommandBatch, done: @escaping @Sendable (Result<Applied, ClusterError>) -> Void
   ) -> Bool {
     guard let plane = switchboard.planeForWrites, !batch.hasUnplacedTables, !batch.hasUntimedDrops,
-      !plane.meetsGate(batch), (try? batch.checkForHosts(by: plane)) != nil
+      !batch.opensSession, !plane.meetsGate(batch), (try? batch.checkForHosts(by: plane)) != nil
     else { return false }
     plane.propose(batch) { outcome in
       done(outcome.mapError { $0 == .closed ? .nobodyLeads : $0 })
