@@ -93,6 +93,12 @@ private final class RestlessPlane: InMemoryPlane, ChangeSource, QuerySender {
     return try await changePage(from: index)
   }
 
+  func answer<Asked: StateQuery>(
+    to query: Asked, after settler: any Settler
+  ) async throws(ClusterError) -> Asked.Answer {
+    try await answer(to: query)
+  }
+
   func answer<Asked: StateQuery>(to query: Asked) async throws(ClusterError) -> Asked.Answer {
     try? await log.atomically { edit in
       try await edit.add(-1, to: "a")

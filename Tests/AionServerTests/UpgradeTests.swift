@@ -180,6 +180,41 @@ struct UpgradeTests {
     }
   }
 
+  @Test(
+    "A group of an earlier release settles a cancelled write, and is told from another bootstrap",
+    arguments: EarlierRelease.all.filter { $0.level >= 2 })
+  func settling(at release: EarlierRelease) async throws {
+    try await ClusterRig.run(founders: 3, program: release.program) { rig in
+      let plane = RemoteControlPlane(rig.client)
+      defer { Task { await plane.close() } }
+      let numbers = Keyspace<Int>("n/")
+      try await keepLooking(for: "the level of a new group") {
+        try await plane.status().featureLevel >= 2
+      }
+      var index = LogIndex.zero
+      for turns in 0..<30 {
+        let write = Task { try await plane.put(1, at: "\(turns)", in: numbers) }
+        for _ in 0..<turns * 10 { await Task.yield() }
+        write.cancel()
+        _ = await write.result
+        let said = try await plane.get("\(turns)", from: numbers)
+        index = try await plane.put(0, at: "last", in: numbers)
+        #expect(try await plane.get("\(turns)", from: numbers) == said)
+      }
+      var changes = plane.changes(from: index).makeAsyncIterator()
+      var next = try #require(try await changes.next()).index.next
+      for number in rig.numbers {
+        try rig.kill(number)
+        try rig.wipe(number)
+      }
+      try rig.startAll()
+      let error = await #expect(throws: ClusterError.self) {
+        while let change = try await changes.next() { next = change.index.next }
+      }
+      #expect(error == .otherLog(asked: next))
+    }
+  }
+
   @Test("aionctl works on a group of an earlier release", arguments: EarlierRelease.all)
   func earlierGroup(of release: EarlierRelease) async throws {
     try await ClusterRig.run(founders: 1, program: release.program) { rig in

@@ -77,6 +77,38 @@ struct UnsettledWriteTests {
     }
   }
 
+  @Test("A cache answers a cancelled task the reads that the write cannot affect")
+  func unaffected() async throws {
+    try await run(isCached: true) { plane, _ in
+      _ = try await abandon(on: plane)
+      for _ in 0..<20 {
+        let read = Task {
+          withUnsafeCurrentTask { $0?.cancel() }
+          return try await plane.get("other", from: numbers)
+        }
+        #expect(try await read.value == 0)
+      }
+    }
+  }
+
+  @Test("A write that is cancelled before it was sent holds up no read", arguments: [false, true])
+  func unsent(hasSession: Bool) async throws {
+    let endpoint = try await shared.serve(1)
+    let cache = try await CachedControlPlane.start(RemoteControlPlane(to: endpoint))
+    if hasSession { try await cache.dropRole(named: "anna") }
+    await endpoint.close()
+    try await until { cache.activity.interruptions > 0 }
+    let write = Task {
+      withUnsafeCurrentTask { $0?.cancel() }
+      return try await cache.dropRole(named: "anna")
+    }
+    await #expect(throws: ClusterError.cancelled) { try await write.value }
+    #expect(!cache.remote.hasUnsettledWrites)
+    try #require(!cache.hasUnsettledWrites)
+    #expect(try await cache.roles().isEmpty)
+    cache.close()
+  }
+
   @Test("A later write settles it without a further batch")
   func superseded() async throws {
     try await run(isCached: false) { plane, remote in

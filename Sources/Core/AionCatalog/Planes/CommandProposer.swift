@@ -11,7 +11,7 @@ public protocol CommandProposer: Sendable {
   ///
   /// - Throws: The refusal of the state machine, after which nothing has changed; or an error of
   ///   the log (`busy`, `notLeader`, `closed`, …). After `cancelled`, `outcomeUnknown` and
-  ///   `storageFailed` the change may still take effect; a later awaited read tells.
+  ///   `storageFailed` the change may still take effect. A later `get` or transaction tells.
   func propose(_ batch: CommandBatch) async throws(ClusterError) -> Applied
 
   /// Runs `body` on the newest committed state that was applied here.
@@ -32,7 +32,7 @@ public protocol CommandProposer: Sendable {
   /// Give it if your type wraps another control plane, as for logging. Yours then reads, watches
   /// and places tables as that one does, and its `propose` still sees every write. Without it all
   /// reads go through `read` and `snapshot()`. On a client those fetch the whole state, and on an
-  /// embedded control plane they may overtake a cancelled write.
+  /// embedded control plane or a cache they may overtake a cancelled write.
   var wrappedPlane: (any CommandProposer)? { get }
 
   /// Not for use outside this package.

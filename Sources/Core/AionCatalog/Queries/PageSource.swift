@@ -3,12 +3,11 @@ package import AionModel
 /// Where the pages of one listing come from.
 package enum PageSource: Sendable {
   case state(ClusterSnapshot)
-  case member(any QuerySender)
+  case member(any QuerySender, after: (any Settler)? = nil)
 
   package init(_ plane: some CommandProposer, for scope: ReadScope) async throws(ClusterError) {
     if let sender = plane.querySender {
-      try await plane.pendingSettler?.settle(before: scope)
-      self = .member(sender)
+      self = .member(sender, after: scope == .nothing ? nil : plane.pendingSettler)
     } else {
       // On a member of a group, `snapshot()` may lack acknowledged writes.
       self = .state(try await plane.read(scope) { $0 })
@@ -18,7 +17,7 @@ package enum PageSource: Sendable {
   package func page(for query: MetadataQuery) async throws(ClusterError) -> MetadataPage {
     switch self {
     case .state(let state): try query.answer(from: state)
-    case .member(let sender): try await sender.answer(to: query)
+    case .member(let sender, let settler): try await sender.answer(to: query, afterAny: settler)
     }
   }
 }

@@ -38,17 +38,34 @@ extension StateQuery {
 package protocol QuerySender: CommandProposer {
   func answer<Asked: StateQuery>(to query: Asked) async throws(ClusterError) -> Asked.Answer
 
+  /// Settles the writes that could affect the query before, within the time of one call.
+  func answer<Asked: StateQuery>(
+    to query: Asked, after settler: any Settler
+  ) async throws(ClusterError) -> Asked.Answer
+
   /// As `ChangeSource.changePage`, for an entry that the group has applied already. It tries only
   /// for as long as any other read.
   func appliedPage(from index: LogIndex) async throws(ClusterError) -> ChangePage
+}
+
+extension QuerySender {
+  @inline(__always)
+  func answer<Asked: StateQuery>(
+    to query: Asked, afterAny settler: (any Settler)?
+  ) async throws(ClusterError) -> Asked.Answer {
+    guard let settler else { return try await answer(to: query) }
+    return try await answer(to: query, after: settler)
+  }
 }
 
 extension CommandProposer {
   var querySender: (any QuerySender)? { unwrapped(as: (any QuerySender).self) }
 
   package func ask<Asked: StateQuery>(_ query: Asked) async throws(ClusterError) -> Asked.Answer {
+    if let sender = querySender {
+      return try await sender.answer(to: query, afterAny: pendingSettler)
+    }
     try await pendingSettler?.settle(before: query.scope)
-    if let sender = querySender { return try await sender.answer(to: query) }
     return try query.answer(from: try await snapshot())
   }
 }

@@ -39,7 +39,7 @@ public final class SessionProposer<Base: CommandProposer>: CommandProposer, Cont
   let pause: @Sendable (Attempt) async -> Bool
   private let wait: Wait
   private let state = Mutex(State())
-  let unsettled = UnsettledWrites()
+  package let unsettled = UnsettledWrites()
 
   /// - Parameter pause: Waits before the next attempt. If it returns false, there is no further
   ///   attempt, and the caller gets the last error.

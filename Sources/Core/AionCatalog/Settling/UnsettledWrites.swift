@@ -56,6 +56,10 @@ package final class UnsettledWrites: Settler {
     state.withLock { $0.writes.values.reduce(into: .nothing) { $0.formUnion($1.footprint) } }
   }
 
+  package func affects(_ scope: ReadScope) -> Bool {
+    state.withLock { $0.writes.values.contains { $0.footprint.affects(scope) } }
+  }
+
   /// Changes the state, and then wakes the readers whose wait has ended.
   private func change<Answer: Sendable>(_ body: (inout State) -> Answer) -> Answer {
     var ended: [Reader] = []

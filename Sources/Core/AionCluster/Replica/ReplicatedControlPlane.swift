@@ -183,7 +183,7 @@ extension ReplicatedControlPlane {
   }
 
   /// Does the same as `propose(_:)`, with a callback, for callers without a task. It is not for a
-  /// batch that `meetsGate`.
+  /// batch that `meetsGate` or `opensSession`.
   ///
   /// - Parameter done: Called once, on this thread or on the member's. It must return soon.
   package func propose(
@@ -193,8 +193,7 @@ extension ReplicatedControlPlane {
       if case .success = outcome { commits.add(.now - start) }
       done(outcome)
     }
-    let submission = Submission(drawingSessions(of: batch))
-    do throws(ClusterError) { try queue.propose(submission, from: caller) } catch {
+    do throws(ClusterError) { try queue.propose(Submission(batch), from: caller) } catch {
       caller.resume(.failure(error))
     }
   }

@@ -162,8 +162,7 @@ extension CachedControlPlane {
   /// - Returns: Up to where that was.
   @discardableResult
   public func synchronize() async throws(ClusterError) -> LogIndex {
-    if remote.hasUnsettledWrites { try await remote.settle(before: .transaction) }
-    return try await mirror.catchUp(with: remote)
+    try await mirror.settleAndCatchUp(with: remote)
   }
 }
 
@@ -177,9 +176,9 @@ extension CachedControlPlane {
   /// write is made all the same, and reads may not show it yet.
   public func propose(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
     let applied: Applied
-    do throws(ClusterError) { applied = try await remote.propose(batch) } catch {
+    do throws(ClusterError) { applied = try await remote.outcome(of: batch) } catch {
       if error.leavesChangeOpen { noteAbandoned(batch) }
-      throw error
+      throw error.forCaller
     }
     try? await waitFor(applied.index)
     return applied

@@ -28,6 +28,13 @@ extension ClusterError {
         + "upgrade it")
   }
 
+  /// Callers get `cancelled`. Unlike that, it leaves nothing to settle.
+  static let cancelledUnsent = ClusterError.other(
+    sqlState: "57014", message: "the write was cancelled before it was sent")
+
+  /// As the public calls throw it.
+  var forCaller: ClusterError { self == .cancelledUnsent ? .cancelled : self }
+
   static let queryUnknown = ClusterError.other(
     sqlState: "0A000", message: "the server does not know this query; upgrade it")
 

@@ -80,7 +80,7 @@ final class GroupLink: CommandProposer {
     for opening: SessionProposer<GroupLink>.Opening, isOwn: Bool
   ) async -> Result<SessionID, ClusterError> {
     await FirstOf.wait(atMost: isOwn ? nil : timeLeft) { await opening.value }
-      ?? .failure(Task.isCancelled ? .cancelled : .unreachable(reason: "no session in time"))
+      ?? .failure(Task.isCancelled ? .cancelledUnsent : .unreachable(reason: "no session in time"))
   }
 
   /// The remaining time of the call.
@@ -201,7 +201,9 @@ extension GroupLink {
       }
       attempts += 1
       guard !isTriedOnce, failure.isWorthAnother, await pause(before: attempts) else {
-        throw Task.isCancelled ? .cancelled : failure
+        guard Task.isCancelled else { throw failure }
+        // A write that may have had an effect has left the loop above.
+        throw operation.session == nil ? .cancelled : .cancelledUnsent
       }
     }
   }

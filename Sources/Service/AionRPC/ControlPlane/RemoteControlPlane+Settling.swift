@@ -9,9 +9,27 @@ extension RemoteControlPlane: Settler {
   package var unsettledFootprint: WriteFootprint { writes.unsettledFootprint }
 
   package func settle(before scope: ReadScope) async throws(ClusterError) {
-    guard freshness == .linearizable || scope == .transaction, scope != .nothing else { return }
+    guard freshness == .linearizable || scope == .transaction, writes.unsettled.affects(scope)
+    else { return }
     try await inTime { [writes] () async throws(ClusterError) in
       try await writes.settle(before: scope)
+    }
+  }
+
+  package func answer<Asked: StateQuery>(
+    to query: Asked, after settler: any Settler
+  ) async throws(ClusterError) -> Asked.Answer {
+    try await timed { () async throws(ClusterError) in
+      try await settler.settle(before: query.scope)
+      return try await self.answer(to: query)
+    }
+  }
+
+  @inline(never)
+  func settleAndAnswer(_ query: Query) async throws(ClusterError) -> ReadAnswer {
+    try await timed { () async throws(ClusterError) in
+      try await self.settle(before: .catalog)
+      return try await self.answer(to: query, after: nil)
     }
   }
 
@@ -38,7 +56,7 @@ extension CachedControlPlane: Settler {
   package var unsettledFootprint: WriteFootprint { unsettled.unsettledFootprint }
 
   package func settle(before scope: ReadScope) async throws(ClusterError) {
-    guard scope != .nothing else { return }
+    guard unsettled.affects(scope) else { return }
     try await remote.inTime { [unsettled] () async throws(ClusterError) in
       try await unsettled.settle(before: scope) { error, isOwn in
         !isOwn && error.isWorthRepeating(isOwn: isOwn)
@@ -49,10 +67,7 @@ extension CachedControlPlane: Settler {
   /// For a cache, a write is settled only once the copy has it, too.
   func noteAbandoned(_ batch: CommandBatch) {
     let attempt: UnsettledWrites.Attempt = { [remote, mirror] in
-      do throws(ClusterError) {
-        try await remote.settle(before: .transaction)
-        try await mirror.catchUp(with: remote)
-      } catch {
+      do throws(ClusterError) { try await mirror.settleAndCatchUp(with: remote) } catch {
         return error
       }
       return nil
@@ -61,5 +76,15 @@ extension CachedControlPlane: Settler {
       unsettled.addSuccessor(.everything, replacing: { _ in true }, attempt: attempt)
     }
     unsettled.add(batch, attempt: attempt)
+  }
+}
+
+extension Mirror {
+  @discardableResult
+  func settleAndCatchUp(with remote: RemoteControlPlane) async throws(ClusterError) -> LogIndex {
+    try await remote.timed { () async throws(ClusterError) in
+      if remote.hasUnsettledWrites { try await remote.settle(before: .transaction) }
+      return try await self.catchUp(with: remote)
+    }
   }
 }

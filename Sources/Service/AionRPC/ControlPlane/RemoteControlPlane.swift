@@ -110,6 +110,14 @@ extension RemoteControlPlane {
   /// - Throws: The refusal of the state machine. After `outcomeUnknown` and `cancelled` the write
   ///   may have taken effect.
   public func propose(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
+    do { return try await outcome(of: batch) } catch { throw error.forCaller }
+  }
+
+  /// - Throws: As `propose`, and `cancelledUnsent`.
+  @inline(__always)
+  nonisolated(nonsending) func outcome(
+    of batch: CommandBatch
+  ) async throws(ClusterError) -> Applied {
     guard let (call, stamp) = begin(batch) else { return noted(try await write(batch)) }
     await call.wait()
     guard let applied = call.applied() else {
@@ -185,14 +193,17 @@ extension RemoteControlPlane {
   public func read<Answer: Sendable>(
     _ body: (ClusterSnapshot) throws(ClusterError) -> Answer
   ) async throws(ClusterError) -> Answer {
-    if hasUnsettledWrites { try await settle(before: .ofClosure) }
-    return try body(try await snapshot())
+    try body(
+      try await timed { () async throws(ClusterError) in
+        if self.hasUnsettledWrites { try await self.settle(before: .ofClosure) }
+        return try await self.link.snapshot(self.freshness)
+      })
   }
 
   /// Answers one query. If the answer is longer than a frame, it is computed here from the complete
   /// state.
   public func answer(to query: Query) async throws(ClusterError) -> ReadAnswer {
-    if hasUnsettledWrites { try await settle(before: .catalog) }
+    if hasUnsettledWrites { return try await settleAndAnswer(query) }
     guard let call = begin(query) else { return try await answer(to: query, after: nil) }
     await call.wait()
     if let answer = call.readAnswer() { return answer }
@@ -207,7 +218,7 @@ extension RemoteControlPlane {
   }
 
   @inline(never)
-  private func answer(
+  func answer(
     to query: Query, after call: ShortCall?
   ) async throws(ClusterError) -> ReadAnswer {
     let first = call?.attempt()
