@@ -385,7 +385,7 @@ let tests: [Target] = [
   .testTarget(
     name: "AionMetadataTests",
     dependencies: [
-      "AionServer", "AionInspection", "ClusterRig", "ServerSupport", "aiond", "aionctl",
+      "AionRPC", "AionServer", "AionInspection", "ClusterRig", "ServerSupport", "aiond", "aionctl",
       "aionlog-cli",
     ]),
   .testTarget(name: "CrashTests", dependencies: ["AionCluster", "CrashRig", "crash"]),
