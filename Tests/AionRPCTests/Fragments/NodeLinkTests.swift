@@ -1,6 +1,5 @@
 import AionModel
 import AionRPC
-import ClusterRig
 import Testing
 
 @Suite("Connections to nodes follow the catalog", .timeLimit(.minutes(5)))
@@ -101,7 +100,7 @@ struct NodeLinkTests {
   @Test("A node that starts late is called again until it answers")
   func late() async throws {
     let rig = try await FragmentRig { _, _ in }
-    let address = Address(host: "127.0.0.1", port: try FreePorts.take(1)[0])
+    let address = try Address.ofItsOwn()
     try await rig.plane.upsertNode(NodeDescriptor(id: "node-a", rpcEndpoint: "\(address)"))
     rig.catalog.learn(rig.plane.snapshot())
     let task = rig.begin()

@@ -149,9 +149,10 @@ final class FragmentRig: Sendable {
   static func serve(
     _ node: NodeID, _ catalog: TestCatalog, limits: FragmentLimits = FragmentLimits(),
     of cluster: ClusterID = 7,
-    at address: Address = Address(host: "127.0.0.1", port: 0), _ engine: @escaping TestEngine.Body
+    at address: Address? = nil, _ engine: @escaping TestEngine.Body
   ) async throws -> FragmentServer {
-    var setup = FragmentServer.Setup(node: node, cluster: cluster, address: address)
+    var setup = FragmentServer.Setup(
+      node: node, cluster: cluster, address: try address ?? .ofItsOwn())
     setup.fragments = limits
     setup.policy.tokens = [AccessToken("read", role: .reader)]
     while true {

@@ -1,5 +1,6 @@
 import AionModel
 import AionRPC
+import ClusterRig
 import Synchronization
 import Testing
 
@@ -104,13 +105,20 @@ final class TestHost: Host, FoundedHost {
   }
 }
 
+extension Address {
+  /// An address of loopback that no other test gets. A port that the system chooses may go to
+  /// another test's server once this one has stopped, and that server would answer in its place.
+  static func ofItsOwn() throws -> Address {
+    Address(host: "127.0.0.1", port: try FreePorts.take(1)[0])
+  }
+}
+
 extension Endpoint {
-  /// Listens on loopback, at a port that the system chooses.
+  /// Listens on loopback, at a port of its own.
   static func start(
     for host: TestHost, _ change: (inout Setup) -> Void = { _ in }
   ) async throws -> Endpoint {
-    var setup = Setup(
-      address: Address(host: "127.0.0.1", port: 0), seed: host.identity.replica.rawValue)
+    var setup = Setup(address: try .ofItsOwn(), seed: host.identity.replica.rawValue)
     change(&setup)
     return try await start(setup, for: host)
   }
