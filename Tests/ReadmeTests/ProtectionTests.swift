@@ -1,4 +1,5 @@
 import AionCluster
+import TestSupport
 import Testing
 
 @Suite("The article on backups, corruption and crash tests", .timeLimit(.minutes(5)))
@@ -53,5 +54,30 @@ struct ProtectionTests {
     } check: { plane, _ in
       try #require(await plane.get("anna", from: paid) ?? 0 <= 10)
     }
+  }
+
+  @Test("Without the receipt's guard, the failure reads as the article prints it")
+  func chargeTwice() async throws {
+    struct ChargedTwice: Error {}
+    let (paid, receipts) = (Keyspace<Int>("paid/"), Keyspace<Bool>("receipt/"))
+    let failure = try await #require(throws: CrashTestFailure.self) {
+      try await CrashTest(faults: .all).run { plane in
+        for _ in 1...3 {
+          do {
+            return try await plane.atomically { edit in
+              try edit.put(true, at: "order-1", in: receipts)
+              let before = try await edit.get("anna", from: paid) ?? 0
+              try edit.put(before + 10, at: "anna", in: paid)
+            }
+          } catch ClusterError.outcomeUnknown {}
+        }
+      } check: { plane, _ in
+        if try await plane.get("anna", from: paid) ?? 0 > 10 { throw ChargedTwice() }
+      }
+    }
+    let article = try Checkout.text(
+      of: "Sources/Core/AionCluster/AionCluster.docc/ProtectingYourData.md")
+    let message = failure.description.dropLast(" \(failure.cause)".count)
+    #expect(article.split(separator: "\n").joined(separator: " ").contains(message), "\(message)")
   }
 }
