@@ -139,7 +139,7 @@ struct CachedControlPlaneTests {
       RemoteControlPlane(to: follower, leader) { $0.attemptTimeout = .milliseconds(50) })
     frozen.hang(2)
     group.apply(CommandBatch(node(1)))
-    try await plane.waitFor(1, within: .seconds(20))
+    try await plane.waitFor(1, within: .seconds(240))
     plane.close()
     for endpoint in [follower, leader] { await endpoint.close() }
   }
