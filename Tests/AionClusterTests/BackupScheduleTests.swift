@@ -5,72 +5,14 @@ import Synchronization
 import Testing
 
 @Suite("Scheduled backups", .timeLimit(.minutes(5)))
-struct BackupScheduleTests {
-  /// What a keeper is given, and what it has reported.
-  private final class World: Sendable {
-    let plane = InMemoryControlPlane()
-    let obstacle = Mutex<ClusterError?>(nil)
-    let reports = AsyncStream<BackupKeeper.Report>.makeStream()
-    let last = Mutex<BackupKeeper.Report?>(nil)
-
-    var failure: String? {
-      if case .failed(let reason)? = last.withLock({ $0 }) { reason } else { nil }
-    }
-  }
-
-  /// A folder in which a test can make the next file fail, or hang.
-  private struct FaultyFolder: BackupStore {
-    let real: BackupFolder
-    let beforeAdding: @Sendable () throws(ClusterError) -> Void
-
-    func files() throws(ClusterError) -> [BackupFile] { try real.files() }
-    func remove(_ files: [BackupFile]) throws(ClusterError) { try real.remove(files) }
-
-    func add(_ backup: CatalogBackup, as file: BackupFile) throws(ClusterError) {
-      try beforeAdding()
-      try real.add(backup, as: file)
-    }
-  }
-
-  private let data: DataFolder
-  private let world = World()
-  private var folder: String { data.folder + "/backups" }
+struct BackupScheduleTests: BackupScene {
+  let data: DataFolder
+  let world = BackupWorld()
 
   init() async throws {
     data = try DataFolder()
-    try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: false)
-    _ = try await world.plane.createDatabase(.init(name: "shop", owner: "anna"))
+    try await prepare()
   }
-
-  private func keeper(
-    of world: World? = nil, founding: UInt64 = 7, member: ReplicaID = 1, keep: Int = 2,
-    beforeAdding: @escaping @Sendable () throws(ClusterError) -> Void = {}
-  ) -> BackupKeeper {
-    let world = world ?? self.world
-    let real = BackupFolder(path: folder, dataDirectory: data.path, writer: member)
-    return BackupKeeper(
-      BackupSchedule(folder: folder, keep: keep),
-      store: FaultyFolder(real: real, beforeAdding: beforeAdding)
-    ) { () throws(ClusterError) in
-      if let obstacle = world.obstacle.withLock({ $0 }) { throw obstacle }
-      return .init(
-        backup: CatalogBackup(world.plane.snapshot(), savedAt: hour(0), cluster: 1),
-        founding: .init(of: 1, incarnation: founding))
-    } report: { report in
-      world.last.withLock { $0 = report }
-      world.reports.continuation.yield(report)
-    }
-  }
-
-  private func hour(_ number: Int, minute: Int = 0) -> WallTime {
-    WallTime.epoch.later(by: .seconds(500_000 * 3_600 + number * 3_600 + minute * 60))
-  }
-
-  private func names() throws -> [String] {
-    try FileManager.default.contentsOfDirectory(atPath: folder).sorted()
-  }
-
-  private func times() throws -> [WallTime?] { try names().map { BackupFile(name: $0)?.time } }
 
   @Test("Each interval gets one backup, also across a restart, and the newest stay")
   func rotates() async throws {
@@ -87,7 +29,7 @@ struct BackupScheduleTests {
 
   @Test("Files of people and of other foundings stay, however old")
   func foreignFiles() async throws {
-    var earlier = keeper(founding: 8)
+    var earlier = keeper(of: BackupWorld(sharing: world.plane), founding: 8)
     _ = await earlier.round(at: hour(0))
     var own = keeper(keep: 1)
     _ = await own.round(at: hour(1))
@@ -100,7 +42,7 @@ struct BackupScheduleTests {
     #expect(before.subtracting(try names()) == [name])
   }
 
-  @Test("A second file of one interval goes before the only file of an earlier one")
+  @Test("Of two members that save at the same time, one leaves a file")
   func sharedFolder() async throws {
     var first = keeper()
     _ = await first.round(at: hour(0))
@@ -109,7 +51,8 @@ struct BackupScheduleTests {
       through: world.plane.snapshot().applied)
     let backup = CatalogBackup(world.plane.snapshot(), savedAt: hour(1), cluster: 1)
     let other = BackupFolder(path: folder, dataDirectory: data.path, writer: 2)
-    var racing = keeper { () throws(ClusterError) in try other.add(backup, as: rival) }
+    var racing = keeper { () throws(ClusterError) in try other.add(backup, as: rival) { _ in false }
+    }
     _ = await racing.round(at: hour(1))
     #expect(try times() == [hour(0), hour(1, minute: 1)])
   }
@@ -131,7 +74,9 @@ struct BackupScheduleTests {
     let path = "\(folder)/\(file.name)"
     try "mine".write(toFile: path, atomically: true, encoding: .utf8)
     try BackupFolder(path: folder, dataDirectory: data.path, writer: 1)
-      .add(CatalogBackup(world.plane.snapshot(), savedAt: hour(0), cluster: 1), as: file)
+      .add(CatalogBackup(world.plane.snapshot(), savedAt: hour(0), cluster: 1), as: file) { _ in
+        false
+      }
     #expect(try String(contentsOfFile: path, encoding: .utf8) == "mine")
     #expect(try names() == [file.name])
   }
@@ -144,7 +89,7 @@ struct BackupScheduleTests {
     let file = BackupFile(savedAt: hour(0), by: .init(of: 1, incarnation: 7), through: 1)
     #expect(throws: ClusterError.self) {
       try BackupFolder(path: folder, dataDirectory: data.path, writer: 1)
-        .add(CatalogBackup(state, savedAt: hour(0), cluster: 1), as: file)
+        .add(CatalogBackup(state, savedAt: hour(0), cluster: 1), as: file) { _ in false }
     }
     #expect(try names() == [])
   }
@@ -199,7 +144,7 @@ struct BackupScheduleTests {
   func emptied() async throws {
     var before = keeper()
     for number in 0...1 { _ = await before.round(at: hour(number)) }
-    let emptied = World()
+    let emptied = BackupWorld()
     var after = keeper(of: emptied, founding: 8)
     _ = await after.round(at: hour(2))
     #expect(emptied.failure?.hasPrefix("the catalog is empty") == true)
@@ -209,17 +154,19 @@ struct BackupScheduleTests {
     #expect(try times() == [hour(0), hour(1), hour(5), hour(6)])
   }
 
-  @Test("A backup that is ahead of the catalog stops the schedule, also once the log has passed it")
+  @Test("A backup that is ahead stops the schedule, also after writes and a restart")
   func rolledBack() async throws {
-    let old = World()
+    let old = BackupWorld()
     _ = try await old.plane.createDatabase(.init(name: "shop", owner: "anna"))
     try await world.plane.upsertRole(ClusterRoleDescriptor(name: "lost"))
     var before = keeper(keep: 1)
     _ = await before.round(at: hour(0))
     var after = keeper(of: old, keep: 1)
-    for number in 1...3 {
+    for number in 1...4 {
+      if number == 4 { after = keeper(of: old, keep: 1) }
       _ = await after.round(at: hour(number))
       #expect(old.failure?.contains("was rolled back") == true)
+      #expect(old.failure?.contains("a copy of the directory runs") == true)
       try await old.plane.upsertRole(ClusterRoleDescriptor(name: "role-\(number)"))
     }
     #expect(try times() == [hour(0)])

@@ -83,7 +83,7 @@ public final class DurableControlPlane: ControlPlane, ClusterCatalog, TxnCoordin
       [catalog, cluster = replica.identity.cluster, first = replica.incarnation] in
       BackupKeeper.Source(
         backup: CatalogBackup(catalog.snapshot, savedAt: .now, cluster: cluster),
-        founding: .init(of: cluster, incarnation: first.rawValue))
+        founding: .init(of: cluster, incarnation: first.rawValue), isAlone: true)
     }
   }
 

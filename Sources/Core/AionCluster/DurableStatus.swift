@@ -33,8 +33,12 @@ public struct DurableStatus: Hashable, Sendable, Codable {
   public var lockWarning: String?
   /// The time of the newest backup of `DurableConfiguration.backups`; nil before the first.
   public var lastBackup: WallTime?
-  /// Why the backup that is due is not saved, or older ones are not deleted; nil if all is well.
+  /// Why the backup that is due is not saved, or older ones are not deleted, or that the folder
+  /// has writes which this catalog lacks; nil if all is well.
   public var backupFailure: String?
+  /// The paths of backups that are too old to keep, oldest first; nil if there are none. They stay
+  /// until you delete them, because another data directory has saved them.
+  public var leftOverBackups: [String]?
 
   // The log
   /// The newest Raft term that this member knows.

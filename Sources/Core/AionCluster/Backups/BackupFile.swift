@@ -19,6 +19,11 @@ package struct BackupFile: Hashable, Sendable {
       number = UInt64(truncatingIfNeeded: cluster.rawValue) ^ incarnation
     }
 
+    init?(_ digits: Substring) {
+      guard let number = UInt64(digits, radix: 16) else { return nil }
+      self.number = number
+    }
+
     package var description: String {
       let digits = String(number, radix: 16)
       return String(repeating: "0", count: 16 - digits.count) + digits
@@ -34,13 +39,13 @@ package struct BackupFile: Hashable, Sendable {
   /// Nil unless a schedule would write exactly this name.
   package init?(name: String) {
     let parts = name.dropLast(".backup".count).split(separator: "-")
-    guard parts.count == 6, parts[3].count == 10, let number = UInt64(parts[4], radix: 16),
+    guard parts.count == 6, parts[3].count == 10, let founding = Founding(parts[4]),
       let index = UInt64(parts[5])
     else { return nil }
     var text = Array(parts[1...3].joined(separator: "-"))
     for place in [15, 13] where place < text.count { text.insert(":", at: place) }
     guard let time = WallTime(String(text), now: .epoch) else { return nil }
-    self.init(savedAt: time, by: Founding(of: 0, incarnation: number), through: LogIndex(index))
+    self.init(savedAt: time, by: founding, through: LogIndex(index))
     guard self.name == name else { return nil }
   }
 

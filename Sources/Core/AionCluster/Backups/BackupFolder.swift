@@ -7,7 +7,12 @@ package protocol BackupStore: Sendable {
   /// The scheduled backups of all foundings.
   func files() throws(ClusterError) -> [BackupFile]
   /// The file gets its name only once it is synced and verified.
-  func add(_ backup: CatalogBackup, as file: BackupFile) throws(ClusterError)
+  ///
+  /// - Parameter isRival: Whether another file, which has appeared meanwhile, makes it needless.
+  func add(
+    _ backup: CatalogBackup, as file: BackupFile, unless isRival: (BackupFile) -> Bool
+  ) throws(ClusterError)
+  func verify(_ file: BackupFile) throws(ClusterError)
   func remove(_ files: [BackupFile]) throws(ClusterError)
 }
 
@@ -35,7 +40,9 @@ package struct BackupFolder: BackupStore {
       .compactMap(BackupFile.init(name:))
   }
 
-  package func add(_ backup: CatalogBackup, as file: BackupFile) throws(ClusterError) {
+  package func add(
+    _ backup: CatalogBackup, as file: BackupFile, unless isRival: (BackupFile) -> Bool
+  ) throws(ClusterError) {
     let folder = try open()
     // Always the same name, so that what a crash has left goes with the next attempt.
     let draft = ".aion-\(file.founding)-\(writer).tmp"
@@ -48,12 +55,22 @@ package struct BackupFolder: BackupStore {
     guard read.isChecked, read.snapshot.digest == backup.snapshot.digest else {
       throw .unusableBackup("\(folder.child(draft)) does not have what was written to it")
     }
+    guard try !files().contains(where: isRival) else { return }
     try ClusterError.naming(path) { () throws(FileError) in
       // Another member has then saved the same state in the same second.
       guard try folder.status(of: file.name) == nil else { return }
       try folder.rename(draft, to: file.name)
-      try folder.sync()
+      do throws(FileError) { try folder.sync() } catch {
+        // Many network file systems offer none, and their servers store a rename at once.
+        guard error.lacksSync else { throw error }
+      }
     }
+  }
+
+  package func verify(_ file: BackupFile) throws(ClusterError) {
+    let path = try open().child(file.name)
+    guard try !CatalogBackup(path: path).isChecked else { return }
+    throw .unusableBackup("\(path): \(CatalogBackup.uncheckedWords)")
   }
 
   package func remove(_ files: [BackupFile]) throws(ClusterError) {

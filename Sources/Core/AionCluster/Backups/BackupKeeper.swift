@@ -8,10 +8,13 @@ package struct BackupKeeper: Sendable {
   package struct Source: Sendable {
     var backup: CatalogBackup
     var founding: BackupFile.Founding
+    /// Whether the group has no other member, which could share the folder.
+    var isAlone: Bool
 
-    package init(backup: CatalogBackup, founding: BackupFile.Founding) {
+    package init(backup: CatalogBackup, founding: BackupFile.Founding, isAlone: Bool) {
       self.backup = backup
       self.founding = founding
+      self.isAlone = isAlone
     }
   }
 
@@ -19,6 +22,10 @@ package struct BackupKeeper: Sendable {
     case saved(BackupFile)
     /// The folder had one for the present interval.
     case found(BackupFile)
+    /// These are too old to keep, and stay because another directory has saved them.
+    case leftOver([BackupFile])
+    /// The folder has writes that the catalog lacks; nil if a round has ended without a doubt.
+    case ended(doubt: String?)
     case failed(String)
   }
 
@@ -31,24 +38,36 @@ package struct BackupKeeper: Sendable {
   private let schedule: BackupSchedule
   private let store: any BackupStore
   private let take: @Sendable () async throws(ClusterError) -> Source
+  private let save: @Sendable (SavedBackups) async -> Bool
   private let report: @Sendable (Report) -> Void
   /// After this time, a call of the folder is reported as hanging.
   package var timeout: Duration
   private var finishedPeriod: Int64?
   private var waits = 0
   private var retryPause = Duration.zero
-  /// A file that was ahead of the catalog. It stays evidence when the log has passed its index.
-  private var evidence: BackupFile?
+  private var record: SavedBackups
+  private var recordOnDisk: SavedBackups?
+  /// The last file that this keeper has read back.
+  private var verified: BackupFile?
+  /// The interval in which each file of another directory was first found too old.
+  private var surplusSince: [BackupFile: Int64] = [:]
+  /// Whether other members or an operator may change the folder within an interval.
+  private var isFolderShared = false
 
-  /// - Parameter take: Throws while the catalog must not be saved.
+  /// - Parameters:
+  ///   - take: Throws while the catalog must not be saved.
+  ///   - save: Writes the record into the data directory, and returns whether it is there.
   package init(
-    _ schedule: BackupSchedule, store: any BackupStore,
+    _ schedule: BackupSchedule, store: any BackupStore, record: SavedBackups,
     take: @escaping @Sendable () async throws(ClusterError) -> Source,
+    save: @escaping @Sendable (SavedBackups) async -> Bool,
     report: @escaping @Sendable (Report) -> Void
   ) {
     self.schedule = schedule
     self.store = store
+    self.record = record
     self.take = take
+    self.save = save
     self.report = report
     timeout = min(max(schedule.interval, .seconds(10)), .seconds(60))
   }
@@ -67,26 +86,32 @@ package struct BackupKeeper: Sendable {
   ///
   /// - Returns: The pause before another attempt; nil if none is needed.
   package mutating func round(at now: WallTime) async -> Duration? {
-    guard finishedPeriod != schedule.period(of: now) else { return nil }
+    let isSaved = finishedPeriod == schedule.period(of: now)
+    guard !isSaved || isFolderShared else { return nil }
     finishedPeriod = nil
     do throws(ClusterError) {
       // In this order, no other member can have saved a listed file from a later state.
       let listed = try await useFolder { store throws(ClusterError) in try store.files() }
       guard let source = await confirmedSource() else { return .seconds(1) }
-      try check(source, against: listed)
-      let own = listed.filter { $0.founding == source.founding }
-      let present = own.filter { schedule.period(of: $0.time) == schedule.period(of: now) }.max()
-      if let present {
-        // The last attempt may have failed only in this.
-        if retryPause > .zero { try await rotate(source.founding) }
-        report(.found(present))
-      } else {
-        let index = source.backup.snapshot.applied
-        let file = BackupFile(savedAt: now, by: source.founding, through: index)
-        try await useFolder { store throws(ClusterError) in try store.add(source.backup, as: file) }
-        try await rotate(source.founding)
-        report(.saved(file))
+      record.note(listed, beside: source)
+      if !record.ahead.isEmpty { await saveRecord() }
+      let doubt = try check(source, against: listed)
+      var files = listed
+      var new: BackupFile?
+      if !isSaved, presentFile(among: listed, of: source, at: now) == nil {
+        // A lower `keep` frees a full folder. If its newest file is corrupt, the new one stands in.
+        try? await rotate(listed, of: source)
+        new = try await add(source, at: now)
+        files = try await useFolder { store throws(ClusterError) in try store.files() }
       }
+      let present = presentFile(among: files, of: source, at: now)
+      let leftOver = leftOver(among: files, of: source, at: now)
+      isFolderShared = !record.own.isSuperset(of: files)
+      await saveRecord()
+      try await rotate(files, of: source)
+      report(.leftOver(leftOver))
+      report(.ended(doubt: doubt))
+      if let present { report(present == new ? .saved(present) : .found(present)) }
       finishedPeriod = schedule.period(of: now)
       retryPause = .zero
       return nil
@@ -109,29 +134,99 @@ package struct BackupKeeper: Sendable {
     }
   }
 
-  /// The newest file in the folder is what an operator will restore, so it must not be of a catalog
-  /// that has lost its data.
-  private mutating func check(_ source: Source, against listed: [BackupFile]) throws(ClusterError) {
-    let state = source.backup.snapshot
-    evidence = listed.first {
-      $0 == evidence || $0.founding == source.founding && $0.index > state.applied
+  /// All files under one founding number must be of one history, because a restore takes the one
+  /// with the highest index.
+  ///
+  /// - Returns: The warning for a copy, which goes on saving under a number of its own.
+  private func check(
+    _ source: Source, against listed: [BackupFile]
+  ) throws(ClusterError) -> String? {
+    let founding = record.founding ?? source.founding
+    let ahead = listed.filter(record.ahead.contains)
+    if let newest = ahead.max() {
+      let advice =
+        "\(schedule.folder)/\(newest.name) is ahead of this catalog. Either the data directory was "
+        + "rolled back: then restore that backup. Or a copy of the directory runs beside its "
+        + "original: then give the copy another folder. To go on as it is, move "
+        + (ahead.count == 1 ? "that file" : "the newest \(ahead.count) files of its founding")
+        + " out of the folder"
+      guard ahead.contains(where: { $0.founding == founding }) else { return advice }
+      throw .unusableBackup(advice)
     }
-    if let evidence {
-      throw .unusableBackup(
-        "\(schedule.folder)/\(evidence.name) is ahead of this catalog, so the data directory was "
-          + "rolled back; restore that backup, or move it out of the folder")
+    let known = Set([founding] + record.forks.map(\.original) + record.own.map(\.founding))
+    guard source.backup.snapshot.isEmpty, !known.isSuperset(of: listed.map(\.founding)) else {
+      return nil
     }
-    guard state.isEmpty, listed.contains(where: { $0.founding != source.founding }) else { return }
     throw .unusableBackup(
       "the catalog is empty, and \(schedule.folder) has backups of an earlier one; if the data "
         + "directory was lost, restore one of them")
   }
 
-  private func rotate(_ founding: BackupFile.Founding) async throws(ClusterError) {
+  /// The files that count towards `keep`. A lone member has no fellows, so any other file under its
+  /// number may be from a clone of its machine.
+  private func counted(among files: [BackupFile], of source: Source) -> [BackupFile] {
+    files.filter { record.own.contains($0) || !source.isAlone && $0.founding == source.founding }
+  }
+
+  private func presentFile(
+    among files: [BackupFile], of source: Source, at now: WallTime
+  ) -> BackupFile? {
+    let period = schedule.period(of: now)
+    return counted(among: files, of: source).filter { schedule.period(of: $0.time) == period }.max()
+  }
+
+  /// The surplus of other directories. A member that runs deletes its own within an interval.
+  private mutating func leftOver(
+    among files: [BackupFile], of source: Source, at now: WallTime
+  ) -> [BackupFile] {
+    let period = schedule.period(of: now)
+    let all = files.filter { $0.founding == record.founding ?? source.founding }
+    let foreign = schedule.surplus(among: all).filter { !record.own.contains($0) }
+    surplusSince = Dictionary(
+      uniqueKeysWithValues: foreign.map { ($0, surplusSince[$0] ?? period) })
+    return foreign.filter { surplusSince[$0] != period }.sorted()
+  }
+
+  private mutating func add(
+    _ source: Source, at now: WallTime
+  ) async throws(ClusterError) -> BackupFile {
+    let file = BackupFile(
+      savedAt: now, by: record.founding ?? source.founding, through: source.backup.snapshot.applied)
+    // The record comes first, so that no crash leaves a file which is never deleted.
+    record.own.insert(file)
+    await saveRecord()
     try await useFolder { [schedule] store throws(ClusterError) in
-      try store.remove(
-        schedule.surplus(among: try store.files().filter { $0.founding == founding }))
+      try store.add(source.backup, as: file) {
+        !source.isAlone && $0.founding == file.founding
+          && schedule.period(of: $0.time) == schedule.period(of: now)
+      }
     }
+    verified = file
+    return file
+  }
+
+  private mutating func rotate(_ files: [BackupFile], of source: Source) async throws(ClusterError)
+  {
+    let counted = counted(among: files, of: source)
+    let surplus = schedule.surplus(among: counted).filter(record.own.contains)
+    guard !surplus.isEmpty, let newest = counted.max() else { return }
+    try await useFolder { [verified] store throws(ClusterError) in
+      if newest != verified { try store.verify(newest) }
+      try store.remove(surplus)
+    }
+    record.own.subtract(surplus)
+  }
+
+  /// A data disk that is full or hangs must not prevent a backup. The next round tries again.
+  private mutating func saveRecord() async {
+    guard record != recordOnDisk else { return }
+    let saving = Task { [save, record] in await save(record) }
+    let alarm = Task { [timeout] in
+      try await Task.sleep(for: timeout)
+      saving.cancel()
+    }
+    defer { alarm.cancel() }
+    if await saving.value { recordOnDisk = record }
   }
 
   private func useFolder<Answer: Sendable>(

@@ -5,8 +5,8 @@ import AionModel
 ///     configuration.backups = BackupSchedule(folder: "/backup/aion", every: .seconds(3_600))
 ///
 /// It saves one soon after it is opened, unless the present interval has one, and then one at the
-/// start of each interval. Intervals count from midnight UTC in 1970. It deletes only its own
-/// files, and only after it has read a newer one back.
+/// start of each interval. Intervals count from midnight UTC in 1970. It deletes only the files
+/// that this very data directory has saved, and only after it has read a newer one back.
 public struct BackupSchedule: Hashable, Sendable {
   /// A folder outside the data directory. It is made at the opening if it is missing, unless
   /// `DurableConfiguration.mustExist` is set.

@@ -1,6 +1,8 @@
 package import AionCatalog
 import AionLog
 package import AionModel
+import AionNode
+import AionRaft
 
 /// A `ReplicaDelegate` that knows more about the catalog than its member does.
 package protocol BackupWitness: AnyObject, Sendable {
@@ -20,14 +22,20 @@ extension OpenMember {
   ) -> Task<Void, Never>? {
     guard let schedule = storage.backups else { return nil }
     let folder = BackupFolder(path: schedule.folder, dataDirectory: path, writer: identity.replica)
-    let keeper = BackupKeeper(schedule, store: folder, take: take) { [board] report in
+    let keeper = BackupKeeper(schedule, store: folder, record: savedBackups, take: take) {
+      [queue] record in
+      await queue.useDirectory { record.write(to: $0) } == true
+    } report: { [board] report in
       switch report {
       case .saved(let file), .found(let file):
         board.post(backupAt: file.time)
         noteTime(file.time, report == .saved(file))
         guard report == .saved(file) else { return }
         post(PlaneEvent(.info, "saved a backup", ["file": "\(schedule.folder)/\(file.name)"]))
-      case .failed(let reason):
+      case .leftOver(let files):
+        board.post(leftOverBackups: files.map { "\(schedule.folder)/\($0.name)" })
+      case .ended(doubt: nil): _ = board.post(backupFailure: nil)
+      case .failed(let reason), .ended(doubt: let reason?):
         guard board.post(backupFailure: reason) else { return }
         post(PlaneEvent(.warning, "the scheduled backups fail", ["reason": reason]))
       }
@@ -39,6 +47,34 @@ extension OpenMember {
   }
 }
 
+extension SavedBackups {
+  /// Reads the record of a member that has just started. It runs without a schedule, too, because
+  /// only this opening can tell that the directory is new, or a copy.
+  ///
+  /// - Parameter last: The end of the log before the start.
+  init(
+    of member: borrowing MemberRunner.Member, in directory: MemberDirectory, openedAt last: LogIndex
+  ) {
+    let (found, isInDoubt) = Self.read(from: directory)
+    self = found
+    let options = member.options
+    let isAlone = member.membership.hasOnly(member.identity.replica)
+    // The record knows better: on some overlays, a lone server looks copied after each mount.
+    let isCopy = found.adopts ? member.recoveryReport.isCopy : isInDoubt
+    if isAlone, isCopy, !options.isMoved {
+      let first = options.hasPeers ? member.instances.first?.incarnation : nil
+      let cluster = member.identity.cluster
+      fork(
+        from: .init(of: cluster, incarnation: (first ?? member.incarnation).rawValue), at: last,
+        as: .init(of: cluster, incarnation: .random(in: 1...UInt64.max)))
+    }
+    // The folder of a new member may have the files of the member that it replaces.
+    if !isAlone, last == .zero { adopts = false }
+    if self != found || isInDoubt, directory.real != nil { write(to: directory) }
+    if isAlone { openedAt = last }
+  }
+}
+
 extension ReplicatedControlPlane {
   func backupSource(
     vettedBy witness: (any BackupWitness)?
@@ -47,6 +83,8 @@ extension ReplicatedControlPlane {
     let backup = CatalogBackup(snapshot(), savedAt: now, cluster: identity.cluster)
     try await witness?.vetBackup(of: backup.snapshot)
     guard let foundingNumber else { throw .notLeader(leader: nil, address: nil) }
-    return .init(backup: backup, founding: .init(of: identity.cluster, incarnation: foundingNumber))
+    return .init(
+      backup: backup, founding: .init(of: identity.cluster, incarnation: foundingNumber),
+      isAlone: board.group.membership.hasOnly(identity.replica))
   }
 }

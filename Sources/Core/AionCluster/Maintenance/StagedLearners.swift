@@ -16,15 +16,12 @@ struct StagedLearners: Equatable, Sendable {
   /// A learner that was placed later may be the application's.
   var through = PlacementEpoch.zero
 
-  private static let fileName = "staged-learners"
-  /// Far above the learners that the planners stage at a time.
-  private static let sizeLimit = ByteCount.mebibytes(64)
+  static let fileName = "staged-learners"
 
   /// Those of the file that the catalog still has.
   static func read(from directory: MemberDirectory, in state: ClusterSnapshot) -> StagedLearners {
-    let bytes = (try? directory.smallFile(fileName, limit: sizeLimit.bytes)) ?? []
-    let lines = String(decoding: bytes, as: UTF8.self).split(separator: "\n").map(String.init)
-    guard lines.count > 2, lines[0] == checksum(of: lines.dropFirst()), let last = UInt64(lines[1])
+    guard let lines = directory.checkedLines(of: fileName), lines.count > 1,
+      let last = UInt64(lines[0])
     else { return StagedLearners() }
     let names = Set(lines)
     var found = StagedLearners(through: PlacementEpoch(last))
@@ -42,18 +39,9 @@ struct StagedLearners: Equatable, Sendable {
   func write(to directory: MemberDirectory) -> Bool {
     if !keys.isEmpty {
       let lines = ["\(through.rawValue)"] + keys.sorted().map(\.description)
-      let text = ([Self.checksum(of: lines[...])] + lines).joined(separator: "\n") + "\n"
-      let temporary = Self.fileName + ".tmp"
-      try? directory.remove(temporary)
-      let written: Void? = try? directory.writeAtomically(
-        Array(text.utf8), as: Self.fileName, through: temporary)
-      if written != nil { return true }
+      if (try? directory.writeCheckedLines(as: Self.fileName) { _ in lines }) != nil { return true }
     }
     try? directory.remove(Self.fileName)
     return (try? directory.sync()) != nil && keys.isEmpty
-  }
-
-  private static func checksum(of lines: ArraySlice<String>) -> String {
-    String(fnv1a(lines.joined(separator: "\n").utf8))
   }
 }

@@ -10,7 +10,9 @@ final class StagingPlane: ControlPlane, CommandProposer {
   private let saved: Mutex<StagedLearners>
 
   init(_ plane: DurableControlPlane) async {
-    let found = await plane.useDirectory { StagedLearners.read(from: $0, in: plane.snapshot()) }
+    let found = await plane.queue.useDirectory {
+      StagedLearners.read(from: $0, in: plane.snapshot())
+    }
     self.plane = plane
     saved = Mutex(found ?? StagedLearners())
   }
@@ -29,7 +31,7 @@ final class StagingPlane: ControlPlane, CommandProposer {
   func save(_ keys: Set<ReplicaCatchupKey>, through epoch: PlacementEpoch) async {
     let new = StagedLearners(keys: keys, through: keys.isEmpty ? .zero : epoch)
     guard saved.withLock({ $0 != new }) else { return }
-    let isWritten = await plane.useDirectory { new.write(to: $0) } == true
+    let isWritten = await plane.queue.useDirectory { new.write(to: $0) } == true
     // After a failure, the next call tries again.
     saved.withLock { $0 = isWritten ? new : StagedLearners(keys: keys) }
   }
@@ -56,16 +58,5 @@ extension Command {
         .map { ReplicaCatchupKey(shard: shard, node: $0.node) }
     }
     return staged.isSuperset(of: learners(old, notIn: new)) ? learners(new, notIn: old) : []
-  }
-}
-
-extension DurableControlPlane {
-  /// Runs `body` on the member's thread. Nil if the plane is closed, or the task is cancelled.
-  fileprivate func useDirectory<Answer: Sendable>(
-    _ body: @escaping @Sendable (MemberDirectory) -> Answer
-  ) async -> Answer? {
-    try? await queue.ask { (caller: Waiter<Answer>) in
-      .useDirectory { caller.resume(.success(body($0))) }
-    }
   }
 }

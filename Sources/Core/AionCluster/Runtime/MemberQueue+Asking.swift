@@ -60,4 +60,13 @@ extension SubmissionQueue<Submission<CommandBatch>, Waiter<Applied>, MemberReque
     try submit(request(waiter))
     return try await waiter.wait()
   }
+
+  /// Runs `body` on the member's thread. Nil if the member is closed, or the task is cancelled.
+  func useDirectory<Answer: Sendable>(
+    _ body: @escaping @Sendable (MemberDirectory) -> Answer
+  ) async -> Answer? {
+    try? await ask { (caller: Waiter<Answer>) in
+      .useDirectory { caller.resume(.success(body($0))) }
+    }
+  }
 }

@@ -17,6 +17,7 @@ struct OpenMember: Sendable {
   var board: StatusBoard
   var events: EventBoard
   var ending: Ending
+  var savedBackups: SavedBackups
   let unsettled = UnsettledWrites()
   /// Runs a lone member for callers that block; nil for a member of a larger group.
   var runner: LoneMemberRunner?
@@ -135,6 +136,7 @@ extension MemberRunner {
     }
     var effects = CatalogEffects()
     let start = member.applied
+    let last = member.status.last
     member.start(effects: &effects)
     if let fault = member.fault { throw fault }
     // The delegate gets the members at the start, and not only at the next change.
@@ -147,7 +149,8 @@ extension MemberRunner {
     let replica = OpenMember(
       path: setup.path, identity: identity, incarnation: member.incarnation,
       recoveryReport: member.recoveryReport, catalog: member.catalog, queue: queue, feed: feed,
-      board: board, events: EventBoard(member.recoveryReport.events), ending: ending)
+      board: board, events: EventBoard(member.recoveryReport.events), ending: ending,
+      savedBackups: SavedBackups(of: member, in: directory, openedAt: last))
     self.init(
       member: member, in: directory, effects: effects, shared: replica,
       storage: setup.storage, group: group)

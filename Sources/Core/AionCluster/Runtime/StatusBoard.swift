@@ -54,15 +54,14 @@ final class StatusBoard: Sendable {
 
   func post(lostFiles report: String) { state.withLock { $0.storage.lostFiles = report } }
 
-  func post(backupAt time: WallTime) {
-    state.withLock { state in
-      state.storage.lastBackup = time
-      state.storage.backupFailure = nil
-    }
+  func post(backupAt time: WallTime) { state.withLock { $0.storage.lastBackup = time } }
+
+  func post(leftOverBackups paths: [String]) {
+    state.withLock { $0.storage.leftOverBackups = paths.isEmpty ? nil : paths }
   }
 
   /// - Returns: Whether this is news.
-  func post(backupFailure reason: String) -> Bool {
+  func post(backupFailure reason: String?) -> Bool {
     state.withLock { exchange(&$0.storage.backupFailure, with: reason) != reason }
   }
 

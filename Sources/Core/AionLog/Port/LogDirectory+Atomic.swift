@@ -11,7 +11,7 @@ extension LogDirectory {
   }
 
   /// - Parameter bytes: Returns the content, given the mark that the file will have.
-  func writeAtomically(
+  package func writeAtomically(
     as name: String, through temporary: String? = nil, bytes: (DirectoryMark?) -> [UInt8]
   ) throws(LogFault) {
     let temporary = temporary ?? name + Self.temporaryExtension

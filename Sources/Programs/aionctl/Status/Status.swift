@@ -95,6 +95,8 @@ struct Status: AsyncParsableCommand {
       sheet.add(column: "verdict", report.servers.map { _ in Sheet.Cell(report.overall?.rawValue) })
       sheet.add(
         column: "lastBackup", report.servers.map { Sheet.Cell($0.status?.lastBackup?.description) })
+      sheet.add(
+        column: "leftOverBackups", report.servers.map { Sheet.Cell($0.status?.leftOverBackups) })
       return connection.printing.print(sheet)
     }
     for other in others {
@@ -115,7 +117,10 @@ struct Status: AsyncParsableCommand {
     let isExplained = report.verdict != .well || !problems.isEmpty || !others.isEmpty
     let details = counts + space + (isExplained ? problems : report.shards?.reasons ?? [])
     // A working group without shards is judged by its table alone.
-    let backup = report.lastBackup.map { ["last backup: \($0)"] } ?? []
+    let leftOver = report.servers.compactMap(\.status).compactMap { status in
+      status.leftOverBackups.map { "\(status.replica.name): \($0)".shown }
+    }
+    let backup = leftOver + (report.lastBackup.map { ["last backup: \($0)"] } ?? [])
     let notes = (details.isEmpty ? [] : (answers + details).map(\.shown.fitted)) + backup
     StandardOutput.print(
       ([sheet.table] + (notes.isEmpty ? [] : [""] + notes)).joined(separator: "\n"))

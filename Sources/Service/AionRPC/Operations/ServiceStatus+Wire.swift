@@ -36,6 +36,7 @@ extension ServiceStatus: WireMessage {
     if let slowness { writer.string(29, slowness) }
     if let keptFiles { writer.string(30, keptFiles) }
     if let lastBackup { writer.sint(31, lastBackup.nanosecondsSince1970) }
+    if let leftOverBackups { writer.string(32, leftOverBackups) }
   }
 
   package init(from reader: inout WireReader) throws(WireError) {
@@ -80,6 +81,7 @@ extension ServiceStatus: WireMessage {
       case 29: slowness = try reader.string(field)
       case 30: keptFiles = try reader.string(field)
       case 31: lastBackup = WallTime(nanosecondsSince1970: try reader.sint(field))
+      case 32: leftOverBackups = try reader.string(field)
       default: try reader.skip(field)
       }
     }

@@ -124,6 +124,8 @@ public struct ServiceStatus: Hashable, Sendable, Codable {
   package var keptFiles: String?
   /// The group's newest backup that this member knows of.
   package var lastBackup: WallTime?
+  /// The old backups in its folder that it does not delete, in words. They are no problem.
+  package var leftOverBackups: String?
 
   /// All that is wrong with the member, the worst first.
   package var problems: [String] { [problem, lostFiles, slowness].compactMap(\.self) }

@@ -34,6 +34,15 @@ extension Switchboard: BackupWitness {
     if isNew, let client = relay.ownClient { Task { await client.announceBackup() } }
   }
 
+  var leftOverBackups: String? {
+    guard let paths = plane?.status().storage.leftOverBackups, let first = paths.first,
+      let last = paths.last
+    else { return nil }
+    return "old backups of another data directory, such as a replaced member's, stay until you "
+      + "delete them: "
+      + (paths.count == 1 ? first : "\(paths.count) files from \(first) to \(last)")
+  }
+
   /// Asks the others for the time of a backup that was saved while this member was down.
   func learnLastBackup() async {
     while !Task.isCancelled, leadership.leader == nil || relay.ownClient == nil {

@@ -57,6 +57,8 @@ package struct StatusPage: Codable, Equatable {
   package var lastBackup: String?
   /// The reason why this member's scheduled backups fail.
   package var backupFailure: String?
+  /// The old backups that stay because another data directory has saved them.
+  package var leftOverBackups: [String]?
   package var members: [Member]
   /// The nodes with agents, by name; 1,000 at most.
   package var agents: [Agent]
@@ -98,6 +100,7 @@ package struct StatusPage: Codable, Equatable {
     problems = own.problems.map(\.text)
     reloadFailure = reloads.value.failure
     backupFailure = storage.backupFailure
+    leftOverBackups = storage.leftOverBackups
     members = status.membership.members.map { Member($0, own) }
     agents = Agent.all(of: state.nodes(), table)
     shards = replication.count(state).health

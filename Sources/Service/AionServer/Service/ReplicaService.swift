@@ -138,6 +138,7 @@ struct ReplicaService: ControlPlaneService, FeedService {
     status.differingSettings = switchboard.differingSettings
     status.accessWarnings = switchboard.warnings
     status.lastBackup = switchboard.backups.last
+    status.leftOverBackups = switchboard.leftOverBackups
     status.lostFiles = plane.status().storage.lostFiles
     status.slowness = health?.slowParts.first?.text
     status.followers = switchboard.followers()
