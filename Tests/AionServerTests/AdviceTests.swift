@@ -15,6 +15,10 @@ struct AdviceTests {
     try FileManager.default.moveItem(atPath: path, toPath: path + ".old")
   }
 
+  private func setAside(_ path: String) throws {
+    try #require(try TargetDirectory(path, request: SetAside()).vacate(at: .now) != nil)
+  }
+
   private func roles(of server: MemberServer) async throws -> [String] {
     try await server.untilReady()
     return server.member.snapshot().roles().map(\.name)
@@ -31,7 +35,7 @@ struct AdviceTests {
     var new = try await members.start("b", at: list[1].address, .founding(list))
     try await keepLooking(for: "the advice") {
       try await Ended("aionctl", ["status", "-s", "\(list[1].address)"]).output
-        .contains("move the directory of b aside, and start it with \(join)")
+        .contains("stop b, and run aiond join --set-aside \(list[0].address)")
     }
     await members.close([old, new])
     let refusal = await #expect(throws: ServerFault.self) {
@@ -39,7 +43,7 @@ struct AdviceTests {
     }
     #expect(refusal?.description.contains(join) == true)
     old = try await members.start("a", at: list[0].address)
-    try moveAside("\(members.folder)/b")
+    try setAside("\(members.folder)/b")
     new = try await members.join("b", at: list[1].address, [old])
     #expect(try await roles(of: new) == ["ada"])
     await members.close([old, new])
@@ -65,9 +69,9 @@ struct AdviceTests {
       }
     }
     let fault = await #expect(throws: ServerFault.self) { try await third.untilFailed() }
-    #expect(fault?.description.contains("directory aside") == true)
+    #expect(fault?.description.contains("aiond join --set-aside") == true)
     try await third.leave(group: client)
-    try moveAside("\(members.folder)/c")
+    try setAside("\(members.folder)/c")
     third = try await members.join("c", at: list[2].address, group)
     #expect(try await roles(of: third) == ["ada"])
     await client.close()
@@ -80,13 +84,13 @@ struct AdviceTests {
     defer { members.remove() }
     let list = zip(members.names, try members.addresses()).map(FoundingMember.init)
     try await members.start("c", at: list[2].address, .founding(Array(list[1...]))).close()
-    let advice = CountedLines(with: "move it aside (it has no catalog yet)")
+    let advice = CountedLines(with: "bootstrap --set-aside (it has no catalog yet)")
     let again = try await members.start(
       "c", at: list[2].address, .founding(list), logger: advice.logger)
     #expect(advice.count == 1)
     #expect(again.member.snapshot().applied == .zero)
     await again.close()
-    try moveAside("\(members.folder)/c")
+    try setAside("\(members.folder)/c")
     var group: [MemberServer] = []
     for one in list {
       group.append(try await members.start(one.name, at: one.address, .founding(list)))
@@ -110,9 +114,9 @@ struct AdviceTests {
     try await newer.member.upsertRole(ClusterRoleDescriptor(name: "bob"))
     let refused = try await Ended(
       "aionctl", ["databases", "create", "shop", "-s", "\(addresses[0]),\(addresses[1])"])
-    #expect(refused.errors.contains("move the directories of the others aside"))
+    #expect(refused.errors.contains("stop the others, and run aiond join --set-aside"))
     await older.close()
-    try moveAside("\(members.folder)/b")
+    try setAside("\(members.folder)/b")
     older = try await members.join("b", at: addresses[1], [newer])
     #expect(try await roles(of: older) == ["ada", "bob"])
     await members.close([newer, older])

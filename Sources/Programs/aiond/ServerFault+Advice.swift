@@ -65,6 +65,9 @@ extension ServerFault {
       return "The parent of --data must exist: mkdir -p \(quoted(parent))"
     case .permission where error.operation == .create && error.path == directory:
       return "Make it as root: install -d -m 700 -o \(geteuid()) \(quoted(directory))"
+    case .foreignOwner(let owner, process: 0):
+      let name = getpwuid(owner).map { String(cString: $0.pointee.pw_name) } ?? "'#\(owner)'"
+      return "Run the command as that user: sudo -u \(name) aiond …"
     case .permission, .foreignOwner:
       return """
         Give user \(geteuid()) the directory of --data (chown -R), or group \(getegid()) a volume \

@@ -16,7 +16,7 @@ struct MemberFate: Sendable {
 
   func noteRemoval() {
     failure.open(
-      .configuration("this member was removed from its group; move its directory aside, and join"))
+      .configuration("this member was removed from its group; run aiond join --set-aside"))
   }
 
   func noteClosing() {

@@ -4,7 +4,10 @@
 //   AION_HOSTILE_CONTROL    the control file
 //   AION_HOSTILE_DIRECTORY  the directory, as the system writes its path
 //   AION_HOSTILE_SYNC_MS    optional: each sync there takes a random time up to so many milliseconds
-//   AION_HOSTILE_LACKS      instead of both: "locks" or "folder syncs", which no file system then offers
+//   AION_HOSTILE_LACKS      instead of both: "locks" or "folder syncs", which no file system then offers;
+//                           with the directory, only the folders there lack their syncs
+//   AION_HOSTILE_KILL_AT    instead of the control file: the process is killed before its N-th renaming,
+//                           removal or new folder there
 //
 // and never linked. The control file is 72 bytes, mapped here and written by whoever has the process
 // suffer: words of eight bytes, in the machine's order. Sources/Development/ClusterRig/System/HostileSystem.swift
@@ -30,6 +33,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
+#include <signal.h>
 #include <stdatomic.h>
 #include <stdbool.h>
 #include <stdint.h>
@@ -180,7 +184,8 @@ int flock(int descriptor, int operation) {
 
 int fsync(int descriptor) {
   struct stat status;
-  if (lacks("folder syncs") && fstat(descriptor, &status) == 0 && S_ISDIR(status.st_mode)) {
+  if (lacks("folder syncs") && fstat(descriptor, &status) == 0 && S_ISDIR(status.st_mode) &&
+      (!directory || is_below_directory(descriptor))) {
     errno = EINVAL;
     return -1;
   }
@@ -188,6 +193,27 @@ int fsync(int descriptor) {
 }
 
 int fdatasync(int descriptor) { return admit_sync(descriptor) ? NEXT(fdatasync)(descriptor) : -1; }
+
+static void count_step(int folder) {
+  static _Atomic long steps;
+  const char *last = getenv("AION_HOSTILE_KILL_AT");
+  if (last && directory && is_below_directory(folder) && ++steps == atol(last)) raise(SIGKILL);
+}
+
+int renameat(int folder, const char *name, int new_folder, const char *new_name) {
+  count_step(folder);
+  return NEXT(renameat)(folder, name, new_folder, new_name);
+}
+
+int mkdirat(int folder, const char *name, mode_t mode) {
+  count_step(folder);
+  return NEXT(mkdirat)(folder, name, mode);
+}
+
+int unlinkat(int folder, const char *name, int flags) {
+  count_step(folder);
+  return NEXT(unlinkat)(folder, name, flags);
+}
 
 static int64_t nanoseconds_ahead(void) {
   int64_t ahead = control ? atomic_load(&control->ahead) : 0;

@@ -69,6 +69,21 @@ struct FileSystemTests {
     }
   }
 
+  @Test("Scheduled backups work in a folder that cannot be synced")
+  func scheduledBackups() async throws {
+    try await Machine.run { machine in
+      let system = try lacking("folder syncs").merging(["AION_HOSTILE_DIRECTORY": machine.backups])
+      { $1 }
+      let options = ["--http", "", "--backup-interval", "1s"]
+      let member = try StartedProgram("aiond", machine.settings + options, environment: system)
+      try await keepLooking(for: "two backups") { try machine.backupFiles().count >= 2 }
+      member.signal(SIGTERM)
+      let log = try await member.end().errors
+      #expect(log.contains("saved a backup"))
+      #expect(!log.contains("cannot sync"))
+    }
+  }
+
   @Test(
     "A node does not start, and names the cause",
     arguments: [("locks", "offers no locks"), ("folder syncs", "cannot sync folders")])

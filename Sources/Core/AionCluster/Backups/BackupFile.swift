@@ -49,11 +49,12 @@ package struct BackupFile: Hashable, Sendable {
     guard self.name == name else { return nil }
   }
 
-  /// Without colons, which some shared file systems refuse.
-  package var name: String {
-    let second = time.description.dropLast(".000Z".count).filter { $0 != ":" }
-    return "aion-\(second)Z-\(founding)-\(index.rawValue).backup"
-  }
+  package var name: String { "aion-\(time.inFileName)-\(founding)-\(index.rawValue).backup" }
+}
+
+extension WallTime {
+  /// In whole seconds, and without colons, which some shared file systems refuse.
+  var inFileName: String { description.dropLast(".000Z".count).filter { $0 != ":" } + "Z" }
 }
 
 extension BackupFile: Comparable {

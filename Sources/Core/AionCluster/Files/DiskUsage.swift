@@ -11,7 +11,7 @@ public import AionModel
 
 /// The disk space that a data directory uses, and the free space.
 public struct DiskUsage: Hashable, Sendable, Codable {
-  /// Blocks of all files of the directory, preallocated ones included.
+  /// Blocks of the member's files, preallocated ones included.
   public var used: ByteCount
   /// Space that the process's user may still use.
   public var free: ByteCount
@@ -38,6 +38,8 @@ extension PosixLogDirectory {
     for name in try names(with: nil) {
       guard let status = try status(of: name) else { continue }
       switch status.st_mode & S_IFMT {
+      // Not those that were set aside, or `lost+found`, which only root may read.
+      case S_IFDIR where !SetAside.isOfMember(name): break
       case S_IFDIR: used += try directory(name, creating: false).usedSpace()
       default: used += ByteCount(Int(status.st_blocks) * 512)
       }

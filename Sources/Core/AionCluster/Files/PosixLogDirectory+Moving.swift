@@ -11,9 +11,11 @@ import AionModel
 
 extension PosixLogDirectory {
   /// Moves a file or folder to another directory, where it replaces a file of the same name.
-  func move(_ name: String, to other: PosixLogDirectory) throws(FileError) {
+  func move(
+    _ name: String, to other: PosixLogDirectory, as newName: String? = nil
+  ) throws(FileError) {
     _ = try retrying(.rename, child(name)) {
-      Int(renameat(descriptor, name, other.descriptor, name))
+      Int(renameat(descriptor, name, other.descriptor, newName ?? name))
     }
   }
 
@@ -23,7 +25,29 @@ extension PosixLogDirectory {
     guard status.st_mode & S_IFMT == S_IFDIR else { return try remove(name) }
     let folder = try directory(name, creating: false)
     for inner in try folder.names() { try folder.removeTree(inner) }
+    try removeEmptyFolder(name)
+  }
+
+  func removeEmptyFolder(_ name: String) throws(FileError) {
     _ = try retrying(.remove, child(name)) { Int(unlinkat(descriptor, name, AT_REMOVEDIR)) }
+  }
+
+  func removeIfEmpty() { rmdir(path) }
+
+  func isFolder(_ name: String) -> Bool {
+    (try? status(of: name)).map { $0.st_mode & S_IFMT == S_IFDIR } ?? false
+  }
+
+  /// False for a link or a mount point.
+  ///
+  /// - Throws: If it is a folder of another user, or one that this user may not move.
+  func isMovable(_ name: String) throws(FileError) -> Bool {
+    guard let found = try status(of: name), isFolder(name) else {
+      return try status(of: name).map { $0.st_mode & S_IFMT != S_IFLNK } ?? true
+    }
+    try directory(name, creating: false).checkOwner()
+    _ = try retrying(.rename, child(name)) { Int(faccessat(descriptor, name, W_OK, 0)) }
+    return try found.st_dev == status(of: ".")?.st_dev
   }
 }
 

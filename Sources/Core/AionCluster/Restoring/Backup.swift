@@ -5,19 +5,23 @@ import AionNode
 import AionRaft
 
 /// A state to found a new group with.
-struct Backup: Sendable {
+package struct Backup: Sendable {
+  /// The file or directory that has it.
+  var source: String
   var snapshot: ClusterSnapshot
   var savedAt: WallTime?
   /// Nil for a backup of release 0.1.0.
   var cluster: ClusterID?
   /// Data that may be missing, a sentence each.
-  var doubts: [String] = []
+  package var doubts: [String] = []
+  /// The lines of the new directory's file `restored-from`.
+  package var origin: [String] = []
 }
 
 extension Backup {
   /// Reads a file of `aionctl snapshot save`, the data directory of a member, or a snapshot out of
   /// one.
-  init(from source: String) throws(ClusterError) {
+  package init(from source: String) throws(ClusterError) {
     let isDirectory = try ClusterError.naming(source) { () throws(FileError) in
       try PosixLogFile.isDirectory(source)
     }
@@ -28,12 +32,14 @@ extension Backup {
       }
     } else {
       let file = try CatalogBackup(path: source)
-      self.init(snapshot: file.snapshot, savedAt: file.savedAt, cluster: file.cluster)
+      self.init(
+        source: source, snapshot: file.snapshot, savedAt: file.savedAt, cluster: file.cluster)
       doubts = file.doubts
     }
   }
 
-  init(_ survivors: Survivors) {
+  package init(_ survivors: Survivors) {
+    source = survivors.newest.path
     snapshot = survivors.snapshot
     savedAt = survivors.time
     cluster = survivors.newest.identity.cluster

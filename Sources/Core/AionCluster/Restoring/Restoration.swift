@@ -17,6 +17,8 @@ package struct Restoration: Sendable {
   package var trustsClock = false
   /// Whether the new cluster names no origin, so that no client takes it for the successor.
   package var isRehearsal = false
+  /// What becomes of a member's data in the directory. With nil, such a directory is refused.
+  package var setAside: SetAside?
   private let wait: @Sendable (_ until: WallTime) -> Void
 
   /// Waits by the clock of this machine.
@@ -36,16 +38,15 @@ package struct Restoration: Sendable {
   /// The name of that folder. If there is one without a file `identity` beside it, a restoration
   /// was interrupted.
   static let folderName = "restoring"
-  private static let lockName = "LOCK"
+  /// Its name until the directory has no old data, which a release could take for a part of it.
+  private static let draftName = "restoring.tmp"
+  /// The file that says which state a directory was restored from.
+  package static let originName = "restored-from"
 
   /// Whether a restoration was interrupted in this directory. It then contains files, but no
   /// control plane.
   package static func isInterrupted(at path: String) -> Bool {
-    guard let names = try? PosixLogDirectory(path: path, creating: false).names() else {
-      return false
-    }
-    return names.contains(folderName) && !names.contains("identity")
-      && !names.contains("identity.copy")
+    Occupant(at: path) == .interruptedRestore
   }
 
   /// Reads the source and writes the directory; blocks for as long as that takes.
@@ -54,27 +55,27 @@ package struct Restoration: Sendable {
   ///   one. It is not changed.
   /// - Throws: The reason why no group was founded. The data directory still counts as empty then.
   package func run(from source: String, now: WallTime) throws(ClusterError) -> RestoreReport {
-    try run(from: source, now: now) { () throws(ClusterError) in try Backup(from: source) }
+    try run(now: now) { () throws(ClusterError) in try Backup(from: source) }
   }
 
   /// Restores from the directories of several members.
   package func run(
     from survivors: Survivors, now: WallTime
   ) throws(ClusterError) -> RestoreReport {
-    try run(from: survivors.newest.path, now: now) { () throws(ClusterError) in Backup(survivors) }
+    try run(now: now) { () throws(ClusterError) in Backup(survivors) }
   }
 
-  private func run(
-    from source: String, now: WallTime, reading: () throws(ClusterError) -> Backup
+  /// - Parameter reading: Runs under the lock, while the old data is still in its place.
+  package func run(
+    now: WallTime, reading: () throws(ClusterError) -> Backup
   ) throws(ClusterError) -> RestoreReport {
     let root = try ClusterError.naming(path) { () throws(NodeFault) in
       try DataDirectory.open(at: path)
     }
-    let lock = try ClusterError.naming(path) { () throws(FileError) in
-      try root.lock(Self.lockName)
-    }
+    let lock = try ClusterError.naming(path, root.lockPatiently)
     defer { withExtendedLifetime(lock) {} }
-    try ClusterError.naming(path) { () throws(FileError) in try clear(root) }
+    let earlier = try ClusterError.naming(path) { () throws(FileError) in try prepare(root, at: now)
+    }
     let backup = try reading()
     let state = try backup.snapshot.refounded(
       at: now, savedAt: backup.savedAt, trustsClock: trustsClock)
@@ -83,60 +84,93 @@ package struct Restoration: Sendable {
     var identity = identity
     let random = UInt64(truncatingIfNeeded: identity.cluster.rawValue)
     if !isRehearsal { identity.cluster = (backup.cluster ?? 0).restored(random: random) }
-    try ClusterError.naming(path) { () throws(NodeFault) in
-      try write(state, as: identity, into: root, now: now)
+    defer { try? root.removeTree(Self.draftName) }
+    // Before anything is moved, which shows that there is room.
+    try ClusterError.naming(path) { () throws(LogFault) in
+      try write(state, from: backup.origin, as: identity, into: root, now: now)
     }
-    return RestoreReport(
-      cluster: identity.cluster, source: source, savedAt: backup.savedAt,
-      saved: backup.snapshot.applied,
-      begins: state.applied.next, state: state,
-      doubts: backup.doubts + backup.snapshot.doubtsAboutTransactions)
+    var report = RestoreReport(
+      cluster: identity.cluster, source: backup.source, savedAt: backup.savedAt,
+      saved: backup.snapshot.applied, begins: state.applied.next, state: state,
+      doubts: backup.doubts
+        + backup.snapshot.doubtsAboutTransactions.filter { !backup.doubts.contains($0) })
+    report.setAside =
+      try ClusterError.naming(path) { () throws(FileError) in try install(in: root, at: now) }
+      ?? earlier
+    return report
   }
 
-  /// Removes the files of an interrupted restoration; refuses a directory with a member's data.
-  private func clear(_ root: PosixLogDirectory) throws(FileError) {
+  /// Deals with what an interrupted command has left, and refuses data that is to stay.
+  ///
+  /// - Returns: The folder of a move that it has finished.
+  private func prepare(_ root: PosixLogDirectory, at now: WallTime) throws(FileError) -> String? {
+    var folder: String?
+    if try Occupant(of: root) == .interruptedSettingAside {
+      folder = try setAside?.perform(in: root, at: now) { () throws(FileError) in
+        // So the directory never looks empty, in which a member would begin a new cluster.
+        _ = try root.directory(Self.folderName, creating: true)
+      }
+    }
+    try Self.clearInterrupted(root, keepsFolder: true)
     let names = try root.names()
-    let own = [
-      "identity", "identity.copy", "group", "group.copy", "log", "snapshots", spareSnapshotName,
-    ]
-    let present = names.filter(own.contains)
-    guard names.contains(Self.folderName) else {
-      guard let first = present.first else { return }
+    let taken = Occupant.identityNames + Self.dataNames + [SetAside.unfinishedName]
+    if setAside?.isDone(among: names) != false, let first = names.first(where: taken.contains) {
       throw FileError(.exists, .create, path: root.child(first))
     }
-    guard !present.contains("identity"), !present.contains("identity.copy") else {
-      throw FileError(.exists, .create, path: root.child("identity"))
-    }
-    for name in present + [LogReach.fileName, Self.folderName] where names.contains(name) {
-      try root.removeTree(name)
-    }
+    return folder
+  }
+
+  private static let dataNames = ["log", "snapshots", "group", "group.copy", spareSnapshotName]
+  private static let movedNames = dataNames + [LogReach.fileName, originName]
+
+  /// Removes the files that an interrupted restoration has written, and no others.
+  static func clearInterrupted(
+    _ root: PosixLogDirectory, keepsFolder: Bool = false
+  ) throws(FileError) {
+    try root.removeTree(draftName)
+    guard try Occupant(of: root) == .interruptedRestore else { return }
+    for name in movedNames { try root.removeTree(name) }
+    try root.sync()
+    let folder = try root.directory(folderName, creating: false)
+    for name in try folder.names() { try folder.removeTree(name) }
+    if !keepsFolder { try root.removeEmptyFolder(folderName) }
     try root.sync()
   }
 
   private func write(
-    _ state: ClusterSnapshot, as identity: LogIdentity, into root: PosixLogDirectory, now: WallTime
-  ) throws(NodeFault) {
-    do throws(LogFault) {
-      let folder: PosixLogDirectory
-      do throws(FileError) {
-        folder = try root.directory(Self.folderName, creating: true)
-        try root.sync()
-      } catch {
-        throw .file(error)
+    _ state: ClusterSnapshot, from origin: [String], as identity: LogIdentity,
+    into root: PosixLogDirectory, now: WallTime
+  ) throws(LogFault) {
+    let draft = try LogFault.ofFiles { () throws(FileError) in
+      if try !root.names().contains(where: SetAside.isOfMember) {
+        _ = try root.directory(Self.folderName, creating: true)
       }
-      try Refounding.write(
-        state, as: identity, incarnation: Incarnation(.random(in: 1...UInt64.max)), into: folder,
-        now: now)
-      do throws(FileError) { try moveUp(folder, to: root) } catch { throw LogFault.file(error) }
-    } catch {
-      throw .log(error)
+      let draft = try root.directory(Self.draftName, creating: true)
+      try root.sync()
+      return draft
     }
+    try Refounding.write(
+      state, as: identity, incarnation: Incarnation(.random(in: 1...UInt64.max)), into: draft,
+      now: now)
+    if !origin.isEmpty { try draft.writeCheckedLines(as: Self.originName) { _ in origin } }
+  }
+
+  /// - Returns: The folder with the old data.
+  private func install(in root: PosixLogDirectory, at now: WallTime) throws(FileError) -> String? {
+    func name() throws(FileError) {
+      try root.rename(Self.draftName, to: Self.folderName)
+      try root.sync()
+    }
+    let old = try setAside?.perform(in: root, at: now, beforeOpening: name)
+    if setAside == nil { try name() }
+    try moveUp(root.directory(Self.folderName, creating: false), to: root)
+    return old
   }
 
   private func moveUp(
     _ folder: PosixLogDirectory, to root: PosixLogDirectory
   ) throws(FileError) {
-    for name in ["log", "snapshots", "group", "group.copy", LogReach.fileName, spareSnapshotName] {
+    for name in Self.movedNames where try folder.status(of: name) != nil {
       try folder.move(name, to: root)
     }
     try root.sync()
@@ -166,6 +200,8 @@ public struct RestoreReport: Hashable, Sendable {
   public var nodes: Int
   /// Data that may be missing, a sentence each.
   public var doubts: [String]
+  /// The folder into which the old data was moved.
+  package var setAside: String?
 
   init(
     cluster: ClusterID, source: String, savedAt: WallTime?, saved: LogIndex, begins: LogIndex,

@@ -1,4 +1,4 @@
-import AionCatalog
+package import AionCatalog
 package import AionLog
 package import AionModel
 import AionNode
@@ -20,9 +20,9 @@ package struct Survivors: Sendable {
   package let members: [Member]
   /// The member with the newest entry, as in an election. The group is restored from its log.
   package let newest: Member
-  let snapshot: ClusterSnapshot
+  package let snapshot: ClusterSnapshot
   /// The time of that member's newest entry or snapshot; nil if it is not known.
-  let time: WallTime?
+  package let time: WallTime?
   let membership: Membership
 
   /// Reads the directories without changing them.
@@ -32,6 +32,8 @@ package struct Survivors: Sendable {
     var members: [Member] = []
     var best: (member: Member, state: SurvivingState)?
     for path in paths {
+      try ClusterError.naming(path) { () throws(LogFault) in try Occupant.refuseHalfMoved(at: path)
+      }
       let state = try ClusterError.naming(path) { () throws(NodeFault) in
         let directory: ScratchDirectory
         do throws(FileError) { directory = try ScratchDirectory(path: path) } catch {

@@ -1,13 +1,5 @@
 import AionModel
 
-#if canImport(Glibc)
-  import Glibc
-#elseif canImport(Musl)
-  import Musl
-#elseif canImport(Darwin)
-  import Darwin
-#endif
-
 extension WallTime {
   /// Blocks the thread until the machine's clock has reached this time.
   ///
@@ -15,8 +7,7 @@ extension WallTime {
   func waitUntilReached(atMost limit: Duration) {
     let end = ContinuousClock.now + limit
     while WallTime.now < self, ContinuousClock.now < end {
-      var pause = timespec(tv_sec: 0, tv_nsec: 10_000_000)
-      nanosleep(&pause, nil)
+      DedicatedThread.pause(milliseconds: 10)
     }
   }
 }

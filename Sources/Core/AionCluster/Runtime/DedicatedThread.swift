@@ -46,6 +46,12 @@ package enum DedicatedThread {
     return try outcome.get()
   }
 
+  /// Blocks the calling thread, for less than a second.
+  static func pause(milliseconds: Int) {
+    var time = timespec(tv_sec: 0, tv_nsec: milliseconds * 1_000_000)
+    nanosleep(&time, nil)
+  }
+
   /// Lets other threads go first, until the calling thread ends. It still gets a share of a busy
   /// processor.
   static func lowerPriority() {

@@ -45,6 +45,7 @@ struct MemberSetup: Sendable {
   fileprivate func openDirectory() throws(NodeFault) -> MemberDirectory {
     if let simulated { return .simulated(simulated.root) }
     let directory = try DataDirectory.open(at: path, mustExist: storage.mustExist, syncs: syncs)
+    do throws(LogFault) { try Occupant.refuseHalfMoved(at: path) } catch { throw .log(error) }
     if storage.refusesCopies, !options.isMoved { try DataDirectory.refuseCopy(directory) }
     return .real(directory)
   }

@@ -73,7 +73,7 @@ extension RepairPlan {
         throw RepairRefusal(
           reason:
             "what this member knew of its group is lost; if the others have a leader, remove it "
-            + "from the group, move its directory aside, and let a new one join")
+            + "from the group, and run aiond join --set-aside")
       }
       return GroupRecord(incarnation: incarnation, founders: [identity.replica])
     }

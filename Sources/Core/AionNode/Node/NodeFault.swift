@@ -31,7 +31,7 @@ public indirect enum NodeFault: Error, Hashable, Sendable, CustomStringConvertib
   case inconsistent(RaftStartError)
 
   private static let keepingAdvice =
-    "move the directory aside, and keep it. If the other members have a leader, replace this one; "
+    "keep the directory. If the other members have a leader, replace this one; "
     + "else see what aionlog recover can save, before you restore a backup"
 
   public var description: String {

@@ -8,9 +8,10 @@ struct Join: PreparingCommand {
     abstract: "Prepare the data directory of a new member of a running group.",
     discussion: """
       The group adds a learner, which becomes a voter once you have started it and it has caught \
-      up. If it replaces a member of the same name, first run aionctl members remove NAME.
+      up. If it replaces a member of the same name, first run aionctl members remove NAME. \
+      It checks this machine before it asks the group, and sets nothing aside unless it is admitted.
 
-        aiond join --config /etc/aiond/aiond.json ha:7400
+        sudo -u aiond aiond join --config /etc/aiond/aiond.json ha:7400
 
       \(commonHelp)
       """)
@@ -19,6 +20,7 @@ struct Join: PreparingCommand {
     help: ArgumentHelp(
       "A running member. (default: those in initial_cluster or join)", valueName: "host:port"))
   var members: [String] = []
+  @OptionGroup var old: SetAsideOptions
   @Flag(help: "Print the result as one JSON object.") var json = false
   @OptionGroup(visibility: .private) var daemon: DaemonOptions
 
@@ -30,8 +32,9 @@ struct Join: PreparingCommand {
       return address
     }
     try await prepare { preparation, _ in
-      .init(
-        identity: try await preparation.join(at: addresses),
+      let made = try await preparation.join(at: addresses)
+      return .init(
+        identity: made.identity, setAside: made.setAside,
         next: "start aiond; it votes once it has caught up")
     }
   }

@@ -11,12 +11,15 @@ import Logging
 /// option groups multiplies the time of ArgumentParser's checks in a debug build.
 protocol PreparingCommand: AsyncParsableCommand {
   var daemon: DaemonOptions { get }
+  var old: SetAsideOptions { get }
   var json: Bool { get }
 }
 
 /// What a command has made.
 struct Prepared {
   var identity: LogIdentity
+  /// The folder with the old data.
+  var setAside: String?
   /// For people, and for programs.
   var lines: [String] = []
   var fields: [JSONValue.Member] = []
@@ -27,10 +30,11 @@ extension PreparingCommand {
   static var commonHelp: String {
     """
     Give it the settings that the member starts with: the same --config, environment or flags \
-    (aiond --help). It ends when the directory is ready, and never changes one that has data.
+    (aiond --help). Run it as the member's user. It ends when the directory is ready, and refuses \
+    one that has data, unless you add --set-aside. If it is interrupted, repeat it.
 
-    Exit status: 0, or 64 for wrong options, 69 for a certificate that cannot be used, 74 when the \
-    directory cannot be written, 75 when no group admitted the member, 78 for all else.
+    Exit status: 0, or 64 for wrong options, 69 for a certificate or an address that cannot be used, \
+    74 when the directory cannot be written, 75 when no group admitted the member, 78 for all else.
     """
   }
 
@@ -44,11 +48,19 @@ extension PreparingCommand {
     let logger = Logger.lines(configuration.logFormat, from: configuration.logLevel, as: "aiond")
     for warning in configuration.effective.warnings { logger.warning("\(warning)") }
     do {
-      print(try await work(try Preparation(server, logger: logger), server), in: server.directory)
+      let preparation = try Preparation(server, setAside: old.request, logger: logger)
+      guard try !preparation.isDone() else { return printKept(server.directory) }
+      print(try await work(preparation, server), in: server.directory)
     } catch let fault as ServerFault {
       StandardError.print("aiond: \(fault.explained(for: server).shown)")
       throw ExitCode(fault.exitCode)
     }
+  }
+
+  private func printKept(_ directory: String) {
+    let line = "kept      \(directory): it has a member, and no new name asks to set it aside"
+    StandardOutput.print(
+      json ? JSONValue.object([.init("kept", .text(directory))]).description : line.shown)
   }
 
   private func print(_ result: Prepared, in directory: String) {
@@ -57,7 +69,8 @@ extension PreparingCommand {
       let made =
         "made      \(directory): member \(identity.replica) (\(identity.nodeName)) of cluster "
         + "\(identity.cluster)"
-      for line in result.lines + [made, "next      \(result.next)"] {
+      let moved = result.setAside.map { ["set aside \($0): the old data"] } ?? []
+      for line in result.lines + moved + [made, "next      \(result.next)"] {
         StandardOutput.print(line.shown)
       }
       return
@@ -66,6 +79,7 @@ extension PreparingCommand {
       .init("made", .text(directory)), .init("cluster", .text("\(identity.cluster)")),
       .init("replica", .unsigned(identity.replica.rawValue)),
       .init("name", .text(identity.nodeName)),
+      .init("setAside", result.setAside.map { .text($0) } ?? .null),
     ]
     StandardOutput.print(JSONValue.object(fields + result.fields).description)
   }

@@ -19,15 +19,20 @@ struct Restore: PreparingCommand {
       """)
 
   @OptionGroup var sources: RestoreSources
+  @OptionGroup var old: SetAsideOptions
   @Flag(help: "Print the result as one JSON object.") var json = false
   @OptionGroup(visibility: .private) var daemon: DaemonOptions
 
   func run() async throws {
     try await prepare { preparation, server in
-      let report = try await preparation.restore(by: sources.restore)
+      let report: RestoreReport
+      do throws(ServerFault) { report = try await preparation.restore(by: sources.restore) } catch {
+        guard case .directory = error else { throw error }
+        throw ServerFault.configuration("nothing was restored: \(error.explained(for: server))")
+      }
       return .init(
         identity: LogIdentity(cluster: report.cluster, replica: 1, nodeName: server.name.name),
-        lines: report.lines, fields: report.fields,
+        setAside: report.setAside, lines: report.lines, fields: report.fields,
         next: "start aiond; run aiond join for each other member; then see aionctl status")
     }
   }

@@ -260,8 +260,7 @@ extension OwnCluster {
       message: "the servers belong to different clusters ("
         + met.map { "\($0.address) to \($0.cluster)" }.joined(separator: ", ")
         + "), so nothing is changed; name the servers of one. If a backup was restored on each, "
-        + "see which has the newest writes, move the directories of the others aside, and let them "
-        + "join it")
+        + "see which has the newest writes, stop the others, and run aiond join --set-aside there")
   }
 
   /// Asks all at the same time, and keeps no connection. The answers are in the order of the

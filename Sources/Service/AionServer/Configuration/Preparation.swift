@@ -5,27 +5,44 @@ import AionNode
 package import AionRPC
 package import Logging
 
-/// Fills an empty data directory, once, so that its member then starts with its usual settings. It
+/// Fills a data directory, once, so that its member then starts with its usual settings. It
 /// ignores `mustExist`, which guards only the ordinary start of a member.
 package struct Preparation: Sendable {
   private let configuration: ServerConfiguration
   private let logger: Logger
+  private let request: SetAside?
 
-  /// - Throws: If the directory has a member's data, or the certificate is not this member's.
-  package init(_ configuration: ServerConfiguration, logger: Logger) throws(ServerFault) {
-    if let found = try ServerStart.identity(in: configuration.directory) {
+  /// A directory that is ready.
+  package struct Outcome: Sendable {
+    package var identity: LogIdentity
+    /// The folder into which its old data was moved.
+    package var setAside: String?
+  }
+
+  private var target: TargetDirectory { TargetDirectory(configuration.directory, request: request) }
+
+  /// - Throws: If the directory has a member's data that is to stay, or the certificate is not this
+  ///   member's.
+  package init(
+    _ configuration: ServerConfiguration, setAside request: SetAside?, logger: Logger
+  ) throws(ServerFault) {
+    if request == nil, let found = try ServerStart.identity(in: configuration.directory) {
       throw .configuration(
         "\(configuration.directory) has the data of member \(found.nodeName) already, and nothing "
-          + "was changed. Start aiond to go on with it. To replace it, stop aiond, and move the "
-          + "directory aside")
+          + "was changed. Start aiond to go on with it. To replace it, stop aiond, and add "
+          + "--set-aside")
     }
     _ = try OwnCertificate(configuration)
     self.configuration = configuration
+    self.request = request
     self.logger = logger
   }
 
+  /// Whether a request with a name has nothing left to do.
+  package func isDone() throws(ServerFault) -> Bool { try ServerFault.ofLog(target.isPrepared) }
+
   /// Prepares an initial member of a new, empty cluster, or its only one.
-  package func bootstrap() async throws(ServerFault) -> LogIdentity {
+  package func bootstrap() async throws(ServerFault) -> Outcome {
     if case .joining = configuration.beginning {
       throw .configuration(
         "the setting join says that this member joins a group; run aiond join, or take it out")
@@ -37,7 +54,7 @@ package struct Preparation: Sendable {
   /// Has a running group add a learner. It becomes a voter once it is started, and has caught up.
   ///
   /// - Parameter addresses: Of members; with none, those that the settings name.
-  package func join(at addresses: [Address]) async throws(ServerFault) -> LogIdentity {
+  package func join(at addresses: [Address]) async throws(ServerFault) -> Outcome {
     let members = addresses.isEmpty ? configuration.namedMembers : addresses
     guard !members.isEmpty else {
       throw .configuration("the settings name no other member; give one: aiond join HOST:PORT")
@@ -48,6 +65,17 @@ package struct Preparation: Sendable {
     joining.advertise = own == configuration.listen ? configuration.advertise : own
     joining.beginning = .joining(members)
     _ = try OwnCertificate(joining)
+    // A member that cannot start would stay in the group as a dead learner.
+    do throws(ClusterError) { try joining.sharding.check() } catch {
+      throw .configuration(error.message)
+    }
+    do throws(ListenFault) {
+      _ = try ReservedAddress(joining.listen, security: joining.security, policy: joining.policy)
+    } catch {
+      // A member that still runs here is the better explanation.
+      try ServerFault.ofLog(target.check)
+      throw .listen(error)
+    }
     return try await begin(joining)
   }
 
@@ -65,28 +93,34 @@ package struct Preparation: Sendable {
         "nothing was restored, because a member runs at \(address). If it is of the old group, "
           + "stop it first. If it was restored already, run aiond join here instead")
     }
+    try ServerFault.ofLog(target.check)
     var restoration = Restoration(path: configuration.directory, identity: identity)
     restoration.trustsClock = configuration.trustsClock
+    restoration.setAside = request
     do throws(ClusterError) { return try await run(restoration) } catch {
       throw .configuration("nothing was restored: \(error)")
     }
   }
 
-  private func begin(_ settings: ServerConfiguration) async throws(ServerFault) -> LogIdentity {
+  private func begin(_ settings: ServerConfiguration) async throws(ServerFault) -> Outcome {
     let directory = settings.directory
-    guard !Restoration.isInterrupted(at: directory) else {
+    guard target.isMoveDue || !Restoration.isInterrupted(at: directory) else {
       throw .configuration(
-        "\(directory): restoring a backup was interrupted; run aiond restore again, or empty it")
+        "\(directory): restoring a backup was interrupted; run aiond restore again, or add "
+          + "--set-aside")
     }
+    try ServerFault.ofLog(target.check)
     var book = PeerBook()
     let (identity, beginning) = try await ServerStart.begin(
       settings, at: settings.listen, book: &book, logger: logger)
+    // Only now, so that a join which the group refuses leaves the member as it was.
+    let old = try ServerFault.ofLog { () throws(LogFault) in try target.vacate(at: .now) }
     do throws(NodeFault) {
       try ReplicatedControlPlane.prepare(at: directory, as: identity, beginning)
     } catch {
       throw .directory(error)
     }
     if !book.peers.isEmpty { book.save(in: directory) }
-    return identity
+    return Outcome(identity: identity, setAside: old)
   }
 }

@@ -28,13 +28,13 @@ extension ServerConfiguration {
       throw .configuration(
         "\(directory) was restored, and a member of another cluster runs at \(other), which "
           + "\(option) names. Two groups must not command the same nodes. Restore on one machine "
-          + "only; on the others, stop aiond, move the directory aside, and run aiond join")
+          + "only; on the others, stop aiond, and run aiond join --set-aside")
     }
     throw .configuration(
       "\(directory) has a control plane of one member, which no other member has ever joined, and "
         + "\(option) names others. Start without \(option) to keep this control plane, and start "
-        + "new members with --join \(own). Only if the others have the catalog, move this "
-        + "directory aside to be one of them")
+        + "new members with --join \(own). Only if the others have the catalog, run aiond "
+        + "join --set-aside to be one of them")
   }
 
   /// One of these addresses at which a member of another cluster answers.
@@ -70,8 +70,8 @@ extension ServerConfiguration {
   func fault(ofOpening fault: NodeFault) -> ServerFault {
     guard case .log(let cause) = fault, let reason = cause.refusal else { return .directory(fault) }
     return .configuration(
-      "\(directory): \(reason). Found a new group from it: move it aside, and give it to aiond "
-        + "restore; or start with another, empty --data, and --restore \(directory)")
+      "\(directory): \(reason). Found a new group from it: run aiond restore --set-aside; "
+        + "or start with another, empty --data, and --restore \(directory)")
   }
 
   /// The warning for a directory that was begun with another list of founders, before all of them
@@ -83,7 +83,8 @@ extension ServerConfiguration {
       !plane.status().isIntroduced
     else { return nil }
     return "\(directory) was begun with another --initial-cluster; if the other founders were "
-      + "begun with the present one, move it aside (it has no catalog yet), and start again"
+      + "begun with the present one, stop aiond, and run aiond bootstrap --set-aside (it has no "
+      + "catalog yet)"
   }
 }
 

@@ -1,4 +1,5 @@
 public import AionErrors
+import AionLog
 public import AionModel
 public import AionNode
 public import AionRPC
@@ -23,8 +24,8 @@ public enum ServerFault: DescribedError, Sendable {
     case .notTakenIn(let reason): "no member admitted this process: \(reason)"
     case .strangeDirectory(let member, let path):
       "member \(member) of the group has another data directory than \(path); is its disk mounted? "
-        + "If that directory is lost, and aionctl status shows a leader, remove the member, move "
-        + "this directory aside, and let this process join (aiond join)"
+        + "If that directory is lost, and aionctl status shows a leader, remove the member, and "
+        + "run aiond join --set-aside"
     }
   }
 
@@ -33,6 +34,10 @@ public enum ServerFault: DescribedError, Sendable {
     .configuration(
       "other members cannot reach this process at \(address); give the address that they can reach "
         + "with --advertise HOST:PORT")
+  }
+
+  static func ofLog<Answer>(_ body: () throws(LogFault) -> Answer) throws(ServerFault) -> Answer {
+    do throws(LogFault) { return try body() } catch { throw .directory(.log(error)) }
   }
 
   /// The fault of a setting whose code the application has left out.

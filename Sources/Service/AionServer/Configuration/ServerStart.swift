@@ -46,6 +46,10 @@ struct ServerStart {
       hasBegun = true
     } else {
       hasBegun = false
+      if case .joining = configuration.beginning {
+        // Before the group adds a learner.
+        try ServerFault.ofLog(TargetDirectory(configuration.directory, request: nil).check)
+      }
       (identity, beginning) = try await Self.begin(
         configuration, at: listening, book: &book, logger: logger)
     }

@@ -81,8 +81,8 @@ package struct MemberHealth: Sendable {
     // A founder that was not introduced has no entry, so the catalog can only be on the other side.
     let advice =
       "; another cluster runs at \(address), and may have your data: keep its directory, and ask "
-      + "it with aionctl databases -s \(address). To grow that cluster, move the directory of "
-      + "\(identity.name) aside, and start it with --join \(address) in place of the list. For a "
+      + "it with aionctl databases -s \(address). To grow that cluster, stop "
+      + "\(identity.name), and run aiond join --set-aside \(address) there. For a "
       + "new one, --initial-cluster must be the same on all founders"
     return MemberProblem(
       .notIntroduced,
@@ -94,7 +94,7 @@ package struct MemberHealth: Sendable {
     if wasRemoved {
       return MemberProblem(
         .notAMember,
-        "\(ServiceStatus.removalWords); stop it, move its directory aside, and let a new one join")
+        "\(ServiceStatus.removalWords); stop it, and run aiond join --set-aside for a new one")
     }
     guard !members.members.isEmpty else {
       if let leader = status.leader, let advice = adviceOnMissingAddress(of: leader) {
