@@ -77,6 +77,9 @@ struct Connection: ParsableArguments {
       """)
   var because: String?
 
+  @Flag(help: "Ignore the context and the variables AIONCTL_…, which may be for another cluster.")
+  var onlyFlags = false
+
   @OptionGroup var printing: Printing
 
   /// The settings from the command line.
@@ -90,6 +93,13 @@ struct Connection: ParsableArguments {
   ///
   /// - Returns: With the memory of the context, unless other servers are named than its own.
   private func settings() throws -> (ConnectionSettings, ContextMemory?) {
+    guard !onlyFlags else {
+      guard context?.isEmpty != false else {
+        throw ValidationError("--only-flags takes no --context")
+      }
+      try flags.check()
+      return (flags, nil)
+    }
     let environment = ProcessInfo.processInfo.environment
     for warning in ConnectionSettings.warnings(of: environment) {
       StandardError.print("aionctl: \(warning)")
