@@ -1,4 +1,6 @@
+import AionCluster
 import AionConfiguration
+import AionInspection
 import AionLog
 import AionModel
 import AionOutput
@@ -74,6 +76,7 @@ struct Aiond: AsyncParsableCommand {
       logger.notice("this build is not optimised; tools/aiond and tools/package make one that is")
     }
     let endings = await UnixSignalsSequence(trapping: .sigterm, .sigint)
+    warnOfNewerData(than: configuration.server, logger: logger)
     do {
       let server = try configuration.server.fitting(
         descriptors: FileLimit.raise(), logger: logger)
@@ -85,6 +88,19 @@ struct Aiond: AsyncParsableCommand {
       logger.critical("\(fault.explained(for: configuration.server))")
       throw ExitCode(fault.exitCode)
     }
+  }
+
+  /// The setting `restore` takes its source in any case. The start reports one that is unusable.
+  private func warnOfNewerData(than server: ServerConfiguration, logger: Logger) {
+    guard let source = server.restore, Occupant(at: server.directory)?.hasData != true else {
+      return
+    }
+    var choice = RestoreChoice(among: [source], by: .sources) {
+      logger.warning("\($0.trimmingPrefix("warning: "))")
+    }
+    choice.dataDirectory = server.directory
+    choice.backupFolder = server.storage.backups?.folder
+    _ = try? choice.backup()
   }
 }
 

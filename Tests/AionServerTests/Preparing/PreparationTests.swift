@@ -143,7 +143,10 @@ struct PreparationTests {
           .split(separator: " ").map(String.init)
       }
       #expect(try await Ended("aionctl", ["databases"] + options.prefix(2)).status != 0)
-      #expect(try await Ended("aionctl", ["databases"] + options).output.contains("precious"))
+      let production = ["AIONCTL_CONTEXT": "prod", "AIONCTL_AUTHORITY": "ca.pem"]
+      let listed = try await Ended(
+        "aionctl", ["databases", "--timeout", "3600"] + options, environment: production)
+      #expect(listed.output.contains("precious"), "\(listed)")
       let token = try String(contentsOfFile: options[3], encoding: .utf8).dropLast()
       let address = try #require(Address(String(options[1].prefix { $0 != "," })))
       let met = try await ClientConnection.open(to: address, as: "test", token: String(token))

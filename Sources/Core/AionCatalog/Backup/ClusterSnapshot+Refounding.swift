@@ -114,5 +114,5 @@ extension LogIndex {
   package var isOfRestoredLog: Bool { (1 << 50..<1 << 62).contains(rawValue) }
 
   /// The second since 1970 at which a restored log begins with this index.
-  fileprivate var second: Int64 { Int64(rawValue >> 20) }
+  package var second: Int64 { Int64(rawValue >> 20) }
 }

@@ -19,7 +19,7 @@ package struct BackupFile: Hashable, Sendable {
       number = UInt64(truncatingIfNeeded: cluster.rawValue) ^ incarnation
     }
 
-    init?(_ digits: Substring) {
+    package init?(_ digits: Substring) {
       guard let number = UInt64(digits, radix: 16) else { return nil }
       self.number = number
     }

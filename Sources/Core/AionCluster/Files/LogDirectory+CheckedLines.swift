@@ -1,11 +1,11 @@
 // Small text files whose first line is the FNV-1a hash of the other lines, in decimal digits.
 
-import AionLog
+package import AionLog
 import AionModel
 
 extension LogDirectory {
   /// The lines after the hash; nil if the file is missing or corrupt.
-  func checkedLines(of name: String) -> [String]? {
+  package func checkedLines(of name: String) -> [String]? {
     // Far above the size of any such file.
     let bytes = (try? smallFile(name, limit: ByteCount.mebibytes(64).bytes)) ?? []
     let lines = String(decoding: bytes, as: UTF8.self).split(separator: "\n").map(String.init)

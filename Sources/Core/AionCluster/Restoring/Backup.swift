@@ -7,11 +7,11 @@ import AionRaft
 /// A state to found a new group with.
 package struct Backup: Sendable {
   /// The file or directory that has it.
-  var source: String
-  var snapshot: ClusterSnapshot
-  var savedAt: WallTime?
+  package var source: String
+  package var snapshot: ClusterSnapshot
+  package var savedAt: WallTime?
   /// Nil for a backup of release 0.1.0.
-  var cluster: ClusterID?
+  package var cluster: ClusterID?
   /// Data that may be missing, a sentence each.
   package var doubts: [String] = []
   /// The lines of the new directory's file `restored-from`.
@@ -62,7 +62,7 @@ extension ClusterSnapshot {
 
 extension ClusterError {
   /// Runs `body`, and turns its error into a refusal that names the path.
-  static func naming<Answer, Failure: Error & CustomStringConvertible>(
+  package static func naming<Answer, Failure: Error & CustomStringConvertible>(
     _ path: String, _ body: () throws(Failure) -> Answer
   ) throws(ClusterError) -> Answer {
     do throws(Failure) { return try body() } catch {

@@ -12,6 +12,8 @@ package enum Occupant: Sendable {
 
   static let identityNames = ["identity.copy", "identity"]
 
+  package var hasData: Bool { self == .member || self == .remains }
+
   /// Nil if the directory is missing or cannot be read.
   package init?(at path: String) {
     try? self.init(of: PosixLogDirectory(path: path, creating: false))

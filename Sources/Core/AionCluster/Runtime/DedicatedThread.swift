@@ -1,5 +1,7 @@
-import AionModel
+package import AionModel
 import AionNode
+import Dispatch
+import Synchronization
 
 #if canImport(Glibc)
   import Glibc
@@ -44,6 +46,23 @@ package enum DedicatedThread {
       done.resume(returning: .failure(.other(sqlState: "53000", message: "\(NodeFault.noThread)")))
     }
     return try outcome.get()
+  }
+
+  /// Runs `body` on a new thread, and blocks until its end.
+  ///
+  /// - Returns: Nil if the time is over first. The thread is left to itself then.
+  package static func run<Answer: Sendable>(
+    within limit: Duration, _ body: @escaping @Sendable () throws(ClusterError) -> Answer
+  ) throws(ClusterError) -> Answer? {
+    let outcome = Mutex<Result<Answer, ClusterError>?>(nil)
+    let done = DispatchSemaphore(value: 0)
+    let isStarted = start {
+      let result = Result(catching: body)
+      outcome.withLock { $0 = result }
+      done.signal()
+    }
+    if isStarted { _ = done.wait(timeout: .now() + limit / .seconds(1)) }
+    return try outcome.withLock { $0 }?.get()
   }
 
   /// Blocks the calling thread, for less than a second.

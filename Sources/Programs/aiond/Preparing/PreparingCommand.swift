@@ -38,7 +38,9 @@ extension PreparingCommand {
     """
   }
 
-  func validate() throws {
+  func validate() throws { try validateSettings() }
+
+  func validateSettings() throws {
     if daemon.printConfig { throw ValidationError("--print-config goes with no subcommand") }
   }
 
@@ -52,7 +54,7 @@ extension PreparingCommand {
       guard try !preparation.isDone() else { return printKept(server.directory) }
       print(try await work(preparation, server), in: server.directory)
     } catch let fault as ServerFault {
-      StandardError.print("aiond: \(fault.explained(for: server).shown)")
+      StandardError.print("aiond: \(fault.explained(for: server).shownInLines)")
       throw ExitCode(fault.exitCode)
     }
   }

@@ -32,17 +32,17 @@ struct Rehearsal {
   var clientOptions: [String] {
     [
       "-s", members.map { "\($0.address)" }.joined(separator: ","), "--token-file",
-      "\(folder)/token",
+      "\(folder)/token", "--only-flags",
     ]
   }
 
-  func restore(_ sources: RestoreSources, trustsClock: Bool) async throws -> RestoreReport {
+  func restore(_ sources: RestoreSources, trustsClock: Bool) throws -> RestoreReport {
     let identity = LogIdentity(
       cluster: ClusterID(.random(in: 1 << 64...UInt128.max)), replica: 1, nodeName: "a")
     var restoration = Restoration(path: "\(folder)/a", identity: identity)
     restoration.trustsClock = trustsClock
     restoration.isRehearsal = true
-    return try await sources.restore(by: restoration)
+    return try sources.restore(by: restoration)
   }
 
   mutating func formGroup() async throws {

@@ -1,4 +1,5 @@
 import AionCluster
+import AionInspection
 import AionModel
 import AionOutput
 import AionRPC
@@ -29,6 +30,7 @@ struct Rehearse: AsyncParsableCommand {
   @OptionGroup(visibility: .private) var daemon: DaemonOptions
 
   func validate() throws {
+    if sources.paths.isEmpty { throw ValidationError("name a backup, or data directories") }
     guard daemon.config == nil, !daemon.printConfig,
       daemon.sources.given.keys.allSatisfy({ $0 == "trust_clock" })
     else { throw ValidationError("a rehearsal takes no setting but --trust-clock") }
@@ -41,7 +43,7 @@ struct Rehearse: AsyncParsableCommand {
     defer { signal.cancel() }
     do { try await work.value } catch {
       let reason = work.isCancelled ? "it was interrupted" : "\(error)"
-      StandardError.print("aiond: the rehearsal has failed: \(reason.shown)")
+      StandardError.print("aiond: the rehearsal has failed: \(reason.shownInLines)")
       throw ExitCode.failure
     }
   }
@@ -51,7 +53,7 @@ struct Rehearse: AsyncParsableCommand {
     defer { rehearsal.removeFiles() }
     let start = ContinuousClock.now
     do {
-      let report = try await rehearsal.restore(
+      let report = try rehearsal.restore(
         sources, trustsClock: daemon.sources.given["trust_clock"] != nil)
       if !json { for line in report.lines { StandardOutput.print(line.shown) } }
       try await rehearsal.formGroup()
@@ -78,7 +80,9 @@ struct Rehearse: AsyncParsableCommand {
       "worked    after \(milliseconds / 1_000).\(milliseconds / 100 % 10) s, three members have "
         + "the same state, and take writes")
     guard stay else { return }
-    StandardOutput.print("try       aionctl status \(options.joined(separator: " "))")
+    StandardOutput.print(
+      "try       aionctl status \(options.map { $0.hasPrefix("-") ? $0 : shellWord($0) }.joined(separator: " "))"
+    )
     StandardOutput.print("Ctrl-C ends the rehearsal, and deletes its files")
   }
 }

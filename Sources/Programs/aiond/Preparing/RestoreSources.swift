@@ -3,44 +3,43 @@ import AionInspection
 import AionModel
 import AionOutput
 import AionRPC
+import AionServer
 import AionText
 import ArgumentParser
-
-#if canImport(FoundationEssentials)
-  import FoundationEssentials
-#else
-  import Foundation
-#endif
 
 /// What a group is restored from.
 struct RestoreSources: ParsableArguments {
   @Argument(
     help: ArgumentHelp(
-      "A backup, or the data directories of all members that are left. None is changed.",
+      "Backups, and the data directories of all members that are left. None is changed.",
       valueName: "source"), completion: .file())
-  var paths: [String]
+  var paths: [String] = []
 
-  /// Of several directories, it takes the newest history.
-  func restore(by restoration: Restoration) async throws(ClusterError) -> RestoreReport {
-    StandardError.print("aiond: reading \(paths.joined(separator: ", ").shown)")
-    let listings = paths.map { try? FileManager.default.contentsOfDirectory(atPath: $0) }
-    if paths.count == 1, listings[0] == nil { return try await restoration.run(from: paths[0]) }
-    for (path, names) in zip(paths, listings) { try Self.check(path, holding: names) }
-    let plan = try RecoveryPlan(for: paths)
-    var report = try restoration.run(from: plan.survivors, now: .now)
-    report.doubts += plan.doubts.filter { !report.doubts.contains($0) }
+  /// - Parameter server: Its settings say where newer data may lie.
+  func restore(
+    by restoration: Restoration, rule: RestoreChoice.Rule = .sources,
+    for server: ServerConfiguration? = nil
+  ) throws(ClusterError) -> RestoreReport {
+    let all = paths + (rule == .newest ? ["what this machine has"] : [])
+    StandardError.print("aiond: reading \(all.joined(separator: ", ").shown)")
+    var choice = RestoreChoice(among: paths, by: rule) { StandardError.print("aiond: \($0.shown)") }
+    choice.dataDirectory = server?.directory
+    choice.backupFolder = server?.storage.backups?.folder
+    var report = try restoration.run(now: .now, reading: choice.backup)
+    if let folder = report.setAside {
+      // The advice to repair the old data must name its new place.
+      report.doubts = report.doubts.map {
+        $0.replacing(" \(shellWord(restoration.path)) --", with: " \(shellWord(folder)) --")
+      }
+    }
     return report
   }
+}
 
-  private static func check(_ path: String, holding names: [String]?) throws(ClusterError) {
-    guard let names else {
-      throw .unusableBackup(
-        "\(path) is no readable directory; give one backup, or only directories")
-    }
-    // It may be of another cluster that shares the folder, so the operator has to choose.
-    guard let newest = names.compactMap(BackupFile.init(name:)).max(by: { $0.time < $1.time })
-    else { return }
-    throw .unusableBackup("\(path) is a folder of backups; name one. The newest is \(newest.name)")
+extension String {
+  /// As `shown`, for a message that lists something.
+  var shownInLines: String {
+    split(separator: "\n  ").map { String($0).shown }.joined(separator: "\n  ")
   }
 }
 

@@ -81,7 +81,7 @@ package struct Preparation: Sendable {
 
   /// Prepares the first member of a group that replaces a lost one.
   package func restore(
-    by run: (Restoration) async throws(ClusterError) -> RestoreReport
+    by run: (Restoration) throws(ClusterError) -> RestoreReport
   ) async throws(ServerFault) -> RestoreReport {
     let identity = LogIdentity(
       cluster: ClusterID(.random(in: 1...UInt128.max)), replica: 1,
@@ -97,7 +97,7 @@ package struct Preparation: Sendable {
     var restoration = Restoration(path: configuration.directory, identity: identity)
     restoration.trustsClock = configuration.trustsClock
     restoration.setAside = request
-    do throws(ClusterError) { return try await run(restoration) } catch {
+    do throws(ClusterError) { return try run(restoration) } catch {
       throw .configuration("nothing was restored: \(error)")
     }
   }
