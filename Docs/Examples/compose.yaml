@@ -7,6 +7,8 @@
 #   podman compose up --detach
 #   podman compose exec a aionctl status
 #
+# This machine reaches the members at localhost:7401 to 7403, with --relay, and their HTTP interface
+# at 7481 to 7483. `podman compose cp a:/certificates .` fetches ca.pem and the admin's certificate.
 # Running "certs" again renews the certificates that end within 30 days; the members follow.
 #
 # To replace the member c, after its volume was lost:
@@ -15,14 +17,13 @@
 #   podman compose run --rm c join
 #   podman compose up --detach
 #
-# Disaster recovery, from the old directory of a, or from a file of /var/backups/aiond. Go on with
+# Disaster recovery, from the newest of the data of a and the backups. Go on with
 # step 4 in Docs/Operating/Backup.md.
 #
 #   podman compose stop
-#   for m in a b c; do podman compose run --rm --entrypoint mv $m -T data old; done
-#   podman compose run --rm a restore old
+#   podman compose run --rm a restore --set-aside
 #   podman compose up --detach a
-#   for m in b c; do podman compose run --rm $m join; done
+#   for m in b c; do podman compose run --rm $m join --set-aside; done
 #   podman compose up --detach
 x-member: &member
   image: aiond:0.7.0
@@ -35,6 +36,7 @@ x-settings: &settings
   AIOND_DATA: /var/lib/aiond/data
   AIOND_MUST_EXIST: "true"
   AIOND_LISTEN: 0.0.0.0:7400
+  AIOND_API: 0.0.0.0:7481
   AIOND_INITIAL_CLUSTER: a=a:7400,b=b:7400,c=c:7400
   AIOND_BACKUP_FOLDER: /var/backups/aiond
   AIOND_LOG_HISTORY: 1GiB
@@ -58,6 +60,7 @@ services:
       AIOND_ADVERTISE: a:7400
       AIOND_TLS_CERTIFICATE: /certificates/replica-a.pem
       AIOND_TLS_KEY: /certificates/replica-a.key
+    ports: ["127.0.0.1:7401:7400", "127.0.0.1:7481:7481"]
     volumes: [data-a:/var/lib/aiond, backups:/var/backups/aiond, "certificates:/certificates:ro"]
   b:
     <<: *member
@@ -67,6 +70,7 @@ services:
       AIOND_ADVERTISE: b:7400
       AIOND_TLS_CERTIFICATE: /certificates/replica-b.pem
       AIOND_TLS_KEY: /certificates/replica-b.key
+    ports: ["127.0.0.1:7402:7400", "127.0.0.1:7482:7481"]
     volumes: [data-b:/var/lib/aiond, backups:/var/backups/aiond, "certificates:/certificates:ro"]
   c:
     <<: *member
@@ -76,6 +80,7 @@ services:
       AIOND_ADVERTISE: c:7400
       AIOND_TLS_CERTIFICATE: /certificates/replica-c.pem
       AIOND_TLS_KEY: /certificates/replica-c.key
+    ports: ["127.0.0.1:7403:7400", "127.0.0.1:7483:7481"]
     volumes: [data-c:/var/lib/aiond, backups:/var/backups/aiond, "certificates:/certificates:ro"]
   # Only this service has the key of the CA.
   certs:

@@ -20,9 +20,10 @@
 # To renew or revoke a certificate, replace the secret. The members follow its files.
 #
 # UPGRADE, or any other change of this file: apply it, and restart the pods like this. Each waits
-# until all three are ready.
+# until all three are ready. Keep the order: while a pod lacks a claim of this file, Kubernetes
+# creates none with a higher number.
 #
-#   for i in 2 1 0; do
+#   for i in 0 1 2; do
 #     until kubectl wait --for=condition=Ready pod/aiond-0 pod/aiond-1 pod/aiond-2; do sleep 1; done
 #     kubectl delete pod aiond-$i
 #   done
@@ -34,14 +35,16 @@
 # do it by hand, check that `aionctl members` shows the other two as up. Only then delete the pod
 # and its claim "data".
 #
-# DISASTER RECOVERY. Stop all pods. Give SET_ASIDE below a new name, such as "old", and apply this
-# file. Restore in one pod, from its old directory or from a file of /backups; the others then join
-# by themselves. Go on with step 4 in Docs/Operating/Backup.md.
+# DISASTER RECOVERY. Stop all pods. Give SET_ASIDE below a new name, such as today's date, and apply
+# this file. Restore in one pod, which takes the newest of its data and its backups; the others then
+# join by themselves. Go on with step 4 in Docs/Operating/Backup.md. To choose the pod, compare what
+# `aionlog /var/lib/aiond/data` says in each: take the highest term, and then the highest entry.
 #
 #   kubectl scale statefulset aiond --replicas=0
 #   kubectl wait --for=delete pod --selector app=aiond
 #   kubectl apply --filename kubernetes.yaml
-#   kubectl exec aiond-0 -c prepare -- aiond restore /var/lib/aiond/old
+#   until kubectl exec aiond-0 -c prepare -- true; do sleep 1; done
+#   kubectl exec aiond-0 -c prepare -- aiond restore --set-aside
 apiVersion: v1
 kind: Service
 metadata:
@@ -55,6 +58,7 @@ spec:
   ports:
     - { name: members, port: 7400 }
     - { name: pages, port: 7480 }
+    - { name: api, port: 7481 }
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -108,8 +112,11 @@ spec:
           securityContext: &restricted
             allowPrivilegeEscalation: false
             capabilities: { drop: [ALL] }
+          # A pod without a request is the first to be evicted. Production.md has the sizes.
+          resources: &resources
+            requests: { cpu: 500m, memory: 1Gi }
           env: &settings
-            # Each new name moves the data of all pods aside, once, at their next start.
+            # With a new name, no pod starts on its old data again: it sets that aside, once, and joins.
             - { name: SET_ASIDE, value: "" }
             - name: POD
               valueFrom: { fieldRef: { fieldPath: metadata.name } }
@@ -124,6 +131,7 @@ spec:
             - { name: AIOND_LISTEN, value: "0.0.0.0:7400" }
             - { name: AIOND_ADVERTISE, value: "$(POD).aiond:7400" }
             - { name: AIOND_HTTP, value: "0.0.0.0:7480" }
+            - { name: AIOND_API, value: "0.0.0.0:7481" }
             - { name: AIOND_BACKUP_FOLDER, value: /backups }
             - { name: AIOND_LOG_HISTORY, value: 1GiB }
             - { name: AIONDB_SHARDING_ENABLED, value: "true" }
@@ -145,13 +153,11 @@ spec:
             - -c
             - |
               trap 'exit 143' TERM
-              if [ -n "$SET_ASIDE" ] && [ ! -e "/var/lib/aiond/$SET_ASIDE" ]; then
-                mkdir -p "$AIOND_DATA" && mv "$AIOND_DATA" "/var/lib/aiond/$SET_ASIDE" || exit
-              fi
               # Without a group, only an operator's bootstrap or restore ends this.
-              until [ -e "$AIOND_DATA/identity" ]; do
-                aionctl members remove "$POD" --timeout 3
-                aiond join --join-patience 3s || sleep 2
+              until aiond join --set-aside-once "$SET_ASIDE" --join-patience 3s; do
+                # 75: this pod is fit to join, and its former member may be in the way.
+                [ $? != 75 ] || aionctl members remove "$POD" --timeout 3
+                sleep 2
               done
               # The end of this container would kill such a command.
               while grep -qsx aiond /proc/[0-9]*/comm; do sleep 1; done
@@ -163,10 +169,12 @@ spec:
         - name: aiond
           image: *image
           securityContext: *restricted
+          resources: *resources
           env: *settings
           ports:
             - { name: members, containerPort: 7400 }
             - { name: pages, containerPort: 7480 }
+            - { name: api, containerPort: 7481 }
           livenessProbe:
             httpGet: { path: /healthz, port: pages, scheme: HTTPS }
             failureThreshold: 6

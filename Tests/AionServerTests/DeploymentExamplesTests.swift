@@ -23,8 +23,8 @@ struct DeploymentExamplesTests {
   @Test("Each has the settings of the checklist", arguments: ["compose.yaml", "kubernetes.yaml"])
   func checklist(file: String) throws {
     let text = try example(file)
-    // Compose has one machine, and the console is a choice.
-    let optional = ["AIOND_API"] + (file == "compose.yaml" ? ["AIOND_ZONE", "AIOND_HTTP"] : [])
+    // Compose has one machine.
+    let optional = file == "compose.yaml" ? ["AIOND_ZONE", "AIOND_HTTP"] : []
     for (name, value) in try Checklist.written() where !optional.contains(name) {
       let line = text.split(separator: "\n").first { $0.contains(name) }
       #expect(line != nil, "\(name)")

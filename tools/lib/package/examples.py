@@ -56,12 +56,13 @@ class Group:
             until("a write", lambda: self.aionctl("databases", "create", "precious"))
 
     def check_recovery(self, recover: Callable[[], None]) -> None:
-        until("a write", lambda: self.aionctl("databases", "create", "newest"))
+        newest = f"newest{len(self.aionctl('databases'))}"
+        until("a write", lambda: self.aionctl("databases", "create", newest))
         recover()
         self.check([1, 2, 3])
         # The log of a restored group begins far ahead.
         is_restored = json.loads(self.aionctl("status", "--json"))[0]["committed"] > 2**40
-        if not is_restored or "newest" not in self.aionctl("databases"):
+        if not is_restored or newest not in self.aionctl("databases"):
             sys.exit("the group was not restored")
 
 
@@ -80,23 +81,21 @@ class Compose:
             self.sandboxes[name] = engine.sandbox([name], mounts, service.get("environment", {}))
             self.sandboxes[name].folder = service["working_dir"]
 
-    def start(self, name: str, entry: list[str], words: list[str]) -> Container:
+    def start(self, name: str, words: list[str]) -> Container:
         service = self.services[name]
         own = [word.replace("$$", "$") for word in service.get("command", [])]
-        command = (entry or service.get("entrypoint", ["aiond"])) + (words or own)
+        command = service.get("entrypoint", ["aiond"]) + (words or own)
         return self.engine.start(self.sandboxes[name], command)
 
     def follow(self, procedure: str) -> None:
         members = [name for name, service in self.services.items() if "profiles" not in service]
         for step in steps(procedure):
             match step[2:]:
-                case ["run", "--rm", "--entrypoint", entry, name, *words]:
-                    self.start(name, [entry], words).wait()
                 case ["run", "--rm", name, *words]:
-                    self.start(name, [], words).wait()
+                    self.start(name, words).wait()
                 case ["up", "--detach", *names]:
                     for name in set(names or members) - self.running.keys():
-                        self.running[name] = self.start(name, [], [])
+                        self.running[name] = self.start(name, [])
                 case ["exec", name, *words]:
                     self.running[name].retry(words)
                 case ["stop"]:
@@ -120,7 +119,8 @@ def try_compose(engine: Engine, text: str) -> None:
     shutil.rmtree(engine.volume("data-c") / "data")
     compose.follow(replace)
     group.check([1, 2, 4])
-    group.check_recovery(lambda: compose.follow(recover))
+    for _ in range(2):
+        group.check_recovery(lambda: compose.follow(recover))
     check_backup(engine.volume("backups"))
     compose.follow("podman compose stop")
 
@@ -168,7 +168,10 @@ class Pod:
         urls = [
             f"{g['scheme'].lower()}://{self.hosts[0]}:{ports[g['port']]}{g['path']}" for g in gets
         ]
+        urls.append(f"https://{self.hosts[0]}:{ports['api']}/v1/status")
+        own = self.sandbox.variables
         curl = ["curl", "--silent", "--fail", "--insecure", "--noproxy", "*"]
+        curl += ["--cert", own["AIONCTL_CERTIFICATE"], "--key", own["AIONCTL_KEY"]]
         return all(self.container.output([*curl, url]) is not None for url in urls)
 
 
@@ -223,11 +226,16 @@ def try_kubernetes(engine: Engine, text: str) -> None:
             shutil.rmtree(last.volumes["data"] / "data")
         last.start()
         group.check([1, 2, number])
-    for pod in cluster.pods:
-        pod.sandbox.variables["SET_ASIDE"] = "old"
-    group.check_recovery(lambda: cluster.follow(recover))
-    # The name stays in the file, and sets nothing aside again.
-    cluster.follow("kubectl scale\nkubectl apply")
+    for name in ["first", "second"]:
+        for pod in cluster.pods:
+            pod.sandbox.variables["SET_ASIDE"] = name
+        group.check_recovery(lambda: cluster.follow(recover))
+    # The name stays in the file. Neither a missing folder nor a missing identity is an order.
+    cluster.follow("kubectl scale")
+    for folder in list(engine.work.glob("data-aiond-*/data/set-aside-*")):
+        shutil.rmtree(folder)
+    (last.volumes["data"] / "data/identity").unlink()
+    cluster.follow("kubectl apply")
     group.check([1, 2, 3])
     cluster.follow("kubectl scale")
 
