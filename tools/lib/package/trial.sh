@@ -115,12 +115,17 @@ recover() {
   in_debian systemctl restart aiond
   within 30 "there is a backup" in_debian sh -c 'ls /var/backups/aiond/*.backup'
   in_debian sh -c 'aiond rehearse /var/backups/aiond/*.backup'
-  # The second machine of the example is not there.
-  in_debian sh -ec "$(sed -n '/^sudo systemctl stop aiond/,/^sudo systemctl start aiond/ s/^sudo //p' \
-    "$package_root/Docs/Operating/Backup.md" | sed 's, /mnt/b,,')"
-  holds_databases before after
-  in_debian test -s /var/lib/aiond.old/identity
-  in_debian aionctl databases create restored
+  # The second machine of the example is not there, and neither is sudo.
+  local steps names=(before after) round
+  steps=$(sed -n '/^sudo systemctl stop aiond/,/^sudo systemctl start aiond/ s/^sudo //p' \
+    "$package_root/Docs/Operating/Backup.md" | sed 's, /mnt/b,,; s/^-u aiond/runuser -u aiond --/')
+  for round in first second; do
+    in_debian sh -ec "$steps"
+    holds_databases "${names[@]}"
+    in_debian aionctl databases create "$round"
+    names+=("$round")
+  done
+  [[ $(in_debian sh -c 'ls /var/lib/aiond/set-aside-*/identity | wc -l') == 2 ]]
 }
 
 run_archive() {
