@@ -23,7 +23,7 @@ struct AionCtlOptionsTests {
         count += 1
       }
     }
-    #expect(count == 15, "\(help.output)")
+    #expect(count == 16, "\(help.output)")
   }
 
   @Test("They reach the command, also with =, and those behind it go first")

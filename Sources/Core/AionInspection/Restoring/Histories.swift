@@ -5,10 +5,10 @@ package import AionModel
 /// Finds the saved state that has the writes of all others.
 ///
 /// Neither the clock nor the index tells that. A group that was emptied by mistake has the latest
-/// backup, and a directory that was rolled back from entry 500 soon reaches 600. So one state counts
-/// as newer than another only on evidence that it descends from it: its log reproduces the other's
-/// digest, both are of one founding, or it was restored from the other. Without such evidence the
-/// histories may differ, and a person has to choose.
+/// backup, and a directory that was rolled back from entry 500 soon reaches 600. So one state
+/// counts as newer than another only on evidence that it descends from it: its log reproduces the
+/// other's digest, both are of one founding, or it was restored from the other. Without such
+/// evidence the histories may differ, and a person has to choose.
 package struct Histories {
   private let states: [SavedState]
   private let origins: [ClusterID: SavedState]

@@ -33,8 +33,9 @@ extension PreparingCommand {
     (aiond --help). Run it as the member's user. It ends when the directory is ready, and refuses \
     one that has data, unless you add --set-aside. If it is interrupted, repeat it.
 
-    Exit status: 0, or 64 for wrong options, 69 for a certificate or an address that cannot be used, \
-    74 when the directory cannot be written, 75 when no group admitted the member, 78 for all else.
+    Exit status: 0, or 64 for wrong options, 69 for a certificate or an address that cannot be \
+    used, 74 when the directory cannot be written, 75 when no group admitted the member, 78 for \
+    all else.
     """
   }
 

@@ -80,9 +80,8 @@ struct Rehearse: AsyncParsableCommand {
       "worked    after \(milliseconds / 1_000).\(milliseconds / 100 % 10) s, three members have "
         + "the same state, and take writes")
     guard stay else { return }
-    StandardOutput.print(
-      "try       aionctl status \(options.map { $0.hasPrefix("-") ? $0 : shellWord($0) }.joined(separator: " "))"
-    )
+    let words = options.map { $0.hasPrefix("-") ? $0 : shellWord($0) }
+    StandardOutput.print("try       aionctl status \(words.joined(separator: " "))")
     StandardOutput.print("Ctrl-C ends the rehearsal, and deletes its files")
   }
 }
