@@ -43,10 +43,8 @@ struct WatchingTests {
       let (web, query) = (try WebClient(servers[0]), "?from=\(first)&database=\(id)&prefix=a/")
       #expect(try await web.ok("GET /v1/changes" + query)["changes.2.commands.0.kind"] == "undrop")
       let text = try await web.ok("GET /v1/metadata-changes" + query).raw.text
-      let edits = #""edits":[{"key":"a/1","value":"v"},{"key":"a/2","value":""}]"#
-      #expect(
-        text.contains(#"[{"key":"a/1","value":"v","text":"v"},{"key":"a/2","value":"","text":""}]"#)
-      )
+      let edits = #"[{"key":"a/1","value":"v","text":"v"},{"key":"a/2","value":"","text":""}]"#
+      #expect(text.contains(edits))
       #expect(text.contains(#""edits":[{"key":"a/1"},{"key":"a/2"}]"#))
       let line =
         "metadata watch a/ --database shop --from \(first) --limit 2 -s \(servers[0].address)"

@@ -16,7 +16,8 @@ import ArgumentParser
 extension [UInt8] {
   static let printingHelp = """
     A pipe or a file gets the bytes as they are. A terminal and JSON get text, in which a \
-    backslash is doubled and \\xNN stands for a byte that cannot be shown.
+    backslash is doubled and \\xNN stands for a byte that cannot be shown. JSON also has them \
+    without escapes, as text or else in base64.
     """
 
   init(argument: String) throws {

@@ -14,6 +14,8 @@ struct Sheet {
     case list([String])
     /// For JSON only.
     case object([(String, Cell)])
+    /// JSON leaves its member out.
+    case absent
 
     init(stringLiteral value: String) { self = .text(value) }
     init(_ size: ByteCount?) { self = size.map { .size($0) } ?? .none }
@@ -54,6 +56,14 @@ struct Sheet {
   }
 }
 
+extension Sheet {
+  /// For JSON: the bytes of each row without escapes, under one of two names.
+  mutating func add(plain values: [[UInt8]], text: String, base64: String) {
+    add(column: text, values.map { $0.plainText.map { .text($0) } ?? .absent })
+    add(column: base64, values.map { $0.unlessText.map { .text($0.base64) } ?? .absent })
+  }
+}
+
 // MARK: - For people
 
 extension Sheet {
@@ -88,7 +98,7 @@ extension Sheet {
 extension Sheet.Cell {
   fileprivate var shown: String {
     switch self {
-    case .none, .object: "-"
+    case .none, .object, .absent: "-"
     case .text(let text): text.isEmpty ? "\"\"" : text
     case .number(let number): String(number)
     case .size(let size): size.description
@@ -103,7 +113,7 @@ extension Sheet.Cell {
   fileprivate var isNumber: Bool {
     switch self {
     case .number, .size: true
-    case .none, .text, .flag, .list, .object: false
+    case .none, .text, .flag, .list, .object, .absent: false
     }
   }
 }
@@ -144,7 +154,8 @@ extension Sheet {
     var text = [UInt8(ascii: "[")]
     for row in rows {
       if text.count > 1 { text.append(UInt8(ascii: ",")) }
-      JSONValue.object(order.map { .init($0.name, row[$0.place].json) }).write(to: &text)
+      let present = order.filter { if case .absent = row[$0.place] { false } else { true } }
+      JSONValue.object(present.map { .init($0.name, row[$0.place].json) }).write(to: &text)
     }
     text.append(UInt8(ascii: "]"))
     return String(decoding: text, as: UTF8.self)
@@ -154,7 +165,7 @@ extension Sheet {
 extension Sheet.Cell {
   fileprivate var json: JSONValue {
     switch self {
-    case .none: .null
+    case .none, .absent: .null
     case .text(let text): .text(text)
     case .number(let number): .unsigned(number)
     case .size(let size): .number(Int64(size.bytes))

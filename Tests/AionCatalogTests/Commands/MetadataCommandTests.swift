@@ -129,12 +129,13 @@ extension CommandRow {
     }
     .sample(
       .putMetadata([0x6B], value: []), #"put 0 B into metadata "k""#,
-      #"{"kind":"putMetadata","database":0,"key":"k","value":""}"#
+      #"{"kind":"putMetadata","database":0,"key":"k","value":"","text":""}"#
     )
     .sample(
       .putMetadata([0x6B, 0xFF], value: [0x76, 0x0A], in: 2, expecting: 0),
       #"put 2 B into metadata "k\xff" of database 2, expecting index 0"#,
-      #"{"kind":"putMetadata","database":2,"key":"k\\xff","value":"v\\x0a","expecting":0}"#),
+      #"{"kind":"putMetadata","database":2,"key":"k\\xff","value":"v\\x0a","text":"v\n","#
+        + #""expecting":0}"#),
     CommandRow(weight: 25) {
       let (key, database, expected) = $0.metadataTarget()
       return .deleteMetadata(key, in: database, expecting: expected)

@@ -218,7 +218,7 @@ extension CommandRow {
         .createTable(CreateTableRequest(name: "orders", database: 2)),
         #"create table "public.orders" in database 2, by hash"#,
         #"{"kind":"createTable","database":2,"schema":"public","name":"orders","routing":"hash","#
-          + #""splitPoints":[],"definition":"","ifNotExists":false,"#
+          + #""splitPoints":[],"definition":"","definitionText":"","ifNotExists":false,"#
           + #""shards":[]}"#
       )
       .sample(
@@ -231,7 +231,8 @@ extension CommandRow {
         #"create table "s.t" in database 3 with id 0, by key, policy "near", 2 shards on a, b"#,
         #"{"kind":"createTable","database":3,"id":0,"schema":"s","name":"t","routing":"key","#
           + #""shardCount":2,"splitPoints":["6d"],"policy":"near","leadership":"granted","#
-          + #""definition":"d\\x00","ifNotExists":true,"shards":[{"shard":1,"#
+          + #""definition":"d\\x00","definitionBase64":"ZAA=","#
+          + #""ifNotExists":true,"shards":[{"shard":1,"#
           + #""placements":["a:leader"]},{"shard":0,"placements":["b:leader","a:learner"]}]}"#),
     CommandRow(weight: 25) {
       .renameTable($0.table(), to: $0.name(), schema: $0.oneIn(2) ? nil : $0.schema())
@@ -247,7 +248,8 @@ extension CommandRow {
     .sample(
       .alterTable(table, definition: [0x64], expecting: 5),
       "alter table 3/20000: a definition of 1 B, expecting version 5",
-      #"{"kind":"alterTable","table":"3/20000","definition":"d","expecting":5}"#),
+      #"{"kind":"alterTable","table":"3/20000","definition":"d","definitionText":"d","#
+        + #""expecting":5}"#),
     CommandRow(weight: 20) { .dropTable($0.table()) }
       .sample(
         .dropTable(key.table), "drop table 1/16384", #"{"kind":"dropTable","table":"1/16384"}"#),

@@ -1,3 +1,4 @@
+import AionModel
 import AionPasswords
 import AionPostgres
 import Testing

@@ -50,6 +50,15 @@ extension JSONValue {
     identity.map { .unsigned(UInt64($0.rawValue)) }
   }
 
+  /// Bytes have exactly one of this and `base64`, beside their escaped form.
+  package static func plainText(_ bytes: [UInt8]?) -> JSONValue? {
+    bytes?.plainText.map { .text($0) }
+  }
+
+  package static func base64(_ bytes: [UInt8]?) -> JSONValue? {
+    bytes?.unlessText.map { .text($0.base64) }
+  }
+
   static func described(_ value: (some CustomStringConvertible)?) -> JSONValue? {
     value.map { .text($0.description) }
   }

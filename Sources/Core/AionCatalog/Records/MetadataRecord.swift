@@ -44,7 +44,9 @@ extension MetadataRecord {
   package var properties: JSONFields {
     [
       "database": .identity(entry.database), "key": .text(entry.key.escaped),
-      "value": .text(entry.value.escaped), "index": .identity(entry.index),
+      "value": .text(entry.value.escaped), "text": .plainText(entry.value),
+      "base64": .base64(entry.value),
+      "index": .identity(entry.index),
     ]
   }
 

@@ -92,6 +92,7 @@ extension TableDescriptor: StateRecord {
       "routing": .described(routing), "ranges": .list(ranges), "policy": .described(policy),
       "leadership": .described(leadership), "version": .identity(version),
       "definition": .text(definition.escaped),
+      "definitionText": .plainText(definition), "definitionBase64": .base64(definition),
       "created": created > .zero ? .identity(created) : nil,
     ]
   }

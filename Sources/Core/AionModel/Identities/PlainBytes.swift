@@ -1,9 +1,3 @@
-#if canImport(FoundationEssentials)
-  import FoundationEssentials
-#else
-  import Foundation
-#endif
-
 // A value for programs that do not know our escapes. It has exactly one of the two forms.
 
 extension [UInt8] {
@@ -13,13 +7,10 @@ extension [UInt8] {
   /// Nil if there is a `plainText`.
   package var unlessText: [UInt8]? { plainText == nil ? self : nil }
 
-  package var base64: String { Data(self).base64EncodedString() }
+  package var base64: String { Base64.encode(self) }
 
   package init?(base64 text: String) {
-    // Foundation accepts some wrong paddings.
-    guard let bytes = Data(base64Encoded: text), bytes.base64EncodedString() == text else {
-      return nil
-    }
-    self.init(bytes)
+    guard let bytes = Base64.decode(text) else { return nil }
+    self = bytes
   }
 }

@@ -62,6 +62,7 @@ extension Metadata {
         let edits = change.edits.map { edit in
           JSONValue(fields: [
             "key": .text(edit.key.escaped), "value": edit.value.map { .text($0.escaped) },
+            "text": .plainText(edit.value), "base64": .base64(edit.value),
           ])
         }
         let line = JSONValue(fields: [

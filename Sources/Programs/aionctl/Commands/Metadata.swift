@@ -38,6 +38,7 @@ struct Metadata: AsyncParsableCommand {
         .text(entry.key.escaped), .number(entry.index.rawValue),
         .size(ByteCount(entry.value.count)), .text(isCut ? value.cut(to: ByteCount(60)) : value))
     }
+    if !isCut { sheet.add(plain: entries.map(\.value), text: "text", base64: "base64") }
     return sheet
   }
 

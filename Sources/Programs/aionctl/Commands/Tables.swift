@@ -178,6 +178,7 @@ struct Tables: AsyncParsableCommand {
       let table = try await connection.run { try await $0.record(of: self.table) }
       var sheet = Sheet("version", "definition")
       sheet.add(.number(table.version.rawValue), .text(table.definition.escaped))
+      sheet.add(plain: [table.definition], text: "definitionText", base64: "definitionBase64")
       connection.printing.print(table.definition, orInJSON: sheet)
     }
   }

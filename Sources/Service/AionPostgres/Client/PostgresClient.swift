@@ -1,3 +1,4 @@
+import AionModel
 import AionPasswords
 package import AionRPC
 import NIOCore

@@ -1,3 +1,4 @@
+import AionModel
 import AionPasswords
 
 /// The client's side of SCRAM-SHA-256 and SCRAM-SHA-256-PLUS; `SCRAMExchange` is the server's.

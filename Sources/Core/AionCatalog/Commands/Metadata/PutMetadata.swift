@@ -16,7 +16,8 @@ struct PutMetadata: CatalogCommand {
   var fields: JSONFields {
     [
       "database": .identity(target.key.database), "key": .text(target.key.bytes.escaped),
-      "value": .text(value.escaped), "expecting": .identity(target.expected),
+      "value": .text(value.escaped), "text": .plainText(value), "base64": .base64(value),
+      "expecting": .identity(target.expected),
     ]
   }
 

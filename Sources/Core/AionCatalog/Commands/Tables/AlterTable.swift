@@ -17,6 +17,7 @@ struct AlterTable: CatalogCommand {
   var fields: JSONFields {
     [
       "table": .described(key), "definition": .text(definition.escaped),
+      "definitionText": .plainText(definition), "definitionBase64": .base64(definition),
       "expecting": .identity(expected),
     ]
   }

@@ -31,7 +31,9 @@ struct CreateTable: CatalogCommand {
       "shardCount": request.shardCount.map { .number(Int64($0)) },
       "splitPoints": .texts(request.splitPoints.map(\.hexadecimal)),
       "policy": .described(request.policy), "leadership": .described(request.leadership),
-      "definition": .text(request.definition.escaped), "ifNotExists": .flag(request.ifNotExists),
+      "definition": .text(request.definition.escaped),
+      "definitionText": .plainText(request.definition),
+      "definitionBase64": .base64(request.definition), "ifNotExists": .flag(request.ifNotExists),
       "shards": .list(shards),
     ]
   }
