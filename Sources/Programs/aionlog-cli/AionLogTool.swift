@@ -21,7 +21,7 @@ struct AionLogTool: ParsableCommand {
     version: "aionlog \(Release.version), files of version \(FormatVersion.current)",
     subcommands: [
       Info.self, Verify.self, Dump.self, History.self, State.self, Diff.self, Fingerprint.self,
-      Segments.self, Snapshots.self, Stat.self, Repair.self, Recover.self,
+      Segments.self, Snapshots.self, Stat.self, Export.self, Usage.self, Repair.self, Recover.self,
     ],
     defaultSubcommand: Info.self)
 

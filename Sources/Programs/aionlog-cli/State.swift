@@ -80,7 +80,7 @@ struct State: ParsableCommand {
 
 extension StateAtMoment {
   /// The state in a data directory, or in a backup.
-  fileprivate init(in path: String, at moment: Moment?, includesUndecided: Bool = false) throws {
+  init(in path: String, at moment: Moment?, includesUndecided: Bool = false) throws {
     guard DataDirectory.isFile(path) else {
       let data = try DataDirectory.withEntries(at: path)
       try self.init(of: data, at: moment, includesUndecided: includesUndecided)

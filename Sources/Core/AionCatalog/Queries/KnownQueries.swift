@@ -17,6 +17,7 @@ package enum KnownQueries {
     HostQuery.self,
     CautionQuery.self,
     CheckedRead.self,
+    MetadataUsageQuery.self,
   ]
 
   /// The queries that `aionctl` and SQL show.

@@ -9,7 +9,10 @@ package struct MetadataRecord: StateRecord {
   package var entry: MetadataEntry
 
   /// Its share of `Limits.metadataLength`.
-  var length: Int { entry.key.count + entry.value.count + 128 }
+  package var length: Int { entry.key.count + entry.value.count + Self.overhead }
+
+  /// About what an entry costs in memory besides its bytes.
+  static var overhead: Int { 128 }
 }
 
 extension MetadataRecord {

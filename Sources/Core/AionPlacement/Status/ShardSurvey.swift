@@ -225,7 +225,7 @@ extension ShardSurvey {
     if state.metadataLength.bytes >= Limits.metadataLength.bytes / 10 * 9 {
       health.warn(
         "metadata takes \(state.metadataLength) of \(Limits.metadataLength), and more is refused; "
-          + "delete some with aionctl metadata")
+          + "aionlog usage DIR shows which prefixes take the room")
     }
     if let failure = watch.stalled.passFailure {
       health.warn("the last maintenance pass has failed: \(failure.message)")

@@ -2,6 +2,7 @@ import AionCatalog
 import AionModel
 import AionOutput
 import AionRPC
+import AionText
 import ArgumentParser
 
 extension Metadata {
@@ -26,11 +27,15 @@ extension Metadata {
         guard case .all(let entries) = try await follower.next() else {
           preconditionFailure("a follower begins with all entries")
         }
+        if let omission = try? await plane.ask(MetadataUsageQuery(prefix: prefix)).omission {
+          StandardError.print("aionctl: warning: \(omission)")
+        }
         return entries
       }
       var output: [UInt8] = []
       for (key, value) in entries.elements {
-        MetadataLine(key: key.bytes, value: value).write(to: &output)
+        MetadataLine(key: key.bytes, value: value).json.write(to: &output)
+        output.append(UInt8(ascii: "\n"))
         if output.count >= 1 << 16 { StandardOutput.write(exchange(&output, with: [])) }
       }
       StandardOutput.write(output)
@@ -40,11 +45,11 @@ extension Metadata {
   struct Import: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
       commandName: "import",
-      abstract: "Store the entries of a file that aionctl metadata export has written.",
+      abstract: "Store a file that metadata export or aionlog export has written.",
       discussion: """
-        The whole file is checked first. Keys that have their value already are skipped, and other \
-        keys stay. Up to 4 MiB are one change. If a longer import stops halfway, the exit code is \
-        5; run it again.
+        The whole file is checked first, and so is the room for it. Keys that have their value \
+        already are skipped, and other keys stay. Up to 4 MiB are one change. If a longer import \
+        stops halfway, the exit code is 5; run it again.
         """)
 
     @Argument(help: "The file; - for standard input.", completion: .file()) var file: String
@@ -83,7 +88,12 @@ extension Metadata {
       let present = try await presentEntries(of: lines, in: database, on: plane)
       var batches: [[Command]] = []
       var room = 0
-      for line in lines where present[line.key]?.value != line.value {
+      func growth(by line: MetadataLine) -> Int {
+        present[line.key].map { line.value.count - $0.value.count } ?? line.length
+      }
+      let changed = lines.filter { present[$0.key]?.value != $0.value }
+      // Values that shrink go first, so that no step needs more room than the result.
+      for line in changed.filter({ growth(by: $0) < 0 }) + changed.filter({ growth(by: $0) >= 0 }) {
         let index = present[line.key]?.index
         guard replace || index == nil else {
           throw Refusals.invalidArgument(
@@ -97,7 +107,18 @@ extension Metadata {
         batches[batches.count - 1].append(
           .putMetadata(line.key, value: line.value, in: database, expecting: index ?? .zero))
       }
+      // A single batch is refused as a whole.
+      if batches.count > 1 {
+        try await requireRoom(for: changed.map(growth).reduce(0, +), on: plane)
+      }
       return batches
+    }
+
+    private func requireRoom(for growth: Int, on plane: RemoteControlPlane) async throws {
+      let usage = try await plane.ask(
+        MetadataUsageQuery(prefix: .init(database: .cluster, bytes: [])))
+      try require(
+        usage.length.bytes + growth, atMost: Limits.metadataLength.bytes, "bytes of all metadata")
     }
 
     private func presentEntries(

@@ -132,47 +132,4 @@ struct Metadata: AsyncParsableCommand {
       }
     }
   }
-
-  struct Delete: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(
-      commandName: "delete",
-      abstract: "Remove a key with its value, or all keys under a prefix.",
-      discussion: "No command undoes it; aionctl metadata export saves the entries before.")
-
-    @Argument(help: "The key.") var key: String
-    @Flag(help: "Remove all keys that begin with KEY, at once.") var prefix = false
-    @Flag(name: .shortAndLong, help: "Do not ask before --prefix.") var yes = false
-    @Option(help: "The index that the entry must have.") var expect: UInt64?
-    @OptionGroup var conditions: Conditions
-    @OptionGroup var place: Place
-    @OptionGroup var connection: Connection
-
-    func validate() throws {
-      if prefix, expect != nil { throw ValidationError("--expect is for one key; use --if-prefix") }
-    }
-
-    func run() async throws {
-      let key = try [UInt8](argument: key)
-      let existed = try await connection.run { plane in
-        let database = try await place.id(on: plane)
-        try MetadataKey(database: database, bytes: key).check(as: prefix ? "prefix" : "key")
-        if prefix, !yes { try await confirmDeletion(under: key, in: database, on: plane) }
-        let command: Command =
-          prefix
-          ? .deleteMetadataPrefix(key, in: database)
-          : .deleteMetadata(key, in: database, expecting: expect.map { LogIndex($0) })
-        return try await plane.propose(conditions.batch(of: command, in: database)).hasChanges
-      }
-      guard !existed else { return }
-      StandardError.print("aionctl: there was no key \(prefix ? "under " : "")\(key.escaped)")
-    }
-
-    private func confirmDeletion(
-      under prefix: [UInt8], in database: DatabaseID, on plane: RemoteControlPlane
-    ) async throws {
-      let page = try await plane.metadata(prefix: prefix, in: database)
-      let keys = (page.next == nil ? "" : "over ") + counted(page.entries.count, "key")
-      try Question.confirmDrop(of: "\(keys) under \(prefix.escaped)")
-    }
-  }
 }

@@ -1,3 +1,4 @@
+import AionCatalog
 import AionModel
 import AionOutput
 public import AionRPC
@@ -186,6 +187,10 @@ extension RemoteControlPlane {
   ) async -> String? {
     switch refusal {
     case .notLeader, .unreachable: break
+    // The text of a command's refusal is part of the log's state, so the advice is added here.
+    case Refusals.overLimit where refusal.message.hasPrefix("bytes of all metadata"):
+      return "metadata is full, and nothing was written; aionlog usage DIR shows which prefixes "
+        + "take the room"
     default: return nil
     }
     guard let cluster else { return nil }

@@ -1,5 +1,4 @@
 import AionCluster
-import AionInspection
 import AionModel
 import AionOutput
 import AionRPC

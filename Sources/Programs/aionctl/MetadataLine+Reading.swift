@@ -4,24 +4,6 @@ import AionRPC
 import AionText
 import ArgumentParser
 
-/// An entry in the file of `aionctl metadata export`.
-struct MetadataLine {
-  let key: [UInt8]
-  let value: [UInt8]
-
-  /// Its share of `Limits.metadataLength`.
-  var length: Int { key.count + value.count + 128 }
-
-  func write(to output: inout [UInt8]) {
-    let fields: JSONFields = [
-      "key": .text(key.escaped), "text": value.plainText.map { .text($0) },
-      "base64": value.unlessText.map { .text($0.base64) },
-    ]
-    JSONValue(fields: fields).write(to: &output)
-    output.append(UInt8(ascii: "\n"))
-  }
-}
-
 extension MetadataLine {
   /// Stops at the first wrong line, so a wrong file is not read to its end.
   static func all(in file: String) throws -> [MetadataLine] {

@@ -1,0 +1,22 @@
+import AionModel
+package import AionText
+
+/// An entry in the files that `aionctl` and `aionlog` export.
+package struct MetadataLine {
+  package let key: [UInt8]
+  package let value: [UInt8]
+
+  package init(key: [UInt8], value: [UInt8]) {
+    self.key = key
+    self.value = value
+  }
+
+  /// Its share of `Limits.metadataLength`.
+  package var length: Int { key.count + value.count + MetadataRecord.overhead }
+
+  package var json: JSONValue {
+    JSONValue(fields: [
+      "key": .text(key.escaped), "text": .plainText(value), "base64": .base64(value),
+    ])
+  }
+}

@@ -1,0 +1,50 @@
+import AionCatalog
+import AionInspection
+import AionModel
+import AionOutput
+import AionText
+import ArgumentParser
+
+struct Export: ParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "export",
+    abstract: "Print keys and values as they were, for aionctl metadata import.",
+    discussion: """
+      A line is a JSON object with the key, and the value as text or else in base64. Without \
+      --database it prints the keys of the cluster.
+
+      Examples:
+        aionlog export /var/lib/aion tenant/ --at 10m | aionctl metadata import -
+        aionlog export /backup/aion-2026-03-01 tenant/acme --exact
+
+      Exit codes: as for state.
+      """)
+
+  @OptionGroup var selection: KeySelection
+
+  @Flag(help: "Only the key that equals the prefix.")
+  var exact = false
+
+  @Flag(help: "Write the messages as JSON, too.")
+  var json = false
+
+  func run() throws {
+    try reportingFaults {
+      let (state, bytes, database) = try selection.read()
+      let prefix = MetadataKey(database: database ?? .cluster, bytes: bytes)
+      var output = Output()
+      var count = 0
+      for (key, stored) in state.snapshot.metadataRecords.elements(under: prefix) {
+        if exact, key != prefix { break }
+        output.line(MetadataLine(key: key.bytes, value: stored.record.entry.value).json.description)
+        count += 1
+      }
+      output.flush()
+      StandardError.print(
+        "aionlog: exported \(counted(count, "key", "keys")) of entry \(state.snapshot.applied)")
+      let omission = MetadataUsageQuery(prefix: prefix).answer(from: state.snapshot).omission
+      if let omission, !exact || count == 0 { StandardError.print("aionlog: warning: \(omission)") }
+      return report([state.missingEnd])
+    }
+  }
+}

@@ -1,0 +1,118 @@
+import AionServer
+import Foundation
+import ServerSupport
+import TestSupport
+import Testing
+
+@Suite("Deleted keys come back, and the room has names", .serialized, .timeLimit(.minutes(10)))
+final class DeletedKeysTests {
+  private let members: LoopbackMembers
+  private var directory: String { members.folder + "/a" }
+
+  init() throws { members = try LoopbackMembers() }
+  deinit { members.remove() }
+
+  /// Runs a line of the shell against the server.
+  private func run(
+    _ line: some StringProtocol, on server: MemberServer, exiting code: Int32 = 0
+  ) async throws -> Program {
+    let programs = URL(filePath: try #require(Program.find("aionlog"))).deletingLastPathComponent()
+    let ended = try await Program.run(
+      "/bin/sh", ["-c", String(line).replacing("DIR", with: directory)],
+      environment: ["PATH": programs.path, "AIONCTL_SERVERS": "\(server.address)"])
+    #expect(ended.exitCode == code, "\(line): \(ended)")
+    return ended
+  }
+
+  @Test("The line that a deletion prints brings back every byte, and nothing else")
+  func undo() async throws {
+    try await members.withServer { server in
+      let shop = try await server.member.createDatabase(.init("shop")).id
+      let values: [[UInt8]] = [Array("C:\\temp\r\nZürich".utf8), [0xFF, 0], []]
+      for (count, value) in values.enumerated() {
+        let key = "-it's" + String(repeating: "+", count: count)
+        try await server.member.putMetadata(Array(key.utf8), value: value, in: shop)
+      }
+      func present() -> [[UInt8]] {
+        server.member.snapshot().metadata(prefix: [], in: shop).entries.map(\.value)
+      }
+      func delete(_ words: String, saying amount: String) async throws -> Substring {
+        let ended = try await run("aionctl metadata delete --database shop \(words)", on: server)
+        #expect(ended.output == "")
+        #expect(ended.errors.contains("\(amount) at entry"))
+        return try #require(ended.errors.firstMatch(of: /aionlog export .*/)).0
+      }
+      let backup = members.folder + "/backup"
+      try await server.member.backup(to: backup)
+      _ = try await run(delete("--prefix --yes -- \"-it'\"", saying: " 3 keys"), on: server)
+      #expect(present() == values)
+      let undo = try await delete("-- \"-it's\"", saying: "deleted 1 key")
+      try await server.member.deleteMetadata(prefix: [0x2D], in: shop)
+      _ = try await run(undo, on: server)
+      #expect(present() == [values[0]])
+      _ = try await run(
+        "aionlog export \(backup) --database shop | aionctl metadata import - --database shop",
+        on: server)
+      #expect(present() == values)
+      for export in ["aionlog export DIR", "aionctl metadata export"] {
+        #expect(try await run(export, on: server).errors.contains("leaves out 3 keys"))
+      }
+      _ = try await run("aionlog export DIR --database nowhere", on: server, exiting: 64)
+    }
+  }
+
+  @Test("Every JSON output has a value as text or in base64")
+  func plainValues() async throws {
+    try await members.withServer { server in
+      try await server.member.putMetadata([0x61], value: Array("\\\n".utf8))
+      try await server.member.putMetadata([0x62], value: [0xFF])
+      let lines = [
+        "aionctl metadata list", "aionctl metadata get a --json; aionctl metadata get b",
+        "aionctl metadata watch --from 1 --limit 2", "aionlog state DIR", "aionlog dump DIR",
+        "aionlog history DIR metadata a --json; aionlog history DIR metadata b",
+      ]
+      for line in lines {
+        let output = try await run(line + " --json", on: server).output
+        #expect(output.contains(#""text":"\\\n""#), "\(line)")
+        #expect(output.contains(#""base64":"/w==""#), "\(line)")
+      }
+    }
+  }
+
+  @Test("The inspector sums the keys by their next part")
+  func usage() async throws {
+    try await members.withServer { server in
+      for (key, size) in [("t/a/1", 867), ("t/a/2", 867), ("t/b/1", 67), ("job-1", 367), ("x", 1)] {
+        try await server.member.putMetadata(
+          Array(key.utf8), value: Array(repeating: 1, count: size))
+      }
+      func shares(_ words: String) async throws -> [String] {
+        try await run("aionlog usage DIR --json \(words)", on: server).output
+          .matches(of: /"prefix":"(.*?)","keys":(\d+),"bytes":(\d+)/).map {
+            "\($0.1) \($0.2) \($0.3)"
+          }
+      }
+      #expect(try await shares("") == ["t/ 3 2200", "job- 1 500", "x 1 130"])
+      #expect(try await shares("t/") == ["t/a/ 2 2000", "t/b/ 1 200"])
+      let table = try await run("aionlog usage DIR --limit 1", on: server).output
+      #expect(table.contains(/630 B +2 +\(all others\)/), "\(table)")
+    }
+  }
+
+  @Test("An import that cannot fit writes nothing, and names the inspector", .sweep)
+  func noRoom() async throws {
+    try await members.withServer { server in
+      let value = [UInt8](repeating: 0x61, count: 64 << 10)
+      for batch in 0..<250 {
+        let puts = (0..<16).map { Command.putMetadata(Array("\(batch)/\($0)".utf8), value: value) }
+        try await server.member.propose(CommandBatch(puts))
+      }
+      let text = String(decoding: value, as: UTF8.self)
+      try (0..<112).map { #"{"key":"new/\#($0)","text":"\#(text)"}"# }.joined(separator: "\n")
+        .write(toFile: directory + ".jsonl", atomically: false, encoding: .utf8)
+      let ended = try await run("aionctl metadata import DIR.jsonl", on: server, exiting: 1)
+      #expect(ended.errors.contains("aionlog usage"))
+      #expect(server.member.snapshot().metadata(prefix: Array("new".utf8)).entries.isEmpty)
+    }
+  }
+}
