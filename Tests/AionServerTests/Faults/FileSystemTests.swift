@@ -69,6 +69,28 @@ struct FileSystemTests {
     }
   }
 
+  @Test(
+    "On full disks a lone member serves reads, and a group says to read locally", arguments: [1, 2])
+  func fullDisks(members: Int) async throws {
+    try await ClusterRig.run(founders: members, hostility: .system) { rig in
+      try await rig.aionctl("metadata put plan gold")
+      for number in rig.numbers { try rig.setDisk(of: number, to: .full(after: 0)) }
+      func aionctl(_ words: String...) async throws -> Ended {
+        try await Ended("aionctl", ["metadata"] + words + ["--timeout", "2"] + rig.clientOptions)
+      }
+      try await keepLooking(for: "the refusal") {
+        try await aionctl("put", "a", "b").errors.contains("no space left")
+      }
+      guard members > 1 else {
+        return #expect(try await rig.aionctl("metadata get plan") == "gold")
+      }
+      try await keepLooking(for: "the advice") {
+        try await aionctl("get", "plan").errors.contains("--local")
+      }
+      #expect(try await rig.aionctl("metadata get plan --local").hasPrefix("gold"))
+    }
+  }
+
   @Test("Scheduled backups work in a folder that cannot be synced")
   func scheduledBackups() async throws {
     try await Machine.run { machine in

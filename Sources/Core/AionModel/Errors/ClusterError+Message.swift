@@ -138,7 +138,8 @@ extension ClusterError: CustomStringConvertible {
     case .cancelled: "the caller stopped waiting; the change may be made all the same"
     case .closed: "the control plane is closed; open it again"
     case .diskFull(let path):
-      "no space left for \(path); reads go on, writes work again when there is room"
+      "no space left for \(path); reads go on, writes work again when there is room. If most "
+        + "voters of a larger group are full, it serves only local reads"
     case .storageFailed(let path, let reason): "\(path): \(reason); reads go on"
     default: sqlState
     }

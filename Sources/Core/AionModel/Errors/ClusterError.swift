@@ -102,7 +102,8 @@ public indirect enum ClusterError: Error, Hashable, Sendable {
   case cancelled
   /// The control plane was closed, or its process is shutting down.
   case closed
-  /// The log has no room for a write. Reads go on.
+  /// The log has no room for a write. Reads go on; only local ones if most voters of a larger group
+  /// are full.
   case diskFull(path: String)
   /// The log cannot be written; reads go on. The reason says whether the directory must be
   /// reopened, or the process needs more file descriptors.

@@ -13,7 +13,9 @@ extension Node {
   /// was acknowledged.
   @_specialize(kind:partial,where Machine == ClusterState)
   mutating func advance(effects: inout Effects<Machine>) {
-    while fault == nil, raft.hasOutput {
+    while fault == nil,
+      raft.hasOutput || raft.leader == nil && raft.commitAsSoleVoter(through: log.last)
+    {
       let output = raft.takeOutput()
       send(output.messages, effects: &effects)
       // Then all members save the new membership at the same time, and not after the leader.

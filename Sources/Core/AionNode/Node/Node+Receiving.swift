@@ -91,6 +91,9 @@ extension Node {
       let error = ClusterError.storageFailed(path: path, reason: "\(fault)")
       return effects.reads.append(.failed(read, error))
     }
+    if raft.leader == nil, raft.confirmsReadsAlone(through: log.last) {
+      return effects.reads.append(.ready(read, index: applied))
+    }
     let coreID = reads.add(read)
     do throws(RaftRefusal) {
       try raft.step(.readIndex(coreID))

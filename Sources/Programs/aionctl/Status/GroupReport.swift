@@ -180,6 +180,12 @@ extension GroupReport {
     let voters = best.members.count { $0.votes }
     let (needed, missing) = (voters / 2 + 1, missing.filter(\.votes))
     guard voters - missing.count < needed else {
+      let full = statuses.filter { $0.problem == ServiceStatus.fullDiskWords }.map(\.replica.name)
+      guard full.isEmpty else {
+        return
+          "there is no leader, and the disk is full on \(full.joined(separator: ", ")); make room"
+          + (voters > 1 ? ". Until then, only reads with --local work" : "")
+      }
       return "there is no leader, though enough voters answer; can they reach each other?"
     }
     return "there is no leader: \(needed) of \(voters) voters are needed, and "

@@ -133,6 +133,9 @@ public struct ServiceStatus: Hashable, Sendable, Codable {
   /// The `problem` of a member that was removed begins with these words, also in release 0.2.0.
   package static let removalWords = "it was removed from its group"
 
+  /// The `problem` of a member without room.
+  package static let fullDiskWords = "its disk is full"
+
   /// Whether the member knows that it was removed. `members` still has it if it was down then.
   package var wasRemoved: Bool { problem?.hasPrefix(Self.removalWords) == true }
 

@@ -158,7 +158,7 @@ package struct MemberHealth: Sendable {
   private var storage: MemberProblem? {
     switch status.storage.health {
     case .writable: nil
-    case .diskFull: MemberProblem(.diskFull, "its disk is full")
+    case .diskFull: MemberProblem(.diskFull, ServiceStatus.fullDiskWords)
     // In that case the fault says it already.
     case .readOnly(let reason): fault == nil ? MemberProblem(.readOnly, reason) : nil
     }
