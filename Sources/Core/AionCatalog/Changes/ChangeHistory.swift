@@ -99,12 +99,12 @@ public struct ChangeHistory: Sendable {
     try kept(from: index, limit: limit).decoded()[...]
   }
 
-  /// The summaries of the same changes.
+  /// The summaries of the same changes, with the encoded sizes of their batches.
   func summaries(
     from index: LogIndex, limit: Int
-  ) throws(ClusterError) -> [(index: LogIndex, summary: ChangeSummary)] {
+  ) throws(ClusterError) -> [(index: LogIndex, summary: ChangeSummary, size: ByteCount)] {
     try places(from: index).prefix(limit).map {
-      (slots[slot(at: $0)].index, slots[slot(at: $0)].summary)
+      (slots[slot(at: $0)].index, slots[slot(at: $0)].summary, slots[slot(at: $0)].encodedSize)
     }
   }
 

@@ -5,6 +5,10 @@ import Synchronization
 ///
 /// Its calls may run on an event loop: they move long work to the global executor.
 package final class ChangeWatch: PageReader {
+  /// Waits until a server has the memory for a page of this size. Until then the watch has copied
+  /// and decoded nothing. After an error the page is lost, and the watch must end.
+  package typealias Turn = @Sendable (ByteCount) async throws(ClusterError) -> Void
+
   package let feed: ChangeFeed
   private let watcher: Watcher
   private let era: Era
@@ -46,13 +50,15 @@ package final class ChangeWatch: PageReader {
   /// Waits for a change that matches, or for `interrupt`. Without a filter any entry ends the wait.
   ///
   /// - Throws: `compacted`, `closed`, `cancelled`.
-  package func next() async throws(ClusterError) -> ChangePage {
+  package func next() async throws(ClusterError) -> ChangePage { try await next(after: nil) }
+
+  package func next(after turn: Turn?) async throws(ClusterError) -> ChangePage {
     let first = position
     while true {
       let (isInterrupted, isClosed) = feed.state.withLock {
         (exchange(&watcher.isInterrupted, with: false), $0.isClosed)
       }
-      let page = try await available()
+      let page = try await available(after: turn)
       if !page.isEmpty || page.through >= first && interest == .everything { return page }
       if isClosed { throw .closed }
       if isInterrupted { return page }
@@ -68,7 +74,7 @@ package final class ChangeWatch: PageReader {
   }
 
   /// The next page, without a wait. If it is empty, it covers all that is published.
-  package func available() async throws(ClusterError) -> ChangePage {
+  package func available(after turn: Turn? = nil) async throws(ClusterError) -> ChangePage {
     while true {
       let buffered = try feed.state.withLock { state throws(ClusterError) in
         try requireEra(of: state)
@@ -77,9 +83,10 @@ package final class ChangeWatch: PageReader {
       }
       if let buffered {
         lastSize.store(buffered.size.bytes, ordering: .relaxed)
+        if wasLong { try await turn?(buffered.size) }
         return buffered.page
       }
-      let page = try await readHistory()
+      let page = try await readHistory(after: turn)
       if !page.isEmpty { return page }
     }
   }
@@ -111,7 +118,7 @@ package final class ChangeWatch: PageReader {
 // MARK: - Catching up
 
 extension ChangeWatch {
-  private typealias Summaries = [(index: LogIndex, summary: ChangeSummary)]
+  private typealias Summaries = [(index: LogIndex, summary: ChangeSummary, size: ByteCount)]
 
   /// The watcher's part of some summaries.
   private struct Selection {
@@ -124,13 +131,23 @@ extension ChangeWatch {
 
   /// Reads one page from where the watcher has fallen behind. It matches and decodes outside of the
   /// lock, which the writer needs.
-  private func readHistory() async throws(ClusterError) -> ChangePage {
+  private func readHistory(after turn: Turn?) async throws(ClusterError) -> ChangePage {
     let (summaries, end) = try feed.state.withLock { state throws(ClusterError) in
       try takeSummaries(from: state)
     }
     let work = summaries.reduce(0) { $0 + $1.summary.size.bytes } * interest.filters.count
-    let selection = try await perform(ByteCount(work)) { () throws(ClusterError) in
-      try self.select(from: summaries)
+    var selection = try await perform(ByteCount(work)) { () throws(ClusterError) in
+      var selection = try self.select(from: summaries, limitsBatches: turn != nil)
+      if turn != nil, selection.size > Self.briefSize { selection.entries = [] }
+      return selection
+    }
+    if let turn, selection.size > Self.briefSize {
+      try await turn(selection.size)
+      if case .entries = interest {
+        selection = try await perform(ByteCount(work)) { () throws(ClusterError) in
+          try self.select(from: summaries, limitsBatches: true)
+        }
+      }
     }
     let kept = try feed.state.withLock { state throws(ClusterError) -> [KeptChange] in
       try requireEra(of: state)
@@ -146,7 +163,7 @@ extension ChangeWatch {
       for index in selection.batches { kept += try state.read(from: index, limit: 1) }
       return kept
     }
-    lastSize.store(kept.reduce(selection.size) { $0 + $1.size }.bytes, ordering: .relaxed)
+    lastSize.store(selection.size.bytes, ordering: .relaxed)
     let encoded = ByteCount(kept.reduce(0) { $0 + $1.encodedLength })
     let changes = try await perform(encoded) { () throws(ClusterError) in try kept.decoded() }
     var page = ChangePage(changes: changes, through: (selection.rest ?? end).previous)
@@ -165,19 +182,23 @@ extension ChangeWatch {
     return (summaries, watcher.start)
   }
 
-  private func select(from summaries: Summaries) throws(ClusterError) -> Selection {
+  private func select(
+    from summaries: Summaries, limitsBatches: Bool
+  ) throws(ClusterError) -> Selection {
     var selection = Selection()
-    for (index, summary) in summaries where selection.rest == nil {
+    for (index, summary, size) in summaries where selection.rest == nil {
       switch interest.share(of: summary.topics) {
       case .nothing: break
-      case .batch: selection.batches.append(index)
+      case .batch where !limitsBatches || selection.size < Watcher.bufferSize:
+        selection.batches.append(index)
+        selection.size += size
       case .edits(let edits) where selection.size < Watcher.bufferSize:
         let change = MetadataChange(index: index, edits: edits)
         selection.entries.append(change)
         selection.size += change.size
       case .unknownEdits where selection.entries.isEmpty:
         throw .compacted(asked: index, oldest: index.next)
-      case .edits, .unknownEdits: selection.rest = index
+      case .batch, .edits, .unknownEdits: selection.rest = index
       }
     }
     return selection

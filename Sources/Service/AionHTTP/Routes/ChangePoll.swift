@@ -20,11 +20,18 @@ final class ChangePoll: Sendable {
     watch = try call.source.watch(interest, from: start)
   }
 
+  /// JSON has each value twice.
+  private var turn: ChangeWatch.Turn {
+    { [share = call.share] size throws(ClusterError) in try await share.take(2 * size.bytes) }
+  }
+
   func reply(waiting limit: Duration) async throws -> Reply {
     let page = try await page(waiting: limit)
     // Taken after the page, so that the records of its shards include all its changes.
     let state = page.changes.isEmpty ? nil : try await call.source.snapshot(.local(atLeast: .zero))
     guard watch.wasLong else { return render(page, in: state) }
+    // It may have waited for its turn.
+    try call.reviewCredential()
     return await withTaskExecutorPreference(BulkExecutor.shared) { render(page, in: state) }
   }
 
@@ -54,7 +61,7 @@ final class ChangePoll: Sendable {
 
   private func available() async throws -> ChangePage {
     while true {
-      let page = try await watch.available()
+      let page = try await watch.available(after: turn)
       let shown = page.withoutBookkeeping
       if page.isEmpty || !shown.isEmpty { return shown }
     }
@@ -70,7 +77,9 @@ final class ChangePoll: Sendable {
       call.interruption.forget(notice)
     }
     while call.interruption.value == nil {
-      let page = try await watch.next().withoutBookkeeping
+      // A poll that waits holds nothing.
+      call.share.release()
+      let page = try await watch.next(after: turn).withoutBookkeeping
       if !page.isEmpty || !alarm.isPending { return page }
     }
     return nil
@@ -78,17 +87,18 @@ final class ChangePoll: Sendable {
 
   /// Joins the JSON of the changes, which all their receivers share.
   private func render(_ page: ChangePage, in state: ClusterSnapshot?) -> Reply {
-    var body = Array(#"{"changes":["#.utf8)
+    var body = ReplyBody(Array(#"{"changes":["#.utf8))
     let empty = body.count
     var next = page.through.next
     func add(_ index: LogIndex, as form: SharedEncodings.Form, _ json: () -> JSONValue) {
       guard body.count < Self.pageLength else { return next = min(next, index) }
-      if body.count > empty { body.append(UInt8(ascii: ",")) }
-      body += watch.feed.encodings.bytes(at: index, as: form) {
+      if body.count > empty { body.append([UInt8(ascii: ",")]) }
+      let shared = watch.feed.encodings.bytes(at: index, as: form) {
         var bytes: [UInt8] = []
         json().write(to: &bytes)
         return bytes
       }
+      body.append(shared)
     }
     for change in page.entries {
       add(change.index, as: .jsonEntries(watch.interest)) { Form.metadataChange.write(change) }
@@ -103,8 +113,10 @@ final class ChangePoll: Sendable {
         }
       }
     }
-    body += "],\"next\":\"\(next.rawValue)\"}\n".utf8
-    return Reply(type: "application/json", body)
+    body.append(Array("],\"next\":\"\(next.rawValue)\"}\n".utf8))
+    var reply = Reply(type: "application/json", [])
+    reply.body = body
+    return reply
   }
 }
 

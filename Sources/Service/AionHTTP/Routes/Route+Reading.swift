@@ -73,8 +73,7 @@ extension Route {
       let limit =
         try fields.take("limit", .count(1...APILimits.longestPage), "100 by default.") ?? 100
       let freshness = try fields.freshness()
-      return { call in
-        let state = try await call.state(freshness)
+      @Sendable func read(from state: ClusterSnapshot) throws -> ListPage<Found<Record>> {
         var page = ListPage<Found<Record>>(items: [], index: state.applied)
         var last = Key?.none
         var seen = 0
@@ -92,6 +91,15 @@ extension Route {
           if let record { page.items.append(Found(record: record, state: state)) }
         }
         return page
+      }
+      return { call in
+        let state = try await call.state(freshness)
+        // JSON has each value twice, and a few hundred bytes around it.
+        return try await call.inTurn(length: {
+          $0.items.reduce(0) { $0 + 2 * weight($1.record) + 256 }
+        }) {
+          try read(from: state)
+        }
       }
     }
   }

@@ -10,6 +10,7 @@ struct Call: Sendable {
   let waiting: WaitingRoom
   let roleWrites: WriteQueue
   let interruption: Latch<Interruption>
+  let share = AnswerShare()
   /// The idempotency key, and a hash of the request.
   var once: (key: [UInt8], fingerprint: UInt64)?
 
@@ -35,6 +36,19 @@ struct Call: Sendable {
         "this member cannot confirm its state; ask another one, or add consistency=local")
     }
     return state
+  }
+
+  /// Makes the answer to a read, in its turn if it is long.
+  func inTurn<Answer>(
+    length: (Answer) -> Int, _ read: () async throws -> Answer
+  ) async throws -> Answer {
+    var hasWaited = false
+    let answer = try await share.make(length: length) {
+      if exchange(&hasWaited, with: true) { try reviewCredential() }
+      return try await read()
+    }
+    guard let answer else { throw Problem.unavailable }
+    return answer
   }
 
   /// The standard puts the key into quotes, and many clients do not.

@@ -1,4 +1,5 @@
 import AionModel
+import AionRPC
 import AionText
 package import NIOHTTP1
 
@@ -6,7 +7,9 @@ package import NIOHTTP1
 package struct Reply: Sendable {
   var status: Int
   package var headers: HTTPHeaders
-  var body: [UInt8]
+  var body: ReplyBody
+  /// Its part of the budget for answers, if it has taken one.
+  var share: AnswerShare?
 
   /// The console shows names that clients have chosen. Should one escape its quoting, the browser
   /// still runs no inline script, and sends nothing elsewhere.
@@ -16,7 +19,7 @@ package struct Reply: Sendable {
 
   package init(_ status: Int = 200, type: String, _ body: [UInt8]) {
     self.status = status
-    self.body = body
+    self.body = ReplyBody(body)
     headers = [
       // A cached answer would be a stale read, and would outlive a withdrawn credential.
       "content-type": type, "cache-control": "no-store", "x-content-type-options": "nosniff",

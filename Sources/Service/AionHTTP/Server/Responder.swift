@@ -74,7 +74,12 @@ final class Responder: Sendable {
           source: source, client: try login.client(), login: login, waiting: waiting,
           roleWrites: roleWrites,
           interruption: interruption)
-        return namingCluster(try await answer(head, to: target, body: body, in: call))
+        let isRead = head.method == .GET || head.method == .HEAD
+        var reply = try await call.inTurn(length: { isRead ? $0.body.count : 0 }) { () -> Reply in
+          try await answer(head, to: target, body: body, in: call)
+        }
+        reply.share = call.share
+        return namingCluster(reply)
       } catch {
         return namingCluster(Problem(error).reply)
       }

@@ -20,9 +20,6 @@ final class ConnectionTable {
   static let reviewInterval = TimeAmount.milliseconds(250)
   /// After this time without progress, a client counts as stalled in a request or an answer.
   private static let stall = TimeAmount.seconds(2)
-  /// The bytes of all answers whose clients are stalled. An answer stays in memory until it is
-  /// read, so clients that never read could otherwise exhaust the member's memory.
-  private static let unreadLimit = 64 << 20
 
   init(limit: Int, tasks: RequestTasks, meters: WebMeters) {
     self.limit = limit
@@ -46,16 +43,12 @@ final class ConnectionTable {
   func review() {
     let now = NIODeadline.now()
     date = WallTime.now.httpDate
-    var unread = 0
     for connection in connections.values {
       let isStalled = now - connection.lastProgress >= Self.stall
       switch connection.phase {
       // Here the server is taking the time, so the client's limits do not run.
       case .working, .closed: continue
       case .lingering where isStalled: connection.abort()
-      case .sending(let length) where isStalled:
-        unread += length
-        if unread > Self.unreadLimit { evict(connection) }
       case .idle, .receiving, .sending, .lingering: break
       }
       // From the start of the phase, so that a client cannot keep its place by trickling bytes.

@@ -2,7 +2,6 @@ import AionModel
 import AionRPC
 import NIOCore
 import NIOHTTP1
-import NIOSSL
 
 /// Answers the requests of one connection, one at a time and in their order.
 ///
@@ -18,7 +17,7 @@ final class WebConnection: ChannelDuplexHandler {
     case idle
     case receiving(Reception)
     case working(Task<Void, Never>, Latch<Interruption>)
-    case sending(length: Int)
+    case sending
     /// The last answer is sent, and the client may still be sending. Closing now would reset the
     /// connection, and the client could lose that answer.
     case lingering
@@ -45,13 +44,12 @@ final class WebConnection: ChannelDuplexHandler {
   /// The request that is being answered.
   private var request: HTTPRequestHead?
   private var body: [UInt8] = []
+  /// That of the answer that is being sent.
+  private var share: AnswerShare?
   private var isReadPending = false
   private var isAdvancing = false
   private var hasInputEnded = false
   private var isStopping = false
-
-  /// TLS encrypts a write at once, so a long one would hold up the other connections.
-  private static let chunkLength = 256 << 10
 
   init(
     _ decoder: RequestDecoder, in table: ConnectionTable,
@@ -76,14 +74,13 @@ final class WebConnection: ChannelDuplexHandler {
   func abort() {
     guard let context else { return }
     end()
-    let first = try? context.pipeline.syncOperations.context(handlerType: NIOSSLServerHandler.self)
-    context.close(promise: nil)
-    first?.close(promise: nil)
+    context.channel.abort()
   }
 
   private func end() {
     if case .working(let task, _) = phase { task.cancel() }
     phase = .closed
+    share.take()?.release()
     decoder.discardRest()
     context = nil
     table.remove(self)
@@ -224,29 +221,44 @@ extension WebConnection {
     if isLast { decoder.discardRest() }
     body = []
     table.meters.countAnswer(status: reply.status)
-    phase = .sending(length: reply.body.count)
+    phase = .sending
+    share = reply.share
+    if reply.body.count > AnswerBudget.smallLength {
+      let long = reply.body.longParts
+      let own =
+        long.reduce(reply.body.count) { $0 - $1.count }
+        + min(reply.body.count, AnswerBudget.chunkLength)
+      share = share ?? AnswerShare()
+      share?.hold(own, shared: long) { [channel = context.channel, meters = table.meters] in
+        meters.evictions.add()
+        channel.abort()
+      }
+    } else {
+      share?.release()
+    }
     context.write(wrapOutboundOut(.head(head)), promise: nil)
-    write(request?.method == .HEAD ? [] : reply.body[...]) { [self] in
+    write(request?.method == .HEAD ? ReplyBody([]) : reply.body, from: 0) { [self] in
+      share.take()?.release()
       guard !isStopping, isEarly || !isLast else { return abort() }
       phase = isEarly ? .lingering : .idle
       advance()
     }
   }
 
-  private func write(_ bytes: ArraySlice<UInt8>, then done: @escaping () -> Void) {
+  private func write(_ body: ReplyBody, from offset: Int, then done: @escaping () -> Void) {
     guard let context else { return }
-    let rest = bytes.dropFirst(Self.chunkLength)
-    let chunk = wrapOutboundOut(
-      .body(.byteBuffer(ByteBuffer(bytes: bytes.prefix(Self.chunkLength)))))
-    let written = context.write(chunk)
-    if rest.isEmpty { context.write(wrapOutboundOut(.end(nil)), promise: nil) }
+    let chunk = body.chunk(at: offset)
+    let end = offset + chunk.readableBytes
+    let written = context.write(wrapOutboundOut(.body(.byteBuffer(chunk))))
+    if end == body.count { context.write(wrapOutboundOut(.end(nil)), promise: nil) }
     context.flush()
     written.assumeIsolated().whenComplete { [self] outcome in
       guard case .success = outcome, let loop = self.context?.eventLoop else { return abort() }
       lastProgress = .now()
-      guard !rest.isEmpty else { return done() }
+      guard end < body.count else { return done() }
+      share?.noteProgress()
       // By way of the loop, so that other connections get their turn between two chunks.
-      loop.assumeIsolated().execute { self.write(rest, then: done) }
+      loop.assumeIsolated().execute { self.write(body, from: end, then: done) }
     }
   }
 }

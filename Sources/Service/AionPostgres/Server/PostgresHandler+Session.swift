@@ -77,6 +77,7 @@ extension PostgresHandler {
   private func perform(_ work: Session.Work, _ context: ChannelHandlerContext) {
     guard !isCancelled else { return finished(.failed(.cancelled), context) }
     guard case .session(let session) = phase, let source = shared.source, let client else { return }
+    let length = writer.bytes.count
     // Backpressure: more rows are computed only after the earlier ones have been written.
     let written = flush(context)
     limitStatement(of: session, context)
@@ -100,14 +101,20 @@ extension PostgresHandler {
     case .read(let cursor, let maximum, let output):
       cursor.resume()
       self.cursor = cursor
+      let share = AnswerShare()
       wait(context) { [shared] in
         try? await written?.get()
+        // After long rows, the next ones are likely to be long, too.
+        if length > PostgresLimits.ordinaryWrite, (try? await share.take(length)) == nil {
+          return Session.Outcome.failed(.cancelled)
+        }
         do throws(PostgresError) { try await client.rights.checkMayRead(cursor, source) } catch {
           return Session.Outcome.failed(error)
         }
         return await shared.readers.read(cursor, maximum, output)
       } then: { handler, context, outcome in
         handler.finished(outcome, context)
+        share.release()
       }
     }
   }

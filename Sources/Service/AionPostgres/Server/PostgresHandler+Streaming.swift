@@ -34,7 +34,7 @@ extension PostgresHandler {
       request, for: client, source, shared.slots, shared.meters, silence: shared.limits.silence
     ) { bytes in
       try await rights.checkMayFollow(source)
-      try await channel.writeAndFlush(ByteBuffer(bytes: bytes))
+      try await channel.send(bytes).get()
     }
     self.stream = stream
     watch(stream, context)

@@ -147,7 +147,7 @@ final class PostgresHandler: ChannelInboundHandler {
   func flush(_ context: ChannelHandlerContext) -> EventLoopFuture<Void>? {
     guard !writer.bytes.isEmpty else { return nil }
     defer { writer.removeAll() }
-    return context.writeAndFlush(wrapOutboundOut(ByteBuffer(bytes: writer.bytes)))
+    return context.channel.send(writer.bytes)
   }
 
   /// - Parameter error: Sent to the client before the connection closes.

@@ -13,6 +13,10 @@ package struct PostgresLimits: Sendable {
   /// The bytes buffered from a client while a statement runs. Reading pauses above this.
   package var ahead = 1 << 20
 
+  /// Rows go out in chunks of a little over 64 KiB, one at a time, so a client may pause as long as
+  /// it likes. Only longer rows make a write that counts as a large answer.
+  static let ordinaryWrite = 128 << 10
+
   /// Queries that run concurrently; further ones wait.
   package var readers = 4
   package var queries = QueryCursor.Limits()

@@ -17,6 +17,10 @@ final class Outbox: Sendable {
     var socket: PlainSocket?
     var isFlushScheduled = false
     var isClosed = false
+    /// Counts the bytes that wait; only in a member's connection to a client.
+    var share: AnswerShare?
+    /// Items leave the rest of the limit to responses, which cannot wait.
+    var itemLimit: Int
     /// The streams that wait for room, in the order of their arrival.
     var streams: [(exchange: ExchangeID, wake: @Sendable () -> Void)] = []
 
@@ -26,7 +30,7 @@ final class Outbox: Sendable {
   /// Memory up to this size is kept for the next frames.
   private static let keptRoom = 16 << 10
 
-  private let state = Mutex(State())
+  private let state: Mutex<State>
   private let channel: any Channel
   private let loop: any EventLoop
   private let limit: ByteCount
@@ -35,7 +39,26 @@ final class Outbox: Sendable {
     self.channel = channel
     loop = channel.eventLoop
     self.limit = limit
+    state = Mutex(State(itemLimit: limit.bytes / 2))
   }
+
+  /// From now on the waiting bytes count in the `AnswerBudget`.
+  func joinBudget() {
+    state.withLock { state in
+      state.share = AnswerShare()
+      // The socket's own buffer keeps a link busy, and one stream must not take the whole budget.
+      state.itemLimit = min(state.itemLimit, 4 * AnswerBudget.chunkLength)
+    }
+  }
+
+  private func account(_ state: inout State) {
+    guard let share = state.share else { return }
+    guard state.queued > AnswerBudget.smallLength else { return share.release() }
+    share.hold(state.queued) { [channel] in channel.abort() }
+  }
+
+  /// Closes the connection without the waiting frames.
+  func abort() { channel.abort() }
 
   /// Call it on the event loop, before the first frame.
   func connectionBegan() {
@@ -64,6 +87,7 @@ final class Outbox: Sendable {
     let outcome = state.withLock { state -> (isTaken: Bool, mustFlush: Bool) in
       guard !state.isClosed, state.queued + length <= limit.bytes else { return (false, false) }
       state.waiting.add(kind, exchange: exchange, payload: payload)
+      account(&state)
       if leavesNow { return (true, false) }
       defer { state.isFlushScheduled = true }
       return (true, !state.isFlushScheduled)
@@ -84,18 +108,19 @@ final class Outbox: Sendable {
     case mustWait
   }
 
-  /// Adds an item of a stream. Items leave half of the limit to responses, which cannot wait.
+  /// Adds an item of a stream.
   ///
   /// - Parameter wake: After `mustWait`, it is called once when the item is worth another try.
   func send(item: Frame, orWake wake: @escaping @Sendable () -> Void) -> ItemOutcome {
     let length = FrameHeader.length + item.payload.count
     let (outcome, mustFlush) = state.withLock { state -> (ItemOutcome, Bool) in
       guard !state.isClosed, length <= limit.bytes else { return (.refused, false) }
-      guard state.queued == 0 || state.queued + length <= limit.bytes / 2 else {
+      guard state.queued == 0 || state.queued + length <= state.itemLimit else {
         state.streams.append((item.exchange, wake))
         return (.mustWait, false)
       }
       state.waiting.add(item)
+      account(&state)
       defer { state.isFlushScheduled = true }
       return (.taken, !state.isFlushScheduled)
     }
@@ -122,6 +147,7 @@ final class Outbox: Sendable {
     state.withLock { state in
       state.isClosed = true
       state.socket = nil
+      state.share = nil
       state.waiting = FrameEncoder()
     }
   }
@@ -140,7 +166,10 @@ final class Outbox: Sendable {
     if let socket {
       sent = isChannelEmpty ? socket.write(frames.bytes) : 0
       // The channel waits until the socket has room, or finds the error again.
-      if sent < length { write(ByteBuffer(bytes: frames.bytes[sent...]), counted: length - sent) }
+      if sent < length { writeInChunks(frames.bytes[sent...]) }
+    } else if length > AnswerBudget.chunkLength {
+      sent = 0
+      writeInChunks(frames.bytes[...])
     } else {
       channel.writeAndFlush(ByteBuffer(bytes: frames.bytes), promise: nil)
       // Usually the kernel has taken all of it. If not, an empty write behind it completes when it
@@ -152,22 +181,35 @@ final class Outbox: Sendable {
     frames.removeAll()
     let hasStreams = state.withLock { state in
       state.unsent -= sent
+      if sent > 0 { state.share?.noteProgress() }
+      account(&state)
       if state.waiting.bytes.isEmpty { swap(&frames, &state.waiting) }
       return !state.streams.isEmpty
     }
     if hasStreams { wakeStreams() }
   }
 
+  private func writeInChunks(_ bytes: ArraySlice<UInt8>) {
+    for start in stride(from: bytes.startIndex, to: bytes.endIndex, by: AnswerBudget.chunkLength) {
+      let chunk = bytes[start...].prefix(AnswerBudget.chunkLength)
+      write(ByteBuffer(bytes: chunk), counted: chunk.count)
+    }
+  }
+
   private func write(_ bytes: ByteBuffer, counted length: Int) {
     channel.writeAndFlush(bytes).whenComplete { _ in
-      self.state.withLock { $0.unsent -= length }
+      self.state.withLock { state in
+        state.unsent -= length
+        state.share?.noteProgress()
+        self.account(&state)
+      }
       self.wakeStreams()
     }
   }
 
   private func wakeStreams() {
     let streams = state.withLock { state in
-      guard state.queued <= limit.bytes / 4 else { return state.streams[..<0] }
+      guard state.queued <= state.itemLimit / 2 else { return state.streams[..<0] }
       defer { state.streams = [] }
       return state.streams[...]
     }

@@ -15,6 +15,7 @@ package enum ForecastRequest: Hashable, Sendable {
 extension ForecastRequest: LeaderRequest {
   package var neededRole: ClientRole { .reader }
   package var mayBeRepeated: Bool { true }
+  package var isRead: Bool { true }
 
   package func answer(
     by leader: some LeaderService, for client: ClientIdentity

@@ -41,16 +41,23 @@ extension LeaderRequest {
   package func serve(
     by service: some ControlPlaneService, for client: ClientIdentity, through items: ItemStream
   ) async throws(ClusterError) -> OperationAnswer {
-    let whole: Answer
-    if let leader = service.asLeader {
-      whole = try await answer(by: leader, for: client)
-    } else {
-      whole = try await answer(byPlain: service)
+    let made = try await items.share.make(length: {
+      isRead ? $0.pages.reduce(0) { $0 + $1.count } : 0
+    }) {
+      () throws(ClusterError) -> (pages: [[UInt8]], end: OperationAnswer?) in
+      let whole: Answer
+      if let leader = service.asLeader {
+        whole = try await answer(by: leader, for: client)
+      } else {
+        whole = try await answer(byPlain: service)
+      }
+      return (Self.pages(of: whole), Self.end(of: whole))
     }
-    for page in Self.pages(of: whole) {
+    guard let made else { throw .cancelled }
+    for page in made.pages {
       guard await items.send(page) else { throw .cancelled }
     }
-    if let end = Self.end(of: whole) { return end }
+    if let end = made.end { return end }
     return .status(await service.status())
   }
 

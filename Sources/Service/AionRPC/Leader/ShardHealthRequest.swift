@@ -26,6 +26,7 @@ extension ShardHealthRequest: LeaderRequest {
 
   package var neededRole: ClientRole { .reader }
   package var mayBeRepeated: Bool { true }
+  package var isRead: Bool { true }
 
   package func answer(
     by leader: some LeaderService, for client: ClientIdentity

@@ -20,6 +20,8 @@ package protocol FurtherRequest: GroupRequest {
   var nodes: [NodeID] { get }
   /// Whether it must not wait behind the requests that go through many records.
   var isUrgent: Bool { get }
+  /// Whether it changes nothing, so that a long answer can be made again in its turn.
+  var isRead: Bool { get }
 
   /// - Parameter client: Its rights have been checked.
   func serve(
@@ -37,6 +39,7 @@ extension FurtherRequest {
 
   package var nodes: [NodeID] { [] }
   package var isUrgent: Bool { false }
+  package var isRead: Bool { false }
   package var isShort: Bool { false }
 }
 
@@ -71,7 +74,9 @@ extension OperationServer {
       request.isUrgent ? globalConcurrentExecutor : BulkExecutor.shared
     do throws(ClusterError) {
       return try await withTaskExecutorPreference(executor) { () throws(ClusterError) in
-        .answer(try await request.serve(by: service, for: client, through: items).encoded())
+        try await response(isRead: request.isRead, in: items.share) { () throws(ClusterError) in
+          try await request.serve(by: service, for: client, through: items)
+        }
       }
     } catch {
       return .answer(OperationAnswer.refused(error).encoded())

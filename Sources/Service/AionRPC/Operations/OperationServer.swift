@@ -46,11 +46,26 @@ public struct OperationServer<Service: ControlPlaneService>: Sendable {
       }
       return try await withTaskExecutorPreference(BulkExecutor.shared) {
         () throws(ClusterError) in
-        .answer(try await answer(to: operation, for: client, through: items).encoded())
+        let isRead = if case .read = operation { true } else { false }
+        return try await response(isRead: isRead, in: items.share) { () throws(ClusterError) in
+          try await answer(to: operation, for: client, through: items)
+        }
       }
     } catch {
       return .answer(OperationAnswer.refused(error).encoded())
     }
+  }
+
+  /// - Parameter isRead: Whether the answer can be made again, and so can wait for its turn.
+  func response(
+    isRead: Bool, in share: AnswerShare, _ answer: () async throws(ClusterError) -> OperationAnswer
+  ) async throws(ClusterError) -> Response {
+    let bytes = try await share.make(length: { isRead ? $0.count : 0 }) {
+      () throws(ClusterError) -> [UInt8] in
+      try await answer().encoded()
+    }
+    guard let bytes else { throw .cancelled }
+    return .answer(bytes)
   }
 
   /// Begins to handle a request that needs no task: a write, or a short read.
@@ -104,12 +119,11 @@ public struct OperationServer<Service: ControlPlaneService>: Sendable {
 
   private func begin(_ request: QueryRequest, answer: PendingAnswer) -> Bool {
     service.snapshot(for: .versions, request.freshness) { state in
-      answer {
+      answer.inTurn {
         do throws(ClusterError) {
-          return .answer(
-            OperationAnswer.read(try request.query.readAnswer(from: state.get())).encoded())
+          return OperationAnswer.read(try request.query.readAnswer(from: state.get())).encoded()
         } catch {
-          return .answer(OperationAnswer.refused(error).encoded())
+          return OperationAnswer.refused(error).encoded()
         }
       }
     }
@@ -159,16 +173,20 @@ public struct OperationServer<Service: ControlPlaneService>: Sendable {
       .send(interest, from: index)
   }
 
-  private static var chunkLength: Int { 256 << 10 }
-
   private func send(
     _ snapshot: ClusterSnapshot, through items: ItemStream
   ) async throws(ClusterError) -> SnapshotEnd {
     var encoder = SnapshotEncoder(snapshot)
-    var chunk = WireWriter(reservingCapacity: Self.chunkLength * 2)
-    while encoder.fill(&chunk, upTo: Self.chunkLength) {
+    // The first chunk is small, so that a small state waits for no turn.
+    var length = AnswerBudget.smallLength
+    while true {
+      try await items.takeTurn(for: length)
+      defer { items.share.release() }
+      var chunk = WireWriter(reservingCapacity: length * 2)
+      guard encoder.fill(&chunk, upTo: length) else { break }
       guard await items.send(chunk.bytes) else { throw .cancelled }
-      chunk.removeAll()
+      guard chunk.count >= length else { break }
+      length = AnswerBudget.chunkLength
     }
     return SnapshotEnd(index: snapshot.applied, digest: snapshot.digest)
   }

@@ -19,6 +19,7 @@ package struct QueryRequest: Sendable {
 
 extension QueryRequest: FurtherRequest {
   package var mayBeRepeated: Bool { true }
+  package var isRead: Bool { true }
   package var isShort: Bool { true }
 
   package func refusal(inEra present: () -> Era) -> ClusterError? {

@@ -1,3 +1,4 @@
+import AionModel
 import Synchronization
 
 /// Sends the answers before the last one. The client gives credit for a number of items. Without
@@ -12,6 +13,8 @@ public final class ItemStream: Sendable {
     var isEnded = false
   }
 
+  /// Covers what the request has made, until the outbox has it.
+  let share = AnswerShare()
   private let outbox: Outbox
   private let exchange: ExchangeID
   private let state: Mutex<State>
@@ -34,11 +37,30 @@ public final class ItemStream: Sendable {
     }
   }
 
+  /// Waits until items of about this length may be made. Release the share once they are sent.
+  func takeTurn(for bytes: Int) async throws(ClusterError) {
+    guard bytes > AnswerBudget.smallLength else { return }
+    // Credit comes first, so that a client which has paused holds nothing.
+    let hasCredit = await withTaskCancellationHandler {
+      await takeCredit()
+    } onCancel: {
+      stopWaiting(isEnd: false)
+    }
+    guard hasCredit else { throw .cancelled }
+    add(credit: 1)
+    try await share.take(bytes)
+  }
+
   private func send(_ item: Frame) async -> Bool {
+    if share.isHeld, state.withLock({ $0.credit == 0 }) {
+      share.awaitReader { [outbox] in outbox.abort() }
+    }
     guard await takeCredit() else { return false }
     while true {
       switch await offer(item) {
-      case .taken: return true
+      case .taken:
+        share.noteProgress()
+        return true
       case .refused:
         add(credit: 1)
         return false

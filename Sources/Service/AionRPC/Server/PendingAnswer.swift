@@ -21,6 +21,30 @@ public struct PendingAnswer: Sendable {
     loop.run(.call { conversation.finish(exchange, with: response()) })
   }
 
+  /// Answers, and gives the share back once the connection counts the bytes.
+  func callAsFunction(_ response: Response, holding share: AnswerShare) {
+    loop.run(
+      .call {
+        conversation.finish(exchange, with: response)
+        share.release()
+      })
+  }
+
+  /// Answers a read that is quick, but may be of a long value; called once, by any thread.
+  func inTurn(_ encode: @escaping @Sendable () -> [UInt8]) {
+    loop.run(
+      .call {
+        let bytes = encode()
+        guard bytes.count > AnswerBudget.smallLength, case let share = AnswerShare(),
+          !share.takeAtOnce(bytes.count)
+        else { return conversation.finish(exchange, with: .answer(bytes)) }
+        let task = Task(executorPreference: BulkExecutor.shared) { [length = bytes.count] in
+          if (try? await share.take(length)) != nil { self(.answer(encode()), holding: share) }
+        }
+        conversation.attach(task, to: exchange)
+      })
+  }
+
   /// Answers a write; called once, by any thread.
   func callAsFunction(_ outcome: BatchOutcome) { loop.run(.answer(self, outcome)) }
 

@@ -41,7 +41,10 @@ final class RequestConversation: Conversation {
     self.meters = meters
   }
 
-  func began(on connection: Connection) { self.connection = connection }
+  func began(on connection: Connection) {
+    self.connection = connection
+    if host.replicaHost != nil { connection.outbox.joinBudget() }
+  }
 
   func received(_ frame: Frame, on connection: Connection) throws(FrameFault) {
     switch frame.kind {
@@ -93,9 +96,14 @@ final class RequestConversation: Conversation {
     let loop = connection.channel.eventLoop
     let task = tasks.begin(on: loop, isBrief: isBrief) { [host] in
       let response = await host.serve(request, for: client, through: items)
-      answer { response }
+      answer(response, holding: items.share)
     }
     work[exchange]?.task = task
+  }
+
+  /// The task is cancelled once the client no longer waits.
+  func attach(_ task: Task<Void, Never>, to exchange: ExchangeID) {
+    if work[exchange] == nil { task.cancel() } else { work[exchange]?.task = task }
   }
 
   private func watch(_ deadline: NIODeadline, on connection: Connection) {

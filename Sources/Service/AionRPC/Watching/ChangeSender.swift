@@ -38,11 +38,18 @@ struct ChangeSender: Sendable {
     if let contact = member?.contact, contact.applied < index.previous { watch?.interrupt() }
     let tolerance = heartbeat / Self.bursts
     var next = index
+    let turn: ChangeWatch.Turn = { [items] size throws(ClusterError) in
+      try await items.takeTurn(for: size.bytes)
+    }
     while true {
       let alarm = Alarm.set(after: heartbeat, tolerance: tolerance) { watch?.interrupt() }
       defer { alarm.cancel() }
       let page: ChangePage
-      if let watch { page = try await watch.next() } else { page = try await ask(from: next) }
+      if let watch {
+        page = try await watch.next(after: turn)
+      } else {
+        page = try await ask(from: next)
+      }
       if watch?.wasLong == false {
         try await send(page, of: watch, asked: next)
       } else {
@@ -50,6 +57,7 @@ struct ChangeSender: Sendable {
           try await send(page, of: watch, asked: next)
         }
       }
+      items.share.release()
       next = max(next, page.through.next)
     }
   }
@@ -85,7 +93,8 @@ struct ChangeSender: Sendable {
     page.contact = member?.contact
     page.isFiltered = watch?.interest ?? .everything != .everything
     var part = WireWriter()
-    for place in 0..<page.changes.count + page.entries.count {
+    let count = page.changes.count + page.entries.count
+    for place in 0..<count {
       let (last, bytes) = field(at: place, of: page, by: watch)
       part.raw(bytes)
       // A refusal may repeat the longest name of its batch. The client would end its connection at
@@ -93,7 +102,7 @@ struct ChangeSender: Sendable {
       guard part.count <= Self.longestPage else {
         throw .compacted(asked: index, oldest: last.next)
       }
-      guard part.count >= Self.pageLength else { continue }
+      guard part.count >= Self.pageLength, place < count - 1 else { continue }
       page.encodeEnd(through: last, into: &part)
       guard await items.send(part.take()) else { throw .cancelled }
     }

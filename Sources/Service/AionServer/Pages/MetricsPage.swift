@@ -57,6 +57,7 @@ struct MetricsPage {
       transport.latencies.withLock { $0 })
     addBackups(last: switchboard.backups.last, fail: status.storage.backupFailure != nil)
     add(transport)
+    add(AnswerBudget.shared)
     if let expiry = reloads.value.expiry { add(expiry.time) }
     add(reloads.value)
     addNodes(watch.meters, watch.table)
@@ -198,6 +199,16 @@ extension MetricsPage {
     for (name, help, meter) in totals {
       page.single("\(prefix)\(name)_total", .counter, help, meter.value)
     }
+  }
+
+  private mutating func add(_ budget: AnswerBudget) {
+    let meters = budget.meters
+    page.single("aion_answer_bytes", .gauge, "Memory of the large answers under way.", meters.bytes)
+    page.single(
+      "aion_answers_waiting", .gauge, "Large answers that wait for their turn.", meters.waiting)
+    page.single(
+      "aion_slow_readers_closed_total", .counter,
+      "Connections closed because their unread answers held up others.", meters.closedReaders)
   }
 
   private mutating func addBackups(last: WallTime?, fail: Bool) {

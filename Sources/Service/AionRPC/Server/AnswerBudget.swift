@@ -1,0 +1,153 @@
+import Synchronization
+
+/// Bounds the memory of all answers that are being made or sent, at every door of this process.
+///
+/// One change of 3 MB for 1,000 watchers is 3 GB of answers. So a large answer takes a share of the
+/// budget before it is encoded, and gives it back once the kernel has its bytes. While the budget
+/// is used up, further ones wait in the order of their arrival, and hold only references to the
+/// state. The last one to get in may exceed the budget, so every answer goes out in the end.
+///
+/// A client that does not read would keep its share for ever. So while the budget is used up, the
+/// connections of the slowest readers are closed.
+package final class AnswerBudget: Sendable {
+  /// It is below `ConnectionLimits.clientOutbox`, so that one client's many lists take turns, and
+  /// do not overflow its connection.
+  package static let shared = AnswerBudget(limit: 24 << 20)
+  /// An answer of up to this many bytes never waits, and is not counted.
+  package static let smallLength = 64 << 10
+  /// Long answers are written in chunks of this length, and each is a sign of progress. TLS
+  /// encrypts a write at once, so a longer one would hold up the other connections.
+  package static let chunkLength = 256 << 10
+  /// A reader is stalled after this time without a chunk.
+  private static let stall = Duration.seconds(2)
+  private static let reviewInterval = Duration.milliseconds(250)
+
+  struct Holding {
+    var bytes: Int
+    /// Encodings that other answers have, too. Each counts once.
+    var shared: [[UInt8]] = []
+    /// Ends the reader's connection; nil while the answer waits for no reader.
+    var close: (@Sendable () -> Void)?
+    fileprivate var progress: ContinuousClock.Instant?
+
+    init(bytes: Int, shared: [[UInt8]] = [], close: (@Sendable () -> Void)? = nil) {
+      self.bytes = bytes
+      self.shared = shared
+      self.close = close
+    }
+  }
+
+  private struct State {
+    var holdings: [ObjectIdentifier: Holding] = [:]
+    /// The number of holdings with each shared encoding, by its address.
+    var sharers: [UInt: Int] = [:]
+    var used = 0
+    var line: ArraySlice<(id: ObjectIdentifier, bytes: Int, turn: Latch<Void>)> = []
+    /// When the first in the line has become that.
+    var lastMove: ContinuousClock.Instant
+    var isReviewDue = false
+    var closedReaders = 0
+
+    mutating func set(_ id: ObjectIdentifier, to holding: Holding?) {
+      count(holdings[id], by: -1)
+      count(holding, by: 1)
+      holdings[id] = holding
+    }
+
+    private mutating func count(_ holding: Holding?, by sign: Int) {
+      guard let holding else { return }
+      used += sign * holding.bytes
+      for bytes in holding.shared {
+        let address = bytes.withUnsafeBytes { UInt(bitPattern: $0.baseAddress) }
+        let before = sharers[address] ?? 0
+        sharers[address] = before + sign == 0 ? nil : before + sign
+        if before == 0 || before + sign == 0 { used += sign * bytes.count }
+      }
+    }
+  }
+
+  private let limit: Int
+  private let now: @Sendable () -> ContinuousClock.Instant
+  private let state: Mutex<State>
+
+  package init(limit: Int, now: @escaping @Sendable () -> ContinuousClock.Instant = { .now }) {
+    self.limit = limit
+    self.now = now
+    state = Mutex(State(lastMove: now()))
+  }
+
+  package var meters: (bytes: Int, waiting: Int, closedReaders: Int) {
+    state.withLock { ($0.used, $0.line.count, $0.closedReaders) }
+  }
+
+  /// - Parameter turn: If there is no room, it joins the line, and is opened with the share.
+  /// - Returns: Whether the share was given at once.
+  func take(_ bytes: Int, for id: ObjectIdentifier, orOpen turn: Latch<Void>?) -> Bool {
+    update { state in
+      guard state.used >= limit else {
+        state.set(id, to: Holding(bytes: bytes))
+        return true
+      }
+      if state.line.isEmpty { state.lastMove = now() }
+      if let turn { state.line.append((id, bytes, turn)) }
+      return false
+    }
+  }
+
+  func leaveLine(_ id: ObjectIdentifier) { update { $0.line.removeAll { $0.id == id } } }
+
+  /// Counts bytes that exist already; nil gives the share back.
+  func set(_ id: ObjectIdentifier, to holding: Holding?) {
+    update { state in
+      var holding = holding
+      if holding?.close != nil { holding?.progress = state.holdings[id]?.progress ?? now() }
+      state.set(id, to: holding)
+    }
+  }
+
+  func noteProgress(_ id: ObjectIdentifier, close: (@Sendable () -> Void)? = nil) {
+    state.withLock { state in
+      state.holdings[id]?.progress = now()
+      if let close { state.holdings[id]?.close = close }
+    }
+  }
+
+  /// Closes the stalled readers if the budget is used up. Without any, a line that has not moved
+  /// for as long costs the slowest reader.
+  package func review() {
+    let closings = update { state -> [@Sendable () -> Void] in
+      state.isReviewDue = false
+      let time = now()
+      let readers = state.holdings.filter { $0.value.close != nil }.mapValues {
+        $0.progress ?? time
+      }
+      // One answer above the budget is in no other's way.
+      guard !state.line.isEmpty || state.used >= limit && readers.count > 1 else { return [] }
+      var slow = Array(readers.filter { time - $0.value >= Self.stall }.keys)
+      if slow.isEmpty, !state.line.isEmpty, time - state.lastMove >= Self.stall {
+        slow = readers.min { $0.value < $1.value }.map { [$0.key] } ?? []
+      }
+      if !slow.isEmpty { state.lastMove = time }
+      state.closedReaders += slow.count
+      return slow.compactMap { state.holdings[$0]?.close.take() }
+    }
+    for close in closings { close() }
+  }
+
+  /// After the change, it lets in those that now have room.
+  private func update<Outcome: Sendable>(_ change: (inout State) -> Outcome) -> Outcome {
+    var turns: [Latch<Void>] = []
+    let (outcome, needsReview) = state.withLock { state in
+      let outcome = change(&state)
+      while state.used < limit, let next = state.line.popFirst() {
+        state.set(next.id, to: Holding(bytes: next.bytes))
+        state.lastMove = now()
+        turns.append(next.turn)
+      }
+      return (outcome, state.used >= limit && !exchange(&state.isReviewDue, with: true))
+    }
+    for turn in turns { turn.open(()) }
+    if needsReview { _ = Alarm.set(after: Self.reviewInterval) { [weak self] in self?.review() } }
+    return outcome
+  }
+}

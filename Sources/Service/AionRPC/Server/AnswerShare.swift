@@ -1,0 +1,72 @@
+package import AionModel
+import Synchronization
+
+/// The part of the `AnswerBudget` that one answer or connection holds, at most while this object
+/// lives. It takes no lock for small answers.
+package final class AnswerShare: Sendable {
+  private let budget: AnswerBudget
+  private let held = Atomic(false)
+
+  private var id: ObjectIdentifier { ObjectIdentifier(self) }
+  var isHeld: Bool { held.load(ordering: .relaxed) }
+
+  package init(of budget: AnswerBudget = .shared) { self.budget = budget }
+
+  deinit { release() }
+
+  /// - Returns: False if an answer of about this length must wait for its turn.
+  package func takeAtOnce(_ bytes: Int) -> Bool {
+    guard bytes > AnswerBudget.smallLength, !isHeld else { return true }
+    held.store(budget.take(bytes, for: id, orOpen: nil), ordering: .relaxed)
+    return isHeld
+  }
+
+  /// Waits until an answer of about this length may be made.
+  package func take(_ bytes: Int) async throws(ClusterError) {
+    guard !takeAtOnce(bytes) else { return }
+    let turn = Latch<Void>()
+    held.store(true, ordering: .relaxed)
+    guard !budget.take(bytes, for: id, orOpen: turn), await turn.wait() == nil else { return }
+    budget.leaveLine(id)
+    release()
+    throw .cancelled
+  }
+
+  /// Makes an answer whose length is not known before. If that must wait, it is dropped, and made
+  /// again in its turn.
+  ///
+  /// - Returns: Nil if the task is cancelled first.
+  package func make<Answer, Failure>(
+    length: (Answer) -> Int, _ read: () async throws(Failure) -> Answer
+  ) async throws(Failure) -> Answer? {
+    let bytes: Int
+    do {
+      let answer = try await read()
+      bytes = length(answer)
+      if takeAtOnce(bytes) { return answer }
+    }
+    guard (try? await take(bytes)) != nil else { return nil }
+    return try await read()
+  }
+
+  /// From now on the share is that of these bytes, which wait for their reader.
+  ///
+  /// - Parameters:
+  ///   - shared: Further bytes, which other answers may have, too.
+  ///   - close: Ends the reader's connection; any thread may call it.
+  package func hold(_ bytes: Int, shared: [[UInt8]] = [], close: @escaping @Sendable () -> Void) {
+    guard bytes > AnswerBudget.smallLength || !shared.isEmpty else { return release() }
+    held.store(true, ordering: .relaxed)
+    budget.set(id, to: .init(bytes: bytes, shared: shared, close: close))
+  }
+
+  /// As `hold`, for the share as it is.
+  func awaitReader(close: @escaping @Sendable () -> Void) { budget.noteProgress(id, close: close) }
+
+  /// The reader has taken a chunk.
+  package func noteProgress() { if isHeld { budget.noteProgress(id) } }
+
+  package func release() {
+    if isHeld, held.exchange(false, ordering: .relaxed) { budget.set(id, to: nil) }
+  }
+}
