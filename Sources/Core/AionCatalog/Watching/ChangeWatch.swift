@@ -142,7 +142,9 @@ extension ChangeWatch {
       return selection
     }
     if let turn, selection.size > Self.briefSize {
-      try await turn(selection.size)
+      // Long batches are also copied out of the history, and decoded.
+      let copies = selection.batches.isEmpty || selection.size < Watcher.bufferSize ? 1 : 3
+      try await turn(ByteCount(copies * selection.size.bytes))
       if case .entries = interest {
         selection = try await perform(ByteCount(work)) { () throws(ClusterError) in
           try self.select(from: summaries, limitsBatches: true)

@@ -95,11 +95,15 @@ extension Route {
       return { call in
         let state = try await call.state(freshness)
         // JSON has each value twice, and a few hundred bytes around it.
-        return try await call.inTurn(length: {
+        let page = try await call.inTurn(length: {
           $0.items.reduce(0) { $0 + 2 * weight($1.record) + 256 }
         }) {
           try read(from: state)
         }
+        // Other requests go first. Long ones then wait for the budget, and not in front of short
+        // ones.
+        if call.share.isHeld { await Task.yield() }
+        return page
       }
     }
   }
@@ -165,7 +169,7 @@ extension Route {
     },
     Route(
       .GET, "/metadata/{key}", "getMetadata", "Read an entry of the engine's metadata.",
-      answer: .entry
+      schema: Form<Found<MetadataEntry>>.entry.schema
     ) { fields in
       let key = try fields.need("key", .bytes)
       let database = try fields.database()
@@ -175,7 +179,11 @@ extension Route {
         guard let entry = state.metadata(key, in: database) else {
           throw Problem.missing("such key")
         }
-        return Found(record: entry, state: state)
+        try await call.share.take(2 * entry.value.count)
+        let executor = entry.value.count > APILimits.briefBody ? BulkExecutor.shared : nil
+        return await withTaskExecutorPreference(executor) {
+          Reply(json: Form.entry.write(Found(record: entry, state: state)))
+        }
       }
     },
     list(

@@ -56,6 +56,8 @@ struct Route: Sendable {
     if name == Self.host.name { return globalConcurrentExecutor }
     // One change can end thousands of polls. `ChangePoll` moves only long pages elsewhere.
     if length == 0, name == Self.changes.name || name == Self.metadataChanges.name { return nil }
+    // Nor does one key wait behind lists. Its route moves only long values elsewhere.
+    if length == 0, name == "getMetadata" { return nil }
     return method == .GET || length > APILimits.briefBody ? BulkExecutor.shared : nil
   }
 

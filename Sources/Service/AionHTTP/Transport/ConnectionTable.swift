@@ -7,6 +7,7 @@ import NIOCore
 final class ConnectionTable {
   let tasks: RequestTasks
   let meters: WebMeters
+  let pacer = ChunkPacer()
   /// The value of the header `Date`, as of the last review.
   private(set) var date = WallTime.now.httpDate
 
@@ -64,7 +65,10 @@ final class ConnectionTable {
     if connections.isEmpty { latch.open(()) }
   }
 
-  func abortAll() { for connection in connections.values { connection.abort() } }
+  func abortAll() {
+    for connection in connections.values { connection.abort() }
+    pacer.removeAll()
+  }
 
   /// Refusing new connections instead would let idle clients lock out the hosts, which would then
   /// lose their leases.

@@ -257,8 +257,7 @@ extension WebConnection {
       lastProgress = .now()
       guard end < body.count else { return done() }
       share?.noteProgress()
-      // By way of the loop, so that other connections get their turn between two chunks.
-      loop.assumeIsolated().execute { self.write(body, from: end, then: done) }
+      table.pacer.add(on: loop) { self.write(body, from: end, then: done) }
     }
   }
 }

@@ -8,7 +8,7 @@ package final class AnswerShare: Sendable {
   private let held = Atomic(false)
 
   private var id: ObjectIdentifier { ObjectIdentifier(self) }
-  var isHeld: Bool { held.load(ordering: .relaxed) }
+  package var isHeld: Bool { held.load(ordering: .relaxed) }
 
   package init(of budget: AnswerBudget = .shared) { self.budget = budget }
 
