@@ -78,7 +78,7 @@ struct RepairAdviceTests {
     }
     let intact = try shop.data()
     let replacing = Advice(after: try RepairPlan(for: intact), of: intact, into: repaired).lines
-    #expect(replacing.first?.hasSuffix("start \(repaired) in its place") == true)
+    #expect(replacing.first?.hasSuffix("start the member with --data \(repaired)") == true)
     #expect(replacing.last?.hasSuffix("chown -R aiond: \(repaired)") == true, "\(replacing)")
     try shop.damage("log/" + (try shop.names(in: "log"))[2], at: 1_000)
     let data = try shop.data()

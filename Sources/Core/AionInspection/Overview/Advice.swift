@@ -104,7 +104,7 @@ package struct Advice: Sendable {
   package init(after repair: RepairPlan, of damaged: DataDirectory, into path: String) {
     let path = shellWord(path)
     let replace =
-      "keep \(shellWord(damaged.path)) under another name, and start \(path) in its place"
+      "keep \(shellWord(damaged.path)), and start the member with --data \(path)"
     switch (repair.isAlone, repair.firstLost) {
     case (true, nil): lines = [replace]
     // An epoch is the index of an entry, and nodes refuse one that is older than theirs.

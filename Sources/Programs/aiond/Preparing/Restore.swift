@@ -18,7 +18,7 @@ struct Restore: PreparingCommand {
       may differ. Otherwise it takes the newest source, and warns of other data.
 
         sudo -u aiond aiond restore --config /etc/aiond/aiond.json --set-aside /mnt/b
-        sudo -u aiond aiond restore --config /etc/aiond/aiond.json --set-aside --exactly FILE
+        sudo -u aiond aiond restore --config … --set-aside --exactly FILE
 
       \(commonHelp)
       """)
