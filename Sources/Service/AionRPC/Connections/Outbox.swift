@@ -19,6 +19,8 @@ final class Outbox: Sendable {
     var isClosed = false
     /// Counts the bytes that wait; only in a member's connection to a client.
     var share: AnswerShare?
+    /// Paces the long writes of such a connection.
+    var serving: ServingLoop?
     /// Items leave the rest of the limit to responses, which cannot wait.
     var itemLimit: Int
     /// The streams that wait for room, in the order of their arrival.
@@ -43,9 +45,10 @@ final class Outbox: Sendable {
   }
 
   /// From now on the waiting bytes count in the `AnswerBudget`.
-  func joinBudget() {
+  func joinBudget(on serving: ServingLoop) {
     state.withLock { state in
       state.share = AnswerShare()
+      state.serving = serving
       // The socket's own buffer keeps a link busy, and one stream must not take the whole budget.
       state.itemLimit = min(state.itemLimit, 4 * AnswerBudget.chunkLength)
     }
@@ -82,8 +85,8 @@ final class Outbox: Sendable {
   func send(
     _ kind: FrameKind, exchange: ExchangeID, payload: UnsafeRawBufferPointer, atOnce: Bool
   ) -> Bool {
-    let leavesNow = atOnce && loop.inEventLoop
     let length = FrameHeader.length + payload.count
+    let leavesNow = atOnce && loop.inEventLoop && pacing(for: length) == nil
     let outcome = state.withLock { state -> (isTaken: Bool, mustFlush: Bool) in
       guard !state.isClosed, state.queued + length <= limit.bytes else { return (false, false) }
       state.waiting.add(kind, exchange: exchange, payload: payload)
@@ -95,9 +98,18 @@ final class Outbox: Sendable {
     if leavesNow {
       flush()
     } else if outcome.mustFlush {
-      loop.execute { self.flush() }
+      scheduleFlush(of: length)
     }
     return outcome.isTaken
+  }
+
+  private func pacing(for length: Int) -> ServingLoop? {
+    length > AnswerBudget.smallLength ? state.withLock { $0.serving } : nil
+  }
+
+  private func scheduleFlush(of length: Int) {
+    guard let serving = pacing(for: length) else { return loop.execute { self.flush() } }
+    serving.pace { self.flush() }
   }
 
   /// What became of an item.
@@ -124,7 +136,7 @@ final class Outbox: Sendable {
       defer { state.isFlushScheduled = true }
       return (.taken, !state.isFlushScheduled)
     }
-    if mustFlush { loop.execute { self.flush() } }
+    if mustFlush { scheduleFlush(of: length) }
     return outcome
   }
 
@@ -148,6 +160,7 @@ final class Outbox: Sendable {
       state.isClosed = true
       state.socket = nil
       state.share = nil
+      state.serving = nil
       state.waiting = FrameEncoder()
     }
   }

@@ -43,7 +43,7 @@ final class RequestConversation: Conversation {
 
   func began(on connection: Connection) {
     self.connection = connection
-    if host.replicaHost != nil { connection.outbox.joinBudget() }
+    if host.replicaHost != nil { connection.outbox.joinBudget(on: loop) }
   }
 
   func received(_ frame: Frame, on connection: Connection) throws(FrameFault) {

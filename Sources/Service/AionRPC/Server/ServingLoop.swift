@@ -24,6 +24,9 @@ final class ServingLoop: TaskExecutor {
   // Memory for encoding a response. Used on the event loop only.
   nonisolated(unsafe) var scratch = WireWriter()
 
+  // Used on the event loop only.
+  private nonisolated(unsafe) let pacer = ChunkPacer()
+
   private let loop: any EventLoop
   private let state = Mutex(State())
 
@@ -43,6 +46,11 @@ final class ServingLoop: TaskExecutor {
 
   /// Runs `body` once the event loop has read all connections that are ready. Call it there.
   func afterReading(_ body: @escaping @Sendable () -> Void) { loop.execute(body) }
+
+  /// Does a long write on the event loop, in its turn.
+  func pace(_ write: @escaping @Sendable () -> Void) {
+    run(.call { self.pacer.add(on: self.loop, write) })
+  }
 
   /// Ignores later calls of `run`; jobs of tasks still run.
   func close() { state.withLock { $0.isClosed = true } }
