@@ -82,7 +82,8 @@ package struct MemberHealth: Sendable {
     let advice =
       "; another cluster runs at \(address), and may have your data: keep its directory, and ask "
       + "it with aionctl databases -s \(address). To grow that cluster, stop "
-      + "\(identity.name), and run aiond join --set-aside \(address) there. For a "
+      + "\(identity.name), and run aiond join --set-aside \(address) there; or start it with "
+      + "another, empty --data, and --join \(address) in place of the list. For a "
       + "new one, --initial-cluster must be the same on all founders"
     return MemberProblem(
       .notIntroduced,
