@@ -205,8 +205,9 @@ package struct BackupKeeper: Sendable {
     return file
   }
 
-  private mutating func rotate(_ files: [BackupFile], of source: Source) async throws(ClusterError)
-  {
+  private mutating func rotate(
+    _ files: [BackupFile], of source: Source
+  ) async throws(ClusterError) {
     let counted = counted(among: files, of: source)
     let surplus = schedule.surplus(among: counted).filter(record.own.contains)
     guard !surplus.isEmpty, let newest = counted.max() else { return }

@@ -74,7 +74,8 @@ package struct Restoration: Sendable {
     }
     let lock = try ClusterError.naming(path, root.lockPatiently)
     defer { withExtendedLifetime(lock) {} }
-    let earlier = try ClusterError.naming(path) { () throws(FileError) in try prepare(root, at: now)
+    let earlier = try ClusterError.naming(path) { () throws(FileError) in
+      try prepare(root, at: now)
     }
     let backup = try reading()
     let state = try backup.snapshot.refounded(

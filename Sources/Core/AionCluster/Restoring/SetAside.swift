@@ -29,9 +29,8 @@ package struct SetAside: Sendable {
   static func isOfMember(_ name: String) -> Bool {
     let stems = [
       "identity", "group", "log", "snapshots", spareSnapshotName, LogReach.fileName,
-      "accepted-loss",
-      "interim-snapshot", "peers", "followers", "last-backup", StagedLearners.fileName,
-      SavedBackups.fileName, Restoration.originName,
+      "accepted-loss", "interim-snapshot", "peers", "followers", "last-backup",
+      StagedLearners.fileName, SavedBackups.fileName, Restoration.originName,
     ]
     return name.hasPrefix("mark-") || name == Restoration.folderName
       || stems.contains { stem in

@@ -32,7 +32,8 @@ package struct Survivors: Sendable {
     var members: [Member] = []
     var best: (member: Member, state: SurvivingState)?
     for path in paths {
-      try ClusterError.naming(path) { () throws(LogFault) in try Occupant.refuseHalfMoved(at: path)
+      try ClusterError.naming(path) { () throws(LogFault) in
+        try Occupant.refuseHalfMoved(at: path)
       }
       let state = try ClusterError.naming(path) { () throws(NodeFault) in
         let directory: ScratchDirectory
