@@ -104,6 +104,35 @@ struct SetAsideTests {
     }
   }
 
+  @Test("A join that is killed at any step can be repeated, and adds one learner", .linux)
+  func killedJoin() async throws {
+    try await Machine.run { machine in
+      let image = machine.data + "-image"
+      try await machine.write("old")
+      try machine.copy(machine.data, to: image)
+      let other = try Machine("b", among: machine.members)
+      let group = try await other.start()
+      try await group.untilReady()
+      try await group.member.putMetadata(Array("new".utf8), value: [1])
+      var seen: Set<Occupant?> = []
+      for step in stride(from: 1, to: 999, by: TestRun.count(full: 1, quick: 5)) {
+        try machine.copy(image, to: machine.data)
+        guard try await machine.isKilled(["join", "--set-aside", "\(other.address)"], at: step)
+        else { break }
+        seen.insert(Occupant(at: machine.data))
+        try await machine.aiond("join", "--set-aside", "\(other.address)")
+        #expect(try machine.setAside.first.map(machine.keys) == ["old"], "step \(step)")
+        #expect(try await group.client.status().members.count == 2, "step \(step)")
+      }
+      #expect(seen.isSuperset(of: [.member, .interruptedSettingAside]))
+      let joined = try await machine.start()
+      try await keepLooking(for: "the group's key") {
+        joined.member.snapshot().metadata(Array("new".utf8)) != nil
+      }
+      await machine.members.close([joined, group])
+    }
+  }
+
   @Test("A machine that cannot run the member adds no learner")
   func noDeadLearner() async throws {
     try await Machine.run { first in
