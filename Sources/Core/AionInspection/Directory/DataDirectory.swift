@@ -135,6 +135,9 @@ package struct DataDirectory: Sendable {
     if names.contains(where: isNumbered) {
       return "\(path) is a folder of a data directory; name the directory that it is in"
     }
+    if names.contains(where: { BackupFile(name: $0) != nil }) {
+      return "\(path) is a folder of backups; name one of its files"
+    }
     return "\(path) is not a data directory: it has no identity and no log"
   }
 
