@@ -19,6 +19,7 @@ struct NewestDataTests {
       #expect(try machine.keys() == ["a", "b"])
       let said = try await machine.aiond("restore", "--set-aside", "--exactly", backup)
       #expect(said.contains("may lack writes of \(machine.data)"))
+      #expect(said.contains("\nkeys      1\n"))
       #expect(try machine.keys() == ["a"])
     }
   }
@@ -58,6 +59,8 @@ struct NewestDataTests {
       let listing = try await machine.aiond("restore", machine.backups, ending: 78)
       let counts = listing.matches(of: /\n  .*: founding \w+, entry \d+ of .*, (\d) key/).map(\.1)
       #expect(counts == ["8", "1"], "\(listing)")
+      let export = try await Ended("aionlog", ["export", machine.backups])
+      #expect(export.errors.contains("is a folder of backups; name one of its files"))
     }
   }
 

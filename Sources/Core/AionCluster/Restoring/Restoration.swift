@@ -199,6 +199,7 @@ public struct RestoreReport: Hashable, Sendable {
   public var databases: Int
   public var shards: Int
   public var nodes: Int
+  package var keys: Int
   /// Data that may be missing, a sentence each.
   public var doubts: [String]
   /// The folder into which the old data was moved.
@@ -206,8 +207,7 @@ public struct RestoreReport: Hashable, Sendable {
 
   init(
     cluster: ClusterID, source: String, savedAt: WallTime?, saved: LogIndex, begins: LogIndex,
-    state: ClusterSnapshot,
-    doubts: [String]
+    state: ClusterSnapshot, doubts: [String]
   ) {
     self.cluster = cluster
     self.source = source
@@ -217,6 +217,7 @@ public struct RestoreReport: Hashable, Sendable {
     databases = state.databases().count
     shards = state.shardCount
     nodes = state.nodes().count
+    keys = state.metadataRecords.count
     self.doubts = doubts
   }
 }

@@ -50,7 +50,8 @@ extension RestoreReport {
     }
     return [
       "restored  \(source): entry \(saved)" + (savedAt.map { " of \($0)" } ?? "") + ", with "
-        + counts.joined(separator: ", ")
+        + counts.joined(separator: ", "),
+      "keys      \(grouped(keys))",
     ] + doubts.map { "missing?  \($0)" }
   }
 
@@ -59,7 +60,7 @@ extension RestoreReport {
       .init("source", .text(source)), .init("savedAt", savedAt.map { .text("\($0)") } ?? .null),
       .init("index", .unsigned(saved.rawValue)), .init("databases", .number(Int64(databases))),
       .init("nodes", .number(Int64(nodes))), .init("shards", .number(Int64(shards))),
-      .init("doubts", .list(doubts.map { .text($0) })),
+      .init("keys", .number(Int64(keys))), .init("doubts", .list(doubts.map { .text($0) })),
     ]
   }
 }
