@@ -168,6 +168,7 @@ private final class OutlivedGroup: Sendable {
   private let loss: Loss
   private let running = Mutex<[MemberServer]>([])
   private let said = Mutex<[String]>([])
+  private let client = Mutex<RemoteControlPlane?>(nil)
 
   var server: MemberServer { running.withLock { $0[0] } }
   var notices: [String] { said.withLock { $0 } }
@@ -194,6 +195,7 @@ private final class OutlivedGroup: Sendable {
     settings.timeout = .hour
     settings.notice = { notice in group.said.withLock { $0.append(notice) } }
     let remote = RemoteControlPlane(settings)
+    group.client.withLock { $0 = remote }
     let cache = kind == .cache ? try await CachedControlPlane.start(remote) : nil
     var plane: any ChangeSource = remote
     if let cache { plane = cache }
@@ -201,11 +203,14 @@ private final class OutlivedGroup: Sendable {
     do { try await body(group, plane) } catch { Issue.record(error) }
     cache?.close()
     await remote.close()
+    group.client.withLock { $0 = nil }
     await group.server.close()
   }
 
   func lose() async throws {
     await server.close()
+    // Until the client has seen its connection end, a write on it would have an unknown outcome.
+    _ = await client.withLock { $0 }?.statuses(at: [address])
     if loss != .nothing { try FileManager.default.removeItem(atPath: directory) }
     if loss == .putBack {
       try FileManager.default.moveItem(atPath: directory + ".old", toPath: directory)
