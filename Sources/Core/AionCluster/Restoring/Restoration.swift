@@ -195,9 +195,11 @@ public struct RestoreReport: Hashable, Sendable {
   public var saved: LogIndex
   /// The first entry of the new log. Versions and IDs continue from there.
   public var begins: LogIndex
-  /// The numbers of databases, shards and nodes in the new group.
+  /// The number of databases in the new group.
   public var databases: Int
+  /// The number of shards of all its tables.
   public var shards: Int
+  /// The number of its registered nodes.
   public var nodes: Int
   package var keys: Int
   /// Data that may be missing, a sentence each.
