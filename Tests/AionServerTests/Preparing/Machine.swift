@@ -58,6 +58,25 @@ struct Machine {
     return ended.status == SIGKILL
   }
 
+  /// Kills a command at each of its steps in turn, always on the present data, and calls `body`
+  /// with the step. A quick run leaves steps out.
+  ///
+  /// - Returns: What the kills have left in the directory.
+  func killAtEachStep(
+    _ words: [String], then body: (Int) async throws -> Void
+  ) async throws -> Set<Occupant?> {
+    let image = data + "-image"
+    try copy(data, to: image)
+    var seen: Set<Occupant?> = []
+    for step in stride(from: 1, to: 999, by: TestRun.count(full: 1, quick: 7)) {
+      try copy(image, to: data)
+      guard try await isKilled(words, at: step) else { break }
+      seen.insert(Occupant(at: data))
+      try await body(step)
+    }
+    return seen
+  }
+
   func start(savesBackups: Bool = false) async throws -> MemberServer {
     try await members.start(name, at: address) {
       if savesBackups { $0.storage.backups = BackupSchedule(folder: backups, every: .seconds(1)) }

@@ -96,16 +96,9 @@ struct NewestDataTests {
   @Test("Killed at any step, it leaves nothing that opens in part, and can be repeated", .linux)
   func killed() async throws {
     try await Machine.run { machine in
-      let image = machine.data + "-image"
       try await machine.write("a")
-      try machine.copy(machine.data, to: image)
-      var seen: Set<Occupant?> = []
-      for step in stride(from: 1, to: 999, by: TestRun.count(full: 1, quick: 7)) {
-        try machine.copy(image, to: machine.data)
-        guard try await machine.isKilled(["restore", "--set-aside", machine.data], at: step) else {
-          break
-        }
-        seen.insert(Occupant(at: machine.data))
+      let seen = try await machine.killAtEachStep(["restore", "--set-aside", machine.data]) {
+        step in
         if let plane = try? await DurableControlPlane.open(
           at: machine.data, configuration: .init(nodeID: "a"))
         {

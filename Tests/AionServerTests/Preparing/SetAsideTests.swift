@@ -107,19 +107,13 @@ struct SetAsideTests {
   @Test("A join that is killed at any step can be repeated, and adds one learner", .linux)
   func killedJoin() async throws {
     try await Machine.run { machine in
-      let image = machine.data + "-image"
       try await machine.write("old")
-      try machine.copy(machine.data, to: image)
       let other = try Machine("b", among: machine.members)
       let group = try await other.start()
       try await group.untilReady()
       try await group.member.putMetadata(Array("new".utf8), value: [1])
-      var seen: Set<Occupant?> = []
-      for step in stride(from: 1, to: 999, by: TestRun.count(full: 1, quick: 5)) {
-        try machine.copy(image, to: machine.data)
-        guard try await machine.isKilled(["join", "--set-aside", "\(other.address)"], at: step)
-        else { break }
-        seen.insert(Occupant(at: machine.data))
+      let join = ["join", "--set-aside", "\(other.address)"]
+      let seen = try await machine.killAtEachStep(join) { step in
         try await machine.aiond("join", "--set-aside", "\(other.address)")
         #expect(try machine.setAside.first.map(machine.keys) == ["old"], "step \(step)")
         #expect(try await group.client.status().members.count == 2, "step \(step)")
