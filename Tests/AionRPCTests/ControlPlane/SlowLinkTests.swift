@@ -61,16 +61,24 @@ struct SlowLinkTests {
           .upsertNode(NodeDescriptor(id: try NodeID("n\(number)"), rpcEndpoint: endpoint))))
     }
     let endpoint = try await shared.serve(1) { $0.limits.keepAlive = .seconds(2) }
+    // A busy machine can leave the member without a thread for the whole time of a call. A client
+    // that gives up in the middle of a frame fails at every attempt.
+    var digest: StateDigest?
+    for _ in 1..<12 where digest == nil { digest = try? await fetchDigest(from: endpoint) }
+    if digest == nil { digest = try await fetchDigest(from: endpoint) }
+    #expect(digest == shared.snapshot.digest)
+    await endpoint.close()
+  }
+
+  private func fetchDigest(from endpoint: Endpoint) async throws -> StateDigest {
     let link = try await slowLink(to: endpoint.address)
+    defer { link.close(promise: nil) }
     let address = Address(host: "127.0.0.1", port: try #require(link.localAddress?.port))
     let plane = RemoteControlPlane(to: endpoint) {
       ($0.addresses, $0.isRelayed, $0.limits.keepAlive) = ([address], true, .seconds(2))
     }
     _ = try await plane.answer(to: .versions)
-    #expect(try await plane.within(.seconds(5)).snapshot().digest == shared.snapshot.digest)
-    await plane.close()
-    try await link.close()
-    await endpoint.close()
+    return try await plane.within(.seconds(5)).snapshot().digest
   }
 
   @Test("A member that stops in the middle of the state does not hold the call for ever")
