@@ -25,8 +25,8 @@ public struct Limits: Sendable {
   public static let metadataValueLength = ByteCount.mebibytes(1)
   /// All metadata of a cluster: keys, values, and 128 bytes for each entry.
   public static let metadataLength = ByteCount.mebibytes(256)
-  /// Entries under all prefixes that the conditions of one batch check. Each member goes through
-  /// them while other writes wait. It is more than a cluster can have.
+  /// Entries in all prefixes and ranges that the conditions of one batch check. Each member goes
+  /// through them while other writes wait.
   package static let checkedEntries = 1 << 22
   /// Shards in the scope of one transaction.
   public static let shardsPerTransaction = 65_536

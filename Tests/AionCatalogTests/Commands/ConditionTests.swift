@@ -110,6 +110,11 @@ extension CommandRow {
         #"{"kind":"check","database":2,"prefix":"k","count":3,"highestIndex":9}"#
       )
       .sample(
+        .check(.metadataRange(prefix: [0x6B], in: 2, hasCount: 3, highestIndex: 9)),
+        #"check that metadata from "k" up to "l" of database 2 has count 3 and highest index 9"#,
+        #"{"kind":"check","database":2,"from":"k","before":"l","count":3,"highestIndex":9}"#
+      )
+      .sample(
         .check(StateCondition(.database(.id(2), is: nil))), "check that database 2 does not exist",
         #"{"kind":"check","database":2}"#
       )
@@ -143,6 +148,12 @@ extension CommandGenerator {
     }
     if oneIn(4) {
       return StateCondition(.database(.id(database), is: oneIn(2) ? nil : known.database(database)))
+    }
+    if known.featureLevel >= 6, oneIn(3) {
+      let entries = known.metadata(prefix: [], in: database, after: key, limit: 2).entries
+      return .metadataRange(
+        from: key + [0], before: oneIn(2) ? nil : entries.last.map { $0.key + [0] }, in: database,
+        hasCount: entries.count, highestIndex: oneIn(2) ? nil : entries.map(\.index).max() ?? 0)
     }
     if let expected { return .metadata(key, in: database, hasIndex: expected) }
     let entries = known.metadata(prefix: Array(key.prefix(1)), in: database).entries

@@ -94,6 +94,12 @@ extension ReferenceCluster {
       if prefix.bytes.isEmpty { throw Refusals.invalidArgument("the prefix is empty") }
       let found = entries(in: prefix.database)?.filter { $0.key.starts(with: prefix.bytes) }
       holds = found?.count == count && found?.map(\.index).max() ?? 0 == highest
+    case .range(let range, let count, let highest):
+      let found = entries(in: range.database)?.filter {
+        !$0.key.lexicographicallyPrecedes(range.start)
+          && range.end.map($0.key.lexicographicallyPrecedes) ?? true
+      }
+      holds = found?.count == count && [nil, found?.map(\.index).max() ?? 0].contains(highest)
     case .database(let reference, let record):
       holds = databases.first { [.id($0.id), .name($0.name)].contains(reference) } == record
     case .table(let name, let id):

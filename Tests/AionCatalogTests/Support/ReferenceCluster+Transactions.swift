@@ -48,7 +48,8 @@ extension ReferenceCluster {
     case .closeSession(let id): sessions.removeAll { $0.id == id }
     case .raiseFeatureLevel(let level): if level > featureLevel { featureLevel = level }
     case .check(let condition):
-      if featureLevel < 5 { throw .needsFeatureLevel(5, current: featureLevel) }
+      let level: FeatureLevel = if case .range = condition.fact { 6 } else { 5 }
+      if featureLevel < level { throw .needsFeatureLevel(level, current: featureLevel) }
       try check(condition)
     case .deleteMetadataPrefix(let prefix, let database):
       if featureLevel < 5 { throw .needsFeatureLevel(5, current: featureLevel) }

@@ -85,6 +85,27 @@ extension OrderedTree.Node {
     return low
   }
 
+  /// - Parameter ranks: Counted from the first element of this node. They may reach beyond it.
+  @inlinable
+  func forEachValue(at ranks: Range<Int>, _ body: (borrowing Value) -> Void) {
+    guard !isLeaf else {
+      return entries.withUnsafeBufferPointer { entries in
+        for place in ranks.clamped(to: entries.indices) { body(entries[place].value) }
+      }
+    }
+    children.withUnsafeBufferPointer { children in
+      var first = 0
+      for place in children.indices where first < ranks.upperBound {
+        let end = first + children[place].count
+        if end > ranks.lowerBound {
+          let own = (ranks.lowerBound - first)..<(ranks.upperBound - first)
+          children[place].node.forEachValue(at: own, body)
+        }
+        first = end
+      }
+    }
+  }
+
   /// The leaf that holds the element of this rank, and its place there.
   @inlinable
   func leaf(at rank: Int) -> (entries: [OrderedTree.Entry], offset: Int) {
@@ -131,6 +152,12 @@ extension OrderedTree {
 
     @inlinable
     package func makeIterator() -> Iterator { Iterator(tree: tree, ranks: ranks) }
+
+    /// Unlike the iterator, it copies no element.
+    @inlinable
+    package func forEachValue(_ body: (borrowing Value) -> Void) {
+      tree.root.forEachValue(at: ranks, body)
+    }
   }
 
   /// Finds each leaf by its rank, and so need not hold the path to it.

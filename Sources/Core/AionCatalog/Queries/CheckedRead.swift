@@ -36,6 +36,7 @@ package struct CheckedRead: StateQuery {
     case nil: .nothing
     case .key(let key, _): .key(key)
     case .prefix(let prefix, _, _): .prefix(prefix)
+    case .range(let range, _, _): .range(range)
     case .database, .table: .catalog
     }
   }
@@ -60,7 +61,7 @@ package struct CheckedRead: StateQuery {
       page: MetadataPage(entries: [], next: nil, index: state.applied), level: state.featureLevel)
     let query: MetadataQuery
     switch subject?.fact {
-    case nil: return answer
+    case nil, .range: return answer
     case .database, .table:
       answer.condition = subject?.updated(to: future ?? state)
       return answer

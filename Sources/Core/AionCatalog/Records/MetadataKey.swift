@@ -64,7 +64,6 @@ extension MetadataKey {
 
 extension OrderedTree where Key == MetadataKey {
   package func elements(under prefix: MetadataKey) -> Elements {
-    let highest = prefix.bytes + repeatElement(.max, count: Limits.metadataKeyLength.bytes)
-    return elements(from: prefix, through: MetadataKey(database: prefix.database, bytes: highest))
+    elements(in: MetadataRange(under: prefix))
   }
 }

@@ -8,6 +8,7 @@ package enum ReadScope: Hashable, Sendable {
   case catalog
   case key(MetadataKey)
   case prefix(MetadataKey)
+  case range(MetadataRange)
   case anything
   /// As `anything`, also on a client whose other reads are local.
   case transaction
@@ -63,6 +64,9 @@ package struct WriteFootprint: Sendable {
     case .prefix(let prefix):
       keys.contains { $0.starts(with: prefix) } || prefixes.contains { $0.starts(with: prefix) }
         || affectsAll(under: prefix)
+    case .range(let range):
+      keys.contains(where: range.contains) || hasCatalog && range.database != .cluster
+        || prefixes.contains { range.overlaps(MetadataRange(under: $0)) }
     case .anything, .transaction: !isEmpty
     }
   }

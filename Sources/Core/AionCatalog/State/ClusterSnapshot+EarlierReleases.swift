@@ -91,7 +91,8 @@ extension Change {
   /// held has no effect, so such a client need not know it. Nor has it the random sessions.
   package func readable(at level: FeatureLevel) -> Change {
     func isHidden(_ command: Command) -> Bool {
-      level < .checksConditions && command.isCondition || command.isOfRandomSession
+      if case .check(let condition) = command { return level < condition.level }
+      return command.isOfRandomSession
     }
     guard level < .hasRandomSessions, case .success(var applied) = outcome else { return self }
     var change = self

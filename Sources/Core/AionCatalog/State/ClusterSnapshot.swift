@@ -69,6 +69,10 @@ public struct ClusterSnapshot: Sendable {
   /// The digest of all records, without that of the counters.
   package var recordDigest = StateDigest.empty
 
+  /// The entries that conditions have gone through since this state was loaded, also in refused
+  /// batches. A replay has to do that work again.
+  package var checkedEntryTotal = 0
+
   /// Nil until a `ClusterState` applies changes to this state.
   var shardRemovals: ShardRemovals?
   /// Likewise.

@@ -118,7 +118,9 @@ public struct ClusterState: Sendable {
     do throws(ClusterError) {
       for command in commands { outcomes.append(try command.accept(Applying.self, &self)) }
     } catch {
+      let checked = snapshot.checkedEntryTotal
       snapshot = before
+      snapshot.checkedEntryTotal = checked
       throw error
     }
     return outcomes

@@ -74,7 +74,7 @@ extension TransactionDraft {
       guard listedPrefixes.insert(prefix).inserted else { return }
       try makeRoom(for: prefix.bytes.count)
       reads.conditions.append(condition)
-    case .database, .table:
+    case .range, .database, .table:
       try noteStep(.check(condition), at: placeOfRead.step)
       commands.insert(.check(condition), at: placeOfRead.command)
     }

@@ -23,6 +23,8 @@ public struct FeatureLevel: Identity {
   package static let checksConditions: FeatureLevel = 5
   /// From this level on, the leader of a group gives each new session a random id.
   package static let hasRandomSessions: FeatureLevel = 6
+  /// From this level on, a condition can be about a range of keys, or about their number.
+  package static let checksRanges: FeatureLevel = 6
 
   /// The features that the level adds, for people; nil for a level that this release does not know.
   public var summary: String? {
@@ -33,7 +35,7 @@ public struct FeatureLevel: Identity {
     case 3: "drops can be undone, lost copies are noticed, and a restore keeps newer tables"
     case 4: "rollbacks of members and nodes are noticed, and routes follow shards after a restore"
     case 5: "transactions on metadata, conditions in a batch, and the deletion of a prefix"
-    case 6: "sessions have random ids, so no two clients share one after a bootstrap or a rollback"
+    case 6: "conditions on ranges and counts, more room for metadata, and sessions with random ids"
     default: nil
     }
   }

@@ -7,7 +7,7 @@ struct CheckCondition: CatalogCommand {
   static let field: UInt32 = 59
   let condition: StateCondition
 
-  var levels: CommandLevels { .since(.checksConditions) }
+  var levels: CommandLevels { .since(condition.level) }
   var proposer: Proposer { .client }
   var hazards: [Hazard] { [] }
   var subjects: CommandSubjects { .init(movesNoVersion: true) }
@@ -23,6 +23,12 @@ struct CheckCondition: CatalogCommand {
       [
         "database": .identity(prefix.database), "prefix": .text(prefix.bytes.escaped),
         "count": .number(Int64(count)), "highestIndex": .identity(highest),
+      ]
+    case .range(let range, let count, let highest):
+      [
+        "database": .identity(range.database), "from": .text(range.start.escaped),
+        "before": range.end.map { .text($0.escaped) }, "count": .number(Int64(count)),
+        "highestIndex": .identity(highest),
       ]
     case .database(.id(let id), let record):
       ["database": .identity(id), "id": .identity(record?.id)]
@@ -44,6 +50,8 @@ struct CheckCondition: CatalogCommand {
   }
 
   func apply(to state: inout ClusterState) throws(ClusterError) -> CommandOutcome {
+    let before = state.effects.checkedEntries
+    defer { state.snapshot.checkedEntryTotal += state.effects.checkedEntries - before }
     try condition.check(in: state.snapshot, entries: &state.effects.checkedEntries)
     return .done
   }

@@ -17,6 +17,12 @@ extension StateCondition {
         fields.varint(3, highest.rawValue)
         fields.sint(4, Int64(count))
       }
+    case .range(let range, let count, let highest):
+      writer.message(5) { fields in
+        fields.message(1) { range.encode(into: &$0) }
+        fields.sint(2, Int64(count))
+        if let highest { fields.alwaysVarint(3, highest.rawValue) }
+      }
     case .database(let reference, let record):
       writer.message(3) { fields in
         switch reference {
@@ -47,6 +53,11 @@ extension StateCondition {
       let id = DatabaseID(try fields.number32(1))
       fact = .database(
         try fields.texts(2).last.map { .name($0) } ?? .id(id), is: try fields.record(3))
+    } else if try !message.has(4), let fields = try message.message(5) {
+      // Level 5 skips this field beside one that it knows, so it comes last here, too.
+      fact = .range(
+        try MetadataRange(fields.required(1)), count: Int(try fields.signed(2) ?? 0),
+        highest: try fields.has(3) ? LogIndex(try fields.number(3)) : nil)
     } else {
       let fields = try message.required(4)
       let table = TableName(

@@ -11,6 +11,8 @@ public struct StateCondition: Hashable, Sendable {
     case key(MetadataKey, index: LogIndex)
     /// A write raises the highest index, and a deletion without a write lowers the count.
     case prefix(MetadataKey, count: Int, highest: LogIndex)
+    /// As `prefix`. Without a highest index, only the count is checked.
+    indirect case range(MetadataRange, count: Int, highest: LogIndex?)
     indirect case database(DatabaseReference, is: DatabaseDescriptor?)
     indirect case table(TableName, is: RelationID?)
   }
@@ -50,6 +52,31 @@ public struct StateCondition: Hashable, Sendable {
     let prefix = MetadataKey(database: database, bytes: prefix)
     return Self(.prefix(prefix, count: count, highest: highestIndex))
   }
+
+  /// The database exists, and a range has so many keys. Needs feature level 6.
+  ///
+  /// The key that follows `key` is `key + [0]`. So a listing that has stopped at `last` is checked
+  /// with `before: last + [0]`, and writes behind it are no conflict.
+  ///
+  /// - Parameters:
+  ///   - prefix: The range has only keys that begin with it.
+  ///   - start: The lowest key that may be in the range.
+  ///   - end: The lowest key that is above the range.
+  ///   - highestIndex: The highest index in the range, or zero if it is empty. With it, no key may
+  ///     have been written or deleted since a listing. Without it only the count is checked, which
+  ///     takes the same time for any number of keys.
+  public static func metadataRange(
+    prefix: [UInt8] = [], from start: [UInt8]? = nil, before end: [UInt8]? = nil,
+    in database: DatabaseID = .cluster, hasCount count: Int, highestIndex: LogIndex? = nil
+  ) -> Self {
+    let range = MetadataRange(under: MetadataKey(database: database, bytes: prefix))
+    return Self(.range(range.from(start).before(end), count: count, highest: highestIndex))
+  }
+
+  /// The feature level from which on a batch can have it.
+  package var level: FeatureLevel {
+    if case .range = fact { .checksRanges } else { .checksConditions }
+  }
 }
 
 extension StateCondition {
@@ -60,8 +87,11 @@ extension StateCondition {
       return Self(.key(key, index: state.metadataRecords.read(key) { $0.record.entry.index } ?? 0))
     case .prefix(let prefix, _, _):
       let run = state.metadataRecords.elements(under: prefix)
-      let highest = run.reduce(LogIndex.zero) { max($0, $1.value.record.entry.index) }
-      return Self(.prefix(prefix, count: run.count, highest: highest))
+      return Self(.prefix(prefix, count: run.count, highest: Self.highestIndex(in: run)))
+    case .range(let range, _, let highest):
+      let run = state.metadataRecords.elements(in: range)
+      return Self(
+        .range(range, count: run.count, highest: highest.map { _ in Self.highestIndex(in: run) }))
     case .database(.id(let id), _): return Self(.database(.id(id), is: state.database(id)))
     case .database(.name(let name), _):
       return Self(.database(.name(name), is: state.database(named: name)))
@@ -71,12 +101,20 @@ extension StateCondition {
     }
   }
 
+  private static func highestIndex(
+    in run: RecordTree<MetadataKey, MetadataRecord>.Elements
+  ) -> LogIndex {
+    var highest = LogIndex.zero
+    run.forEachValue { highest = max(highest, $0.record.entry.index) }
+    return highest
+  }
+
   /// The checks that need no state. They also keep the text of a refusal short.
   func checkArguments() throws(ClusterError) {
     switch fact {
     case .key(let key, _): try key.check(as: "key")
     case .prefix(let prefix, _, _): try prefix.check(as: "prefix")
-    case .database(.id, _): break
+    case .range, .database(.id, _): break
     case .database(.name(let name), _): try NameRule.database.check(name)
     case .table(let table, _):
       try table.name.check(as: "the name of a table")
@@ -90,6 +128,9 @@ extension StateCondition {
     if case .prefix(let prefix, _, _) = fact {
       entries += state.metadataRecords.elements(under: prefix).count
       try require(entries, atMost: Limits.checkedEntries, "entries under checked prefixes")
+    } else if case .range(let range, _, .some) = fact {
+      entries += state.metadataRecords.elements(in: range).count
+      try require(entries, atMost: Limits.checkedEntries, "entries in checked ranges")
     }
     guard holds(in: state) else { throw Refusals.conditionFailed(words) }
   }
@@ -99,6 +140,7 @@ extension StateCondition {
     switch fact {
     case .key(let key, _), .prefix(let key, _, _):
       return current == self && state.hasMetadata(in: key.database)
+    case .range(let range, _, _): return current == self && state.hasMetadata(in: range.database)
     case .database(_, let expected?):
       // The equality of strings depends on the version of Unicode.
       guard case .database(_, let found?) = current.fact else { return false }
@@ -114,6 +156,8 @@ extension StateCondition {
       key.words + (index == .zero ? " does not exist" : " has index \(index)")
     case .prefix(let prefix, let count, let highest):
       "\(prefix.wordsAsPrefix) has count \(count) and highest index \(highest)"
+    case .range(let range, let count, let highest):
+      "\(range.words) has count \(count)" + (highest.map { " and highest index \($0)" } ?? "")
     case .database(.id(let id), let record): "database \(id) \(Self.words(for: record))"
     case .database(.name(let name), let record):
       "database \(name.quoted) \(Self.words(for: record))"
