@@ -24,6 +24,22 @@ struct ReplayCostTests {
     }
   }
 
+  @Test("The entries that conditions go through count, also if their batch is refused")
+  func conditions() throws {
+    let log = InMemoryLog()
+    _ = try log.propose(batch)
+    let stale = StateCondition.metadata(prefix: [1], hasCount: 1, highestIndex: 1)
+    _ = try? log.propose(CommandBatch([.check(stale), .putMetadata([1], value: [])]))
+    var state = log.snapshot()
+    #expect(state.checkedEntryTotal == 1)
+    var cost = ReplayCost(replayed: .zero, through: .zero, snapshotAfter: .mebibytes(256))
+    #expect(!cost.isSnapshotDue(for: state))
+    state.checkedEntryTotal = 2_000 * 20_000
+    #expect(cost.isSnapshotDue(for: state))
+    cost.noteSnapshot(at: state.applied, checkedEntryTotal: state.checkedEntryTotal)
+    #expect(!cost.isSnapshotDue(for: state))
+  }
+
   @Test("A control plane takes it long before its setting says, and keeps all of its history")
   func plane() async throws {
     let folder = try DataFolder()

@@ -194,7 +194,8 @@ struct MemberRunner: ~Copyable {
       returningWriters = callers.answer(effects.replies) ? present : 0
     }
     for work in effects.work {
-      replayCost.noteSnapshot(at: member.applied)
+      replayCost.noteSnapshot(
+        at: member.applied, checkedEntryTotal: member.catalog.snapshot.checkedEntryTotal)
       background.start(work)
     }
     if member.isNextSegmentDue, let preparation = member.nextSegmentPreparation() {

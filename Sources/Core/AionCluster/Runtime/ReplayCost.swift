@@ -8,6 +8,8 @@ package struct ReplayCost: Sendable {
   /// its part of the tree.
   private static var ofBatchedEntry: Int { 12 }
   private static var ofBatchedCommand: Int { 2 }
+  /// A condition reads the indexes of its entries in place, and one after the other.
+  private static var checkedPerUnit: Int { 32 }
   /// With the default of `snapshotAfter`, the threshold is a replay of a few seconds. A higher
   /// setting asks for fewer snapshots, and raises it.
   private static var lowestThreshold: Int { 1 << 20 }
@@ -19,6 +21,8 @@ package struct ReplayCost: Sendable {
   private var start: LogIndex
   /// Besides one unit for each entry after `start`.
   private var extra: Int
+  /// `ClusterSnapshot.checkedEntryTotal` at `start`. That of an opening includes its replay.
+  private var checkedBefore = 0
 
   package init(replayed: ByteCount, through index: LogIndex, snapshotAfter: ByteCount) {
     threshold = max(Self.lowestThreshold, snapshotAfter.bytes / Self.settingPerUnit)
@@ -35,14 +39,16 @@ package struct ReplayCost: Sendable {
   }
 
   /// A snapshot that fails is not tried again any sooner than one that succeeds.
-  package mutating func noteSnapshot(at index: LogIndex) {
+  package mutating func noteSnapshot(at index: LogIndex, checkedEntryTotal: Int = 0) {
     start = index
+    checkedBefore = checkedEntryTotal
     extra = 0
   }
 
   /// Whether the replay would take longer than loading the state does.
   package func isSnapshotDue(for state: ClusterSnapshot) -> Bool {
     let entries = Int(clamping: state.applied.rawValue - min(start, state.applied).rawValue)
-    return entries >= max(threshold, state.recordCount) - extra
+    let checks = (state.checkedEntryTotal - checkedBefore) / Self.checkedPerUnit
+    return entries >= max(threshold, state.recordCount) - extra - checks
   }
 }
