@@ -256,12 +256,14 @@ groups:
           summary: "The certificate of node {{ $labels.node }} has less than 14 days left."
 
       - alert: AiondMetadataFillsUp
-        expr: max by (job) (aion_metadata_bytes) > 0.9 * 256 * 2 ^ 20
+        # Members before 0.7.0 do not export their room, which is 256 MiB.
+        expr: >-
+          max by (job) (aion_metadata_bytes / aion_metadata_room_bytes or aion_metadata_bytes / 2 ^ 28) > 0.9
         for: 2m
         labels: { severity: warning }
         annotations:
           runbook_url: Docs/Operating/Troubleshooting.md#metadata-is-full
-          summary: "Metadata is near its limit of 256 MiB, where new entries are refused."
+          summary: "Metadata takes over 90 % of its room. Beyond the room, new entries are refused."
 
       - alert: AiondBackupFails
         expr: aion_backup_failed == 1

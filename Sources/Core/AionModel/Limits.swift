@@ -23,8 +23,11 @@ public struct Limits: Sendable {
   public static let metadataKeyLength = ByteCount(1_024)
   /// The length of a value of the engine's metadata.
   public static let metadataValueLength = ByteCount.mebibytes(1)
-  /// All metadata of a cluster: keys, values, and 128 bytes for each entry.
+  /// All metadata of a cluster, until `setMetadataRoom` changes it: keys, values, and 128 bytes for
+  /// each entry.
   public static let metadataLength = ByteCount.mebibytes(256)
+  /// The most that `setMetadataRoom` allows.
+  public static let largestMetadataRoom = ByteCount.gibibytes(2)
   /// Entries in all prefixes and ranges that the conditions of one batch check. Each member goes
   /// through them while other writes wait.
   package static let checkedEntries = 1 << 22

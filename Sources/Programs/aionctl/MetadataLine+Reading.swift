@@ -48,7 +48,7 @@ extension MetadataLine {
         throw Refusals.invalidArgument("line \(first) has the same key")
       }
       length += line.length
-      try require(length, atMost: Limits.metadataLength.bytes, "bytes of all metadata")
+      try require(length, atMost: Limits.largestMetadataRoom.bytes, "bytes of all metadata")
       lines.append(line)
     }
   }

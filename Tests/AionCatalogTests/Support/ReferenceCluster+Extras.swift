@@ -12,6 +12,7 @@ struct ReferenceExtras: Equatable {
   var metadata: [MetadataEntry] = []
   var starts: [TxnID: TxnStart] = [:]
   var isPaused = false
+  var room = 256 << 20
   var awaitsConfirmation = false
   var barred: Set<NodeID> = []
 }
@@ -31,6 +32,7 @@ extension ReferenceExtras {
     for (txn, _) in snapshot.txnStarts.elements { starts[txn] = snapshot.start(of: txn) }
     barred = Set(snapshot.cluster.barredNodes)
     isPaused = snapshot.isMaintenancePaused
+    room = snapshot.metadataRoom.bytes
     awaitsConfirmation = snapshot.awaitsConfirmation
   }
 }

@@ -56,6 +56,12 @@ extension ReferenceCluster {
       if prefix.isEmpty { throw Refusals.invalidArgument("the prefix is empty") }
       if database != 0 { _ = try place(of: database) }
       extras.metadata.removeAll { $0.database == database && $0.key.starts(with: prefix) }
+    case .setMetadataRoom(let room):
+      if featureLevel < 6 { throw .needsFeatureLevel(6, current: featureLevel) }
+      if room.bytes > 2 << 30 {
+        throw Refusals.invalidArgument("the room for metadata can be 2 GiB at most")
+      }
+      extras.room = room.bytes
     case .dropKeeping, .undrop, .purge, .barNode:
       if featureLevel < 3 { throw .needsFeatureLevel(3, current: featureLevel) }
       try applyToDrops(command, at: index)

@@ -62,7 +62,7 @@ public struct DatabaseRestoration: Sendable {
   /// Plans the restoration of the database `name` into the state `current`. Changes nothing.
   ///
   /// - Throws: `unknownDatabase`, `databaseExists`, `unknownNode` (the substitute); `other` if a
-  ///   shard has no voter left.
+  ///   shard has no voter left; `Refusals.overLimit` if its metadata has no room.
   public init(
     of name: String, from backup: CatalogBackup, into current: ClusterSnapshot,
     _ options: Options = Options()
@@ -83,6 +83,10 @@ public struct DatabaseRestoration: Sendable {
     database.id = keepsID ? oldID : try current.nextDatabaseID()
     let kept = keepsID ? current.kept(.database(oldID)) : nil
     undoesDrop = kept != nil
+    // A database of several batches would otherwise be refused halfway.
+    if kept == nil {
+      try current.requireMetadataRoom(for: backup.snapshot.metadataLength(of: oldID))
+    }
     version = current.catalogVersion
     hasNextID = database.id == (try? current.nextDatabaseID())
     let owner = database.owner
@@ -129,6 +133,15 @@ public struct DatabaseRestoration: Sendable {
   ) -> Bool {
     guard id > .default else { return false }
     return isOwn ? current.database(id) == nil : id > current.lastDatabaseID
+  }
+}
+
+extension ClusterSnapshot {
+  fileprivate func metadataLength(of database: DatabaseID) -> Int {
+    var length = 0
+    metadataRecords.elements(under: MetadataKey(database: database, bytes: []))
+      .forEachValue { length += $0.record.length }
+    return length
   }
 }
 

@@ -169,6 +169,8 @@ public enum Command: Hashable, Sendable {
 
   /// Opens a session under an id that the leader has drawn. Clients propose `openSession`.
   case openRandomSession(SessionID)
+  /// Sets the most that all metadata may take. It is refused if the metadata takes more already.
+  case setMetadataRoom(ByteCount)
 }
 
 extension Command {
@@ -279,6 +281,7 @@ extension Command {
     case .deleteMetadataPrefix(let bytes, let id):
       try Visitor.visit(DeleteMetadataPrefix(prefix: .init(database: id, bytes: bytes)), &target)
     case .openRandomSession(let id): try Visitor.visit(OpenRandomSession(session: id), &target)
+    case .setMetadataRoom(let room): try Visitor.visit(SetMetadataRoom(room: room), &target)
     }
   }
 
@@ -299,6 +302,6 @@ extension Command {
     ChangeShard.decoder, RegisterHost.decoder, AdvanceShard.decoder, ReserveStop.decoder,
     ConfirmRestore.decoder, ApplyOnce.decoder, DropKeeping.decoder, Undrop.decoder, Purge.decoder,
     RebuildCopy.decoder, BarNode.decoder, Reconcile.decoder, CheckCondition.decoder,
-    DeleteMetadataPrefix.decoder, OpenRandomSession.decoder,
+    DeleteMetadataPrefix.decoder, OpenRandomSession.decoder, SetMetadataRoom.decoder,
   ]
 }

@@ -14,6 +14,7 @@ package struct MetadataUsageQuery: StateQuery {
     package let keysOfDatabases: Int
     /// Of all metadata.
     package let length: ByteCount
+    package let room: ByteCount
     package let index: LogIndex
 
     /// The warning for an export of the prefix; nil if it leaves nothing out.
@@ -35,7 +36,7 @@ package struct MetadataUsageQuery: StateQuery {
     let others = prefix.database.isCluster ? state.databases().map(\.id) : []
     return Answer(
       keys: count(in: prefix.database), keysOfDatabases: others.map(count).reduce(0, +),
-      length: state.metadataLength, index: state.applied)
+      length: state.metadataLength, room: state.metadataRoom, index: state.applied)
   }
 
   package init(_ question: MessageFields) throws(WireError) { prefix = try MetadataKey(question) }
@@ -47,11 +48,13 @@ package struct MetadataUsageQuery: StateQuery {
     writer.varint(2, UInt64(usage.keysOfDatabases))
     writer.varint(3, UInt64(usage.length.bytes))
     writer.varint(4, usage.index.rawValue)
+    writer.varint(5, UInt64(usage.room.bytes))
   }
 
   package static func decodeAnswer(_ answer: MessageFields) throws(WireError) -> Answer {
     Answer(
       keys: try answer.count(1), keysOfDatabases: try answer.count(2),
-      length: ByteCount(try answer.count(3)), index: LogIndex(try answer.number(4)))
+      length: ByteCount(try answer.count(3)), room: ByteCount(try answer.count(5)),
+      index: LogIndex(try answer.number(4)))
   }
 }

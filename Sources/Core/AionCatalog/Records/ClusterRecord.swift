@@ -18,6 +18,10 @@ package struct ClusterRecord: StateRecord {
   package var isBehindHosts = false
   /// The names under which no process may register, ascending.
   package var barredNodes: [NodeID] = []
+  package var metadataRoom = Limits.metadataLength
+
+  /// Nil for the default, which is not encoded: states of earlier releases keep their bytes.
+  private var chosenRoom: ByteCount? { metadataRoom == Limits.metadataLength ? nil : metadataRoom }
 }
 
 extension ClusterRecord {
@@ -34,6 +38,7 @@ extension ClusterRecord {
     writer.varint(4, restored.rawValue)
     writer.bool(5, isBehindHosts)
     writer.nodes(6, barredNodes)
+    if let chosenRoom { writer.alwaysVarint(7, UInt64(chosenRoom.bytes)) }
   }
 
   package init(from reader: inout WireReader, names: inout NodeNames) throws(WireError) {
@@ -43,6 +48,8 @@ extension ClusterRecord {
       isMaintenancePaused: try message.number(2) != 0,
       awaitsConfirmation: try message.number(3) != 0, restored: LogIndex(try message.number(4)),
       isBehindHosts: try message.number(5) != 0, barredNodes: try message.nodes(6))
+    if try message.has(7) { metadataRoom = ByteCount(try message.count(7)) }
+    guard metadataRoom <= Limits.largestMetadataRoom else { throw reader.missing(7) }
     // No restore comes near this, and counting on from here cannot overflow.
     guard lastTableID < RelationID(1 << 63) else { throw reader.missing(1) }
   }
@@ -53,6 +60,7 @@ extension ClusterRecord {
     "cluster: last table id \(lastTableID)" + (isMaintenancePaused ? ", maintenance paused" : "")
       + (awaitsConfirmation ? ", restore not confirmed" : "")
       + (barredNodes.isEmpty ? "" : ", keeps out \(barredNodes.listed)")
+      + (chosenRoom.map { ", \($0) for metadata" } ?? "")
   }
 
   package var properties: JSONFields {
@@ -62,6 +70,7 @@ extension ClusterRecord {
       "restored": restored > .zero ? .identity(restored) : nil,
       "isBehindHosts": isBehindHosts ? .flag(true) : nil,
       "barredNodes": barredNodes.isEmpty ? nil : .texts(barredNodes),
+      "metadataRoom": chosenRoom.map { .number(Int64($0.bytes)) },
     ]
   }
 }

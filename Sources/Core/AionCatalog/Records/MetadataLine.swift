@@ -11,7 +11,7 @@ package struct MetadataLine {
     self.value = value
   }
 
-  /// Its share of `Limits.metadataLength`.
+  /// Its share of the room for metadata.
   package var length: Int { key.count + value.count + MetadataRecord.overhead }
 
   package var json: JSONValue {

@@ -8,7 +8,7 @@ package import AionWire
 package struct MetadataRecord: StateRecord {
   package var entry: MetadataEntry
 
-  /// Its share of `Limits.metadataLength`.
+  /// Its share of the room for metadata.
   package var length: Int { entry.key.count + entry.value.count + Self.overhead }
 
   /// About what an entry costs in memory besides its bytes.

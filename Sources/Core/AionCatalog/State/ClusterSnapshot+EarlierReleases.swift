@@ -12,6 +12,7 @@ extension ClusterSnapshot {
     if level < TableDescriptor.kind.level { state.hideTablesOfRanges() }
     for records in Self.recordKinds where records.kind.level > level { state.removeAll(records) }
     if level < .keepsCopies { state.hideFieldsOfLevel3() }
+    if level < .setsRoom { state.hideRoom() }
     state.snapshot.featureLevel = level
     return state.snapshot
   }
@@ -43,6 +44,13 @@ extension ClusterState {
       cluster.barredNodes = []
       put(cluster)
     }
+  }
+
+  fileprivate mutating func hideRoom() {
+    guard snapshot.metadataRoom != Limits.metadataLength else { return }
+    var cluster = snapshot.cluster
+    cluster.metadataRoom = Limits.metadataLength
+    put(cluster)
   }
 
   fileprivate mutating func hideTablesOfRanges() {

@@ -64,7 +64,7 @@ public struct ClusterSnapshot: Sendable {
   package var tableNames = OrderedTree<TableNameKey, Void>()
   package var keyedOrder = OrderedTree<LogIndex, MetadataKey>()
   package var keyedLength = ByteCount.zero
-  /// The part of `Limits.metadataLength` that is in use.
+  /// The part of `metadataRoom` that is in use.
   package var metadataLength = ByteCount.zero
   /// The digest of all records, without that of the counters.
   package var recordDigest = StateDigest.empty

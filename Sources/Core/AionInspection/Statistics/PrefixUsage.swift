@@ -49,7 +49,7 @@ package struct PrefixUsage {
     }
     if others.keys > 0 { table.add(["\(others.size)", grouped(others.keys), "", "(all others)"]) }
     return table.text()
-      + "\n\nall metadata takes \(state.metadataLength) of \(Limits.metadataLength)"
+      + "\n\nall metadata takes \(state.metadataLength) of \(state.metadataRoom)"
   }
 
   package var fields: JSONValue {
@@ -62,7 +62,7 @@ package struct PrefixUsage {
     return JSONValue(fields: [
       "index": .unsigned(state.applied.rawValue),
       "bytes": .number(Int64(state.metadataLength.bytes)),
-      "limit": .number(Int64(Limits.metadataLength.bytes)), "prefixes": .list(prefixes),
+      "limit": .number(Int64(state.metadataRoom.bytes)), "prefixes": .list(prefixes),
       "otherKeys": .number(Int64(others.keys)), "otherBytes": .number(Int64(others.size.bytes)),
     ])
   }

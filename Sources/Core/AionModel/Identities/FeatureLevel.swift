@@ -25,6 +25,8 @@ public struct FeatureLevel: Identity {
   package static let hasRandomSessions: FeatureLevel = 6
   /// From this level on, a condition can be about a range of keys, or about their number.
   package static let checksRanges: FeatureLevel = 6
+  /// From this level on, the room for metadata is a setting in the log.
+  package static let setsRoom: FeatureLevel = 6
 
   /// The features that the level adds, for people; nil for a level that this release does not know.
   public var summary: String? {

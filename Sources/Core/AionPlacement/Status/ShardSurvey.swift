@@ -222,10 +222,12 @@ extension ShardSurvey {
         Self.policyNotice(about: held[0]).description
           + (held.count > 1 ? "; likewise \(held.count - 1) more" : ""))
     }
-    if state.metadataLength.bytes >= Limits.metadataLength.bytes / 10 * 9 {
+    if state.metadataLength.bytes >= state.metadataRoom.bytes / 10 * 9 {
       health.warn(
-        "metadata takes \(state.metadataLength) of \(Limits.metadataLength), and more is refused; "
-          + "aionlog usage DIR shows which prefixes take the room")
+        "metadata takes \(state.metadataLength) of \(state.metadataRoom), and more is refused; "
+          + "aionlog usage DIR shows which prefixes take the room, and aionctl metadata room "
+          + "sets it"
+      )
     }
     if let failure = watch.stalled.passFailure {
       health.warn("the last maintenance pass has failed: \(failure.message)")

@@ -117,8 +117,7 @@ extension Metadata {
     private func requireRoom(for growth: Int, on plane: RemoteControlPlane) async throws {
       let usage = try await plane.ask(
         MetadataUsageQuery(prefix: .init(database: .cluster, bytes: [])))
-      try require(
-        usage.length.bytes + growth, atMost: Limits.metadataLength.bytes, "bytes of all metadata")
+      try require(usage.length.bytes + growth, atMost: usage.room.bytes, "bytes of all metadata")
     }
 
     private func presentEntries(

@@ -19,7 +19,7 @@ public enum Operation: Hashable, Sendable {
   public var neededRole: ClientRole {
     switch self {
     case .read, .snapshot, .changes, .status: .reader
-    case .propose(let batch): batch.raisesFeatureLevel ? .admin : .writer
+    case .propose(let batch): batch.concernsMembers ? .admin : .writer
     case .heartbeat: .writer
     case .manage: .admin
     }
@@ -49,9 +49,12 @@ extension Operation {
 }
 
 extension CommandBatch {
-  /// Whether it raises the feature level. That concerns the members of the group, not the catalog.
-  fileprivate var raisesFeatureLevel: Bool {
-    commands.contains { if case .raiseFeatureLevel = $0 { true } else { false } }
+  /// Whether it changes what the members of the group must know or hold, and not the catalog.
+  fileprivate var concernsMembers: Bool {
+    commands.contains { command in
+      if case .setMetadataRoom = command { return true }
+      return if case .raiseFeatureLevel = command { true } else { false }
+    }
   }
 }
 

@@ -41,8 +41,10 @@ extension MetricsPage {
   mutating func addRecords(of state: ClusterSnapshot) {
     page.single("aion_tables", .gauge, "Tables that have a record.", state.tableRecords.count)
     page.single(
-      "aion_metadata_bytes", .gauge, "Size of the engine's metadata; the limit is 256 MiB.",
-      state.metadataLength.bytes)
+      "aion_metadata_bytes", .gauge, "Size of the engine's metadata.", state.metadataLength.bytes)
+    page.single(
+      "aion_metadata_room_bytes", .gauge, "The size above which more metadata is refused.",
+      state.metadataRoom.bytes)
     let undecided = state.undecided().map(\.id)
     page.single(
       "aion_undecided_transactions", .gauge, "Transactions that are neither committed nor aborted.",

@@ -48,9 +48,9 @@ struct Undrop: CatalogCommand {
       $0.dropped == head.dropped
     }
     // Kept metadata does not count against the limit, so others may have used its room.
-    var length = state.snapshot.metadataLength.bytes
+    var length = 0
     for case .metadata(let record) in rest.map(\.content) { length += record.length }
-    try require(length, atMost: Limits.metadataLength.bytes, "bytes of all metadata")
+    try state.snapshot.requireMetadataRoom(for: length)
     state.bringBack(head)
     for kept in rest {
       // One batch can drop two tables of one name. The second stays kept, with its shards.

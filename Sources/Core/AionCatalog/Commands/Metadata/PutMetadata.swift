@@ -45,8 +45,7 @@ struct PutMetadata: CatalogCommand {
     let record = MetadataRecord(
       entry: MetadataEntry(
         database: target.key.database, key: target.key.bytes, value: value, index: state.index))
-    let total = state.snapshot.metadataLength.bytes + record.length - (current?.length ?? 0)
-    try require(total, atMost: Limits.metadataLength.bytes, "bytes of all metadata")
+    try state.snapshot.requireMetadataRoom(for: record.length - (current?.length ?? 0))
     state.put(record)
     return .done
   }

@@ -1,0 +1,65 @@
+public import AionModel
+import AionText
+import AionWire
+
+struct SetMetadataRoom: CatalogCommand {
+  static let kind = "setMetadataRoom"
+  static let field: UInt32 = 62
+  let room: ByteCount
+
+  var levels: CommandLevels { .since(.setsRoom) }
+  var proposer: Proposer { .client }
+  var hazards: [Hazard] { [] }
+  var subjects: CommandSubjects { .init(movesNoVersion: true) }
+  var fields: JSONFields { ["to": .number(Int64(room.bytes))] }
+
+  func write(to words: inout Words) { words.add("set the room for metadata to \(room)") }
+
+  func encode(into writer: inout WireWriter) { writer.sint(1, Int64(room.bytes)) }
+
+  static func read(_ message: MessageFields, names: inout NodeNames) throws(WireError) -> Command {
+    .setMetadataRoom(ByteCount(Int(try message.signed(1) ?? 0)))
+  }
+
+  func apply(to state: inout ClusterState) throws(ClusterError) -> CommandOutcome {
+    guard room <= Limits.largestMetadataRoom else {
+      throw Refusals.invalidArgument("the room for metadata can be 2 GiB at most")
+    }
+    guard room >= state.snapshot.metadataLength else {
+      throw Refusals.invalidArgument(
+        "the metadata takes \(state.snapshot.metadataLength.bytes) bytes, which is more than a "
+          + "room of \(room.bytes); delete keys first")
+    }
+    var cluster = state.snapshot.cluster
+    guard cluster.metadataRoom != room else { return .done }
+    cluster.metadataRoom = room
+    state.put(cluster)
+    return .done
+  }
+}
+
+extension ClusterSnapshot {
+  /// The most that all metadata may take: keys, values, and 128 bytes for each entry.
+  public var metadataRoom: ByteCount {
+    clusterRecords.read(.cluster) { $0.record.metadataRoom } ?? Limits.metadataLength
+  }
+
+  /// - Parameter growth: In bytes; negative if the metadata shrinks.
+  /// - Throws: `Refusals.overLimit`.
+  package func requireMetadataRoom(for growth: Int) throws(ClusterError) {
+    try require(metadataLength.bytes + growth, atMost: metadataRoom.bytes, "bytes of all metadata")
+  }
+}
+
+extension CommandProposer {
+  /// Sets the most that all metadata may take, which is 256 MiB at first. Needs feature level 6.
+  ///
+  /// Each member keeps all of it in memory. One whose memory or disk is too small for the room
+  /// warns in its events and its status.
+  ///
+  /// - Throws: `Refusals.invalidArgument` if the metadata takes more already, or if the room is
+  ///   above `Limits.largestMetadataRoom`.
+  public func setMetadataRoom(_ room: ByteCount) async throws(ClusterError) {
+    _ = try await propose(.setMetadataRoom(room))
+  }
+}
