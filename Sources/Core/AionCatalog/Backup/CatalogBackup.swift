@@ -48,10 +48,19 @@ extension CatalogBackup {
       origin.bool(7, isUnconfirmed)
       origin.bool(8, true)
     }
-    var bytes = writer.take() + snapshot.encoded()
+    // An array that grows would hold the bytes of a large state twice meanwhile.
+    var bytes = writer.take()
+    bytes.reserveCapacity(snapshot.metadataLength.bytes + Self.chunkLength)
+    var encoder = SnapshotEncoder(snapshot)
+    while encoder.fill(&writer, upTo: Self.chunkLength) {
+      writer.withUnsafeBytes { bytes += $0 }
+      writer.removeAll()
+    }
     bytes += Self.trailer(after: bytes[...])
     return bytes
   }
+
+  private static var chunkLength: Int { 64 << 10 }
 
   /// A second origin, which has only the CRC-32C of the bytes before it. Protobuf merges the two,
   /// and earlier releases skip this one.

@@ -49,5 +49,13 @@ extension MemberRunner {
     if compacting { member.requestSnapshot(effects: &effects) }
   }
 
+  mutating func checkMetadataRoom() {
+    let room = member.catalog.snapshot.metadataRoom
+    guard exchange(&checkedRoom, with: room) != room,
+      let reason = RoomCheck(disk: disk).objection(to: room)
+    else { return }
+    post(PlaneEvent(.warning, "the room for metadata is too large here", ["reason": reason]))
+  }
+
   private var reserve: SpaceReserve { SpaceReserve(directory: directory) }
 }

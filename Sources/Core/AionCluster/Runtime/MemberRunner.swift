@@ -15,7 +15,7 @@ struct MemberRunner: ~Copyable {
   var member: Member
   let directory: MemberDirectory
   var path: String { directory.path }
-  private var disk: DiskUsage?
+  private(set) var disk: DiskUsage?
   let queue: MemberQueue
   private let feed: ChangeFeed
   private let unsettled: UnsettledWrites
@@ -45,6 +45,8 @@ struct MemberRunner: ~Copyable {
   var isWritingSpare = false
   private var replayCost: ReplayCost
   private(set) var hasSnapshotLackedRoom = false
+  /// The last room for metadata that was compared with the memory and the disk.
+  var checkedRoom = Limits.metadataLength
 
   init(
     member: consuming Member, in directory: MemberDirectory, effects: CatalogEffects,
@@ -171,6 +173,7 @@ struct MemberRunner: ~Copyable {
       checkFiles()
       if let reach = member.advancedReach { background.record(reach, in: directory) }
       keepRoom()
+      checkMetadataRoom()
       if replayCost.isSnapshotDue(for: member.catalog.snapshot) {
         member.requestInterimSnapshot(effects: &effects)
       }

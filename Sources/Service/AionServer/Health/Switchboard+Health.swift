@@ -1,3 +1,4 @@
+import AionCatalog
 import AionCluster
 package import AionNode
 import AionRPC
@@ -28,8 +29,11 @@ extension Switchboard {
     let backups = storage?.backupFailure.map { "its scheduled backups fail: \($0)" }
     let isAlone = awaitsJoins.load(ordering: .relaxed) && plane?.hasAlwaysBeenAlone == true
     let joins = "it was restored, and is still alone; run aiond join for each other member"
+    let room = plane.flatMap {
+      RoomCheck(disk: storage?.disk).objection(to: $0.snapshot().metadataRoom)
+    }
     return reloads.warnings(at: .now)
-      + [storage?.lockWarning, backups, isAlone ? joins : nil].compactMap(\.self)
+      + [storage?.lockWarning, backups, room, isAlone ? joins : nil].compactMap(\.self)
   }
 }
 
