@@ -64,10 +64,10 @@ struct ObservationTests {
     }
   }
 
-  @Test("Pages of different states become one state")
+  @Test("Pages of different states become one state, also beside deletions of prefixes")
   func pages() async throws {
     let plane = RestlessPlane()
-    for key in ["a", "b", "c"] { try await plane.put(0, at: key, in: numbers) }
+    for key in ["a", "b", "b/1", "c"] { try await plane.put(0, at: key, in: numbers) }
     let first = try await plane.observe(numbers).first { _ in true }
     #expect(first.map(words) == "a=-3 b=0 c=3")
   }
@@ -84,6 +84,7 @@ struct ObservationTests {
 /// Answers with one entry a page, and makes a transfer before each.
 private final class RestlessPlane: InMemoryPlane, ChangeSource, QuerySender {
   let log = InMemoryLog()
+  let pinTickets = PinTickets(after: 0)
   private let outage: ClusterError?
 
   init(outage: ClusterError? = nil) { self.outage = outage }
@@ -101,7 +102,11 @@ private final class RestlessPlane: InMemoryPlane, ChangeSource, QuerySender {
 
   func answer<Asked: StateQuery>(to query: Asked) async throws(ClusterError) -> Asked.Answer {
     try? await log.atomically { edit in
-      try await edit.add(-1, to: "a")
+      // Starting again after each of these would never end.
+      let first = try await edit.number("a")
+      try edit.deleteAll(from: Keyspace<Int>("n/a"))
+      try edit.put(first - 1, at: "a", in: numbers)
+      try edit.deleteAll(from: Keyspace<Int>("n/b/"))
       try await edit.add(1, to: "c")
     }
     let answer = try query.answer(from: log.snapshot())

@@ -245,6 +245,7 @@ public final class MemberServer: Sendable {
         search, upgrade, Task { await promotion.run() },
         Task { await switchboard.watch.run(on: switchboard) },
         Task { await switchboard.pulse.run(plane) },
+        Task { await switchboard.pins.run { plane.snapshot() } },
         configuration.metrics.map { factory in
           Task { await MetricsReporter.run(source, to: factory) }
         },

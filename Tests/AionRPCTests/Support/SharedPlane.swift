@@ -218,9 +218,10 @@ final class SharedPlane: Sendable {
 }
 
 /// One of the members.
-struct SharedReplica: ControlPlaneService {
+struct SharedReplica: ControlPlaneService, PinningService {
   let plane: SharedPlane
   let replica: ReplicaID
+  var pins = PinnedStates()
 
   func propose(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
     guard plane.leader == replica else { throw plane.refusal() }

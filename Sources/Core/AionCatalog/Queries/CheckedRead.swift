@@ -4,7 +4,7 @@ package import AionModel
 package import AionWire
 
 /// A read of a transaction. It is answered only if the earlier reads still hold. So all answers
-/// are those of one state, although a member keeps nothing between them.
+/// are those of one state, also if the member has not kept the pinned one.
 package struct CheckedRead: StateQuery {
   package static let name = "checked read"
 
@@ -18,6 +18,7 @@ package struct CheckedRead: StateQuery {
   package var subject: StateCondition?
   /// For a further page of a prefix.
   package var after: [UInt8]?
+  package var pin: StatePin?
 
   package struct Answer: Sendable {
     /// What the commit must check. For the catalog, it is also the result of the read.

@@ -10,6 +10,7 @@ package struct MetadataQuery: StateQuery {
   let limit: Int
   /// Asks only for the key that is the prefix. Members before 0.6.0 may answer with a longer one.
   var isExact = false
+  package var pin: StatePin?
 
   package var isBrief: Bool { isExact }
   package var scope: ReadScope { isExact ? .key(prefix) : .prefix(prefix) }

@@ -14,6 +14,11 @@ package enum PageSource: Sendable {
     }
   }
 
+  /// For reads that should see one state; nil if they do anyway.
+  func takeTicket() -> PinTickets.Ticket? {
+    if case .member(let sender, _) = self { sender.pinTickets.take() } else { nil }
+  }
+
   package func page(for query: MetadataQuery) async throws(ClusterError) -> MetadataPage {
     switch self {
     case .state(let state): try query.answer(from: state)

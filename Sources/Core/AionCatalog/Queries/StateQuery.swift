@@ -18,6 +18,9 @@ package protocol StateQuery: Sendable {
 
   var scope: ReadScope { get }
 
+  /// It is sent beside the question.
+  var pin: StatePin? { get }
+
   func answer(from state: ClusterSnapshot) throws(ClusterError) -> Answer
 
   /// The wire form of the question.
@@ -32,10 +35,13 @@ package protocol StateQuery: Sendable {
 extension StateQuery {
   package var isBrief: Bool { false }
   package var scope: ReadScope { .catalog }
+  package var pin: StatePin? { nil }
 }
 
 /// A control plane that has a member answer its queries, because it has no state of its own.
 package protocol QuerySender: CommandProposer {
+  var pinTickets: PinTickets { get }
+
   func answer<Asked: StateQuery>(to query: Asked) async throws(ClusterError) -> Asked.Answer
 
   /// Settles the writes that could affect the query before, within the time of one call.

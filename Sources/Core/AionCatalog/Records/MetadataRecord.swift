@@ -55,11 +55,13 @@ extension MetadataRecord {
 
   package func addToIndexes(of snapshot: inout ClusterSnapshot) -> Bool {
     snapshot.metadataLength += ByteCount(length)
+    snapshot.storedEntryTotal += 1
     return true
   }
 
   package func removeFromIndexes(of snapshot: inout ClusterSnapshot) {
     snapshot.metadataLength -= ByteCount(length)
+    snapshot.discardedLength += ByteCount(length)
   }
 }
 
@@ -67,6 +69,18 @@ extension ClusterSnapshot {
   /// Whether entries can be stored under this id: it is the cluster's, or that of a database.
   package func hasMetadata(in database: DatabaseID) -> Bool {
     database.isCluster || databaseRecords.contains(database)
+  }
+
+  /// About the memory that an earlier state of this process takes beside this one.
+  ///
+  /// - Returns: Nil if this state was loaded anew since, and shares nothing with that one.
+  package func extraMemory(of earlier: ClusterSnapshot) -> ByteCount? {
+    let stored = storedEntryTotal - earlier.storedEntryTotal
+    let discarded = discardedLength - earlier.discardedLength
+    guard stored >= 0, discarded >= .zero, applied >= earlier.applied else { return nil }
+    let entries = Int(UInt32(clamping: applied.rawValue - earlier.applied.rawValue))
+    // Each write copies the leaf of the tree that it changes.
+    return discarded + .kibibytes(2 * max(stored, entries))
   }
 
   /// The entry with this key; nil if there is none.

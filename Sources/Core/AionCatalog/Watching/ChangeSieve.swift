@@ -56,7 +56,7 @@ package struct ChangeSieve: Sendable {
     return state?.effects.draft.summary.topics
   }
 
-  private func likelyTopics(of change: Change) -> [ChangeSummary.Topic] {
+  func likelyTopics(of change: Change) -> [ChangeSummary.Topic] {
     // A batch that `applyOnce` has skipped has the outcome of the earlier one.
     guard (try? change.outcome.get())?.index == change.index else { return [] }
     return change.batch.commands.enumerated().flatMap { place, command -> [ChangeSummary.Topic] in

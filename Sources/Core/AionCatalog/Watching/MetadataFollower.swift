@@ -58,28 +58,25 @@ package struct MetadataFollower: Sendable {
 
   private func isFollowed(_ key: [UInt8]) -> Bool { !query.isExact || key == query.prefix.bytes }
 
-  /// The pages may be of different states. The changes between the oldest and the newest of those
-  /// make one state of them.
+  /// Without their pin, the pages may be of different states. The changes between the oldest and
+  /// the newest of those make one state of them.
   private mutating func list(
     andWatch source: any ChangeSource
   ) async throws(ClusterError) -> OrderedTree<MetadataKey, [UInt8]> {
     let prefix = query.prefix
     var entries = OrderedTree<MetadataKey, [UInt8]>()
-    func set(_ key: [UInt8], to value: [UInt8]?) {
-      if isFollowed(key) { entries[MetadataKey(database: prefix.database, bytes: key)] = value }
-    }
     if era != presentEra, reached != nil { reached = .zero }
     era = presentEra
     let pages = try await pages()
-    for entry in pages.lazy.flatMap(\.entries) { set(entry.key, to: entry.value) }
+    for entry in pages.lazy.flatMap(\.entries) where isFollowed(entry.key) {
+      entries[MetadataKey(database: prefix.database, bytes: entry.key)] = entry.value
+    }
     var through = pages.map(\.index).min() ?? .zero
     let newest = pages.map(\.index).reduce(reached ?? .zero, max)
     // A filtered watch would not say at once that nothing has changed up to there.
-    var sieve = ChangeSieve(.entries(prefix: prefix.bytes, prefix.database))
     while through < newest, era == presentEra {
-      if let gap = sieve.gap { throw gap }
-      let page = sieve.sift(try await appliedPage(from: through.next, of: source))
-      for edit in page.entries.flatMap(\.edits) { set(edit.key, to: edit.value) }
+      let page = try await appliedPage(from: through.next, of: source)
+      for change in page.changes { try apply(change, to: &entries) }
       through = max(through, page.through)
     }
     guard era == presentEra else { throw .otherLog(asked: through.next) }
@@ -88,6 +85,26 @@ package struct MetadataFollower: Sendable {
     changes = MetadataChangeStream(start: source.cursor(of: interest, at: through.next, in: era))
       .makeAsyncIterator()
     return entries
+  }
+
+  /// - Throws: `compacted` after a drop or an undrop, whose keys the change does not name.
+  private func apply(
+    _ change: Change, to entries: inout OrderedTree<MetadataKey, [UInt8]>
+  ) throws(ClusterError) {
+    let (prefix, database) = (query.prefix.bytes, query.prefix.database)
+    for topic in ChangeSieve(.entries(prefix: prefix, database)).likelyTopics(of: change) {
+      if case .entry(let key, let value, database) = topic {
+        guard key.starts(with: prefix), isFollowed(key) else { continue }
+        entries[MetadataKey(database: database, bytes: key)] = value
+      } else if case .manyEntries(database, let deleted) = topic {
+        guard !deleted.isEmpty else {
+          throw .compacted(asked: change.index, oldest: change.index.next)
+        }
+        let run = entries.elements(under: MetadataKey(database: database, bytes: deleted))
+        guard let first = run.first?.key, let last = run.last?.key else { continue }
+        entries.removeAll(in: first...last) { _ in }
+      }
+    }
   }
 
   private func appliedPage(
@@ -118,10 +135,15 @@ package struct MetadataFollower: Sendable {
   }
 
   private func pages(from source: PageSource) async throws(ClusterError) -> [MetadataPage] {
-    var pages = [try await source.page(for: query)]
-    while !query.isExact, let after = pages.last?.next {
-      pages.append(try await source.page(for: MetadataQuery(prefix: query.prefix, after: after)))
-    }
+    guard !query.isExact else { return [try await source.page(for: query)] }
+    let ticket = source.takeTicket()
+    defer { withExtendedLifetime(ticket) {} }
+    var pages: [MetadataPage] = []
+    repeat {
+      var next = MetadataQuery(prefix: query.prefix, after: pages.last?.next)
+      next.pin = ticket?.pin(at: pages.last?.index)
+      pages.append(try await source.page(for: next))
+    } while pages.last?.next != nil
     return pages
   }
 }

@@ -158,12 +158,16 @@ extension AtomicEdit {
   ) async throws(ClusterError) -> CheckedRead.Answer {
     await beginRead()
     defer { endRead() }
+    var isPinned = false
     let question = try step { draft throws(ClusterError) in
       if let creation { try draft.add(creation) }
+      isPinned = !draft.hasWrites
       return draft.beginRead(of: subject, after: after)
     }
     let outcome: Result<CheckedRead.Answer, ClusterError>
-    do { outcome = .success(try await source.answer(to: consume question)) } catch {
+    do {
+      outcome = .success(try await source.answer(to: consume question, isPinned: isPinned))
+    } catch {
       // Swift cancels an `async let` that is not used. The closure learns nothing from that.
       if error == .cancelled, creation == nil { throw error }
       outcome = .failure(error)

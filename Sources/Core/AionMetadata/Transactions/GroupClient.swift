@@ -6,6 +6,7 @@ package protocol GroupClient: ServerClient {
   /// The same for all control planes that share their connections.
   var connections: ObjectIdentifier { get }
   var currentLog: LogOfClient { get }
+  var pinTickets: PinTickets { get }
 
   /// A local copy with every acknowledged write; nil if the client keeps none.
   nonisolated(nonsending) func synchronizedCopy() async throws(ClusterError) -> ClusterSnapshot?

@@ -131,7 +131,7 @@ final class Transaction {
 }
 
 extension ClusterError {
-  fileprivate var isOutage: Bool {
+  var isOutage: Bool {
     if case .unreachable = self { return true }
     if case .notLeader = self { return true }
     return self == .outcomeUnknown

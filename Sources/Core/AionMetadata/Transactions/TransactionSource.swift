@@ -13,8 +13,14 @@ final class TransactionSource: @unchecked Sendable {
   private var state: ClusterSnapshot?
   /// The log that has answered the first read.
   private var log: LogOfClient?
+  private var ticket: PinTickets.Ticket?
+  /// Whether this attempt has found that its member does not have the pinned state.
+  private var hasLostPin = false
   /// The earlier writes that could not be settled, and why.
   private var unsettled: (footprint: WriteFootprint, reason: ClusterError)?
+
+  /// So many conditions cost less than the request that a lost pin would waste.
+  private static let fewConditions = 64
 
   init(_ plane: some CommandProposer) {
     self.plane = plane
@@ -26,6 +32,7 @@ final class TransactionSource: @unchecked Sendable {
   /// which of them it will read. If one stays unsettled, it may only read what that cannot affect.
   nonisolated(nonsending) func begin() async throws(ClusterError) {
     unsettled = nil
+    hasLostPin = false
     guard let settler = plane.pendingSettler else { return }
     do throws(ClusterError) { try await settler.settle(before: .transaction) } catch {
       guard error != .cancelled else { throw error }
@@ -37,8 +44,10 @@ final class TransactionSource: @unchecked Sendable {
     if let unsettled, unsettled.footprint.affects(scope) { throw unsettled.reason }
   }
 
+  /// - Parameter isPinned: Whether a member should keep to the state of the earlier reads. An
+  ///   attempt that has written learns of a conflict sooner from the present state.
   nonisolated(nonsending) func answer(
-    to read: CheckedRead
+    to read: CheckedRead, isPinned: Bool = false
   ) async throws(ClusterError) -> CheckedRead.Answer {
     try requireSettled(read.scope)
     guard let client else {
@@ -46,6 +55,11 @@ final class TransactionSource: @unchecked Sendable {
       let current = try await plane.read(.nothing) { $0 }
       state = current
       return try answer(to: read, from: current)
+    }
+    var read = read
+    if isPinned {
+      ticket = ticket ?? client.pinTickets.take()
+      read.pin = ticket?.pin(at: read.checkedAt)
     }
     let answer = try await answer(to: read, by: client)
     guard answer.level >= .checksConditions else {
@@ -66,7 +80,7 @@ final class TransactionSource: @unchecked Sendable {
         if let state {
           outcome = .success(try read.answer(from: state))
         } else {
-          outcome = .success(try await client.send(read, in: before.era))
+          outcome = .success(try await send(read, by: client, in: before.era))
         }
       } catch {
         outcome = .failure(error)
@@ -78,6 +92,26 @@ final class TransactionSource: @unchecked Sendable {
       }
       guard log == nil else { throw refusal }
     }
+  }
+
+  /// The pinned state needs no check of the earlier reads. If each request repeated them all, the
+  /// cost of a transaction would grow with the square of its reads.
+  nonisolated(nonsending) private func send(
+    _ read: CheckedRead, by client: some GroupClient, in era: Era
+  ) async throws(ClusterError) -> CheckedRead.Answer {
+    if read.pin != nil, read.conditions.count > Self.fewConditions, !hasLostPin {
+      var unchecked = read
+      unchecked.conditions = []
+      do throws(ClusterError) {
+        let answer = try await client.send(unchecked, in: era)
+        if answer.page.index == read.checkedAt { return answer }
+      } catch {
+        // A refusal may come from a later state.
+        if error.isOutage || error == .cancelled { throw error }
+      }
+      hasLostPin = true
+    }
+    return try await client.send(read, in: era)
   }
 
   private func answer(

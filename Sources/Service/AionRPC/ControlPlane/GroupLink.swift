@@ -12,6 +12,7 @@ final class GroupLink: CommandProposer {
   let directory: ReplicaDirectory
   let timeouts: AttemptTimeouts
   let nodes = RunningNodes()
+  let pinTickets = PinTickets(after: .random(in: 0 ... .max))
   let configuration: RemoteConfiguration
   let time: @Sendable () -> ContinuousClock.Instant
   private let sleep: @Sendable (Duration) async -> Void

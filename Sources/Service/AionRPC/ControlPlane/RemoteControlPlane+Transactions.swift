@@ -60,6 +60,7 @@ extension RemoteControlPlane: GroupClient {
 extension CachedControlPlane: GroupClient {
   package var connections: ObjectIdentifier { remote.connections }
   package var currentLog: LogOfClient { remote.currentLog }
+  package var pinTickets: PinTickets { remote.pinTickets }
 
   nonisolated(nonsending) package func synchronizedCopy() async throws(ClusterError)
     -> ClusterSnapshot?

@@ -118,15 +118,21 @@ public struct OperationServer<Service: ControlPlaneService>: Sendable {
   }
 
   private func begin(_ request: QueryRequest, answer: PendingAnswer) -> Bool {
-    service.snapshot(for: .versions, request.freshness) { state in
+    @Sendable func reply(from state: Result<ClusterSnapshot, ClusterError>, _ pins: PinnedStates?) {
       answer.inTurn {
         do throws(ClusterError) {
-          return OperationAnswer.read(try request.query.readAnswer(from: state.get())).encoded()
+          return OperationAnswer.read(try request.answer(from: state.get(), keptIn: pins)).encoded()
         } catch {
           return OperationAnswer.refused(error).encoded()
         }
       }
     }
+    let pins = request.pins(of: service)
+    guard let state = request.pinnedState(in: pins) else {
+      return service.snapshot(for: .versions, request.freshness) { reply(from: $0, pins) }
+    }
+    reply(from: .success(state), nil)
+    return true
   }
 
   /// The operation, if the client's role allows it.

@@ -8,12 +8,14 @@ package import AionWire
 package struct QueryRequest: Sendable {
   let query: any StateQuery
   let freshness: Freshness
+  let pin: StatePin?
   /// That of the index in `freshness`. It is not sent.
   var era: Era?
 
   package init(_ query: some StateQuery, _ freshness: Freshness) {
     self.query = query
     self.freshness = freshness
+    pin = query.pin
   }
 }
 
@@ -35,7 +37,25 @@ extension QueryRequest: FurtherRequest {
   package func serve(
     by service: some ControlPlaneService, for client: ClientIdentity, through items: ItemStream
   ) async throws(ClusterError) -> OperationAnswer {
-    .read(try query.readAnswer(from: await service.snapshot(freshness)))
+    let pins = pins(of: service)
+    if let state = pinnedState(in: pins) { return .read(try query.readAnswer(from: state)) }
+    return .read(try answer(from: await service.snapshot(freshness), keptIn: pins))
+  }
+
+  /// Nil if the request has no pin, or the service keeps none.
+  func pins(of service: some ControlPlaneService) -> PinnedStates? {
+    pin == nil ? nil : (service as? any PinningService)?.pins
+  }
+
+  func pinnedState(in pins: PinnedStates?) -> ClusterSnapshot? {
+    pin.flatMap { pins?.state(for: $0) }
+  }
+
+  func answer(
+    from state: ClusterSnapshot, keptIn pins: PinnedStates?
+  ) throws(ClusterError) -> ReadAnswer {
+    if let pin { pins?.keep(state, for: pin) }
+    return try query.readAnswer(from: state)
   }
 
   package static var number: UInt32 { 11 }
@@ -45,6 +65,7 @@ extension QueryRequest: FurtherRequest {
       $0.string(1, type(of: query).name)
       $0.message(2) { query.encode(into: &$0) }
       $0.message(3) { freshness.encode(into: &$0) }
+      if let pin { $0.message(4) { pin.encode(into: &$0) } }
     }
   }
 
@@ -56,6 +77,7 @@ extension QueryRequest: FurtherRequest {
     else { throw reader.missing(Self.number) }
     query = try known.init(try fields.required(2))
     freshness = try Freshness(try fields.required(3))
+    pin = try fields.message(4).map { pin throws(WireError) in try StatePin(pin) }
   }
 }
 
@@ -77,6 +99,8 @@ extension StateQuery {
 }
 
 extension RemoteControlPlane: QuerySender {
+  package var pinTickets: PinTickets { link.pinTickets }
+
   /// Has a member answer the query. If the member's release does not know the query or a column,
   /// or if the answer is longer than a frame, it is computed here from the complete state.
   package func answer<Asked: StateQuery>(

@@ -16,6 +16,7 @@ final class Switchboard: Host, FoundedHost, ReplicaDelegate {
   let peerSettings: PeerSettings
   let reloads = ReloadRecord()
   let pulse = ReadPulse()
+  let pins = PinnedStates()
   let memberStatuses: MemberStatuses
   /// False until the feature level of a new group is decided.
   let isFounded = Atomic(false)

@@ -8,10 +8,11 @@ import AionRPC
 import AionRaft
 
 /// The operations that this member offers to clients.
-struct ReplicaService: ControlPlaneService, FeedService {
+struct ReplicaService: ControlPlaneService, FeedService, PinningService {
   let switchboard: Switchboard
 
   var cluster: ClusterID { switchboard.cluster }
+  var pins: PinnedStates { switchboard.pins }
 
   func plane() throws(ClusterError) -> ReplicatedControlPlane {
     guard let plane = switchboard.plane else { throw .closed }

@@ -1,0 +1,66 @@
+// aion.v1.StatePin (Docs/schema/aion/v1/operation.proto)
+
+package import AionModel
+package import AionWire
+import Synchronization
+
+/// Asks a member to answer several reads from one state.
+///
+/// The member keeps the state of its answer under the ticket. A later read that names the ticket
+/// and that state's index is answered from it. Nothing is promised: the member may have dropped the
+/// state, or be of a release that ignores pins, and then answers from its present state. The reader
+/// sees that by the index of the answer, so no pin is needed for safety.
+package struct StatePin: Hashable, Sendable {
+  package let ticket: UInt64
+  /// Nil for the first read.
+  package let index: LogIndex?
+
+  package init(ticket: UInt64, index: LogIndex?) {
+    self.ticket = ticket
+    self.index = index
+  }
+
+  package func encode(into writer: inout WireWriter) {
+    writer.varint(1, ticket)
+    if let index { writer.alwaysVarint(2, index.rawValue) }
+  }
+
+  package init(_ message: MessageFields) throws(WireError) {
+    ticket = try message.number(1)
+    index = try message.has(2) ? LogIndex(try message.number(2)) : nil
+  }
+}
+
+/// The tickets of one client. The next reader gets that of one that has ended, and so replaces its
+/// state on the member. So a client pins as many states as it has readers at one time, and needs no
+/// request to let them go.
+package final class PinTickets: Sendable {
+  /// It is free again once it has no reference.
+  package final class Ticket: Sendable {
+    private let number: UInt64
+    private let owner: PinTickets
+
+    fileprivate init(_ number: UInt64, of owner: PinTickets) {
+      self.number = number
+      self.owner = owner
+    }
+
+    deinit { owner.numbers.withLock { [number] in $0.free.append(number) } }
+
+    package func pin(at index: LogIndex?) -> StatePin { StatePin(ticket: number, index: index) }
+  }
+
+  private let numbers: Mutex<(free: [UInt64], last: UInt64)>
+
+  /// - Parameter start: A random number, so that clients have different tickets.
+  package init(after start: UInt64) { numbers = Mutex(([], start)) }
+
+  package func take() -> Ticket {
+    let number = numbers.withLock { numbers in
+      if let free = numbers.free.popLast() { return free }
+      numbers.last &+= 1
+      return numbers.last
+    }
+    return Ticket(number, of: self)
+  }
+}
