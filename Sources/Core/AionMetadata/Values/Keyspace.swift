@@ -24,6 +24,18 @@ public struct Keyspace<Value: Codable & Sendable>: Sendable {
     self.database = database
   }
 
+  /// The keyspace of the keys that begin with these parts. No part reaches into the keys of
+  /// another, whatever characters it has.
+  ///
+  ///     let tables = Keyspace<Table>("table/")
+  ///     try await plane.atomically { try $0.deleteAll(from: tables.within("sales")) }
+  ///
+  /// This keeps the keys of `tables.within("sales/eu")`.
+  public func within(_ first: any KeyPart, _ others: any KeyPart...) -> Keyspace {
+    let parts = ([first] + others).map { String.escaped($0) + String.partEnd }
+    return Keyspace(prefix + parts.joined(), in: database)
+  }
+
   var storedPrefix: MetadataKey { stored("") }
 
   package func stored(_ key: String) -> MetadataKey {
