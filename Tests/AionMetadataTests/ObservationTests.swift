@@ -1,4 +1,5 @@
 import AionServer
+import Synchronization
 import Testing
 
 @Suite("Observation", .serialized, .timeLimit(.minutes(5)))
@@ -62,6 +63,59 @@ struct ObservationTests {
       }
       #expect(counts == [1_100, 0, 1_100, 0])
     }
+  }
+
+  @Test(
+    "A busy observer of the newest state leaves out the others, and ends at the close",
+    arguments: PlaneKind.allCases)
+  func newest(on kind: PlaneKind) async throws {
+    try await kind.run { tested in
+      try await tested.plane.put(0, at: "gone", in: numbers)
+      var all = tested.plane.observeNewest(numbers).makeAsyncIterator()
+      #expect(try await all.next(isolation: nil).map(words) == "gone=0")
+      try await tested.other.delete("gone", from: numbers)
+      for value in 1...200 { try await tested.other.put(value, at: value % 40, in: numbers) }
+      let present = try await tested.stored
+      var outdated = 0
+      while try await all.next(isolation: nil).map(words) ?? present != present { outdated += 1 }
+      #expect(outdated < 50)
+      #expect(try await tested.plane.observeNewest(0, in: numbers).first { _ in true } == 200)
+      await tested.close()
+      #expect(try await all.next(isolation: nil).map(words) == nil)
+    }
+  }
+
+  @Test("An observer of the newest state ends when it is cancelled, or finds no database")
+  func newestEnding() async throws {
+    let plane = InMemoryControlPlane()
+    await #expect(throws: ClusterError.unknownDatabase(.id(9))) {
+      try await plane.observeNewest(Keyspace<Int>("n/", in: 9)).first { _ in true }
+    }
+    let (begun, signal) = AsyncStream<Void>.makeStream()
+    let observer = Task { for try await _ in plane.observeNewest(numbers) { signal.finish() } }
+    for await _ in begun {}
+    observer.cancel()
+    await #expect(throws: ClusterError.cancelled) { try await observer.value }
+  }
+
+  @Test("Observers and listings can go past a value that does not decode, and name it")
+  func invalid() async throws {
+    let (plane, texts) = (InMemoryControlPlane(), Keyspace<String>("n/"))
+    let skipped = Mutex<[String]>([])
+    let readable = numbers.skippingInvalid { key, _ in skipped.withLock { $0.append(key) } }
+    try await plane.put("one", at: "a", in: texts)
+    try await plane.put(2, at: "b", in: numbers)
+    #expect(try words(await plane.list(readable).reduce([]) { $0 + [$1] }) == "b=2")
+    #expect(try words(plane.snapshot().list(readable)) == "b=2")
+    #expect(try words(await plane.atomically { try await $0.list(readable) }) == "b=2")
+    await #expect(throws: ClusterError.self) { try await plane.get("a", from: readable) }
+    var all = plane.observe(readable).makeAsyncIterator()
+    #expect(try await all.next(isolation: nil).map(words) == "b=2")
+    try await plane.put(1, at: "a", in: numbers)
+    try await plane.put("two", at: "b", in: texts)
+    #expect(try await all.next(isolation: nil).map(words) == "a=1 b=2")
+    #expect(try await all.next(isolation: nil).map(words) == "a=1")
+    #expect(skipped.withLock { $0 } == ["a", "a", "a", "a", "b"])
   }
 
   @Test("Pages of different states become one state, also beside deletions of prefixes")

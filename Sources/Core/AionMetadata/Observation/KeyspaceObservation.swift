@@ -5,16 +5,29 @@ import AionModel
 struct KeyspaceObservation<Value: Codable & Sendable>: AsyncSequence, AsyncIteratorProtocol,
   Sendable
 {
+  private typealias Entry = Keyspace<Value>.Entry
+
+  /// For more changes than these, one copy of the array is cheaper than moving its end for each.
+  private static var fewChanges: Int { 16 }
+
   private let keyspace: Keyspace<Value>
+  private let skipsOlderStates: Bool
   /// Nil after the end, and after an error.
   private var follower: MetadataFollower?
+  /// Has a copy of the follower, from the first element on.
+  private var newest: NewestUpdates?
+  /// Without the entries that the keyspace skips.
   private var stored = OrderedTree<MetadataKey, [UInt8]>()
   /// In the order of `stored`.
-  private var entries: [Keyspace<Value>.Entry] = []
+  private var entries: [Entry] = []
 
-  init(of keyspace: Keyspace<Value>, by follower: MetadataFollower) {
+  init(
+    of keyspace: Keyspace<Value>, _ query: MetadataQuery, on plane: some CommandProposer,
+    skipsOlderStates: Bool = false
+  ) {
     self.keyspace = keyspace
-    self.follower = follower
+    self.skipsOlderStates = skipsOlderStates
+    follower = MetadataFollower(of: query, on: plane)
   }
 
   func makeAsyncIterator() -> Self { self }
@@ -23,7 +36,7 @@ struct KeyspaceObservation<Value: Codable & Sendable>: AsyncSequence, AsyncItera
     isolation actor: isolated (any Actor)?
   ) async throws(ClusterError) -> [Keyspace<Value>.Entry]? {
     do throws(ClusterError) {
-      while let update = try await follower?.next() {
+      while let update = try await nextUpdate() {
         switch update {
         case .all(let listed): try replace(by: listed)
         case .edits(let edits): guard try apply(edits) else { continue }
@@ -32,15 +45,29 @@ struct KeyspaceObservation<Value: Codable & Sendable>: AsyncSequence, AsyncItera
       }
     } catch {
       follower = nil
+      newest = nil
       guard error == .closed else { throw error }
     }
     return nil
   }
 
+  nonisolated(nonsending) private mutating func nextUpdate() async throws(ClusterError)
+    -> MetadataFollower.Update?
+  {
+    guard skipsOlderStates else { return try await follower?.next() }
+    if newest == nil, let follower { newest = NewestUpdates(of: follower, in: keyspace.database) }
+    return try await newest?.next()
+  }
+
   private mutating func replace(by listed: OrderedTree<MetadataKey, [UInt8]>) throws(ClusterError) {
     stored = listed
-    entries = try listed.elements.map { entry throws(ClusterError) in
-      try keyspace.entry(key: entry.key.bytes, value: entry.value)
+    entries = []
+    for (key, value) in listed.elements {
+      if let entry = try keyspace.entry(key: key.bytes, value: value) {
+        entries.append(entry)
+      } else {
+        stored[key] = nil
+      }
     }
   }
 
@@ -50,15 +77,35 @@ struct KeyspaceObservation<Value: Codable & Sendable>: AsyncSequence, AsyncItera
     let last = Dictionary(
       edits.map { (MetadataKey(database: keyspace.database, bytes: $0.key), $0.value) }
     ) { $1 }
-    let changed = last.filter { stored[$0.key] != $0.value }.sorted { $0.key < $1.key }
-    for (key, value) in changed {
-      let place = stored.rank(of: key)
-      let new = try value.map { value throws(ClusterError) in
-        [try keyspace.entry(key: key.bytes, value: value)]
+    var changes: [(place: Range<Int>, key: MetadataKey, bytes: [UInt8]?, new: [Entry])] = []
+    for (key, value) in last.filter({ stored[$0.key] != $0.value }).sorted(by: { $0.key < $1.key })
+    {
+      let place = stored.rank(of: key)..<stored.rank(after: key)
+      if let value, let entry = try keyspace.entry(key: key.bytes, value: value) {
+        changes.append((place, key, value, [entry]))
+      } else if !place.isEmpty {
+        changes.append((place, key, nil, []))
       }
-      entries.replaceSubrange(place..<stored.rank(after: key), with: new ?? [])
-      stored[key] = value
     }
-    return !changed.isEmpty
+    replaceEntries(changes.map { ($0.place, $0.new) })
+    for change in changes { stored[change.key] = change.bytes }
+    return !changes.isEmpty
+  }
+
+  /// - Parameter changes: In ascending order, with their places before any of them.
+  private mutating func replaceEntries(_ changes: [(place: Range<Int>, new: [Entry])]) {
+    guard changes.count > Self.fewChanges else {
+      for (place, new) in changes.reversed() { entries.replaceSubrange(place, with: new) }
+      return
+    }
+    var merged: [Entry] = []
+    var copied = 0
+    for (place, new) in changes {
+      merged += entries[copied..<place.lowerBound]
+      merged += new
+      copied = place.upperBound
+    }
+    merged += entries[copied...]
+    entries = merged
   }
 }

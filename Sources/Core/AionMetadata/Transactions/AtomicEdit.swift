@@ -39,9 +39,7 @@ public final class AtomicEdit: Sendable {
   nonisolated(nonsending) public func list<Value>(
     _ keyspace: Keyspace<Value>
   ) async throws(ClusterError) -> [Keyspace<Value>.Entry] {
-    try await entries(under: keyspace.storedPrefix).map { entry throws(ClusterError) in
-      try keyspace.entry(key: entry.key.bytes, value: entry.value)
-    }
+    try keyspace.entries(await entries(under: keyspace.storedPrefix))
   }
 
   /// Stores a value at the commit.

@@ -71,9 +71,7 @@ extension ClusterSnapshot {
     _ keyspace: Keyspace<Value>
   ) throws(ClusterError) -> [Keyspace<Value>.Entry] {
     guard hasMetadata(in: keyspace.database) else { throw .unknownDatabase(.id(keyspace.database)) }
-    return try metadataRecords.elements(under: keyspace.storedPrefix).map {
-      element throws(ClusterError) in
-      try keyspace.entry(key: element.key.bytes, value: element.value.record.entry.value)
-    }
+    let run = metadataRecords.elements(under: keyspace.storedPrefix)
+    return try keyspace.entries(run.lazy.map { (key: $0.key, value: $0.value.record.entry.value) })
   }
 }

@@ -17,6 +17,8 @@ public struct Keyspace<Value: Codable & Sendable>: Sendable {
   public let prefix: String
   /// The database with which the entries are dropped; `DatabaseID.cluster` for none.
   public let database: DatabaseID
+  /// Nil if an entry that does not decode ends its listing.
+  private var reportInvalid: (@Sendable (String, ClusterError) -> Void)?
 
   /// - Parameter prefix: End it with a separator. Otherwise `plan` also lists the keys of `planet`.
   public init(_ prefix: String, in database: DatabaseID = .cluster) {
@@ -33,7 +35,25 @@ public struct Keyspace<Value: Codable & Sendable>: Sendable {
   /// This keeps the keys of `tables.within("sales/eu")`.
   public func within(_ first: any KeyPart, _ others: any KeyPart...) -> Keyspace {
     let parts = ([first] + others).map { String.escaped($0) + String.partEnd }
-    return Keyspace(prefix + parts.joined(), in: database)
+    var narrowed = Keyspace(prefix + parts.joined(), in: database)
+    narrowed.reportInvalid = reportInvalid
+    return narrowed
+  }
+
+  /// The same keyspace, whose listings and observers go past an entry that does not decode.
+  ///
+  ///     let readable = tenants.skippingInvalid { key, error in log(error) }
+  ///
+  /// They leave such an entry out, and it does not count towards a limit. `get` still throws.
+  ///
+  /// - Parameter report: Gets the key without the prefix, and the reason, each time that the entry
+  ///   is met.
+  public func skippingInvalid(
+    _ report: @escaping @Sendable (_ key: String, _ error: ClusterError) -> Void
+  ) -> Keyspace {
+    var lenient = self
+    lenient.reportInvalid = report
+    return lenient
   }
 
   var storedPrefix: MetadataKey { stored("") }
@@ -42,11 +62,41 @@ public struct Keyspace<Value: Codable & Sendable>: Sendable {
     MetadataKey(database: database, bytes: Array((prefix + key).utf8))
   }
 
-  func entry(key: [UInt8], value: [UInt8]) throws(ClusterError) -> Entry {
-    let stored = MetadataKey(database: database, bytes: key)
-    guard let name = String(validating: key.dropFirst(prefix.utf8.count), as: UTF8.self) else {
-      throw Refusals.invalidValue("\(stored.words) has a key that is no UTF-8; read it as bytes")
+  /// Nil if it is skipped.
+  func entry(key: [UInt8], value: [UInt8]) throws(ClusterError) -> Entry? {
+    guard let name = try name(of: key) else { return nil }
+    do throws(ClusterError) {
+      return (name, try StoredJSON.decode(value, at: MetadataKey(database: database, bytes: key)))
+    } catch {
+      try skip(name, because: error)
+      return nil
     }
-    return (name, try StoredJSON.decode(value, at: stored))
+  }
+
+  /// A stored key without the prefix; nil if it is skipped.
+  func name(of key: [UInt8]) throws(ClusterError) -> String? {
+    let own = key.dropFirst(prefix.utf8.count)
+    if let name = String(validating: own, as: UTF8.self) { return name }
+    let words = MetadataKey(database: database, bytes: key).words
+    try skip(
+      String(decoding: own, as: UTF8.self),
+      because: Refusals.invalidValue("\(words) has a key that is no UTF-8; read it as bytes"))
+    return nil
+  }
+
+  private func skip(_ name: String, because error: ClusterError) throws(ClusterError) {
+    guard let reportInvalid else { throw error }
+    reportInvalid(name, error)
+  }
+
+  func entries(
+    _ stored: some Sequence<(key: MetadataKey, value: [UInt8])>
+  ) throws(ClusterError) -> [Entry] {
+    var entries: [Entry] = []
+    entries.reserveCapacity(stored.underestimatedCount)
+    for (key, value) in stored {
+      if let entry = try entry(key: key.bytes, value: value) { entries.append(entry) }
+    }
+    return entries
   }
 }

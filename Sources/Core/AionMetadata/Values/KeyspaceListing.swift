@@ -22,11 +22,13 @@ struct KeyspaceListing<Value: Codable & Sendable>: AsyncSequence, AsyncIteratorP
     isolation actor: isolated (any Actor)?
   ) async throws(ClusterError) -> Keyspace<Value>.Entry? {
     if source == nil { source = try await PageSource(plane, for: .prefix(keyspace.storedPrefix)) }
-    if entries.isEmpty, let query = nextPage, let page = try await source?.page(for: query) {
-      entries = page.entries[...]
-      nextPage = page.next.map { MetadataQuery(prefix: keyspace.storedPrefix, after: $0) }
+    while true {
+      if entries.isEmpty, let query = nextPage, let page = try await source?.page(for: query) {
+        entries = page.entries[...]
+        nextPage = page.next.map { MetadataQuery(prefix: keyspace.storedPrefix, after: $0) }
+      }
+      guard let stored = entries.popFirst() else { return nil }
+      if let entry = try keyspace.entry(key: stored.key, value: stored.value) { return entry }
     }
-    guard let entry = entries.popFirst() else { return nil }
-    return try keyspace.entry(key: entry.key, value: entry.value)
   }
 }
