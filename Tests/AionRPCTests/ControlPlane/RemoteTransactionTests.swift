@@ -37,6 +37,20 @@ struct RemoteTransactionTests {
     await endpoint.close()
   }
 
+  @Test("Below level 6 it takes no answer about a range, which an earlier member would not read")
+  func ranges() async throws {
+    shared.apply(CommandBatch(.raiseFeatureLevel(to: 5)))
+    let endpoint = try await shared.serve(1)
+    let plane = RemoteControlPlane(to: endpoint)
+    await #expect(throws: ClusterError.needsFeatureLevel(6, current: 5)) {
+      try await plane.atomically { try await $0.list(numbers, limit: 1) }
+    }
+    await #expect(throws: ClusterError.needsFeatureLevel(6, current: 5)) {
+      try await plane.atomically { try await $0.count(numbers) }
+    }
+    await endpoint.close()
+  }
+
   @Test(
     "It does not follow its client to a restored group", arguments: ["read", "commit", "session"])
   func restored(at step: String) async throws {
@@ -80,6 +94,46 @@ struct RemoteTransactionTests {
     #expect(try await cache.get("a", from: numbers) == nil)
     #expect(cache.activity.divergences == 0)
     cache.close()
+    await endpoint.close()
+  }
+
+  @Test("A cache of level 5 follows transactions on ranges, and goes on after a new room")
+  func cacheOfLevel5() async throws {
+    shared.apply(CommandBatch(.raiseFeatureLevel(to: 6)))
+    let endpoint = try await shared.serve(1, clientLevel: 5)
+    let plane = RemoteControlPlane(to: endpoint)
+    let cache = try await CachedControlPlane.start(RemoteControlPlane(to: endpoint))
+    for (number, fetches) in [1, 1, 2].enumerated() {
+      if fetches == 2 { try await plane.setMetadataRoom(.gibibytes(1)) }
+      try await plane.atomically { try $0.put(await $0.count(numbers), at: number, in: numbers) }
+      try await cache.synchronize()
+      #expect(try await cache.get(number, from: numbers) == number)
+      #expect(cache.activity.snapshots == fetches)
+    }
+    #expect(cache.activity.divergences == 0)
+    cache.close()
+    await endpoint.close()
+  }
+
+  @Test("A member that does not know ranges gives its state, and so never other keys")
+  func earlierMember() async throws {
+    shared.apply(CommandBatch(.raiseFeatureLevel(to: 5)))
+    for key in ["n/a", "n/b", "n/c"] {
+      shared.apply(CommandBatch(.putMetadata(Array(key.utf8), value: [0x31])))
+    }
+    let server = OperationServer(SharedReplica(plane: shared, replica: 1))
+    let endpoint = try await Endpoint.start(
+      for: TestHost(1) { request, client, items in
+        let isNew = [RangeQuery.name, CountQuery.name].contains {
+          request.payload.contains($0.utf8)
+        }
+        if isNew { return .failure(.notUnderstood("no such query")) }
+        return await server.serve(request, for: client, through: items)
+      })
+    let plane = RemoteControlPlane(to: endpoint)
+    #expect(try await plane.list(numbers, reversed: true, limit: 1).map(\.key) == ["c"])
+    #expect(try await plane.keys(numbers, before: "c") == ["a", "b"])
+    #expect(try await plane.count(numbers, after: "a") == 2)
     await endpoint.close()
   }
 

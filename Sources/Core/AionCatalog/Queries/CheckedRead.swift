@@ -18,6 +18,10 @@ package struct CheckedRead: StateQuery {
   package var subject: StateCondition?
   /// For a further page of a prefix.
   package var after: [UInt8]?
+  /// In place of a subject. The reader makes the condition, because it knows how far it has looked.
+  package var listing: RangeQuery?
+  /// In place of a subject: ranges of one database to count, the widest first.
+  package var counted: [MetadataRange] = []
   package var pin: StatePin?
 
   package struct Answer: Sendable {
@@ -25,6 +29,8 @@ package struct CheckedRead: StateQuery {
     package var condition: StateCondition?
     package var page: MetadataPage
     package let level: FeatureLevel
+    /// One for each of `counted`.
+    package var counts: [Int] = []
   }
 
   /// Each read applies the steps again, so their cost grows with the square of their number.
@@ -32,9 +38,14 @@ package struct CheckedRead: StateQuery {
 
   package init() {}
 
+  /// A member at a lower level may be of a release that has skipped a part of the question.
+  package var neededLevel: FeatureLevel { range == nil ? .checksConditions : .checksRanges }
+
+  private var range: MetadataRange? { listing?.range ?? counted.first }
+
   package var scope: ReadScope {
     switch subject?.fact {
-    case nil: .nothing
+    case nil: range.map { .range($0) } ?? .nothing
     case .key(let key, _): .key(key)
     case .prefix(let prefix, _, _): .prefix(prefix)
     case .range(let range, _, _): .range(range)
@@ -47,7 +58,7 @@ package struct CheckedRead: StateQuery {
       if case .key = condition.fact { true } else { false }
     }
     return steps.isEmpty && conditions.count <= 64 && conditions.allSatisfy(isKey)
-      && subject.map(isKey) ?? true
+      && subject.map(isKey) ?? true && listing == nil && counted.count <= 1
   }
 
   /// - Throws: `Refusals.conditionFailed` for a conflict; the refusal of a step.
@@ -60,22 +71,27 @@ package struct CheckedRead: StateQuery {
     let future = steps.isEmpty ? nil : try state.rehearsing(steps)
     var answer = Answer(
       page: MetadataPage(entries: [], next: nil, index: state.applied), level: state.featureLevel)
-    let query: MetadataQuery
+    var query: MetadataQuery?
     switch subject?.fact {
-    case nil, .range: return answer
+    case nil, .range: break
     case .database, .table:
       answer.condition = subject?.updated(to: future ?? state)
       return answer
     case .key(let key, _): query = MetadataQuery(key: key)
     case .prefix(let prefix, _, _): query = MetadataQuery(prefix: prefix, after: after)
     }
-    let database = query.prefix.database
+    guard let database = query?.prefix.database ?? range?.database else { return answer }
     if future?.hasMetadata(in: database) == true, !state.hasMetadata(in: database) {
       // The transaction creates the database, so that has no entries of others.
       answer.condition = StateCondition(.database(.id(database), is: nil))
-    } else {
+      answer.counts = counted.map { _ in 0 }
+    } else if let query {
       answer.page = try query.answer(from: state)
       if after == nil { answer.condition = subject?.updated(to: state) }
+    } else if let listing {
+      answer.page = try listing.answer(from: state)
+    } else {
+      for range in counted { answer.counts.append(try CountQuery(of: range).answer(from: state)) }
     }
     return answer
   }
@@ -88,6 +104,8 @@ extension CheckedRead {
     for step in steps { writer.message(3) { step.encode(into: &$0) } }
     if let subject { writer.message(4) { subject.encode(into: &$0) } }
     if let after { writer.alwaysBytes(5, after) }
+    if let listing { writer.message(6) { listing.encode(into: &$0) } }
+    for range in counted { writer.message(7) { range.encode(into: &$0) } }
   }
 
   package init(_ question: MessageFields) throws(WireError) {
@@ -102,11 +120,13 @@ extension CheckedRead {
         steps.append(try Command(from: &nested, names: &names))
       case 4: subject = try StateCondition(MessageFields(try reader.message(field)))
       case 5: after = try reader.bytes(field)
+      case 6: listing = try RangeQuery(MessageFields(try reader.message(field)))
+      case 7: counted.append(try MetadataRange(MessageFields(try reader.message(field))))
       default: try reader.skip(field)
       }
-      guard conditions.count <= Limits.commandsPerBatch, steps.count <= Self.mostSteps else {
-        throw reader.outOfRange(field)
-      }
+      guard max(conditions.count, counted.count) <= Limits.commandsPerBatch,
+        steps.count <= Self.mostSteps
+      else { throw reader.outOfRange(field) }
     }
   }
 
@@ -114,6 +134,7 @@ extension CheckedRead {
     if let condition = answer.condition { writer.message(1) { condition.encode(into: &$0) } }
     writer.message(2) { MetadataQuery.encode(answer.page, into: &$0) }
     writer.varint(3, answer.level.rawValue)
+    for count in answer.counts { writer.message(4) { CountQuery.encode(count, into: &$0) } }
   }
 
   package static func decodeAnswer(_ answer: MessageFields) throws(WireError) -> Answer {
@@ -121,6 +142,9 @@ extension CheckedRead {
       condition: try answer.message(1).map { fields throws(WireError) in try StateCondition(fields)
       },
       page: try MetadataQuery.decodeAnswer(answer.required(2)),
-      level: FeatureLevel(try answer.number32(3)))
+      level: FeatureLevel(try answer.number32(3)),
+      counts: try answer.messages(4).map { count throws(WireError) in
+        try CountQuery.decodeAnswer(MessageFields(count))
+      })
   }
 }

@@ -18,6 +18,8 @@ package enum KnownQueries {
     CautionQuery.self,
     CheckedRead.self,
     MetadataUsageQuery.self,
+    RangeQuery.self,
+    CountQuery.self,
   ]
 
   /// The queries that `aionctl` and SQL show.

@@ -27,9 +27,7 @@ package struct MetadataQuery: StateQuery {
   }
 
   package func answer(from state: ClusterSnapshot) throws(ClusterError) -> MetadataPage {
-    guard state.hasMetadata(in: prefix.database) else {
-      throw .unknownDatabase(.id(prefix.database))
-    }
+    try state.requireMetadata(in: prefix.database)
     guard isExact else {
       return state.metadata(prefix: prefix.bytes, in: prefix.database, after: after, limit: limit)
     }

@@ -71,6 +71,10 @@ extension ClusterSnapshot {
     database.isCluster || databaseRecords.contains(database)
   }
 
+  package func requireMetadata(in database: DatabaseID) throws(ClusterError) {
+    guard hasMetadata(in: database) else { throw .unknownDatabase(.id(database)) }
+  }
+
   /// About the memory that an earlier state of this process takes beside this one.
   ///
   /// - Returns: Nil if this state was loaded anew since, and shares nothing with that one.
@@ -95,19 +99,25 @@ extension ClusterSnapshot {
   public func metadata(
     prefix: [UInt8], in database: DatabaseID = .cluster, after: [UInt8]? = nil, limit: Int = 1_000
   ) -> MetadataPage {
-    var rank = metadataRecords.rank(of: MetadataKey(database: database, bytes: prefix))
-    if let after {
-      rank = max(rank, metadataRecords.rank(after: MetadataKey(database: database, bytes: after)))
-    }
-    var (page, length) = (MetadataPage(entries: [], next: nil, index: applied), 0)
-    for (key, stored) in metadataRecords.elements(fromRank: rank) {
-      guard key.database == database, key.bytes.starts(with: prefix) else { break }
+    let range = MetadataRange(under: MetadataKey(database: database, bytes: prefix)).after(after)
+    return page(of: metadataRecords.elements(in: range), limit: limit, omitsValues: false)
+  }
+
+  func page(
+    of run: some Sequence<RecordTree<MetadataKey, MetadataRecord>.Element>, limit: Int,
+    omitsValues: Bool
+  ) -> MetadataPage {
+    var page = MetadataPage(entries: [], next: nil, index: applied)
+    var length = 0
+    for (_, stored) in run {
       guard page.entries.count < max(limit, 1), length < 1 << 20 else {
         page.next = page.entries.last?.key
         break
       }
-      page.entries.append(stored.record.entry)
-      length += stored.record.length
+      var record = stored.record
+      if omitsValues { record.entry.value = [] }
+      page.entries.append(record.entry)
+      length += record.length
     }
     return page
   }

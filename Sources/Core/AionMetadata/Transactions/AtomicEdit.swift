@@ -137,31 +137,92 @@ extension AtomicEdit {
     return try await read(.key(key, index: .zero)).page.entries.first?.value
   }
 
+  /// Unlike a range, a whole prefix has a condition at feature level 5.
   nonisolated(nonsending) private func entries(
     under prefix: MetadataKey
-  ) async throws(ClusterError) -> [(key: MetadataKey, value: [UInt8])] {
+  ) async throws(ClusterError) -> [MetadataEntry] {
     try step { draft throws(ClusterError) in try draft.requireReadable(prefix.database) }
-    var stored: [MetadataEntry] = []
-    var after: [UInt8]?
+    var all = MetadataPage(entries: [], next: nil, index: .zero)
     repeat {
-      let page = try await read(.prefix(prefix, count: 0, highest: .zero), after: after).page
-      stored += page.entries
-      after = page.next
-    } while after != nil
-    return draft.overlaying(stored, under: prefix)
+      let page = try await read(.prefix(prefix, count: 0, highest: .zero), after: all.next).page
+      all.entries += page.entries
+      all.next = page.next
+    } while all.next != nil
+    return draft.writes.overlaying(all, of: RangeQuery(MetadataRange(under: prefix))).entries
+  }
+
+  nonisolated(nonsending) func collect<Element>(
+    _ listing: RangeListing<Element>
+  ) async throws(ClusterError) -> [Element] {
+    var listing = listing
+    while let next = listing.next {
+      let (query, isDeleted) = try step { draft throws(ClusterError) in
+        try draft.requireReadable(next.range.database)
+        return draft.writes.firstPart(of: next)
+      }
+      let listed: OwnWrites.Listed
+      if isDeleted {
+        let nothing = MetadataPage(entries: [], next: nil, index: .zero)
+        listed = draft.writes.overlaying(nothing, of: query)
+      } else {
+        let wider = draft.writes.widening(query)
+        listed = try await read {
+          $0.listing = wider
+        } noting: { draft, answer throws(ClusterError) in
+          try draft.note(answer, about: query)
+        }
+      }
+      try listing.add(listed.entries, of: listed.extent)
+    }
+    return listing.elements
+  }
+
+  nonisolated(nonsending) func count(in range: MetadataRange) async throws(ClusterError) -> Int {
+    let (replaced, puts) = try step { draft throws(ClusterError) in
+      try draft.requireReadable(range.database)
+      return (draft.writes.replacedParts(of: range), draft.writes.countOfPuts(in: range))
+    }
+    guard replaced != [range] else { return puts }
+    let unknown = ([range] + replaced).filter { draft.knownCount(of: $0) == nil }
+    if !unknown.isEmpty {
+      try await read {
+        $0.counted = unknown
+      } noting: { draft, answer throws(ClusterError) in
+        try draft.note(answer, counting: unknown)
+      }
+    }
+    let counts = ([range] + replaced).compactMap(draft.knownCount)
+    guard counts.count == replaced.count + 1 else {
+      throw .other(sqlState: "08P01", message: "the member has not counted the keys")
+    }
+    return counts.dropFirst().reduce(counts[0], -) + puts
   }
 
   nonisolated(nonsending) private func read(
     _ subject: StateCondition.Fact, after: [UInt8]? = nil, madeBy creation: Command? = nil
   ) async throws(ClusterError) -> CheckedRead.Answer {
+    try await read(madeBy: creation) { read in
+      read.subject = StateCondition(subject)
+      read.after = after
+    } noting: { draft, answer throws(ClusterError) in
+      try draft.note(answer, about: subject)
+      return answer
+    }
+  }
+
+  nonisolated(nonsending) private func read<Found: Sendable>(
+    madeBy creation: Command? = nil, asking ask: (inout CheckedRead) -> Void,
+    noting note: (inout TransactionDraft, CheckedRead.Answer) throws(ClusterError) -> Found
+  ) async throws(ClusterError) -> Found {
     await beginRead()
     defer { endRead() }
     var isPinned = false
-    let question = try step { draft throws(ClusterError) in
+    var question = try step { draft throws(ClusterError) in
       if let creation { try draft.add(creation) }
       isPinned = !draft.hasWrites
-      return draft.beginRead(of: subject, after: after)
+      return draft.beginRead()
     }
+    ask(&question)
     let outcome: Result<CheckedRead.Answer, ClusterError>
     do {
       outcome = .success(try await source.answer(to: consume question, isPinned: isPinned))
@@ -170,8 +231,7 @@ extension AtomicEdit {
       if error == .cancelled, creation == nil { throw error }
       outcome = .failure(error)
     }
-    try step { draft throws(ClusterError) in try draft.note(outcome.get(), about: subject) }
-    return try outcome.get()
+    return try step { draft throws(ClusterError) in try note(&draft, outcome.get()) }
   }
 }
 

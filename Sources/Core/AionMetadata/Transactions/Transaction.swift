@@ -115,15 +115,14 @@ final class Transaction {
       let longest = min(.milliseconds(2 * conflicts), Self.longestPause)
       try? await Task.sleep(for: longest * Double.random(in: 0...1))
     }
-    // The writer of one key does not claim the prefixes that others list.
-    let wanted = draft.hasListings && conflicts > 1 ? [.everything] : draft.readClaims
-    if turn?.isOver != false || !Set(wanted).isSubset(of: turn?.claims ?? []) {
+    let wanted = draft.readClaims
+    if turn?.isOver != false || turn?.claims.includes(wanted) != true {
       await takeTurn(for: wanted)
     }
     if Task.isCancelled { throw .cancelled }
   }
 
-  nonisolated(nonsending) private func takeTurn(for claims: [Turn.Claim]) async {
+  nonisolated(nonsending) private func takeTurn(for claims: Turn.Claims) async {
     turn?.end()
     turn = Turn(for: claims, on: source.identity)
     await turn?.wait()

@@ -13,11 +13,11 @@ struct TransactionDraft {
   /// At least the length of the encoded batch.
   private var length = Self.reserve
 
+  private(set) var writes = OwnWrites()
   // A nil value stands for a key that does not exist.
   private var fetched: [MetadataKey: [UInt8]?] = [:]
-  private var written: [MetadataKey: [UInt8]?] = [:]
   private var listedPrefixes: Set<MetadataKey> = []
-  private var deletedPrefixes: [MetadataKey] = []
+  private var counts: [MetadataRange: Int] = [:]
   /// The databases that the transaction drops or brings back.
   private var unreadable: [DatabaseID: ClusterError] = [:]
 
@@ -45,19 +45,15 @@ extension TransactionDraft {
   }
 
   /// Nil if the key must be fetched.
-  func knownValue(of key: MetadataKey) -> [UInt8]?? {
-    if let own = written[key] { return .some(own) }
-    return isDeleted(key) ? .some(nil) : fetched[key]
-  }
+  func knownValue(of key: MetadataKey) -> [UInt8]?? { writes.value(of: key) ?? fetched[key] }
 
-  private func isDeleted(_ key: MetadataKey) -> Bool { deletedPrefixes.contains(where: key.starts) }
+  /// Nil if the range must be counted.
+  func knownCount(of range: MetadataRange) -> Int? { counts[range] }
 
-  mutating func beginRead(of subject: StateCondition.Fact, after: [UInt8]?) -> CheckedRead {
+  /// - Returns: The next read, still without a subject.
+  mutating func beginRead() -> CheckedRead {
     placeOfRead = (commands.count, reads.steps.count)
-    var read = reads
-    read.subject = StateCondition(subject)
-    read.after = after
-    return read
+    return reads
   }
 
   mutating func note(
@@ -80,19 +76,58 @@ extension TransactionDraft {
     }
   }
 
-  /// The stored entries under a prefix, as the transaction's own writes change them.
-  func overlaying(
-    _ stored: [MetadataEntry], under prefix: MetadataKey
-  ) -> [(key: MetadataKey, value: [UInt8])] {
-    var entries = stored.map {
-      (key: MetadataKey(database: $0.database, bytes: $0.key), value: $0.value)
+  /// - Parameter query: As the transaction means it. The member may have been asked for more.
+  /// - Returns: What the transaction sees. The commit checks the stored keys only that far.
+  mutating func note(
+    _ answer: CheckedRead.Answer, about query: RangeQuery
+  ) throws(ClusterError) -> OwnWrites.Listed {
+    reads.checkedAt = answer.page.index
+    let listed = writes.overlaying(answer.page, of: query)
+    let seen = answer.page.entries.filter { listed.extent.contains(MetadataKey(of: $0)) }
+    let highest = seen.map(\.index).max() ?? .zero
+    let own = StateCondition(.range(listed.extent, count: seen.count, highest: highest))
+    try add(answer.condition ?? own)
+    return listed
+  }
+
+  mutating func note(
+    _ answer: CheckedRead.Answer, counting ranges: [MetadataRange]
+  ) throws(ClusterError) {
+    reads.checkedAt = answer.page.index
+    for (range, count) in zip(ranges, answer.counts) {
+      counts[range] = count
+      try add(answer.condition ?? StateCondition(.range(range, count: count, highest: nil)))
     }
-    guard hasWrites else { return entries }
-    entries.removeAll { written[$0.key] != nil || isDeleted($0.key) }
-    for case (let key, let value?) in written where key.starts(with: prefix) {
-      entries.append((key, value))
+  }
+
+  /// The pages of a listing, and listings that reach a little further each time, need only one.
+  private mutating func add(_ condition: StateCondition) throws(ClusterError) {
+    guard case .range(let range, _, _) = condition.fact else {
+      if reads.conditions.last == condition { return }
+      try makeRoom(for: 0)
+      return reads.conditions.append(condition)
     }
-    return entries.sorted { $0.key < $1.key }
+    try makeRoom(for: range.start.count + (range.end?.count ?? 0))
+    guard let both = reads.conditions.last?.joined(with: condition) else {
+      return reads.conditions.append(condition)
+    }
+    reads.conditions[reads.conditions.count - 1] = both
+  }
+}
+
+extension StateCondition {
+  /// One condition for two listings of one state, if they adjoin or one is part of the other.
+  fileprivate func joined(with other: StateCondition) -> StateCondition? {
+    guard case .range(let first, let count, let highest?) = fact,
+      case .range(let second, let otherCount, let otherHighest?) = other.fact,
+      first.database == second.database
+    else { return nil }
+    if first.contains(second) { return self }
+    if second.contains(first) { return other }
+    guard first.end == second.start || second.end == first.start else { return nil }
+    return StateCondition(
+      .range(first.spanning(second), count: count + otherCount, highest: max(highest, otherHighest))
+    )
   }
 }
 
@@ -117,14 +152,13 @@ extension TransactionDraft {
     try key.check(as: "key")
     try require(value?.count ?? 0, atMost: Limits.metadataValueLength.bytes, "bytes of a value")
     try makeRoom(for: key.bytes.count + (value?.count ?? 0))
-    written[key] = .some(value)
+    writes.set(key, to: value)
   }
 
   private mutating func noteDeletion(of prefix: MetadataKey) throws(ClusterError) {
     try prefix.check(as: "prefix")
     try makeRoom(for: prefix.bytes.count)
-    written = written.filter { !$0.key.starts(with: prefix) }
-    deletedPrefixes.append(prefix)
+    writes.deleteAll(under: prefix)
   }
 
   private mutating func noteChangeOfCatalog(by command: Command) throws(ClusterError) {
@@ -153,21 +187,25 @@ extension TransactionDraft {
 // MARK: - Turns
 
 extension TransactionDraft {
-  var hasListings: Bool { !listedPrefixes.isEmpty }
+  private var readRanges: [MetadataRange] {
+    reads.conditions.compactMap { condition in
+      if case .prefix(let prefix, _, _) = condition.fact { return MetadataRange(under: prefix) }
+      return if case .range(let range, _, _) = condition.fact { range } else { nil }
+    }
+  }
 
   /// All that it has read.
-  var readClaims: [Turn.Claim] {
-    (fetched.keys + Array(listedPrefixes)).map { .metadata($0) }
-      + (reads.steps.isEmpty ? [] : [.catalog])
+  var readClaims: Turn.Claims {
+    Turn.Claims(
+      keys: Array(fetched.keys), ranges: readRanges, hasCatalog: !reads.steps.isEmpty,
+      writes: writes)
   }
 
   /// What it has both read and written. Of two commits that share one of these, the later fails.
-  var updateClaims: [Turn.Claim] {
-    var claims: [Turn.Claim] = reads.steps.allSatisfy(\.isCondition) ? [] : [.catalog]
-    for key in fetched.keys where written[key] != nil { claims.append(.metadata(key)) }
-    for prefix in listedPrefixes where written.keys.contains(where: { $0.starts(with: prefix) }) {
-      claims.append(.metadata(prefix))
-    }
-    return claims
+  var updateClaims: Turn.Claims {
+    Turn.Claims(
+      keys: fetched.keys.filter(writes.names), ranges: readRanges,
+      hasCatalog: !reads.steps.allSatisfy(\.isCondition), writes: writes
+    ).withoutUnwrittenRanges
   }
 }

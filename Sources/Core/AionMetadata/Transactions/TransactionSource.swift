@@ -62,8 +62,8 @@ final class TransactionSource: @unchecked Sendable {
       read.pin = ticket?.pin(at: read.checkedAt)
     }
     let answer = try await answer(to: read, by: client)
-    guard answer.level >= .checksConditions else {
-      throw .needsFeatureLevel(.checksConditions, current: answer.level)
+    guard answer.level >= read.neededLevel else {
+      throw .needsFeatureLevel(read.neededLevel, current: answer.level)
     }
     return answer
   }

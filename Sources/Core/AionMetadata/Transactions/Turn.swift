@@ -5,46 +5,53 @@ import Synchronization
 ///
 /// Turns only save attempts and log entries. The conditions keep a transaction safe, so a turn may
 /// end at any time. A turn waits only for earlier ones, so there is no deadlock.
-// Its variables are only used under the lock of `latest`.
-final class Turn: @unchecked Sendable {
-  enum Claim: Hashable {
-    case metadata(MetadataKey)
-    /// Names, and the next ids.
-    case catalog
-    /// Waits for all earlier turns on its control plane, and holds up all later ones.
-    case everything
-  }
-
+// Its variables are only used under the lock of `register`.
+package final class Turn: @unchecked Sendable {
   private struct Slot: Hashable {
     let plane: ObjectIdentifier
-    let claim: Claim
+    /// Nil for the catalog.
+    let key: MetadataKey?
   }
 
-  /// The last turn that has asked for each claim, until that turn ends.
-  private static let latest = Mutex<[Slot: Turn]>([:])
+  /// The turns that have not ended.
+  private struct Register {
+    /// The last that has asked for each key, and for each catalog.
+    var latest: [Slot: Turn] = [:]
+    var all: [ObjectIdentifier: Turn] = [:]
+    /// There are mostly none, and the other turns then need not be compared with each other.
+    var withRanges: [ObjectIdentifier: Turn] = [:]
+  }
 
-  let claims: [Claim]
+  private static let register = Mutex(Register())
+
+  let claims: Claims
   /// Whether an earlier turn was in its way.
-  private(set) var isContended = false
+  package private(set) var isContended = false
   private let plane: ObjectIdentifier
+  private let slots: [Slot]
   private var blockers = 0
   private var successors: [Turn] = []
   private var waiter: CheckedContinuation<Void, Never>?
   private var hasEnded = false
 
-  var isOver: Bool { Self.latest.withLock { _ in hasEnded } }
+  var isOver: Bool { Self.register.withLock { _ in hasEnded } }
 
-  init(for claims: [Claim], on plane: ObjectIdentifier) {
+  package init(for claims: Claims, on plane: ObjectIdentifier) {
     self.claims = claims
     self.plane = plane
-    Self.latest.withLock { latest in
-      follow(latest[Slot(plane: plane, claim: .everything)])
-      if claims.contains(.everything) {
-        for (slot, turn) in latest where slot.plane == plane { follow(turn) }
+    slots =
+      claims.keys.map { Slot(plane: plane, key: $0) }
+      + (claims.hasCatalog ? [Slot(plane: plane, key: nil)] : [])
+    Self.register.withLock { register in
+      for slot in slots { follow(register.latest.updateValue(self, forKey: slot)) }
+      for turn in (claims.ranges.isEmpty ? register.withRanges : register.all).values
+      where turn.plane == plane
+        && (claims.isOutdated(by: turn.claims) || turn.claims.isOutdated(by: claims))
+      {
+        follow(turn)
       }
-      for claim in claims {
-        follow(latest.updateValue(self, forKey: Slot(plane: plane, claim: claim)))
-      }
+      register.all[ObjectIdentifier(self)] = self
+      if !claims.ranges.isEmpty { register.withRanges[ObjectIdentifier(self)] = self }
     }
   }
 
@@ -60,7 +67,7 @@ final class Turn: @unchecked Sendable {
     guard isContended else { return }
     await withTaskCancellationHandler {
       await withCheckedContinuation { continuation in
-        let waits = Self.latest.withLock { _ in
+        let waits = Self.register.withLock { _ in
           if blockers > 0, !hasEnded { waiter = continuation }
           return waiter != nil
         }
@@ -72,12 +79,12 @@ final class Turn: @unchecked Sendable {
   }
 
   /// - Parameter withSuccessors: Also ends all turns behind it.
-  func end(withSuccessors: Bool = false) {
+  package func end(withSuccessors: Bool = false) {
     var woken: [CheckedContinuation<Void, Never>] = []
-    Self.latest.withLock { latest in
-      var pending = leave(&latest, waking: &woken)
+    Self.register.withLock { register in
+      var pending = leave(&register, waking: &woken)
       while withSuccessors, let next = pending.popLast() {
-        pending += next.leave(&latest, waking: &woken)
+        pending += next.leave(&register, waking: &woken)
       }
     }
     for waiter in woken { waiter.resume() }
@@ -85,14 +92,16 @@ final class Turn: @unchecked Sendable {
 
   /// - Returns: The turns that have waited for it.
   private func leave(
-    _ latest: inout [Slot: Turn], waking woken: inout [CheckedContinuation<Void, Never>]
+    _ register: inout Register, waking woken: inout [CheckedContinuation<Void, Never>]
   ) -> [Turn] {
     hasEnded = true
     if let own = waiter.take() { woken.append(own) }
-    for claim in claims {
-      guard let place = latest.index(forKey: Slot(plane: plane, claim: claim)) else { continue }
-      if latest.values[place] === self { latest.remove(at: place) }
+    for slot in slots {
+      guard let place = register.latest.index(forKey: slot) else { continue }
+      if register.latest.values[place] === self { register.latest.remove(at: place) }
     }
+    register.all[ObjectIdentifier(self)] = nil
+    register.withRanges[ObjectIdentifier(self)] = nil
     for next in successors {
       next.blockers -= 1
       if next.blockers == 0, let waiter = next.waiter.take() { woken.append(waiter) }

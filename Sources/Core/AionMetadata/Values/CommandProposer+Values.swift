@@ -70,8 +70,8 @@ extension ClusterSnapshot {
   public func list<Value>(
     _ keyspace: Keyspace<Value>
   ) throws(ClusterError) -> [Keyspace<Value>.Entry] {
-    guard hasMetadata(in: keyspace.database) else { throw .unknownDatabase(.id(keyspace.database)) }
+    try requireMetadata(in: keyspace.database)
     let run = metadataRecords.elements(under: keyspace.storedPrefix)
-    return try keyspace.entries(run.lazy.map { (key: $0.key, value: $0.value.record.entry.value) })
+    return try keyspace.entries(run.lazy.map(\.value.record.entry))
   }
 }

@@ -89,13 +89,11 @@ public struct Keyspace<Value: Codable & Sendable>: Sendable {
     reportInvalid(name, error)
   }
 
-  func entries(
-    _ stored: some Sequence<(key: MetadataKey, value: [UInt8])>
-  ) throws(ClusterError) -> [Entry] {
+  func entries(_ stored: some Sequence<MetadataEntry>) throws(ClusterError) -> [Entry] {
     var entries: [Entry] = []
     entries.reserveCapacity(stored.underestimatedCount)
-    for (key, value) in stored {
-      if let entry = try entry(key: key.bytes, value: value) { entries.append(entry) }
+    for own in stored {
+      if let entry = try entry(key: own.key, value: own.value) { entries.append(entry) }
     }
     return entries
   }

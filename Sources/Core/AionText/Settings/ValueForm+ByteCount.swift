@@ -1,5 +1,4 @@
 package import AionModel
-package import AionText
 
 extension ValueForm<ByteCount> {
   /// A whole number, in bytes or with a unit.

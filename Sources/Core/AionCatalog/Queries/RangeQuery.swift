@@ -1,0 +1,91 @@
+// aion.v1.RangeQuery (Docs/schema/aion/v1/operation.proto)
+
+package import AionModel
+package import AionWire
+
+/// The first or the last entries of a range of keys. The answer is one page of them, whose `next`
+/// is its last key if the range has more.
+///
+/// It has a name of its own, because members before 0.7.0 would skip further fields of a
+/// `MetadataQuery`, and answer with other keys.
+package struct RangeQuery: StateQuery {
+  package static let name = "metadata range"
+  package var range: MetadataRange
+  /// Whether it begins with the highest key.
+  package let isReversed: Bool
+  package var limit: Int
+  /// Whether the entries of the answer have empty values.
+  package let omitsValues: Bool
+  package var pin: StatePin?
+
+  package var scope: ReadScope { .range(range) }
+
+  package init(
+    _ range: MetadataRange, isReversed: Bool = false, limit: Int = .max, omitsValues: Bool = false
+  ) {
+    self.range = range
+    self.isReversed = isReversed
+    self.limit = limit
+    self.omitsValues = omitsValues
+  }
+
+  package func answer(from state: ClusterSnapshot) throws(ClusterError) -> MetadataPage {
+    try state.requireMetadata(in: range.database)
+    let run = state.metadataRecords.elements(in: range)
+    return isReversed
+      ? state.page(of: run.reversed(), limit: limit, omitsValues: omitsValues)
+      : state.page(of: run, limit: limit, omitsValues: omitsValues)
+  }
+
+  /// The part of the range from its beginning, in the order of this query, through a key.
+  ///
+  /// - Parameter last: Nil for the whole range.
+  package func extent(through last: [UInt8]?) -> MetadataRange {
+    isReversed ? range.from(last) : range.through(last)
+  }
+
+  /// The query for the keys behind an extent in which so many were found; nil if none is wanted.
+  package func rest(after extent: MetadataRange, found: Int) -> RangeQuery? {
+    guard found < limit, extent != range else { return nil }
+    var rest = self
+    rest.range = isReversed ? range.before(extent.start) : range.from(extent.end)
+    rest.limit -= found
+    return rest
+  }
+
+  /// The same question in the form that earlier members know, if it has one.
+  var released: MetadataQuery? {
+    guard !isReversed, !omitsValues else { return nil }
+    var prefix = range.end ?? []
+    if let last = prefix.popLast(), last > 0 { prefix.append(last - 1) }
+    let under = MetadataKey(database: range.database, bytes: prefix)
+    let after = range.start == prefix ? nil : Array(range.start.dropLast())
+    guard MetadataRange(under: under).after(after) == range else { return nil }
+    var query = MetadataQuery(prefix: under, after: after, limit: limit)
+    query.pin = pin
+    return query
+  }
+}
+
+extension RangeQuery {
+  package func encode(into writer: inout WireWriter) {
+    writer.message(1) { range.encode(into: &$0) }
+    writer.bool(2, isReversed)
+    writer.varint(3, UInt64(clamping: limit))
+    writer.bool(4, omitsValues)
+  }
+
+  package init(_ question: MessageFields) throws(WireError) {
+    self.init(
+      try MetadataRange(question.required(1)), isReversed: try question.number(2) != 0,
+      limit: try question.count(3), omitsValues: try question.number(4) != 0)
+  }
+
+  package static func encode(_ page: MetadataPage, into writer: inout WireWriter) {
+    MetadataQuery.encode(page, into: &writer)
+  }
+
+  package static func decodeAnswer(_ answer: MessageFields) throws(WireError) -> MetadataPage {
+    try MetadataQuery.decodeAnswer(answer)
+  }
+}

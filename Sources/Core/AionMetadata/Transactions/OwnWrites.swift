@@ -1,0 +1,103 @@
+package import AionCatalog
+import AionModel
+
+/// What a transaction has written to the metadata so far. Its reads see this over the stored keys.
+package struct OwnWrites {
+  /// All entries of a part of a range, in the order of their query.
+  typealias Listed = (entries: [MetadataEntry], extent: MetadataRange)
+
+  /// A nil value stands for a deletion. These are newer than the deletion of their prefix.
+  private var values: [MetadataKey: [UInt8]?] = [:]
+  /// None of them is part of another.
+  private var deleted: [MetadataRange] = []
+
+  package init() {}
+
+  package mutating func set(_ key: MetadataKey, to value: [UInt8]?) { values[key] = .some(value) }
+
+  mutating func deleteAll(under prefix: MetadataKey) {
+    let range = MetadataRange(under: prefix)
+    values = values.filter { !range.contains($0.key) }
+    guard !deleted.contains(where: { $0.contains(range) }) else { return }
+    deleted = deleted.filter { !range.contains($0) } + [range]
+  }
+
+  /// Whether it puts or deletes this very key.
+  func names(_ key: MetadataKey) -> Bool { values[key] != nil }
+
+  /// Nil if the stored value counts.
+  func value(of key: MetadataKey) -> [UInt8]?? {
+    values[key] ?? (isUnderDeletedPrefix(key) ? .some(nil) : nil)
+  }
+
+  func touches(_ range: MetadataRange) -> Bool {
+    values.keys.contains(where: range.contains) || deleted.contains(where: range.overlaps)
+  }
+
+  private func isUnderDeletedPrefix(_ key: MetadataKey) -> Bool {
+    deleted.contains { $0.contains(key) }
+  }
+}
+
+// MARK: - Listing
+
+extension OwnWrites {
+  /// The beginning of the query's range, as far as it is all under a deleted prefix, or not at all.
+  func firstPart(of query: RangeQuery) -> (query: RangeQuery, isDeleted: Bool) {
+    var part = query
+    for range in deleted where range.overlaps(query.range) {
+      let gone = query.range.clamped(to: range)
+      if query.isReversed ? gone.end == query.range.end : gone.start == query.range.start {
+        part.range = gone
+        return (part, true)
+      }
+      part.range = query.isReversed ? part.range.from(gone.end) : part.range.before(gone.start)
+    }
+    return (part, false)
+  }
+
+  /// The query for so many stored entries that enough are left after the deletions.
+  func widening(_ query: RangeQuery) -> RangeQuery {
+    let deletions = values.count { $0.value == nil && query.range.contains($0.key) }
+    var wider = query
+    wider.limit = min(query.limit, .max - deletions) + deletions
+    return wider
+  }
+
+  /// A page of stored entries as these writes change it, up to the limit of the query.
+  func overlaying(_ page: MetadataPage, of query: RangeQuery) -> Listed {
+    let extent = query.extent(through: page.next)
+    var entries = page.entries
+    if touches(extent) {
+      entries.removeAll { value(of: MetadataKey(of: $0)) != nil }
+      for case (let key, let value?) in values where extent.contains(key) {
+        entries.append(
+          MetadataEntry(database: key.database, key: key.bytes, value: value, index: .zero))
+      }
+      entries.sort { MetadataKey(of: $0) < MetadataKey(of: $1) }
+      if query.isReversed { entries.reverse() }
+    }
+    guard entries.count >= query.limit else { return (entries, extent) }
+    entries.removeLast(entries.count - query.limit)
+    return (entries, query.extent(through: entries.last?.key))
+  }
+}
+
+// MARK: - Counting
+
+extension OwnWrites {
+  /// The parts of a range in which no stored key is left. They do not overlap.
+  func replacedParts(of range: MetadataRange) -> [MetadataRange] {
+    let keys = values.keys.filter { range.contains($0) && !isUnderDeletedPrefix($0) }
+    return deleted.filter(range.overlaps).map(range.clamped)
+      + keys.sorted().map(MetadataRange.init(only:))
+  }
+
+  func countOfPuts(in range: MetadataRange) -> Int {
+    values.count { $0.value != nil && range.contains($0.key) }
+  }
+}
+
+extension MetadataKey {
+  init(of entry: MetadataEntry) { self.init(database: entry.database, bytes: entry.key) }
+}

@@ -1,0 +1,139 @@
+import AionServer
+import TestSupport
+import Testing
+
+/// A transaction is a random list of steps. Rivals commit at random places of its attempts. What it
+/// has seen must be what the same steps see in a dictionary, alone, at the time of its commit.
+@Suite("Random transactions against a serial model", .serialized, .timeLimit(.minutes(10)))
+struct SerialModelTests {
+  private typealias Model = [String: Int]
+
+  private struct Bounds {
+    let after: String?
+    let before: String?
+
+    func keys(of model: Model) -> [String] {
+      model.keys.filter { key in after.map { key > $0 } ?? true && before.map { key < $0 } ?? true }
+        .sorted()
+    }
+  }
+
+  private enum Step {
+    case get(String)
+    case whole
+    case list(Bounds, reversed: Bool, limit: Int, hasValues: Bool)
+    case count(Bounds)
+    case put(String, Int)
+    case delete(String)
+    case deleteAll(String)
+
+    private static let keys = ["a", "aa", "ab", "b", "ba", "bb", "c", "ca", "d"]
+
+    init(isWrite: Bool, _ random: inout SplitMix64) {
+      func below(_ end: Int) -> Int { .random(in: 0..<end, using: &random) }
+      func key() -> String { Self.keys[below(Self.keys.count)] }
+      let bounds = Bounds(after: below(2) == 0 ? nil : key(), before: below(2) == 0 ? nil : key())
+      self =
+        switch isWrite ? below(8) : 8 + below(10) {
+        case 0..<5: .put(key(), below(1_000))
+        case 5, 6: .delete(key())
+        case 7: .deleteAll(key())
+        case 8: .get(key())
+        case 9: .whole
+        case 10..<13: .count(bounds)
+        default: .list(bounds, reversed: below(2) == 0, limit: below(4), hasValues: below(3) > 0)
+        }
+    }
+
+    func run(in edit: AtomicEdit) async throws -> String {
+      switch self {
+      case .get(let key): return try await edit.get(key, from: numbers).map(String.init) ?? "nil"
+      case .whole: return try words(await edit.list(numbers))
+      case .list(let own, let reversed, let limit, true):
+        return try words(
+          await edit.list(
+            numbers, after: own.after, before: own.before, reversed: reversed, limit: limit))
+      case .list(let own, let reversed, let limit, false):
+        return try await edit.keys(
+          numbers, after: own.after, before: own.before, reversed: reversed, limit: limit
+        ).joined(separator: " ")
+      case .count(let own):
+        return "\(try await edit.count(numbers, after: own.after, before: own.before))"
+      case .put(let key, let value): try edit.put(value, at: key, in: numbers)
+      case .delete(let key): try edit.delete(key, from: numbers)
+      case .deleteAll(let prefix): try edit.deleteAll(from: Keyspace<Int>("n/" + prefix))
+      }
+      return ""
+    }
+
+    func run(in model: inout Model) -> String {
+      switch self {
+      case .get(let key): return model[key].map(String.init) ?? "nil"
+      case .whole: return words(model.sorted { $0.key < $1.key })
+      case .list(let own, let reversed, let limit, let hasValues):
+        let keys = (reversed ? own.keys(of: model).reversed() : own.keys(of: model)).prefix(limit)
+        return hasValues ? words(keys.map { ($0, model[$0] ?? 0) }) : keys.joined(separator: " ")
+      case .count(let own): return "\(own.keys(of: model).count)"
+      case .put(let key, let value): model[key] = value
+      case .delete(let key): model[key] = nil
+      case .deleteAll(let prefix): model = model.filter { !$0.key.hasPrefix(prefix) }
+      }
+      return ""
+    }
+
+    /// A rival takes no turn, as one in another process.
+    var command: Command? {
+      func stored(_ key: String) -> [UInt8] { Array("n/\(key)".utf8) }
+      return switch self {
+      case .get, .whole, .list, .count: nil
+      case .put(let key, let value): .putMetadata(stored(key), value: Array("\(value)".utf8))
+      case .delete(let key): .deleteMetadata(stored(key))
+      case .deleteAll(let prefix): .deleteMetadataPrefix(stored(prefix))
+      }
+    }
+  }
+
+  @Test("Each sees what it would see alone", arguments: [PlaneKind.memory, .remote, .cache])
+  func interleavings(on kind: PlaneKind) async throws {
+    try await kind.run { tested in
+      for seed: UInt64 in 0..<TestRun.count(full: 10, quick: 1) * (kind == .memory ? 150 : 15) {
+        try await tested.other.deleteMetadata(prefix: Array("n/".utf8))
+        var random = SplitMix64(seed: seed)
+        var model = Model()
+        for _ in 0..<10 { try await play(on: tested, &model, &random, seed: seed) }
+      }
+    }
+  }
+
+  private func play(
+    on tested: TestedPlane, _ model: inout Model, _ random: inout SplitMix64, seed: UInt64
+  ) async throws {
+    let steps = (0..<Int.random(in: 1...6, using: &random)).map { _ in
+      Step(isWrite: Int.random(in: 0..<5, using: &random) < 2, &random)
+    }
+    var (states, rivals) = ([model], 4)
+    let seen = try await tested.plane.atomically { edit in
+      var seen: [String] = []
+      for step in steps {
+        seen.append(try await step.run(in: edit))
+        guard rivals > 0, Bool.random(using: &random) else { continue }
+        rivals -= 1
+        let writes = (0..<2).map { _ in Step(isWrite: true, &random) }
+        _ = try await tested.other.propose(CommandBatch(writes.compactMap(\.command)))
+        for write in writes { _ = write.run(in: &model) }
+        states.append(model)
+      }
+      return seen
+    }
+    // One that only reads may have happened at any time during its call.
+    let times = steps.contains { $0.command != nil } ? [model] : states
+    let serial = times.map { state in
+      var state = state
+      return steps.map { $0.run(in: &state) }
+    }
+    let comment: Comment = "seed \(seed): \(TestRun.command()): \(steps)"
+    try #require(serial.contains(seen), comment)
+    for step in steps { _ = step.run(in: &model) }
+    try #require(await tested.stored == Step.whole.run(in: &model), comment)
+  }
+}
