@@ -39,6 +39,60 @@ struct MetadataRouteTests {
     }
   }
 
+  @Test("Ranges are listed either way, counted, and checked as far as they were read")
+  func ranges() async throws {
+    try await withWebGroup { servers, _ in
+      let (web, numbers) = (try WebClient(servers[0]), Keyspace<Int>("n/"))
+      let index = try await servers[0].member.put(1, at: "a", in: numbers)
+      for key in ["b", "c", "d"] { try await servers[0].member.put(1, at: key, in: numbers) }
+      #expect(try await web("GET /v1/metadata?prefix=n/&reversed=true&limit=2")["next"] == "n/c")
+      let keys = try await web("GET /v1/metadata-keys?after=n/a&before=n/d&reversed=true&limit=1")
+      #expect(keys["next"] == "n/c")
+      #expect(!keys.raw.text.contains("value"))
+      #expect(try await web("GET /v1/metadata-count?prefix=n/&after=n/a").raw.text.contains(":3,"))
+      let head = """
+        {'commands':[{'kind':'checkMetadataRange','prefix':'n/','through':'n/a','count':1,\
+        'highestIndex':'\(index)'},{'kind':'deleteMetadata','key':'n/a'}]}
+        """
+      try await web.ok("POST /v1/batch", head)
+      #expect(try await web("POST /v1/batch", head)["sqlState"] == "ZA026")
+      try await web.ok("POST /v1/metadata-range-checks", "{'from':'n/c','count':2}")
+    }
+  }
+
+  @Test("Pinned pages are of one state beside writes, and a state that is not kept gives 410")
+  func pinned() async throws {
+    try await withWebGroup { servers, _ in
+      let (web, numbers) = (try WebClient(servers[0]), Keyspace<Int>("n/"))
+      let first = try await servers[0].member.put(1, at: "a", in: numbers)
+      // A machine that stalls for the ten seconds of a pin makes the client begin again.
+      while true {
+        try await servers[0].member.put(2, at: "b", in: numbers)
+        let index = try #require(await web("GET /v1/metadata?limit=1&pin=true")["index"])
+        try await servers[0].member.delete("b", from: numbers)
+        let second = try await web("GET /v1/metadata?after=n/a&at=\(index)")
+        if second.status == 410 { continue }
+        #expect(second["index"] == index)
+        #expect(second.raw.text.contains("n/b"))
+        break
+      }
+      #expect(try await web("GET /v1/metadata?at=\(first)").status == 410)
+    }
+  }
+
+  @Test("Only an admin sets the room", arguments: [(ClientRole.writer, 403), (.admin, 200)])
+  func room(role: ClientRole, status: Int) async throws {
+    try await withWebGroup {
+      $0.policy = AccessPolicy(tokens: [], anonymousRole: role, requiresReplicaCertificate: false)
+    } _: { servers, _ in
+      let web = try WebClient(servers[0])
+      #expect(try await web("PUT /v1/metadata-room", "{'to':4096}").status == status)
+      let batch = "{'commands':[{'kind':'setMetadataRoom','to':4096}]}"
+      #expect(try await web("POST /v1/batch", batch).status == status)
+      #expect(try await web("GET /v1/metadata-room").raw.text.contains(":4096") == (status == 200))
+    }
+  }
+
   @Test("A reader can read in a transaction, but not try commands; the console shows the writes")
   func reader() async throws {
     try await withWebGroup {

@@ -12,7 +12,7 @@ struct ListPage<Record: Sendable>: Sendable {
 }
 
 extension Fields {
-  fileprivate func freshness() throws -> Freshness {
+  func freshness() throws -> Freshness {
     let consistency = try take(
       "consistency", .choice(["linearizable", "local"]),
       "local: this member's state, without asking the leader.")
@@ -49,12 +49,12 @@ extension Route {
   }
 
   /// The candidates after a key, in order. Those that are nil do not pass the filters.
-  private typealias Scan<Key, Record> =
+  typealias Scan<Key, Record> =
     @Sendable (ClusterSnapshot, _ after: Key?) throws -> any Sequence<(Key, Record?)>
 
   /// A page ends after `limit` records, after 4 MiB of their values, or after 100,000 candidates.
   /// The last limit bounds the work of a filter that matches little; such a page may be empty.
-  private static func list<Key: Sendable, Record>(
+  static func list<Key: Sendable, Record>(
     _ path: String, _ name: String, _ key: Form<Key>, _ form: Form<Found<Record>>,
     weight: @escaping @Sendable (Record) -> Int = { _ in 0 },
     scan: @escaping @Sendable (Fields) throws -> Scan<Key, Record>
@@ -73,6 +73,9 @@ extension Route {
       let limit =
         try fields.take("limit", .count(1...APILimits.longestPage), "100 by default.") ?? 100
       let freshness = try fields.freshness()
+      let pins = try fields.take("pin", .flag, "Keep the state for the further pages.") == true
+      let pinned: LogIndex? = try fields.take(
+        "at", .id, "The index of the page with pin. 410 if the member no longer has that state.")
       @Sendable func read(from state: ClusterSnapshot) throws -> ListPage<Found<Record>> {
         var page = ListPage<Found<Record>>(items: [], index: state.applied)
         var last = Key?.none
@@ -93,13 +96,19 @@ extension Route {
         return page
       }
       return { call in
-        let state = try await call.state(freshness)
+        let state: ClusterSnapshot
+        if let pinned {
+          state = try await call.state(pinnedAt: pinned)
+        } else {
+          state = try await call.state(freshness)
+        }
         // JSON has each value twice, and a few hundred bytes around it.
         let page = try await call.inTurn(length: {
           $0.items.reduce(0) { $0 + 2 * weight($1.record) + 256 }
         }) {
           try read(from: state)
         }
+        if pins, page.next != nil { call.pin(state) }
         // Other requests go first. Long ones then wait for the budget, and not in front of short
         // ones.
         if call.share.isHeld { await Task.yield() }
@@ -109,7 +118,7 @@ extension Route {
   }
 
   static let reads: [Route] =
-    catalog + placement + conditions + [space] + [
+    catalog + metadata + placement + conditions + [space] + [
       Route(.GET, "/status", "getStatus", "The status of this member.", answer: .status) { _ in
         { await $0.source.status() }
       }
@@ -155,37 +164,6 @@ extension Route {
       }
     },
     one("/tables", "Table", ("table", .table), .tableRecord) { $0.table($1) },
-    list("/metadata", "Metadata", .bytes, .entry, weight: { $0.value.count }) { fields in
-      let database = try fields.database()
-      let prefix = try fields.take("prefix", .bytes) ?? []
-      return { state, after in
-        let tree = state.metadataRecords
-        let first = tree.rank(of: MetadataKey(database: database, bytes: prefix))
-        let start = max(
-          first, after.map { tree.rank(after: MetadataKey(database: database, bytes: $0)) } ?? 0)
-        return tree.elements(fromRank: start).lazy.map(\.value.record.entry)
-          .prefix { $0.database == database && $0.key.starts(with: prefix) }.map { ($0.key, $0) }
-      }
-    },
-    Route(
-      .GET, "/metadata/{key}", "getMetadata", "Read an entry of the engine's metadata.",
-      schema: Form<Found<MetadataEntry>>.entry.schema
-    ) { fields in
-      let key = try fields.need("key", .bytes)
-      let database = try fields.database()
-      let freshness = try fields.freshness()
-      return { call in
-        let state = try await call.state(freshness)
-        guard let entry = state.metadata(key, in: database) else {
-          throw Problem.missing("such key")
-        }
-        try await call.share.take(2 * entry.value.count)
-        let executor = entry.value.count > APILimits.briefBody ? BulkExecutor.shared : nil
-        return await withTaskExecutorPreference(executor) {
-          Reply(json: Form.entry.write(Found(record: entry, state: state)))
-        }
-      }
-    },
     list(
       "/transactions", "Transactions", Form<TxnID>.id, .transaction,
       weight: { $0.scope.shards.count * 64 }

@@ -43,5 +43,21 @@ extension Write {
             hasCount: try $0.need("count", .count, "The number of listed entries."),
             highestIndex: try $0.need("highestIndex", .id, "Among them; 0 if there are none.")))
       }),
+    Write(
+      "checkMetadataRange", .POST, "/metadata-range-checks",
+      "Refuse a batch if a range has changed since a listing, or has another number of keys.",
+      command: { fields in
+        let range = try fields.keyRange()
+          .after(fields.take("after", .bytes, "Only keys above it."))
+          .from(fields.take("from", .bytes, "The last key of a reversed listing that has more."))
+          .through(fields.take("through", .bytes, "The last key of a listing that has more."))
+        let count = try fields.need("count", .count, "The number of keys in the range.")
+        let highest: LogIndex? = try fields.take(
+          "highestIndex", .id, "Among them; 0 if there are none. Without it only count is checked.")
+        return .check(StateCondition(.range(range, count: count, highest: highest)))
+      }),
+    Write(
+      "setMetadataRoom", .PUT, "/metadata-room", "Set how much all metadata may take; for admins.",
+      command: { .setMetadataRoom(ByteCount(try $0.need("to", .count, "In bytes."))) }),
   ]
 }

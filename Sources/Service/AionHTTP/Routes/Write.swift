@@ -91,6 +91,7 @@ extension Route {
         for draft in drafts { try await draft(call, &drafted) }
         // Only the finished commands show for which nodes the request speaks.
         try call.requireRight(for: Operation.propose(drafted.batch).nodes)
+        if Operation.propose(drafted.batch).neededRole == .admin { try call.require(.admin) }
         // Before the write, because the warnings come from trying its commands on the state.
         let cautions = await call.cautions(about: drafted.batch)
         var applied = try await drafted.propose(in: call)

@@ -4,7 +4,7 @@ package import AionModel
 package import AionRPC
 
 /// What the interface needs of its member. Requests that need the leader are passed on to it.
-package protocol APISource: FeedService {
+package protocol APISource: FeedService, PinningService {
   var cluster: ClusterID { get }
   var settings: ReplicaPlacementPolicy { get }
 

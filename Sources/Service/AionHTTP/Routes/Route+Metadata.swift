@@ -1,0 +1,90 @@
+import AionCatalog
+import AionModel
+import AionRPC
+import NIOHTTP1
+
+extension Route {
+  static let metadata: [Route] = [
+    list("/metadata", "Metadata", .bytes, .entry, weight: { $0.value.count }) {
+      try scanOfEntries($0)
+    },
+    Route(
+      .GET, "/metadata/{key}", "getMetadata", "Read an entry of the engine's metadata.",
+      schema: Form<Found<MetadataEntry>>.entry.schema
+    ) { fields in
+      let key = try fields.need("key", .bytes)
+      let database = try fields.database()
+      let freshness = try fields.freshness()
+      return { call in
+        let state = try await call.state(freshness)
+        guard let entry = state.metadata(key, in: database) else {
+          throw Problem.missing("such key")
+        }
+        try await call.share.take(2 * entry.value.count)
+        let executor = entry.value.count > APILimits.briefBody ? BulkExecutor.shared : nil
+        return await withTaskExecutorPreference(executor) {
+          Reply(json: Form.entry.write(Found(record: entry, state: state)))
+        }
+      }
+    },
+    list("/metadata-keys", "MetadataKeys", .bytes, .key) { try scanOfEntries($0) },
+    Route(.GET, "/metadata-count", "countMetadata", "Count keys.", answer: .keyCount) { fields in
+      let range = try fields.keyRange().after(fields.take("after", .bytes, "Only keys above it."))
+      let freshness = try fields.freshness()
+      return { call in
+        let state = try await call.state(freshness)
+        return Found(record: try CountQuery(of: range).answer(from: state), state: state)
+      }
+    },
+    Route(
+      .GET, "/metadata-room", "getMetadataRoom", "How much all metadata takes, and may take.",
+      answer: .room
+    ) { fields in
+      let freshness = try fields.freshness()
+      return { try await $0.state(freshness) }
+    },
+  ]
+
+  private static func scanOfEntries(_ fields: Fields) throws -> Scan<[UInt8], MetadataEntry> {
+    let range = try fields.keyRange()
+    let isReversed =
+      try fields.take("reversed", .flag, "Begin with the highest key; pass next as before.") == true
+    return { state, after in
+      let entries = state.metadataRecords.elements(in: range.after(after)).lazy.map {
+        ($0.key.bytes, Optional($0.value.record.entry))
+      }
+      return isReversed ? entries.reversed() : entries
+    }
+  }
+}
+
+extension Fields {
+  /// Without `after`, which a list reads itself.
+  func keyRange() throws -> MetadataRange {
+    let prefix = MetadataKey(database: try database(), bytes: try take("prefix", .bytes) ?? [])
+    return MetadataRange(under: prefix).before(try take("before", .bytes, "Only keys below it."))
+  }
+}
+
+extension Form<Found<MetadataEntry>> {
+  fileprivate static let key = shape("MetadataKey") {
+    Property("key", .bytes) { $0.record.key }
+    Property("index", .id, "Of its last change.") { $0.record.index }
+  }
+}
+
+extension Form<Found<Int>> {
+  fileprivate static let keyCount = shape("MetadataCount") {
+    Property("count", .count) { $0.record }
+    Property("index", .id, "Of the state.") { $0.state.applied }
+  }
+}
+
+extension Form<ClusterSnapshot> {
+  fileprivate static let room = shape("MetadataRoom") {
+    Property("used", .count, "In bytes: keys, values, and 128 for each entry.") {
+      $0.metadataLength.bytes
+    }
+    Property("room", .count, "In bytes.") { $0.metadataRoom.bytes }
+  }
+}
