@@ -66,6 +66,45 @@ final class MetadataToolTests {
     }
   }
 
+  @Test("Ranges are listed, counted and checked")
+  func ranges() async throws {
+    try await members.withServer { server in
+      let index = try await server.member.put(1, at: "a", in: numbers)
+      for key in ["b", "c", "d"] { try await server.member.put(777, at: key, in: numbers) }
+      let keys = try await server.metadata("list n/ --before n/d --reversed --limit 2 --keys-only")
+      #expect(keys.matches(of: /n\/\w/).map(\.output) == ["n/c", "n/b"])
+      #expect(!keys.contains("777"))
+      #expect(try await server.metadata("count n/ --after n/a --json").contains(#""keys":3"#))
+      try await server.metadata("put k v --if-prefix n/=4")
+      try await server.metadata("delete n/a --if-range n/..n/a=1,\(index)")
+      try await server.metadata("put k v --if-range n/..n/a=1", exiting: 1)
+      for wrong in ["--if-range n/=1", "--if-range n/b..n/a=0", "--if-prefix n/=3,"] {
+        try await server.metadata("put k v " + wrong, exiting: 64)
+      }
+    }
+  }
+
+  @Test("A watch can begin with the present entries")
+  func watchListing() async throws {
+    try await members.withServer { server in
+      try await server.member.put(1, at: "a", in: numbers)
+      #expect(try await server.metadata("watch n/ --list --limit 1").contains("  put  n/a  1\n"))
+      try await server.metadata("watch n/ --list --from 1", exiting: 64)
+    }
+  }
+
+  @Test("The room is shown and set, and a put beyond it says what to do")
+  func room() async throws {
+    try await members.withServer { server in
+      #expect(try await server.metadata("room --json").contains(#""room":268435456"#))
+      try await server.metadata("room 200")
+      try await server.metadata("put a 1")
+      #expect(try await server.metadata("put b 1", exiting: 1).contains("aionctl metadata room"))
+      #expect(try await server.metadata("room 100", exiting: 1).contains("delete keys first"))
+      #expect(try await server.metadata("room 3GiB", exiting: 64).contains("0 to 2GiB"))
+    }
+  }
+
   @Test("The history of a key has its values, authors and causes; a past state has typed reads")
   func history() async throws {
     try await members.withServer { server in

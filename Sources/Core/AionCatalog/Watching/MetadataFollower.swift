@@ -15,7 +15,7 @@ package struct MetadataFollower: Sendable {
   /// Nil when the entries must be listed.
   private var changes: MetadataChangeStream.Iterator?
   /// The index of the last update.
-  private var reached: LogIndex?
+  package private(set) var reached: LogIndex?
   /// That of `reached`.
   private var era: Era?
 

@@ -13,26 +13,39 @@ extension Metadata {
       discussion: """
         A line has the index, put or delete, the key, and the value. In JSON a line has all edits \
         of one change, and a deleted key has no value. The watch goes on at another member when \
-        one is lost. It exits with 1 if it has missed changes; list the prefix again then.
+        one is lost. Without --list it exits with 1 if it has missed changes.
+
+        With --list, the first change puts all present entries. After missed changes it lists \
+        again, and prints the differences as one change. So the lines always lead to the present.
         """)
 
     @Argument(help: "Only keys that begin with this.") var prefix = ""
     @Option(help: "The first index. (default: the next change)") var from: UInt64?
+    @Flag(help: "Begin with the present entries, and go on after missed changes.") var list = false
     @Option(help: "End after this many changes. (default: never)") var limit: UInt32?
     @OptionGroup var place: Place
     @OptionGroup var connection: Connection
+
+    func validate() throws {
+      if list, from != nil {
+        throw ValidationError("--list begins at the present; leave out --from")
+      }
+    }
 
     func run() async throws {
       let prefix = try [UInt8](argument: prefix)
       try await connection.run { plane in
         let database = try await place.id(on: plane)
+        if list {
+          return try await follow(MetadataKey(database: database, bytes: prefix), on: plane)
+        }
         // Also with --from, because the watch itself would wait for a wrong address for ever.
         let now = try await plane.answer(to: .versions).index
         let start = from.map { LogIndex(max($0, 1)) } ?? now.next
         let changes = plane.metadataChanges(prefix: prefix, in: database, from: start)
         do {
           for try await change in changes.prefix(limit.map { Int($0) } ?? .max) {
-            StandardOutput.write(Array(text(of: change).utf8))
+            StandardOutput.write(Array(text(of: change.edits, at: change.index).utf8))
           }
         } catch let error as ClusterError {
           guard case .compacted(let asked, let oldest) = error else { throw error }
@@ -40,33 +53,53 @@ extension Metadata {
             throw ClusterError.other(
               sqlState: error.sqlState,
               message: "the cluster was bootstrapped again or rolled back; list the prefix again, "
-                + "and watch it from there")
+                + "as watch --list does by itself")
           }
           throw ClusterError.other(
             sqlState: error.sqlState,
-            message: "the changed keys at index \(asked) are not kept; list the prefix again, and "
-              + "watch it with --from \(oldest)")
+            message: "the changed keys at index \(asked) are not kept; watch with --list, which "
+              + "begins with the present entries, and lists again when it has missed changes")
         }
       }
     }
 
-    private func text(of change: MetadataChange) -> String {
+    private func follow(_ prefix: MetadataKey, on plane: RemoteControlPlane) async throws {
+      var follower = MetadataFollower(of: MetadataQuery(prefix: prefix), on: plane)
+      var copy = MetadataCopy(in: prefix.database)
+      for number in 0..<(limit.map { Int($0) } ?? .max) {
+        let update = try await follower.next()
+        let edits: [MetadataChange.Edit]
+        switch update {
+        case .edits(let own):
+          copy.apply(update)
+          edits = own
+        case .all:
+          if number > 0 { StandardError.print("aionctl: changes were missed; listed again") }
+          let earlier = copy
+          copy.apply(update)
+          edits = copy.edits(since: earlier)
+        }
+        StandardOutput.write(Array(text(of: edits, at: follower.reached ?? .zero).utf8))
+      }
+    }
+
+    private func text(of edits: [MetadataChange.Edit], at index: LogIndex) -> String {
       switch connection.printing.format {
       case .table:
-        return change.edits.map { edit in
+        return edits.map { edit in
           let key = edit.key.escaped
           let words = edit.value.map { "put  \(key)  \($0.escaped)" } ?? "delete  \(key)"
-          return "\(change.index)  \(words)\n"
+          return "\(index)  \(words)\n"
         }.joined()
       case .json:
-        let edits = change.edits.map { edit in
+        let values = edits.map { edit in
           JSONValue(fields: [
             "key": .text(edit.key.escaped), "value": edit.value.map { .text($0.escaped) },
             "text": .plainText(edit.value), "base64": .base64(edit.value),
           ])
         }
         let line = JSONValue(fields: [
-          "index": .unsigned(change.index.rawValue), "edits": .list(edits),
+          "index": .unsigned(index.rawValue), "edits": .list(values),
         ])
         return "\(line)\n"
       }

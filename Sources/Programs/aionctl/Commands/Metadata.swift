@@ -11,10 +11,12 @@ struct Metadata: AsyncParsableCommand {
     discussion: """
       In a key, write a backslash as \\\\ and any byte as \\xNN. INDEX is the log index of an \
       entry's last change. Metadata needs feature level 2; --if, --if-prefix and delete --prefix \
-      need level 5 (see aionctl upgrade).
+      need level 5; --if-range, a condition on a count, and a new room need level 6 (see aionctl \
+      upgrade).
       """,
     subcommands: [
-      List.self, Get.self, Put.self, Delete.self, Watch.self, Export.self, Import.self,
+      List.self, Count.self, Get.self, Put.self, Delete.self, Watch.self, Export.self, Import.self,
+      Room.self,
     ],
     defaultSubcommand: List.self)
 
@@ -30,7 +32,7 @@ struct Metadata: AsyncParsableCommand {
     }
   }
 
-  private static func sheet(of entries: [MetadataEntry], isCut: Bool = false) -> Sheet {
+  static func sheet(of entries: [MetadataEntry], isCut: Bool = false) -> Sheet {
     var sheet = Sheet("key", "index", "size", "value")
     for entry in entries {
       let value = entry.value.escaped
@@ -40,38 +42,6 @@ struct Metadata: AsyncParsableCommand {
     }
     if !isCut { sheet.add(plain: entries.map(\.value), text: "text", base64: "base64") }
     return sheet
-  }
-
-  struct List: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(
-      commandName: "list",
-      abstract: "List entries, in the order of their keys.",
-      discussion: "A table shows the beginning of each value, JSON all of it.")
-
-    @Argument(help: "Only keys that begin with this.") var prefix = ""
-    @Option(help: "Only keys above this one.") var after: String?
-    @Option(help: "The most entries to list. (default: all)") var limit: UInt32?
-    @OptionGroup var place: Place
-    @OptionGroup var reading: Reading
-    @OptionGroup var connection: Connection
-
-    func run() async throws {
-      let prefix = try [UInt8](argument: prefix)
-      var after = try after.map { try [UInt8](argument: $0) }
-      let limit = limit.map { Int($0) } ?? .max
-      try await connection.show(reading) { plane in
-        let database = try await place.id(on: plane)
-        var entries: [MetadataEntry] = []
-        while entries.count < limit {
-          let page = try await plane.metadata(
-            prefix: prefix, in: database, after: after, limit: limit - entries.count)
-          entries += page.entries
-          after = page.next
-          if after == nil { break }
-        }
-        return Metadata.sheet(of: entries, isCut: connection.printing.format == .table)
-      }
-    }
   }
 
   struct Get: AsyncParsableCommand {

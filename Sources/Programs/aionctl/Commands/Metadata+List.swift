@@ -1,0 +1,70 @@
+import AionCatalog
+import AionModel
+import AionOutput
+import AionRPC
+import ArgumentParser
+
+extension Metadata {
+  struct Bounds: ParsableArguments {
+    @Argument(help: "Only keys that begin with this.") var prefix = ""
+    @Option(help: "Only keys above this one.") var after: String?
+    @Option(help: "Only keys below this one.") var before: String?
+
+    func validate() throws { _ = try range(in: .cluster) }
+
+    func range(in database: DatabaseID) throws -> MetadataRange {
+      try MetadataRange(under: MetadataKey(database: database, bytes: [UInt8](argument: prefix)))
+        .after(after.map { try [UInt8](argument: $0) })
+        .before(before.map { try [UInt8](argument: $0) })
+    }
+  }
+
+  struct List: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "list",
+      abstract: "List entries, in the order of their keys.",
+      discussion: "A table shows the beginning of each value, JSON all of it.")
+
+    @OptionGroup var bounds: Bounds
+    @Option(help: "The most entries to list. (default: all)") var limit: UInt32?
+    @Flag(help: "Begin with the highest key.") var reversed = false
+    @Flag(help: "Leave out the values.") var keysOnly = false
+    @OptionGroup var place: Place
+    @OptionGroup var reading: Reading
+    @OptionGroup var connection: Connection
+
+    func run() async throws {
+      try await connection.show(reading) { plane in
+        let query = RangeQuery(
+          try bounds.range(in: await place.id(on: plane)), isReversed: reversed,
+          limit: limit.map { Int($0) } ?? .max, omitsValues: keysOnly)
+        let entries = try await PageSource(plane, for: query.scope)
+          .collect(RangeListing(of: query) { $0 })
+        guard keysOnly else {
+          return Metadata.sheet(of: entries, isCut: connection.printing.format == .table)
+        }
+        return Sheet(
+          columns: ["key", "index"],
+          rows: entries.map { [.text($0.key.escaped), .number($0.index.rawValue)] })
+      }
+    }
+  }
+
+  struct Count: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "count", abstract: "Count keys, without reading them.")
+
+    @OptionGroup var bounds: Bounds
+    @OptionGroup var place: Place
+    @OptionGroup var reading: Reading
+    @OptionGroup var connection: Connection
+
+    func run() async throws {
+      try await connection.show(reading) { plane in
+        let range = try bounds.range(in: await place.id(on: plane))
+        let count = try await plane.ask(CountQuery(of: range))
+        return Sheet(columns: ["keys"], rows: [[.number(UInt64(count))]])
+      }
+    }
+  }
+}
