@@ -41,6 +41,17 @@ struct BenchmarkProgramTests {
     #expect(try FileManager.default.contentsOfDirectory(atPath: folder) == ["plot.svg"])
   }
 
+  @Test("keys compares two queues and two servers", arguments: ["queue", "servers"])
+  func measuresKeys(part: String) throws {
+    defer { try? FileManager.default.removeItem(atPath: folder) }
+    let ended = try Program.run(
+      "aionbench",
+      ["keys", "--only", part, "--keys", "200", "--rounds", "1", "--calls", "3"]
+        + ["--directory", folder])
+    #expect(ended.exitCode == 0, "\(ended.errors)")
+    #expect(ended.output.contains(part == "queue" ? "200 waiting" : "a new member, ms, 2,000 keys"))
+  }
+
   @Test("catalog has a figure for every step, round by round")
   func measuresCatalog() throws {
     let ended = try Program.run(

@@ -58,6 +58,7 @@ final class LoneStore {
       "etcd",
       [
         "--data-dir", folder, "--max-txn-ops", "1000", "--log-level", "error",
+        "--quota-backend-bytes", "\(8 << 30)",
         "--listen-client-urls", "http://\(web)", "--advertise-client-urls", "http://\(web)",
         "--listen-peer-urls", "http://\(other)",
       ])
