@@ -49,7 +49,7 @@ struct Registry {
   }
 
   func watch(_ show: ([Keyspace<Tenant>.Entry]) -> Void) async throws {
-    for try await all in plane.observe(tenants) { show(all) }
+    for try await all in plane.observeNewest(tenants) { show(all) }
   }
 }
 
@@ -117,6 +117,28 @@ func keepCustomers(on plane: any CommandProposer, show: ([String]) -> Void) asyn
   for try await all in plane.observe(customers) { show(all.map(\.key)) }
 }
 
+struct Queue<Job: Codable & Sendable> {
+  let plane: any CommandProposer
+  let waiting = Keyspace<Job>("job/waiting/")
+  let running = Keyspace<Job>("job/running/")
+
+  func add(_ job: Job) async throws {
+    let key = String(keyParts: WallTime(Date()).nanosecondsSince1970, UUID())
+    try await plane.put(job, at: key, in: waiting)
+  }
+
+  func take() async throws -> Keyspace<Job>.Entry? {
+    try await plane.atomically { edit in
+      guard let head = try await edit.list(waiting, limit: 1).first else { return nil }
+      try edit.delete(head.key, from: waiting)
+      try edit.put(head.value, at: head.key, in: running)
+      return head
+    }
+  }
+
+  func finish(_ key: String) async throws { try await plane.delete(key, from: running) }
+}
+
 @Suite("The examples of your own metadata", .timeLimit(.minutes(5)))
 struct MetadataExamples {
   @Test("A tenant has its table, or neither exists")
@@ -154,6 +176,60 @@ struct MetadataExamples {
     try await registry.moveSeat(from: "acme", to: "zeta")
     try await registry.watch(show)
     #expect(shown == [0, 1])
+  }
+
+  @Test("A part of a keyspace is listed and counted")
+  func ranges() async throws {
+    let plane = InMemoryControlPlane()
+    for name in ["free", "gold", "trial"] {
+      try await plane.put(Plan(seats: 1), at: name, in: plans)
+    }
+    let page = try await plane.list(plans, after: "free", limit: 100)
+    let lastTwenty = try await plane.list(plans, reversed: true, limit: 20)
+    let names = try await plane.keys(plans, before: "m")
+    let total = try await plane.count(plans)
+    #expect(page.map(\.key) == ["gold", "trial"])
+    #expect(lastTwenty.first?.key == "trial")
+    #expect(names == ["free", "gold"])
+    #expect(total == 3)
+    try await plane.put("no plan", at: "other", in: Keyspace("plan/"))
+    let readable = plans.skippingInvalid { key, error in print("plan \(key) is skipped: \(error)") }
+    #expect(try await plane.list(readable, limit: 9).count == 3)
+  }
+
+  @Test("A listed key gives its parts back")
+  func parts() async throws {
+    let plane = InMemoryControlPlane()
+    var found: [(String, Int)] = []
+    let versions = Keyspace<Int>("version/")
+    try await plane.put(7, at: 42, in: versions.within("sales/eu", "orders"))
+    for key in try await plane.keys(versions.within("sales/eu")) {
+      if let (table, number) = key.keyParts(String.self, Int.self) { found.append((table, number)) }
+    }
+    #expect(found.map { "\($0) \($1)" } == ["orders 42"])
+    #expect(try await plane.keys(versions) == ["sales/eu,/orders,/00000000000000000042"])
+    #expect(try await plane.count(versions.within("sales")) == 0)
+  }
+
+  @Test("Four workers take each job of a queue once")
+  func queue() async throws {
+    let queue = Queue<Int>(plane: InMemoryControlPlane())
+    for job in 0..<40 { try await queue.add(job) }
+    let taken = try await withThrowingTaskGroup { workers in
+      for _ in 0..<4 {
+        workers.addTask {
+          var own: [Int] = []
+          while let (key, job) = try await queue.take() {
+            own.append(job)
+            try await queue.finish(key)
+          }
+          return own
+        }
+      }
+      return try await workers.reduce([], +)
+    }
+    #expect(taken.sorted() == Array(0..<40))
+    #expect(try await queue.plane.count(queue.running) == 0)
   }
 
   @Test("The README's transaction can run twice")
