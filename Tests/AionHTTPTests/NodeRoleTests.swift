@@ -43,7 +43,7 @@ struct NodeRoleTests {
       }
       #expect(server.member.snapshot().attributes(of: "n1") == settings.attributes)
       #expect(try await server.metric(#"aion_nodes_certificate_expiry_seconds{node="n1"}"#) > 0)
-      let digest = server.member.snapshot().digest
+      let start = server.member.snapshot().applied.next
       let attempts: [() async throws -> Void] = [
         { try await plane.upsertRole(anna("mine")) },
         { try await plane.markNode("n1", live: true) },
@@ -54,7 +54,15 @@ struct NodeRoleTests {
         let refusal = await #expect(throws: ClusterError.self) { try await attempt() }
         #expect(refusal?.sqlState == "42501")
       }
-      #expect(server.member.snapshot().digest == digest)
+      // The leader may still be acting on the end of the host, so the state need not be the same.
+      let end = try await server.member.putMetadata([1], value: [])
+      for try await change in server.member.changes(from: start) {
+        let commands = change.batch.commands
+        #expect(!commands.contains(.upsertRole(anna("mine"))))
+        #expect(!commands.contains(.markNode("n1", live: true)))
+        #expect(!commands.contains { "\($0)".contains("n2") })
+        if change.index == end { break }
+      }
     }
   }
 
