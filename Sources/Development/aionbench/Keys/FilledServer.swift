@@ -93,9 +93,10 @@ final class FilledServer: Sendable {
   /// - Returns: The time until the new member has all keys, and the longest write meanwhile.
   func addMember() async throws -> (time: Duration, pause: Duration) {
     let (start, index) = (clock.now, try await client.status().applied)
+    // Starting a process blocks a thread that the writer may need.
+    let number = try rig.grow()
+    let address = rig.addresses[number - 1]
     let pause = try await longestWrite {
-      let number = try rig.grow()
-      let address = rig.addresses[number - 1]
       while (try? await client.within(.seconds(1)).status(at: address).applied) ?? .zero < index {
         try await Task.sleep(for: .milliseconds(50))
       }
