@@ -93,6 +93,23 @@ final class MetadataToolTests {
     }
   }
 
+  @Test("A watch with --list goes on after the changes that it has missed")
+  func watchAfterGap() async throws {
+    try await members.withServer { server in
+      let fill = CommandBatch((0..<1_100).map { .putMetadata(Array("n/\($0)".utf8), value: []) })
+      // Every second change is a deletion of more keys than a change names.
+      let writer = Task {
+        while !Task.isCancelled {
+          _ = try await server.member.propose(fill)
+          try await server.member.deleteMetadata(prefix: Array("n/".utf8))
+        }
+      }
+      defer { writer.cancel() }
+      try await server.metadata("watch n/ --limit 3", exiting: 1)
+      try await server.metadata("watch n/ --list --limit 4")
+    }
+  }
+
   @Test("The room is shown and set, and a put beyond it says what to do")
   func room() async throws {
     try await members.withServer { server in
