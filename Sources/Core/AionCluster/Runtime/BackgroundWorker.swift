@@ -95,13 +95,16 @@ final class BackgroundWorker: Sendable {
   /// - Parameter isUrgent: If not, the threads that serve writes get a processor first.
   private func run(isUrgent: Bool = true, _ work: @escaping @Sendable () -> MemberRequest?) {
     running.enter()
-    let body: @Sendable () -> Void = { [self] in
+    let job = Job { [self] in
       // A closed queue refuses the outcome. The next opening finds the files that were written.
       if let request = work(), (try? queue.submit(request)) == nil,
         case .snapshotEnded(let outcome) = request
       {
         unreportedSnapshot.withLock { $0 = outcome }
       }
+    }
+    let body: @Sendable () -> Void = { [running] in
+      job.runAndRelease()
       running.leave()
     }
     if isSimulated { return body() }
@@ -110,5 +113,16 @@ final class BackgroundWorker: Sendable {
       body()
     }
     if !isStarted { body() }
+  }
+
+  /// A thread keeps its closure until it ends, which may be after `finish`. The open files that a
+  /// job refers to must be released before that.
+  private final class Job: Sendable {
+    private let body: Mutex<(@Sendable () -> Void)?>
+
+    init(_ body: @escaping @Sendable () -> Void) { self.body = Mutex(body) }
+
+    @inline(never)
+    func runAndRelease() { body.withLock { $0.take() }?() }
   }
 }
