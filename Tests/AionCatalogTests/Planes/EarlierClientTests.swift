@@ -153,7 +153,7 @@ struct EarlierClientTests {
 
     init(seed: UInt64) {
       var (generator, state) = (CommandGenerator(seed: seed), ClusterState())
-      for index in (1...600 as ClosedRange<UInt64>).map({ LogIndex($0) }) {
+      for index in (1...900 as ClosedRange<UInt64>).map({ LogIndex($0) }) {
         let batch = generator.batch()
         let outcome = state.apply(batch, at: index)
         states.append(state.snapshot)
