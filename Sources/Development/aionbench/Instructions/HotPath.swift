@@ -10,6 +10,12 @@ enum HotPath: String, CaseIterable, ExpressibleByArgument {
   case write1024 = "write-1024"
   /// Encodes, decodes and applies the writes of a client's session, without a log.
   case applySession = "apply-session"
+  /// Typed puts of 64 tasks, each of one of 1,024 accounts.
+  case put64 = "put-64"
+  /// Typed gets of one task.
+  case get
+  /// Transactions of 64 tasks, each of which reads and writes two accounts.
+  case transfer64 = "transfer-64"
   /// Finds the shard of a key, and its leader.
   case resolve
   /// Opens a directory whose snapshot has this number of shards.
@@ -24,9 +30,9 @@ enum HotPath: String, CaseIterable, ExpressibleByArgument {
   var counts: (shorter: Int, longer: Int) {
     switch self {
     case .writeAlone: (1_000, 5_000)
-    case .write64: (64 * 50, 64 * 250)
+    case .write64, .put64, .transfer64: (64 * 50, 64 * 250)
     case .write1024: (1_024 * 5, 1_024 * 25)
-    case .applySession, .resolve: (10_000, 50_000)
+    case .applySession, .resolve, .get: (10_000, 50_000)
     case .openShards, .openEntries: (10_000, 50_000)
     }
   }
@@ -36,6 +42,7 @@ enum HotPath: String, CaseIterable, ExpressibleByArgument {
     switch self {
     case .openShards: try await RecoverWorkload.fill(path, shards: count, entries: 0)
     case .openEntries: try await RecoverWorkload.fill(path, shards: 1_000, entries: count)
+    case .put64, .get, .transfer64: try await AccountWorkload.fill(path)
     case .writeAlone, .write64, .write1024, .applySession, .resolve: break
     }
   }
@@ -51,6 +58,9 @@ enum HotPath: String, CaseIterable, ExpressibleByArgument {
     case .write64: try await write(count, by: .tasks(64), to: plane)
     case .write1024: try await write(count, by: .tasks(1_024), to: plane)
     case .applySession: try applyInSession(count)
+    case .put64: try await AccountWorkload(plane).put(count, by: 64)
+    case .get: try await AccountWorkload(plane).get(count)
+    case .transfer64: try await AccountWorkload(plane).transfer(count, by: 64)
     case .resolve: try await resolve(count, in: plane)
     case .openShards, .openEntries: break
     }

@@ -2,10 +2,17 @@ import AionCluster
 
 /// A store of accounts. All stores use the same JSON, and the same code for it.
 protocol Bank: Sendable {
+  /// Where its tasks run; nil for the shared pool.
+  var executor: (any TaskExecutor)? { get }
+
   func open(_ name: String) async throws
   /// Reads both accounts and writes both, in one durable transaction.
   func transfer(from source: String, to target: String) async throws
   func account(_ name: String) async throws -> Account
+}
+
+extension Bank {
+  var executor: (any TaskExecutor)? { nil }
 }
 
 struct Account: Codable {
@@ -28,6 +35,7 @@ struct Account: Codable {
 
 struct PlaneBank<Plane: CommandProposer>: Bank {
   let plane: Plane
+  var executor: (any TaskExecutor)?
 
   func open(_ name: String) async throws {
     try await plane.put(Account(owner: name), at: name, in: Account.all)

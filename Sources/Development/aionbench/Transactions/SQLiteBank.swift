@@ -1,11 +1,50 @@
 import CSQLite
+import Dispatch
 
-/// SQLite takes one writer at a time. Tasks that share one connection need no busy handler.
+/// SQLite takes one writer at a time. Tasks that share one connection need no busy handler. A task
+/// that has the actor to itself syncs on its own thread, and so blocks the shared pool.
 actor SQLiteBank: Bank {
+  private let accounts: SQLiteAccounts
+
+  init(at path: String) throws { accounts = try SQLiteAccounts(at: path) }
+
+  func open(_ name: String) throws { try accounts.open(name) }
+  func account(_ name: String) throws -> Account { try accounts.account(name) }
+
+  func transfer(from source: String, to target: String) throws {
+    try accounts.transfer(from: source, to: target)
+  }
+}
+
+/// SQLite behind a serial queue, as GRDB awaits it.
+// Only the queue uses the connection.
+struct QueuedSQLiteBank: Bank, @unchecked Sendable {
+  private let accounts: SQLiteAccounts
+  private let queue = DispatchQueue(label: "sqlite")
+
+  init(at path: String) throws { accounts = try SQLiteAccounts(at: path) }
+
+  func open(_ name: String) async throws { try await run { try $0.open(name) } }
+  func account(_ name: String) async throws -> Account { try await run { try $0.account(name) } }
+
+  func transfer(from source: String, to target: String) async throws {
+    try await run { try $0.transfer(from: source, to: target) }
+  }
+
+  private func run<Answer: Sendable>(
+    _ body: @escaping @Sendable (SQLiteAccounts) throws -> Answer
+  ) async throws -> Answer {
+    try await withCheckedThrowingContinuation { caller in
+      queue.async { caller.resume(with: Result { try body(self.accounts) }) }
+    }
+  }
+}
+
+private final class SQLiteAccounts {
   private var database: OpaquePointer?
   private var statements: [String: OpaquePointer] = [:]
 
-  init(at path: String) async throws {
+  init(at path: String) throws {
     guard sqlite3_open(path, &database) == SQLITE_OK else {
       throw BenchmarkFailure("SQLite cannot open \(path)")
     }
@@ -14,7 +53,7 @@ actor SQLiteBank: Bank {
     try run("CREATE TABLE accounts (name BLOB PRIMARY KEY, json BLOB) WITHOUT ROWID")
   }
 
-  func close() {
+  deinit {
     for statement in statements.values { sqlite3_finalize(statement) }
     sqlite3_close(database)
   }

@@ -43,7 +43,7 @@ struct TransactionsBenchmark: AsyncParsableCommand {
     for part in only.map({ [$0] }) ?? Part.allCases {
       StandardError.print("measuring: \(part)")
       switch part {
-      case .embedded: samples += try await embedded(tasks: 1) + embedded(tasks: 64)
+      case .embedded: samples += try await embeddedAlone() + embedded(tasks: 64)
       case .counter:
         samples.append(
           try await withDurableControlPlane(at: folder + "/counter") {
@@ -58,16 +58,27 @@ struct TransactionsBenchmark: AsyncParsableCommand {
         : Table(of: samples).text)
   }
 
+  private func embeddedAlone() async throws -> [Sample] {
+    try await withDurableControlPlane(at: folder + "/aion-1") { plane in
+      try await withDurableControlPlane(at: folder + "/aion-executor") { other in
+        try await compare(
+          [
+            "embedded": [PlaneBank(plane: plane)],
+            "SQLite": [SQLiteBank(at: folder + "/sqlite-1")],
+            "embedded on its executor": [PlaneBank(plane: other, executor: other.executor)],
+            "SQLite behind a queue": [QueuedSQLiteBank(at: folder + "/sqlite-queue")],
+          ], pairs: [(0, 1), (2, 1), (0, 3)])
+      }
+    }
+  }
+
   private func embedded(tasks: Int) async throws -> [Sample] {
-    let sqlite = try await SQLiteBank(at: "\(folder)/sqlite-\(tasks)")
-    let samples = try await withDurableControlPlane(at: "\(folder)/aion-\(tasks)") { plane in
+    try await withDurableControlPlane(at: "\(folder)/aion-\(tasks)") { plane in
       try await compare([
         "embedded": Array(repeating: PlaneBank(plane: plane), count: tasks),
-        "SQLite": Array(repeating: sqlite, count: tasks),
+        "SQLite": Array(repeating: SQLiteBank(at: "\(folder)/sqlite-\(tasks)"), count: tasks),
       ])
     }
-    await sqlite.close()
-    return samples
   }
 
   private func group() async throws -> [Sample] {
@@ -113,19 +124,25 @@ struct TransactionsBenchmark: AsyncParsableCommand {
     return sample
   }
 
-  /// - Parameter stores: Ours and the other, each with a bank for every task.
-  private func compare(_ stores: KeyValuePairs<String, [any Bank]>) async throws -> [Sample] {
+  /// - Parameters:
+  ///   - stores: Each with a bank for every task.
+  ///   - pairs: The places of the stores whose ratios are shown.
+  private func compare(
+    _ stores: KeyValuePairs<String, [any Bank]>, pairs: [(ours: Int, other: Int)] = [(0, 1)]
+  ) async throws -> [Sample] {
     var samples = stores.map {
       Sample(name: "\($0.key), \($0.value.count) at a time: transfers a second")
     }
-    var made = [0, 0]
+    var made = stores.map { _ in 0 }
     for (_, banks) in stores {
       _ = try await sumOverAccounts(of: banks) { bank, name in
         try await bank.open(name)
         return 0
       }
     }
-    var ratio = Sample(name: "  ours, in percent of \(stores[1].key)")
+    var ratios = pairs.map {
+      Sample(name: "  \(stores[$0.ours].key), in percent of \(stores[$0.other].key)")
+    }
     for round in 0..<rounds {
       for (place, store) in stores.enumerated() {
         let start = ContinuousClock.now
@@ -134,7 +151,10 @@ struct TransactionsBenchmark: AsyncParsableCommand {
         samples[place].add(Double(count) / (ContinuousClock.now - start).seconds)
         made[place] += count
       }
-      ratio.add(100 * samples[0].rounds[round] / samples[1].rounds[round])
+      for (place, pair) in pairs.enumerated() {
+        let (ours, other) = (samples[pair.ours].rounds[round], samples[pair.other].rounds[round])
+        ratios[place].add(100 * ours / other)
+      }
     }
     for (store, count) in zip(stores, made) {
       guard
@@ -144,13 +164,13 @@ struct TransactionsBenchmark: AsyncParsableCommand {
         throw BenchmarkFailure("\(store.key): the accounts do not show \(count) transfers")
       }
     }
-    return samples + [ratio]
+    return samples + ratios
   }
 
   private func transfers(
     at banks: [any Bank], in round: Int, until end: ContinuousClock.Instant
   ) async throws -> Int {
-    try await sum(over: banks.indices) { [accounts] task in
+    try await sum(over: banks.indices, on: banks[0].executor) { [accounts] task in
       var random = SplitMix64(seed: UInt64(round * banks.count + task))
       var count = 0
       while .now < end {
@@ -176,10 +196,11 @@ struct TransactionsBenchmark: AsyncParsableCommand {
   }
 
   private func sum(
-    over tasks: Range<Int>, _ body: @escaping @Sendable (Int) async throws -> Int
+    over tasks: Range<Int>, on executor: (any TaskExecutor)? = nil,
+    _ body: @escaping @Sendable (Int) async throws -> Int
   ) async throws -> Int {
     try await withThrowingTaskGroup { group in
-      for task in tasks { group.addTask { try await body(task) } }
+      for task in tasks { group.addTask(executorPreference: executor) { try await body(task) } }
       return try await group.reduce(0, +)
     }
   }
