@@ -75,6 +75,11 @@ extension ClusterSnapshot {
     guard hasMetadata(in: database) else { throw .unknownDatabase(.id(database)) }
   }
 
+  /// Zero if the key does not exist.
+  func metadataIndex(of key: MetadataKey) -> LogIndex {
+    metadataRecords.read(key) { $0.record.entry.index } ?? .zero
+  }
+
   /// About the memory that an earlier state of this process takes beside this one.
   ///
   /// - Returns: Nil if this state was loaded anew since, and shares nothing with that one.
@@ -89,7 +94,7 @@ extension ClusterSnapshot {
 
   /// The entry with this key; nil if there is none.
   public func metadata(_ key: [UInt8], in database: DatabaseID = .cluster) -> MetadataEntry? {
-    metadataRecords[MetadataKey(database: database, bytes: key)]?.record.entry
+    metadataRecords.read(MetadataKey(database: database, bytes: key)) { $0.record.entry }
   }
 
   /// The entries whose keys begin with `prefix` and are above `after`.

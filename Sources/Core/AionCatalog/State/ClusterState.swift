@@ -112,12 +112,17 @@ public struct ClusterState: Sendable {
       let outcome = try commands[0].accept(Applying.self, &self)
       return if case .done = outcome { Self.done } else { [outcome] }
     }
-    let before = snapshot
+    // While a copy exists, each change copies its path of the tree.
+    let before = snapshot.mayRefuseHalfway(commands) ? snapshot : nil
     var outcomes: [CommandOutcome] = []
     outcomes.reserveCapacity(commands.count)
     do throws(ClusterError) {
       for command in commands { outcomes.append(try command.accept(Applying.self, &self)) }
     } catch {
+      guard let before else {
+        precondition(commands[outcomes.count].isCondition, "a proven write is refused: \(error)")
+        throw error
+      }
       let checked = snapshot.checkedEntryTotal
       snapshot = before
       snapshot.checkedEntryTotal = checked

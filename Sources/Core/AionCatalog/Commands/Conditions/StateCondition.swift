@@ -83,8 +83,7 @@ extension StateCondition {
   /// The condition on the same subject that holds in `state`.
   func updated(to state: ClusterSnapshot) -> Self {
     switch fact {
-    case .key(let key, _):
-      return Self(.key(key, index: state.metadataRecords.read(key) { $0.record.entry.index } ?? 0))
+    case .key(let key, _): return Self(.key(key, index: state.metadataIndex(of: key)))
     case .prefix(let prefix, _, _):
       let run = state.metadataRecords.elements(under: prefix)
       return Self(.prefix(prefix, count: run.count, highest: Self.highestIndex(in: run)))
@@ -136,16 +135,17 @@ extension StateCondition {
   }
 
   private func holds(in state: ClusterSnapshot) -> Bool {
-    let current = updated(to: state)
+    var isCurrent: Bool { updated(to: state) == self }
     switch fact {
-    case .key(let key, _), .prefix(let key, _, _):
-      return current == self && state.hasMetadata(in: key.database)
-    case .range(let range, _, _): return current == self && state.hasMetadata(in: range.database)
+    case .key(let key, let index):
+      return state.metadataIndex(of: key) == index && state.hasMetadata(in: key.database)
+    case .prefix(let prefix, _, _): return isCurrent && state.hasMetadata(in: prefix.database)
+    case .range(let range, _, _): return isCurrent && state.hasMetadata(in: range.database)
     case .database(_, let expected?):
       // The equality of strings depends on the version of Unicode.
-      guard case .database(_, let found?) = current.fact else { return false }
+      guard case .database(_, let found?) = updated(to: state).fact else { return false }
       return found.hasSameBytes(as: expected)
-    case .database(_, nil), .table: return current == self
+    case .database(_, nil), .table: return isCurrent
     }
   }
 

@@ -8,6 +8,9 @@ struct PutMetadata: CatalogCommand {
   let target: MetadataTarget
   let value: [UInt8]
 
+  /// The share of the room that its entry takes.
+  var length: Int { target.key.bytes.count + value.count + MetadataRecord.overhead }
+
   var levels: CommandLevels { .since(2) }
   var proposer: Proposer { .ofMetadata(in: target.key.database) }
   var hazards: [Hazard] { [] }
@@ -41,12 +44,15 @@ struct PutMetadata: CatalogCommand {
 
   func apply(to state: inout ClusterState) throws(ClusterError) -> CommandOutcome {
     try checkLengths()
-    let current = try target.record(in: state)
-    let record = MetadataRecord(
-      entry: MetadataEntry(
-        database: target.key.database, key: target.key.bytes, value: value, index: state.index))
-    try state.snapshot.requireMetadataRoom(for: record.length - (current?.length ?? 0))
-    state.put(record)
+    try state.snapshot.requireMetadata(in: target.key.database)
+    // Most puts need not look at the entry that they replace.
+    if target.expected != nil || !state.snapshot.hasMetadataRoom(for: length) {
+      let current = try target.record(in: state)
+      try state.snapshot.requireMetadataRoom(for: length - (current?.length ?? 0))
+    }
+    let entry = MetadataEntry(
+      database: target.key.database, key: target.key.bytes, value: value, index: state.index)
+    state.put(MetadataRecord(entry: entry))
     return .done
   }
 }
@@ -66,7 +72,7 @@ struct MetadataTarget {
 
   /// The current record, if it is the expected one.
   func record(in state: ClusterState) throws(ClusterError) -> MetadataRecord? {
-    if !key.database.isCluster { _ = try state.requireDatabase(key.database) }
+    try state.snapshot.requireMetadata(in: key.database)
     let record = state.snapshot.metadataRecords[key]?.record
     let current = record?.entry.index ?? .zero
     if let expected, expected != current {

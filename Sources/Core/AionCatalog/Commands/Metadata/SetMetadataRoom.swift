@@ -44,6 +44,10 @@ extension ClusterSnapshot {
     clusterRecords.read(.cluster) { $0.record.metadataRoom } ?? Limits.metadataLength
   }
 
+  func hasMetadataRoom(for growth: Int) -> Bool {
+    metadataLength.bytes + growth <= metadataRoom.bytes
+  }
+
   /// - Parameter growth: In bytes; negative if the metadata shrinks.
   /// - Throws: `Refusals.overLimit`.
   package func requireMetadataRoom(for growth: Int) throws(ClusterError) {
