@@ -183,10 +183,8 @@ extension DurableControlPlane {
   private func missingLevel(for batch: CommandBatch) throws(ClusterError) -> FeatureLevel? {
     let levels = batch.levels
     let highest = max(levels.needed, levels.known)
-    guard highest > .first, case let current = catalog.snapshot.featureLevel, highest > current
-    else {
-      return nil
-    }
+    guard highest > .first, case let current = catalog.read({ $0.featureLevel }), highest > current
+    else { return nil }
     guard highest <= maximumFeatureLevel ?? highest else {
       throw .needsFeatureLevel(highest, current: current)
     }

@@ -135,7 +135,9 @@ struct ChangeTests {
       guard var change = state.change(by: batch, at: index, to: outcome) else { continue }
       let (encoded, time) = (batch.encoded(), WallTime(nanosecondsSince1970: Int64(index.rawValue)))
       let isEncoded = Int.random(in: 0..<4, using: &random) > 0
-      if isEncoded { mixed.append(change, as: encoded, proposedAt: time) }
+      if isEncoded {
+        withUnsafePointer(to: change) { mixed.append($0, as: encoded, proposedAt: time) }
+      }
       change.proposedAt = time
       if !isEncoded { mixed.append(change, encodedSize: ByteCount(encoded.count)) }
       plain.append(change, encodedSize: ByteCount(encoded.count))

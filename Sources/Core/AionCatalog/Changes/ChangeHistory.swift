@@ -73,20 +73,22 @@ public struct ChangeHistory: Sendable {
 
   /// Appends a change like `append(_:encodedSize:)`, but keeps only the bytes of its batch. That
   /// takes less memory, and each reader decodes them.
-  package mutating func append(_ change: Change, as encodedBatch: [UInt8], proposedAt: WallTime) {
-    let (index, commands) = (change.index, change.batch.commands.count)
-    let size = ByteCount(encodedBatch.count)
-    guard makeRoom(at: index, commands: commands, size: size, change.summary.size) else { return }
+  package mutating func append(
+    _ change: UnsafePointer<Change>, as encodedBatch: [UInt8], proposedAt: WallTime
+  ) {
+    let (index, commands) = (change.pointee.index, change.pointee.batch.commands.count)
+    let (size, summary) = (ByteCount(encodedBatch.count), change.pointee.summary)
+    guard makeRoom(at: index, commands: commands, size: size, summary.size) else { return }
     let offset = batches.append(encodedBatch)
     let content: Content =
-      if case .success(let applied) = change.outcome, applied.isPlain(at: index) {
+      if case .success(let applied) = change.pointee.outcome, applied.isPlain(at: index) {
         .done(offset: offset, applied.catalogVersion, applied.placementEpoch)
       } else {
-        .encoded(offset: offset, change.outcome)
+        .encoded(offset: offset, change.pointee.outcome)
       }
     slots[slot(at: count)] = Slot(
       index: index, proposedAt: proposedAt, commandCount: commands, encodedSize: size,
-      content: content, summary: change.summary)
+      content: content, summary: summary)
     count += 1
   }
 

@@ -6,9 +6,22 @@ public import AionWire
 extension CommandBatch {
   /// The payload of a log entry.
   public func encoded() -> [UInt8] {
-    var writer = WireWriter(reservingCapacity: 128)
+    var writer = WireWriter(reservingCapacity: estimatedLength)
     encode(into: &writer)
     return writer.take()
+  }
+
+  /// A buffer that has to grow doubles, and a leader would keep that slack with its log entry.
+  private var estimatedLength: Int {
+    var length = 48
+    for place in commands.indices {
+      guard case .putMetadata(let key, let value, _, _) = commands[place] else {
+        length += 32
+        continue
+      }
+      length += 16 + key.count + value.count
+    }
+    return max(length, 128)
   }
 
   /// Appends the payload of a log entry to `writer`.

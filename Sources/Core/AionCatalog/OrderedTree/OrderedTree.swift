@@ -109,24 +109,26 @@ extension OrderedTree.Node {
   /// The number of entries of this leaf whose key is less than `key`.
   @inlinable
   func lowerBound(of key: Key) -> Int {
-    var low = 0
-    var high = entries.count
-    while low < high {
-      let middle = (low + high) / 2
-      if entries[middle].key < key { low = middle + 1 } else { high = middle }
+    entries.withUnsafeBufferPointer { entries in
+      var (low, high) = (0, entries.count)
+      while low < high {
+        let middle = (low + high) / 2
+        if entries[middle].key < key { low = middle + 1 } else { high = middle }
+      }
+      return low
     }
-    return low
   }
 
   /// The only child that can hold `key`.
   @inlinable
   func childIndex(for key: Key) -> Int {
-    var low = 1
-    var high = children.count
-    while low < high {
-      let middle = (low + high) / 2
-      if key < children[middle].lowest { high = middle } else { low = middle + 1 }
+    children.withUnsafeBufferPointer { children in
+      var (low, high) = (1, children.count)
+      while low < high {
+        let middle = (low + high) / 2
+        if key < children[middle].lowest { high = middle } else { low = middle + 1 }
+      }
+      return low - 1
     }
-    return low - 1
   }
 }

@@ -39,6 +39,8 @@ package final class ChangeFeed: Sendable {
     state = Mutex(State(history: history, through: start, era: era))
   }
 
+  /// The last index that was applied and published.
+  package var published: LogIndex { state.withLock { $0.through } }
   /// How often a change has woken a watcher.
   package var wakeUps: Int { state.withLock { $0.wakeUps } }
   /// The watchers that wait for a change now.
@@ -70,10 +72,11 @@ package final class ChangeFeed: Sendable {
   ) {
     var sleepers: [Watcher.Sleeper] = []
     state.withLock { state in
-      // Read in place: a copy of a change counts five references.
+      // By address: a change that is passed as a value is copied, which counts five references.
       changes.withUnsafeBufferPointer { changes in
+        guard let first = changes.baseAddress else { return }
         for place in changes.indices {
-          state.add(changes[place], as: encoded[place], proposedAt: times[place], waking: &sleepers)
+          state.add(first + place, as: encoded[place], proposedAt: times[place], waking: &sleepers)
         }
       }
       state.advance(to: through, waking: &sleepers)
@@ -109,15 +112,14 @@ package final class ChangeFeed: Sendable {
 extension ChangeFeed.State {
   @inline(never)
   fileprivate mutating func add(
-    _ change: Change, as encoded: [UInt8], proposedAt time: WallTime,
+    _ change: UnsafePointer<Change>, as encoded: [UInt8], proposedAt time: WallTime,
     waking sleepers: inout [Watcher.Sleeper]
   ) {
-    guard change.index > through else { return }
+    guard change.pointee.index > through else { return }
     if decodedAhead == 0 { history.append(change, as: encoded, proposedAt: time) }
     guard decodedAhead > 0 || watchers.hasFilters else { return }
-    let timed = Change(
-      at: change.index, batch: change.batch, outcome: change.outcome, proposedAt: time,
-      summary: change.summary)
+    var timed = change.pointee
+    timed.proposedAt = time
     watchers.deliver(timed, size: ByteCount(encoded.count), waking: &sleepers)
     guard decodedAhead > 0 else { return }
     decodedAhead -= 1

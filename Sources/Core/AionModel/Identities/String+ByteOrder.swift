@@ -38,6 +38,7 @@ extension String {
 }
 
 /// Compares eight bytes at a time: big-endian numbers have the same order as their bytes.
+@inlinable
 package func compareBytes(_ left: UnsafeRawBufferPointer, _ right: UnsafeRawBufferPointer) -> Int {
   let shared = min(left.count, right.count)
   var offset = 0
