@@ -45,6 +45,24 @@ struct EditTests {
     }
   }
 
+  @Test("It sees its own writes also if they are many")
+  func manyOwnWrites() async throws {
+    let plane = InMemoryControlPlane()
+    try await plane.atomically { edit in
+      for round in 1...2 {
+        for number in 0..<12 {
+          try await edit.add(number, to: "x\(number)")
+          try await edit.add(number, to: "y\(number)")
+        }
+        if round == 1 { try edit.deleteAll(from: Keyspace<Int>("n/x")) }
+      }
+    }
+    for number in 0..<12 {
+      #expect(try await plane.get("x\(number)", from: numbers) == number)
+      #expect(try await plane.get("y\(number)", from: numbers) == 2 * number)
+    }
+  }
+
   @Test(
     "It writes nothing if it only reads, throws, or is cancelled", arguments: PlaneKind.allCases)
   func nothing(on kind: PlaneKind) async throws {

@@ -87,7 +87,12 @@ package struct CheckedRead: StateQuery {
       answer.counts = counted.map { _ in 0 }
     } else if let query {
       answer.page = try query.answer(from: state)
-      if after == nil { answer.condition = subject?.updated(to: state) }
+      if query.isExact {
+        let index = answer.page.entries.first?.index ?? .zero
+        answer.condition = StateCondition(.key(query.prefix, index: index))
+      } else if after == nil {
+        answer.condition = subject?.updated(to: state)
+      }
     } else if let listing {
       answer.page = try listing.answer(from: state)
     } else {

@@ -67,6 +67,18 @@ extension QuerySender {
 extension CommandProposer {
   var querySender: (any QuerySender)? { unwrapped(as: (any QuerySender).self) }
 
+  /// For a query that `isBrief`. It is answered by `read`, which needs no copy of the state.
+  nonisolated(nonsending) package func read<Asked: StateQuery>(
+    _ query: Asked
+  ) async throws(ClusterError) -> Asked.Answer {
+    if let sender = querySender {
+      return try await sender.answer(to: query, afterAny: pendingSettler)
+    }
+    return try await read(query.scope) { state throws(ClusterError) in
+      try query.answer(from: state)
+    }
+  }
+
   package func ask<Asked: StateQuery>(_ query: Asked) async throws(ClusterError) -> Asked.Answer {
     if let sender = querySender {
       return try await sender.answer(to: query, afterAny: pendingSettler)

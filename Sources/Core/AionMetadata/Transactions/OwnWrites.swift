@@ -7,31 +7,31 @@ package struct OwnWrites {
   typealias Listed = (entries: [MetadataEntry], extent: MetadataRange)
 
   /// A nil value stands for a deletion. These are newer than the deletion of their prefix.
-  private var values: [MetadataKey: [UInt8]?] = [:]
+  private var values = KeyedValues()
   /// None of them is part of another.
   private var deleted: [MetadataRange] = []
 
   package init() {}
 
-  package mutating func set(_ key: MetadataKey, to value: [UInt8]?) { values[key] = .some(value) }
+  package mutating func set(_ key: MetadataKey, to value: [UInt8]?) { values.set(key, to: value) }
 
   mutating func deleteAll(under prefix: MetadataKey) {
     let range = MetadataRange(under: prefix)
-    values = values.filter { !range.contains($0.key) }
+    values.removeAll(in: range)
     guard !deleted.contains(where: { $0.contains(range) }) else { return }
     deleted = deleted.filter { !range.contains($0) } + [range]
   }
 
   /// Whether it puts or deletes this very key.
-  func names(_ key: MetadataKey) -> Bool { values[key] != nil }
+  func names(_ key: MetadataKey) -> Bool { values.value(of: key) != nil }
 
   /// Nil if the stored value counts.
   func value(of key: MetadataKey) -> [UInt8]?? {
-    values[key] ?? (isUnderDeletedPrefix(key) ? .some(nil) : nil)
+    values.value(of: key) ?? (isUnderDeletedPrefix(key) ? .some(nil) : nil)
   }
 
   func touches(_ range: MetadataRange) -> Bool {
-    values.keys.contains(where: range.contains) || deleted.contains(where: range.overlaps)
+    values.entries.contains { range.contains($0.key) } || deleted.contains(where: range.overlaps)
   }
 
   private func isUnderDeletedPrefix(_ key: MetadataKey) -> Bool {
@@ -58,7 +58,7 @@ extension OwnWrites {
 
   /// The query for so many stored entries that enough are left after the deletions.
   func widening(_ query: RangeQuery) -> RangeQuery {
-    let deletions = values.count { $0.value == nil && query.range.contains($0.key) }
+    let deletions = values.entries.count { $0.value == nil && query.range.contains($0.key) }
     var wider = query
     wider.limit = min(query.limit, .max - deletions) + deletions
     return wider
@@ -70,7 +70,7 @@ extension OwnWrites {
     var entries = page.entries
     if touches(extent) {
       entries.removeAll { value(of: MetadataKey(of: $0)) != nil }
-      for case (let key, let value?) in values where extent.contains(key) {
+      for case (let key, let value?) in values.entries where extent.contains(key) {
         entries.append(
           MetadataEntry(database: key.database, key: key.bytes, value: value, index: .zero))
       }
@@ -88,13 +88,13 @@ extension OwnWrites {
 extension OwnWrites {
   /// The parts of a range in which no stored key is left. They do not overlap.
   func replacedParts(of range: MetadataRange) -> [MetadataRange] {
-    let keys = values.keys.filter { range.contains($0) && !isUnderDeletedPrefix($0) }
+    let keys = values.entries.map(\.key).filter { range.contains($0) && !isUnderDeletedPrefix($0) }
     return deleted.filter(range.overlaps).map(range.clamped)
       + keys.sorted().map(MetadataRange.init(only:))
   }
 
   func countOfPuts(in range: MetadataRange) -> Int {
-    values.count { $0.value != nil && range.contains($0.key) }
+    values.entries.count { $0.value != nil && range.contains($0.key) }
   }
 }
 

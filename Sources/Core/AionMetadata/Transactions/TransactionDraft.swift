@@ -14,8 +14,7 @@ struct TransactionDraft {
   private var length = Self.reserve
 
   private(set) var writes = OwnWrites()
-  // A nil value stands for a key that does not exist.
-  private var fetched: [MetadataKey: [UInt8]?] = [:]
+  private var fetched = KeyedValues()
   private var listedPrefixes: Set<MetadataKey> = []
   private var counts: [MetadataRange: Int] = [:]
   /// The databases that the transaction drops or brings back.
@@ -27,7 +26,13 @@ struct TransactionDraft {
   private static var framing: Int { 40 }
 
   /// The metadata was read as it is before the batch, so its conditions come first.
-  var batch: CommandBatch { CommandBatch(reads.conditions.map { .check($0) } + commands) }
+  var batch: CommandBatch {
+    var all: [Command] = []
+    all.reserveCapacity(reads.conditions.count + commands.count)
+    for condition in reads.conditions { all.append(.check(condition)) }
+    all += commands
+    return CommandBatch(all)
+  }
 
   private mutating func makeRoom(for bytes: Int) throws(ClusterError) {
     length += bytes + Self.framing
@@ -45,7 +50,9 @@ extension TransactionDraft {
   }
 
   /// Nil if the key must be fetched.
-  func knownValue(of key: MetadataKey) -> [UInt8]?? { writes.value(of: key) ?? fetched[key] }
+  func knownValue(of key: MetadataKey) -> [UInt8]?? {
+    writes.value(of: key) ?? fetched.value(of: key)
+  }
 
   /// Nil if the range must be counted.
   func knownCount(of range: MetadataRange) -> Int? { counts[range] }
@@ -63,8 +70,9 @@ extension TransactionDraft {
     guard let condition = answer.condition else { return }
     switch subject {
     case .key(let key, _):
-      fetched[key] = .some(answer.page.entries.first?.value)
+      fetched.set(key, to: answer.page.entries.first?.value)
       try makeRoom(for: key.bytes.count)
+      if reads.conditions.isEmpty { reads.conditions.reserveCapacity(4) }
       reads.conditions.append(condition)
     case .prefix(let prefix, _, _):
       guard listedPrefixes.insert(prefix).inserted else { return }
@@ -144,6 +152,7 @@ extension TransactionDraft {
     } else {
       try noteChangeOfCatalog(by: command)
     }
+    if commands.isEmpty { commands.reserveCapacity(4) }
     commands.append(command)
     hasWrites = true
   }
@@ -197,15 +206,18 @@ extension TransactionDraft {
   /// All that it has read.
   var readClaims: Turn.Claims {
     Turn.Claims(
-      keys: Array(fetched.keys), ranges: readRanges, hasCatalog: !reads.steps.isEmpty,
+      keys: fetched.entries.map(\.key), ranges: readRanges, hasCatalog: !reads.steps.isEmpty,
       writes: writes)
   }
 
   /// What it has both read and written. Of two commits that share one of these, the later fails.
   var updateClaims: Turn.Claims {
-    Turn.Claims(
-      keys: fetched.keys.filter(writes.names), ranges: readRanges,
-      hasCatalog: !reads.steps.allSatisfy(\.isCondition), writes: writes
+    var keys: [MetadataKey] = []
+    keys.reserveCapacity(fetched.entries.count)
+    for (key, _) in fetched.entries where writes.names(key) { keys.append(key) }
+    return Turn.Claims(
+      keys: keys, ranges: readRanges, hasCatalog: !reads.steps.allSatisfy(\.isCondition),
+      writes: writes
     ).withoutUnwrittenRanges
   }
 }

@@ -5,12 +5,21 @@ import AionPlacement
 /// The control plane of one transaction, through all its attempts.
 // An edit lets one task read at a time, and none once it is finished.
 final class TransactionSource: @unchecked Sendable {
+  /// Passing a state itself would count a reference to each of its trees.
+  private final class HeldState: Sendable {
+    let snapshot: ClusterSnapshot
+
+    init(_ snapshot: ClusterSnapshot) { self.snapshot = snapshot }
+  }
+
   let plane: any CommandProposer
   /// The same for all control planes that lead to one log by one way, however they are wrapped.
   let identity: ObjectIdentifier
   private let client: (any GroupClient)?
+  /// Of a control plane in this process.
+  private let feed: ChangeFeed?
   /// The state that this attempt reads; nil before its first read, and if members answer the reads.
-  private var state: ClusterSnapshot?
+  private var state: HeldState?
   /// The log that has answered the first read.
   private var log: LogOfClient?
   private var ticket: PinTickets.Ticket?
@@ -25,7 +34,8 @@ final class TransactionSource: @unchecked Sendable {
   init(_ plane: some CommandProposer) {
     self.plane = plane
     client = plane.unwrapped(as: (any GroupClient).self)
-    identity = client?.connections ?? plane.localIdentity
+    feed = client == nil ? plane.unwrapped(as: (any FeedOwner).self)?.feed : nil
+    identity = client?.connections ?? feed.map { ObjectIdentifier($0) } ?? plane.innermostIdentity
   }
 
   /// Begins an attempt, after the writes that have ended without an outcome. It cannot know yet
@@ -51,10 +61,10 @@ final class TransactionSource: @unchecked Sendable {
   ) async throws(ClusterError) -> CheckedRead.Answer {
     try requireSettled(read.scope)
     guard let client else {
-      if read.checkedAt != nil, let state { return try answer(to: read, from: state) }
-      let current = try await plane.read(.nothing) { $0 }
+      if read.checkedAt != nil, let state { return try answer(to: read, from: state.snapshot) }
+      let current = try await plane.read(.nothing) { HeldState($0) }
       state = current
-      return try answer(to: read, from: current)
+      return try answer(to: read, from: current.snapshot)
     }
     var read = read
     if isPinned {
@@ -76,9 +86,9 @@ final class TransactionSource: @unchecked Sendable {
       let before = log ?? client.currentLog
       let outcome: Result<CheckedRead.Answer, ClusterError>
       do throws(ClusterError) {
-        if read.checkedAt == nil { state = try await client.synchronizedCopy() }
+        if read.checkedAt == nil { state = try await client.synchronizedCopy().map(HeldState.init) }
         if let state {
-          outcome = .success(try read.answer(from: state))
+          outcome = .success(try read.answer(from: state.snapshot))
         } else {
           outcome = .success(try await send(read, by: client, in: before.era))
         }
@@ -127,6 +137,10 @@ final class TransactionSource: @unchecked Sendable {
     _ reads: CheckedRead, isConflictLikely: Bool
   ) async throws(ClusterError) {
     if state.take() != nil {
+      // A write is published before its caller is answered, and so before its turn ends.
+      if reads.steps.isEmpty, let feed, let checked = reads.checkedAt, feed.published <= checked {
+        return
+      }
       _ = try answer(to: reads, from: try await plane.snapshot())
     } else if isConflictLikely, reads.checkedAt != nil {
       _ = try await answer(to: reads)
@@ -144,9 +158,8 @@ final class TransactionSource: @unchecked Sendable {
 }
 
 extension CommandProposer {
-  fileprivate var localIdentity: ObjectIdentifier {
-    if let feed = unwrapped(as: (any FeedOwner).self)?.feed { return ObjectIdentifier(feed) }
-    if let wrappedPlane { return wrappedPlane.localIdentity }
+  fileprivate var innermostIdentity: ObjectIdentifier {
+    if let wrappedPlane { return wrappedPlane.innermostIdentity }
     // A value has no identity.
     return Self.self is AnyClass ? ObjectIdentifier(self as AnyObject) : ObjectIdentifier(Self.self)
   }

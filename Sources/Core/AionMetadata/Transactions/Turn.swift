@@ -7,19 +7,17 @@ import Synchronization
 /// end at any time. A turn waits only for earlier ones, so there is no deadlock.
 // Its variables are only used under the lock of `register`.
 package final class Turn: @unchecked Sendable {
-  private struct Slot: Hashable {
-    let plane: ObjectIdentifier
-    /// Nil for the catalog.
-    let key: MetadataKey?
-  }
+  /// The hash of a plane with a key, or with its catalog. A collision only costs a needless wait.
+  private typealias Slot = Int
 
   /// The turns that have not ended.
   private struct Register {
     /// The last that has asked for each key, and for each catalog.
     var latest: [Slot: Turn] = [:]
-    var all: [ObjectIdentifier: Turn] = [:]
+    /// Each knows its `place` here.
+    var all: [Turn] = []
     /// There are mostly none, and the other turns then need not be compared with each other.
-    var withRanges: [ObjectIdentifier: Turn] = [:]
+    var withRanges: [Turn] = []
   }
 
   private static let register = Mutex(Register())
@@ -29,6 +27,7 @@ package final class Turn: @unchecked Sendable {
   package private(set) var isContended = false
   private let plane: ObjectIdentifier
   private let slots: [Slot]
+  private var place = 0
   private var blockers = 0
   private var successors: [Turn] = []
   private var waiter: CheckedContinuation<Void, Never>?
@@ -39,19 +38,25 @@ package final class Turn: @unchecked Sendable {
   package init(for claims: Claims, on plane: ObjectIdentifier) {
     self.claims = claims
     self.plane = plane
-    slots =
-      claims.keys.map { Slot(plane: plane, key: $0) }
-      + (claims.hasCatalog ? [Slot(plane: plane, key: nil)] : [])
+    var slots = claims.keys.map { key in
+      var hasher = Hasher()
+      hasher.combine(plane)
+      hasher.combine(key)
+      return hasher.finalize()
+    }
+    if claims.hasCatalog { slots.append(plane.hashValue) }
+    self.slots = slots
     Self.register.withLock { register in
       for slot in slots { follow(register.latest.updateValue(self, forKey: slot)) }
-      for turn in (claims.ranges.isEmpty ? register.withRanges : register.all).values
+      for turn in claims.ranges.isEmpty ? register.withRanges : register.all
       where turn.plane == plane
         && (claims.isOutdated(by: turn.claims) || turn.claims.isOutdated(by: claims))
       {
         follow(turn)
       }
-      register.all[ObjectIdentifier(self)] = self
-      if !claims.ranges.isEmpty { register.withRanges[ObjectIdentifier(self)] = self }
+      place = register.all.count
+      register.all.append(self)
+      if !claims.ranges.isEmpty { register.withRanges.append(self) }
     }
   }
 
@@ -94,14 +99,18 @@ package final class Turn: @unchecked Sendable {
   private func leave(
     _ register: inout Register, waking woken: inout [CheckedContinuation<Void, Never>]
   ) -> [Turn] {
+    guard !hasEnded else { return [] }
     hasEnded = true
     if let own = waiter.take() { woken.append(own) }
     for slot in slots {
       guard let place = register.latest.index(forKey: slot) else { continue }
       if register.latest.values[place] === self { register.latest.remove(at: place) }
     }
-    register.all[ObjectIdentifier(self)] = nil
-    register.withRanges[ObjectIdentifier(self)] = nil
+    if let last = register.all.popLast(), last !== self {
+      last.place = place
+      register.all[place] = last
+    }
+    if !claims.ranges.isEmpty { register.withRanges.removeAll { $0 === self } }
     for next in successors {
       next.blockers -= 1
       if next.blockers == 0, let waiter = next.waiter.take() { woken.append(waiter) }

@@ -9,7 +9,7 @@ extension CommandProposer {
     _ key: String, from keyspace: Keyspace<Value>
   ) async throws(ClusterError) -> Value? {
     let key = keyspace.stored(key)
-    let page = try await PageSource(self, for: .key(key)).page(for: MetadataQuery(key: key))
+    let page = try await read(MetadataQuery(key: key))
     guard let entry = page.entries.first, entry.key == key.bytes else { return nil }
     return try StoredJSON.decode(entry.value, at: key) as Value
   }

@@ -1,0 +1,39 @@
+import AionCatalog
+
+/// The values that a transaction has read, or written. A nil value stands for a key without one.
+///
+/// Most transactions have a few keys, and comparing those costs less than hashing them.
+struct KeyedValues {
+  typealias Entry = (key: MetadataKey, value: [UInt8]?)
+
+  private(set) var entries: [Entry] = []
+  /// Empty while there are few entries.
+  private var places: [MetadataKey: Int] = [:]
+
+  private static var few: Int { 8 }
+
+  /// Nil if it does not have the key.
+  func value(of key: MetadataKey) -> [UInt8]?? { place(of: key).map { entries[$0].value } }
+
+  mutating func set(_ key: MetadataKey, to value: [UInt8]?) {
+    if let place = place(of: key) { return entries[place].value = value }
+    if entries.isEmpty { entries.reserveCapacity(4) }
+    entries.append((key, value))
+    indexNewEntries()
+  }
+
+  mutating func removeAll(in range: MetadataRange) {
+    entries.removeAll { range.contains($0.key) }
+    places = [:]
+    indexNewEntries()
+  }
+
+  private mutating func indexNewEntries() {
+    guard entries.count > Self.few else { return }
+    for place in places.count..<entries.count { places[entries[place].key] = place }
+  }
+
+  private func place(of key: MetadataKey) -> Int? {
+    places.isEmpty ? entries.indices.first { entries[$0].key == key } : places[key]
+  }
+}
