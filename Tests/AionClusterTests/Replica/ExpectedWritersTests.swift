@@ -18,11 +18,11 @@ struct ExpectedWritersTests {
     #expect(writers.count == 1)
   }
 
-  @Test("Many answered writers are waited for during the commit delay, few are not")
+  @Test("Many answered writers are expected during the commit delay, few for a moment")
   func expects() {
     var writers = ExpectedWriters(delay: .seconds(1))
     writers.willAnswer(through: 99, present: ExpectedWriters.many - 1, at: now)
-    #expect(writers.timeLeft(at: now) == nil)
+    #expect(writers.timeLeft(at: now) == ExpectedWriters.commitWait && !writers.areMany)
     writers.willAnswer(through: 99, present: ExpectedWriters.many, at: now)
     #expect(writers.timeLeft(at: now) == .seconds(1))
     #expect(writers.timeLeft(at: now + .milliseconds(600)) == .milliseconds(400))

@@ -86,6 +86,9 @@ final class GroupState {
   ///   - present: Writes in flight, including those, and writes in the queue.
   func willAnswer(through last: SubmissionID, present: Int) {
     guard report.role == .leader else { return writers.forgetBatch() }
+    // An only voter has no commit index to defer.
+    guard report.membership.voters.count > 1 || max(present, writers.count) >= ExpectedWriters.many
+    else { return writers.forgetBatch() }
     writers.willAnswer(through: last, present: present, at: SuspendingClock.now)
   }
 

@@ -85,11 +85,10 @@ extension MemberRunner {
   }
 
   /// Handles all received envelopes with one sync, and starts one round for all waiting reads.
-  ///
-  /// - Parameter writesFollow: Whether writes are expected to be proposed next.
-  mutating func handleReceived(writesFollow: Bool) {
+  /// `proposeWrites` decides when a new commit index is sent.
+  mutating func handleReceived() {
     if let envelopes = group?.envelopes, !envelopes.isEmpty {
-      member.receive(envelopes, writesFollow: writesFollow, effects: &effects)
+      member.receive(envelopes, writesFollow: true, effects: &effects)
       carryOut()
     }
     group?.envelopes.removeAll(keepingCapacity: true)

@@ -5,7 +5,8 @@ package import AionNode
 ///
 /// When writes are answered, the writes in flight and in the queue are a lower bound of the number
 /// of writers. The next batch waits for so many writes, and its size corrects the estimate. With
-/// few writers there is no such delay, because it would cost them more than it saves.
+/// few writers there is no such delay, because it would cost them more than it saves. Only the new
+/// commit index then waits a moment, to travel with their next write.
 ///
 /// If large batches take long, the processors are overloaded, and even larger batches save work.
 /// The delay is then longer (Docs/Internals/Decisions.md, 30).
@@ -17,6 +18,9 @@ package struct ExpectedWriters: Sendable {
   package static let many = 32
   /// The longest delay, as a multiple of the configured one.
   package static let longest = 5
+
+  /// How long a commit index waits for the next write of a few writers.
+  package static let commitWait = Duration.milliseconds(1)
 
   /// The estimated number of writers.
   package private(set) var count = 0
@@ -52,7 +56,7 @@ package struct ExpectedWriters: Sendable {
       longDelay = min(max(shortest, wanted), shortest * Self.longest)
       self.batch = nil
     }
-    end = areMany ? now + delay : nil
+    end = now + (areMany ? delay : min(shortest, Self.commitWait))
   }
 
   /// Call it when a batch is proposed, or when the delay has ended without a write.
@@ -72,7 +76,7 @@ package struct ExpectedWriters: Sendable {
   /// Stops timing a batch, because this member no longer leads and will not answer it.
   package mutating func forgetBatch() { batch = nil }
 
-  /// The remaining delay; nil: no writers are expected.
+  /// For how long the writers that were answered are still expected; nil: they are not.
   package func timeLeft(at now: Instant) -> Duration? {
     end.flatMap { now < $0 ? $0 - now : nil }
   }

@@ -122,10 +122,7 @@ struct MemberRunner: ~Copyable {
   private mutating func doRound() {
     if isInGroup { beginRound() }
     for request in contents.requests { handle(request) }
-    if isInGroup {
-      let hasWrites = !contents.writes.isEmpty || queue.count > 0
-      handleReceived(writesFollow: hasWrites || group?.writers.areMany == true)
-    }
+    if isInGroup { handleReceived() }
     // Answers to other callers, and tasks that ran here, may have brought new writes.
     queue.takeWrites(into: &contents, groupCommit: groupCommit)
     proposeWrites()

@@ -31,13 +31,20 @@ extension Node {
 
   /// Handles several envelopes, in order, with one sync for all of them.
   ///
-  /// - Parameter writesFollow: Whether `propose` is called next. The new commit index is then
+  /// - Parameter writesFollow: Whether `propose` is called soon. The new commit index is then
   ///   piggybacked on its entries instead of being sent alone.
   public mutating func receive(
     _ envelopes: [Envelope], writesFollow: Bool = false, effects: inout Effects<Machine>
   ) {
-    // The commit of a membership change must leave before this member saves it.
-    if writesFollow, raft.isReadyForConfigurationChange { raft.deferCommitAnnouncements() }
+    // The commit of a membership change must leave before this member saves it, and a follower
+    // that reads waits for the commit index.
+    if writesFollow, raft.isReadyForConfigurationChange,
+      !envelopes.contains(where: \.asksForReadIndex)
+    {
+      raft.deferCommitAnnouncements()
+    } else if fault == nil {
+      raft.sendDeferredCommit()
+    }
     for envelope in envelopes { handle(envelope, effects: &effects) }
     advance(effects: &effects)
   }
@@ -137,5 +144,12 @@ extension Node {
       knownLevel: options.knownLevel, body)
     envelope.timing = timing(for: body)
     effects.envelopes.append(envelope)
+  }
+}
+
+extension Envelope {
+  fileprivate var asksForReadIndex: Bool {
+    guard case .raft(let message) = body, case .readIndex = message.body else { return false }
+    return true
   }
 }
