@@ -116,11 +116,12 @@ struct GroupIdentityTests {
     let group = try Group.founded(3)
     let leader = try #require(group.leader)
     let term = leader.status.term
+    let other = try #require(group.ids.first { $0 != leader.node.identity.replica })
     let stranger = Envelope(
-      from: 2, to: leader.node.identity.replica, cluster: 8, incarnation: 1,
+      from: other, to: leader.node.identity.replica, cluster: 8, incarnation: 1,
       .raft(
         Message(
-          from: 2, to: leader.node.identity.replica,
+          from: other, to: leader.node.identity.replica,
           .append(99, previous: .zero, entries: [], commit: 0))))
     group.with(leader.node.identity.replica) {
       $0.node.receive(stranger, effects: &$0.effects)

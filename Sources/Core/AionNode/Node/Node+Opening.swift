@@ -134,7 +134,8 @@ extension Node {
     throw .otherFounders(found: group.founders, expected: beginning.founders)
   }
 
-  /// Applies the entries that opening has not applied. A single voter elects itself.
+  /// Applies the entries that opening has not applied. A single voter elects itself, and one of
+  /// several asks for pre-votes within a third of the election timeout.
   public mutating func start(effects: inout Effects<Machine>) {
     for change in replayedChanges { learn(from: change, effects: &effects) }
     noteContacts(from: replayedChanges, effects: &effects)
@@ -142,6 +143,7 @@ extension Node {
     if !replayedChanges.isEmpty { forgetContacts(effects: &effects) }
     replayedChanges = []
     effects.contacts = group.contacts
+    if raft.membership.voters.count > 1 { raft.campaignSoon() }
     campaignIfAlone()
     advance(effects: &effects)
   }

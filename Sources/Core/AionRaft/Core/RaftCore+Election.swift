@@ -204,11 +204,16 @@ extension RaftCore {
   /// why both `preVote` and `checkQuorum` are required.
   mutating func handleLost(_ replica: ReplicaID) {
     handleUnreachable(replica)
-    guard options.preVote, options.checkQuorum, options.readMode == .safe,
-      case .follower(leader: .some(replica)) = role
-    else { return }
+    guard mayCampaignEarly, case .follower(leader: .some(replica)) = role else { return }
     role = .follower(leader: nil)
     shortenElectionTimeout()
+  }
+
+  /// For a member that has just started: it campaigns soon, as if it had lost its leader.
+  package mutating func campaignSoon() { if mayCampaignEarly { shortenElectionTimeout() } }
+
+  private var mayCampaignEarly: Bool {
+    options.preVote && options.checkQuorum && options.readMode == .safe
   }
 
   /// Shortens the election timeout, so that this member campaigns soon unless it hears from a
