@@ -19,7 +19,7 @@ struct SharedReadsTests {
       calls.withLock { $0[call] }(state)
     }
 
-    func sharesSnapshot(for query: Query) -> Bool { query != .versions }
+    func sharesSnapshot(for query: Query) -> Bool { query != .roleNamed("excepted") }
 
     func snapshot(for query: Query, _ freshness: Freshness, done: @escaping Done) -> Bool {
       guard isOpen.load(ordering: .relaxed) else { return false }
@@ -78,12 +78,33 @@ struct SharedReadsTests {
     await endpoint.close()
   }
 
+  @Test("Reads of keys share the call, unless they are local")
+  func keys() async throws {
+    let endpoint = try await start()
+    var client = try await ScriptedClient(to: endpoint)
+    let query = MetadataQuery(key: MetadataKey(database: .cluster, bytes: [1]))
+    let get = QueryRequest(query, .linearizable).encoded()
+    try await client.ask(encoded: [get, reads("ada")[0].encoded(), get])
+    try #require(service.callCount == 1)
+    var state = ClusterState()
+    let commands: [Command] = [.raiseFeatureLevel(to: 2), .putMetadata([1], value: [2])]
+    state.apply(CommandBatch(commands), at: 1)
+    service.answer(0, with: .success(state.snapshot))
+    let expected = try QueryRequest(query, .linearizable).answer(from: state.snapshot, keptIn: nil)
+    let answers = try await client.ask([])
+    #expect(answers.map { $0 == .read(expected) } == [true, false, true])
+    let local = QueryRequest(query, .local(atLeast: 1)).encoded()
+    try await client.ask(encoded: [local, local])
+    #expect(service.callCount == 3)
+    await endpoint.close()
+  }
+
   @Test("Local reads, and queries that the service excepts, have calls of their own")
   func ownCalls() async throws {
     let endpoint = try await start()
     var client = try await ScriptedClient(to: endpoint)
     let local = Operation.read(.roleNamed("ada"), .local(atLeast: 1))
-    let excepted = Operation.read(.versions, .linearizable)
+    let excepted = reads("excepted")[0]
     try await client.ask([local, local, excepted, excepted])
     #expect(service.callCount == 4)
     await endpoint.close()

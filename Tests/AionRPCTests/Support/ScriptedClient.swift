@@ -32,9 +32,14 @@ struct ScriptedClient {
   /// - Returns: The responses that came meanwhile.
   @discardableResult
   mutating func ask(_ operations: [Operation]) async throws -> [OperationAnswer?] {
+    try await ask(encoded: operations.map { $0.encoded() })
+  }
+
+  @discardableResult
+  mutating func ask(encoded operations: [[UInt8]]) async throws -> [OperationAnswer?] {
     let requests = operations.map { operation in
       last.rawValue += 1
-      let request = Request(operation.encoded(), timeout: .seconds(600))
+      let request = Request(operation, timeout: .seconds(600))
       return Frame(.request, exchange: last, payload: request.encoded())
     }
     try await send(requests)

@@ -25,8 +25,8 @@ public struct OperationServer<Service: ControlPlaneService>: Sendable {
     _ request: Request, for client: ClientIdentity, through items: ItemStream
   ) async -> Response {
     let operation: Operation
-    do throws(RequestFailure) { operation = try read(request, of: client) } catch {
-      guard let asked = request.further else { return .failure(error) }
+    do throws(NoOperation) { operation = try read(request, of: client) } catch {
+      guard let asked = request.further else { return .failure(error.failure) }
       return await serve(further: asked, for: client, through: items)
     }
     do throws(ClusterError) {
@@ -75,14 +75,14 @@ public struct OperationServer<Service: ControlPlaneService>: Sendable {
     _ request: Request, for client: ClientIdentity, answer: PendingAnswer
   ) -> Bool {
     let operation: Operation
-    do throws(RequestFailure) { operation = try read(request, of: client) } catch {
+    do throws(NoOperation) { operation = try read(request, of: client) } catch {
       if let further = request.further {
         guard let asked = further as? QueryRequest, client.role >= further.neededRole else {
           return false
         }
         return asked.query.isBrief && begin(asked, answer: answer)
       }
-      answer { .failure(error) }
+      answer { .failure(error.failure) }
       return true
     }
     guard operation.isBrief, client.readsPasswords || !operation.readsPasswords else {
@@ -103,7 +103,7 @@ public struct OperationServer<Service: ControlPlaneService>: Sendable {
 
   private func begin(_ query: Query, _ freshness: Freshness, answer: PendingAnswer) -> Bool {
     if freshness == .linearizable, service.sharesSnapshot(for: query),
-      answer.loop.share(query, of: service, answer: answer)
+      answer.loop.share(.query(query), of: service, answer: answer)
     {
       return true
     }
@@ -118,36 +118,37 @@ public struct OperationServer<Service: ControlPlaneService>: Sendable {
   }
 
   private func begin(_ request: QueryRequest, answer: PendingAnswer) -> Bool {
-    @Sendable func reply(from state: Result<ClusterSnapshot, ClusterError>, _ pins: PinnedStates?) {
-      answer.inTurn {
-        do throws(ClusterError) {
-          return OperationAnswer.read(try request.answer(from: state.get(), keptIn: pins)).encoded()
-        } catch {
-          return OperationAnswer.refused(error).encoded()
-        }
+    let pins = request.pins(of: service)
+    if let state = request.pinnedState(in: pins) {
+      request.reply(from: state, keptIn: nil, to: answer)
+      return true
+    }
+    if request.freshness == .linearizable, service.sharesSnapshot(for: .versions),
+      answer.loop.share(.request(request, pins), of: service, answer: answer)
+    {
+      return true
+    }
+    return service.snapshot(for: .versions, request.freshness) { state in
+      switch state {
+      case .success(let state): request.reply(from: state, keptIn: pins, to: answer)
+      case .failure(let error): answer(.failure(error))
       }
     }
-    let pins = request.pins(of: service)
-    guard let state = request.pinnedState(in: pins) else {
-      return service.snapshot(for: .versions, request.freshness) { reply(from: $0, pins) }
-    }
-    reply(from: .success(state), nil)
-    return true
   }
 
   /// The operation, if the client's role allows it.
   private func read(
     _ request: Request, of client: ClientIdentity
-  ) throws(RequestFailure) -> Operation {
+  ) throws(NoOperation) -> Operation {
     let operation: Operation
     do throws(WireError) { operation = try Operation(decoding: request.payload) } catch {
-      throw .notUnderstood("\(error)")
+      throw .undecodable(error)
     }
     guard client.role >= operation.neededRole || client.isNode && operation.isOpenToNodes else {
-      throw .forbidden(needs: operation.neededRole, has: client.role)
+      throw .refused(.forbidden(needs: operation.neededRole, has: client.role))
     }
     if let foreign = operation.nodes.first(where: { !client.nodes.covers($0) }) {
-      throw .foreignNode(foreign)
+      throw .refused(.foreignNode(foreign))
     }
     return operation
   }
@@ -253,4 +254,18 @@ func checkLength(ofCause cause: String) throws(ClusterError) {
     sqlState: "54000",
     message: "a cause may take \(ChangeOrigin.causeLimit), this one takes "
       + "\(ByteCount(cause.utf8.count))")
+}
+
+/// Why a request is not served as an operation.
+private enum NoOperation: Error {
+  case undecodable(WireError)
+  case refused(RequestFailure)
+
+  /// Its text is made only now, because each `FurtherRequest` is undecodable, too.
+  var failure: RequestFailure {
+    switch self {
+    case .undecodable(let error): .notUnderstood("\(error)")
+    case .refused(let failure): failure
+    }
+  }
 }

@@ -51,11 +51,29 @@ extension QueryRequest: FurtherRequest {
     pin.flatMap { pins?.state(for: $0) }
   }
 
-  func answer(
+  package func answer(
     from state: ClusterSnapshot, keptIn pins: PinnedStates?
   ) throws(ClusterError) -> ReadAnswer {
     if let pin { pins?.keep(state, for: pin) }
     return try query.readAnswer(from: state)
+  }
+
+  /// Answers a query that is brief, but may be of a long value; called once, by any thread.
+  func reply(from state: ClusterSnapshot, keptIn pins: PinnedStates?, to caller: PendingAnswer) {
+    guard caller.loop.isCurrent else {
+      return caller.loop.run(.call { reply(from: state, keptIn: pins, to: caller) })
+    }
+    let bytes = encodedAnswer(from: state, keptIn: pins)
+    guard !caller.finish(ifThereIsRoomFor: bytes) else { return }
+    caller.finishInTurn(length: bytes.count) { encodedAnswer(from: state, keptIn: pins) }
+  }
+
+  private func encodedAnswer(from state: ClusterSnapshot, keptIn pins: PinnedStates?) -> [UInt8] {
+    do throws(ClusterError) {
+      return OperationAnswer.read(try answer(from: state, keptIn: pins)).encoded()
+    } catch {
+      return OperationAnswer.refused(error).encoded()
+    }
   }
 
   package static var number: UInt32 { 11 }

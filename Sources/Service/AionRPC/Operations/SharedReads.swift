@@ -5,7 +5,12 @@ import AionModel
 /// the service, and one state. The call begins after the last of them has arrived, so the state is
 /// new enough for all.
 package struct SharedReads {
-  fileprivate typealias Read = (query: Query, answer: PendingAnswer)
+  enum Question {
+    case query(Query)
+    case request(QueryRequest, PinnedStates?)
+  }
+
+  fileprivate typealias Read = (question: Question, answer: PendingAnswer)
 
   /// So many reads may wait for a state. Further ones call the service one by one, and so meet its
   /// own limit.
@@ -21,10 +26,12 @@ extension ServingLoop {
   /// Adds a read to the next call of the service.
   ///
   /// - Returns: false if too many reads wait, or if this thread is not the event loop.
-  func share(_ query: Query, of service: some ControlPlaneService, answer: PendingAnswer) -> Bool {
+  func share(
+    _ question: SharedReads.Question, of service: some ControlPlaneService, answer: PendingAnswer
+  ) -> Bool {
     guard isCurrent, reads.count < SharedReads.limit else { return false }
     if reads.next.isEmpty { afterReading { self.requestState(of: service) } }
-    reads.next.append((query, answer))
+    reads.next.append((question, answer))
     reads.count += 1
     return true
   }
@@ -33,7 +40,8 @@ extension ServingLoop {
     let shared = reads.next
     reads.next = []
     reads.next.reserveCapacity(shared.count)
-    let isBegun = service.snapshot(for: shared[0].query, .linearizable) { state in
+    let first: Query = if case .query(let query) = shared[0].question { query } else { .versions }
+    let isBegun = service.snapshot(for: first, .linearizable) { state in
       self.run(.call { self.answer(shared, from: state) })
     }
     if !isBegun { answer(shared, from: .failure(.closed)) }
@@ -45,7 +53,12 @@ extension ServingLoop {
     reads.count -= shared.count
     switch state {
     case .success(let state):
-      for (query, answer) in shared { answer.finish(with: state.read(query)) }
+      for (question, answer) in shared {
+        switch question {
+        case .query(let query): answer.finish(with: state.read(query))
+        case .request(let request, let pins): request.reply(from: state, keptIn: pins, to: answer)
+        }
+      }
     case .failure(let error):
       for (_, answer) in shared { answer.finish(with: .refused(error)) }
     }

@@ -30,19 +30,24 @@ public struct PendingAnswer: Sendable {
       })
   }
 
-  /// Answers a read that is quick, but may be of a long value; called once, by any thread.
-  func inTurn(_ encode: @escaping @Sendable () -> [UInt8]) {
-    loop.run(
-      .call {
-        let bytes = encode()
-        guard bytes.count > AnswerBudget.smallLength, case let share = AnswerShare(),
-          !share.takeAtOnce(bytes.count)
-        else { return conversation.finish(exchange, with: .answer(bytes)) }
-        let task = Task(executorPreference: BulkExecutor.shared) { [length = bytes.count] in
-          if (try? await share.take(length)) != nil { self(.answer(encode()), holding: share) }
-        }
-        conversation.attach(task, to: exchange)
-      })
+  /// Answers a read, on the event loop.
+  ///
+  /// - Returns: false if the answer is long, and must be made again in its turn.
+  func finish(ifThereIsRoomFor bytes: [UInt8]) -> Bool {
+    guard bytes.count <= AnswerBudget.smallLength || AnswerShare().takeAtOnce(bytes.count) else {
+      return false
+    }
+    conversation.finish(exchange, with: .answer(bytes))
+    return true
+  }
+
+  /// Answers once there is room for so many bytes; called on the event loop.
+  func finishInTurn(length: Int, _ encode: @escaping @Sendable () -> [UInt8]) {
+    let task = Task(executorPreference: BulkExecutor.shared) {
+      let share = AnswerShare()
+      if (try? await share.take(length)) != nil { self(.answer(encode()), holding: share) }
+    }
+    conversation.attach(task, to: exchange)
   }
 
   /// Answers a write; called once, by any thread.
