@@ -48,10 +48,13 @@ extension Route {
 }
 
 extension Fields {
+  private static let index: Form<LogIndex> = .id
+  private static let seconds = Form.count(0...APILimits.longestWait)
+
   fileprivate func startAndWait() throws -> (LogIndex, Duration) {
-    let start: LogIndex = try need(
-      "from", .id, "The index of a list plus one, or the next of the page before.")
-    let wait = try take("wait", .count(0...APILimits.longestWait), "In seconds; 30 by default.")
+    let start = try need(
+      "from", Self.index, "The index of a list plus one, or the next of the page before.")
+    let wait = try take("wait", Self.seconds, "In seconds; 30 by default.")
     return (max(start, 1), .seconds(wait ?? 30))
   }
 }

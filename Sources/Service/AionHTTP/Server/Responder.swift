@@ -15,7 +15,8 @@ final class Responder: Sendable {
   private let roleWrites = WriteQueue()
   private let hosts: Set<String>
   private let loginFailed: @Sendable (String, String) -> Void
-  private let source = Mutex<(any APISource)?>(nil)
+  /// With the id of its cluster, as every answer has it.
+  private let attached = Mutex<(source: any APISource, cluster: String)?>(nil)
 
   init(_ keyring: Keyring, _ setup: APIServer.Setup) {
     self.keyring = keyring
@@ -25,7 +26,9 @@ final class Responder: Sendable {
     waiting = WaitingRoom(places: max(1, setup.connections / 2))
   }
 
-  func attach(_ source: (any APISource)?) { self.source.withLock { $0 = source } }
+  func attach(_ source: (any APISource)?) {
+    attached.withLock { $0 = source.map { ($0, "\($0.cluster)") } }
+  }
 
   /// A `WebService`. TLS uses the certificates that are in force when the connection begins.
   func converse(on channel: any Channel) throws -> (HTTPRequestHead) -> Reception {
@@ -59,12 +62,12 @@ final class Responder: Sendable {
       throw error
     }
     keyring.noteAccepted(login.certificate)
-    guard let source = source.withLock({ $0 }) else { throw Problem.unavailable }
+    guard let (source, cluster) = attached.withLock({ $0 }) else { throw Problem.unavailable }
     // Another cluster may have taken over this address, and must not get the client's writes.
-    if let wanted = head[header: "aion-cluster"], wanted.lowercased() != "\(source.cluster)" {
+    if let wanted = head[header: "aion-cluster"], wanted.lowercased() != cluster {
       throw Problem(
         409, "08004",
-        "this member belongs to cluster \(source.cluster), and the request names another")
+        "this member belongs to cluster \(cluster), and the request names another")
     }
     try head.checkHeaders()
     return { [self] body, interruption in
@@ -86,11 +89,11 @@ final class Responder: Sendable {
     }
   }
 
-  private func namingCluster(_ reply: Reply) -> Reply {
-    guard let source = source.withLock({ $0 }) else { return reply }
-    var named = reply
-    named.headers.add(name: "Aion-Cluster", value: "\(source.cluster)")
-    return named
+  private func namingCluster(_ reply: consuming Reply) -> Reply {
+    if let cluster = attached.withLock({ $0?.cluster }) {
+      reply.headers.add(name: "Aion-Cluster", value: cluster)
+    }
+    return reply
   }
 
   private func answer(

@@ -8,15 +8,20 @@ struct Target {
   let query: [(name: String, value: String)]
 
   init(_ text: String) throws {
-    let parts = text.split(separator: "?", maxSplits: 1, omittingEmptySubsequences: false)
-    (self.text, path) = (text, String(parts[0]))
-    query = try parts.dropFirst().flatMap { $0.split(separator: "&") }.map { pair in
-      let sides = pair.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
-      return (
-        try Self.decode(sides[0], isQuery: true),
-        try Self.decode(sides.dropFirst().first ?? "", isQuery: true)
-      )
+    let (start, rest) = Self.sides(of: Array(text.utf8)[...], around: "?")
+    (self.text, path) = (text, String(decoding: start, as: UTF8.self))
+    query = try rest.split(separator: UInt8(ascii: "&")).map { pair in
+      let (name, value) = Self.sides(of: pair, around: "=")
+      return (try Self.decode(name, isQuery: true), try Self.decode(value, isQuery: true))
     }
+  }
+
+  /// The second is empty if there is no such mark.
+  private static func sides(
+    of bytes: ArraySlice<UInt8>, around mark: Unicode.Scalar
+  ) -> (ArraySlice<UInt8>, ArraySlice<UInt8>) {
+    let place = bytes.firstIndex(of: UInt8(ascii: mark)) ?? bytes.endIndex
+    return (bytes[..<place], bytes[place...].dropFirst())
   }
 
   var isOfConsole: Bool { path == "/console" || path.hasPrefix("/console/") }
@@ -25,7 +30,12 @@ struct Target {
   subscript(name: String) -> String? { query.first { $0.name == name && !$0.value.isEmpty }?.value }
 
   static func decode(_ text: Substring, isQuery: Bool = false) throws -> String {
-    var (rest, bytes) = (Array(text.utf8)[...], [UInt8]())
+    try decode(Array(text.utf8)[...], isQuery: isQuery)
+  }
+
+  private static func decode(_ encoded: ArraySlice<UInt8>, isQuery: Bool) throws -> String {
+    var (rest, bytes) = (encoded, [UInt8]())
+    bytes.reserveCapacity(encoded.count)
     while let byte = rest.popFirst() {
       guard byte == UInt8(ascii: "%") else {
         bytes.append(isQuery && byte == UInt8(ascii: "+") ? UInt8(ascii: " ") : byte)

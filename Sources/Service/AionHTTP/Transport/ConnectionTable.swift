@@ -30,6 +30,7 @@ final class ConnectionTable {
 
   func add(_ connection: WebConnection) {
     guard drained == nil else { return connection.abort() }
+    if connections.isEmpty { date = WallTime.now.httpDate }
     connections[ObjectIdentifier(connection)] = connection
     meters.note(connections: connections.count)
     makeRoom(at: .now())
@@ -42,6 +43,7 @@ final class ConnectionTable {
   }
 
   func review() {
+    guard !connections.isEmpty else { return }
     let now = NIODeadline.now()
     date = WallTime.now.httpDate
     for connection in connections.values {
