@@ -137,5 +137,13 @@ extension ClientIdentity {
     origin = ChangeOrigin(author: .init(role: roleName, credential: credential, address: address))
   }
 
-  package var roleName: String { isNode ? "node" : isMonitor ? "monitor" : "\(role)" }
+  package var roleName: String {
+    if isNode || isMonitor { return isNode ? "node" : "monitor" }
+    // Each request over HTTP asks for it, and interpolating the case would use reflection.
+    return switch role {
+    case .reader: "reader"
+    case .writer: "writer"
+    case .admin: "admin"
+    }
+  }
 }
