@@ -41,7 +41,7 @@ struct HTTPBenchmark: AsyncParsableCommand {
     let leader = try await rig.leader()
     let (port, follower) = (try rig.apiPort(of: leader), try rig.apiPort(of: leader % 3 + 1))
     try compareWrites(at: port, in: folder)
-    try measureWaiting(at: follower, writingTo: port)
+    for waiting in [1, 100] { try measure(waiting: waiting, at: follower, writingTo: port) }
     guard shards > 0 else { return }
     try await fill(plane)
     try measureConsole(at: follower)
@@ -85,8 +85,8 @@ struct HTTPBenchmark: AsyncParsableCommand {
     )
   }
 
-  /// From the sending of a write to its arrival at each of 100 clients that wait at a follower.
-  private func measureWaiting(at port: Int, writingTo leader: Int) throws {
+  /// From the sending of a write to its arrival at each of the clients that wait at a follower.
+  private func measure(waiting: Int, at port: Int, writingTo leader: Int) throws {
     guard let writer = HTTPConnection(port: leader),
       let first = writer.ask(
         HTTPConnection.request("PUT", "/v1/metadata/w", body: #"{"value":""}"#))?.text.firstMatch(
@@ -95,7 +95,7 @@ struct HTTPBenchmark: AsyncParsableCommand {
     else { throw BenchmarkFailure("the leader takes no write") }
     let (count, arrived) = (100, DispatchSemaphore(value: 0))
     let times = Mutex<(sent: ContinuousClock.Instant, taken: [Duration])>((.now, []))
-    for _ in 0..<100 {
+    for _ in 0..<waiting {
       Thread.detachNewThread {
         let reader = HTTPConnection(port: port)
         var next = "\(start + 1)"
@@ -114,17 +114,17 @@ struct HTTPBenchmark: AsyncParsableCommand {
       times.withLock { $0.sent = .now }
       _ = writer.ask(
         HTTPConnection.request("PUT", "/v1/metadata/w", body: #"{"value":"\#(number)"}"#))
-      for _ in 0..<100 { arrived.wait() }
+      for _ in 0..<waiting { arrived.wait() }
     }
     let taken = times.withLock { $0.taken.sorted() }.map {
       String(format: "%.1f ms", $0 / .milliseconds(1))
     }
-    guard taken.count == count * 100 else {
-      throw BenchmarkFailure("\(taken.count) of \(count * 100) changes have arrived")
+    guard taken.count == count * waiting else {
+      throw BenchmarkFailure("\(taken.count) of \(count * waiting) changes have arrived")
     }
     StandardOutput.print(
       """
-      a change reaches 100 waiting clients in \(taken[taken.count / 2]) (median), \
+      a change reaches \(waiting) waiting at a follower in \(taken[taken.count / 2]) (median), \
       \(taken[taken.count * 99 / 100]) (p99)
       """
     )
