@@ -29,6 +29,17 @@ struct ExpectedWritersTests {
     #expect(writers.timeLeft(at: now + .seconds(1)) == nil)
   }
 
+  @Test("A commit index that has waited gets its round, although the thread looks too late")
+  func lateThread() {
+    var writers = ExpectedWriters(delay: .seconds(1))
+    let late = now + ExpectedWriters.commitWait * 2
+    writers.willAnswer(through: 99, present: 1, at: now)
+    let waits = writers.letCommitWait(at: now)
+    #expect(waits && writers.timeLeft(at: late) == .zero)
+    let waitsOn = writers.letCommitWait(at: late)
+    #expect(!waitsOn && writers.timeLeft(at: late) == nil)
+  }
+
   @Test("After a batch is proposed, no writers are waited for until the next answer")
   func batchEndsIt() {
     var writers = ExpectedWriters(delay: .seconds(1))

@@ -76,7 +76,7 @@ final class GroupState {
   ///
   /// - Parameter waiting: Writes in the queue.
   func expectsBatch(waiting: Int) -> Bool {
-    waiting > 0 && writers.areMany || writers.timeLeft(at: SuspendingClock.now) != nil
+    writers.letCommitWait(at: SuspendingClock.now) || waiting > 0 && writers.areMany
   }
 
   /// Call it before writes are answered.

@@ -30,6 +30,8 @@ package struct ExpectedWriters: Sendable {
   /// The delay while many writers are expected.
   private var longDelay: Duration
   private var end: Instant?
+  /// Whether the last round has left a commit index unsent.
+  private var isCommitWaiting = false
 
   /// - Parameter delay: The configured commit delay. With large batches the delay is twice the
   ///   duration of a batch, and at most five times this value.
@@ -71,6 +73,7 @@ package struct ExpectedWriters: Sendable {
     if count > 0, batch == nil { batch = (count, first, now) }
     self.count = count + underWay
     end = nil
+    isCommitWaiting = false
   }
 
   /// Stops timing a batch, because this member no longer leads and will not answer it.
@@ -78,6 +81,15 @@ package struct ExpectedWriters: Sendable {
 
   /// For how long the writers that were answered are still expected; nil: they are not.
   package func timeLeft(at now: Instant) -> Duration? {
-    end.flatMap { now < $0 ? $0 - now : nil }
+    end.flatMap { now < $0 ? $0 - now : nil } ?? (isCommitWaiting ? .zero : nil)
+  }
+
+  /// Call it in each round without writes.
+  ///
+  /// - Returns: Whether the commit index waits on. Then another round is due after `timeLeft`,
+  ///   also if the time runs out before the thread asks for that.
+  package mutating func letCommitWait(at now: Instant) -> Bool {
+    isCommitWaiting = end.map { now < $0 } ?? false
+    return isCommitWaiting
   }
 }
