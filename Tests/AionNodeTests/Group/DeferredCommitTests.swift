@@ -56,12 +56,18 @@ struct DeferredCommitTests {
     for id in group.ids { #expect(group[id].status.committed == first) }
   }
 
-  @Test("A linearizable read at a follower does not wait for it")
+  /// The heartbeat that confirms the read carries no commit of an entry that the follower lacks.
+  @Test("A linearizable read does not wait for it, also at a follower that lags")
   func read() {
-    group.with(follower) { $0.node.read(9, effects: &$0.effects) }
+    group.submit(write(2), at: leader)
+    let late = group.network.filter { $0.to == follower }
+    group.network.removeAll { $0.to == follower }
     deliverAll()
-    #expect(group[follower].reads == [.ready(9, index: first)])
-    #expect(group[follower].status.applied == first)
+    group.with(follower) { $0.node.read(9, effects: &$0.effects) }
+    group.network += late
+    deliverAll()
+    #expect(group[follower].reads == [.ready(9, index: first.next)])
+    #expect(group[follower].status.applied == first.next)
   }
 
   @Test("The commit of a change of members never waits")
