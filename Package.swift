@@ -85,7 +85,7 @@ let core: [Target] = [
     name: "AionInspection",
     dependencies: [
       "AionModel", "AionWire", "AionText", "AionRaft", "AionCatalog", "AionLog", "AionNode",
-      "AionFiles", "AionCluster",
+      "AionFiles", "AionCluster", "AionMetadata",
     ]),
 ]
 
@@ -112,7 +112,7 @@ let service: [Target] = [
     name: "AionHTTP",
     dependencies: [
       "AionModel", "AionText", "AionCatalog", "AionLeadership", "AionPlacement", "AionRPC", nioCore,
-      nioPosix, nioSSL, .product(name: "NIOHTTP1", package: "swift-nio"),
+      "AionMetadata", nioPosix, nioSSL, .product(name: "NIOHTTP1", package: "swift-nio"),
     ]),
   .target(
     name: "AionConfiguration",
