@@ -19,6 +19,10 @@ struct ConsoleTests {
       try await plane.setAttributes(of: NodeID(node), to: [.init(key: "zone", value: "<u>")])
     }
     try await plane.createTable(name, in: database.id, shards: 2)
+    for key in [name + "/" + name, name + "/\\ +%"] {
+      try await plane.putMetadata(Array(key.utf8), value: Array(name.utf8), in: database.id)
+      try await plane.putMetadata(Array(key.utf8) + [0xFF], value: Array(name.utf8) + [0xFF])
+    }
   }
 
   @Test("A member that has never answered this leader has no lag")
@@ -66,7 +70,7 @@ struct ConsoleTests {
         }
       }
       let views = Set(seen.map { $0.prefix { $0 != "?" } })
-      #expect(views.count == 15, "\(views.sorted())")
+      #expect(views.count == 17, "\(views.sorted())")
       #expect(
         try await web("GET /console/node?name=%3Cb+x").description.contains(
           /^404.*&#60;b x/.dotMatchesNewlines()))

@@ -20,6 +20,7 @@ VIEWS = {
     "databases": "/databases",
     "table": "/table?id=2/16384",
     "shard": "/shard?id=2/16384/shard-0",
+    "keys": "/keys",
     "problems": "/problems",
     "policies": "/policies",
     "dropped": "/dropped",

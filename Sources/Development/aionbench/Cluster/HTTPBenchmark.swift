@@ -16,7 +16,7 @@ struct HTTPBenchmark: AsyncParsableCommand {
 
   @Option(help: "The number of writing clients.") var clients = 64
   @Option(help: "The number of rounds of five seconds.") var rounds = 3
-  @Option(help: "The shards for the console, on 1,000 nodes; 0 leaves it out.") var shards =
+  @Option(help: "The shards and keys for the console; 0 leaves it out.") var shards =
     1_000_000
 
   func validate() throws {
@@ -44,6 +44,10 @@ struct HTTPBenchmark: AsyncParsableCommand {
     for waiting in [1, 100] { try measure(waiting: waiting, at: follower, writingTo: port) }
     guard shards > 0 else { return }
     try await fill(plane)
+    for first in stride(from: 0, to: shards, by: 10_000) {
+      let keys = (first..<min(first + 10_000, shards)).map { Array("k/\($0)".utf8) }
+      _ = try await plane.propose(CommandBatch(keys.map { .putMetadata($0, value: $0) }))
+    }
     try measureConsole(at: follower)
   }
 
@@ -163,7 +167,8 @@ struct HTTPBenchmark: AsyncParsableCommand {
   private func measureConsole(at port: Int) throws {
     let views = [
       "", "/nodes", "/node?name=node-500", "/databases", "/database?id=1", "/table?id=1/16384",
-      "/shard?id=1/16384/shard-7", "/moving", "/changes",
+      "/shard?id=1/16384/shard-7", "/moving", "/changes", "/keys", "/keys?prefix=k/",
+      "/keys?prefix=k/&after=k/5", "/key?key=k/0",
     ]
     for view in views {
       var length = 0

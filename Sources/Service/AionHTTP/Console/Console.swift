@@ -61,6 +61,8 @@ package struct Console {
     case "/console/database": try database(need("id", .id))
     case "/console/table": try table(table(named: "id") ?? need("id", .table))
     case "/console/shard": try await shard(shard(named: "id") ?? need("id", .shard))
+    case "/console/keys": try keys()
+    case "/console/key": try key()
     case "/console/problems": try problems()
     case "/console/policies": policies()
     case "/console/dropped": dropped()
@@ -84,7 +86,8 @@ package struct Console {
       "/databases", "Databases",
       ["/databases", "/database", "/table", "/shard", "/policies", "/dropped"]
     ),
-    ("/problems", "Problems", ["/problems"]), ("/moving", "Moving now", ["/moving"]),
+    ("/keys", "Keys", ["/keys", "/key"]), ("/problems", "Problems", ["/problems"]),
+    ("/moving", "Moving now", ["/moving"]),
     ("/changes", "Changes", ["/changes"]),
   ]
 

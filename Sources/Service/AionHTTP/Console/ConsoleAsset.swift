@@ -97,6 +97,7 @@ struct ConsoleAsset {
     .findings i { width: .8rem; text-align: center } .findings span { flex: 1 1 14rem }
     code { padding: .1rem .4rem; border-radius: 5px; background: var(--page);
       font: .85rem ui-monospace, monospace; user-select: all }
+    pre { margin: 0; font: .85rem ui-monospace, monospace; white-space: pre-wrap }
     dl { display: flex; flex-wrap: wrap; gap: .8rem 2.5rem; margin: 0 } dd { margin: 0 }
     .totals dl { gap: .8rem } .totals dl div { flex: 1 1 8rem; padding: .8rem 1.2rem }
     .totals dd { font-size: 1.5rem; font-weight: 600 } .totals a { color: inherit }
@@ -109,8 +110,9 @@ struct ConsoleAsset {
     .rows { overflow-x: auto } table { width: 100%; border-collapse: collapse }
     th, td { padding: .45rem 1.2rem .45rem 0; text-align: left; vertical-align: baseline }
     td { border-top: 1px solid var(--line); overflow-wrap: break-word }
-    th, time, td code, td:first-child { white-space: nowrap }
+    th, time, td code, td .size, td:first-child { white-space: nowrap }
     td .what { display: block; min-width: 15rem }
+    td .stored { display: block; min-width: 8rem; white-space: normal; overflow-wrap: anywhere }
     .note, footer { color: var(--soft); font-size: .85rem } footer { overflow-wrap: anywhere }
     form { display: flex; flex-wrap: wrap; align-items: end; gap: .7rem; margin: 0 0 .8rem }
     form label { display: grid; color: var(--soft); font-size: .8rem }

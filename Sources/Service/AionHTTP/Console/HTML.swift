@@ -28,6 +28,12 @@ struct HTML: ExpressibleByStringInterpolation, Sendable {
       escape(shown.withoutControls + (shown.utf8.count < whole.utf8.count ? "…" : ""))
     }
 
+    /// A whole text, with its line breaks.
+    mutating func appendInterpolation(lines: String) {
+      let all = lines.unicodeScalars.split(separator: "\n", omittingEmptySubsequences: false)
+      escape(all.map { Substring($0).withoutControls }.joined(separator: "\n"))
+    }
+
     /// A value in the query of a link.
     mutating func appendInterpolation(query value: some CustomStringConvertible) {
       text += Target.encode(value.description)
@@ -74,6 +80,8 @@ enum Condition: String, Comparable, CustomStringConvertible {
 extension HTML {
   /// The most rows of a table.
   static let rowLimit = 100
+  /// Rows are left out once a table has so many bytes.
+  static let tableLength = 60_000
 
   static func section(_ title: String, _ content: HTML...) -> HTML {
     "<section><h2>\(title)</h2>\(content)</section>"
@@ -81,14 +89,12 @@ extension HTML {
   static func note(_ content: HTML) -> HTML { "<p class=\"note\">\(content)</p>" }
   static func command(_ words: String) -> HTML { "<code>\(words)</code>" }
 
-  /// Rows are left out once the table has 60 kB.
-  ///
   /// - Parameter total: The number of all rows, if these are only the first ones.
   static func table(
     _ headings: [String], _ rows: some Sequence<[HTML]>, of total: Int? = nil, else empty: HTML
   ) -> HTML {
     var (lines, length) = ([HTML](), 0)
-    for cells in rows.prefix(rowLimit) where length < 60_000 {
+    for cells in rows.prefix(rowLimit) where length < tableLength {
       lines.append("<tr>\(cells.map { "<td>\($0)" as HTML })")
       length += lines[lines.count - 1].text.utf8.count
     }

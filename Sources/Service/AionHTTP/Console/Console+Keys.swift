@@ -1,0 +1,130 @@
+import AionCatalog
+import AionMetadata
+import AionModel
+
+extension Console {
+  /// A view that goes through more keys than these is not made again and again.
+  private static let refreshedKeyLimit = 100_000
+
+  /// The largest prefixes under one, and a page of its keys.
+  func keys() throws -> Content {
+    let (bytes, named) = (
+      try take("prefix", .bytes) ?? [], try take("database", .id) as DatabaseID?
+    )
+    let prefix = MetadataKey(database: named ?? .cluster, bytes: bytes)
+    try state.requireMetadata(in: prefix.database)
+    let hidden: HTML =
+      named.map { "<input type=\"hidden\" name=\"database\" value=\"\($0)\">" } ?? ""
+    let form: HTML = "<form>\(input("prefix", "Prefix"))\(hidden)<button>Show</button></form>"
+    let title = "Keys of \(owner(of: prefix))"
+    if let after = try take("after", .bytes) {
+      return Content(
+        title: title, body: "<section>\(form)\(page(under: prefix, after: after))</section>")
+    }
+    // The first view shows where the room has gone, and so has the prefixes of all databases.
+    let shares = PrefixShares(
+      of: state, under: bytes, in: bytes.isEmpty ? named : prefix.database, limit: 20)
+    let facts = HTML.facts([
+      "Keys": "\(shares.total.keys)", "Size": "\(shares.total.size)",
+      "All metadata": "\(state.metadataLength) of \(state.metadataRoom)",
+    ])
+    let sections: [HTML] = [
+      "<section>\(form)\(facts)</section>", .section("The largest prefixes", table(of: shares)),
+      .section(title, page(under: prefix, after: nil)),
+    ]
+    return Content(
+      title: "Keys", body: "\(sections)", isRefreshed: shares.total.keys <= Self.refreshedKeyLimit)
+  }
+
+  func key() throws -> Content {
+    let key = MetadataKey(
+      database: try take("database", .id) ?? .cluster, bytes: try take("key", .bytes) ?? [])
+    try state.requireMetadata(in: key.database)
+    guard let entry = state.metadata(key.bytes, in: key.database) else {
+      throw Problem.missing("key \(key.bytes.escaped)")
+    }
+    let facts = HTML.facts([
+      "Of": "\(owner(of: key))", "Size": "\(ByteCount(entry.value.count))",
+      "Index of its last change": "\(entry.index)",
+    ])
+    return Content(
+      title: "Key \(key.bytes.escaped)",
+      body: "<section>\(facts)</section>\(HTML.section("Value", .stored(entry.value)))")
+  }
+
+  private func owner(of key: MetadataKey) -> String {
+    state.database(key.database).map { "database \($0.name)" } ?? "the cluster"
+  }
+
+  private func table(of shares: PrefixShares) -> HTML {
+    let rows = shares.largest.map { prefix, share -> [HTML] in
+      let isKey = share.keys == 1 && state.metadata(prefix.bytes, in: prefix.database) != nil
+      let link: HTML =
+        isKey ? link(prefix) : link(prefix, to: address(ofPrefix: prefix))
+      return [
+        link, "\(state.database(prefix.database)?.name ?? "–")", "\(share.keys)", cell(share.size),
+      ]
+    }
+    let others = shares.others
+    let rest: [[HTML]] =
+      others.keys > 0 ? [["all others", "", "\(others.keys)", cell(others.size)]] : []
+    let table = HTML.table(
+      ["Prefix", "Database", "Keys", "Size"], rows + rest, else: "There is no key.")
+    return "\(table)\(HTML.note("A key counts with its value and 128 bytes, as for the limit."))"
+  }
+
+  private func page(under prefix: MetadataKey, after: [UInt8]?) -> HTML {
+    let run = state.metadataRecords.elements(in: MetadataRange(under: prefix).after(after))
+    var (rows, length, last) = ([[HTML]](), 0, [UInt8]())
+    // The page ends before the table would leave out rows, so that the next one skips none.
+    for (key, stored) in run.prefix(HTML.rowLimit) where length < HTML.tableLength * 3 / 4 {
+      let entry = stored.record.entry
+      let start = HTML.text(of: entry.value, within: 80)
+      let row: [HTML] = [
+        link(key), "<span class=\"stored\">\(start.text)\(start.isCut ? "…" : "")</span>",
+        cell(ByteCount(entry.value.count)), "\(entry.index)",
+      ]
+      rows.append(row)
+      length += row.reduce(0) { $0 + $1.text.utf8.count }
+      last = key.bytes
+    }
+    let next: HTML = "\(address(ofPrefix: prefix))&amp;after=\(query: last.escaped)"
+    let more: HTML = run.count > rows.count ? .note("<a href=\"\(next)\">Further keys</a>") : ""
+    return "\(HTML.table(["Key", "Value", "Size", "Index"], rows, else: "There is no key."))\(more)"
+  }
+
+  /// - Parameter address: By default that of its value.
+  private func link(_ key: MetadataKey, to address: HTML? = nil) -> HTML {
+    let own: HTML = "/console/key?database=\(key.database)&amp;key=\(query: key.bytes.escaped)"
+    let name = key.bytes.isEmpty ? "\"\"" : key.bytes.escaped
+    return "<a class=\"stored\" href=\"\(address ?? own)\">\(name)</a>"
+  }
+
+  private func cell(_ size: ByteCount) -> HTML { "<span class=\"size\">\(size)</span>" }
+
+  private func address(ofPrefix key: MetadataKey) -> HTML {
+    "/console/keys?database=\(key.database)&amp;prefix=\(query: key.bytes.escaped)"
+  }
+}
+
+extension HTML {
+  /// The start of a value: as it is if it is UTF-8, and else with `\xNN`.
+  fileprivate static func text(of value: [UInt8], within limit: Int) -> (text: String, isCut: Bool)
+  {
+    let start = Array(value.prefix(limit))
+    // The cut may have divided a character, which has four bytes at most.
+    let ends = start.count < value.count ? 0...3 : 0...0
+    let whole = ends.lazy.compactMap { String(validating: start.dropLast($0), as: UTF8.self) }.first
+    return (whole ?? start.escaped, start.count < value.count)
+  }
+
+  fileprivate static func stored(_ value: [UInt8]) -> HTML {
+    guard !value.isEmpty else { return note("It is empty.") }
+    let (text, isCut) = text(of: value, within: 16 << 10)
+    let rest: HTML =
+      isCut
+      ? note("These are its first 16 KiB. \(command("aionctl metadata get")) prints all.") : ""
+    // A browser drops one line break at the start.
+    return "<pre>\n\(lines: text)</pre>\(rest)"
+  }
+}
