@@ -1,0 +1,18 @@
+/// The value of a key that `whileHolding` has taken. Read or observe that key to learn who has it.
+public struct HoldOwner: Codable, Hashable, Sendable {
+  /// What the holder has called itself, such as its address.
+  public let name: String
+  /// Drawn anew by each call of `whileHolding`.
+  package let token: String
+  package let ttlMillis: UInt32
+  /// Only in the key of the renewals, which must differ each time.
+  package var renewal: UInt64?
+
+  package init(name: String, token: String, ttlMillis: UInt32) {
+    self.name = name
+    self.token = token
+    self.ttlMillis = ttlMillis
+  }
+
+  package var ttl: Duration { .milliseconds(ttlMillis) }
+}
