@@ -77,6 +77,14 @@ func claim(_ job: String, as token: UUID, on plane: any CommandProposer) async t
   }.index
 }
 
+let holds = Keyspace<HoldOwner>("hold/")
+
+func schedule(on plane: some CommandProposer) async throws {
+  try await plane.whileHolding("scheduler", in: holds, ttl: .seconds(10)) { hold in
+    try await hold.atomically { edit in try edit.put(1, at: "scheduler", in: progress) }
+  }
+}
+
 let commits = Keyspace<[String]>("commit/")
 
 struct Publisher {

@@ -21,7 +21,7 @@ final class TransactionSource: @unchecked Sendable {
   /// The state that this attempt reads; nil before its first read, and if members answer the reads.
   private var state: HeldState?
   /// The log that has answered the first read.
-  private var log: LogOfClient?
+  private(set) var log: LogOfClient?
   private var ticket: PinTickets.Ticket?
   /// Whether this attempt has found that its member does not have the pinned state.
   private var hasLostPin = false
@@ -31,12 +31,17 @@ final class TransactionSource: @unchecked Sendable {
   /// So many conditions cost less than the request that a lost pin would waste.
   private static let fewConditions = 64
 
-  init(_ plane: some CommandProposer) {
+  /// - Parameter log: The only log that it may use. By default that is the one of its first read.
+  init(_ plane: some CommandProposer, boundTo log: LogOfClient? = nil) {
     self.plane = plane
+    self.log = log
     client = plane.unwrapped(as: (any GroupClient).self)
     feed = client == nil ? plane.unwrapped(as: (any FeedOwner).self)?.feed : nil
     identity = client?.connections ?? feed.map { ObjectIdentifier($0) } ?? plane.innermostIdentity
   }
+
+  /// Nil unless the client has left the log of this transaction.
+  var refusalOfOtherLog: ClusterError? { client.flatMap { log?.refusal(after: $0.currentLog) } }
 
   /// Begins an attempt, after the writes that have ended without an outcome. It cannot know yet
   /// which of them it will read. If one stays unsettled, it may only read what that cannot affect.

@@ -1,0 +1,162 @@
+import AionCatalog
+import AionModel
+
+/// One call of `whileHolding`: its two keys, and the transactions on them.
+///
+/// The owner's key changes only when the hold changes hands, and each fenced write reads it.
+/// Renewals have a key of their own, so that they neither conflict with those writes nor bury that
+/// history.
+struct HoldClaim: Sendable {
+  static let renewalSuffix = "#renewal"
+
+  let plane: any CommandProposer
+  let key: String
+  let owners: Keyspace<HoldOwner>
+  let owner: HoldOwner
+  /// The log in which the hold was taken; nil before that, and for a control plane in this process.
+  private var log: LogOfClient?
+  /// Whether a write that takes the hold may have been sent.
+  private(set) var hasWritten = false
+  private let start = ContinuousClock.now
+
+  init(
+    _ key: String, in owners: Keyspace<HoldOwner>, by owner: HoldOwner,
+    on plane: any CommandProposer
+  ) {
+    (self.key, self.owners, self.owner, self.plane) = (key, owners, owner, plane)
+  }
+
+  /// This clock goes on while the machine is suspended.
+  var now: Duration { .now - start }
+
+  private var renewalKey: String { key + Self.renewalSuffix }
+
+  func lost(_ reason: String) -> ClusterError {
+    Refusals.holdLost((owners.stored(key).words, reason))
+  }
+}
+
+// MARK: - Taking
+
+extension HoldClaim {
+  private enum Attempt {
+    case taken(index: LogIndex, HoldTerm)
+    case wait(Duration)
+  }
+
+  /// Waits for its turn, also through outages.
+  mutating func take() async throws -> (index: LogIndex, term: HoldTerm) {
+    let (wakeUps, wake) = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
+    var (wait, next) = (HoldWait(), wakeUps.makeAsyncIterator())
+    var watcher: Task<Void, any Error>?
+    defer { watcher?.cancel() }
+    while true {
+      var pause = HoldWait.lookInterval
+      let source = TransactionSource(plane)
+      do {
+        switch try await attempt(on: source, &wait) {
+        case .taken(let index, let term):
+          if !term.isOver(at: now) { return (index, term) }
+        case .wait(let time): pause = time
+        }
+      } catch let error as ClusterError
+        where Self.passes(error) || error == source.refusalOfOtherLog
+      {
+        wait.noteOutage()
+      }
+      // Without a watch, as on a wrapper that has no changes, the looks alone find the hand-over.
+      watcher =
+        watcher
+        ?? Task { [changes = plane.observeNewest(key, in: owners)] in
+          for try await _ in changes { wake.yield() }
+        }
+      let timer = Task { [pause] in
+        try await Task.sleep(for: pause)
+        wake.yield()
+      }
+      defer { timer.cancel() }
+      guard await next.next() != nil else { throw ClusterError.cancelled }
+    }
+  }
+
+  /// A transaction first settles an earlier write of unknown outcome. If that one has taken the
+  /// hold, this one takes it again, and so has a known index and time.
+  private mutating func attempt(
+    on source: TransactionSource, _ wait: inout HoldWait
+  ) async throws -> Attempt {
+    let transaction = Transaction(on: source)
+    var sent = now
+    let pause = try await transaction.run(
+      { edit -> Duration? in
+        if let present = try await edit.get(key, from: owners), present.token != owner.token {
+          let renewal = try await edit.get(renewalKey, from: owners)
+          if source.log != log { wait.noteOutage() }
+          log = source.log
+          let sight = HoldWait.Sight(owner: present, renewal: renewal)
+          if let pause = wait.pause(after: sight, at: now) { return pause }
+        }
+        try edit.put(owner, at: key, in: owners)
+        try edit.delete(renewalKey, from: owners)
+        (sent, hasWritten) = (now, true)
+        return nil
+      }, atMost: 100)
+    log = source.log
+    guard let index = transaction.index else { return .wait(pause ?? .zero) }
+    return .taken(index: index, HoldTerm(ttl: owner.ttl, sent: sent))
+  }
+
+  private static func passes(_ error: ClusterError) -> Bool {
+    if case .busy = error { return true }
+    return error.isOutage || Refusals.tooManyConflicts ~= error
+  }
+}
+
+// MARK: - Holding
+
+extension HoldClaim {
+  /// Runs a transaction that commits only while the key is this claim's, in the log that gave it.
+  nonisolated(nonsending) func fenced<Answer>(
+    attempts: Int = 100, _ body: nonisolated(nonsending) (AtomicEdit) async throws -> Answer
+  ) async throws -> Answer {
+    guard attempts > 0 else { throw Refusals.invalidArgument("a transaction needs an attempt") }
+    let source = TransactionSource(plane, boundTo: log)
+    do {
+      return try await Transaction(on: source).run(
+        { edit in
+          let present = try await edit.get(key, from: owners)
+          guard present?.token == owner.token else {
+            throw lost(present == nil ? "it has no owner" : "another has taken it")
+          }
+          return try await body(edit)
+        }, atMost: attempts)
+    } catch let error as ClusterError where error == source.refusalOfOtherLog {
+      throw lost("the cluster was restored, bootstrapped again or rolled back")
+    }
+  }
+
+  /// - Returns: When it was sent.
+  func renew(number: UInt64) async throws -> Duration {
+    var renewal = owner
+    renewal.renewal = number
+    return try await fenced { edit in
+      try edit.put(renewal, at: renewalKey, in: owners)
+      return now
+    }
+  }
+
+  /// Also works in a cancelled task. If it fails, rivals wait for the TTL.
+  func release() async {
+    let releasing = Task {
+      try await fenced { edit in
+        try edit.delete(key, from: owners)
+        try edit.delete(renewalKey, from: owners)
+      }
+    }
+    let limit = Task {
+      try await Task.sleep(for: min(max(owner.ttl, .seconds(1)), .seconds(60)))
+      releasing.cancel()
+    }
+    _ = await releasing.result
+    limit.cancel()
+  }
+}
