@@ -63,7 +63,8 @@ struct KeyViewTests {
     try await withWebGroup { servers, _ in
       let index = try await servers[0].client.putMetadata([107], value: bytes)
       let page = try await WebClient(servers[0]).ok("GET /console/key?key=k").raw.text
-      #expect(page.contains(shown) && page.contains("last change</dt><dd>\(index)<"), "\(page)")
+      #expect(page.contains(shown), "\(page)")
+      #expect(page.contains("last change</dt><dd>\(index)<"), "\(page)")
     }
   }
 }

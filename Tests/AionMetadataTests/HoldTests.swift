@@ -59,7 +59,8 @@ struct HoldTests {
       }
       let state = try await tested.state
       let (stored, owner) = try (state.list(numbers), state.get("job", from: owners))
-      #expect(stored.isEmpty && owner == stranger)
+      #expect(stored.isEmpty)
+      #expect(owner == stranger)
     }
   }
 

@@ -74,7 +74,8 @@ struct InPlaceBatchTests {
         found.map(\.outcomes) == expected.map { Array($0.outcomes.dropLast()) }, context)
       try #require(state.snapshot.digest == reference.snapshot.digest, context)
     }
-    #expect(inPlace > 50 && refusals > 50, "seed \(seed): \(inPlace) in place, \(refusals) refused")
+    #expect(inPlace > 50, "seed \(seed)")
+    #expect(refusals > 50, "seed \(seed)")
   }
 
   @Test("A write of a higher feature level takes back the writes before it")

@@ -22,7 +22,8 @@ struct ExpectedWritersTests {
   func expects() {
     var writers = ExpectedWriters(delay: .seconds(1))
     writers.willAnswer(through: 99, present: ExpectedWriters.many - 1, at: now)
-    #expect(writers.timeLeft(at: now) == ExpectedWriters.commitWait && !writers.areMany)
+    #expect(writers.timeLeft(at: now) == ExpectedWriters.commitWait)
+    #expect(!writers.areMany)
     writers.willAnswer(through: 99, present: ExpectedWriters.many, at: now)
     #expect(writers.timeLeft(at: now) == .seconds(1))
     #expect(writers.timeLeft(at: now + .milliseconds(600)) == .milliseconds(400))
@@ -35,9 +36,11 @@ struct ExpectedWritersTests {
     let late = now + ExpectedWriters.commitWait * 2
     writers.willAnswer(through: 99, present: 1, at: now)
     let waits = writers.letCommitWait(at: now)
-    #expect(waits && writers.timeLeft(at: late) == .zero)
+    #expect(waits)
+    #expect(writers.timeLeft(at: late) == .zero)
     let waitsOn = writers.letCommitWait(at: late)
-    #expect(!waitsOn && writers.timeLeft(at: late) == nil)
+    #expect(!waitsOn)
+    #expect(writers.timeLeft(at: late) == nil)
   }
 
   @Test("After a batch is proposed, no writers are waited for until the next answer")

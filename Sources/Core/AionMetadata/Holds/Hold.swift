@@ -20,8 +20,7 @@ public final class Hold: Sendable {
     self.term = Mutex(term)
   }
 
-  /// A transaction that commits only while nobody else has taken the hold. That depends on no
-  /// clock.
+  /// A transaction that commits only while the key is still this hold's. That depends on no clock.
   ///
   /// - Throws: `Refusals.holdLost`; as `CommandProposer.atomically`.
   @discardableResult

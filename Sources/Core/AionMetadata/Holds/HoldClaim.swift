@@ -23,7 +23,10 @@ struct HoldClaim: Sendable {
     _ key: String, in owners: Keyspace<HoldOwner>, by owner: HoldOwner,
     on plane: any CommandProposer
   ) {
-    (self.key, self.owners, self.owner, self.plane) = (key, owners, owner, plane)
+    self.key = key
+    self.owners = owners
+    self.owner = owner
+    self.plane = plane
   }
 
   /// This clock goes on while the machine is suspended.
@@ -97,7 +100,8 @@ extension HoldClaim {
         }
         try edit.put(owner, at: key, in: owners)
         try edit.delete(renewalKey, from: owners)
-        (sent, hasWritten) = (now, true)
+        sent = now
+        hasWritten = true
         return nil
       }, atMost: 100)
     log = source.log

@@ -1,4 +1,4 @@
-/// The value of a key that `whileHolding` has taken. Read or observe that key to learn who has it.
+/// The value of a key that `whileHolding` has taken. Read or observe that key to learn its owner.
 public struct HoldOwner: Codable, Hashable, Sendable {
   /// What the holder has called itself, such as its address.
   public let name: String

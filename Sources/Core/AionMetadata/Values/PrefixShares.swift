@@ -11,7 +11,7 @@ package struct PrefixShares {
     package var size = ByteCount.zero
   }
 
-  /// The part whose keys are being counted.
+  /// The present part, and its keys so far.
   private struct Run {
     var prefix: [UInt8] = []
     var share = Share()

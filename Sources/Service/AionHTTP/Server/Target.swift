@@ -9,7 +9,8 @@ struct Target {
 
   init(_ text: String) throws {
     let (start, rest) = Self.sides(of: Array(text.utf8)[...], around: "?")
-    (self.text, path) = (text, String(decoding: start, as: UTF8.self))
+    self.text = text
+    path = String(decoding: start, as: UTF8.self)
     query = try rest.split(separator: UInt8(ascii: "&")).map { pair in
       let (name, value) = Self.sides(of: pair, around: "=")
       return (try Self.decode(name, isQuery: true), try Self.decode(value, isQuery: true))
