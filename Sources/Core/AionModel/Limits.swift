@@ -38,6 +38,8 @@ public struct Limits: Sendable {
   /// Sessions of clients. Opening another one closes the session that was unused for the longest
   /// time.
   public static let sessions = 16_384
+  /// The same for each holder of the role `keys`, whose sessions are not counted among those.
+  package static let sessionsPerOwner = 1_024
   /// Unanswered writes of one session, counted from the oldest one.
   public static let unansweredPerSession = 1_024
   /// The size of a session's stored outcomes that are not confirmed as answered. From this size on,

@@ -4,7 +4,7 @@ extension ClusterSnapshot {
   /// The clients' sessions, in the order of their ids.
   public func sessions() -> [SessionRecord] { sessionRecords.elements.map(\.value.record) }
 
-  /// The number of `sessions()`, counted without listing them; `Limits.sessions` at most.
+  /// The number of `sessions()`, counted without listing them.
   public var sessionCount: Int { sessionRecords.count }
 
   /// The session with this id; nil if it is unknown or closed, also if it was closed to make room.

@@ -49,17 +49,19 @@ package struct SessionReplyKey: Hashable, Comparable, Sendable {
   }
 }
 
-/// Orders sessions by their last use. If there are too many, the first ones are closed.
+/// Orders the sessions of each owner by their last use. If it has too many, its first is closed.
 package struct SessionUse: Hashable, Comparable, Sendable {
+  let owner: UInt32
   let lastUsed: LogIndex
   let session: SessionID
 
-  package init(_ record: SessionRecord) {
-    lastUsed = record.lastUsed
-    session = record.id
-  }
-
   package static func < (left: SessionUse, right: SessionUse) -> Bool {
-    (left.lastUsed, left.session) < (right.lastUsed, right.session)
+    (left.owner, left.lastUsed, left.session) < (right.owner, right.lastUsed, right.session)
+  }
+}
+
+extension SessionUse {
+  package init(_ record: SessionRecord) {
+    self.init(owner: record.id.owner, lastUsed: record.lastUsed, session: record.id)
   }
 }

@@ -26,13 +26,18 @@ extension ClusterState {
     return outcome
   }
 
-  /// Makes room by closing the session that was unused for the longest time.
+  /// Makes room by closing the session of the same owner that was unused for the longest time.
   mutating func openSession(_ id: SessionID) {
-    while snapshot.sessionRecords.count >= Limits.sessions, let oldest = snapshot.sessionUses.first
-    {
-      closeSession(oldest.key.session)
-    }
+    while let oldest = sessionToEvict(for: id) { closeSession(oldest) }
     put(SessionRecord(id: id, lastUsed: index))
+  }
+
+  private func sessionToEvict(for id: SessionID) -> SessionID? {
+    let uses = snapshot.sessionUses.elements(
+      from: SessionUse(owner: id.owner, lastUsed: .zero, session: 0),
+      through: SessionUse(owner: id.owner, lastUsed: LogIndex(.max), session: SessionID(.max)))
+    let limit = id.owner == 0 ? Limits.sessions : Limits.sessionsPerOwner
+    return uses.count >= limit ? uses.first?.key.session : nil
   }
 
   /// Does nothing if the session is not open.

@@ -11,7 +11,8 @@ struct OpenRandomSession: CatalogCommand {
   let session: SessionID
 
   var levels: CommandLevels { .since(.hasRandomSessions) }
-  var proposer: Proposer { .leader }
+  /// The member that a client calls draws the ids that have an owner, and passes them on.
+  var proposer: Proposer { session.owner == 0 ? .leader : .client }
   var hazards: [Hazard] { [] }
   var subjects: CommandSubjects { .init(movesNoVersion: true) }
   var fields: JSONFields { ["session": .identity(session)] }
@@ -35,7 +36,10 @@ struct OpenRandomSession: CatalogCommand {
 
 extension CommandBatch {
   package var opensSession: Bool {
-    commands.contains { if case .openSession = $0 { true } else { false } }
+    commands.contains { command in
+      if case .openRandomSession = command { return true }
+      return if case .openSession = command { true } else { false }
+    }
   }
 
   /// The batch as a leader logs it. The leader draws the ids, so clients of every release get
@@ -46,8 +50,7 @@ extension CommandBatch {
     guard level >= .hasRandomSessions else { return self }
     var drawn = self
     for case (let place, .openSession) in commands.enumerated() {
-      let id = SessionID(generator.next() | SessionID.firstRandom.rawValue)
-      drawn.commands[place] = .openRandomSession(id)
+      drawn.commands[place] = .openRandomSession(SessionID(drawn: generator.next()))
     }
     return drawn
   }

@@ -1,0 +1,205 @@
+package import AionModel
+
+/// What a client with the role `keys` may do: read the cluster's own keys under some prefixes, and
+/// write those under others.
+///
+/// Programs that share a store must not be able to harm each other. But the log has no rights: a
+/// leader takes the requests that another member passes on as an admin's, and sessions and
+/// idempotency keys are common to all clients. So the member that a client calls checks each key
+/// that a request names, and moves the request's sessions and idempotency key into a space of the
+/// credential's holder. What it passes on is then safe to run with any rights.
+///
+/// With `write=billing/ read=plans/`, a batch may check `plans/gold` and put `billing/42`. A
+/// listing of `b` is refused even if only own keys begin with it, which its answer would show.
+package struct KeyRights: Hashable, Sendable {
+  /// Prefixes that it may only read.
+  package let readable: [[UInt8]]
+  /// Prefixes that it may read and write.
+  package let writable: [[UInt8]]
+  /// That of the token, or the common name of the certificate; empty without one.
+  package var holder = ""
+
+  package static let roleName = "keys"
+
+  /// An empty prefix gives no right: it is more likely an unset variable than a wish for all keys.
+  package init(readable: [[UInt8]], writable: [[UInt8]]) {
+    self.readable = readable.filter { !$0.isEmpty }
+    self.writable = writable.filter { !$0.isEmpty }
+  }
+
+  package func held(by name: String?) -> KeyRights {
+    var rights = self
+    rights.holder = name ?? ""
+    return rights
+  }
+}
+
+extension KeyRights: CustomStringConvertible {
+  /// `write under "billing/", and read under "plans/"`
+  package var description: String {
+    let parts = [("write", writable), ("read", readable)].filter { !$1.isEmpty }.map {
+      "\($0) under " + $1.map { "\"\($0.escaped)\"" }.joined(separator: ", ")
+    }
+    return parts.isEmpty ? "use no key" : parts.joined(separator: ", and ")
+  }
+
+  /// - Parameter deed: Such as `read metadata "a"`.
+  package func refusal(to deed: String) -> ClusterError {
+    .other(
+      sqlState: "42501",  // insufficient_privilege
+      message: "the role keys may not \(deed); this credential may only \(self)")
+  }
+}
+
+// MARK: - Reads
+
+extension KeyRights {
+  package func check(reading key: MetadataKey) throws(ClusterError) {
+    guard Self.covers(readable, key) || Self.covers(writable, key) else {
+      throw refusal(to: "read \(key.words)")
+    }
+  }
+
+  package func check(readingUnder prefix: MetadataKey) throws(ClusterError) {
+    guard covers(MetadataRange(under: prefix)) else {
+      throw refusal(to: "read \(prefix.wordsAsPrefix)")
+    }
+  }
+
+  package func check(reading range: MetadataRange) throws(ClusterError) {
+    guard covers(range) else { throw refusal(to: "read \(range.words)") }
+  }
+
+  /// Its refusal or its success would tell of the keys that a condition names.
+  private func check(_ condition: StateCondition) throws(ClusterError) {
+    switch condition.fact {
+    case .key(let key, _): try check(reading: key)
+    case .prefix(let prefix, _, _): try check(readingUnder: prefix)
+    case .range(let range, _, _): try check(reading: range)
+    case .database, .table: throw refusal(to: "read the catalog")
+    }
+  }
+
+  package func check(_ query: some StateQuery) throws(ClusterError) {
+    if let read = query as? CheckedRead { return try check(transaction: read) }
+    guard query is MetadataQuery || query is RangeQuery || query is CountQuery else {
+      throw refusal(to: "ask for \"\(type(of: query).name)\"")
+    }
+    if case .key(let key) = query.scope { return try check(reading: key) }
+    if case .prefix(let prefix) = query.scope { return try check(readingUnder: prefix) }
+    guard case .range(let range) = query.scope else { throw refusal(to: "read the catalog") }
+    try check(reading: range)
+  }
+
+  private func check(transaction read: CheckedRead) throws(ClusterError) {
+    guard read.steps.isEmpty else { throw refusal(to: "use the catalog in a transaction") }
+    for condition in read.conditions { try check(condition) }
+    if let subject = read.subject { try check(subject) }
+    if let listing = read.listing { try check(reading: listing.range) }
+    for range in read.counted { try check(reading: range) }
+  }
+
+  /// Whole batches may have keys of others, so it gets only entries.
+  package func check(watching interest: Interest) throws(ClusterError) {
+    guard case .entries(let prefix, let database) = interest else {
+      throw refusal(to: "watch whole changes")
+    }
+    try check(readingUnder: MetadataKey(database: database, bytes: prefix))
+  }
+
+  private static func covers(_ prefixes: [[UInt8]], _ key: MetadataKey) -> Bool {
+    key.database.isCluster && prefixes.contains { key.bytes.starts(with: $0) }
+  }
+
+  /// A range may span prefixes that adjoin, as a transaction joins two listings into one condition.
+  private func covers(_ range: MetadataRange) -> Bool {
+    guard range.database.isCluster else { return false }
+    var rest = range
+    for prefix in (readable + writable).sorted(by: { $0.lexicographicallyPrecedes($1) })
+    where rest.start.starts(with: prefix) {
+      guard let end = MetadataRange(under: MetadataKey(database: .cluster, bytes: prefix)).end
+      else { return true }
+      rest = rest.from(end)
+      if rest.isEmpty { return true }
+    }
+    return rest.isEmpty
+  }
+}
+
+// MARK: - Writes
+
+extension KeyRights {
+  /// The batch that may be proposed for this client.
+  ///
+  /// - Throws: If it has anything but the holder's keys and sessions. The session of another counts
+  ///   as expired, so that a client whose credential was narrowed opens one of its own.
+  package func confined(
+    _ batch: CommandBatch, using generator: inout some RandomNumberGenerator
+  ) throws(ClusterError) -> CommandBatch {
+    guard !writable.isEmpty else { throw refusal(to: "write") }
+    var confined = batch
+    for (place, command) in batch.commands.enumerated() {
+      if command == .openSession {
+        let session = SessionID(drawn: generator.next(), forOwner: hash(of: []))
+        confined.commands[place] = .openRandomSession(session)
+      } else if case .applyOnce(let key, let fingerprint) = command {
+        confined.commands[place] = .applyOnce(key: own(key: key), fingerprint: fingerprint)
+      } else {
+        try check(command)
+      }
+    }
+    if let session = batch.stamp?.session, !owns(session) { throw .sessionExpired(session) }
+    return confined
+  }
+
+  /// No switch: a command that is not named here is refused.
+  private func check(_ command: Command) throws(ClusterError) {
+    if case .putMetadata(let key, _, let database, _) = command {
+      try check(writing: MetadataKey(database: database, bytes: key), \.words)
+    } else if case .deleteMetadata(let key, let database, _) = command {
+      try check(writing: MetadataKey(database: database, bytes: key), \.words)
+    } else if case .deleteMetadataPrefix(let prefix, let database) = command {
+      try check(writing: MetadataKey(database: database, bytes: prefix), \.wordsAsPrefix)
+    } else if case .check(let condition) = command {
+      try check(condition)
+    } else if case .closeSession(let session) = command {
+      guard owns(session) else { throw refusal(to: "close the session of another client") }
+    } else {
+      throw refusal(to: "propose \(command.kind)")
+    }
+  }
+
+  private func check(
+    writing key: MetadataKey, _ words: (MetadataKey) -> String
+  ) throws(ClusterError) {
+    guard Self.covers(writable, key) else { throw refusal(to: "write \(words(key))") }
+  }
+}
+
+// MARK: - The holder's own space
+
+extension KeyRights {
+  private func owns(_ session: SessionID) -> Bool {
+    session.owner == SessionID(drawn: 0, forOwner: hash(of: [])).owner
+  }
+
+  /// No header of HTTP can begin with a zero byte. A key of an invalid length stays invalid.
+  private func own(key: [UInt8]) -> [UInt8] {
+    guard (1...255).contains(key.count) else { return key }
+    return [0] + String(hash(of: key), radix: 16).utf8 + [UInt8(ascii: ":")] + key.prefix(128)
+  }
+
+  /// So that it cannot replace the state that another client has pinned.
+  package func own(_ pin: StatePin) -> StatePin {
+    StatePin(ticket: hash(of: Array(String(pin.ticket).utf8)), index: pin.index)
+  }
+
+  /// The same on every member, and in every release. It does not depend on the secret, and for a
+  /// holder with a name not on the prefixes, so a write can be repeated after both have changed.
+  private func hash(of bytes: [UInt8]) -> UInt64 {
+    let prefixes = writable.sorted { $0.lexicographicallyPrecedes($1) }
+    let identity = holder.isEmpty ? [[]] + prefixes : [Array(holder.utf8)]
+    let text = (identity + [bytes]).flatMap { "\($0.count):".utf8 + $0 }
+    return UInt64(truncatingIfNeeded: text.withUnsafeBytes { SipHash.hash($0, key: (0, 0)) })
+  }
+}
