@@ -118,9 +118,11 @@ struct ObservationTests {
     #expect(skipped.withLock { $0 } == ["a", "a", "a", "a", "b"])
   }
 
-  @Test("Pages of different states become one state, also beside deletions of prefixes")
-  func pages() async throws {
-    let plane = RestlessPlane()
+  @Test(
+    "Pages of different states become one state, also for a client that may see only its entries",
+    arguments: [nil, ClusterError.other(sqlState: "42501", message: "not for the role keys")])
+  func pages(refusal: ClusterError?) async throws {
+    let plane = RestlessPlane(outage: refusal)
     for key in ["a", "b", "b/1", "c"] { try await plane.put(0, at: key, in: numbers) }
     let first = try await plane.observe(numbers).first { _ in true }
     #expect(first.map(words) == "a=-3 b=0 c=3")
@@ -143,9 +145,16 @@ private final class RestlessPlane: InMemoryPlane, ChangeSource, QuerySender {
 
   init(outage: ClusterError? = nil) { self.outage = outage }
 
-  func appliedPage(from index: LogIndex) async throws(ClusterError) -> ChangePage {
-    if let outage { throw outage }
-    return try await changePage(from: index)
+  func appliedPage(
+    of interest: Interest, from index: LogIndex
+  ) async throws(ClusterError) -> ChangePage {
+    guard let outage else { return try await changePage(from: index) }
+    guard outage.isForbidden, interest != .everything else { throw outage }
+    var changes = metadataChanges(prefix: Array("n/".utf8), from: index).makeAsyncIterator()
+    guard let change = try await changes.next() else { throw .closed }
+    var page = ChangePage(changes: [], through: change.index)
+    page.entries = [change]
+    return page
   }
 
   func answer<Asked: StateQuery>(
@@ -156,11 +165,16 @@ private final class RestlessPlane: InMemoryPlane, ChangeSource, QuerySender {
 
   func answer<Asked: StateQuery>(to query: Asked) async throws(ClusterError) -> Asked.Answer {
     try? await log.atomically { edit in
-      // Starting again after each of these would never end.
       let first = try await edit.number("a")
-      try edit.deleteAll(from: Keyspace<Int>("n/a"))
+      if outage == nil {
+        // Starting again after each of these would never end.
+        try edit.deleteAll(from: Keyspace<Int>("n/a"))
+        try edit.deleteAll(from: Keyspace<Int>("n/b/"))
+      } else {
+        // This plane has no feed, which would name the keys of a deleted prefix.
+        try edit.delete("b/1", from: numbers)
+      }
       try edit.put(first - 1, at: "a", in: numbers)
-      try edit.deleteAll(from: Keyspace<Int>("n/b/"))
       try await edit.add(1, to: "c")
     }
     let answer = try query.answer(from: log.snapshot())

@@ -142,7 +142,9 @@ struct RemoteTransactionTests {
     let endpoint = try await shared.serve(1)
     let plane = RemoteControlPlane(to: endpoint).within(.milliseconds(1))
     await endpoint.close()
-    let error = await #expect(throws: ClusterError.self) { try await plane.appliedPage(from: 1) }
+    let error = await #expect(throws: ClusterError.self) {
+      try await plane.appliedPage(of: .everything, from: 1)
+    }
     #expect(error?.sqlState == ClusterError.unreachable(reason: "").sqlState)
   }
 }

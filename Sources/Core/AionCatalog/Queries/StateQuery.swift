@@ -51,7 +51,9 @@ package protocol QuerySender: CommandProposer {
 
   /// As `ChangeSource.changePage`, for an entry that the group has applied already. It tries only
   /// for as long as any other read.
-  func appliedPage(from index: LogIndex) async throws(ClusterError) -> ChangePage
+  func appliedPage(
+    of interest: Interest, from index: LogIndex
+  ) async throws(ClusterError) -> ChangePage
 }
 
 extension QuerySender {

@@ -37,8 +37,7 @@ package struct MetadataFollower: Sendable {
     while true {
       if Task.isCancelled { throw .cancelled }
       do throws(ClusterError) {
-        // This call waits for a member, and ends when the client is closed.
-        if isGroupAway { _ = try await source.changePage(from: 1) }
+        if isGroupAway { try await waitForMember(of: source) }
         isGroupAway = false
         guard let change = try await changes?.next() else {
           return .all(try await list(andWatch: source))
@@ -53,6 +52,16 @@ package struct MetadataFollower: Sendable {
       }
     }
   }
+
+  /// It ends when the client is closed.
+  private func waitForMember(of source: any ChangeSource) async throws(ClusterError) {
+    do { _ = try await source.changePage(from: 1) } catch {
+      // Only a member can have said that this client may not read all changes.
+      guard error.isForbidden else { throw error }
+    }
+  }
+
+  private var interest: Interest { .entries(prefix: query.prefix.bytes, query.prefix.database) }
 
   private var presentEra: Era? { plane.unwrapped(as: (any FilteringSource).self)?.era }
 
@@ -73,15 +82,16 @@ package struct MetadataFollower: Sendable {
     }
     var through = pages.map(\.index).min() ?? .zero
     let newest = pages.map(\.index).reduce(reached ?? .zero, max)
-    // A filtered watch would not say at once that nothing has changed up to there.
     while through < newest, era == presentEra {
       let page = try await appliedPage(from: through.next, of: source)
       for change in page.changes { try apply(change, to: &entries) }
+      for edit in page.entries.flatMap(\.edits) where isFollowed(edit.key) {
+        entries[MetadataKey(database: prefix.database, bytes: edit.key)] = edit.value
+      }
       through = max(through, page.through)
     }
     guard era == presentEra else { throw .otherLog(asked: through.next) }
     reached = through
-    let interest = Interest.entries(prefix: prefix.bytes, prefix.database)
     changes = MetadataChangeStream(start: source.cursor(of: interest, at: through.next, in: era))
       .makeAsyncIterator()
     return entries
@@ -92,7 +102,7 @@ package struct MetadataFollower: Sendable {
     _ change: Change, to entries: inout OrderedTree<MetadataKey, [UInt8]>
   ) throws(ClusterError) {
     let (prefix, database) = (query.prefix.bytes, query.prefix.database)
-    for topic in ChangeSieve(.entries(prefix: prefix, database)).likelyTopics(of: change) {
+    for topic in ChangeSieve(interest).likelyTopics(of: change) {
       if case .entry(let key, let value, database) = topic {
         guard key.starts(with: prefix), isFollowed(key) else { continue }
         entries[MetadataKey(database: database, bytes: key)] = value
@@ -113,7 +123,11 @@ package struct MetadataFollower: Sendable {
     guard let sender = plane.querySender else {
       return try await source.changePage(from: index)
     }
-    return try await sender.appliedPage(from: index)
+    // A filtered watch takes a second to say that nothing has changed, so it is the second choice.
+    do { return try await sender.appliedPage(of: .everything, from: index) } catch {
+      guard error.isForbidden else { throw error }
+      return try await sender.appliedPage(of: interest, from: index)
+    }
   }
 
   private func pages() async throws(ClusterError) -> [MetadataPage] {
@@ -126,11 +140,11 @@ package struct MetadataFollower: Sendable {
     } else {
       own = .state(try await plane.snapshot())
     }
-    let before = try await own.emptyPage()
+    let before = try await own.emptyPage(at: query.prefix.bytes)
     do { return try await pages(from: own) } catch {
       guard case .unknownDatabase = error else { throw error }
       // A dropped database has no keys, and an undrop may bring them back.
-      return [before, try await own.emptyPage()]
+      return [before, try await own.emptyPage(at: query.prefix.bytes)]
     }
   }
 
@@ -150,13 +164,18 @@ package struct MetadataFollower: Sendable {
 
 extension PageSource {
   /// It has the present index.
-  fileprivate func emptyPage() async throws(ClusterError) -> MetadataPage {
-    let page = try await page(for: MetadataQuery(key: MetadataKey(database: .cluster, bytes: [])))
+  ///
+  /// - Parameter key: Any key that the client may read.
+  fileprivate func emptyPage(at key: [UInt8]) async throws(ClusterError) -> MetadataPage {
+    let page = try await page(for: MetadataQuery(key: MetadataKey(database: .cluster, bytes: key)))
     return MetadataPage(entries: [], next: nil, index: page.index)
   }
 }
 
 extension ClusterError {
+  /// Whether the client's role does not allow the call.
+  package var isForbidden: Bool { sqlState == "42501" }
+
   fileprivate var passesWithTime: Bool {
     if case .unreachable = self { return true }
     return if case .notLeader = self { true } else { false }

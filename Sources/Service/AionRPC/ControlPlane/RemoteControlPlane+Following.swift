@@ -90,18 +90,20 @@ extension RemoteControlPlane {
 extension RemoteControlPlane: ChangeSource, FilteringSource {
   /// Asks one member after the other, for as long as it takes: also while the group is away.
   public func changePage(from index: LogIndex) async throws(ClusterError) -> ChangePage {
-    try await page(from: index, until: nil)
+    try await page(of: .everything, from: index, until: nil)
   }
 
-  package func appliedPage(from index: LogIndex) async throws(ClusterError) -> ChangePage {
-    try await page(from: index, until: link.time() + timeout)
+  package func appliedPage(
+    of interest: Interest, from index: LogIndex
+  ) async throws(ClusterError) -> ChangePage {
+    try await page(of: interest, from: index, until: link.time() + timeout)
   }
 
   private func page(
-    from index: LogIndex, until deadline: ContinuousClock.Instant?
+    of interest: Interest, from index: LogIndex, until deadline: ContinuousClock.Instant?
   ) async throws(ClusterError) -> ChangePage {
     var found = ChangePage(changes: [], through: .zero)
-    try await followAnyMember(.everything, from: index, in: era, until: deadline) { page in
+    try await followAnyMember(interest, from: index, in: era, until: deadline) { page in
       found = page
       return page.through < index
     }
