@@ -96,6 +96,10 @@ struct DaemonTests {
     arguments: [
       ("# a\r\nadmin sesame\r\nadmin open sesame\r\n", "line 3 of FILE is not 'role token'"),
       ("admin sesame name=ops\nadmin other name=\n", "line 2 of FILE is not 'role token'"),
+      ("keys a write=b/ read=c\\x20 name=d\nkeys e\n", "line 2 of FILE is not 'keys token"),
+      ("keys a write=b/ write=\n", "line 1 of FILE is not 'keys token"),
+      ("keys a write=b/ c/\n", "line 1 of FILE is not 'keys token"),
+      ("writer a write=b/\n", "line 1 of FILE is not 'role token'"),
       ("reader look\radmin\u{0}", "FILE, line 2: a NUL character; save the file as UTF-8"),
       (nil, "/dev/zero is longer than 16 MiB"),
     ])

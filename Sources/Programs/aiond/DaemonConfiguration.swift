@@ -199,8 +199,7 @@ private struct DaemonAccess {
     for line in lines where !line.isRemark {
       guard let token = AccessToken(line) else {
         throw .configuration(
-          "tokens: line \(line.number) of \(tokenFile) is not 'role token' or 'role token "
-            + "name=NAME', with a NAME of up to \(AccessToken.nameLimit) letters, digits and .-_@")
+          "tokens: line \(line.number) of \(tokenFile) is not \(AccessToken.form(of: line))")
       }
       found.append(token)
     }

@@ -73,7 +73,8 @@ enum DaemonSettings {
   static let tokens = Setting(
     name("tokens"), .optional(.path), standard: nil,
     help:
-      "A file with a line 'role token [name=NAME]' per token: monitor, reader, writer or admin."
+      "A file with a line 'role token [name=NAME]' per token: monitor, reader, writer or admin; "
+      + "or keys, with read=PREFIX and write=PREFIX."
   )
   static let anonymous = Setting(
     name("anonymous"), .optional(.choice), standard: AnonymousRole?.none,

@@ -44,6 +44,13 @@ final class Fields {
     try self.init(members, texts: texts)
   }
 
+  /// For a second reader, because reading a value removes it.
+  func copy() -> Fields {
+    let copy = Fields()
+    copy.given = given
+    return copy
+  }
+
   /// A value that must be given.
   func need<Value>(_ name: String, _ form: Form<Value>, _ help: String? = nil) throws -> Value {
     guard

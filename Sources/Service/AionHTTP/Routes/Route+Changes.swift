@@ -44,7 +44,7 @@ extension Route {
     let prefix = try fields.take("prefix", .bytes) ?? []
     let interest = Interest.entries(prefix: prefix, try fields.database())
     return { try await ChangePoll(interest, from: start, in: $0).reply(waiting: wait) }
-  }
+  }.openToKeys(checking: checkRange)
 }
 
 extension Fields {

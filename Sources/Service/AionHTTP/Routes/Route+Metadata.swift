@@ -7,7 +7,7 @@ extension Route {
   static let metadata: [Route] = [
     list("/metadata", "Metadata", .bytes, .entry, weight: { $0.value.count }) {
       try scanOfEntries($0)
-    },
+    }.openToKeys(checking: checkRange),
     Route(
       .GET, "/metadata/{key}", "getMetadata", "Read an entry of the engine's metadata.",
       schema: Form<Found<MetadataEntry>>.entry.schema
@@ -26,8 +26,12 @@ extension Route {
           Reply(json: Form.entry.write(Found(record: entry, state: state)))
         }
       }
+    }.openToKeys { fields, rights in
+      try rights.check(
+        reading: MetadataKey(database: fields.database(), bytes: fields.need("key", .bytes)))
     },
-    list("/metadata-keys", "MetadataKeys", .bytes, .key) { try scanOfEntries($0) },
+    list("/metadata-keys", "MetadataKeys", .bytes, .key) { try scanOfEntries($0) }
+      .openToKeys(checking: checkRange),
     Route(.GET, "/metadata-count", "countMetadata", "Count keys.", answer: .keyCount) { fields in
       let range = try fields.keyRange().after(fields.take("after", .bytes, "Only keys above it."))
       let freshness = try fields.freshness()
@@ -35,7 +39,7 @@ extension Route {
         let state = try await call.state(freshness)
         return Found(record: try CountQuery(of: range).answer(from: state), state: state)
       }
-    },
+    }.openToKeys(checking: checkRange),
     Route(
       .GET, "/metadata-room", "getMetadataRoom", "How much all metadata takes, and may take.",
       answer: .room
@@ -44,6 +48,12 @@ extension Route {
       return { try await $0.state(freshness) }
     },
   ]
+
+  /// The other values of these routes only narrow the range.
+  @Sendable static func checkRange(_ fields: Fields, _ rights: KeyRights) throws {
+    let prefix = try fields.take("prefix", .bytes) ?? []
+    try rights.check(readingUnder: MetadataKey(database: fields.database(), bytes: prefix))
+  }
 
   private static func scanOfEntries(_ fields: Fields) throws -> Scan<[UInt8], MetadataEntry> {
     let range = try fields.keyRange()

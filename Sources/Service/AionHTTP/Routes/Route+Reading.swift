@@ -120,8 +120,11 @@ extension Route {
   static let reads: [Route] =
     catalog + metadata + placement + conditions + [space] + [
       Route(.GET, "/status", "getStatus", "The status of this member.", answer: .status) { _ in
-        { await $0.source.status() }
-      }
+        { call in
+          let status = await call.source.status()
+          return call.client.keys == nil ? status : status.ofMembersOnly
+        }
+      }.openToKeys { _, _ in }
     ]
 
   private static let catalog: [Route] = [

@@ -1,3 +1,4 @@
+import AionCatalog
 import AionModel
 import AionRPC
 import AionText
@@ -6,6 +7,7 @@ import NIOHTTP1
 /// One operation of the interface.
 struct Route: Sendable {
   typealias Handler<Answer> = @Sendable (Call) async throws -> Answer
+  typealias KeyCheck = @Sendable (Fields, KeyRights) throws -> Void
 
   let method: HTTPMethod
   /// It has at most one parameter, `{name}`, whose value may have slashes.
@@ -17,6 +19,8 @@ struct Route: Sendable {
   /// Reads the request, and returns its work.
   let prepare: @Sendable (Fields) throws -> Handler<Reply>
   var takesIdempotencyKey = false
+  /// Checks a request of the role `keys` before it is carried out; nil refuses them all.
+  private(set) var keyCheck: KeyCheck?
   private let pieces: [String]
 
   static let all: [Route] =
@@ -59,6 +63,12 @@ struct Route: Sendable {
     // Nor does one key wait behind lists. Its route moves only long values elsewhere.
     if length == 0, name == "getMetadata" { return nil }
     return method == .GET || length > APILimits.briefBody ? BulkExecutor.shared : nil
+  }
+
+  func openToKeys(checking check: @escaping KeyCheck) -> Route {
+    var route = self
+    route.keyCheck = check
+    return route
   }
 
   /// Whether the role `node` may use it for its own node.

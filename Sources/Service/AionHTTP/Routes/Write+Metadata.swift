@@ -5,7 +5,9 @@ import NIOHTTP1
 extension Write {
   private static let expecting = "The index that the entry must have; 0: it must not exist."
 
-  static let metadata: [Write] = [
+  static let metadata = ofKeys + [room]
+
+  static let ofKeys: [Write] = [
     Write(
       "putMetadata", .PUT, "/metadata/{key}", "Store a value of the engine.",
       command: {
@@ -56,8 +58,9 @@ extension Write {
           "highestIndex", .id, "Among them; 0 if there are none. Without it only count is checked.")
         return .check(StateCondition(.range(range, count: count, highest: highest)))
       }),
-    Write(
-      "setMetadataRoom", .PUT, "/metadata-room", "Set how much all metadata may take; for admins.",
-      command: { .setMetadataRoom(ByteCount(try $0.need("to", .count, "In bytes."))) }),
   ]
+
+  private static let room = Write(
+    "setMetadataRoom", .PUT, "/metadata-room", "Set how much all metadata may take; for admins.",
+    command: { .setMetadataRoom(ByteCount(try $0.need("to", .count, "In bytes."))) })
 }

@@ -23,7 +23,11 @@ struct Write: Sendable {
     _ kind: String, _ method: HTTPMethod, _ path: String, _ summary: String,
     draft: @escaping @Sendable (Fields) throws -> Draft
   ) {
-    (self.kind, self.method, self.path, self.summary, read) = (kind, method, path, summary, draft)
+    self.kind = kind
+    self.method = method
+    self.path = path
+    self.summary = summary
+    read = draft
   }
 
   init(
@@ -38,14 +42,25 @@ struct Write: Sendable {
       })
   }
 
-  var route: Route { Route.writing(method, path, kind, summary) { [read] in [try read($0)] } }
+  /// Other drafts may read the catalog, and their refusals would tell of it.
+  private var isOpenToKeys: Bool { Self.ofKeys.contains { $0.kind == kind } }
+
+  var route: Route {
+    let route = Route.writing(method, path, kind, summary) { [read] in [try read($0)] }
+    return isOpenToKeys ? route.withConfinedBatch : route
+  }
 
   /// Any of them, by its `kind`.
   static let form: Form<Draft> = {
     let forms = all.map { write in
       Form<Draft>.object(write.kind.prefix(1).uppercased() + write.kind.dropFirst()) { fields in
         _ = try fields.need("kind", .choice([write.kind]))
-        return try write.read(fields)
+        let draft = try write.read(fields)
+        guard !write.isOpenToKeys else { return draft }
+        return { call, batch in
+          if let keys = call.client.keys { throw keys.refusal(to: "propose \(write.kind)") }
+          try await draft(call, &batch)
+        }
       }
     }
     return Form(
@@ -71,7 +86,10 @@ extension Route {
     try $0.need(
       "commands", .list(of: Write.form),
       "Each has the members of the operation that is named as its kind.")
-  }
+  }.withConfinedBatch
+
+  /// A route that writes has nothing to check before: `writing` checks its finished batch.
+  fileprivate var withConfinedBatch: Route { openToKeys { _, _ in } }
 
   fileprivate static func writing(
     _ method: HTTPMethod, _ path: String, _ name: String, _ summary: String,
@@ -89,6 +107,10 @@ extension Route {
         batch.origin = cause.map { ChangeOrigin(cause: $0) }
         var drafted = DraftBatch(batch)
         for draft in drafts { try await draft(call, &drafted) }
+        if let keys = call.client.keys {
+          var generator = SystemRandomNumberGenerator()
+          drafted.batch = try keys.confined(drafted.batch, using: &generator)
+        }
         // Only the finished commands show for which nodes the request speaks.
         try call.requireRight(for: Operation.propose(drafted.batch).nodes)
         if Operation.propose(drafted.batch).neededRole == .admin { try call.require(.admin) }

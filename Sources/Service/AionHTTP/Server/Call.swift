@@ -75,6 +75,7 @@ struct Call: Sendable {
   func idempotencyKey(in header: String) async throws -> [UInt8] {
     let whole = Array(header.utf8)
     guard whole.count > 2, header.hasPrefix("\""), header.hasSuffix("\"") else { return whole }
+    guard client.keys == nil else { return Array(whole.dropFirst().dropLast()) }
     // Earlier releases keep the quotes, and a retry may follow a request to one of them.
     let state = try await state()
     let keepsQuotes = state.featureLevel < .seesRollbacks || state.hasApplied(key: whole)
@@ -82,7 +83,11 @@ struct Call: Sendable {
   }
 
   func requireRight(for route: Route) throws {
-    if !(client.isNode && route.isOpenToNodes) { try require(route.role) }
+    if let keys = client.keys {
+      guard route.keyCheck != nil else { throw keys.refusal(to: "use \(route.name)") }
+    } else if !(client.isNode && route.isOpenToNodes) {
+      try require(route.role)
+    }
   }
 
   func require(_ role: ClientRole) throws {
@@ -95,7 +100,8 @@ struct Call: Sendable {
   /// request that waits could otherwise deliver news to a client that was locked out meanwhile.
   func reviewCredential() throws {
     let current = try login.client()
-    guard current.role < client.role || current.nodes != client.nodes else { return }
+    guard current.role < client.role || current.nodes != client.nodes || current.keys != client.keys
+    else { return }
     throw login.refusal("the rights of the client have changed")
   }
 

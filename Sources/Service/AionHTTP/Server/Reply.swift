@@ -75,6 +75,7 @@ struct Problem: Error {
     if error.leavesChangeOpen { return 504 }
     return switch error.sqlState {
     case "22023", "42602", "42622", "54000", "ZA003", "ZA004": 400
+    case "42501": 403
     case "3D000", "42704", "ZA001", "ZA008": 404
     case "72000": 410
     case "53300": 429

@@ -1,3 +1,4 @@
+import AionCatalog
 import AionModel
 import AionRPC
 import AionText
@@ -101,7 +102,7 @@ final class Responder: Sendable {
   ) async throws -> Reply {
     // The connection leaves out the body, so HEAD gets exactly the headers of GET.
     let method = head.method == .HEAD ? .GET : head.method
-    if method == .GET, let reply = await page(at: target, for: call.client, by: call.source) {
+    if method == .GET, let reply = try await page(at: target, for: call.client, by: call.source) {
       guard body.isEmpty else { throw Problem.invalid("this page takes no body") }
       return reply
     }
@@ -126,9 +127,11 @@ final class Responder: Sendable {
     if route.hasBody || !body.isEmpty { try head.requireJSON() }
     return try await withTaskExecutorPreference(route.executor(forBodyOf: body.count)) {
       let fields = try Fields(body: body, texts: target.query + match.parameter)
+      let unread = call.client.keys.map { (fields: fields.copy(), rights: $0) }
       let handler = try route.prepare(fields)
       // Before the handler runs, so that a request with a misspelled name changes nothing.
       try fields.finish()
+      if let unread { try route.keyCheck?(unread.fields, unread.rights) }
       var call = call
       // The hash tells a repeated request from another one that uses the same key by mistake.
       if let header = head[header: "idempotency-key"] {
@@ -143,7 +146,7 @@ final class Responder: Sendable {
 
   private func page(
     at target: Target, for client: ClientIdentity, by source: any APISource
-  ) async -> Reply? {
+  ) async throws -> Reply? {
     if target.path == "/" {
       var reply = Reply(303, type: "text/plain", Array("see /console and /v1/openapi.json\n".utf8))
       reply.headers.add(name: "location", value: "console")
@@ -156,6 +159,7 @@ final class Responder: Sendable {
       return Reply(type: asset.type, Array(asset.text.utf8))
     }
     guard target.isOfConsole else { return nil }
+    if let keys = client.keys { throw keys.refusal(to: "open the console") }
     // A page should soon fall back to this member's own view if the leader is silent. Only a
     // forecast or a plan may need long, because it works through the shards.
     let view = await source.view(

@@ -1,3 +1,4 @@
+package import AionCatalog
 public import AionModel
 
 /// Decides which connections are accepted, and the role of each client.
@@ -37,6 +38,7 @@ public struct AccessToken: Sendable {
   let secret: [UInt8]
   /// As `ClientIdentity.isMonitor`.
   fileprivate var isMonitor = false
+  fileprivate var keys: KeyRights?
 
   public init(_ secret: String, role: ClientRole) {
     self.secret = [UInt8](secret.utf8)
@@ -47,6 +49,25 @@ public struct AccessToken: Sendable {
   public init(monitor secret: String) {
     self.init(secret, role: .reader)
     isMonitor = true
+  }
+
+  /// A token with the role `keys`: it may use the cluster's own keys under these prefixes, and
+  /// nothing else. Its `role` says `reader`. Give it a `name`, which keeps its sessions and
+  /// idempotency keys apart from those of tokens with the same prefixes.
+  ///
+  /// - Parameters:
+  ///   - readable: Prefixes that it may only read. An empty one gives no right.
+  ///   - writable: Prefixes that it may read and write.
+  public init(keys secret: String, reading readable: [String] = [], writing writable: [String] = [])
+  {
+    let rights = KeyRights(
+      readable: readable.map { Array($0.utf8) }, writable: writable.map { Array($0.utf8) })
+    self.init(secret, keys: rights)
+  }
+
+  package init(_ secret: String, keys: KeyRights) {
+    self.init(secret, role: .reader)
+    self.keys = keys
   }
 }
 
@@ -103,6 +124,11 @@ extension AccessPolicy {
   }
 
   func isMonitor(_ token: String) -> Bool { place(of: token).map { tokens[$0].isMonitor } == true }
+
+  /// Nil unless the token has the role `keys`.
+  func keyRights(of token: String) -> KeyRights? {
+    place(of: token).flatMap { tokens[$0].keys?.held(by: tokens[$0].name) }
+  }
 
   /// Words that tell a token from the others, and reveal nothing of its secret.
   func credential(of token: String) -> String {

@@ -1,3 +1,4 @@
+package import AionCatalog
 import NIOSSL
 
 /// The claims of a certificate about its owner: URIs among its alternative names
@@ -15,10 +16,13 @@ package struct CertificateClaims: Hashable, Sendable {
   package var role: ClientRole?
   /// Whether it has the role `monitor` in place of that.
   package var isMonitor = false
+  /// Set if it has the role `keys`, and no other.
+  package var keys: KeyRights?
 
   package init(
     isAnyReplica: Bool = false, replicaNames: [String] = [], nodeNames: [String] = [],
-    isNodeOnly: Bool = false, role: ClientRole? = nil, isMonitor: Bool = false
+    isNodeOnly: Bool = false, role: ClientRole? = nil, isMonitor: Bool = false,
+    keys: KeyRights? = nil
   ) {
     self.isAnyReplica = isAnyReplica
     self.replicaNames = replicaNames
@@ -26,6 +30,7 @@ package struct CertificateClaims: Hashable, Sendable {
     self.isNodeOnly = isNodeOnly
     self.role = role
     self.isMonitor = isMonitor
+    self.keys = keys
   }
 
   init(uris: [String]) {
@@ -38,6 +43,11 @@ package struct CertificateClaims: Hashable, Sendable {
     }
     role = uris.compactMap(Self.role).max()
     isMonitor = role == nil && uris.contains(Self.monitor)
+    guard clientRole == nil, uris.contains(where: { $0.hasPrefix("\(Self.keys):") }) else { return }
+    func prefixes(_ kind: String) -> [[UInt8]] {
+      uris.compactMap { Self.name(in: $0, after: kind).flatMap([UInt8].init(percentEncoded:)) }
+    }
+    keys = KeyRights(readable: prefixes(Self.readKeys), writable: prefixes(Self.writeKeys))
   }
 
   init(_ certificate: NIOSSLCertificate) {
@@ -73,12 +83,22 @@ extension CertificateClaims {
   private static let node = "aion:node"
   /// A URI of its own, so that an earlier release does not take its holder for a writer.
   private static let nodeOnly = "aion:node-only"
+  /// An earlier release finds no role in these.
+  private static let keys = "aion:keys"
+  private static let readKeys = "\(keys):read"
+  private static let writeKeys = "\(keys):write"
 
   /// In the form in which a certificate carries them.
   package var uris: [String] {
     (isAnyReplica ? [Self.anyReplica] : []) + replicaNames.map { "\(Self.anyReplica):\($0)" }
       + nodeNames.map { "\(isNodeOnly ? Self.nodeOnly : Self.node):\($0)" }
-      + (role.map { ["aion:\($0)"] } ?? (isMonitor ? [Self.monitor] : []))
+      + (role.map { ["aion:\($0)"] } ?? (isMonitor ? [Self.monitor] : [])) + urisOfKeys
+  }
+
+  private var urisOfKeys: [String] {
+    guard let keys else { return [] }
+    return keys.writable.map { "\(Self.writeKeys):\($0.percentEncoded)" }
+      + keys.readable.map { "\(Self.readKeys):\($0.percentEncoded)" }
   }
 
   /// `aion:replica:NAME`, `aion:node:NAME`
@@ -102,6 +122,37 @@ extension CertificateClaims: CustomStringConvertible {
     parts += nodeNames.map { "node \($0)" + (isNodeOnly ? " (role node)" : "") }
     if let role { parts.append("client \(role)") }
     if isMonitor { parts.append("client monitor") }
+    if let keys { parts.append("client keys: \(keys)") }
     return parts.isEmpty ? "nobody" : parts.joined(separator: ", ")
+  }
+}
+
+// RFC 3986, section 2.1
+extension [UInt8] {
+  fileprivate var percentEncoded: String {
+    map { byte in
+      let character = Character(Unicode.Scalar(byte))
+      if character.isASCII, character.isLetter || character.isNumber || "-._~/".contains(character)
+      {
+        return String(character)
+      }
+      return (byte < 16 ? "%0" : "%") + String(byte, radix: 16, uppercase: true)
+    }.joined()
+  }
+
+  /// Nil if a percent sign is not followed by two hexadecimal digits.
+  fileprivate init?(percentEncoded text: String) {
+    self = []
+    var rest = text.utf8[...]
+    while let next = rest.popFirst() {
+      guard next == UInt8(ascii: "%") else {
+        append(next)
+        continue
+      }
+      let digits = rest.prefix(2).compactMap { Character(Unicode.Scalar($0)).hexDigitValue }
+      guard digits.count == 2 else { return nil }
+      append(UInt8(digits[0] << 4 | digits[1]))
+      rest = rest.dropFirst(2)
+    }
   }
 }

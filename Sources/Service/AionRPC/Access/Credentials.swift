@@ -12,9 +12,12 @@ struct Credentials: Sendable {
     /// As `ClientIdentity.isNode`.
     var isNode = false
     var isMonitor = false
+    var keys: KeyRights?
 
     /// The name of a role that `ClientRole` has no case for.
-    var narrowRole: String? { isNode ? "node" : isMonitor ? "monitor" : nil }
+    var narrowRole: String? {
+      keys != nil ? KeyRights.roleName : isNode ? "node" : isMonitor ? "monitor" : nil
+    }
   }
 
   var caller: Hello.Caller
@@ -26,6 +29,12 @@ struct Credentials: Sendable {
   func rights(under keys: Keyring.Keys) throws(HelloRefusal) -> Rights {
     try keys.check(certificate, verifiedBy: authorities, at: .now)
     let (policy, claims) = (keys.policy, certificate?.claims)
+    // Before the role of anonymous clients, so that a credential means the same on every member.
+    if case .client(_, let token) = caller,
+      let own = token.map(policy.keyRights) ?? claims?.keys?.held(by: certificate?.name)
+    {
+      return Rights(role: .reader, nodes: .only([]), keys: own)
+    }
     guard let role = try policy.role(of: caller, certificate: claims) else { return Rights() }
     if case .client(_, token: nil) = caller, role == .reader, let claims, claims.isNodeOnly {
       return Rights(role: role, nodes: .only(claims.nodeNames), isNode: true)

@@ -8,7 +8,7 @@ package import AionWire
 package struct QueryRequest: Sendable {
   let query: any StateQuery
   let freshness: Freshness
-  let pin: StatePin?
+  var pin: StatePin?
   /// That of the index in `freshness`. It is not sent.
   var era: Era?
 

@@ -114,8 +114,10 @@ public struct ClientIdentity: Hashable, Sendable {
   package var isNode = false
   /// Whether it has the role `monitor`: a reader that is shown no hashes of passwords.
   var isMonitor = false
+  /// Set for the role `keys`. Its `role` is a reader's, until `KeyGate` has checked a request.
+  package var keys: KeyRights?
 
-  package var readsPasswords: Bool { !isNode && !isMonitor }
+  package var readsPasswords: Bool { !isNode && !isMonitor && keys == nil }
 
   /// The client that a request is made for: another than this one when a member passes it on.
   func asking(_ request: Request) -> ClientIdentity {
@@ -133,11 +135,12 @@ extension ClientIdentity {
   ) {
     self.init(
       name: name, role: role, nodes: rights.nodes, mayAskForOthers: rights.mayAskForOthers,
-      isNode: rights.isNode, isMonitor: rights.isMonitor)
+      isNode: rights.isNode, isMonitor: rights.isMonitor, keys: rights.keys)
     origin = ChangeOrigin(author: .init(role: roleName, credential: credential, address: address))
   }
 
   package var roleName: String {
+    if keys != nil { return KeyRights.roleName }
     if isNode || isMonitor { return isNode ? "node" : "monitor" }
     // Each request over HTTP asks for it, and interpolating the case would use reflection.
     return switch role {

@@ -148,10 +148,14 @@ final class HostConversation: Conversation {
     let credentials = Credentials(
       caller: hello.caller, certificate: connection.peerCertificate, authorities: authorities)
     let rights = try credentials.rights(under: keyring.current)
+    guard rights.keys == nil || host.replicaHost != nil else {
+      throw .unauthenticated("the role keys has no rights at a process that is no member")
+    }
     keyring.noteAccepted(credentials.certificate)
     var welcome = Welcome(
-      version: version, cluster: host.cluster, host: host.introduction, role: rights.role,
-      frameLimit: connection.limits.frame, peers: host.replicaHost?.peers ?? [])
+      version: version, cluster: host.cluster, host: host.introduction,
+      role: rights.keys?.role ?? rights.role, frameLimit: connection.limits.frame,
+      peers: host.replicaHost?.peers ?? [])
     welcome.narrowRole = rights.narrowRole
     if case .client = hello.caller { welcome.founding = (host as? any FoundedHost)?.foundingMarks }
     return Admitted(hello: hello, welcome: welcome, rights: rights) {

@@ -79,7 +79,7 @@ final class RequestConversation: Conversation {
     work[exchange] = Work(start: start, deadline: deadline)
     let answer = PendingAnswer(to: exchange, of: self, on: loop)
     let isBrief = host.servesOnEventLoops && request.payload.count <= Self.briefLength
-    if !(isBrief && host.begin(request, for: client, answer: answer)) {
+    if !(isBrief && client.keys == nil && host.begin(request, for: client, answer: answer)) {
       serve(request, for: client, as: exchange, isBrief: isBrief, on: connection, answer)
     }
     // An immediate answer may have ended the connection, which a new timer would keep in memory.
@@ -94,8 +94,14 @@ final class RequestConversation: Conversation {
       outbox: connection.outbox, exchange: exchange, credit: request.credit)
     work[exchange]?.items = items
     let loop = connection.channel.eventLoop
-    let task = tasks.begin(on: loop, isBrief: isBrief) { [host] in
-      let response = await host.serve(request, for: client, through: items)
+    let task = tasks.begin(on: loop, isBrief: isBrief) { [host, meters] in
+      let response: Response
+      if let keys = client.keys {
+        response = await KeyGate(keys)
+          .serve(request, for: client, by: host, through: items, meters: meters)
+      } else {
+        response = await host.serve(request, for: client, through: items)
+      }
       answer(response, holding: items.share)
     }
     work[exchange]?.task = task
