@@ -55,7 +55,7 @@ extension CertificateOrder {
     // Members and nodes are both clients and servers. With a client's certificate nobody can be a
     // server.
     case .replica, .node: uses = [.serverAuth, .clientAuth]
-    case .client: uses = [.clientAuth]
+    case .client, .keys: uses = [.clientAuth]
     }
     let names: [GeneralName] =
       hosts.map { host in

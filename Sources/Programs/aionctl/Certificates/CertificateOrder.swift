@@ -1,3 +1,4 @@
+import AionCatalog
 import AionModel
 import AionRPC
 
@@ -8,11 +9,13 @@ struct CertificateOrder {
     /// The member of the group with this name.
     case replica
     case client(Role)
+    /// A client with the role `keys`.
+    case keys(KeyRights)
     /// The node of the database with this name.
     case node(NodeRole)
   }
 
-  enum Role: String, CaseIterable { case monitor, reader, writer, admin }
+  enum Role: String, CaseIterable { case keys, monitor, reader, writer, admin }
   enum NodeRole: String, CaseIterable { case node, writer }
 
   var holder: Holder
@@ -36,6 +39,7 @@ struct CertificateOrder {
     case .client(let role):
       CertificateClaims(
         role: ClientRole.allCases.first { "\($0)" == role.rawValue }, isMonitor: role == .monitor)
+    case .keys(let rights): CertificateClaims(keys: rights)
     case .node(let role): CertificateClaims(nodeNames: [name], isNodeOnly: role == .node)
     }
   }
@@ -45,7 +49,7 @@ struct CertificateOrder {
     switch holder {
     case .authority: CertificateFolder.authorityName
     case .replica: "replica-\(name)"
-    case .client: "client-\(name)"
+    case .client, .keys: "client-\(name)"
     case .node: "node-\(name)"
     }
   }

@@ -1,3 +1,4 @@
+import AionCatalog
 import AionModel
 import AionOutput
 import AionRPC
@@ -179,13 +180,42 @@ extension Certificates {
       abstract: "Make a certificate for a client: for aionctl, or an application.")
 
     @Argument(help: "The client's name.") var name: CertificateName
-    @Option(help: "Its role. A monitor is a reader without the hashes of passwords.")
+    @Option(
+      help: """
+        Its role. A monitor is a reader without the hashes of passwords. The role keys may use \
+        only the keys under --read and --write; members before 0.7.0 find no role in it.
+        """)
     var role: CertificateOrder.Role
+    @Option(help: .init("A prefix that it may read; repeat it for more.", valueName: "prefix"))
+    var read: [String] = []
+    @Option(help: .init("A prefix that it may read and write.", valueName: "prefix"))
+    var write: [String] = []
     @Option(help: "Days for which it is valid.") var days = 365
     @OptionGroup var making: Making
 
+    func validate() throws {
+      guard (role == .keys) == !(read + write).isEmpty else {
+        throw ValidationError(
+          role == .keys
+            ? "the role keys needs --read or --write" : "--read and --write need --role keys")
+      }
+      _ = try rights()
+    }
+
     func run() async throws {
-      try making.make(.client(role), named: name.text, days: days)
+      let holder: CertificateOrder.Holder = role == .keys ? .keys(try rights()) : .client(role)
+      try making.make(holder, named: name.text, days: days)
+    }
+
+    private func rights() throws -> KeyRights {
+      func prefix(_ text: String) throws -> [UInt8] {
+        let bytes = try [UInt8](argument: text)
+        guard (1...Limits.metadataKeyLength.bytes).contains(bytes.count) else {
+          throw ValidationError("a prefix has 1 to \(Limits.metadataKeyLength.bytes) bytes")
+        }
+        return bytes
+      }
+      return KeyRights(readable: try read.map(prefix), writable: try write.map(prefix))
     }
   }
 }

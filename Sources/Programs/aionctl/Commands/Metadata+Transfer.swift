@@ -85,7 +85,7 @@ extension Metadata {
     private func batches(
       for lines: [MetadataLine], in database: DatabaseID, on plane: RemoteControlPlane
     ) async throws -> [[Command]] {
-      let present = try await presentEntries(of: lines, in: database, on: plane)
+      let present = try await plane.entries(at: lines.map(\.key), in: database)
       var batches: [[Command]] = []
       var room = 0
       func growth(by line: MetadataLine) -> Int {
@@ -115,26 +115,15 @@ extension Metadata {
     }
 
     private func requireRoom(for growth: Int, on plane: RemoteControlPlane) async throws {
-      let usage = try await plane.ask(
-        MetadataUsageQuery(prefix: .init(database: .cluster, bytes: [])))
-      try require(usage.length.bytes + growth, atMost: usage.room.bytes, "bytes of all metadata")
-    }
-
-    private func presentEntries(
-      of lines: [MetadataLine], in database: DatabaseID, on plane: RemoteControlPlane
-    ) async throws -> [[UInt8]: MetadataEntry] {
-      guard var prefix = lines.first?.key else { return [:] }
-      for line in lines {
-        while !line.key.starts(with: prefix) { prefix.removeLast() }
+      let usage: MetadataUsageQuery.Answer
+      do {
+        usage = try await plane.ask(
+          MetadataUsageQuery(prefix: .init(database: .cluster, bytes: [])))
+      } catch  where error.isForbidden {
+        // The role keys may not know how much others take. It learns of a full store by a write.
+        return
       }
-      var present: [[UInt8]: MetadataEntry] = [:]
-      var after: [UInt8]?
-      repeat {
-        let page = try await plane.metadata(prefix: prefix, in: database, after: after, limit: .max)
-        for entry in page.entries { present[entry.key] = entry }
-        after = page.next
-      } while after != nil
-      return present
+      try require(usage.length.bytes + growth, atMost: usage.room.bytes, "bytes of all metadata")
     }
   }
 }

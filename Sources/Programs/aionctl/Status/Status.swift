@@ -1,3 +1,4 @@
+import AionCatalog
 import AionModel
 import AionOutput
 import AionRPC
@@ -65,6 +66,8 @@ struct Status: AsyncParsableCommand {
       StandardError.print("aionctl: the state of the shards is not known: \(failure)")
     }
     guard check || strict else { return }
+    // The role keys sees only the members, and must not take the rest for healthy.
+    if report.verdict == .well, failure?.isForbidden == true { throw ExitCode(1) }
     if report.verdict != .well { throw ExitCode(report.verdict.rawValue) }
     if strict && report.overall != .well || report.shards?.grantsNothing == true {
       throw ExitCode(GroupReport.Verdict.impaired.rawValue)
