@@ -1,4 +1,5 @@
 import AionRPC
+import Synchronization
 import Testing
 
 @Suite("Holds of a client", .timeLimit(.minutes(5)))
@@ -39,5 +40,32 @@ struct RemoteHoldTests {
     #expect(error.map { Refusals.holdLost ~= $0 } == true, "\(String(describing: error))")
     #expect(try restored.snapshot.get("a", from: numbers) == nil)
     await new.close()
+  }
+
+  @Test("It is lost when its cluster is bootstrapped again, although the key is there")
+  func bootstrapped() async throws {
+    let again = SharedPlane()
+    let old = try await shared.serve(1, founding: FoundingMarks([1], isFormed: true))
+    let plane = RemoteControlPlane(to: old)
+    let new = Mutex<Endpoint?>(nil)
+    let error = await #expect(throws: ClusterError.self) {
+      try await plane.whileHolding("job", in: owners, ttl: long) { hold in
+        let entry = try #require(shared.snapshot.metadata(Array("owner/job".utf8)))
+        again.apply(
+          CommandBatch([.raiseFeatureLevel(to: 5), .putMetadata(entry.key, value: entry.value)]))
+        await old.close()
+        let endpoint = try await until(found: {
+          try? await again.serve(1, founding: FoundingMarks([7], isFormed: true)) {
+            $0.address = old.address
+          }
+        })
+        new.withLock { $0 = endpoint }
+        try await hold.atomically { try $0.put(1, at: "a", in: numbers) }
+      }
+    }
+    #expect(error.map { Refusals.holdLost ~= $0 } == true, "\(String(describing: error))")
+    #expect(try again.snapshot.list(owners).count == 1)
+    #expect(try again.snapshot.get("a", from: numbers) == nil)
+    await new.withLock { $0 }?.close()
   }
 }

@@ -1,5 +1,6 @@
 public import AionCatalog
 public import AionLog
+import AionMetadata
 public import AionModel
 import AionNode
 package import AionPlacement
@@ -62,9 +63,13 @@ public final class DurableControlPlane: ControlPlane, ClusterCatalog, TxnCoordin
   private let backups: Task<Void, Never>?
   /// Only in a `CrashTest`.
   let fault: InjectedFault?
+  package let directoryMark: String?
 
   init(_ replica: OpenMember, _ configuration: DurableConfiguration, fault: InjectedFault? = nil) {
     self.fault = fault
+    directoryMark = replica.place.map {
+      String($0.rawValue ^ replica.incarnation.rawValue, radix: 16)
+    }
     eventBoard = replica.events
     purgesKeptDrops = configuration.purgesKeptDrops
     maximumFeatureLevel = configuration.maximumFeatureLevel
@@ -93,6 +98,8 @@ public final class DurableControlPlane: ControlPlane, ClusterCatalog, TxnCoordin
     queue.close()
   }
 }
+
+extension DurableControlPlane: DirectoryOwner {}
 
 extension DurableControlPlane: ShardingOwner {
   package var sharding: ShardingConfiguration {

@@ -10,6 +10,8 @@ struct OpenMember: Sendable {
   var path: String
   var identity: LogIdentity
   var incarnation: Incarnation
+  /// A copy of the directory has another one.
+  var place: DirectoryMark?
   var recoveryReport: RecoveryReport
   var catalog: SharedCatalog
   var queue: MemberQueue
@@ -149,6 +151,7 @@ extension MemberRunner {
     let board = StatusBoard(DurableStatus(of: member, at: setup.path, disk: directory.usage))
     let replica = OpenMember(
       path: setup.path, identity: identity, incarnation: member.incarnation,
+      place: directory.mark(of: logDirectoryName),
       recoveryReport: member.recoveryReport, catalog: member.catalog, queue: queue, feed: feed,
       board: board, events: EventBoard(member.recoveryReport.events), ending: ending,
       savedBackups: SavedBackups(of: member, in: directory, openedAt: last))

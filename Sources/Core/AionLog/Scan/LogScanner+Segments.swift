@@ -1,6 +1,6 @@
 import AionModel
 
-let logDirectoryName = "log"
+package let logDirectoryName = "log"
 
 extension LogScanner {
   /// Opens the next segment and checks its header against the segment before it.

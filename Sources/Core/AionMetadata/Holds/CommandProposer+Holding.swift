@@ -1,5 +1,6 @@
 public import AionCatalog
 public import AionModel
+import Synchronization
 
 extension CommandProposer {
   /// Runs `body` while no other task or process holds this key. Needs feature level 5.
@@ -29,9 +30,12 @@ extension CommandProposer {
     guard !key.hasSuffix(HoldClaim.renewalSuffix) else {
       throw Refusals.invalidArgument("the key of a hold cannot end with \(HoldClaim.renewalSuffix)")
     }
-    let owner = HoldOwner(
+    var owner = HoldOwner(
       name: name, token: String(UInt128.random(in: 0 ... .max), radix: 16),
       ttlMillis: UInt32(ttl / .milliseconds(1)))
+    owner.directory = unwrapped(as: (any DirectoryOwner).self)?.directoryMark
+    HoldClaim.tokensInUse.withLock { [owner] in _ = $0.insert(owner.token) }
+    defer { HoldClaim.tokensInUse.withLock { [owner] in _ = $0.remove(owner.token) } }
     var claim = HoldClaim(key, in: owners, by: owner, on: self)
     let hold: Hold
     do {

@@ -38,6 +38,7 @@ public final class Hold: Sendable {
     await withTaskGroup(of: ClusterError?.self) { group in
       group.addTask { await self.renewals() }
       group.addTask { await self.expiry() }
+      if claim.owner.directory != nil { group.addTask { await self.closing() } }
       defer { group.cancelAll() }
       let loss = await group.next() ?? nil
       if loss != nil { stop() }
@@ -59,6 +60,18 @@ public final class Hold: Sendable {
       }
     }
     return nil
+  }
+
+  /// The next process that opens the directory takes over at once, so this one must not wait for
+  /// its next renewal to learn that its control plane is closed.
+  private func closing() async -> ClusterError? {
+    do {
+      for try await _ in claim.plane.observeNewest(claim.key, in: claim.owners) {}
+      return Task.isCancelled ? nil : .closed
+    } catch {
+      // A renewal will meet the same error.
+      return await expiry()
+    }
   }
 
   private func expiry() async -> ClusterError? {

@@ -1,5 +1,6 @@
 import AionCatalog
 import AionModel
+import Synchronization
 
 /// One call of `whileHolding`: its two keys, and the transactions on them.
 ///
@@ -8,6 +9,8 @@ import AionModel
 /// history.
 struct HoldClaim: Sendable {
   static let renewalSuffix = "#renewal"
+  /// Those of this process's calls that have not returned. A body can outlast its control plane.
+  static let tokensInUse = Mutex(Set<String>())
 
   let plane: any CommandProposer
   let key: String
@@ -91,7 +94,7 @@ extension HoldClaim {
     var sent = now
     let pause = try await transaction.run(
       { edit -> Duration? in
-        if let present = try await edit.get(key, from: owners), present.token != owner.token {
+        if let present = try await edit.get(key, from: owners), mustOutwait(present) {
           let renewal = try await edit.get(renewalKey, from: owners)
           if source.log != log { wait.noteOutage() }
           log = source.log
@@ -107,6 +110,12 @@ extension HoldClaim {
     log = source.log
     guard let index = transaction.index else { return .wait(pause ?? .zero) }
     return .taken(index: index, HoldTerm(ttl: owner.ttl, sent: sent))
+  }
+
+  private func mustOutwait(_ present: HoldOwner) -> Bool {
+    guard present.token != owner.token else { return false }
+    guard let directory = owner.directory, present.directory == directory else { return true }
+    return Self.tokensInUse.withLock { $0.contains(present.token) }
   }
 
   private static func passes(_ error: ClusterError) -> Bool {

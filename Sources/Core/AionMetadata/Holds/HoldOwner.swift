@@ -7,6 +7,8 @@ public struct HoldOwner: Codable, Hashable, Sendable {
   package let ttlMillis: UInt32
   /// Only in the key of the renewals, which must differ each time.
   package var renewal: UInt64?
+  /// Set if the holder has the store embedded: `DirectoryOwner.directoryMark`.
+  package var directory: String?
 
   package init(name: String, token: String, ttlMillis: UInt32) {
     self.name = name
