@@ -144,7 +144,8 @@ let programs: [Target] = [
     name: "aionctl",
     dependencies: [
       "AionModel", "AionText", "AionCatalog", "AionLeadership", "AionRPC", "AionPasswords",
-      "AionOutput", "AionFiles", "AionPlacement", argumentParser, asn1, crypto, x509,
+      "AionOutput", "AionFiles", "AionPlacement", "AionMetadata", argumentParser, asn1, crypto,
+      x509, signals,
     ]),
   .executableTarget(
     name: "aionlog-cli",
@@ -227,7 +228,7 @@ let development: [Target] = [
       "AionPostgres", "AionOutput", "AionServer", "ClusterRig", "aiond", argumentParser, nioCore,
       nioEmbedded, nioSSL, .target(name: "CEpoll", condition: .when(platforms: [.linux])),
       "AionText", "AionLeadership", "HostsRig", "StoreRig", "StoreEngine", "StoreService",
-      "CSQLite",
+      "CSQLite", "aionctl",
     ]),
 ]
 

@@ -32,7 +32,7 @@ struct AionCtl: AsyncParsableCommand {
       """,
     version: "aionctl \(Release.version), protocol \(ProtocolVersion.supported.upperBound)",
     subcommands: addingListings(to: [
-      Status.self, Members.self, Databases.self, Tables.self, Metadata.self,
+      Status.self, Members.self, Databases.self, Tables.self, Metadata.self, HoldCommand.self,
       Roles.self, Nodes.self, Shards.self, Resolve.self,
       Changes.self, Transactions.self, Maintenance.self, Standbys.self, Streams.self,
       Policies.self, Snapshot.self, Compact.self, Upgrade.self, Certificates.self, Contexts.self,

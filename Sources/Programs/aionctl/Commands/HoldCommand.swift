@@ -1,0 +1,98 @@
+import AionCatalog
+import AionMetadata
+import AionModel
+import AionOutput
+import AionRPC
+import ArgumentParser
+import UnixSignals
+
+#if canImport(FoundationEssentials)
+  import FoundationEssentials
+#else
+  import Foundation
+#endif
+
+struct HoldCommand: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "hold",
+    abstract: "Run a command while no other process holds a key.",
+    usage: "aionctl hold [<options>] <key> -- <command> ...",
+    discussion: """
+      It waits for its turn, renews the hold, and hands over when the command ends. At a loss it \
+      sends the command SIGTERM, and SIGKILL after --kill-after. The command is also killed if \
+      aionctl is. Signals go to the command's process group, unless its input is a terminal.
+
+      A frozen holder's command can still run after a loss. So it gets a fence in \
+      AION_HOLD_INDEX, which is higher for each later holder. This write is refused once another \
+      has taken over:
+        aionctl metadata put job/step 2 --if "$AION_HOLD_KEY=$AION_HOLD_INDEX"
+
+      Exit codes: that of the command, or 128 plus its signal; 75 the hold was lost; 126 and 127 \
+      the command cannot be run, or found. Needs feature level 5.
+      """,
+    aliases: ["lock"])
+
+  @Argument(help: "The key of the hold. Renewals go to KEY#renewal.") var key: String
+  @Argument(parsing: .postTerminator, help: "The command, with its arguments.")
+  var command: [String] = []
+  @Option(help: "How long the hold outlasts its last renewal, from 100ms to a day.")
+  var ttl = "10s"
+  @Option(help: "How long the command may take to end after a loss.") var killAfter = "1s"
+  @Option(help: "What others see as the owner. (default: host and process)") var name: String?
+  @OptionGroup var connection: Connection
+
+  /// EX_TEMPFAIL of sysexits.h
+  private static let lost: Int32 = 75
+
+  func validate() throws {
+    guard !command.isEmpty else { throw ValidationError("give a command after --") }
+    _ = try (place(), time(ttl, "--ttl", atLeast: 0.1), time(killAfter, "--kill-after"))
+  }
+
+  func run() async throws {
+    let child = ChildCommand(command, killAfter: try time(killAfter, "--kill-after"))
+    let signals = await UnixSignalsSequence(trapping: .sigterm, .sigint, .sighup)
+    let status = try await connection.run { plane in
+      let holding = Task { try await run(child, on: plane) }
+      let forwarding = Task {
+        for await signal in signals where !child.forward(signal.rawValue) { holding.cancel() }
+      }
+      defer { forwarding.cancel() }
+      do { return try await holding.value } catch {
+        if let status = child.interruption { return status }
+        guard let loss = error as? ClusterError, Refusals.holdLost ~= loss else { throw error }
+        StandardError.print(JSONMessages.line("aionctl: \(loss)", sqlState: loss.sqlState))
+        return Self.lost
+      }
+    }
+    if status != 0 { throw ExitCode(status) }
+  }
+
+  private func run(_ child: ChildCommand, on plane: RemoteControlPlane) async throws -> Int32 {
+    let (owners, rest) = try place()
+    // This read also fails for a wrong address, for which the hold itself would wait for ever.
+    if let owner = try await plane.get(rest, from: owners) {
+      StandardError.print("aionctl: waiting for \(key.shown), which '\(owner.name.shown)' holds")
+    }
+    return try await plane.whileHolding(
+      rest, in: owners, as: name ?? ChildCommand.nameOfParent, ttl: time(ttl, "--ttl")
+    ) { [key] hold in
+      await child.run(adding: ["AION_HOLD_KEY": key, "AION_HOLD_INDEX": "\(hold.index)"])
+    }
+  }
+
+  private func place() throws -> (Keyspace<HoldOwner>, key: String) {
+    guard let text = String(validating: try [UInt8](argument: key), as: UTF8.self), !text.isEmpty
+    else { throw ValidationError("the key of a hold is text in UTF-8, such as hold/scheduler") }
+    return (Keyspace(""), text)
+  }
+
+  private func time(_ text: String, _ option: String, atLeast least: Double = 0) throws -> Duration
+  {
+    guard let seconds = ConnectionSettings.seconds(in: text), (least...86_400).contains(seconds)
+    else {
+      throw ValidationError("\(option) is a time such as 500ms or 10s, from \(least) s to a day")
+    }
+    return .seconds(seconds)
+  }
+}

@@ -1,0 +1,146 @@
+import AionCatalog
+import AionModel
+import AionRPC
+import ClusterRig
+import Foundation
+import ServerSupport
+import TestSupport
+import Testing
+
+@Suite("aionctl hold", .serialized, .timeLimit(.minutes(10)))
+struct HoldCommandTests {
+  enum Fault: CaseIterable { case killed, frozen, cutOff }
+
+  private let key = Array("job".utf8)
+
+  private func withGroup(
+    of count: Int = 1, _ body: (ClusterRig, RemoteControlPlane) async throws -> Void
+  ) async throws {
+    try await ClusterRig.run(founders: count, hostility: count > 1 ? .network : []) { rig in
+      try await withRemoteControlPlane(rig.client) { plane in
+        try await keepLooking(for: "the level") { try await plane.status().featureLevel == .newest }
+        try await body(rig, plane)
+      }
+    }
+  }
+
+  /// - Parameter member: The only one that it and its script reach.
+  private func hold(
+    ttl: String = "1h", at member: Int = 1, of rig: ClusterRig, _ script: String
+  ) throws -> StartedProgram {
+    try StartedProgram(
+      "aionctl", ["hold", "job", "--ttl", ttl, "--", "sh", "-c", script],
+      environment: environment(for: member, of: rig))
+  }
+
+  private func environment(for member: Int, of rig: ClusterRig) throws -> [String: String] {
+    [
+      "AIONCTL_SERVERS": "\(rig.addresses[member - 1])", "AIONCTL_RELAY": "true",
+      "CTL": try #require(ProgramPath.find("aionctl")),
+    ]
+  }
+
+  @Test("It gives the command its fence, passes its exit status on, and hands over")
+  func running() async throws {
+    try await withGroup { rig, plane in
+      let fenced = #"$CTL metadata put a 1 --if "$AION_HOLD_KEY=$AION_HOLD_INDEX" && exit 7"#
+      for (script, status) in [(fenced, 7), ("true", 0), ("kill -9 $$", 137)] as [(String, Int32)] {
+        let ended = try await hold(of: rig, script).end()
+        #expect(ended.exitCode == status, "\(script): \(ended.errors)")
+      }
+      let missing = try await Ended(
+        "aionctl", ["hold", "job", "--", "no-such-program"],
+        environment: environment(for: 1, of: rig))
+      #expect(missing.exitCode == 127)
+      #expect(try await plane.metadata(key) == nil)
+    }
+  }
+
+  @Test("A signal goes to the command, or ends the wait without running it")
+  func signals() async throws {
+    try await withGroup { rig, plane in
+      let holder = try hold(
+        of: rig, "trap 'exit 9' TERM; $CTL metadata put up 1; sleep 3600 & wait")
+      try await keepLooking(for: "the command") { try await plane.metadata([117, 112]) != nil }
+      let waiter = try hold(of: rig, "echo ran")
+      waiter.signal(SIGTERM)
+      #expect(try await waiter.end().output == "")
+      holder.signal(SIGTERM)
+      #expect(try await holder.end().exitCode == 9)
+      #expect(try await plane.metadata(key) == nil)
+    }
+  }
+
+  /// `cat` ends only when the last process that has its pipe does.
+  @Test(
+    "No process of the command outlives the hold, or aionctl",
+    arguments: [
+      ("1s", #"trap "" TERM; $CTL metadata delete job"#, "75"),
+      ("1h", "$CTL metadata count >/dev/null; kill -9 $PPID", "137"),
+    ])
+  func ending(ttl: String, script: String, status: String) async throws {
+    try await withGroup { rig, _ in
+      let line =
+        "{ $CTL hold job --ttl \(ttl) -- sh -c '\(script); sleep 3600; :'; echo $?; } | cat"
+      let ended = try await Ended("sh", ["-c", line], environment: environment(for: 1, of: rig))
+      #expect(ended.output == status + "\n", "\(ended.errors)")
+    }
+  }
+
+  @Test(
+    "No fenced write of a former holder commits, also if the leader is lost",
+    arguments: Fault.allCases)
+  func fencing(after fault: Fault) async throws {
+    try await withGroup(of: 3) { rig, plane in
+      let leader = try await rig.leader()
+      let others = rig.numbers.filter { $0 != leader }
+      let start = try await plane.answer(to: .versions).index.next
+      let script = """
+        while :; do
+          $CTL metadata put step $AION_HOLD_INDEX --if job=$AION_HOLD_INDEX ||
+            $CTL metadata put refused 1
+        done
+        """
+      func step() async throws -> [UInt8]? { try await plane.metadata(Array("step".utf8))?.value }
+      // On a busy machine a holder may lose its hold without any fault.
+      let former = try hold(ttl: "4s", at: others[0], of: rig, script)
+      try await keepLooking(for: "a write") { try await step() != nil || !former.isRunning }
+      let fence = try await step()
+      switch fault {
+      case .killed: former.signal(SIGKILL)
+      case .frozen: former.signal(SIGSTOP)
+      case .cutOff: try rig.isolate(others[0])
+      }
+      let rival = try hold(at: others[1], of: rig, script)
+      if fault != .cutOff { try rig.restart(leader) }
+      try await keepLooking(for: "the rival's write") { try await step() != fence }
+      if fault == .frozen {
+        try await keepLooking(for: "a late write of the frozen holder's command") {
+          try await plane.metadata(Array("refused".utf8)) != nil || !former.isRunning
+        }
+      }
+      try rig.heal()
+      former.signal(SIGCONT)
+      #expect(try await former.end().exitCode == (fault == .killed ? SIGKILL : 75))
+      rival.signal(SIGTERM)
+      _ = try await rival.end()
+      try await checkFences(from: start, on: plane)
+    }
+  }
+
+  /// Each write of the log must have the fence of the holder at that place.
+  private func checkFences(from start: LogIndex, on plane: RemoteControlPlane) async throws {
+    let end = try await plane.putMetadata([0], value: [])
+    var fences: [String] = []
+    for try await change in plane.metadataChanges(prefix: [], from: start) {
+      for edit in change.edits {
+        if edit.key == key { fences.append(edit.value == nil ? "none" : "\(change.index)") }
+        if edit.key == Array("step".utf8) {
+          #expect(edit.value == fences.last.map { Array($0.utf8) })
+        }
+      }
+      if change.index == end { break }
+    }
+    #expect(fences.count { $0 != "none" } >= 2)
+  }
+}
