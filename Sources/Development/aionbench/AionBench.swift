@@ -34,7 +34,7 @@ struct AionBench: AsyncParsableCommand {
     subcommands: [
       AgentsBenchmark.self, HostsBenchmark.self, HTTPBenchmark.self, CatalogBenchmark.self,
       ClusterBenchmark.self, CommitBenchmark.self, StoreBenchmark.self,
-      FollowerBenchmark.self, HotPathRun.self, InstructionsBenchmark.self,
+      FollowerBenchmark.self, HoldsBenchmark.self, HotPathRun.self, InstructionsBenchmark.self,
       KeysBenchmark.self, PeerRun.self,
       PeersBenchmark.self, PlacementBenchmark.self, QueriesBenchmark.self, RaftBenchmark.self,
       RecoverBenchmark.self, SnapshotBenchmark.self, SpaceBenchmark.self, TablesBenchmark.self,
