@@ -258,7 +258,7 @@ struct RefusalTextTests {
     "AionCatalog/Backup/DatabaseRestoration.swift",
     "AionCatalog/Encoding/ClusterError+Decoding.swift",
     "AionCatalog/Review/Lookalikes.swift", "AionCatalog/Planes/ClusterError+Embedded.swift",
-    "AionCatalog/Planes/CommandProposer+Restoring.swift",
+    "AionCatalog/Planes/CommandProposer+Restoring.swift", "AionCatalog/Review/KeyRights.swift",
     "AionModel/Identities/Identities+Codable.swift",
   ]
 }
