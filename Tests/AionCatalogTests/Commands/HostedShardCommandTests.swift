@@ -28,6 +28,24 @@ struct HostedShardCommandTests {
     #expect(ShardLeadership.count(in: machine.snapshot) == 0)
   }
 
+  @Test("For balance, a leader counts at the target of its hand-over, or at its home after a stop")
+  mutating func expectedLeaders() throws {
+    func leaders(on node: NodeID) -> Int? {
+      machine.snapshot.expectedReplicaCounts()[node]?.leaders
+    }
+    let home = try shard.leader.node
+    let other = try #require(shard.voters.first { $0.node != home }).node
+    let before = [home, other].map { machine.snapshot.replicaCounts(on: $0).leaders }
+    #expect(try step(.aim(at: other, returns: false)))
+    #expect([leaders(on: home), leaders(on: other)] == [before[0] - 1, before[1] + 1])
+    #expect(try step(.cancel(reason: "")))
+    #expect(try step(.revoke(for: other, returns: true)))
+    let process = try #require(machine.snapshot.hostProcess(of: other))
+    #expect(try step(.grant(other, process: process, alone: false)))
+    #expect(machine.snapshot.replicaCounts(on: other).leaders == before[1] + 1)
+    #expect([leaders(on: home), leaders(on: other)] == before)
+  }
+
   @Test("Feeding is a grant at a new epoch that is revoked at once, and follows only a seal")
   mutating func feeding() throws {
     try machine.apply(.raiseFeatureLevel(to: .newest))

@@ -37,3 +37,27 @@ extension ClusterSnapshot {
       })
   }
 }
+
+extension ClusterSnapshot {
+  /// As `replicaCounts()`, but a leader counts on the node that it is bound for: the target of its
+  /// hand-over, or the node that gets it back after a reserved stop. Otherwise a balancer would
+  /// give that node further leaders, and have to take them away again.
+  package func expectedReplicaCounts() -> [NodeID: ReplicaCounts] {
+    var counts = Dictionary(uniqueKeysWithValues: replicaCounts())
+    for (key, stored) in leadershipRecords.elements {
+      var target = stored.record.home
+      // An engine that elects by itself may never follow the wish.
+      if target == nil, stored.record.term == 0, case .leader(let node)? = stored.record.goal {
+        target = node
+      }
+      guard let target, let shard = shard(key), let leader = shard.leader?.node,
+        shard.placement(on: target)?.role == .follower
+      else { continue }
+      counts[leader]?.count(.leader, by: -1)
+      counts[leader]?.count(.follower, by: 1)
+      counts[target]?.count(.follower, by: -1)
+      counts[target]?.count(.leader, by: 1)
+    }
+    return counts
+  }
+}

@@ -34,7 +34,7 @@ package struct Topology {
     self.isLoadMoving = isLoadMoving
     withLearners = all.filter(\.hasLearners)
     nodes = snapshot.nodes()
-    load = Dictionary(uniqueKeysWithValues: snapshot.replicaCounts())
+    load = snapshot.expectedReplicaCounts()
     (rules, epoch) = (StoredRules(snapshot), snapshot.placementEpoch)
   }
 
