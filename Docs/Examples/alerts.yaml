@@ -27,7 +27,8 @@ groups:
       - alert: AiondGroupDown
         expr: >
           group by (job) (last_over_time(up{job=~"aiond(-.*)?"}[1d])) unless on (job) aion_raft_has_leader
-          or absent(aion_raft_has_leader{job="aiond"}) unless on () last_over_time(up{job=~"aiond(-.*)?"}[1d])
+          or absent(aion_raft_has_leader{job="aiond"}) unless on () aion_raft_has_leader
+          unless on () last_over_time(up{job=~"aiond(-.*)?"}[1d])
         for: 1m
         labels: { severity: critical }
         annotations:
@@ -101,7 +102,10 @@ groups:
           summary: "{{ $labels.instance }} refused the files of its last reload; its log says why."
 
       - alert: AiondCertificateExpires
-        expr: aion_tls_certificate_expiry_seconds - time() < 14 * 86400 > 0
+        # In its last 14 days, and for a short-lived certificate in its last quarter.
+        expr: >
+          aion_tls_certificate_expiry_seconds - time() < 14 * 86400 > 0
+          unless aion_tls_certificate_expiry_seconds - time() > aion_tls_certificate_lifetime_seconds / 4
         labels: { severity: warning }
         annotations:
           runbook_url: Docs/Operating/Troubleshooting.md#a-certificate-expires
@@ -248,7 +252,10 @@ groups:
           summary: "The disk of node {{ $labels.node }} is more than 97 % full."
 
       - alert: AiondNodeCertificateExpires
-        expr: max by (job, node) (aion_nodes_certificate_expiry_seconds) - time() < 14 * 86400
+        expr: >
+          max by (job, node) (aion_nodes_certificate_expiry_seconds) - time() < 14 * 86400
+          unless on (job, node)
+          aion_nodes_certificate_expiry_seconds - time() > aion_nodes_certificate_lifetime_seconds / 4
         for: 2m
         labels: { severity: warning }
         annotations:

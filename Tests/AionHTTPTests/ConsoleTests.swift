@@ -77,9 +77,11 @@ struct ConsoleTests {
     }
   }
 
-  @Test("The overview says what is wrong, the worst first, and what to type")
+  @Test("The overview says what is wrong, the cause first, and what to type")
   func overview() async throws {
-    try await withWebGroup { servers, _ in
+    try await withWebGroup {
+      $0.zone = "north"
+    } _: { servers, _ in
       let (web, plane) = (try WebClient(servers[0]), servers[0].client)
       try await fill(plane)
       #expect(try await web.ok("GET /console").raw.text.contains("All is well"))
@@ -87,8 +89,9 @@ struct ConsoleTests {
       let page = try await web.ok("GET /console").raw.text
       #expect(
         page.contains(
-          /needs you now.*without a live majority: 2<.*--problems.*is marked down.*--node n1/),
+          /needs you now<small>Node n1 is marked down.*--node n1.*a live majority: 2<.*--problems/),
         "\(page)")
+      #expect(page.contains(/(?s)Last backup.*none.*>north</))
       #expect(
         try await web.ok("GET /console/changes?node=n2&text=down").raw.text.matches(of: /<time/)
           .count == 1)

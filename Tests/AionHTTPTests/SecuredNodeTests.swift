@@ -81,7 +81,7 @@ struct SecuredNodeTests {
       }
       #expect(first.attributes(of: "n1") == [.init(key: "zone", value: "b")])
       func expiry() async throws -> WallTime? {
-        try await server.client.askLeader(MemberFactsRequest()).nodeExpiries["n1"]
+        try await server.client.askLeader(MemberFactsRequest()).nodeExpiries["n1"]?.end
       }
       let (file, before) = (URL(filePath: identity.certificate), try #require(try await expiry()))
       let good = try Data(contentsOf: file)

@@ -26,6 +26,18 @@ struct VerdictDoorTests {
     }
   }
 
+  @Test("At a terminal, a healthy group without shards has a verdict", .needs("script"))
+  func healthy() async throws {
+    try await withWebGroup { servers, _ in
+      let line = "\(try #require(Program.find("aionctl"))) status -s \(servers[0].address)"
+      try await keepLooking(for: "the verdict") {
+        try await Program.run("script", ["-qec", "stty cols 120; " + line, "/dev/null"]).output
+          .contains("All is well")
+      }
+      #expect(try await !servers[0].aionctl("status").contains("All is well"))
+    }
+  }
+
   @Test("Without a leader, status has a verdict")
   func leaderless() async throws {
     try await withWebGroup(of: 3) { servers, _ in

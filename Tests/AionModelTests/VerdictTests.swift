@@ -35,6 +35,26 @@ struct VerdictTests {
     #expect(facts.judged().health.reasons == ["second", "first"])
   }
 
+  @Test("A zone that is down stands before the shards that it stops, and a restore before that")
+  mutating func causes() {
+    var counts = CauseCounts()
+    counts[.noQuorum] = 2
+    facts.shards.count(shards: counts, replicas: counts)
+    facts.shards.findings = [.init("other"), ClusterVerdict.Finding("zone").asCause]
+    #expect(facts.judged().verdict.level == .critical)
+    facts.shards.warn("restore", about: .restore, .critical)
+    let starts = facts.judged().health.reasons?.map { $0.prefix(while: \.isLetter) }
+    #expect(starts == ["restore", "zone", "shards", "other"])
+  }
+
+  @Test("The advice for a discredited catalog stands once")
+  mutating func advice() {
+    facts.shards.catalog = .discredited
+    facts.shards.warn("run aiond restore", .critical)
+    facts.strayHosts = ["n1"]
+    #expect(facts.judged().health.warnings.count { $0.contains("aiond restore") } == 1)
+  }
+
   @Test("A member that cannot write is critical only if it leads", arguments: [0, 1])
   mutating func member(place: Int) {
     facts.members[place].problem = "its disk is full"

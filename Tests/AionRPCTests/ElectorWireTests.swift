@@ -88,8 +88,10 @@ struct ElectorWireTests {
   @Test("A certificate that any member has seen renewed does not expire")
   func facts() throws {
     let later = WallTime.epoch.later(by: .seconds(15 * 86_400))
-    let own = MemberFacts(zone: nil, nodeExpiries: ["a": .epoch, "b": .epoch, "removed": .epoch])
-    let other = MemberFacts(zone: "z", nodeExpiries: ["a": later])
+    let (ended, week) = (CertificateLife(until: .epoch), Duration.seconds(7 * 86_400))
+    let fresh = CertificateLife(until: .epoch.later(by: week), length: week)
+    let own = MemberFacts(zone: nil, nodeExpiries: ["a": ended, "b": ended, "removed": ended])
+    let other = MemberFacts(zone: "z", nodeExpiries: ["a": .init(until: later), "c": fresh])
     #expect(try MemberFacts(decoding: other.encoded()) == other)
     #expect([own, other].expiring(among: ["a", "b", "c"], at: .epoch) == ["b": .epoch])
   }

@@ -14,7 +14,7 @@ protocol Door: AnyObject, Sendable {
 /// A listener for clients of the catalog.
 protocol APIDoor: Door {
   /// As `Keyring.nodeExpiries`.
-  var nodeExpiries: [String: WallTime] { get }
+  var nodeExpiries: [String: CertificateLife] { get }
   func serve(_ service: ReplicaService)
   func addMetrics(to page: inout MetricsPage, of applied: LogIndex)
 }
@@ -28,7 +28,7 @@ protocol PostgresDoor: APIDoor {
 }
 
 extension PostgresDoor {
-  var nodeExpiries: [String: WallTime] { [:] }
+  var nodeExpiries: [String: CertificateLife] { [:] }
 }
 
 extension ServerConfiguration {

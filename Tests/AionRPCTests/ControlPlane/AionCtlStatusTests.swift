@@ -67,6 +67,15 @@ struct AionCtlStatusTests {
     #expect(undecided.problems[2]?.contains("can they reach each other?") == true)
   }
 
+  @Test("A new cluster that lacks an initial member is told to start it")
+  func missingFounder() async throws {
+    let (problems, _) = try await status(stopped: [3]) { shared in
+      shared.lead(nil)
+      shared.claim(2) { $0.problem = ServiceStatus.foundingWords }
+    }
+    #expect(problems[0]?.contains("initial members once, so start node-3") == true, "\(problems)")
+  }
+
   @Test("A leader that others still name, and that does not lead any more, is none")
   func formerLeader() async throws {
     let (problems, exitCode) = try await status { shared in

@@ -19,7 +19,8 @@ struct KeptRowsTests {
     try await Shop.run { shop in
       let restore = "databases restore store --from \(shop.rig.folder)/backup"
       try await shop.aionctl("snapshot save \(shop.rig.folder)/backup")
-      #expect(try await shop.aionctl("tables drop store.rows --yes").contains("is kept until"))
+      let notice = try await shop.aionctl("tables drop store.rows --yes")
+      #expect(notice.contains("table store.rows is kept until"))
       #expect(try await shop.aionctl("tables dropped").contains("public.rows"))
       for words in [
         "tables undrop store.ROWS", "databases drop store", "databases undrop store",

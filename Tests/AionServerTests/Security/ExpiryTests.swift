@@ -1,4 +1,5 @@
 import AionModel
+import AionRPC
 import AionServer
 import ClusterRig
 import Foundation
@@ -14,13 +15,19 @@ struct ExpiryTests {
 
   @Test("It is a warning for thirty days, logged once a day, and a problem once it has passed")
   func stages() {
-    let expiry = CertificateExpiry(hour(0), authority: "root")
+    let expiry = CertificateExpiry(CertificateLife(until: hour(0)), authority: "root")
     #expect(expiry.warning(at: hour(-721)) == nil)
     #expect(expiry.warning(at: hour(-719))?.contains("\"root\" of its certificate expires") == true)
     #expect(expiry.warning(at: hour(-1))?.contains("(aionctl certs renew ca)") == true)
     #expect(expiry.problem(at: hour(0)) == nil && expiry.problem(at: hour(1)) != nil)
     let due = (-800...30).filter { expiry.isDue(at: hour($0), after: hour($0 - 1)) }
     #expect(due == Array(stride(from: -719, through: 25, by: 24)))
+  }
+
+  @Test("A certificate of seven days is a warning only in its last quarter")
+  func shortLived() {
+    let expiry = CertificateExpiry(CertificateLife(until: hour(0), length: .seconds(7 * 86_400)))
+    #expect((-168...0).first { expiry.warning(at: hour($0)) != nil } == -41)
   }
 
   @Test(

@@ -53,7 +53,11 @@ extension Elector {
 extension ClusterSnapshot {
   /// What to do while hosts have discredited the catalog.
   package var forkAdvice: String {
-    let advice = "start aiond on its newest directory, or run aiond restore"
+    guard !isEmpty else {
+      return "the catalog is empty, so start aiond on its old directory, or run aiond restore"
+    }
+    // Hosts that this log has served would discredit the newest directory, too.
+    let advice = "stop all members, and run aiond restore with the newest directory or backup"
     guard case let nodes = forkWitnesses, !nodes.isEmpty else { return advice }
     return "\(advice); if the fault is with \(nodes.names), mark those nodes down, and run aionctl "
       + "shards confirm --apply"

@@ -27,22 +27,40 @@ package struct ClusterVerdict: Hashable, Sendable {
     package var level: Level
     package var subject: Subject
     package var text: String
+    /// Whether it explains the problems of shards, as a zone that is down does.
+    package var isCause = false
 
     package init(_ text: String, about subject: Subject = .other, _ level: Level = .warning) {
       self.level = level
       self.subject = subject
       self.text = text
     }
+
+    package var asCause: Finding {
+      var cause = self
+      cause.isCause = true
+      return cause
+    }
+
+    fileprivate var rank: Int {
+      switch level {
+      case .critical: if case .shards = subject { 2 } else { 0 }
+      case .warning: isCause ? 1 : 3
+      case .well: 4
+      }
+    }
   }
 
-  /// The worst first.
+  /// The worst first, but the counts of shards after their causes.
   package let findings: [Finding]
 
   package init(_ findings: [Finding]) {
-    self.findings = Level.allCases.flatMap { level in findings.filter { $0.level == level } }
+    self.findings = findings.sorted { $0.rank < $1.rank }
   }
 
-  package var level: Level { findings.first?.level ?? .well }
+  package var level: Level {
+    Level.allCases.first { level in findings.contains { $0.level == level } } ?? .well
+  }
 }
 
 extension ClusterVerdict.Finding: Codable {

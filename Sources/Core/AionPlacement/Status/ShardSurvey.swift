@@ -3,7 +3,14 @@ import AionLeadership
 package import AionModel
 
 /// The conditions of shards, from the catalog and from the observations of the leader of the
-/// control plane. Status, metrics, HTTP and the console all read them here.
+/// control plane.
+///
+/// The catalog alone makes an outage look healthy: a shard whose leader hangs has three live voters
+/// there. So a survey adds what hosts have reported, and gives each shard its worst cause. With one
+/// voter of three down a shard is degraded, and with two it is unavailable. Status, metrics, HTTP
+/// and the console all read that here, so they cannot disagree.
+///
+/// It changes nothing, and works on copies, so a survey of a million shards holds up no heartbeat.
 package struct ShardSurvey {
   let state: ClusterSnapshot
   let watch: ClusterWatch
@@ -148,7 +155,8 @@ extension ShardSurvey {
     health.conditions?.longestOutageSeconds = outages.values.max() ?? 0
     health.conditions?.longestGrantedOutageSeconds = outages[.granted] ?? 0
     addWarnings(to: &health)
-    health.findings += findingsAboutZones + findingsAboutNodes + findingsAboutSpelling
+    health.findings += (findingsAboutZones + findingsAboutNodes).map(\.asCause)
+    health.findings += findingsAboutSpelling
     addTolerance(to: &health, by: totals)
     addSpace(to: &health)
     for text in unfreedSpace + stuck { health.warn(text) }
@@ -209,8 +217,9 @@ extension ShardSurvey {
     health.catalog = .current
     if state.cluster.isBehindHosts {
       health.catalog = .discredited
-      health.warn(Refusals.behindHosts(()).message, .critical)
-      if !state.forkWitnesses.isEmpty { health.warn(state.forkAdvice) }
+      health.warn(
+        "a host has seen a later version than the control plane's log has; \(state.forkAdvice)",
+        .critical)
     } else if state.awaitsConfirmation {
       health.catalog = .unconfirmed
       health.warn(Self.restoreNotice, about: .restore, .critical)

@@ -2,6 +2,11 @@ import AionModel
 import AionRPC
 
 /// The problems of a group, from the statuses that its members report.
+///
+/// The leader's verdict is missing just when it is needed most, and a single member may be wrong
+/// about the others. So `aionctl status` asks every member, and compares. If a leads in term 4 by
+/// its own word and b in term 5, then b leads. If only one of three answers, the report names the
+/// two that are missing. It can make the leader's verdict worse, and never better.
 struct GroupReport {
   struct Server {
     var address: Address
@@ -186,11 +191,24 @@ extension GroupReport {
           "there is no leader, and the disk is full on \(full.joined(separator: ", ")); make room"
           + (voters > 1 ? ". Until then, only reads with --local work" : "")
       }
-      return "there is no leader, though enough voters answer; can they reach each other?"
+      return "there is no leader" + reasonDespiteMajority(of: voters, without: missing)
     }
     return "there is no leader: \(needed) of \(voters) voters are needed, and "
       + missing.map(\.name).joined(separator: ", ") + (missing.count == 1 ? " does" : " do")
       + " not answer"
+  }
+
+  private func reasonDespiteMajority(
+    of voters: Int, without missing: [ServiceStatus.Member]
+  ) -> String {
+    guard voters > 1 else {
+      return " yet: its only voter is starting, or cannot write; see its log"
+    }
+    guard !missing.isEmpty,
+      statuses.contains(where: { $0.problem?.hasPrefix(ServiceStatus.foundingWords) == true })
+    else { return ", though enough voters answer; can they reach each other?" }
+    return " yet: a new cluster needs all its initial members once, so start "
+      + missing.map(\.name).joined(separator: ", ")
   }
 
   private func shown(_ cluster: ClusterID?) -> String { cluster.map { "\($0)" } ?? "none" }

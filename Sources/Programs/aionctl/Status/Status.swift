@@ -108,25 +108,37 @@ struct Status: AsyncParsableCommand {
         .none,
         .none, .none, .none, .text(other.problem))
     }
-    let counts = report.shards.flatMap { $0.total > 0 || shards ? [$0.summary] : nil } ?? []
-    let own = report.servers.compactMap(\.status).flatMap { status in
-      status.warnings.map { "\(status.replica.name): \($0)" }
-    }
-    let outage = [report.outage, report.shards?.outage].compactMap(\.self)
-    let space = report.shards?.space.map { [$0.summary] } ?? []
-    let answers = [report.overall?.headline, report.shards?.tolerance?.summary].compactMap(\.self)
-    // The leader may see what this client does not, such as a member that only it cannot reach.
-    let problems = outage + warnings + own
-    let isExplained = report.verdict != .well || !problems.isEmpty || !others.isEmpty
-    let details = counts + space + (isExplained ? problems : report.shards?.reasons ?? [])
-    // A working group without shards is judged by its table alone.
-    let leftOver = report.servers.compactMap(\.status).compactMap { status in
-      status.leftOverBackups.map { "\(status.replica.name): \($0)".shown }
-    }
-    let backup = leftOver + (report.lastBackup.map { ["last backup: \($0)"] } ?? [])
-    let notes = (details.isEmpty ? [] : (answers + details).map(\.shown.fitted)) + backup
+    let notes = notes(on: report, hasOtherRows: !others.isEmpty)
     StandardOutput.print(
       ([sheet.table] + (notes.isEmpty ? [] : [""] + notes)).joined(separator: "\n"))
+  }
+
+  /// The lines below the table. Scripts may read them by their places, so a pipe keeps its order.
+  private func notes(on report: GroupReport, hasOtherRows: Bool) -> [String] {
+    let statuses = report.servers.compactMap(\.status)
+    let counts = report.shards.flatMap { $0.total > 0 || shards ? [$0.summary] : nil } ?? []
+    let figures = counts + (report.shards?.space.map { [$0.summary] } ?? [])
+    let own = statuses.flatMap { status in status.warnings.map { "\(status.replica.name): \($0)" } }
+    let outage = [report.outage, report.shards?.outage].compactMap(\.self)
+    let warnings = report.shards?.warnings ?? []
+    // The leader may see what this client does not, such as a member that only it cannot reach.
+    let isExplained = report.verdict != .well || !(outage + warnings + own).isEmpty || hasOtherRows
+    let problems = isExplained ? outage + warnings + own : report.shards?.reasons ?? []
+    let headline = report.overall.map { [$0.headline] } ?? []
+    let tolerance = report.shards?.tolerance.map { [$0.summary] } ?? []
+    let lines: [String]
+    if StandardOutput.width != nil {
+      let causesFirst = [report.outage].compactMap(\.self) + warnings
+      lines =
+        headline + causesFirst + problems.filter { !causesFirst.contains($0) } + tolerance + figures
+    } else {
+      lines = (figures + problems).isEmpty ? [] : headline + tolerance + figures + problems
+    }
+    let leftOver = statuses.compactMap { status in
+      status.leftOverBackups.map { "\(status.replica.name): \($0)".shown }
+    }
+    let backup = report.lastBackup.map { ["last backup: \($0)"] } ?? []
+    return lines.map(\.shown.fitted) + leftOver + backup
   }
 
   /// The time for which a server that lags is watched.

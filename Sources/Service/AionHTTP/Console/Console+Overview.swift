@@ -6,14 +6,17 @@ import AionRPC
 extension Console {
   func overview() async -> Content {
     let members = await source.statusesOfMembers()
-    var (verdict, health) = source.facts(of: state, by: watch).judged()
+    let facts = source.facts(of: state, by: watch)
+    var (verdict, health) = facts.judged()
     if health.total <= Self.refreshedShardLimit {
       ShardSurvey(of: state, by: watch).nameObstacles(in: &health)
     }
     let nodes = state.nodes()
     let worst = Condition(verdict.level)
     let rows = verdict.findings.prefix(20).map(row)
-    let tolerance: HTML = health.tolerance.map { "<small>\($0.summary.asSentence)</small>" } ?? ""
+    // What could be lost next matters only while nothing is critical.
+    let gist = verdict.level == .critical ? verdict.findings.first?.text : health.tolerance?.summary
+    let tolerance: HTML = gist.map { "<small>\($0.asSentence)</small>" } ?? ""
     let totals = HTML.facts([
       "Members": "\(members.count) of \(status.members.count)",
       "Nodes live":
@@ -22,12 +25,14 @@ extension Console {
       "Shards": "\(health.total)",
       "Disks": health.space.map { "<a href=\"/console/nodes\">\($0.disks.percentUsed) % used</a>" },
       "Changing": "<a href=\"/console/moving\">\(state.shardChanges().count)</a>",
+      "Last backup": "\(members.compactMap(\.lastBackup).max()?.description ?? "none")",
     ])
     let body: [HTML] = [
       "<p class=\"verdict \(worst)\">\(worst.mark)\(verdict.level.headline)\(tolerance)</p>",
       rows.isEmpty ? "" : "<ul class=\"findings\">\(rows)</ul>",
       "<div class=\"totals\">\(totals)</div>",
-      .section("Nodes by zone", map(of: nodes)), .section("Members", table(of: members)),
+      .section("Nodes by zone", map(of: nodes)),
+      .section("Members", table(of: members, facts.members)),
     ]
     return Content(title: "Overview", body: "\(body)")
   }
@@ -53,7 +58,7 @@ extension Console {
       """
   }
 
-  private func table(of answering: [ServiceStatus]) -> HTML {
+  private func table(of answering: [ServiceStatus], _ facts: [ClusterFacts.Member]) -> HTML {
     let rows = status.members.map { member -> (Condition, [HTML]) in
       let own = answering.first { $0.replica.replica == member.peer.replica }
       let condition: Condition =
@@ -68,13 +73,15 @@ extension Console {
         condition,
         [
           "\(member.peer.name)", condition.badge(own == nil ? "no answer" : role),
+          "\(facts.first { $0.id == member.peer.replica }?.zone ?? "–")",
           lag.map { "\($0)" } ?? "–", "\(disk ?? "–")", "\(member.peer.address)",
           "\(own?.release ?? "–")",
         ]
       )
     }
     return .table(
-      ["Member", "Role", "Lag", "Disk", "Address", "Release"], rows.sorted { $0.0 < $1.0 }.map(\.1),
+      ["Member", "Role", "Zone", "Lag", "Disk", "Address", "Release"],
+      rows.sorted { $0.0 < $1.0 }.map(\.1),
       else: "None yet.")
   }
 

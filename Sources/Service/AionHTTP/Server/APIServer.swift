@@ -25,7 +25,7 @@ package final class APIServer: Sendable {
 
   package var address: Address { server.address }
   package var latencies: [String: LatencyCounts] { responder.latencies.withLock { $0 } }
-  package var nodeExpiries: [String: WallTime] { responder.keyring.nodeExpiries }
+  package var nodeExpiries: [String: CertificateLife] { responder.keyring.nodeExpiries }
   package var meters: WebMeters { server.meters }
   /// The number of requests that wait for changes or for assignments.
   package var waitingRequests: Int { responder.waiting.count }

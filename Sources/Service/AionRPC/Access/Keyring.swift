@@ -16,7 +16,7 @@ package final class Keyring: Sendable {
   }
 
   private let keys: Mutex<Keys>
-  private let expiries = Mutex<[String: WallTime]>([:])
+  private let expiries = Mutex<[String: CertificateLife]>([:])
 
   package init(_ security: TransportSecurity, _ policy: AccessPolicy) throws(TLSFault) {
     keys = Mutex(try Keys(security, policy))
@@ -26,13 +26,13 @@ package final class Keyring: Sendable {
   package var server: NIOSSLContext? { current.server }
   package var policy: AccessPolicy { current.policy }
 
-  /// By the name of a node: the end of the last certificate that it has shown.
-  package var nodeExpiries: [String: WallTime] { expiries.withLock { $0 } }
+  /// By the name of a node: that of the last certificate that it has shown.
+  package var nodeExpiries: [String: CertificateLife] { expiries.withLock { $0 } }
 
   package func noteAccepted(_ certificate: Certificate?) {
     guard let certificate else { return }
     for node in certificate.claims.nodeNames {
-      expiries.withLock { $0[node] = certificate.notAfter }
+      expiries.withLock { $0[node] = CertificateLife(of: certificate) }
     }
   }
 

@@ -26,19 +26,20 @@ package struct MemberFactsRequest: LeaderRequest {
 package struct MemberFacts: Hashable, Sendable, WireMessage {
   package let zone: String?
   /// As `Keyring.nodeExpiries`.
-  package private(set) var nodeExpiries: [String: WallTime]
+  package private(set) var nodeExpiries: [String: CertificateLife]
 
-  package init(zone: String?, nodeExpiries: [String: WallTime]) {
+  package init(zone: String?, nodeExpiries: [String: CertificateLife]) {
     self.zone = zone
     self.nodeExpiries = nodeExpiries
   }
 
   package func encode(into writer: inout WireWriter) {
     writer.string(1, zone ?? "")
-    for (node, end) in nodeExpiries.sorted(by: { $0.key < $1.key }) {
+    for (node, life) in nodeExpiries.sorted(by: { $0.key < $1.key }) {
       writer.message(2) { fields in
         fields.string(1, node)
-        fields.varint(2, UInt64(clamping: end.nanosecondsSince1970))
+        fields.varint(2, UInt64(clamping: life.end.nanosecondsSince1970))
+        fields.varint(3, UInt64(clamping: life.length?.components.seconds ?? 0))
       }
     }
   }
@@ -48,7 +49,9 @@ package struct MemberFacts: Hashable, Sendable, WireMessage {
     self.init(zone: try fields.texts(1).last, nodeExpiries: [:])
     for entry in try fields.messages(2).map(MessageFields.init(_:)) {
       let end = WallTime(nanosecondsSince1970: Int64(clamping: try entry.number(2)))
-      nodeExpiries[try entry.text(1)] = end
+      let seconds = Int64(clamping: try entry.number(3))
+      nodeExpiries[try entry.text(1)] = CertificateLife(
+        until: end, length: seconds > 0 ? .seconds(seconds) : nil)
     }
   }
 }
@@ -60,7 +63,10 @@ extension [MemberFacts] {
   /// A node may have shown its renewed certificate to only one of the members.
   package func expiring(among nodes: [NodeID], at now: WallTime) -> [NodeID: WallTime] {
     var ends: [NodeID: WallTime] = [:]
-    for node in nodes { ends[node] = compactMap { $0.nodeExpiries[node.name] }.max() }
-    return ends.filter { $0.value < now.later(by: Self.notice) }
+    for node in nodes {
+      let newest = compactMap { $0.nodeExpiries[node.name] }.max { $0.end < $1.end }
+      if let newest, newest.isEnding(at: now, within: Self.notice) { ends[node] = newest.end }
+    }
+    return ends
   }
 }

@@ -133,6 +133,9 @@ public struct ServiceStatus: Hashable, Sendable, Codable {
   /// The `problem` of a member that was removed begins with these words, also in release 0.2.0.
   package static let removalWords = "it was removed from its group"
 
+  /// The `problem` of an initial member that waits for the others begins with these words.
+  package static let foundingWords = "not all founders have met it yet"
+
   /// The `problem` of a member without room.
   package static let fullDiskWords = "its disk is full"
 

@@ -53,7 +53,7 @@ public final class Endpoint: Sendable {
 
   /// The certificates and the policy in force.
   package var keys: Keyring.Keys { listener.keyring.current }
-  package var nodeExpiries: [String: WallTime] { listener.keyring.nodeExpiries }
+  package var nodeExpiries: [String: CertificateLife] { listener.keyring.nodeExpiries }
 
   private let listener: Listener
   private let terms: PeerLink.Terms

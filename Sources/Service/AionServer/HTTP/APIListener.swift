@@ -35,7 +35,7 @@
     }
 
     var address: Address { server.address }
-    var nodeExpiries: [String: WallTime] { server.nodeExpiries }
+    var nodeExpiries: [String: CertificateLife] { server.nodeExpiries }
 
     func serve(_ service: ReplicaService) { server.serve(service) }
     func close() async { await server.close() }

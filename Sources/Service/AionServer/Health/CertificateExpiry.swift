@@ -1,24 +1,26 @@
 package import AionModel
-import AionRPC
+package import AionRPC
 import Logging
 
 /// The earliest expiry in the chain of this process's certificate.
 package struct CertificateExpiry: Equatable, Sendable {
-  package var time: WallTime
+  let life: CertificateLife
   /// The name of the authority that expires then; nil if the process's own certificate does.
   package var authority: String?
 
-  package init(_ time: WallTime, authority: String? = nil) {
-    self.time = time
+  var time: WallTime { life.end }
+
+  package init(_ life: CertificateLife, authority: String? = nil) {
+    self.life = life
     self.authority = authority
   }
 
   init(_ chain: CertificateChain) {
     let first = chain.firstToExpire
-    self.init(first.notAfter, authority: first == chain.leaf ? nil : first.name)
+    self.init(CertificateLife(of: first), authority: first == chain.leaf ? nil : first.name)
   }
 
-  private static let notice: Int64 = 30 * 86_400_000_000_000
+  private static let notice = Duration.seconds(30 * 86_400)
 
   /// nil until it has passed.
   package func problem(at now: WallTime) -> String? {
@@ -26,9 +28,9 @@ package struct CertificateExpiry: Equatable, Sendable {
     return "\(subject) has expired on \(time), so new connections fail; \(advice)"
   }
 
-  /// The problem, or before it a warning in the last 30 days.
+  /// The problem, or before it a warning in the last 30 days, or the last quarter.
   package func warning(at now: WallTime) -> String? {
-    guard time.nanosecondsSince1970 < now.nanosecondsSince1970 + Self.notice else { return nil }
+    guard life.isEnding(at: now, within: Self.notice) else { return nil }
     return problem(at: now) ?? "\(subject) expires soon, on \(time); \(advice)"
   }
 
@@ -54,6 +56,6 @@ package struct CertificateExpiry: Equatable, Sendable {
       let left = Double(time.nanosecondsSince1970) - Double(moment.nanosecondsSince1970)
       return (left / 86_400e9).rounded(.down)
     }
-    return warning(at: now) != nil && day(now) != day(earlier)
+    return warning(at: now) != nil && (day(now) != day(earlier) || warning(at: earlier) == nil)
   }
 }

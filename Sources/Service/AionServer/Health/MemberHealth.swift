@@ -87,7 +87,7 @@ package struct MemberHealth: Sendable {
       + "new one, --initial-cluster must be the same on all founders"
     return MemberProblem(
       .notIntroduced,
-      "not all founders have met it yet" + missing(among: peers.map(\.replica))
+      ServiceStatus.foundingWords + missing(among: peers.map(\.replica))
         + (other == nil ? "" : advice))
   }
 

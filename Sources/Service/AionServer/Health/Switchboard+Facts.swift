@@ -18,7 +18,8 @@ extension Switchboard {
 
   var ownFacts: MemberFacts {
     let outer = outerFacts()
-    let all = outer.nodeExpiries.merging(endpoint?.nodeExpiries ?? [:], uniquingKeysWith: max)
+    let all = outer.nodeExpiries.merging(
+      endpoint?.nodeExpiries ?? [:], uniquingKeysWith: CertificateLife.later)
     return MemberFacts(zone: outer.zone, nodeExpiries: all)
   }
 

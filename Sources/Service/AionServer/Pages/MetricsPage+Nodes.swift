@@ -35,14 +35,20 @@ extension MetricsPage {
     }
   }
 
-  mutating func add(certificateEnds: [String: WallTime], of nodes: [NodeDescriptor]) {
+  mutating func add(certificateEnds: [String: CertificateLife], of nodes: [NodeDescriptor]) {
     let name = "aion_nodes_certificate_expiry_seconds"
     page.family(
       name, .gauge, "Expiry of the last certificate that a node has shown here, in Unix time.")
-    let known = nodes.compactMap { node in certificateEnds[node.id.name].map { ($0, node.id.name) }
+    let known = nodes.compactMap { node in
+      certificateEnds[node.id.name].map { (life: $0, node: node.id.name) }
+    }.sorted { ($0.life.end, $0.node) < ($1.life.end, $1.node) }.prefix(Self.sampleLimit)
+    for (life, node) in known {
+      page.sample(name, [("node", node)], life.end.nanosecondsSince1970 / 1_000_000_000)
     }
-    for (end, node) in known.sorted(by: <).prefix(Self.sampleLimit) {
-      page.sample(name, [("node", node)], end.nanosecondsSince1970 / 1_000_000_000)
+    let lifetime = "aion_nodes_certificate_lifetime_seconds"
+    page.family(lifetime, .gauge, "For how long that certificate was issued.")
+    for (life, node) in known {
+      page.sample(lifetime, [("node", node)], life.length?.components.seconds ?? 0)
     }
   }
 

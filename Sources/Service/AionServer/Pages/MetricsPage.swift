@@ -58,7 +58,7 @@ struct MetricsPage {
     addBackups(last: switchboard.backups.last, fail: status.storage.backupFailure != nil)
     add(transport)
     add(AnswerBudget.shared)
-    if let expiry = reloads.value.expiry { add(expiry.time) }
+    if let expiry = reloads.value.expiry { add(expiry.life) }
     add(reloads.value)
     addNodes(watch.meters, watch.table)
     addElections(watch.meters)
@@ -230,11 +230,14 @@ extension MetricsPage {
       reloads.failures)
   }
 
-  private mutating func add(_ certificateEnd: WallTime) {
+  private mutating func add(_ certificate: CertificateLife) {
     page.single(
       "aion_tls_certificate_expiry_seconds", .gauge,
       "Earliest expiry of this process's TLS certificate and its authorities, in Unix time.",
-      certificateEnd.nanosecondsSince1970 / 1_000_000_000)
+      certificate.end.nanosecondsSince1970 / 1_000_000_000)
+    page.single(
+      "aion_tls_certificate_lifetime_seconds", .gauge, "For how long that certificate was issued.",
+      certificate.length?.components.seconds ?? 0)
   }
 }
 
