@@ -21,7 +21,7 @@ struct ReadingTests {
       ("CLUSTER_PEERS", "a,,b", "it is empty; allowed: up to 3"),
       ("CLUSTER_PEERS", "0123456789abc", "longer than 12 bytes; allowed: up to 3"),
       ("TIMEOUT", "5", "it has no unit; allowed: a time such as 250ms, 5s, 2m or 1h, "),
-      ("TIMEOUT", "5d", "d is no unit; allowed: a time"),
+      ("TIMEOUT", "5w", "w is no unit; allowed: a time"),
       ("TIMEOUT", "9ms", "allowed: a time such as 250ms, 5s, 2m or 1h, from 10ms to 1h"),
       ("TIMEOUT", "3601s", "allowed: a time"),
       ("TIMEOUT", "9223372036854775807h", "allowed: a time"),

@@ -26,7 +26,7 @@ struct HoldCommandTests {
 
   /// - Parameter member: The only one that it and its script reach.
   private func hold(
-    ttl: String = "1h", at member: Int = 1, of rig: ClusterRig, _ script: String
+    ttl: String = "1d", at member: Int = 1, of rig: ClusterRig, _ script: String
   ) throws -> StartedProgram {
     try StartedProgram(
       "aionctl", ["hold", "job", "--ttl", ttl, "--", "sh", "-c", script],

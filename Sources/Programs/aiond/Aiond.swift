@@ -25,8 +25,8 @@ struct Aiond: AsyncParsableCommand {
     commandName: "aiond",
     abstract: "Runs one member of the control plane, alone or in a group.",
     discussion: """
-      aiond --data DIR is a group of one. --initial-cluster a=host:port,b=host:port,… founds a \
-      group together with the other processes that are started with the same list. --join \
+      aiond --data DIR is a group of one. --initial-cluster a=host:port,b=host:port,… bootstraps \
+      a cluster with the other processes that are started with the same list. --join \
       host:port joins a group, as a learner that becomes a voter once it has caught up. --restore \
       BACKUP bootstraps a group of one that begins with a backup. These options have no effect on \
       a data directory that exists already: its member goes on in its group.

@@ -69,7 +69,7 @@ struct DaemonConfiguration {
     guard let list else { return addresses.isEmpty ? .alone : .joining(addresses) }
     if !addresses.isEmpty {
       reading.refuse(
-        DaemonSettings.join, complaint: "a process founds a group or joins one, not both")
+        DaemonSettings.join, complaint: "a member bootstraps a cluster or joins one, not both")
     }
     do throws(ServerFault) { return .founding(try FoundingMember.list(list)) } catch {
       reading.refuse(DaemonSettings.initialCluster, complaint: "\(error)")

@@ -9,7 +9,7 @@ import ArgumentParser
 struct Recover: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "recover",
-    abstract: "Bootstrap a new cluster from what is left after a majority was lost.",
+    abstract: "Restore a cluster from what is left after a majority was lost.",
     discussion: """
       Use this only if a majority of the members is lost for good. Stop the remaining members \
       first, and give the data directories of all of them. aionlog takes the newest history among \

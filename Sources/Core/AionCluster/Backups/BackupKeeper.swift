@@ -158,8 +158,9 @@ package struct BackupKeeper: Sendable {
       return nil
     }
     throw .unusableBackup(
-      "the catalog is empty, and \(schedule.folder) has backups of an earlier one; if the data "
-        + "directory was lost, restore one of them")
+      "the catalog is empty, and \(schedule.folder) has backups of another one. If the data "
+        + "directory was lost, restore one of them. If this cluster is new, give it a folder of "
+        + "its own, or wait: its backups begin with its first write")
   }
 
   /// The files that count towards `keep`. A lone member has no fellows, so any other file under its

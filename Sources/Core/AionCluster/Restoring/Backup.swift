@@ -4,7 +4,7 @@ public import AionModel
 import AionNode
 import AionRaft
 
-/// A state to found a new group with.
+/// A state to restore a new group with.
 package struct Backup: Sendable {
   /// The file or directory that has it.
   package var source: String

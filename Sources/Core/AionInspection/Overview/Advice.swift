@@ -20,7 +20,7 @@ package struct Advice: Sendable {
     case (.opens, _) where start.missing != nil, (.refuses, _) where start.missing != nil:
       lines = [
         "copy the newest files of log/ again, if the original is still there",
-        "else found a new group from it, which goes on without what is missing: "
+        "else restore a new group from it, which goes on without what is missing: "
           + "aiond restore --data NEW \(path)",
       ]
     case (.refuses, _) where start.needsRestore: lines = [Self.restoring(path)]
@@ -96,7 +96,7 @@ package struct Advice: Sendable {
   }
 
   private static func withoutOthers(_ path: String) -> String {
-    "if a majority is lost for good, found a new group from all directories that are left: "
+    "if a majority is lost for good, restore a new group from all directories that are left: "
       + "aionlog recover \(path) OTHERS"
   }
 
@@ -129,7 +129,7 @@ package struct Advice: Sendable {
   }
 
   static func restoring(_ path: String) -> String {
-    "found a new group from it: aiond restore --data NEW \(path)"
+    "restore a new group from it: aiond restore --data NEW \(path)"
   }
 
   /// A repair often runs as root, so the new directory may have the wrong owner.

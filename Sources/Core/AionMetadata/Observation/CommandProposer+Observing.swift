@@ -9,7 +9,8 @@ extension CommandProposer {
   /// Each element is a state that the keyspace has had, never half of a transaction. A reader that
   /// falls far behind skips to the newest state; `observeNewest` always does. After its first
   /// element the sequence waits while the group is away, and a dropped database has no entries. It
-  /// ends when the control plane is closed, and throws `Refusals.invalidValue` and `cancelled`.
+  /// ends when the control plane is closed, and throws `Refusals.invalidValue`. In a cancelled task
+  /// it throws `ClusterError.cancelled`, and not `CancellationError`.
   ///
   /// A `CommandProposer` of your own must name its `wrappedPlane`, or be a `ChangeSource`.
   public func observe<Value>(

@@ -1,4 +1,4 @@
-/// The index of the newest applied command that changed *what exists*: databases, roles, shards.
+/// The log index of the last change to *what exists*: databases, roles, tables and shards.
 @frozen
 public struct CatalogVersion: Identity {
   public var rawValue: UInt64
@@ -14,8 +14,8 @@ public struct CatalogVersion: Identity {
   public var index: LogIndex { LogIndex(rawValue) }
 }
 
-/// The index of the newest applied command that changed *where it runs*: nodes, liveness,
-/// placements, leadership. A placement's epoch is a fencing token.
+/// The log index of the last change to *where it runs*: nodes, their liveness, placements and
+/// leaders. A placement's epoch is a fencing token.
 @frozen
 public struct PlacementEpoch: Identity {
   public var rawValue: UInt64

@@ -99,7 +99,9 @@ extension ValueForm<Duration> {
     ) { text throws(ValueComplaint) in
       let (number, unit) = try text.numberAndUnit()
       if number == 0, unit.isEmpty, range.contains(.zero) { return .zero }
-      guard let size = units.first(where: { $0.name == unit })?.milliseconds else {
+      // Days are only read, because earlier releases could not read them in a printed file.
+      let known = units + [(name: "d", milliseconds: 86_400_000)]
+      guard let size = known.first(where: { $0.name == unit })?.milliseconds else {
         throw ValueComplaint(unit.isEmpty ? "it has no unit" : "\(unit) is no unit")
       }
       let (milliseconds, overflow) = number.multipliedReportingOverflow(by: size)

@@ -85,7 +85,10 @@ struct Metadata: AsyncParsableCommand {
     @OptionGroup var connection: Connection
 
     func validate() throws {
-      guard (value == nil) != (file == nil) else { throw ValidationError("give a value or --file") }
+      guard (value == nil) != (file == nil) else {
+        throw ValidationError(
+          "give a value or --file; put -- before a value that begins with a dash")
+      }
     }
 
     func run() async throws {

@@ -70,7 +70,7 @@ extension ServerConfiguration {
   func fault(ofOpening fault: NodeFault) -> ServerFault {
     guard case .log(let cause) = fault, let reason = cause.refusal else { return .directory(fault) }
     return .configuration(
-      "\(directory): \(reason). Found a new group from it: run aiond restore --set-aside; "
+      "\(directory): \(reason). Restore a new group from it: run aiond restore --set-aside; "
         + "or start with another, empty --data, and --restore \(directory)")
   }
 

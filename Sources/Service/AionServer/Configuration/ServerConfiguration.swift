@@ -37,7 +37,7 @@ public struct ServerConfiguration: Sendable {
   /// directory at a new place is otherwise treated as an old copy, and recovers from the other
   /// members first.
   public var isMoved = false
-  /// A backup to found a new group from if the directory is empty: a file of `aionctl snapshot
+  /// A backup to restore a new group from if the directory is empty: a file of `aionctl snapshot
   /// save`, or the data directory of a member. Requires `.alone`.
   public var restore: String?
   /// Whether `restore` goes on although this machine's clock is behind the backup, whose clock ran

@@ -106,7 +106,7 @@ struct ServerStart {
     }
     guard case .alone = configuration.beginning else {
       throw .configuration(
-        "--restore founds a group of one; let the other members --join it, with empty directories. "
+        "--restore makes a group of one; let the other members --join it, with empty directories. "
           + "aiond restore works with these settings as they are")
     }
     var identity = LogIdentity(

@@ -45,12 +45,18 @@ extension ReplicaService {
   /// wrong.
   func dropKeeping(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
     let until = WallTime.now.later(by: switchboard.watch.keepDropped)
+    let state = switchboard.plane?.snapshot()
     var timed = batch
     var notes: [String] = []
     for case (let place, .dropKeeping(let target, nil)) in batch.commands.enumerated() {
       timed.commands[place] = .dropKeeping(target, until: until)
       let undo = target.table.map { "tables undrop \($0)" } ?? "databases undrop \(target.database)"
-      notes.append("\(target) is kept until \(until); aionctl \(undo) brings it back")
+      let name =
+        target.table.flatMap { state?.name(ofTable: $0) }.map { "table \($0)" }
+        ?? (target.table == nil ? state?.database(target.database) : nil).map {
+          "database \($0.name)"
+        }
+      notes.append("\(name ?? "\(target)") is kept until \(until); aionctl \(undo) brings it back")
     }
     var applied = try await propose(timed)
     applied.warnings += notes.prefix(100)
