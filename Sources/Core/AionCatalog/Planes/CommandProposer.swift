@@ -2,9 +2,15 @@ public import AionModel
 
 /// Access to a `ClusterState` through its log, which is in memory, on disk, or replicated.
 ///
-/// The kinds of control planes differ only in these requirements. A type that has them and
-/// conforms to a contract (`MetadataWriter`, `ClusterCatalog`, `TxnCoordinator`, …) gets the
-/// contract's methods from the extensions in this folder.
+/// A program should not change when its store grows from a test double into a directory, and then
+/// into a group. So those differ only in these few requirements, and every other call is written
+/// once, on top of them. `upsertShard`, for example, makes a `Command`, passes it to `propose`, and
+/// picks the catalog version out of the answer. No call changes the state in any other way, so the
+/// log alone can rebuild it.
+///
+/// A type that has these requirements and conforms to a contract (`MetadataWriter`,
+/// `ClusterCatalog`, `TxnCoordinator`, …) gets the contract's methods from the extensions in this
+/// folder.
 public protocol CommandProposer: Sendable {
   /// Appends the batch to the log, and returns once it is applied here. By then the entry is as
   /// durable as this log makes it: synced, and in a group committed.

@@ -4,9 +4,15 @@ import AionWire
 /// The replicated state machine. It applies the commands of the log in order, with the same effect
 /// on every member.
 ///
-/// It uses no clock, no random numbers and no environment. A refused command changes nothing, and a
-/// batch with a refused command changes nothing either. The rules are in
-/// Docs/Reference/Semantics.md.
+/// Members exchange only the log, and a restart replays it. So two states that have applied the
+/// same entries must be equal, byte for byte. That is why applying uses no clock, no random numbers
+/// and no environment, and why ids and versions come from counters in the state or from the entry's
+/// index.
+///
+/// A command is checked here, when it is applied, because only now is its place among the others
+/// known. If entries 8 and 9 both create the database `shop`, every member applies 8 and refuses 9.
+/// A refused command changes nothing, and neither do the other commands of its batch. The rules are
+/// in Docs/Reference/Semantics.md.
 @_documentation(visibility: internal)
 public struct ClusterState: Sendable {
   /// The current state. While a copy of it exists, a change copies the tree nodes that it touches.

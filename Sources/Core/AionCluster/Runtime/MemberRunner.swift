@@ -7,8 +7,15 @@ import Dispatch
 
 typealias MemberQueue = SubmissionQueue<Submission<CommandBatch>, Waiter<Applied>, MemberRequest>
 
-/// Runs a member (`Node`) on the thread that owns it. Each round takes what is queued, lets the
-/// member write and sync it, and answers the callers.
+/// Runs a member (`Node`) on the thread that owns it.
+///
+/// `Node` is synchronous and knows no callers, while callers are tasks on any thread. This type
+/// joins the two. Each round takes what is queued, lets the member write and fsync it, and carries
+/// out the effects: it publishes the changes to watchers, and then answers the callers. So a caller
+/// that has its answer finds its write in every read and watch of this process.
+///
+/// Nothing slow but the disk runs here. When a snapshot is due, for example, a background worker
+/// writes it from an immutable copy of the state, and its result comes back through the queue.
 struct MemberRunner: ~Copyable {
   typealias Member = CatalogNode<MemberDirectory>
 

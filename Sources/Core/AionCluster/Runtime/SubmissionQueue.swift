@@ -2,13 +2,15 @@ package import AionModel
 import Dispatch
 import Synchronization
 
-/// Tasks put writes and requests into this queue. The member's thread, its consumer, takes them
-/// out.
+/// Carries writes and requests from any task to the member's thread, which is its one consumer.
 ///
-/// Draining it before each sync is group commit: writes that arrive during a sync form the next
-/// batch. While writes are in flight, the consumer may delay a batch until it is larger
-/// (`GroupCommit`). The queue refuses writes above `limit`. It always takes requests, such as the
-/// results of background work.
+/// An fsync takes about as long for a thousand writes as for one. So the consumer drains the whole
+/// queue before each fsync, and the writes that arrive meanwhile form the next batch. That is group
+/// commit: if 64 tasks write during the fsync of a first write, they share the second one. While
+/// writes are in flight, the consumer may delay a batch until it is larger (`GroupCommit`).
+///
+/// Writes leave in the order in which they came. Above `limit` they are refused, so a stalled disk
+/// cannot fill the memory. Requests, such as the results of background work, are always taken.
 package final class SubmissionQueue<Write: Sendable, Caller: Sendable, Request: Sendable>:
   Sendable
 {

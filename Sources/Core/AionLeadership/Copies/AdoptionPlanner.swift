@@ -3,6 +3,16 @@ import AionModel
 
 /// Plans the entries by which a restored catalog takes over what the hosts hold: first databases,
 /// tables and ranges, then the replicas of each shard.
+///
+/// A backup is older than the nodes. Say that it places a shard on n1, n2 and n3, and that n4 has
+/// since replaced n3. Obeying the backup could elect the stale copy on n3, and delete the current
+/// one on n4. So a restored group *withholds* all shards: it assigns none. Each host lists its
+/// copies, with the voters and the version that it last knew, and the newest of those facts win
+/// over the backup.
+///
+/// A shard is adopted only if the lists rule out a newer copy on a node that has not called;
+/// otherwise it waits. No plan deletes a copy. The planner tries its entries on a copy of the
+/// state, so the operator's preview and the confirmation come from the same code.
 struct AdoptionPlanner {
   typealias Held = (node: NodeID, copy: HeldCopy)
 
@@ -19,7 +29,7 @@ struct AdoptionPlanner {
   var findings: [RestoreComparison.Finding] = []
   /// Stores the force for the shards that wait until a running node has listed its copies.
   var forced: [Command] = []
-  /// Those whose names newer facts have decided.
+  /// The tables and databases whose names a host's list has settled. Older lists cannot take them.
   var namedTables: Set<TableKey> = []
   var namedDatabases: Set<DatabaseID> = []
   /// A database has no version of its own, so those of its tables tell how new the backup is.

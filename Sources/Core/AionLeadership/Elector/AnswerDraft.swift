@@ -1,8 +1,14 @@
 import AionCatalog
 import AionModel
 
-/// The answer to a host, before its assignments are looked up. The caller does that in a copy of
-/// the catalog, so that no other host waits for it.
+/// The answer to a host, before its assignments are looked up.
+///
+/// All hosts share one elector, and a host that has restarted needs the assignments of thousands of
+/// shards. Looking those up there would make every other heartbeat wait. So the elector only notes
+/// which shards the answer is about, beside an immutable copy of the catalog, and the caller
+/// completes it elsewhere. All assignments of one answer are therefore of one version, however long
+/// that takes. After the seal of one shard, for example, the draft has one key, and is completed at
+/// once.
 package struct AnswerDraft: Sendable {
   enum Shards: Sendable {
     case all(ShardSet)

@@ -1,10 +1,15 @@
 import AionCatalog
 import AionModel
 
-/// The shards that the elector still has to look at, because they may not be at rest any more. When
-/// a zone fails that is every shard, and no heartbeat may wait for all of them.
+/// The shards that the elector still has to look at, because they may not be at rest any more.
 ///
-/// Until its turn a shard is only not tracked, which delays its next step and nothing else.
+/// When a zone fails that is every shard. Looking at a million at once would hold up heartbeats for
+/// so long that healthy nodes would expire, too. So a failed node adds only one item here, and each
+/// tick works off a limited number of its shards. Until its turn a shard is only not tracked, which
+/// delays its next step and nothing else.
+///
+/// `index` says which shards each node has. A new leader gets it from a *census*, which is one look
+/// at every shard, made beside the heartbeats.
 ///
 /// Invariants: once the census has come, `index` has the replicas of the followed state, and each
 /// shard that needs tracking is tracked or in an item. While one is ordered, there is no index.

@@ -5,7 +5,14 @@ package import AionModel
 /// catalog and the requests of hosts; its outputs are their assignments, and commands to propose
 /// (Docs/Internals/Decisions.md, 36).
 ///
-/// It is not replicated, and reads no clock. The states that it is given must not go back.
+/// There may be a million shards, nearly all of them at rest. So it tracks only those with
+/// something to decide, and asks a `ShardJudgement` about one when it has news or a deadline. For
+/// example, when a node expires, its shards are sealed, their hosts report positions, and each
+/// shard is granted and forgotten again.
+///
+/// A host is told only what the log has committed. So whatever the elector knows can be lost with
+/// its leader: the next one finds each unfinished step in the catalog, and asks the hosts again. It
+/// is not replicated, and reads no clock. The states that it is given must not go back.
 package struct Elector: Sendable {
   package typealias Instant = ContinuousClock.Instant
 

@@ -1,7 +1,19 @@
 import AionCatalog
 import AionModel
 
-/// Decides the next step of one shard, from its reports.
+/// Decides the next step of one shard, from its record in the catalog and the reports of its
+/// replicas.
+///
+/// A failover must not lose an acknowledged write, nor leave two leaders that answer reads. So it
+/// has two steps. A *seal* makes the replicas refuse the old leader, after which their positions
+/// are final. A *grant* names the new leader, once a majority of the voters has reported and the
+/// old lease is over. Say that a, the leader, is down, b reports entry 41 and c entry 42. Each
+/// acknowledged write is on two of the three, so c has them all, and is granted. With only c's
+/// report the verdict is to wait.
+///
+/// A judgement changes nothing in the catalog. It counts only reports for the shard's present
+/// revision, so it gives a safe answer whenever it is asked, also to a new leader of the control
+/// plane.
 struct ShardJudgement {
   enum Verdict {
     case step(ShardStep.Action)

@@ -1,7 +1,12 @@
 package import AionModel
 
-/// The decisions of a host: which requests to send, which calls of the engine to make, and which
-/// leases it holds. It reads no clock.
+/// The decisions of a host, which is our code on a node of the database: which requests to send,
+/// which calls of the engine to make, and which leases it holds. It reads no clock.
+///
+/// The control plane elects by what hosts report, so a report must stay true. A host therefore
+/// reports a position for a seal only after the engine has put that seal in force, and refuses the
+/// old leader. Its lease counts from *sending* a request, so it ends before the control plane
+/// thinks so.
 ///
 /// One request waits for changes. Another one beside it carries reports as soon as there are any.
 package struct HostCore: Sendable {

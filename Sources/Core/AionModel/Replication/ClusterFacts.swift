@@ -1,4 +1,10 @@
 /// All that one member knows for the verdict, which follows from these values alone.
+///
+/// An operator must get the same answer from `aionctl status`, the console and an alert. So the
+/// server only collects facts, and `judged` is the one function that weighs them. What is unknown
+/// never counts as well: on a member without the leader's observations, the verdict is a warning at
+/// best. A full disk, for example, is a warning on a follower, and critical on the leader, where it
+/// stops all writes.
 package struct ClusterFacts: Sendable {
   private typealias Finding = ClusterVerdict.Finding
 
@@ -47,6 +53,7 @@ package struct ClusterFacts: Sendable {
     }
     let verdict = ClusterVerdict(
       findingsAboutMembers + findingsAboutShards + health.findings + drains)
+    health.findings = ClusterVerdict(health.findings).findings
     health.verdict = verdict.level
     if verdict.level != .well { health.reasons = verdict.findings.map(\.text) }
     return (verdict, health)
@@ -121,6 +128,8 @@ package struct ClusterFacts: Sendable {
     guard strayHosts.count > knownHostCount else {
       return health.warn("\(fact); check their names, directories and the address that they call")
     }
+    // The advice has been given then.
+    guard health.catalog != .discredited else { return health.warn(fact) }
     health.catalog = .discredited
     health.warn(
       "\(fact). If the members have lost their directories, keep those of the nodes, and start "

@@ -6,13 +6,17 @@ public import AionRaft
 /// One member of a group of one to seven: Raft core, log and state machine, synchronous and
 /// deterministic.
 ///
-/// One thread owns it. Its inputs are proposals (`propose`), envelopes from other members
-/// (`receive`) and ticks of the clock (`tick`). Each of these functions passes its input to the
-/// Raft core, and then calls `advance`, which does the work that the core asks for: write, sync,
-/// send, apply, answer.
+/// Raft is safe only if its driver does things in the right order, and this type is the one place
+/// that knows the order. A member fsyncs an entry or a vote before it acknowledges it, applies only
+/// committed entries, and answers a caller only after applying. For example, a leader of three that
+/// gets a proposal sends it to the followers, and fsyncs its own copy. It applies and answers in a
+/// later call, which brings the first follower's acknowledgement.
 ///
-/// It writes to its disk through `LogDirectory`, and returns everything else in `Effects`. It uses
-/// no clock and no threads. The simulator and `DurableControlPlane` both run this type.
+/// One thread owns it. Its inputs are proposals (`propose`), envelopes from other members
+/// (`receive`) and ticks of the clock (`tick`). Each passes its input to the Raft core, and then
+/// calls `advance`, which does the work that the core asks for. It writes to its disk through
+/// `LogDirectory`, and returns everything else in `Effects`. It uses no clock and no threads, so
+/// the simulator and `DurableControlPlane` both run this type.
 public struct Node<Directory: LogDirectory, Machine: StateMachine>: ~Copyable {
   /// The options that the member was opened with.
   public let options: NodeOptions

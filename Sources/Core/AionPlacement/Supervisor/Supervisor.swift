@@ -6,7 +6,14 @@ package import AionModel
 /// marks silent nodes down, runs elections, reserves stops, confirms a restore, and asks for
 /// maintenance passes (Docs/Internals/Decisions.md, 37).
 ///
-/// It is not replicated, and reads no clock. Each leadership begins with a new one.
+/// These decisions need time, and the replicated state has no clock. So they are made here, in the
+/// leader's memory, and take effect only as commands in the log. For example, if node n1 has a TTL
+/// of 10 s and has been silent that long, a tick proposes its expiry. Nothing fails over until that
+/// entry is applied.
+///
+/// It is not replicated, and gets the time as an argument. Each leadership begins with a new one,
+/// which counts every silence from its own start. So the loss of a leader can delay an expiry, and
+/// never bring it forward.
 package struct Supervisor: Sendable {
   package typealias Instant = ContinuousClock.Instant
 

@@ -2,8 +2,15 @@ public import AionModel
 
 /// One member of a Raft group, as a value: inputs in, outputs out.
 ///
-/// It uses no clock, disk or network. Random numbers come from a generator with the given seed, so
-/// the same inputs in the same order give the same outputs. A copy is an independent member.
+/// Its job is that no two members ever commit different entries at one index, whatever messages are
+/// lost, delayed or repeated. Such faults hide in rare orders of events, so the core uses no clock,
+/// disk or network, and tests can try the orders one by one. A message or a tick goes in. Out come
+/// entries to write, messages to send, and entries to apply. For example, a leader of three that
+/// has fsynced entry 7 commits it when one follower acknowledges it, provided that the entry is of
+/// the leader's own term (Raft §5.4.2).
+///
+/// Random numbers come from a generator with the given seed, so the same inputs in the same order
+/// give the same outputs. A copy is an independent member.
 ///
 /// Each part of the protocol has a file: election, replication (the leader's side), following (the
 /// follower's side), commit, membership, snapshots, reads, transfer, recovery, restart, stretch,

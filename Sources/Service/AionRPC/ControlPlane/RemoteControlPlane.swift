@@ -10,8 +10,9 @@ public import AionModel
 ///
 /// It finds the leader by itself, also after a change. A write takes effect exactly once, even if
 /// messages are lost: it belongs to a session (Docs/Reference/Semantics.md), and is repeated until
-/// there is an answer or the time is over. Reads see every write that was acknowledged before,
-/// unless `reading` says otherwise.
+/// there is an answer or the time is over. If a leader commits a write and dies before it answers,
+/// the next leader recognizes the repetition, and returns the stored outcome. Reads see every write
+/// that was acknowledged before, unless `reading` says otherwise.
 ///
 /// After `outcomeUnknown` and `cancelled` a write may have taken effect; after `unreachable` it has
 /// not. A later linearizable read or transaction comes after such a write, if that applies at all.

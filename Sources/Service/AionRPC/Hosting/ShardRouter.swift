@@ -13,6 +13,11 @@ public import AionModel
 ///     }
 ///
 /// It routes by its copy of the state alone, and so goes on while the control plane is away.
+///
+/// That copy may be out of date, so a route is only a guess, and the node must check that it leads.
+/// The router repeats a request only if that is harmless: if the node has said that it did nothing,
+/// or if the caller has allowed it. During a failover, for example, the old leader refuses, the
+/// router waits for a newer state, and the same call goes to the new leader.
 public struct ShardRouter: Sendable {
   /// Throw it if the request has certainly had no effect: the node does not lead the shard, the row
   /// is not in its range, or no connection came about. The router then tries again.

@@ -2,8 +2,13 @@ import AionCatalog
 package import AionModel
 package import AionWire
 
-/// A request that only the leader can answer, as a type: its properties are the question. The same
-/// code serves, relays and asks all of them.
+/// A request that only the leader can answer, as a type: its properties are the question.
+///
+/// The leader alone has the heartbeats and reports, but `aionctl`, HTTP and the console may ask any
+/// member. If each of them had its own code for a question, their answers would drift apart. So a
+/// type declares its role, its answer and the pages that carry it, and the same code serves, relays
+/// and asks all of them. `ShardHealthRequest` is one: `aionctl status` sends it to the leader, and
+/// a follower relays it for `GET /v1/problems`.
 package protocol LeaderRequest: FurtherRequest {
   associatedtype Answer: Sendable
 

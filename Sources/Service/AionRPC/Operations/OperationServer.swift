@@ -5,6 +5,13 @@ import AionWire
 /// Handles requests of clients: decodes the operation, checks the client's role, calls the service,
 /// and encodes the result.
 ///
+/// A member has few threads for its clients, and heartbeats share them. Most requests take
+/// microseconds, and a task would cost more than they do; a few take seconds. So there are two ways
+/// in, with the same check of the role. `begin` takes a put or the read of one key on the
+/// connection's event loop, and the member's thread calls back with the answer. It declines
+/// everything else, such as a list of all shards. `serve` handles that in a task, and moves long
+/// work to another executor.
+///
 ///     func serve(_ request: Request, …) async -> Response {
 ///       await OperationServer(service).serve(request, for: client, through: items)
 ///     }

@@ -3,8 +3,16 @@ import AionWire
 import NIOCore
 import Synchronization
 
-/// The server's side of a client's connection. Each request is handled in its own task, unless it
-/// needs none.
+/// The server's side of a client's connection.
+///
+/// A client has many requests in flight on one connection, and their answers come in any order.
+/// Each has an entry in `work` until the first of four things happens: it is answered, its time is
+/// over, the client cancels it, or the connection ends. Removing the entry decides which, so no
+/// request gets two responses. If a write commits just after its deadline, the client has got
+/// `timedOut`, and the late answer is dropped.
+///
+/// All of this runs on the connection's event loop, and needs no lock. A request has a task of its
+/// own, unless the host can handle it without one.
 final class RequestConversation: Conversation {
   private struct Work {
     var start: NIODeadline

@@ -9,6 +9,12 @@ import Synchronization
 
 /// Connects a member to the network: it decides which connections are needed, and passes messages
 /// and requests on.
+///
+/// A member knows the others only by their ids, and the network knows only addresses, which can
+/// change. This type keeps the book between the two. When the log adds member 4, for example, it
+/// notes that member's address and connects to it. It also outlasts the member: it listens before
+/// the directory is open and while it closes, and then drops messages and refuses requests. That is
+/// safe, because Raft repeats whatever is still needed.
 final class Switchboard: Host, FoundedHost, ReplicaDelegate {
   let cluster: ClusterID
   /// Handles the heartbeats of node agents.

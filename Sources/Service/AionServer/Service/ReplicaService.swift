@@ -7,7 +7,15 @@ import AionPlacement
 import AionRPC
 import AionRaft
 
-/// The operations that this member offers to clients.
+/// The operations that this member offers to clients. Our protocol and HTTP both end here.
+///
+/// The member itself knows only its log, and released commands cannot gain checks. This type adds
+/// what needs the running leader: its settings, its clock, and what it has observed. For example,
+/// it chooses the nodes of a new table, so that the logged command has them, and a replay decides
+/// nothing.
+///
+/// It keeps no state. Each call looks the member up anew, and is refused if that is starting or
+/// closed.
 struct ReplicaService: ControlPlaneService, FeedService, PinningService {
   let switchboard: Switchboard
 

@@ -2,8 +2,17 @@ import AionModel
 import AionText
 import AionWire
 
-/// A step that is outdated or impossible does nothing. A refusal would undo the steps of all other
-/// shards in its entry.
+/// Takes one step of a shard's failover, hand-over, split or change of voters, such as a seal or a
+/// grant.
+///
+/// The elector decides a step from reports that are not in the log, and the shard may change before
+/// the step is applied. So a step names the shard's revision, which is the index of its last
+/// change. If a grant was decided at revision 50, and entry 53 has sealed the shard again, the
+/// grant finds another revision and does nothing. So each decision takes effect only in the state
+/// that it was made for.
+///
+/// A step that is outdated or impossible is not refused, because a refusal would undo the steps of
+/// all other shards in its entry.
 struct AdvanceShard: CatalogCommand {
   static let kind = "advanceShard"
   static let field: UInt32 = 49

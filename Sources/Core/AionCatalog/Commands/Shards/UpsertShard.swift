@@ -2,6 +2,14 @@ import AionModel
 import AionText
 import AionWire
 
+/// Creates a shard, or replaces its placements. Each command is a struct like this one: it knows
+/// its bytes in the log, its words for people, and its effect on the state.
+///
+/// Opening a directory applies old entries again, so `apply` must give the same result in every
+/// release, and may use nothing but the state and the command. The epoch of a placement is an
+/// example: it is neither a time nor a number from the caller, but the index of the entry. If entry
+/// 42 moves a shard, every member gives the changed placements the epoch 42, today and at each
+/// replay.
 struct UpsertShard: CatalogCommand {
   static let kind = "upsertShard"
   static let field: UInt32 = 15
