@@ -401,7 +401,7 @@ let tests: [Target] = [
     name: "ReadmeTests",
     dependencies: [
       "AionCluster", "AionRPC", "AionServer", "AionEngineChecks", "AionSimulation", "StoreEngine",
-      "AionInspection", "ClusterRig", lifecycle, metrics,
+      "AionInspection", "ClusterRig", "ServerSupport", "aionctl", "aionlog-cli", lifecycle, metrics,
     ]),
   // Outside the package, like the programs that still use these names.
   .testTarget(

@@ -18,6 +18,12 @@
 #
 # Clients in other namespaces cannot resolve the members' addresses, and need --relay.
 # To renew or revoke a certificate, replace the secret. The members follow its files.
+# Security.md shows the volume for cert-manager, which has a Secret for each certificate.
+#
+# MONITORING. The alerts expect the Prometheus job "aiond". A ServiceMonitor for the port "pages" of
+# the Service below gives that name. In a scrape_config or PodMonitor, add this relabelling:
+#
+#   { targetLabel: job, replacement: aiond }      # in a scrape_config: target_label
 #
 # UPGRADE, or any other change of this file: apply it, and restart the pods like this. Each waits
 # until all three are ready. Keep the order: while a pod lacks a claim of this file, Kubernetes
@@ -112,7 +118,7 @@ spec:
           securityContext: &restricted
             allowPrivilegeEscalation: false
             capabilities: { drop: [ALL] }
-          # A pod without a request is the first to be evicted. Production.md has the sizes.
+          # A pod without a request is the first to be evicted. Install.md has the sizes.
           resources: &resources
             requests: { cpu: 500m, memory: 1Gi }
           env: &settings

@@ -10,6 +10,19 @@ func connect(to addresses: [Address]) async throws -> TableKey? {
   return orders
 }
 
+func bill(addresses: [Address], authority: String, token: String) async throws -> Int? {
+  var configuration = RemoteConfiguration(addresses: addresses, name: "billing")
+  configuration.security = .tls(TLSFiles(identity: nil, authority: authority))  // "certs/ca.pem"
+  configuration.token = token
+
+  let invoices = Keyspace<Int>("billing/")
+  let amount = try await withRemoteControlPlane(configuration) { plane in
+    try await plane.put(120, at: "acme", in: invoices)
+    return try await plane.get("acme", from: invoices)
+  }
+  return amount
+}
+
 func createTable(at addresses: [Address]) async throws -> TableKey {
   try await withRemoteControlPlane(RemoteConfiguration(addresses: addresses, name: "test")) {
     try await $0.createTable("items", in: .default, shards: 2)

@@ -122,7 +122,7 @@ func keepCustomers(on plane: any CommandProposer, show: ([String]) -> Void) asyn
     let database = try await edit.createDatabase(CreateDatabaseRequest(name: "acme", owner: "anna"))
     try edit.put(Customer(database: database.id), at: "acme", in: customers)
   }
-  for try await all in plane.observe(customers) { show(all.map(\.key)) }
+  for try await all in plane.observeNewest(customers) { show(all.map(\.key)) }
 }
 
 struct Queue<Job: Codable & Sendable> {
@@ -240,7 +240,7 @@ struct MetadataExamples {
     #expect(try await queue.plane.count(queue.running) == 0)
   }
 
-  @Test("The README's transaction can run twice")
+  @Test("The first transaction with the catalog can run twice")
   func customers() async throws {
     let plane = InMemoryControlPlane()
     plane.feed.close()

@@ -1,6 +1,6 @@
 import AionRPC
 
-// The examples of Leadership.md, Executing.md and ShardedStore.md in Docs/Building, word for word.
+// The examples of Agents.md, Executing.md and ShardedStore.md in Docs/Building, word for word.
 
 // MARK: Agents
 

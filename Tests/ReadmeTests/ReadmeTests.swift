@@ -3,7 +3,7 @@ import Foundation
 import TestSupport
 import Testing
 
-@Suite("The examples of README.md, Docs/Building and the articles", .timeLimit(.minutes(5)))
+@Suite("The examples of README.md, the guides and the articles", .timeLimit(.minutes(5)))
 struct ReadmeTests {
   private func files(in folder: String, ending: String) throws -> [String] {
     try FileManager.default.subpathsOfDirectory(atPath: Checkout.file(folder).path)
@@ -22,9 +22,9 @@ struct ReadmeTests {
     let sources = try
       (files(in: "Tests/ReadmeTests", ending: ".swift") + ["tools/lib/outside/Package.swift.in"])
       .map { code(try Checkout.text(of: $0)) }
-    let pages =
+    let pages: [String] =
       try ["README.md", "Docs/Operating/Nodes.md", "Docs/Reference/Placement.md"]
-      + files(in: "Docs/Building", ending: ".md")
+      + files(in: "Docs/Start", ending: ".md") + files(in: "Docs/Building", ending: ".md")
       + files(in: "Sources", ending: ".md")
     var count = 0
     for page in pages {

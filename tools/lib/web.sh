@@ -9,7 +9,7 @@ python_tools() {
 }
 
 check_python() {
-  local sources=("$package_root"/Docs/Examples/{aion_host,node}.py "$package_root/tools/lib/browser.py"
+  local sources=("$package_root"/Docs/Examples/*.py "$package_root/tools/lib/browser.py"
     "$package_root"/tools/lib/{package,race}/*.py)
   python_tools ruff mypy selenium types-PyYAML
   ruff check --no-cache --line-length 100 "${sources[@]}"

@@ -20,7 +20,7 @@ private struct Runbook {
   private let rig: ClusterRig
 
   init(_ heading: String, on rig: ClusterRig) throws {
-    let pages = try [Self.page, "Docs/Operating/Backup.md", "Docs/Operating/Nodes.md"]
+    let pages = try [Self.page, "Docs/Operating/Undo.md", "Docs/Operating/Nodes.md"]
       .map { try Checkout.text(of: $0) }
     let sections = pages.joined().components(separatedBy: "\n## ")
     let section = try #require(sections.first { $0.hasPrefix("\(heading)\n") })

@@ -1,0 +1,106 @@
+#!/usr/bin/env python3
+"""Counts its own runs in a key, and then watches a prefix (Docs/Start/KeysFromAnyLanguage.md).
+
+    python3 keys.py http://127.0.0.1:7481 jobs/
+
+If the group asks for a token, set AION_TOKEN. For https, set SSL_CERT_FILE to your ca.pem.
+"""
+
+import http.client
+import json
+import os
+import sys
+import time
+import urllib.error
+import urllib.request
+import uuid
+from typing import Any
+from urllib.parse import quote, urlencode
+
+
+class Refused(Exception):
+    def __init__(self, problem: dict[str, Any]) -> None:
+        super().__init__(problem["detail"])
+        self.status: int = problem["status"]
+        self.code: str = problem["sqlState"]
+
+
+def call(api: str, path: str, put: dict[str, str] | None = None, **query: str) -> Any:
+    """Repeats a request while the member is busy or away. A repeated write applies once."""
+    request = urllib.request.Request(f"{api}/v1/{quote(path)}?{urlencode(query, quote_via=quote)}")
+    if token := os.environ.get("AION_TOKEN"):
+        request.add_header("Authorization", f"Bearer {token}")
+    if put is not None:
+        request.method, request.data = "PUT", json.dumps(put).encode()
+        request.add_header("Content-Type", "application/json")
+        request.add_header("Idempotency-Key", str(uuid.uuid4()))
+    while True:
+        try:
+            with urllib.request.urlopen(request, timeout=60) as answer:
+                return json.load(answer)
+        except urllib.error.HTTPError as error:
+            if error.code not in (429, 503, 504):
+                raise Refused(json.load(error)) from None
+            print(f"trying again: {error}", file=sys.stderr)
+        except (OSError, http.client.HTTPException) as error:
+            print(f"trying again: {error}", file=sys.stderr)
+        time.sleep(1)
+
+
+def increment(api: str, key: str) -> int:
+    while True:
+        try:
+            entry = call(api, f"metadata/{key}")
+        except Refused as refusal:
+            if refusal.status != 404:
+                raise
+            entry = {"text": "0", "index": "0"}  # Index 0: the key must not exist.
+        count = int(entry["text"]) + 1
+        try:
+            call(api, f"metadata/{key}", {"text": str(count), "expecting": entry["index"]})
+            return count
+        except Refused as refusal:
+            if refusal.code != "ZA005":  # Another writer came first.
+                raise
+
+
+def listing(api: str, prefix: str) -> tuple[dict[str, str], int]:
+    page = call(api, "metadata", prefix=prefix, pin="true")
+    items = page["items"]
+    while "next" in page:
+        page = call(api, "metadata", prefix=prefix, at=page["index"], after=page["next"])
+        items += page["items"]
+    return {item["key"]: item["value"] for item in items}, int(page["index"])
+
+
+def watch(api: str, prefix: str) -> None:
+    while True:
+        try:
+            copy, index = listing(api, prefix)
+            print(f"listed {len(copy)} keys", flush=True)
+            query = {"prefix": prefix, "from": str(index + 1)}
+            while True:
+                page = call(api, "metadata-changes", None, **query)
+                for change in page["changes"]:
+                    for edit in change["edits"]:
+                        if "value" in edit:
+                            copy[edit["key"]] = edit["value"]
+                        else:
+                            copy.pop(edit["key"], None)
+                        print(f"{edit['key']!r} is {copy.get(edit['key'])!r}", flush=True)
+                query["from"] = page["next"]
+        except Refused as refusal:
+            if refusal.status != 410:  # The member no longer has those changes: list again.
+                raise
+
+
+if __name__ == "__main__":
+    if len(sys.argv) != 3:
+        sys.exit(__doc__)
+    try:
+        print(f"run {increment(sys.argv[1], sys.argv[2] + 'runs')}", flush=True)
+        watch(sys.argv[1], sys.argv[2])
+    except Refused as refusal:
+        sys.exit(f"refused: {refusal}")
+    except KeyboardInterrupt:
+        sys.exit(130)
