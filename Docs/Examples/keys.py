@@ -6,6 +6,7 @@
 If the group asks for a token, set AION_TOKEN. For https, set SSL_CERT_FILE to your ca.pem.
 """
 
+import base64
 import http.client
 import json
 import os
@@ -64,13 +65,17 @@ def increment(api: str, key: str) -> int:
                 raise
 
 
-def listing(api: str, prefix: str) -> tuple[dict[str, str], int]:
+def value(entry: dict[str, str]) -> bytes:
+    return entry["text"].encode() if "text" in entry else base64.b64decode(entry["base64"])
+
+
+def listing(api: str, prefix: str) -> tuple[dict[str, bytes], int]:
     page = call(api, "metadata", prefix=prefix, pin="true")
     items = page["items"]
     while "next" in page:
         page = call(api, "metadata", prefix=prefix, at=page["index"], after=page["next"])
         items += page["items"]
-    return {item["key"]: item["value"] for item in items}, int(page["index"])
+    return {item["key"]: value(item) for item in items}, int(page["index"])
 
 
 def watch(api: str, prefix: str) -> None:
@@ -84,7 +89,7 @@ def watch(api: str, prefix: str) -> None:
                 for change in page["changes"]:
                     for edit in change["edits"]:
                         if "value" in edit:
-                            copy[edit["key"]] = edit["value"]
+                            copy[edit["key"]] = value(edit)
                         else:
                             copy.pop(edit["key"], None)
                         print(f"{edit['key']!r} is {copy.get(edit['key'])!r}", flush=True)

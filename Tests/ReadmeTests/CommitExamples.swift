@@ -3,10 +3,10 @@ import Synchronization
 import Testing
 
 protocol Participants: Sendable {
-  /// Makes the shard's writes durable, and keeps them locked and invisible. Throws to vote no.
+  /// Makes the writes of `txn` durable, and keeps them locked and invisible. Throws to vote no.
   func prepare(_ txn: TxnID, on shard: ShardKey) async throws
-  /// Shows or discards them, durably. It may be repeated, and may come without a `prepare`.
-  func finish(_ txn: TxnID, _ decision: TxnDecision, on shard: ShardKey) async throws
+  /// Shows or discards them, durably, as `record.decision` says. It may be repeated.
+  func finish(_ record: TxnRecord, on shard: ShardKey) async throws
 }
 
 struct Coordinator<Plane: TxnCoordinator & CommandProposer> {
@@ -14,38 +14,49 @@ struct Coordinator<Plane: TxnCoordinator & CommandProposer> {
   let node: NodeID
   let engine: any Participants
 
-  func commit(on shards: [ShardKey]) async throws -> TxnDecision? {
-    let scope = TxnScope.multiShardWrite(coordinator: node, shards: shards)
-    let txn = try await plane.begin(scope, coordinator: node)
+  func begin(on shards: [ShardKey]) async throws -> TxnID {
+    try await plane.begin(.multiShardWrite(coordinator: node, shards: shards), coordinator: node)
+  }
+
+  func commit(_ txn: TxnID, on shards: [ShardKey]) async throws -> TxnDecision? {
+    var known: TxnDecision?
     do {
       for shard in shards { try await engine.prepare(txn, on: shard) }
       try await plane.prepare(txn, participants: shards.map { TxnParticipant(shard: $0) })
       try await plane.decide(txn, .commit)
+      known = .commit
     } catch {
       // The commit may have taken effect all the same. Only the record says.
     }
-    return try await finish(txn)
+    return try await finish(txn) ?? known
   }
 
   @discardableResult
   func finish(_ txn: TxnID) async throws -> TxnDecision? {
     while let record = try await plane.record(txn) {
-      if let decision = record.decision {
-        for shard in record.scope.shards { try await engine.finish(txn, decision, on: shard) }
-        try await plane.forget(txn)
-        return decision
+      guard let decision = record.decision else {
+        try await unlessOvertaken { try await plane.abort(txn) }
+        continue
       }
-      do { try await plane.abort(txn) } catch {
-        guard case .alreadyDecided = error else { throw error }
-      }
+      for shard in record.scope.shards { try await engine.finish(record, on: shard) }
+      try await unlessOvertaken { try await plane.forget(txn) }
+      return decision
     }
     return nil
   }
 
   func recover() async throws {
     for record in try await plane.snapshot().transactions() {
-      if case .multiShardWrite(node, _) = record.scope { try await finish(record.id) }
+      guard case .multiShardWrite(let owner, _) = record.scope, owner == node else { continue }
+      try await finish(record.id)
     }
+  }
+
+  /// Another process may decide or forget the transaction first.
+  private func unlessOvertaken(_ write: () async throws -> Void) async throws {
+    do {
+      try await write()
+    } catch ClusterError.alreadyDecided, ClusterError.unknownTransaction {}
   }
 }
 
@@ -63,13 +74,9 @@ private final class Shards: Participants {
     states.withLock { $0[shard] = .prepared }
   }
 
-  func finish(_ txn: TxnID, _ decision: TxnDecision, on shard: ShardKey) {
-    states.withLock { if $0[shard] == .prepared { $0[shard] = decision.status } }
+  func finish(_ record: TxnRecord, on shard: ShardKey) {
+    states.withLock { if $0[shard] == .prepared { $0[shard] = record.status } }
   }
-}
-
-extension TxnDecision {
-  fileprivate var status: TxnRecordStatus { self == .commit ? .committed : .aborted }
 }
 
 @Suite("The guide to two-phase commit", .timeLimit(.minutes(5)))
@@ -92,7 +99,8 @@ struct CommitExamples {
     } _: { plane in
       shards.states.withLock { $0 = [:] }
       answer.withLock { $0 = nil }
-      let decision = try await Coordinator(plane: plane, node: "a", engine: shards).commit(on: keys)
+      let coordinator = Coordinator(plane: plane, node: "a", engine: shards)
+      let decision = try await coordinator.commit(coordinator.begin(on: keys), on: keys)
       answer.withLock { $0 = decision }
     } recover: { plane in
       try await Coordinator(plane: plane, node: "a", engine: shards).recover()
@@ -105,5 +113,23 @@ struct CommitExamples {
       commits += isCommitted ? 1 : 0
     }
     #expect((commits == 0) == isRefused)
+  }
+
+  @Test("A process that is overtaken while it finishes still learns the decision")
+  func overtaken() async throws {
+    struct Overtaking: Participants {
+      let other: Coordinator<InMemoryControlPlane>
+
+      func prepare(_ txn: TxnID, on shard: ShardKey) {}
+      func finish(_ record: TxnRecord, on shard: ShardKey) async throws {
+        try await other.finish(record.id)
+      }
+    }
+    let plane = InMemoryControlPlane()
+    let other = Coordinator(plane: plane, node: "b", engine: Shards(refusing: nil))
+    let txn = try await plane.begin(.multiShardWrite(coordinator: "a", shards: keys))
+    let slow = Coordinator(plane: plane, node: "a", engine: Overtaking(other: other))
+    #expect(try await slow.finish(txn) == .abort)
+    #expect(try await slow.finish(txn) == nil)
   }
 }

@@ -132,7 +132,7 @@ struct StartTests {
       _ = try await plane.deleteMetadata(prefix: Array("jobs/old/".utf8))
       try await expectLines("listed 0 keys")
       try await plane.put(1, at: "new", in: jobs)
-      try await expectLines("'jobs/new' is '1'")
+      try await expectLines("'jobs/new' is b'1'")
     }
   }
 }

@@ -7,10 +7,12 @@ import Synchronization
 /// An fsync takes about as long for a thousand writes as for one. So the consumer drains the whole
 /// queue before each fsync, and the writes that arrive meanwhile form the next batch. That is group
 /// commit: if 64 tasks write during the fsync of a first write, they share the second one. While
-/// writes are in flight, the consumer may delay a batch until it is larger (`GroupCommit`).
+/// earlier writes still wait for their commit, the consumer may let the next batch grow a little
+/// longer (`GroupCommit`).
 ///
-/// Writes leave in the order in which they came. Above `limit` they are refused, so a stalled disk
-/// cannot fill the memory. Requests, such as the results of background work, are always taken.
+/// Writes leave in the order in which they came. Once `limit` of them wait, more are refused, so a
+/// stalled disk cannot fill the memory. Requests, such as the results of background work, are
+/// always taken.
 package final class SubmissionQueue<Write: Sendable, Caller: Sendable, Request: Sendable>:
   Sendable
 {

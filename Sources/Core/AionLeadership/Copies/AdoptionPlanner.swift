@@ -1,18 +1,19 @@
 import AionCatalog
 import AionModel
 
-/// Plans the entries by which a restored catalog takes over what the hosts hold: first databases,
-/// tables and ranges, then the replicas of each shard.
+/// Plans the log entries by which a restored catalog takes over what the hosts hold: first
+/// databases, tables and ranges, then the replicas of each shard.
 ///
 /// A backup is older than the nodes. Say that it places a shard on n1, n2 and n3, and that n4 has
 /// since replaced n3. Obeying the backup could elect the stale copy on n3, and delete the current
 /// one on n4. So a restored group *withholds* all shards: it assigns none. Each host lists its
-/// copies, with the voters and the version that it last knew, and the newest of those facts win
-/// over the backup.
+/// copies, each with the voters that it last knew and the log index of that knowledge. The newest
+/// of those facts win over the backup.
 ///
-/// A shard is adopted only if the lists rule out a newer copy on a node that has not called;
-/// otherwise it waits. No plan deletes a copy. The planner tries its entries on a copy of the
-/// state, so the operator's preview and the confirmation come from the same code.
+/// A shard is adopted only if the lists rule out a newer copy elsewhere. If they name n4 as a voter
+/// and n4 is down, n4 may know of a later change of voters, so the shard waits for its list. No
+/// plan deletes a copy. The planner tries its entries on a scratch state, so the operator's preview
+/// and the confirmation come from the same code.
 struct AdoptionPlanner {
   typealias Held = (node: NodeID, copy: HeldCopy)
 

@@ -3,12 +3,12 @@ import AionModel
 
 /// The answer to a host, before its assignments are looked up.
 ///
-/// All hosts share one elector, and a host that has restarted needs the assignments of thousands of
-/// shards. Looking those up there would make every other heartbeat wait. So the elector only notes
-/// which shards the answer is about, beside an immutable copy of the catalog, and the caller
-/// completes it elsewhere. All assignments of one answer are therefore of one version, however long
-/// that takes. After the seal of one shard, for example, the draft has one key, and is completed at
-/// once.
+/// The `Elector`, which runs the elections of all shards, handles the heartbeats of all hosts one
+/// at a time. Say that a host has restarted, and needs the assignments of 3,000 shards. Looking
+/// those up within its turn would make every other heartbeat wait. So the elector only notes which
+/// shards the answer is about, beside an immutable copy of the catalog, and the caller completes
+/// the draft while the elector goes on. All assignments of one answer are therefore of one version,
+/// however long that takes.
 package struct AnswerDraft: Sendable {
   enum Shards: Sendable {
     case all(ShardSet)

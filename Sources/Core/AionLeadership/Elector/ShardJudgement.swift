@@ -12,8 +12,9 @@ import AionModel
 /// report the verdict is to wait.
 ///
 /// A judgement changes nothing in the catalog. It counts only reports for the shard's present
-/// revision, so it gives a safe answer whenever it is asked, also to a new leader of the control
-/// plane.
+/// revision, the log index of its last step. So it gives a safe answer whenever it is asked, also
+/// to a new leader of the control plane. Hand-overs, splits and changes of voters are decided here,
+/// too.
 struct ShardJudgement {
   enum Verdict {
     case step(ShardStep.Action)

@@ -6,11 +6,12 @@ package import AionModel
 /// control plane.
 ///
 /// The catalog alone makes an outage look healthy: a shard whose leader hangs has three live voters
-/// there. So a survey adds what hosts have reported, and gives each shard its worst cause. With one
-/// voter of three down a shard is degraded, and with two it is unavailable. Status, metrics, HTTP
-/// and the console all read that here, so they cannot disagree.
+/// there. So a survey adds what hosts have reported, and finds each shard's worst problem: its
+/// *cause*. The cause decides the *condition*. With one voter of three down a shard is degraded;
+/// with two down, or with that hanging leader, it is unavailable. Status, metrics, HTTP and the
+/// console all read that here, so they cannot disagree.
 ///
-/// It changes nothing, and works on copies, so a survey of a million shards holds up no heartbeat.
+/// It only reads a snapshot of both, so a survey of a million shards holds up no heartbeat.
 package struct ShardSurvey {
   let state: ClusterSnapshot
   let watch: ClusterWatch
