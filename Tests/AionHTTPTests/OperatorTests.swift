@@ -27,13 +27,11 @@ struct OperatorTests {
         #expect(problems["canLose"] == loss)
         #expect(problems["reasons.0"] == node.map { _ in "shards without a live majority: 2" })
         #expect(try await server.metric("aion_verdict{verdict=\"\(level)\"}") == 1)
-        for text in [
-          try await web.ok("GET /console").raw.text,
-          try await server.aionctl("status --strict", exiting: level == .well ? 0 : 3),
-        ] {
+        let status = try await server.aionctl("status --strict", exiting: level == .well ? 0 : 3)
+        #expect(status.contains("spare a voter (shop.orders/shard-0") == (node != nil))
+        for text in [try await web.ok("GET /console").raw.text, status] {
           #expect(text.contains(level.headline))
           #expect(text.contains("n3 is marked down") == (node != nil))
-          #expect(text.contains("spare a voter (shop.orders/shard-0") == (node != nil))
         }
       }
     }

@@ -43,8 +43,11 @@ struct VerdictTests {
     facts.shards.findings = [.init("other"), ClusterVerdict.Finding("zone").asCause]
     #expect(facts.judged().verdict.level == .critical)
     facts.shards.warn("restore", about: .restore, .critical)
-    let starts = facts.judged().health.reasons?.map { $0.prefix(while: \.isLetter) }
+    let (verdict, health) = facts.judged()
+    let starts = verdict.findings.map { $0.text.prefix(while: \.isLetter) }
     #expect(starts == ["restore", "zone", "shards", "other"])
+    let reasons = health.reasons?.map { $0.prefix(while: \.isLetter) }
+    #expect(reasons == ["restore", "shards", "zone", "other"], "programs get the worst first")
   }
 
   @Test("The advice for a discredited catalog stands once")

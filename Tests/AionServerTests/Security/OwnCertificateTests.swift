@@ -12,13 +12,17 @@ struct OwnCertificateTests {
     defer { try? FileManager.default.removeItem(atPath: folder) }
     let open = try certificates.replica("open")
     chmod(try #require(open.identity).key, 0o644)
+    let lastYear = String(Date(timeIntervalSinceNow: -360 * 86_400).ISO8601Format().prefix(10))
     let cases: [(String, TLSFiles, String)] = [
       ("old", try certificates.replica("old", "--not-before", "2020-01-01"), "has expired"),
       (
         "new", try certificates.replica("new", "--not-before", "2036-01-01", "--days", "1"),
         "not valid yet"
       ),
-      ("short", try certificates.replica("short", "--days", "29"), "expires soon"),
+      (
+        "short", try certificates.replica("short", "--not-before", lastYear, "--days", "370"),
+        "expires soon"
+      ),
       ("open", open, "every user can read"),
     ]
     for (name, files, words) in cases {

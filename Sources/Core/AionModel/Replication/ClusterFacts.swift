@@ -55,7 +55,12 @@ package struct ClusterFacts: Sendable {
       findingsAboutMembers + findingsAboutShards + health.findings + drains)
     health.findings = ClusterVerdict(health.findings).findings
     health.verdict = verdict.level
-    if verdict.level != .well { health.reasons = verdict.findings.map(\.text) }
+    if verdict.level != .well {
+      // Programs may take the first for the worst.
+      health.reasons = ClusterVerdict.Level.allCases.flatMap { level in
+        verdict.findings.filter { $0.level == level }.map(\.text)
+      }
+    }
     return (verdict, health)
   }
 
