@@ -21,9 +21,8 @@
 # Security.md shows the volume for cert-manager, which has a Secret for each certificate.
 #
 # MONITORING. The alerts expect the Prometheus job "aiond". A ServiceMonitor for the port "pages" of
-# the Service below gives that name. In a scrape_config or PodMonitor, add this relabelling:
-#
-#   { targetLabel: job, replacement: aiond }      # in a scrape_config: target_label
+# the Service below gives that name. In a PodMonitor, add the relabelling
+# { targetLabel: job, replacement: aiond }; a scrape_config spells the first key target_label.
 #
 # UPGRADE, or any other change of this file: apply it, and restart the pods like this. Each waits
 # until all three are ready. Keep the order: while a pod lacks a claim of this file, Kubernetes
