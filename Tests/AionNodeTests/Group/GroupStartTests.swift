@@ -31,7 +31,8 @@ struct GroupStartTests {
     group.heal()
     group.settle()
     for id in group.ids {
-      #expect(group[id].status.term == term && group[id].status.leader == leader, "seed \(seed)")
+      #expect(group[id].status.term == term, "seed \(seed)")
+      #expect(group[id].status.leader == leader, "seed \(seed)")
     }
   }
 }
