@@ -53,6 +53,51 @@ struct SilentReplicaTests {
     for endpoint in [silent, other] { await endpoint.close() }
   }
 
+  @Test("Redirects during an election do not lengthen the wait for a member")
+  func longElection() async throws {
+    let host = TestHost(1)
+    let timeouts = Mutex<[Duration]>([])
+    let found = OperationAnswer.read(try ClusterState().snapshot.answer(to: .databases))
+    let redirect = OperationAnswer.refused(.notLeader(leader: nil, address: nil))
+    host.begins = { request, _, answer in
+      let count = timeouts.withLock { timeouts in
+        timeouts.append(request.timeout)
+        return timeouts.count
+      }
+      answer { .answer((count < 4 ? redirect : found).encoded()) }
+      return true
+    }
+    let endpoint = try await Endpoint.start(for: host)
+    let plane = RemoteControlPlane(to: endpoint) {
+      ($0.attemptTimeout, $0.timeout) = (.seconds(60), .seconds(3_600))
+    }
+    #expect(try await plane.databases().isEmpty)
+    #expect(timeouts.withLock { $0 } == Array(repeating: .seconds(60), count: 4))
+    await plane.close()
+    await endpoint.close()
+  }
+
+  @Test("A member that needs longer than any kept timeout gets twice the time with each attempt")
+  func slowMember() async throws {
+    let host = TestHost(1) { _, _, _ in
+      await untilCancelled()
+      return .answer([])
+    }
+    let found = OperationAnswer.read(try ClusterState().snapshot.answer(to: .databases))
+    host.begins = { request, _, answer in
+      let isEnough = request.timeout >= .milliseconds(160)
+      if isEnough { answer { .answer(found.encoded()) } }
+      return isEnough
+    }
+    let endpoint = try await Endpoint.start(for: host)
+    let plane = RemoteControlPlane(to: endpoint) {
+      ($0.attemptTimeout, $0.timeout) = (.milliseconds(10), .seconds(60))
+    }
+    #expect(try await plane.databases().isEmpty)
+    await plane.close()
+    await endpoint.close()
+  }
+
   @Test("A client behind a load balancer connects again, which may reach another member")
   func loadBalancer() async throws {
     let host = TestHost(1) { _, _, _ in

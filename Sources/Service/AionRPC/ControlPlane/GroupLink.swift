@@ -97,13 +97,21 @@ extension GroupLink {
     /// Nothing was done.
     case notDone(ClusterError)
     /// There is no connection to the member.
-    case notReached(ClusterError, at: Address, isHangUp: Bool)
+    case notReached(ClusterError, at: Address, isHangUp: Bool = false, isTimeout: Bool = false)
     /// The member refuses this client, and will refuse it again; another one may accept it.
     case turnedAway(ClusterError)
     /// The server belongs to another cluster.
     case otherCluster(ClusterError, at: Address)
     /// Whether anything was done is not known.
-    case notKnown(ClusterError)
+    case notKnown(ClusterError, isTimeout: Bool = false)
+
+    /// Whether the attempt has used up its time.
+    fileprivate var isTimeout: Bool {
+      switch self {
+      case .notReached(_, _, _, let isTimeout), .notKnown(_, let isTimeout): isTimeout
+      case .answered, .notDone, .turnedAway, .otherCluster: false
+      }
+    }
   }
 
   /// The time of a request whose items may take longer than a call.
@@ -129,7 +137,7 @@ extension GroupLink {
     to operation: some GroupRequest, at address: Address? = nil, isTriedOnce: Bool = false,
     stream: StreamTime? = nil, eachItem item: ([UInt8]) async -> Bool = { _ in true }
   ) async throws(ClusterError) -> OperationAnswer {
-    let first = await attempt(operation, at: address, stream, after: 0, eachItem: item)
+    let first = await attempt(operation, at: address, stream, afterTimeouts: 0, eachItem: item)
     switch first {
     case .answered(.refused), .notDone, .notReached, .turnedAway, .otherCluster, .notKnown:
       return try await retry(
@@ -149,7 +157,7 @@ extension GroupLink {
     stream: StreamTime?, eachItem item: ([UInt8]) async -> Bool
   ) async throws(ClusterError) -> OperationAnswer {
     var first: Attempt? = first
-    var (attempts, refusals, misses, hangUps) = (0, 0, 0, 0)
+    var (attempts, timedOut, refusals, misses, hangUps) = (0, 0, 0, 0, 0)
     var strangers: Set<Address> = []
     var unreached = UnreachedMembers()
     while true {
@@ -159,7 +167,7 @@ extension GroupLink {
         attempt = made
       } else {
         attempt = await self.attempt(
-          operation, at: address, stream, after: attempts, eachItem: item)
+          operation, at: address, stream, afterTimeouts: timedOut, eachItem: item)
       }
       switch attempt {
       case .answered(.refused(let error)):
@@ -169,7 +177,7 @@ extension GroupLink {
         discover(at: time())
         return answer
       case .notDone(let error): failure = error
-      case .notReached(let own, let member, let isHangUp):
+      case .notReached(let own, let member, let isHangUp, _):
         let error = unreached.adding(own, at: member)
         misses += 1
         hangUps = isHangUp ? hangUps + 1 : 0
@@ -196,11 +204,12 @@ extension GroupLink {
         guard address == nil, !strangers.isSuperset(of: directory.addresses) else { throw error }
         if isNew, timeLeft > .zero { continue }
         failure = error
-      case .notKnown(let error):
+      case .notKnown(let error, _):
         guard operation.mayBeRepeated else { throw error == .cancelled ? error : .outcomeUnknown }
         failure = error
       }
       attempts += 1
+      if attempt.isTimeout { timedOut += 1 }
       guard !isTriedOnce, failure.isWorthAnother, await pause(before: attempts) else {
         guard Task.isCancelled else { throw failure }
         // A write that may have had an effect has left the loop above.
@@ -209,14 +218,16 @@ extension GroupLink {
     }
   }
 
+  /// - Parameter timedOut: The call's attempts that have used up their time. Each doubles the time
+  ///   of this one. Redirects do not: an election brings many, and the next member may hang.
   private nonisolated(nonsending) func attempt(
-    _ operation: some GroupRequest, at fixed: Address?, _ stream: StreamTime?, after attempts: Int,
-    eachItem item: ([UInt8]) async -> Bool
+    _ operation: some GroupRequest, at fixed: Address?, _ stream: StreamTime?,
+    afterTimeouts timedOut: Int, eachItem item: ([UInt8]) async -> Bool
   ) async -> Attempt {
     // Where another member can be asked, one member does not get all the time of the call.
     // A stream has no such limit: it has a time of its own, and only one attempt.
     let isWrite = !operation.mayBeRepeated
-    let doubled = configuration.attemptTimeout * (1 << min(attempts, 10))
+    let doubled = configuration.attemptTimeout * (1 << min(timedOut, 10))
     let limit =
       fixed == nil && stream == nil ? max(doubled, timeouts.current(isWrite: isWrite)) : nil
     if configuration.greetsAllBeforeWriting, !operation.mayBeRepeated,
@@ -289,7 +300,7 @@ extension GroupLink {
     guard case .failure(let end) = opened else {
       directory.unanswered(address)
       throw .notReached(
-        ClusterError(.network("no connection in time"), at: address), at: address, isHangUp: false)
+        ClusterError(.network("no connection in time"), at: address), at: address, isTimeout: true)
     }
     if end.isFinal { directory.refused(address) } else { directory.unreached(address) }
     let failure = ClusterError(end, at: address)
@@ -328,7 +339,7 @@ extension GroupLink {
       return .notKnown(ClusterError(end, at: address))
     case .timedOut:
       directory.unanswered(address, over: connection)
-      return .notKnown(.unreachable(reason: "\(address): \(failure)"))
+      return .notKnown(.unreachable(reason: "\(address): \(failure)"), isTimeout: true)
     case .tooManyRequests(let limit): return .notDone(.busy(.queueFull(limit: limit)))
     case .forbidden(let needs, let has):
       let message = RequestFailure.words(
