@@ -90,6 +90,16 @@ public final class ClientConnection: Sendable {
 
   /// Whether requests can still be sent.
   public var isOpen: Bool { requests.isOpen }
+
+  /// Asks the server for a sign of life. A slow server gives it at once, and a frozen one does not.
+  func ping() {
+    guard requests.expectPong(), !outbox.send(Frame(.ping)) else { return }
+    // No answer will come to a ping that was not sent.
+    requests.receivedPong()
+  }
+
+  /// Whether a ping is unanswered. A further request would wait behind it.
+  var awaitsPong: Bool { requests.awaitsPong }
 }
 
 // MARK: - Asking

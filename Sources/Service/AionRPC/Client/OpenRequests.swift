@@ -31,6 +31,7 @@ final class OpenRequests: Sendable {
     var timer = DeadlineTimer()
     var last: ExchangeID = 0
     var end: ConnectionEnd?
+    var awaitsPong = false
   }
 
   private let loop: any EventLoop
@@ -40,6 +41,14 @@ final class OpenRequests: Sendable {
 
   /// Whether the connection has not ended.
   var isOpen: Bool { state.withLock { if case .none = $0.end { true } else { false } } }
+
+  /// Whether the connection is open, and the server has yet to answer a ping.
+  var awaitsPong: Bool { isOpen && state.withLock { $0.awaitsPong } }
+
+  /// - Returns: Whether a ping is to be sent, because none is on its way.
+  func expectPong() -> Bool { state.withLock { !exchange(&$0.awaitsPong, with: true) } }
+
+  func receivedPong() { state.withLock { $0.awaitsPong = false } }
 
   /// Names a new request. Once the connection has ended, the request is not kept.
   ///

@@ -161,7 +161,9 @@ extension Connection {
   private func handle(_ frame: Frame) throws(FrameFault) {
     switch frame.kind {
     case .ping: _ = outbox.send(Frame(.pong, payload: frame.payload))
-    case .pong: if frame.payload == Self.question { endLifeCheck(isAlive: true) }
+    case .pong:
+      if frame.payload == Self.question { endLifeCheck(isAlive: true) }
+      (conversation as? OpenRequests)?.receivedPong()
     default: try conversation.received(frame, on: self)
     }
   }

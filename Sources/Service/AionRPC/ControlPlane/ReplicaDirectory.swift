@@ -20,8 +20,8 @@ package final class ReplicaDirectory: Sendable {
     var opening: [Address: Task<Opened, Never>] = [:]
     /// The position of the next member in `addresses`. It rises when a member did not answer.
     var position = 0 { didSet { current = nil } }
-    /// The addresses that did not answer in time, and until when others are preferred.
-    var silent: [Address: ContinuousClock.Instant] = [:] { didSet { current = nil } }
+    /// The addresses that did not answer in time.
+    var silent: [Address: Silence] = [:] { didSet { current = nil } }
     /// The addresses that took no connection, and until when that is a reason for a detour.
     var unreached: [Address: ContinuousClock.Instant] = [:]
     /// The time of the next question for the members.
@@ -29,6 +29,15 @@ package final class ReplicaDirectory: Sendable {
     /// Why the changed certificate is not in use, as it was last reported.
     var certificateFailure: String?
     var isClosed = false
+  }
+
+  /// Others are preferred to a silent member for a fixed time, and beyond it until the member has
+  /// answered a ping. Otherwise a long election would bring the client back to a frozen leader.
+  fileprivate struct Silence: Sendable {
+    var end: ContinuousClock.Instant
+    weak var pinged: ClientConnection?
+
+    func lasts(at now: ContinuousClock.Instant) -> Bool { now < end || pinged?.awaitsPong == true }
   }
 
   fileprivate struct Reference: Sendable { weak var connection: ClientConnection? }
@@ -157,11 +166,12 @@ package final class ReplicaDirectory: Sendable {
 
   /// The member did not answer in time.
   package func unanswered(_ address: Address, over connection: ClientConnection? = nil) {
-    let end = now() + configuration.attemptTimeout
+    let silence = Silence(end: now() + configuration.attemptTimeout, pinged: connection)
+    connection?.ping()
     state.withLock { state in
       guard !state.hasReplaced(connection, to: address) else { return }
       state.giveUp(address, isRelayed: configuration.isRelayed)
-      state.silent[address] = end
+      state.silent[address] = silence
     }
   }
 
@@ -216,7 +226,7 @@ extension ReplicaDirectory.State {
   }
 
   fileprivate func isSilent(_ address: Address, at now: ContinuousClock.Instant) -> Bool {
-    silent[address].map { now < $0 } ?? false
+    silent[address]?.lasts(at: now) ?? false
   }
 
   fileprivate func isOutOfReach(_ address: Address, at now: ContinuousClock.Instant) -> Bool {
