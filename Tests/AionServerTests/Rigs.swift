@@ -28,13 +28,13 @@ extension ClusterRig {
 
   /// The same with certificates.
   static func runSecurely(
-    founders: Int, options: [String] = [], hostility: Hostility = [],
+    founders: Int, program: String? = nil, options: [String] = [], hostility: Hostility = [],
     _ body: (ClusterRig, DevelopmentCertificates) async throws -> Void
   ) async throws {
     let folder = newFolder()
     let certificates = try DevelopmentCertificates(in: "\(folder)/certs")
     let rig = try ClusterRig(
-      program: #require(ProgramPath.find("aiond")), folder: folder, founders: founders,
+      program: program ?? #require(ProgramPath.find("aiond")), folder: folder, founders: founders,
       heartbeat: .milliseconds(50), options: options,
       settings: standardSettings, certificates: certificates, hostility: hostility,
       timeout: .hour)

@@ -238,6 +238,38 @@ struct UpgradeTests {
     }
   }
 
+  @Test("An earlier release grants nothing to the role keys", arguments: EarlierRelease.all)
+  func roleKeys(at release: EarlierRelease) async throws {
+    try await ClusterRig.runSecurely(founders: 1, program: release.program) { rig, certificates in
+      let made = try await Ended(
+        "aionctl",
+        ["certs", "client", "billing", "--role", "keys", "--write", "billing/"]
+          + ["--directory", certificates.folder])
+      try #require(made.status == 0, "\(made.errors)")
+      let asHolder = rig.clientOptions.map {
+        $0.replacing("client-operator", with: "client-billing")
+      }
+      for line in [["nodes", "list"], ["databases", "create", "shop"]] {
+        let refused = try await Ended("aionctl", line + asHolder)
+        #expect(refused.errors.contains("28000"), "\(line): \(refused.errors)")
+        #expect(try await Ended("aionctl", line + rig.clientOptions).status == 0)
+      }
+    }
+    let folder = try LoopbackMembers()
+    defer { folder.remove() }
+    let tokens = "\(folder.folder)/tokens"
+    let line = "keys \(String(repeating: "k", count: 40)) write=billing/\n"
+    try line.write(toFile: tokens, atomically: true, encoding: .utf8)
+    try FileManager.default.setAttributes([.posixPermissions: 0o600], ofItemAtPath: tokens)
+    try await ClusterRig.run(
+      founders: 1, program: release.program, settings: ["AIOND_TOKENS": tokens]
+    ) { rig in
+      #expect(try rig.exitStatus(of: 1) != 0)
+      let log = try rig.log(of: 1)
+      #expect(log.contains("line 1"), "\(log)")
+    }
+  }
+
   @Test(
     "A group that is founded with an earlier release goes to the level that all know",
     arguments: EarlierRelease.all, [1, 2])
