@@ -59,8 +59,9 @@ struct HoldCommandTests {
   @Test("A signal goes to the command, or ends the wait without running it")
   func signals() async throws {
     try await withGroup { rig, plane in
+      // A `sleep` that began later could miss the signal, and would keep the output open.
       let holder = try hold(
-        of: rig, "trap 'exit 9' TERM; $CTL metadata put up 1; sleep 3600 & wait")
+        of: rig, "sleep 3600 & trap 'exit 9' TERM; $CTL metadata put up 1; wait")
       try await keepLooking(for: "the command") { try await plane.metadata([117, 112]) != nil }
       let waiter = try hold(of: rig, "echo ran")
       waiter.signal(SIGTERM)
