@@ -84,6 +84,8 @@ struct ElectorTests {
     let limit = try #require(TimeToLive(.seconds(5)))
     _ = try cluster.ask(.stop(["a"], for: limit, by: nil))
     #expect(cluster.leader != "a")
+    // Otherwise the balancer would give `a` other leaders besides the one that returns.
+    #expect(Topology(of: 1, in: cluster.state).load?["a"]?.leaders == 1)
     let refusal = #expect(throws: ClusterError.self) {
       try cluster.ask(.stop(["b"], for: limit, by: nil))
     }

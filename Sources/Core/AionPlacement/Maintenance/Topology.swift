@@ -9,7 +9,7 @@ package struct Topology {
   let withLearners: [ShardDescriptor]
   let nodes: [NodeDescriptor]
   /// The load of each node by shards of all databases; nil if the control plane does not count it.
-  let load: [NodeID: ReplicaCounts]?
+  package let load: [NodeID: ReplicaCounts]?
   /// Empty if the control plane has no snapshots.
   var rules = StoredRules()
   /// Whether changes are under way that `load` does not show yet.
