@@ -78,6 +78,8 @@ struct HoldCommandTests {
     arguments: [
       ("1s", #"trap "" TERM; $CTL metadata delete job"#, "75"),
       ("1h", "$CTL metadata count >/dev/null; kill -9 $PPID", "137"),
+      ("1h", "sleep 3600 & exit 3", "3"),
+      ("1h", #"trap "" TERM; sleep 3600 & trap - TERM; kill $PPID; wait"#, "143"),
     ])
   func ending(ttl: String, script: String, status: String) async throws {
     try await withGroup { rig, _ in
@@ -85,6 +87,30 @@ struct HoldCommandTests {
         "{ $CTL hold job --ttl \(ttl) -- sh -c '\(script); sleep 3600; :'; echo $?; } | cat"
       let ended = try await Ended("sh", ["-c", line], environment: environment(for: 1, of: rig))
       #expect(ended.output == status + "\n", "\(ended.errors)")
+    }
+  }
+
+  @Test("What the command has started may finish under the hold")
+  func finishing() async throws {
+    try await withGroup { rig, plane in
+      let script = """
+        {
+          while kill -0 $$; do :; done
+          $CTL metadata put late 1 --if job=$AION_HOLD_INDEX
+          $CTL metadata put status $?
+        } &
+        """
+      let holder = try StartedProgram(
+        "aionctl", ["hold", "job", "--kill-after", "1h", "--", "sh", "-c", script],
+        environment: environment(for: 1, of: rig))
+      func status() async throws -> [UInt8]? {
+        try await plane.metadata(Array("status".utf8))?.value
+      }
+      try await keepLooking(for: "the late write") { try await status() != nil }
+      #expect(try await status() == Array("0".utf8))
+      // Where nobody collects orphans, it would wait for the hour.
+      holder.signal(SIGKILL)
+      _ = try await holder.end()
     }
   }
 

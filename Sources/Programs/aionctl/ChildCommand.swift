@@ -65,7 +65,7 @@ final class ChildCommand: Sendable {
     }
   }
 
-  /// Runs the command to its end. Cancelling the task ends the command.
+  /// Runs the command until its process group has ended. Cancelling the task ends the command.
   ///
   /// - Returns: Its exit code, as a shell gives it.
   func run(adding variables: [String: String]) async -> Int32 {
@@ -82,7 +82,7 @@ final class ChildCommand: Sendable {
     if let failure { return failure }
     let watchdog = startWatchdog(for: hasOwnGroup ? -process : process)
     let status = await withTaskCancellationHandler {
-      await Self.wait(for: process)
+      await wait(for: process)
     } onCancel: {
       _ = forward(SIGTERM)
       Task {
@@ -90,8 +90,6 @@ final class ChildCommand: Sendable {
         _ = forward(SIGKILL)
       }
     }
-    // What the command has started may have ignored SIGTERM.
-    if Task.isCancelled, hasOwnGroup { _ = forward(SIGKILL) }
     stage.withLock { $0 = .ended }
     if let watchdog { kill(watchdog, SIGKILL) }
     return status
@@ -112,15 +110,31 @@ final class ChildCommand: Sendable {
     return watchdog
   }
 
-  private static func wait(for process: pid_t) async -> Int32 {
+  private func wait(for process: pid_t) async -> Int32 {
     await withCheckedContinuation { continuation in
-      DispatchQueue.global().async {
+      DispatchQueue.global().async { [self] in
         var status: Int32 = 0
         while waitpid(process, &status, 0) == -1, errno == EINTR {}
+        if hasOwnGroup { endRest(ofGroup: process) }
         let signal = status & 0x7F
         continuation.resume(returning: signal == 0 ? (status >> 8) & 0xFF : 128 + signal)
       }
     }
+  }
+
+  /// A shell ends at a signal before its children do. They must not run beside the next holder.
+  private func endRest(ofGroup group: pid_t) {
+    let deadline = ContinuousClock.now + killAfter
+    while true {
+      // As the first process of a container, this one must collect the orphans.
+      while waitpid(-group, nil, WNOHANG) > 0 {}
+      guard kill(-group, 0) == 0 else { return }
+      guard ContinuousClock.now < deadline else { break }
+      usleep(10_000)
+    }
+    StandardError.print(
+      "aionctl: killing what the command has left running; --kill-after gives it more time")
+    kill(-group, SIGKILL)
   }
 
   /// This program has a few connections, and each gets the lowest free number.

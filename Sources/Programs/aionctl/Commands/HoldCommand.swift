@@ -20,7 +20,8 @@ struct HoldCommand: AsyncParsableCommand {
     discussion: """
       It waits for its turn, renews the hold, and hands over when the command ends. At a loss it \
       sends the command SIGTERM, and SIGKILL after --kill-after. The command is also killed if \
-      aionctl is. Signals go to the command's process group, unless its input is a terminal.
+      aionctl is. Unless the input is a terminal, signals go to the command's process group, and \
+      processes that the command leaves there are killed after --kill-after, before the hand-over.
 
       A frozen holder's command can still run after a loss. So it gets a fence in \
       AION_HOLD_INDEX, which is higher for each later holder. This write is refused once another \
@@ -37,7 +38,8 @@ struct HoldCommand: AsyncParsableCommand {
   var command: [String] = []
   @Option(help: "How long the hold outlasts its last renewal, from 100ms to a day.")
   var ttl = "10s"
-  @Option(help: "How long the command may take to end after a loss.") var killAfter = "1s"
+  @Option(help: "How long the command may outlast a loss, and its children may outlast it.")
+  var killAfter = "1s"
   @Option(help: "What others see as the owner. (default: host and process)") var name: String?
   @OptionGroup var connection: Connection
 
