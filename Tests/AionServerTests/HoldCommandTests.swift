@@ -114,6 +114,34 @@ struct HoldCommandTests {
     }
   }
 
+  @Test("A fence is refused outside a hold, and by a restored cluster that still has its key")
+  func fenceAfterRestore() async throws {
+    try await withGroup { rig, _ in
+      let script = """
+        $CTL metadata put a 1 --fenced >/dev/null && $CTL snapshot save \(rig.folder)/backup >&2 &&
+          echo $(env | grep ^AION_HOLD_)
+        """
+      let holder = try await hold(of: rig, script).end()
+      try #require(holder.exitCode == 0, "\(holder.errors)")
+      try rig.restore(from: "\(rig.folder)/backup")
+      func run(_ line: String) async throws -> Ended {
+        let exports = "export \(holder.output)"
+        return try await Ended(
+          "sh", ["-c", exports + line], environment: environment(for: 1, of: rig))
+      }
+      try await keepLooking(for: "the restored key of the hold") {
+        try await run("$CTL metadata put b 1 --if job=$AION_HOLD_INDEX").exitCode == 0
+      }
+      for write in ["put a 2", "delete a"] {
+        let late = try await run("$CTL metadata \(write) --fenced")
+        #expect(late.exitCode != 0 && late.errors.contains("cluster"), "\(late.errors)")
+        let outside = try await run("unset AION_HOLD_CLUSTER; $CTL metadata \(write) --fenced")
+        #expect(outside.exitCode == 64, "\(outside.errors)")
+      }
+      #expect(try await run("$CTL metadata get a").output.hasPrefix("1"))
+    }
+  }
+
   @Test(
     "No fenced write of a former holder commits, also if the leader is lost",
     arguments: Fault.allCases)
@@ -124,7 +152,7 @@ struct HoldCommandTests {
       let start = try await plane.answer(to: .versions).index.next
       let script = """
         while :; do
-          $CTL metadata put step $AION_HOLD_INDEX --if job=$AION_HOLD_INDEX ||
+          $CTL metadata put step $AION_HOLD_INDEX --fenced ||
             $CTL metadata put refused 1
         done
         """

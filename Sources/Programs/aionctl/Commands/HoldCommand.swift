@@ -25,8 +25,8 @@ struct HoldCommand: AsyncParsableCommand {
 
       A frozen holder's command can still run after a loss. So it gets a fence in \
       AION_HOLD_INDEX, which is higher for each later holder. This write is refused once another \
-      has taken over:
-        aionctl metadata put job/step 2 --if "$AION_HOLD_KEY=$AION_HOLD_INDEX"
+      has taken over, and by every other cluster:
+        aionctl metadata put job/step 2 --fenced
 
       Exit codes: that of the command, or 128 plus its signal; 75 the hold was lost; 126 and 127 \
       the command cannot be run, or found. Needs feature level 5.
@@ -79,7 +79,8 @@ struct HoldCommand: AsyncParsableCommand {
     return try await plane.whileHolding(
       rest, in: owners, as: name ?? ChildCommand.nameOfParent, ttl: time(ttl, "--ttl")
     ) { [key] hold in
-      await child.run(adding: ["AION_HOLD_KEY": key, "AION_HOLD_INDEX": "\(hold.index)"])
+      let fence = HoldFence(key: key, index: hold.index, cluster: plane.cluster)
+      return await child.run(adding: fence.variables)
     }
   }
 

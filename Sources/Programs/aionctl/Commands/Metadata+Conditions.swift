@@ -2,8 +2,14 @@ import AionCatalog
 import AionModel
 import ArgumentParser
 
+#if canImport(FoundationEssentials)
+  import FoundationEssentials
+#else
+  import Foundation
+#endif
+
 extension Metadata {
-  /// Conditions on other keys of the same database.
+  /// Conditions on other keys of the same database, and on a hold.
   struct Conditions: ParsableArguments {
     @Option(
       name: .customLong("if"),
@@ -22,6 +28,12 @@ extension Metadata {
         "The same for the keys from one through another. In them, write .. as .\\x2e.",
         valueName: "first..last=count,index"))
     var ranges: [String] = []
+    @Flag(help: "Only if the aionctl hold that runs this command still has its hold.")
+    var fenced = false
+
+    func fence() throws -> HoldFence? {
+      fenced ? try HoldFence(environment: ProcessInfo.processInfo.environment) : nil
+    }
 
     func validate() throws { _ = try conditions(in: .cluster) }
 
@@ -42,7 +54,9 @@ extension Metadata {
           : .metadata(
             prefix: prefix, in: database, hasCount: count, highestIndex: LogIndex(numbers[1]))
       }
-      return try ofKeys + ofPrefixes + ranges.map { try Self.condition(onRange: $0, in: database) }
+      let ofRanges = try ranges.map { try Self.condition(onRange: $0, in: database) }
+      let ofHold = try fence().map { [try $0.condition()] } ?? []
+      return ofHold + ofKeys + ofPrefixes + ofRanges
     }
 
     private static func condition(

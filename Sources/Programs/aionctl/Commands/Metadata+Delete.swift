@@ -28,7 +28,7 @@ extension Metadata {
 
     func run() async throws {
       let key = try [UInt8](argument: key)
-      let report = try await connection.run { plane in
+      let report = try await connection.run(in: conditions.fence()?.cluster) { plane in
         let database = try await place.id(on: plane)
         try MetadataKey(database: database, bytes: key).check(as: prefix ? "prefix" : "key")
         if prefix, !yes { try await confirmDeletion(under: key, in: database, on: plane) }

@@ -94,7 +94,7 @@ struct Metadata: AsyncParsableCommand {
     func run() async throws {
       let key = try [UInt8](argument: key)
       let read = try file.map { try [UInt8](file: $0, Limits.metadataValueLength) }
-      try await connection.show { plane in
+      try await connection.show(in: conditions.fence()?.cluster) { plane in
         let database = try await place.id(on: plane)
         let put = Command.putMetadata(
           key, value: read ?? Array((value ?? "").utf8), in: database,

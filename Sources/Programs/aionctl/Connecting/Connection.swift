@@ -124,12 +124,16 @@ struct Connection: ParsableArguments {
   }
 
   /// Runs `body` with the control plane, and turns a refusal into an exit code.
+  ///
+  /// - Parameter cluster: The only one that may answer, whatever the context has met.
   @discardableResult
   func run<Answer>(
-    _ body: (RemoteControlPlane) async throws -> Answer
+    in cluster: ClusterID? = nil, _ body: (RemoteControlPlane) async throws -> Answer
   ) async throws -> Answer {
-    let (settings, memory) = try settings()
+    let (settings, ofContext) = try settings()
+    let memory = cluster == nil ? ofContext : nil
     var configuration = try settings.configuration()
+    configuration.cluster = cluster
     configuration.remembered = memory?.known
     configuration.applied = Printing.note
     if JSONMessages.isOn { configuration.notice = { StandardError.print($0) } }
@@ -160,9 +164,10 @@ struct Connection: ParsableArguments {
   /// Prints the result of `body` after the connection is closed, because printing may end the
   /// process.
   func show(
-    _ reading: Reading? = nil, _ body: (RemoteControlPlane) async throws -> Sheet
+    _ reading: Reading? = nil, in cluster: ClusterID? = nil,
+    _ body: (RemoteControlPlane) async throws -> Sheet
   ) async throws {
-    let sheet = try await run { plane in
+    let sheet = try await run(in: cluster) { plane in
       let plane = try await reading?.source(in: plane) ?? plane
       return try await body(plane).namingTables(on: plane, for: printing.format)
     }
