@@ -5,7 +5,7 @@ package import AionModel
 /// are from one version.
 package struct Topology {
   let shards: [ShardDescriptor]
-  /// Also those that the planners must leave alone for now.
+  /// Includes the shards that `shards` leaves out because they are closed to planners.
   let withLearners: [ShardDescriptor]
   let nodes: [NodeDescriptor]
   /// The load of each node by shards of all databases; nil if the control plane does not count it.

@@ -14,6 +14,7 @@ public struct AccessPolicy: Sendable {
   /// Certificates that are refused.
   public var revoked = RevocationList()
 
+  /// A policy with no revoked certificates, which does not require the certificates of nodes.
   public init(
     tokens: [AccessToken] = [], anonymousRole: ClientRole?, requiresReplicaCertificate: Bool
   ) {
@@ -30,6 +31,7 @@ public struct AccessPolicy: Sendable {
 
 /// A secret that gives its owner a role.
 public struct AccessToken: Sendable {
+  /// `reader` also for the roles `monitor` and `keys`, which have their own initializers.
   public var role: ClientRole
   /// The name that the log records as the author of changes. It is no secret.
   public var name: String?
@@ -40,6 +42,7 @@ public struct AccessToken: Sendable {
   fileprivate var isMonitor = false
   fileprivate var keys: KeyRights?
 
+  /// - Parameter secret: What the client sends, compared byte for byte in UTF-8.
   public init(_ secret: String, role: ClientRole) {
     self.secret = [UInt8](secret.utf8)
     self.role = role
