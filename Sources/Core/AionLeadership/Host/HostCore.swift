@@ -3,12 +3,13 @@ package import AionModel
 /// The decisions of a host, which is our code on a node of the database: which requests to send,
 /// which calls of the engine to make, and which leases it holds. It reads no clock.
 ///
-/// The control plane elects by what hosts report, so a report must stay true. A host therefore
-/// reports a position for a seal only after the engine has put that seal in force, and refuses the
-/// old leader. Its lease counts from *sending* a request, so it ends before the control plane
-/// thinks so.
+/// To replace a leader, the control plane *seals* the shard: its replicas must refuse the old
+/// leader, and report their positions. It elects by those reports, so a report must stay true. A
+/// host therefore reports a position only after the engine has put the seal in force. Its lease
+/// counts from *sending* a request, so it ends before the control plane thinks so.
 ///
-/// One request waits for changes. Another one beside it carries reports as soon as there are any.
+/// One request waits at the server for changes. Reports go in a second request, so that they need
+/// not wait for the first to return.
 package struct HostCore: Sendable {
   package typealias Instant = ContinuousClock.Instant
 
