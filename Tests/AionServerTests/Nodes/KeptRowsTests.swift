@@ -92,20 +92,29 @@ struct KeptRowsTests {
       _ = try await plane.propose(.raiseFeatureLevel(to: .newest))
       var settings = ShardHost.Configuration(node: "a", address: "a:1", directory: rig.folder)
       settings.timeToLive = .seconds(2)
-      /// Runs a host until the catalog has a later stamp.
-      func run() async throws -> DiskID? {
-        let before = try await plane.snapshot().diskEvidence(of: "a")
+      /// Runs a host until the catalog has one of its stamps. One that is only on its disk shows no
+      /// rollback.
+      func run() async throws -> DiskID {
+        let earlier = DiskStamp(
+          registration: .init(try await plane.snapshot().applied), count: .max)
         let host = try await ShardHost.start(settings, engine: SharedLog(), on: plane)
-        let start = try await plane.node("a")?.registration?.epoch ?? .zero
-        try await keepLooking(for: "a second sync") {
-          let stamp = try InventoryFile(in: rig.folder, of: "a").inventory.stamp
-          return stamp.map { $0 > DiskStamp(registration: start, count: 0) } == true
+        let disk = try #require(try await plane.snapshot().host(of: "a")?.disk)
+        // The leader logs the stamps that it has heard when a clone calls. A goodbye replaces no
+        // host, even before it has heard any.
+        var clone = HostRequest(
+          Heartbeat(
+            node: "a", rpcEndpoint: "a:2", agent: 1,
+            timeToLive: try #require(TimeToLive(settings.timeToLive)), isGoodbye: true),
+          disk: disk, leadership: .granted)
+        clone.inventory = .init()
+        clone.inventory?.stamp = earlier
+        try await keepLooking(for: "a stamp in the catalog") {
+          _ = try? await plane.askLeader(clone)
+          return try await plane.snapshot().diskEvidence(of: "a").stamps[disk] ?? earlier > earlier
         }
-        await host.stop(within: .seconds(120))
-        try await keepLooking(for: "the entry") {
-          try await plane.snapshot().diskEvidence(of: "a") != before
-        }
-        return try await plane.snapshot().host(of: "a")?.disk
+        await host.stop(within: .hour)
+        try await keepLooking(for: "the host's end") { try await !plane.snapshot().isLive("a") }
+        return disk
       }
       let file = URL(fileURLWithPath: "\(rig.folder)/aion-inventory")
       let first = try await run()
