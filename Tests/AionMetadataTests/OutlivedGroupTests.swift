@@ -199,7 +199,9 @@ private final class OutlivedGroup: Sendable {
     let cache = kind == .cache ? try await CachedControlPlane.start(remote) : nil
     var plane: any ChangeSource = remote
     if let cache { plane = cache }
-    if kind == .session { plane = SessionProposer(remote) { $0.number < 3 } }
+    if kind == .session {
+      plane = SessionProposer(remote) { $0.number < 3 || $0.error.mayComeFromSlowDisk }
+    }
     do { try await body(group, plane) } catch { Issue.record(error) }
     cache?.close()
     await remote.close()

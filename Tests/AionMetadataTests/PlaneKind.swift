@@ -52,7 +52,8 @@ enum PlaneKind: CaseIterable {
       let cache = try await CachedControlPlane.start(remote)
       return TestedPlane(plane: cache, other: server.member) { cache.close() }
     }
-    let plane: any ChangeSource = self == .remote ? remote : SessionProposer(remote) { _ in false }
+    let plane: any ChangeSource =
+      self == .remote ? remote : SessionProposer(remote) { $0.error.mayComeFromSlowDisk }
     return TestedPlane(plane: plane, other: server.member) { await remote.close() }
   }
 }
@@ -105,6 +106,12 @@ extension LoopbackMembers {
     do { try await body(server) } catch { Issue.record(error) }
     await server.close()
   }
+}
+
+extension ClusterError {
+  /// A client sends a batch with a stamp once, and waits only some seconds for the answer. So a
+  /// test's `SessionProposer` must try again after this, however often.
+  var mayComeFromSlowDisk: Bool { self == .outcomeUnknown && !Task.isCancelled }
 }
 
 let numbers = Keyspace<Int>("n/")
