@@ -117,6 +117,25 @@ final class EndingTests: Sendable {
     #expect(await host.untilEnded() == nil)
     engine.mayReturn.open(())
   }
+
+  @Test("A call that outlasts the stop keeps the directory locked, and its end can be awaited")
+  func lateCall() async throws {
+    let server = try await start()
+    let (engine, plane) = (HangingEngine(), [server].client)
+    let host = try await members.startHosts(["x"], engine: engine, on: plane)[0]
+    try await server.client.createTable("t", in: .default, shards: 1)
+    await engine.isCalled.wait()
+    await host.stop(within: .zero)
+    let refusal = await #expect(throws: ClusterError.self) {
+      try await members.startHosts(["x"], engine: SharedLog(), on: plane)
+    }
+    #expect(refusal?.message.contains("is locked") == true)
+    engine.mayReturn.open(())
+    await host.untilUnlocked(atMost: .hour)
+    try await members.startHosts(["x"], engine: SharedLog(), on: plane)[0].stop(within: .zero)
+    await plane.close()
+    await server.close()
+  }
 }
 
 /// An engine that ignores cancellation.

@@ -33,4 +33,12 @@ public protocol CheckedEngine: ShardEngine {
 extension CheckedEngine {
   /// By default, failed writes are not tried.
   public func failDiskWrites() async -> Bool { false }
+
+  /// Ends a node without a hand-over, and waits until the next one can start in its directory.
+  func end(with host: ShardHost?, within patience: Duration) async {
+    await host?.stop(within: .zero)
+    // A call of the engine may return only once that is closed.
+    await close()
+    await host?.untilUnlocked(atMost: patience)
+  }
 }

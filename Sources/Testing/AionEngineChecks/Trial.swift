@@ -97,7 +97,7 @@ extension Trial {
   }
 
   private func stopAll() async {
-    for node in running.withLock({ exchange(&$0, with: []) }) { await node.stop() }
+    for node in running.withLock({ exchange(&$0, with: []) }) { await node.stop(within: patience) }
   }
 
   func leader() throws -> (ShardKey, TrialNode) {

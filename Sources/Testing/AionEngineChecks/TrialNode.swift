@@ -34,9 +34,8 @@ final class TrialNode: ShardEngine {
     await engine.attach(host)
   }
 
-  func stop() async {
-    await state.withLock { $0.host.take() }?.stop(within: .zero)
-    await engine.close()
+  func stop(within patience: Duration) async {
+    await engine.end(with: state.withLock { $0.host.take() }, within: patience)
   }
 
   func admit(_ calls: Admitted) { state.withLock { $0.admitted = calls } }

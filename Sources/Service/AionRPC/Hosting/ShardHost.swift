@@ -195,14 +195,20 @@ public final class ShardHost: Sendable {
     async let isHeard = FirstOf.wait(atMost: rest) { [self] in
       (try? await plane.within(configuration.timeToLive / 2).askLeader(goodbye)) != nil
     }
-    await FirstOf.wait(atMost: rest) { [self] in
-      await running.withLock { $0 }?.value
-      disk.unlock()
-    }
+    await untilUnlocked(atMost: rest)
     let isComplete = await isHeard == true && left == 0
     plane.link.nodes.remove(self)
     ending.open(nil)
     return isComplete
+  }
+
+  /// After `stop`, waits until another host can start in the directory. A call of the engine or a
+  /// sync of the inventory may outlast the stop. The lock goes with the last one, even after `limit`.
+  package func untilUnlocked(atMost limit: Duration) async {
+    await FirstOf.wait(atMost: limit) { [self] in
+      await running.withLock { $0 }?.value
+      disk.unlock()
+    }
   }
 }
 

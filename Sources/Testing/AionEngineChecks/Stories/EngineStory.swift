@@ -76,7 +76,8 @@ package enum EngineStory: String, CaseIterable, Sendable, CustomStringConvertibl
     do {
       try await play(within: patience, overHTTP: false) { settings, server in
         try await HostedEngine(
-          start(settings.node, settings.directory), settings, on: server.client.within(patience))
+          start(settings.node, settings.directory), settings, on: server.client.within(patience),
+          patience: patience)
       }
     } catch is NotApplicable {}
   }

@@ -19,16 +19,17 @@ package protocol StagedNode: Sendable {
 struct HostedEngine: StagedNode {
   private let engine: any CheckedEngine
   private let host: ShardHost
+  private let patience: Duration
   /// An engine in this process refuses to start by throwing.
   var hasEnded: Bool { false }
 
   init(
     _ engine: any CheckedEngine, _ configuration: ShardHost.Configuration,
-    on plane: RemoteControlPlane
+    on plane: RemoteControlPlane, patience: Duration
   ) async throws {
     var configuration = configuration
     configuration.address = engine.address
-    self.engine = engine
+    (self.engine, self.patience) = (engine, patience)
     do { host = try await ShardHost.start(configuration, engine: engine, on: plane) } catch {
       await engine.close()
       throw error
@@ -46,8 +47,5 @@ struct HostedEngine: StagedNode {
   func setCutOff(_ isCutOff: Bool) async { await engine.setCutOff(isCutOff) }
   func failDiskWrites() async -> Bool { await engine.failDiskWrites() }
 
-  func close() async {
-    await host.stop(within: .zero)
-    await engine.close()
-  }
+  func close() async { await engine.end(with: host, within: patience) }
 }
