@@ -22,6 +22,37 @@ struct RaisingTests {
     }
   }
 
+  @Test("A founder raises the level if it takes over from a leader that has not")
+  func takingOver() async throws {
+    let members = try LoopbackMembers()
+    defer { members.remove() }
+    let asked = CountedLines(with: "the leader has not raised the feature level", from: .debug)
+    let founders = zip(members.names, try members.addresses()).map {
+      FoundingMember(name: $0, address: $1)
+    }
+    var servers: [MemberServer] = []
+    for founder in founders {
+      servers.append(
+        try await members.start(
+          founder.name, at: founder.address, .founding(founders), logger: asked.logger
+        ) {
+          // So `c` hardly ever leads first, and no leader before it raises the level.
+          if $0.name == "c" { $0.electionTicks = 100_000 } else { $0.upgrade = .manual }
+        })
+    }
+    let heir = servers[2].member
+    try await keepLooking(for: "a look of c at its leader") {
+      asked.count > 0 || heir.status().role == .leader
+    }
+    try await keepLooking(for: "the newest feature level") {
+      for server in servers.dropLast() {
+        try? await server.member.transferLeadership(to: heir.identity.replica)
+      }
+      return heir.snapshot().featureLevel == .newest
+    }
+    await members.close(servers)
+  }
+
   @Test("An existing directory keeps its level, unless upgrade is automatic")
   func existing() async throws {
     let members = try LoopbackMembers()

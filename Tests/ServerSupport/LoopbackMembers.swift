@@ -126,15 +126,18 @@ extension [MemberServer] {
 /// Counts the lines of a log that contain a text.
 package final class CountedLines: Sendable {
   private let text: String
+  private let level: Logger.Level
   private let found = Atomic<Int>(0)
 
-  package init(with text: String) { self.text = text }
+  package init(with text: String, from level: Logger.Level = .warning) {
+    (self.text, self.level) = (text, level)
+  }
 
   package var count: Int { found.load(ordering: .relaxed) }
 
   package var logger: Logger {
     Logger(label: "test") { label in
-      LineLogHandler(label: label, logLevel: .warning, format: .text) { [self] line in
+      LineLogHandler(label: label, logLevel: level, format: .text) { [self] line in
         if line.contains(text) { found.add(1, ordering: .relaxed) }
       }
     }

@@ -70,10 +70,17 @@ struct FoundingLevel {
     else { return false }
     var isDecided = false
     if let status = try? await group.status(at: address), status.role == .leader {
-      // Release 0.2.0 calls itself 0.1.0 too, but reports the levels of the members.
       let levels = status.members.map(\.knownLevel)
-      isDecided = status.release != "0.1.0" || levels.allSatisfy { $0 == nil }
-      if !isDecided { isDecided = await raise(to: lowest(of: levels), by: group) }
+      if status.release != "0.1.0" {
+        // That leader raises the level itself. But this member may take over before it has.
+        isDecided = lowest(of: levels) == .first
+        logger.debug("the leader has not raised the feature level yet")
+      } else if levels.allSatisfy({ $0 == nil }) {
+        isDecided = true
+      } else {
+        // Release 0.2.0 calls itself 0.1.0 too, but reports the levels of the members.
+        isDecided = await raise(to: lowest(of: levels), by: group)
+      }
     }
     await group.close()
     return isDecided
