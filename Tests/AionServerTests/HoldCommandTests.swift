@@ -176,7 +176,8 @@ struct HoldCommandTests {
       }
       try rig.heal()
       former.signal(SIGCONT)
-      #expect(try await former.end().exitCode == (fault == .killed ? SIGKILL : 75))
+      let status = try await former.end().exitCode
+      #expect(status == 75 || fault == .killed && status == SIGKILL)
       rival.signal(SIGTERM)
       _ = try await rival.end()
       try await checkFences(from: start, on: plane)

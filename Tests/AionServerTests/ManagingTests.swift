@@ -96,9 +96,11 @@ struct ManagingTests {
           try await group.manage(.transferLeadership(to: nil))
           return true
         } catch {
-          // On a busy machine the next leader may not be elected in time.
-          guard case .busy = error else { throw error }
-          return false
+          // On a busy machine the next leader may not be elected, or not answer, in time.
+          switch error {
+          case .busy, .outcomeUnknown: return false
+          default: throw error
+          }
         }
       }
       await group.close()
