@@ -191,17 +191,14 @@ private final class OutlivedGroup: Sendable {
       try FileManager.default.copyItem(atPath: group.directory, toPath: group.directory + ".old")
       try await group.start()
     }
-    var settings = RemoteConfiguration(addresses: [group.address], name: "survivor", seed: 1)
-    settings.timeout = .hour
+    var settings = RemoteConfiguration(ofLoneMember: group.address, name: "survivor")
     settings.notice = { notice in group.said.withLock { $0.append(notice) } }
     let remote = RemoteControlPlane(settings)
     group.client.withLock { $0 = remote }
     let cache = kind == .cache ? try await CachedControlPlane.start(remote) : nil
     var plane: any ChangeSource = remote
     if let cache { plane = cache }
-    if kind == .session {
-      plane = SessionProposer(remote) { $0.number < 3 || $0.error.mayComeFromSlowDisk }
-    }
+    if kind == .session { plane = SessionProposer(remote) { $0.number < 3 } }
     do { try await body(group, plane) } catch { Issue.record(error) }
     cache?.close()
     await remote.close()

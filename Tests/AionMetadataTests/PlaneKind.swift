@@ -28,7 +28,7 @@ enum PlaneKind: CaseIterable {
       }
     case .member, .remote, .cache, .session:
       try await members.withServer(sharding: sharding) { server in
-        let remote = [server].client
+        let remote = RemoteControlPlane(.init(ofLoneMember: server.address, name: "operator"))
         let tested = try await client(of: server, remote)
         do { try await body(tested) } catch { Issue.record(error) }
         await remote.close()
@@ -52,8 +52,7 @@ enum PlaneKind: CaseIterable {
       let cache = try await CachedControlPlane.start(remote)
       return TestedPlane(plane: cache, other: server.member) { cache.close() }
     }
-    let plane: any ChangeSource =
-      self == .remote ? remote : SessionProposer(remote) { $0.error.mayComeFromSlowDisk }
+    let plane: any ChangeSource = self == .remote ? remote : SessionProposer(remote) { _ in false }
     return TestedPlane(plane: plane, other: server.member) { await remote.close() }
   }
 }
@@ -108,10 +107,12 @@ extension LoopbackMembers {
   }
 }
 
-extension ClusterError {
-  /// A client sends a batch with a stamp once, and waits only some seconds for the answer. So a
-  /// test's `SessionProposer` must try again after this, however often.
-  var mayComeFromSlowDisk: Bool { self == .outcomeUnknown && !Task.isCancelled }
+extension RemoteConfiguration {
+  /// No attempt times out, so a slow disk leaves no outcome unknown. There is no other member to try.
+  init(ofLoneMember address: Address, name: String) {
+    self.init(addresses: [address], name: name, seed: 1)
+    (timeout, attemptTimeout) = (.hour, .hour)
+  }
 }
 
 let numbers = Keyspace<Int>("n/")

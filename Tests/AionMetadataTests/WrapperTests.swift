@@ -30,12 +30,9 @@ struct WrapperTests {
       let nodes = zones.keys.map { Command.upsertNode(NodeDescriptor(id: $0, rpcEndpoint: "h:1")) }
       _ = try await tested.other.propose(CommandBatch(nodes + [.bootstrapDefault(owner: "anna")]))
       let inner = RecordingPlane(tested.plane)
-      let repeated = Atomic(0)
-      let session = SessionProposer(inner) { attempt in
-        repeated.add(1, ordering: .relaxed)
-        return attempt.error.mayComeFromSlowDisk
-      }
-      let planes: [any CommandProposer] = [tested.plane, RecordingPlane(inner), session]
+      let planes: [any CommandProposer] = [
+        tested.plane, RecordingPlane(inner), SessionProposer(inner) { _ in false },
+      ]
       for (number, plane) in planes.enumerated() {
         try await plane.createTable("plain\(number)", in: .default, shards: 4)
         try await plane.atomically {
@@ -47,8 +44,7 @@ struct WrapperTests {
       let spreads = try await tested.state.shards().map { $0.voters.map { zones[$0.node] ?? "" } }
       #expect(spreads.map { $0.sorted() } == Array(repeating: ["x", "y"], count: 24))
       // Three writes through each wrapper, and the opening of a session.
-      let proposed = inner.calls.withLock { $0.count { $0 == "propose" } }
-      #expect(proposed - repeated.load(ordering: .relaxed) == 7)
+      #expect(inner.calls.withLock { $0.count { $0 == "propose" } } == 7)
     }
   }
 

@@ -30,9 +30,17 @@ struct FrozenLeaderTests {
     var request = HostRequest(heartbeat, disk: 1, leadership: .granted)
     // Such a request has no limit for one attempt.
     request.waits = true
-    let asking = Task { [request] in try await plane.within(.hour).askLeader(request) }
+    let end = Latch<Void>()
+    let asking = Task { [request] in
+      defer { for latch in [end, arrival] { latch.open(()) } }
+      return try await plane.within(.hour).askLeader(request)
+    }
     await arrival.wait()
-    try await leader.member.transferLeadership(to: follower.member.identity.replica)
+    // On a slow disk a transfer may fail, or the frozen member may be elected again.
+    try await keepLooking(for: "the answer") {
+      try? await leader.member.transferLeadership(to: follower.member.identity.replica)
+      return end.value != nil
+    }
     #expect(try await asking.value.heartbeat.standing == .live(for: .seconds(4)))
     await plane.close()
     await members.close(servers)

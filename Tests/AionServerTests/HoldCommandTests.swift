@@ -150,7 +150,9 @@ struct HoldCommandTests {
       let leader = try await rig.leader()
       let others = rig.numbers.filter { $0 != leader }
       let start = try await plane.answer(to: .versions).index.next
+      let ended = "\(rig.folder)/ended"
       let script = """
+        trap ': >\(ended); exit 1' TERM
         while :; do
           $CTL metadata put step $AION_HOLD_INDEX --fenced ||
             $CTL metadata put refused 1
@@ -172,6 +174,7 @@ struct HoldCommandTests {
       if fault == .frozen {
         try await keepLooking(for: "a late write of the frozen holder's command") {
           try await plane.metadata(Array("refused".utf8)) != nil || !former.isRunning
+            || FileManager.default.fileExists(atPath: ended)
         }
       }
       try rig.heal()

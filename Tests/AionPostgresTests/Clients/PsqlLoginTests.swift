@@ -122,8 +122,7 @@ struct PsqlLoginTests {
 
   @Test("A process that starts asks to come again")
   func starting() async throws {
-    let server = try await PostgresServer.start(
-      PostgresServer.Setup(address: Address(host: "127.0.0.1", port: 0)))
+    let server = try await PostgresServer.start(.patient)
     #expect(try await Psql(server: server).run("SHOW jit").errors.contains("starting up"))
     server.serve(source)
     #expect(try await Psql(server: server, user: "x").run("SHOW jit").output == "off\n")

@@ -42,13 +42,20 @@ extension PostgresServer {
   static func start(
     for source: any PostgresSource, _ change: (inout Setup) -> Void = { _ in }
   ) async throws -> PostgresServer {
-    var setup = Setup(address: Address(host: "127.0.0.1", port: 0))
-    // Other tests may keep this process from answering for a while.
-    setup.limits.loginTime = .seconds(300)
-    setup.limits.silence = .seconds(300)
+    var setup = Setup.patient
     change(&setup)
     let server = try await start(setup)
     server.serve(source)
     return server
+  }
+}
+
+extension PostgresServer.Setup {
+  /// Other tests may keep this process from answering for a while.
+  static var patient: Self {
+    var setup = Self(address: Address(host: "127.0.0.1", port: 0))
+    setup.limits.loginTime = .seconds(300)
+    setup.limits.silence = .seconds(300)
+    return setup
   }
 }

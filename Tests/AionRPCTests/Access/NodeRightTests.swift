@@ -11,7 +11,8 @@ struct NodeRightTests {
 
   init() throws {
     authority = try TestCertificates()
-    timeToLive = try #require(TimeToLive(.seconds(10)))
+    // It also limits the wait for the answer to a heartbeat.
+    timeToLive = try #require(TimeToLive(.seconds(3_600)))
   }
 
   private func start(isStrict: Bool = true) async throws -> Endpoint {
@@ -36,7 +37,11 @@ struct NodeRightTests {
     for node: NodeID, at endpoint: Endpoint, showing security: TransportSecurity,
     token: String? = nil
   ) async -> [String?] {
-    let client = RemoteControlPlane(to: endpoint, token: token) { $0.security = security }
+    let client = RemoteControlPlane(to: endpoint, token: token) {
+      $0.security = security
+      // After an attempt that has timed out, a refusal would come as an unknown outcome.
+      $0.attemptTimeout = $0.timeout
+    }
     var outcomes: [String?] = []
     func note(_ work: () async throws(ClusterError) -> Void) async {
       do throws(ClusterError) {
