@@ -108,7 +108,7 @@ extension LoopbackMembers {
 }
 
 extension RemoteConfiguration {
-  /// No attempt times out, so a slow disk leaves no outcome unknown. There is no other member to try.
+  /// No attempt times out, so a slow disk leaves no outcome unknown.
   init(ofLoneMember address: Address, name: String) {
     self.init(addresses: [address], name: name, seed: 1)
     (timeout, attemptTimeout) = (.hour, .hour)

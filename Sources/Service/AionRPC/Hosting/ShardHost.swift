@@ -203,7 +203,7 @@ public final class ShardHost: Sendable {
   }
 
   /// After `stop`, waits until another host can start in the directory. A call of the engine or a
-  /// sync of the inventory may outlast the stop. The lock goes with the last one, even after `limit`.
+  /// sync of the inventory may outlast the stop. The lock ends with them, also after `limit`.
   package func untilUnlocked(atMost limit: Duration) async {
     await FirstOf.wait(atMost: limit) { [self] in
       await running.withLock { $0 }?.value
