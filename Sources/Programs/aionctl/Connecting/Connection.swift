@@ -125,7 +125,7 @@ struct Connection: ParsableArguments {
 
   /// Runs `body` with the control plane, and turns a refusal into an exit code.
   ///
-  /// - Parameter cluster: The only one that may answer, whatever the context has met.
+  /// - Parameter cluster: Only this cluster may answer, even if the context remembers another.
   @discardableResult
   func run<Answer>(
     in cluster: ClusterID? = nil, _ body: (RemoteControlPlane) async throws -> Answer
