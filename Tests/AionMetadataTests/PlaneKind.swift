@@ -111,7 +111,8 @@ extension RemoteConfiguration {
   /// No attempt times out, so a slow disk leaves no outcome unknown.
   init(ofLoneMember address: Address, name: String) {
     self.init(addresses: [address], name: name, seed: 1)
-    (timeout, attemptTimeout) = (.hour, .hour)
+    timeout = .hour
+    attemptTimeout = .hour
   }
 }
 

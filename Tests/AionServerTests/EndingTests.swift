@@ -121,7 +121,8 @@ final class EndingTests: Sendable {
   @Test("A call that outlasts the stop keeps the directory locked, and its end can be awaited")
   func lateCall() async throws {
     let server = try await start()
-    let (engine, plane) = (HangingEngine(), [server].client)
+    let engine = HangingEngine()
+    let plane = [server].client
     let host = try await members.startHosts(["x"], engine: engine, on: plane)[0]
     try await server.client.createTable("t", in: .default, shards: 1)
     await engine.isCalled.wait()

@@ -108,7 +108,7 @@ struct HoldCommandTests {
       }
       try await keepLooking(for: "the late write") { try await status() != nil }
       #expect(try await status() == Array("0".utf8))
-      // Where nobody collects orphans, it would wait for the hour.
+      // If no process collects the ended child, aionctl would wait for all of --kill-after.
       holder.signal(SIGKILL)
       _ = try await holder.end()
     }
@@ -134,7 +134,8 @@ struct HoldCommandTests {
       }
       for write in ["put a 2", "delete a"] {
         let late = try await run("$CTL metadata \(write) --fenced")
-        #expect(late.exitCode != 0 && late.errors.contains("cluster"), "\(late.errors)")
+        #expect(late.exitCode != 0)
+        #expect(late.errors.contains("cluster"))
         let outside = try await run("unset AION_HOLD_CLUSTER; $CTL metadata \(write) --fenced")
         #expect(outside.exitCode == 64, "\(outside.errors)")
       }
@@ -179,8 +180,9 @@ struct HoldCommandTests {
       }
       try rig.heal()
       former.signal(SIGCONT)
+      let possible: [Int32?] = fault == .killed ? [SIGKILL, 75] : [75]
       let status = try await former.end().exitCode
-      #expect(status == 75 || fault == .killed && status == SIGKILL)
+      #expect(possible.contains(status))
       rival.signal(SIGTERM)
       _ = try await rival.end()
       try await checkFences(from: start, on: plane)

@@ -130,7 +130,8 @@ package final class CountedLines: Sendable {
   private let found = Atomic<Int>(0)
 
   package init(with text: String, from level: Logger.Level = .warning) {
-    (self.text, self.level) = (text, level)
+    self.text = text
+    self.level = level
   }
 
   package var count: Int { found.load(ordering: .relaxed) }

@@ -29,7 +29,8 @@ struct HostedEngine: StagedNode {
   ) async throws {
     var configuration = configuration
     configuration.address = engine.address
-    (self.engine, self.patience) = (engine, patience)
+    self.engine = engine
+    self.patience = patience
     do { host = try await ShardHost.start(configuration, engine: engine, on: plane) } catch {
       await engine.close()
       throw error
