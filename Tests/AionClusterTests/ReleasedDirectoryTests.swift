@@ -56,9 +56,18 @@ struct ReleasedDirectoryTests {
     }
   }
 
-  @Test("A scheduled backup of 0.6.0 is known by its name, and has the state")
-  func scheduled() throws {
-    let fixture = Checkout.file("fixtures/releases/0.6.0").path
+  @Test("A directory of 0.7.0 opens whole, with its room and the writes under a hold")
+  func levelSix() async throws {
+    let state = try await state(of: "0.7.0")
+    #expect(state.featureLevel == 6)
+    #expect(state.metadataRoom == .mebibytes(512))
+    #expect(state.metadata(prefix: Array("done/".utf8)).entries.count == 2)
+  }
+
+  @Test(
+    "A scheduled backup is known by its name, and has the state", arguments: ["0.6.0", "0.7.0"])
+  func scheduled(by release: String) throws {
+    let fixture = Checkout.file("fixtures/releases/\(release)").path
     let name = try #require(
       try FileManager.default.contentsOfDirectory(atPath: fixture + "/scheduled").first)
     let state = try CatalogBackup(path: "\(fixture)/scheduled/\(name)").snapshot

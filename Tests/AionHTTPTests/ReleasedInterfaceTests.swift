@@ -8,7 +8,7 @@ struct ReleasedInterfaceTests {
 
   @Test(
     "Every route, parameter, member and type is still there, and no request needs more",
-    arguments: [("0.3.0", 59), ("0.4.0", 73), ("0.5.0", 73), ("0.6.0", 77)])
+    arguments: [("0.3.0", 59), ("0.4.0", 73), ("0.5.0", 73), ("0.6.0", 77), ("0.7.0", 82)])
   func kept(release: String, operations: Int) throws {
     let released = try OpenAPIFile("fixtures/releases/\(release)/openapi.json")
     #expect(released.operations.count == operations)

@@ -47,16 +47,16 @@ struct ReleasedLevelTests {
     }
   }
 
-  @Test("Every earlier release is frozen, and is among those of tools/test api and upgrade")
+  @Test("Every earlier release is frozen, and the last is that of tools/test api and upgrade")
   func complete() throws {
     let minor = try #require(Int(Release.version.split(separator: ".")[1]))
     #expect(
       frozen.releases.map(\.version) == (1..<minor).map { "0.\($0).0" },
       "freeze the last release, as fixtures/releases/README.md says")
     let script = try Checkout.text(of: "tools/lib/released.sh")
-    let notes = try Checkout.text(of: "Docs/Reference/Releases.md")
+    let notes = try Checkout.text(of: "CHANGELOG.md")
+    #expect(script.contains("previous_commit=\(frozen.last.commit)\n"))
     for release in frozen.releases {
-      #expect(script.contains("\"\(release.commit) \(release.level)\""))
       #expect(notes.contains("| \(release.version) | `\(release.commit)`"))
     }
   }

@@ -3,6 +3,7 @@ import AionLog
 import AionModel
 import AionNode
 import AionRaft
+import Foundation
 import Synchronization
 
 /// Several members on real threads and real files. Their network is a function call.
@@ -46,6 +47,24 @@ final class ReplicaGroup: Sendable {
       storage: storage, electionTicks: electionTicks, commitDelay: commitDelay)
     let ids = (1...count).map { ReplicaID($0) }
     for id in ids { try await group.open(id, .bootstrap(ids)) }
+    return group
+  }
+
+  /// Starts the members of a stopped group, on copies of their directories.
+  static func moved(from directories: [String]) async throws -> ReplicaGroup {
+    let group = ReplicaGroup(storage: DurableConfiguration())
+    for directory in directories {
+      let folder = try DataFolder()
+      try FileManager.default.copyItem(atPath: directory, toPath: folder.path)
+      guard let identity = try ReplicatedControlPlane.identity(at: folder.path) else { continue }
+      var configuration = ReplicaConfiguration(
+        identity: identity, beginning: .join, tick: .milliseconds(20))
+      configuration.isMoved = true
+      let plane = try await ReplicatedControlPlane.open(
+        at: folder.path, configuration: configuration,
+        delegate: Delegate(of: identity.replica, in: group))
+      group.change { $0.planes[identity.replica] = plane }
+    }
     return group
   }
 
