@@ -403,6 +403,13 @@ let tests: [Target] = [
       "AionCluster", "AionRPC", "AionServer", "AionEngineChecks", "AionSimulation", "StoreEngine",
       "AionInspection", "ClusterRig", "ServerSupport", "aionctl", "aionlog-cli", lifecycle, metrics,
     ]),
+  // The examples of the previous release's manual. Outside the package, like their readers' programs.
+  .testTarget(
+    name: "ReleasedExamplesTests",
+    dependencies: [
+      "AionCluster", "AionRPC", "AionServer", "AionSimulation", "AionInspection", lifecycle,
+      metrics,
+    ], packageAccess: false),
   // Outside the package, like the programs that still use these names.
   .testTarget(
     name: "FormerNamesTests",

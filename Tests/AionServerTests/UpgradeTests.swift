@@ -9,16 +9,17 @@ import StoreRig
 import TestSupport
 import Testing
 
-/// Runs where `aiond` of the earlier releases is at hand: `tools/test upgrade` builds them.
+/// Runs where `aiond` of the previous release is at hand: `tools/test upgrade` builds it.
 @Suite(
   "Upgrading a group of processes", .serialized, .timeLimit(.minutes(5)),
   .enabled(
-    if: EarlierRelease.all.count > 0, "AION_RELEASED names no program; run tools/test upgrade"))
+    if: PreviousRelease.isAtHand, "AION_RELEASED names no program; run tools/test upgrade"))
 struct UpgradeTests {
+  private let release = PreviousRelease()
+
   @Test(
-    "One after another is upgraded, one goes back and comes again; then the level is raised",
-    arguments: EarlierRelease.all)
-  func upgrade(from release: EarlierRelease) async throws {
+    "One after another is upgraded, one goes back and comes again; then the level is raised")
+  func upgrade() async throws {
     let released = release.program
     let today = try #require(ProgramPath.find("aiond"))
     try await ClusterRig.run(founders: 3, program: released) { rig in
@@ -41,7 +42,7 @@ struct UpgradeTests {
       _ = try await rig.leader()
       try await write()
       try await keepLooking(for: "the level of a new group") {
-        try await group.status().featureLevel == release.foundingLevel
+        try await group.status().featureLevel == release.level
       }
       for (number, program) in [(1, today), (1, released), (1, today), (2, today)] {
         try await run(number, program)
@@ -53,7 +54,7 @@ struct UpgradeTests {
       }
       try await run(3, today)
       #expect(
-        try await group.status().featureLevel == release.foundingLevel, "an upgrade keeps the level"
+        try await group.status().featureLevel == release.level, "an upgrade keeps the level"
       )
       // A member counts as ready once the leader has heard of it.
       try await rig.wait("the members' addresses are in the log") { pages in
@@ -75,8 +76,8 @@ struct UpgradeTests {
 
   @Test(
     "A store under load is upgraded in turn, and then notices a lost copy",
-    arguments: EarlierRelease.all.filter { $0.level >= 2 }, [false, true])
-  func store(of release: EarlierRelease, nodesFirst: Bool) async throws {
+    arguments: [false, true])
+  func store(nodesFirst: Bool) async throws {
     let aiond = try #require(ProgramPath.find("aiond"))
     let folder = try LoopbackMembers()
     defer { folder.remove() }
@@ -106,9 +107,8 @@ struct UpgradeTests {
   }
 
   @Test(
-    "An earlier aionctl saves a whole backup, or none",
-    arguments: EarlierRelease.all.filter { $0.level > .first })
-  func backup(by release: EarlierRelease) async throws {
+    "The previous aionctl saves a whole backup, or none")
+  func backup() async throws {
     try await ClusterRig.run(founders: 1) { rig in
       try await rig.client().putMetadata([1], value: [2])
       let file = try rig.directory(of: 1) + ".backup"
@@ -122,9 +122,8 @@ struct UpgradeTests {
   }
 
   @Test(
-    "A watch of a prefix goes on between an earlier release and this one",
-    arguments: EarlierRelease.all.filter { $0.level >= 2 })
-  func watch(at release: EarlierRelease) async throws {
+    "A watch of a prefix goes on between the previous release and this one")
+  func watch() async throws {
     let today = try #require(ProgramPath.find("aiond"))
     try await ClusterRig.run(founders: 1, program: release.program) { rig in
       let plane = rig.client()
@@ -144,9 +143,8 @@ struct UpgradeTests {
   }
 
   @Test(
-    "Typed values work on an earlier release, and its client follows transactions",
-    arguments: EarlierRelease.all.filter { $0.level >= 2 })
-  func transactions(beside release: EarlierRelease) async throws {
+    "Typed values work on the previous release, and its client follows transactions")
+  func transactions() async throws {
     try await ClusterRig.run(founders: 1, program: release.program) { rig in
       let (plane, numbers) = (rig.client(), Keyspace<Int>("n/"))
       func increment() async throws {
@@ -158,13 +156,7 @@ struct UpgradeTests {
       try await plane.put(7, at: "ab", in: numbers)
       #expect(try await plane.get("a", from: numbers) == nil)
       #expect(try await plane.observe("a", in: numbers).first { _ in true } == .some(nil))
-      if release.level < .checksConditions {
-        await #expect(throws: ClusterError.needsFeatureLevel(5, current: release.level)) {
-          try await increment()
-        }
-      } else {
-        try await increment()
-      }
+      try await increment()
       try rig.stop(1)
       try rig.start(1, running: try #require(ProgramPath.find("aiond")))
       _ = try await plane.propose(.raiseFeatureLevel(to: .newest))
@@ -181,9 +173,8 @@ struct UpgradeTests {
   }
 
   @Test(
-    "A group of an earlier release settles a cancelled write, and is told from another bootstrap",
-    arguments: EarlierRelease.all.filter { $0.level >= 2 })
-  func settling(at release: EarlierRelease) async throws {
+    "A group of the previous release settles a cancelled write, and is told from another bootstrap")
+  func settling() async throws {
     try await ClusterRig.run(founders: 3, program: release.program) { rig in
       let plane = RemoteControlPlane(rig.client)
       defer { Task { await plane.close() } }
@@ -215,8 +206,8 @@ struct UpgradeTests {
     }
   }
 
-  @Test("aionctl works on a group of an earlier release", arguments: EarlierRelease.all)
-  func earlierGroup(of release: EarlierRelease) async throws {
+  @Test("aionctl works on a group of the previous release")
+  func earlierGroup() async throws {
     try await ClusterRig.run(founders: 1, program: release.program) { rig in
       _ = try await rig.leader()
       func run(_ line: String) async throws -> Ended {
@@ -226,54 +217,17 @@ struct UpgradeTests {
         "databases create shop", "roles create anna", "nodes add a a:1", "nodes list", "txns",
         "shards place shop/7/0 a:leader", "tables list", "metadata list", "roles drop anna",
       ]
-      for line in lines + (release.level > .first ? ["upgrade --apply"] : []) {
+      for line in lines + ["upgrade --apply", "tables create shop.orders", "databases drop shop"] {
         let ended = try await run(line)
         #expect(ended.status == 0, "\(line): \(ended.errors)")
       }
-      let table = try await run("tables create shop.orders")
-      #expect(
-        release.level < 2 ? table.status == 1 && table.errors.contains("0A000") : table.status == 0,
-        "\(table.errors)")
-      #expect(try await run("databases drop shop").status == 0)
-    }
-  }
-
-  @Test("An earlier release grants nothing to the role keys", arguments: EarlierRelease.all)
-  func roleKeys(at release: EarlierRelease) async throws {
-    try await ClusterRig.runSecurely(founders: 1, program: release.program) { rig, certificates in
-      let made = try await Ended(
-        "aionctl",
-        ["certs", "client", "billing", "--role", "keys", "--write", "billing/"]
-          + ["--directory", certificates.folder])
-      try #require(made.status == 0, "\(made.errors)")
-      let asHolder = rig.clientOptions.map {
-        $0.replacing("client-operator", with: "client-billing")
-      }
-      for line in [["nodes", "list"], ["databases", "create", "shop"]] {
-        let refused = try await Ended("aionctl", line + asHolder)
-        #expect(refused.errors.contains("28000"), "\(line): \(refused.errors)")
-        #expect(try await Ended("aionctl", line + rig.clientOptions).status == 0)
-      }
-    }
-    let folder = try LoopbackMembers()
-    defer { folder.remove() }
-    let tokens = "\(folder.folder)/tokens"
-    let line = "keys \(String(repeating: "k", count: 40)) write=billing/\n"
-    try line.write(toFile: tokens, atomically: true, encoding: .utf8)
-    try FileManager.default.setAttributes([.posixPermissions: 0o600], ofItemAtPath: tokens)
-    try await ClusterRig.run(
-      founders: 1, program: release.program, settings: ["AIOND_TOKENS": tokens]
-    ) { rig in
-      #expect(try rig.exitStatus(of: 1) != 0)
-      let log = try rig.log(of: 1)
-      #expect(log.contains("line 1"), "\(log)")
     }
   }
 
   @Test(
-    "A group that is founded with an earlier release goes to the level that all know",
-    arguments: EarlierRelease.all, [1, 2])
-  func mixedFounders(with release: EarlierRelease, count: Int) async throws {
+    "A group that is founded with the previous release goes to the level that all know",
+    arguments: [1, 2])
+  func mixedFounders(count: Int) async throws {
     let today = try #require(ProgramPath.find("aiond"))
     let program = try ClusterRig.script(
       "case \"$*\" in *'--name n'[1-\(count)]*) exec \(release.program) \"$@\";; "
@@ -291,51 +245,18 @@ struct UpgradeTests {
       await group.close()
     }
   }
-
-  @Test(
-    "A directory that a long name has made unreadable for its own release is restored, and opens",
-    arguments: EarlierRelease.all.filter { $0.level == 1 }, [70_000, 2_000_000])
-  func longName(by release: EarlierRelease, length: Int) async throws {
-    try await ClusterRig.run(founders: 1, program: release.program) { rig in
-      _ = try await rig.leader()
-      let group = RemoteControlPlane(rig.client)
-      try await group.upsertNode(NodeDescriptor(id: "n", rpcEndpoint: "a:1"))
-      let name = String(repeating: "a", count: length)
-      try await group.manage(.add(PeerIdentity(replica: 9, name: name, address: "127.0.0.1:1")))
-      try rig.stop(1)
-      try await ClusterRig.run(founders: 1, options: ["--restore", try rig.directory(of: 1)]) {
-        let nodes = try await RemoteControlPlane($0.client).nodes()
-        #expect(nodes.count == 1)
-      }
-      try rig.start(1, running: try #require(ProgramPath.find("aiond")))
-      _ = try await rig.leader()
-      #expect(try await group.nodes().count == 1)
-      #expect(try await group.manage(.remove(9)).members.count == 1)
-      await group.close()
-    }
-  }
 }
 
-/// `aiond` of an earlier release.
-struct EarlierRelease: CustomTestStringConvertible {
+/// The programs of the release before this one.
+struct PreviousRelease {
+  static let isAtHand = ProcessInfo.processInfo.environment["AION_RELEASED"] != nil
+
+  let version = "0.7.0"
   /// The highest feature level that it knows.
-  let level: FeatureLevel
-  let program: String
+  let level: FeatureLevel = 6
+  /// Its `aiond`.
+  let program = ProcessInfo.processInfo.environment["AION_RELEASED"] ?? ""
 
-  var testDescription: String { program }
-  /// The programs of 0.2.0 say 0.1.0, too.
-  var version: String { level < 2 ? "0.1.0" : "0.\(level.rawValue + 1).0" }
-  /// The level of a group that this release founds.
-  var foundingLevel: FeatureLevel { level < 2 ? .first : level }
   var aionctl: String { program.dropLast("aiond".count) + "aionctl" }
-
   var store: String { program.dropLast("aiond".count) + "sharded-store" }
-
-  /// From lines `LEVEL PATH` in the environment.
-  static let all: [EarlierRelease] =
-    (ProcessInfo.processInfo.environment["AION_RELEASED"] ?? "").split(separator: "\n").compactMap {
-      let words = $0.split(separator: " ", maxSplits: 1)
-      guard words.count == 2, let level = UInt32(words[0]) else { return nil }
-      return EarlierRelease(level: FeatureLevel(level), program: String(words[1]))
-    }
 }

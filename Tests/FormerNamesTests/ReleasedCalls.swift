@@ -4,8 +4,8 @@ import AionNode
 import AionRaft
 import AionSimulation
 
-/// The calls of earlier releases about which `tools/test api` has findings. They are never run: the
-/// check is that they compile.
+/// The calls of releases before 0.7.0 that have other signatures now. They are never run: the check
+/// is that they compile.
 @available(*, deprecated, message: "uses the former names")
 enum ReleasedCalls {
   static func catalog(_ batch: CommandBatch, _ outcome: BatchOutcome) {

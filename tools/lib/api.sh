@@ -1,4 +1,4 @@
-# Compares the public Swift declarations with those of each release.
+# Compares the public Swift declarations with those of the previous release.
 #
 # This calls the toolchain's API digester itself. `swift package diagnose-api-breaking-changes` skips the
 # modules that a product only re-exports, such as AionCatalog.
@@ -57,24 +57,21 @@ findings() {
     rm -f "$report"
     quietly digester -diagnose-sdk -input-paths "$build_directory/released/$1/$module.json" \
       -input-paths "$build_directory/api/$module.json" -o "$report" || fail "$module cannot be compared (above)."
-    # Command and CommandOutcome may gain cases.
-    sed -E "/^(\/\*|$)/d; /^EnumElement Command(Outcome)?\..* has been added/d; s/^/$module: /" "$report"
+    # Every enum but ClusterError may gain cases.
+    sed -E "/^(\/\*|$)/d; /^EnumElement ClusterError\./!{/^EnumElement .* has been added/d;}; s/^/$module: /" "$report"
   done
 }
 
 check_api() {
-  local release commit status=0
+  local found=$build_directory/api/findings.txt
   require_packages jq
   AION_ONLY=$(public_modules HEAD | tr ' ' ,) exclusively build "the libraries"
   rm -rf "$build_directory/api"
   mkdir -p "$build_directory/api"
-  for release in "${releases[@]}"; do
-    commit=${release% *}
-    say "Comparing the API with commit $commit …"
-    describe_release "$commit"
-    findings "$commit" >"$build_directory/api/$commit.txt"
-    if grep -vxFf "$package_root/fixtures/releases/accepted-findings.txt" "$build_directory/api/$commit.txt"; then status=1; fi
-  done
-  [[ $status -eq 0 ]] || fail "a released program may no longer compile (above). Keep the old name, deprecated." \
-    "If a finding breaks no source, add it to fixtures/releases/accepted-findings.txt with the reason."
+  say "Comparing the API with commit $previous_commit …"
+  describe_release "$previous_commit"
+  findings "$previous_commit" >"$found"
+  ! grep -vxFf "$package_root/fixtures/releases/accepted-findings.txt" "$found" ||
+    fail "a program of the previous release may no longer compile (above). If a finding breaks no call that its" \
+      "manual shows, or CHANGELOG.md has the step, add it to fixtures/releases/accepted-findings.txt with the reason."
 }

@@ -1,8 +1,7 @@
-# Programs of the releases that every later one works with, built once from their commits.
+# Programs of releases, built once from their commits.
 
-# Those of Docs/Reference/Releases.md, the oldest first: the commit, and the highest feature level that it knows.
-releases=("018fed0 0" "0d31ef4 1" "9f1af95 2" "7ff2fded 3" "78764ac0 4" "8a1e764c 5")
-[[ -z ${AION_TWO_RELEASES:-} ]] || releases=("${releases[0]}" "${releases[${#releases[@]} - 1]}")
+# The last release of CHANGELOG.md, from which programs and groups come to this one.
+previous_commit=85ab215e
 
 # The releases take turns in one folder, so that the packages they depend on are compiled once.
 released_sources=$build_directory/released/aion-cluster
@@ -23,9 +22,9 @@ build_released() {
     -Xswiftc -Onone -Xcc -O0 "$@" >&2 || fail "the build failed (above)."
 }
 
-# released_program NAME [COMMIT]: builds it, unless it is there, and prints its path. By default the oldest.
+# released_program NAME [COMMIT]: builds it, unless it is there, and prints its path. By default the previous release.
 released_program() {
-  local commit=${2:-${releases[0]% *}}
+  local commit=${2:-$previous_commit}
   local program=$build_directory/released/$commit/$1
   if [[ ! -x $program ]]; then
     say "Building $1 of commit $commit …"

@@ -6,15 +6,16 @@ import TestSupport
 import Testing
 
 @Suite(
-  "Earlier releases, old data and backups", .serialized, .timeLimit(.minutes(20)),
+  "The previous release, old data and backups", .serialized, .timeLimit(.minutes(20)),
   .enabled(
-    if: EarlierRelease.all.count > 0, "AION_RELEASED names no program; run tools/test upgrade"))
+    if: PreviousRelease.isAtHand, "AION_RELEASED names no program; run tools/test upgrade"))
 struct DirectoryUpgradeTests {
-  @Test("No release opens or clears a directory whose files are half moved")
+  private let release = PreviousRelease()
+
+  @Test("The previous release neither opens nor clears a directory whose files are half moved")
   func halfMoved() async throws {
     try await Machine.run { machine in
       let (image, half) = (machine.data + "-image", machine.data + "-half")
-      // At the first feature level, so that each release could open it.
       let plane = try await DurableControlPlane.open(at: image, configuration: .init(nodeID: "a"))
       try await plane.upsertRole(ClusterRoleDescriptor(name: "ada"))
       await plane.close()
@@ -30,12 +31,10 @@ struct DirectoryUpgradeTests {
         // So far the directory is whole.
         if FileManager.default.contents(atPath: machine.data + "/identity") != nil { continue }
         try machine.copy(machine.data, to: half)
-        for release in EarlierRelease.all {
-          for restore in release.level == .first ? [[]] : [[], ["--restore", image]] {
-            let options = ["--data", half, "--name", "a", "--listen", "127.0.0.1:0", "--http", ""]
-            let ended = try await Ended(release.program, options + restore)
-            #expect([74, 78].contains(ended.status), "step \(step), \(release.program): \(ended)")
-          }
+        for restore in [[], ["--restore", image]] {
+          let options = ["--data", half, "--name", "a", "--listen", "127.0.0.1:0", "--http", ""]
+          let ended = try await Ended(release.program, options + restore)
+          #expect([74, 78].contains(ended.status), "step \(step), \(release.program): \(ended)")
         }
         let folder = try #require(try TargetDirectory(half, request: SetAside()).vacate(at: .now))
         #expect(try Survivors(in: [folder]).snapshot.roles().map(\.name) == ["ada"], "step \(step)")
@@ -46,9 +45,8 @@ struct DirectoryUpgradeTests {
   }
 
   @Test(
-    "The backups of release 0.6.0 are rotated after the upgrade",
-    arguments: EarlierRelease.all.filter { $0.level == 5 })
-  func adoption(from release: EarlierRelease) async throws {
+    "The backups of the previous release are rotated after the upgrade")
+  func adoption() async throws {
     try await Machine.run { machine in
       let options =
         machine.settings + ["--http", "", "--backup-interval", "1s", "--backup-keep", "2"]

@@ -1,0 +1,47 @@
+import AionInspection
+
+func backUp(_ plane: DurableControlPlane, to file: String, newDirectory: String) async throws {
+  try await plane.backup(to: file)
+
+  let report = try await DurableControlPlane.restore(file, into: newDirectory)
+  for doubt in report.doubts { print("warning:", doubt) }
+}
+
+func bringBack(on plane: DurableControlPlane, file: String) async throws {
+  try await plane.restoreDatabase("shop", fromFile: file)
+}
+
+func watch(_ plane: DurableControlPlane, log: @escaping @Sendable (String) -> Void) async throws {
+  let events = plane.events()
+  Task { for await event in events { log(event.description) } }
+  try await plane.untilFailed()
+}
+
+func inspect(directory: String, version: CatalogVersion) throws -> (ClusterSnapshot, [LogIndex]) {
+  let reader = try DirectoryReader(at: directory)
+  let verification = try reader.verify()
+  if !verification.isIntact { print(verification) }
+
+  let past = try reader.state(atVersion: version)
+  var refused: [LogIndex] = []
+  try reader.forEachEntry { entry in
+    if case .failure = entry.outcome { refused.append(entry.index) }
+  }
+  return (past, refused)
+}
+
+func openCarefully(directory: String) async throws -> DurableControlPlane {
+  var configuration = DurableConfiguration()
+  configuration.mustExist = true
+  configuration.refusesCopies = true
+  configuration.maximumFeatureLevel = 5
+  let plane = try await DurableControlPlane.open(at: directory, configuration: configuration)
+  return plane
+}
+
+func openWithBackups(directory: String, folder: String) async throws -> DurableControlPlane {
+  var configuration = DurableConfiguration()
+  configuration.backups = BackupSchedule(folder: folder, every: .seconds(3_600), keep: 48)
+  let plane = try await DurableControlPlane.open(at: directory, configuration: configuration)
+  return plane
+}
