@@ -26,7 +26,7 @@ struct RepositoryTests {
   @Test("Pages and comments name only files that are there")
   func references() throws {
     let rule = DeadReferenceRule(exists: repository.contains)
-    for page in ["README.md"] + pages(under: "Docs") + pages(under: "fixtures") {
+    for page in ["README.md", "CHANGELOG.md"] + pages(under: "Docs") + pages(under: "fixtures") {
       report(rule.findings(inPage: page, text: try repository.text(of: page)))
     }
     for file in try Repository.swiftFiles.get() where !file.path.hasPrefix("Tests/TidyTests/") {
@@ -142,7 +142,7 @@ struct RepositoryTests {
   @Test("Links name only headings that are there")
   func anchors() throws {
     let rule = DeadReferenceRule(exists: repository.contains)
-    for page in ["README.md"] + pages(under: "Docs") {
+    for page in ["README.md", "CHANGELOG.md"] + pages(under: "Docs") {
       for (file, anchor) in rule.links(in: try repository.text(of: page), of: page) {
         guard let anchor, repository.contains(file) else { continue }
         let anchors = rule.anchors(in: try repository.text(of: file))
@@ -232,7 +232,8 @@ struct RepositoryTests {
   @Test("The top level holds what the house style lists, and nothing else")
   func topLevel() throws {
     let allowed: Set<String> = [
-      "Docs", "LICENSE", "Package.resolved", "Package.swift", "README.md", "Sources", "Tests",
+      "CHANGELOG.md", "Docs", "LICENSE", "Package.resolved", "Package.swift", "README.md",
+      "Sources", "Tests",
       "fixtures", "tools",
     ]
     for name in try repository.topLevel where !allowed.contains(name) {

@@ -1,6 +1,6 @@
 /// The release of aion-cluster that a program was built from.
 public enum Release {
-  /// The name of the release (Docs/Reference/Releases.md). Files and messages have their own
+  /// The name of the release (CHANGELOG.md). Files and messages have their own
   /// versions.
-  public static let version = "0.7.0"
+  public static let version = "0.8.0"
 }
