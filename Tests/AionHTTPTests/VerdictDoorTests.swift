@@ -94,7 +94,7 @@ struct VerdictDoorTests {
     try await new.aionctl("metadata put key value")
     let save = "snapshot save \(members.folder)/backup"
     try await new.aionctl(save + " --confirmed", exiting: 1)
-    #expect(try await new.aionctl(save).contains("warning: nodes have copies"))
+    #expect(try await new.aionctl(save, exiting: 3).contains("warning: nodes have copies"))
     #expect(try await new.aionctl(save, exiting: 1).contains("name a new file"))
     await host.stop(within: .zero)
     await new.close()

@@ -67,6 +67,16 @@ struct InspectorTests {
     #expect(lines[5].contains("upsert node node-5 at \"10.0.0.1:5\""), "\(lines[5])")
   }
 
+  @Test("state --save exits with 3 for an unconfirmed state, and replaces no file with it")
+  func unconfirmedBackup() throws {
+    let (member, file) = (Checkout.file("fixtures/releases/0.7.0/group/a").path, folder.path + "/f")
+    #expect(try run("state", member, "--save", file).exitCode == 3)
+    #expect(try run("state", data, "--save", file).exitCode == 0)
+    let confirmed = FileManager.default.contents(atPath: file)
+    #expect(try run("state", member, "--save", file).exitCode == 74)
+    #expect(FileManager.default.contents(atPath: file) == confirmed)
+  }
+
   @Test("dump never shows a password's hash")
   func redacts() throws {
     for arguments in [["dump", data], ["dump", data, "--json"]] {

@@ -23,7 +23,8 @@ struct AionCtl: AsyncParsableCommand {
 
       Exit codes: 0 done; 1 refused, with the reason on standard error; 2 no server can be \
       reached, or the outcome of a change is not known; 3 and 4 there is a problem with the group \
-      (status --check), or 3 a node cannot be emptied (nodes drain --forecast); 5 done in part \
+      (status --check), or 3 a node cannot be emptied (nodes drain --forecast), or 3 the backup is \
+      unconfirmed (snapshot save); 5 done in part \
       (maintenance, databases restore, nodes drain --wait), or the change of a shard goes on; \
       64 wrong options, variables or \
       context; 74 done, but the output could not be written.

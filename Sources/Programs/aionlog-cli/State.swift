@@ -22,8 +22,10 @@ struct State: ParsableCommand {
         aionlog state /backup/aion-2026-03-01 | grep ^database
         aionlog state /var/lib/aion --at 2026-03-01T12:30 --json | grep '"record":"shard"'
 
-      Exit codes: 0 success; 2 the directory does not have that state, or is corrupt; 64 the \
-      command line is wrong; 74 the backup cannot be written.
+      A state that may lack acknowledged writes is saved as unconfirmed, and replaces no file.
+
+      Exit codes: 0 success; 2 the directory does not have that state, or is corrupt; 3 the backup \
+      is saved, but unconfirmed; 64 the command line is wrong; 74 the backup cannot be written.
       """)
 
   @Argument(help: "The data directory, or a backup.")
@@ -50,10 +52,15 @@ struct State: ParsableCommand {
   }
 
   func run() throws {
+    var isUnconfirmed = false
     try reportingFaults {
       let state = try StateAtMoment(in: directory, at: at?.moment, includesUndecided: true)
       if let remark = state.remarkOnUndecided { StandardError.print("aionlog: \(remark)") }
-      if let save { try write(try state.backup(), to: save) }
+      if let save {
+        let backup = try state.backup()
+        try write(backup, to: save)
+        isUnconfirmed = backup.isUnconfirmed
+      }
       var output = Output()
       output.line(format.isJSON ? state.fields.description : state.words)
       if save == nil {
@@ -64,9 +71,16 @@ struct State: ParsableCommand {
       output.flush()
       return report([state.missingEnd])
     }
+    if isUnconfirmed { throw ExitCode(3) }
   }
 
   private func write(_ backup: CatalogBackup, to file: String) throws {
+    guard !backup.isUnconfirmed || !NamedFile.isTaken(file) else {
+      StandardError.print(
+        "aionlog: nothing was saved: the state is unconfirmed, so \(file) may have writes that it "
+          + "lacks. To save it anyway, name a new file")
+      throw ExitCode(74)
+    }
     // It has the hashes of passwords.
     do { try NamedFile.write(backup.encoded(), to: file, isSecret: true) } catch {
       StandardError.print("aionlog: \(error)")

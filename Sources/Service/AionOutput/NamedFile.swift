@@ -37,6 +37,12 @@ public enum NamedFile {
     }
   }
 
+  /// Whether `write` would replace a file. Follows a symbolic link.
+  package static func isTaken(_ path: String) -> Bool {
+    var status = stat()
+    return stat(path, &status) == 0 && status.st_mode & S_IFMT == S_IFREG
+  }
+
   /// The permissions of a file, as for chmod(1); nil if the file does not exist.
   package static func permissions(of path: String) -> Int? {
     var status = stat()

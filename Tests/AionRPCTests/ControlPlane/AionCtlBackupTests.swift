@@ -66,12 +66,23 @@ final class AionCtlBackupTests {
     write()
     #expect(try await save("--confirmed").exitCode == 1)
     #expect(!FileManager.default.fileExists(atPath: file.path))
-    #expect(try await save().exitCode == 0)
+    #expect(try await save().exitCode == 3)
     let verified = try await verify()
     #expect(verified.exitCode == 0 && verified.errors.contains("no leader has"), "\(verified)")
     #expect(verified.output.contains("DIGEST\n"), "\(verified)")
     #expect(try await verify("--json").output.contains(#""unconfirmed":true"#))
     #expect(try await verify("--confirmed").exitCode == 1)
+  }
+
+  @Test("A state that no leader has confirmed replaces no file")
+  func keepsFile() async throws {
+    write()
+    let good = Data("the last good backup".utf8)
+    try good.write(to: file)
+    let refused = try await save()
+    #expect(refused.exitCode == 1)
+    #expect(refused.errors.contains("name a new file"))
+    #expect(try Data(contentsOf: file) == good)
   }
 
   @Test("A blank backup is not verified, nor one from the future unless this clock is trusted")

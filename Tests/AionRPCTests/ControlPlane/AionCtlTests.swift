@@ -100,7 +100,7 @@ struct AionCtlTests {
       servers += ["-s", "127.0.0.1:\(port)"]
     }
     let told = try await Program.saveWithoutLeader([file.path] + servers)
-    #expect(told.exitCode == 0, "\(told)")
+    #expect(told.exitCode == 3, "\(told)")
     let warning = "no leader is known; this is one member's state, up to entry 1"
     #expect(told.errors.contains(warning), "\(told)")
     #expect(told.output.contains("\(shared.snapshot.digest)"), "\(told)")

@@ -4,12 +4,6 @@ import AionOutput
 import AionRPC
 import ArgumentParser
 
-#if canImport(FoundationEssentials)
-  import FoundationEssentials
-#else
-  import Foundation
-#endif
-
 struct Snapshot: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "snapshot",
@@ -26,11 +20,12 @@ struct Snapshot: AsyncParsableCommand {
         contains password hashes, so only its owner can read it.
 
         If no leader is known, the newest state among the members that answer is saved. It may \
-        lack acknowledged writes, so the file is marked as unconfirmed, and a warning says so. A \
-        member that was removed, or has received nothing from its group, gives no backup.
+        lack acknowledged writes, so it is marked as unconfirmed, and replaces no file. The same \
+        holds for a catalog that is behind its hosts; if that is empty, nothing is saved. A member \
+        that was removed, or has received nothing from its group, gives no backup.
 
-        A catalog that is behind its hosts is also marked as unconfirmed, and replaces no file. \
-        If it is empty, nothing is saved.
+        Exit codes: 0 saved; 1 refused, and nothing is saved; 2 no member can be reached; 3 \
+        saved, but unconfirmed.
         """)
 
     @Argument(
@@ -62,8 +57,12 @@ struct Snapshot: AsyncParsableCommand {
           "aionctl: warning: \(refusal.message.shown): this one does not count for the alerts, and "
             + "it fails once a role has a password. Give the job the role reader")
       }
-      guard file != "-" else { return StandardError.print(connection.printing.text(of: sheet)) }
-      connection.printing.print(sheet)
+      if file == "-" {
+        StandardError.print(connection.printing.text(of: sheet))
+      } else {
+        connection.printing.print(sheet)
+      }
+      if backup.isUnconfirmed { throw ExitCode(3) }
     }
 
     private enum Source {
@@ -109,14 +108,18 @@ struct Snapshot: AsyncParsableCommand {
           "nodes have copies that this catalog does not know, so it was emptied or rolled back; "
           + "keep your earlier backups, and see aionctl status"
         guard !confirmed, !state.isEmpty else { throw Self.refusal(reason) }
-        guard !FileManager.default.fileExists(atPath: file) else {
-          throw Self.refusal("\(reason). To save it anyway, name a new file")
-        }
+        try requireNewFile(because: reason)
         StandardError.print("aionctl: warning: \(reason)")
         var marked = backup
         marked.isUnconfirmed = true
         return marked
       }
+    }
+
+    /// The file may be the only copy of writes that an unconfirmed state lacks.
+    private func requireNewFile(because reason: String) throws(ClusterError) {
+      guard file != "-", NamedFile.isTaken(file) else { return }
+      throw Self.refusal("\(reason). To save it anyway, name a new file")
     }
 
     /// The state that a leader confirms; without a leader, the member with the newest state.
@@ -143,6 +146,8 @@ struct Snapshot: AsyncParsableCommand {
             + "state without --confirmed")
       }
       try Self.requireKnownLevel(of: newest.status)
+      try requireNewFile(
+        because: "no leader confirms the state, so \(file) may have writes that it lacks")
       return .member(newest.address, newest.status)
     }
 
