@@ -83,8 +83,8 @@ struct SettingTests {
 
   private static let refused = Answer.list(
     """
-    SET TimeZone='Europe/Berlin' // SET TIME ZONE 2 // SHOW TimeZone => warning warning UTC
-    SELECT set_config('TimeZone', 'Asia/Tokyo', false) => warning UTC
+    SET TimeZone='Europe/Berlin' // SET TIME ZONE 2 // SHOW TimeZone => 0A000 0A000 UTC
+    SELECT set_config('TimeZone', 'Asia/Tokyo', false) => 0A000
     BEGIN; SET LOCAL TIME ZONE 'Europe/Berlin' => 0A000
     SET transform_null_equals = on // SET array_nulls = off // SET array_nulls = on => 55P02 55P02
     SET aion.nosuch = 1 // SET enable_nosuch = on // SET geqo = 7 => 42704 42704 22023
@@ -144,9 +144,10 @@ struct SettingTests {
     #expect(try answers("\(many) // SET my.n1 = 2 // SET my.more = 1 // SHOW my.n1") == "54000 2")
   }
 
-  @Test("A client that sets another time zone is told the one that holds")
-  func replayedZone() throws {
-    #expect(try reader.run("SET TimeZone='Europe/Berlin'").contains("TimeZone is UTC"))
+  @Test("Another time zone in PGTZ refuses the connection")
+  func chosenZone() throws {
+    #expect(throws: PostgresError.self) { try answers("", ["timezone": "Asia/Tokyo"]) }
+    #expect(try answers("SHOW TimeZone", ["timezone": "UTC"]) == "UTC")
   }
 
   @Test("The time zone that JDBC sends unasked gets a warning")

@@ -27,7 +27,7 @@ extension Session {
         answer.rows.append([setting.name, try settings.value(of: setting.name), setting.summary])
       }
     case .set(let assignments, let isLocal):
-      for assignment in assignments { answer.more += try set(assignment, isLocal: isLocal) }
+      for assignment in assignments { try set(assignment, isLocal: isLocal) }
       if isLocal, !transaction.isOpen, !hasStatementsLeft {
         answer.more += warning(.noBlock(for: "SET LOCAL and SET TRANSACTION"))
       }

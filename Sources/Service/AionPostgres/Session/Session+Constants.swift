@@ -11,7 +11,7 @@ extension Session {
       case .literal(let text, _): row.append(text)
       case .call(.set, let arguments):
         let isLocal = try SQLType.bool.value(of: arguments[2]) == SQLValue(true)
-        answer.more += try set(Assignment(arguments[0], arguments[1]), isLocal: isLocal)
+        try set(Assignment(arguments[0], arguments[1]), isLocal: isLocal)
         row.append(try settings.value(of: arguments[0]))
       case .call(let function, let arguments):
         row.append(try value(of: function, arguments))

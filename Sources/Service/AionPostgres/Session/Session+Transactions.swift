@@ -31,7 +31,7 @@ extension Session {
       transaction.isOpen
       ? warning(PostgresError("25001", "there is already a transaction in progress")) : []
     transaction.open()
-    for mode in modes { _ = try set(mode, isLocal: true) }
+    for mode in modes { try set(mode, isLocal: true) }
     return warnings
   }
 
@@ -56,19 +56,11 @@ extension Session {
     return answer
   }
 
-  /// - Returns: Notices and parameter reports for the client.
-  mutating func set(
-    _ assignment: Assignment, isLocal: Bool
-  ) throws(PostgresError) -> [BackendMessage] {
-    // pgbouncer forwards a client's startup time zone as `SET`, and disconnects on an error.
-    if assignment.isOtherZone, !isLocal {
-      return warning(.staysUTC) + [.parameterStatus(name: "TimeZone", value: "UTC")]
-    }
+  mutating func set(_ assignment: Assignment, isLocal: Bool) throws(PostgresError) {
     var new = settings
     try new.set(assignment.name, to: assignment.value, isLocal: isLocal)
     try transaction.checkModes(from: settings, to: new)
     settings = new
-    return []
   }
 
   func warning(_ warning: PostgresError) -> [BackendMessage] {
@@ -87,8 +79,4 @@ extension Session {
       return .parameterStatus(name: setting.name, value: value)
     }
   }
-}
-
-extension PostgresError {
-  static let staysUTC = PostgresError("01000", "TimeZone stays UTC: no other one is offered")
 }

@@ -87,9 +87,10 @@ package struct Session: Sendable {
     var messages: [BackendMessage] = []
     for option in try startup.options() { try settings.open(with: option.name, option.value) }
     for parameter in startup.settings {
-      // JDBC always sends its machine's time zone, and converts times by their offsets.
-      if Assignment(parameter.name, parameter.value).isOtherZone {
-        messages += warning(.staysUTC)
+      // JDBC always sends its machine's time zone, and converts times by their offsets. A zone that
+      // a user has chosen by PGTZ comes as `timezone`, and is refused.
+      if parameter.name == "TimeZone", !SessionSetting.isUTC(parameter.value) {
+        messages += warning(PostgresError("01000", "TimeZone stays UTC: no other one is offered"))
         continue
       }
       try settings.open(with: parameter.name, parameter.value)

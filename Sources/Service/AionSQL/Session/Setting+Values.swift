@@ -66,7 +66,7 @@ extension SessionSetting {
   }
 
   /// Whether the zone is a name of UTC or an offset of zero.
-  static func isUTC(_ zone: String) -> Bool {
+  package static func isUTC(_ zone: String) -> Bool {
     var rest = zone.asciiSmall.trimmingPrefix("etc/")
     if ["uct", "universal", "zulu", "greenwich"].contains(rest) { return true }
     if rest.hasPrefix("utc") || rest.hasPrefix("gmt") { rest = rest.dropFirst(3) }
@@ -88,12 +88,5 @@ extension SessionSetting {
     let unit = text.dropFirst(digits.count).drop { $0 == " " }
     guard let number = Double(digits), let factor = units[String(unit)] else { return nil }
     return Int32(exactly: (number * factor).rounded(.toNearestOrEven)).map(Int.init)
-  }
-}
-
-extension Assignment {
-  /// Whether the assignment sets a time zone other than UTC.
-  package var isOtherZone: Bool {
-    name.asciiSmall == "timezone" && value.map(SessionSetting.isUTC) == false
   }
 }
