@@ -66,6 +66,34 @@ struct ChangeTests {
       refusal("ALTER ROLE root PASSWORD 'mine'", by: guest) == "permission denied to alter role")
   }
 
+  @Test("A reader that takes the name of an owner cannot change the owner's database")
+  func borrowedOwner() {
+    let guest = SessionUser("anna", as: .reader)
+    for text in ["DROP DATABASE shop", "ALTER DATABASE shop ALLOW_CONNECTIONS false"] {
+      #expect(refusal(text, by: guest) == "must be owner of database shop", "\(text)")
+    }
+  }
+
+  @Test(
+    "CREATEROLE cannot log in as the owner of a database, also of a kept one",
+    arguments: [false, true])
+  func takenOwner(isDropped: Bool) throws {
+    let ledger = CreateDatabaseRequest(name: "ledger", owner: "postgres")
+    try source.apply(CommandBatch(.raiseFeatureLevel(to: .newest)))
+    try source.apply(CommandBatch([.role("eve", password: "x"), .role("carl", password: "y")]))
+    try source.apply(CommandBatch(.createDatabase(ledger, createdAt: .epoch)))
+    let (eve, root) = (try user("eve") { $0.canCreateRole = true }, try user("root"))
+    for name in isDropped ? ["shop", "ledger"] : [] {
+      try source.apply(CommandBatch(try commands("DROP DATABASE \(name)", by: root)))
+    }
+    for text in ["CREATE ROLE Postgres LOGIN PASSWORD 'mine'", "ALTER ROLE anna PASSWORD 'mine'"] {
+      #expect(refusal(text, by: eve)?.contains("the owner of a database") == true, "\(text)")
+      #expect(refusal(text, by: root) == nil, "\(text)")
+    }
+    #expect(refusal("ALTER ROLE anna CONNECTION LIMIT 3", by: eve) == nil)
+    #expect(refusal("ALTER ROLE carl PASSWORD 'reset'", by: eve) == nil)
+  }
+
   @Test("CREATEROLE makes no superusers and touches none")
   func createRole() throws {
     let anna = try user("anna") { $0.canCreateRole = true }

@@ -45,8 +45,11 @@ package struct SessionUser: Hashable, Sendable {
     mayChangeOwnPassword = mayWrite
   }
 
+  /// Only a password proves a name; other clients choose theirs freely.
+  func owns(_ database: DatabaseDescriptor) -> Bool { isRole && database.isOwned(by: name) }
+}
+
+extension DatabaseDescriptor {
   /// Role names are compared as in the catalog, ignoring ASCII case.
-  func owns(_ database: DatabaseDescriptor) -> Bool {
-    FoldedName(database.owner) == FoldedName(name)
-  }
+  func isOwned(by name: String) -> Bool { FoldedName(owner) == FoldedName(name) }
 }

@@ -32,12 +32,16 @@ extension RoleStatement {
       var role = ClusterRoleDescriptor(name: name)
       for option in options { try option.apply(to: &role, hash: hash) }
       try Self.check(role.isSuperuser, user)
+      try Self.checkTakesNoDatabase(as: name, in: state, user)
       return [.upsertRole(role)]
     case .alter(let name, let options):
-      var role = try Self.role(name.isEmpty ? user.name : name, in: state)
-      let wasSuperuser = role.isSuperuser
+      let old = try Self.role(name.isEmpty ? user.name : name, in: state)
+      var role = old
       for option in options { try option.apply(to: &role, hash: hash) }
-      if !isOwnPassword(of: user.name) { try Self.check(wasSuperuser || role.isSuperuser, user) }
+      if !isOwnPassword(of: user.name) { try Self.check(old.isSuperuser || role.isSuperuser, user) }
+      if role.passwordHash != old.passwordHash, FoldedName(role.name) != FoldedName(user.name) {
+        try Self.checkTakesNoDatabase(as: role.name, in: state, user)
+      }
       return [.upsertRole(role)]
     case .drop(let names, let ifExists):
       var commands: [Command] = []
@@ -69,12 +73,26 @@ extension RoleStatement {
   private static func checkOwnsNothing(
     _ role: ClusterRoleDescriptor, in state: ClusterSnapshot
   ) throws(PostgresError) {
-    let owned = state.databases().filter(SessionUser(role).owns)
+    let owned = state.databases().filter { $0.isOwned(by: role.name) }
     guard !owned.isEmpty else { return }
     throw PostgresError(
       "2BP01", "role \"\(role.name)\" cannot be dropped because some objects depend on it",
       detail: owned.prefix(100).map { "owner of database \($0.name)" }.joined(separator: "\n"),
       hint: "ALTER DATABASE … OWNER TO gives a database to another role.")
+  }
+
+  /// A user who chooses the password for an owner's name can read that owner's keys. A kept
+  /// database counts, because its drop can be undone.
+  private static func checkTakesNoDatabase(
+    as name: String, in state: ClusterSnapshot, _ user: SessionUser
+  ) throws(PostgresError) {
+    guard !user.isSuperuser else { return }
+    let databases = state.databases() + state.keptObjects().compactMap(\.database)
+    guard let owned = databases.first(where: { $0.isOwned(by: name) }) else { return }
+    throw PostgresError(
+      .insufficientPrivilege,
+      "must be superuser to create the owner of a database, or to set its password",
+      detail: "\(name) is the owner of database \(owned.name)")
   }
 
   private static func check(
