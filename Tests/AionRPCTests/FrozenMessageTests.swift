@@ -69,6 +69,25 @@ struct FrozenMessageTests {
     _ = try check(bytes: samples, as: "Operation", in: "requests", of: "0.6.0")
   }
 
+  @Test("The queries that came with release 0.7.0 are as they were")
+  func rangeQueries() throws {
+    let range = MetadataRange(in: 2, from: [3], before: [4])
+    var listing = RangeQuery(range, isReversed: true, limit: 5, omitsValues: true)
+    var read = CheckedRead()
+    read.conditions = [6, nil].map { StateCondition(.range(range, count: 7, highest: $0)) }
+    read.checkedAt = 8
+    read.listing = listing
+    read.counted = [range]
+    read.pin = StatePin(ticket: 9, index: nil)
+    listing.pin = StatePin(ticket: 10, index: 11)
+    let usage = MetadataUsageQuery(prefix: MetadataKey(database: 12, bytes: [13]))
+    let samples = [
+      QueryRequest(read, .linearizable), QueryRequest(listing, .local(atLeast: 11)),
+      QueryRequest(CountQuery(of: range), .linearizable), QueryRequest(usage, .linearizable),
+    ]
+    _ = try check(bytes: samples.map { $0.encoded() }, as: "Operation", in: "requests", of: "0.7.0")
+  }
+
   private func check<Message: WireMessage & Equatable>(
     _ samples: [Message], as message: String, in fixture: String
   ) throws {
