@@ -24,7 +24,9 @@ extension AccessToken {
   /// written to the log.
   init?(_ line: TextLine) {
     let words = line.words()
-    guard words.count >= 2 else { return nil }
+    // An empty variable in a template leaves the token out, and anybody can guess an option.
+    guard words.count >= 2, !["name=", "read=", "write="].contains(where: words[1].hasPrefix)
+    else { return nil }
     var options = Array(words.dropFirst(2))
     if words[0] == KeyRights.roleName {
       guard let readable = Self.takePrefixes("read=", from: &options),
