@@ -58,7 +58,7 @@ struct CertificateProgramTests {
     let node = try await certs("node", "node-7", "--host", "10.0.0.7")
     #expect(node.exitCode == 0, "\(node.errors)")
     let certificate = try Certificate(file: path("node-node-7.pem"))
-    #expect(certificate.claims == CertificateClaims(nodeNames: ["node-7"]))
+    #expect(certificate.claims == CertificateClaims(nodeNames: ["node-7"], isNodeOnly: true))
     #expect(certificate.hosts == ["10.0.0.7"])
   }
 

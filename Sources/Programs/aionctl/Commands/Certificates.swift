@@ -149,14 +149,14 @@ extension Certificates {
         With it, the agent can register only the node with this name, and send heartbeats only for \
         that node. It also serves as the server certificate for executing query fragments.
 
-        Prefer --role node: its holder reads the catalog without the hashes of passwords, and \
-        changes only its own node. Members before 0.4.0 refuse such a certificate. A writer can \
-        also drop databases and create superusers.
+        With the role node, its holder reads the catalog without the hashes of passwords, and \
+        changes only its own node. Give --role writer to a node that also creates tables, decides \
+        transactions, or sends fragments to other nodes.
         """)
 
     @Argument(help: "The node's name.") var name: CertificateName
-    @Option(help: "Its role, which says what it may do. (default: writer)")
-    var role: CertificateOrder.NodeRole?
+    @Option(help: "Its role, which says what it may do.")
+    var role = CertificateOrder.NodeRole.node
 
     @Option(
       help: ArgumentHelp(
@@ -167,10 +167,7 @@ extension Certificates {
     @OptionGroup var making: Making
 
     func run() async throws {
-      try making.make(.node(role ?? .writer), named: name.text, at: host, days: days)
-      guard role == nil else { return }
-      StandardError.print(
-        "aionctl: warning: this node is a writer, and may drop databases; prefer --role node")
+      try making.make(.node(role), named: name.text, at: host, days: days)
     }
   }
 
