@@ -10,6 +10,7 @@ import contextlib
 import fcntl
 import functools
 import http.client
+import ipaddress
 import json
 import logging
 import os
@@ -88,6 +89,7 @@ class Settings:
     key: Path | None = None
     token: str | None = field(default=None, repr=False)  # in place of a certificate
     attributes: dict[str, str] = field(default_factory=dict)  # such as {"zone": "a"}
+    insecure_beyond_loopback: bool = False  # send the token without TLS to other machines, too
 
 
 class HostEnded(Exception):
@@ -157,13 +159,30 @@ class NoRedirects(urllib.request.HTTPRedirectHandler):
         return None
 
 
+def is_loopback(member: str) -> bool:
+    """A name is not looked up; only localhost counts."""
+    host = member.rpartition(":")[0].strip("[]") or member
+    try:
+        return ipaddress.ip_address(host).is_loopback
+    except ValueError:
+        return host == "localhost"
+
+
 def opener_for(settings: Settings) -> urllib.request.OpenerDirector:
     if settings.token and not (settings.token.isascii() and settings.token.isprintable()):
         raise HostEnded("the token must be one line of ASCII")
     if not settings.authority:
         if settings.certificate:
             raise HostEnded("a certificate needs an authority, because only TLS has certificates")
-        return urllib.request.build_opener(NoRedirects)
+        if not settings.token or settings.insecure_beyond_loopback:
+            return urllib.request.build_opener(NoRedirects)
+        if not all(map(is_loopback, settings.api)):
+            raise HostEnded(
+                "the token would cross the network in clear; give an authority, or allow that with "
+                "insecure_beyond_loopback"
+            )
+        # A proxy of the environment may be on another machine.
+        return urllib.request.build_opener(NoRedirects, urllib.request.ProxyHandler({}))
     files = f"{settings.authority}"
     try:
         context = ssl.create_default_context(cafile=settings.authority)

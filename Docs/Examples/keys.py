@@ -4,6 +4,7 @@
     python3 keys.py http://127.0.0.1:7481 jobs/
 
 If the group asks for a token, set AION_TOKEN. For https, set SSL_CERT_FILE to your ca.pem.
+Without https the token stays on this machine, unless AION_INSECURE_BEYOND_LOOPBACK is true.
 """
 
 import base64
@@ -16,7 +17,7 @@ import urllib.error
 import urllib.request
 import uuid
 from typing import Any
-from urllib.parse import quote, urlencode
+from urllib.parse import quote, urlencode, urlsplit
 
 
 class Refused(Exception):
@@ -99,9 +100,23 @@ def watch(api: str, prefix: str) -> None:
                 raise
 
 
+def guard_token(api: str) -> None:
+    address = urlsplit(api)
+    if address.scheme == "https" or os.environ.get("AION_INSECURE_BEYOND_LOOPBACK") == "true":
+        return
+    if address.hostname not in ("localhost", "127.0.0.1", "::1"):
+        sys.exit(
+            "the token would cross the network in clear; use https, or set "
+            "AION_INSECURE_BEYOND_LOOPBACK=true"
+        )
+    os.environ["no_proxy"] = "*"  # A proxy may be on another machine.
+
+
 if __name__ == "__main__":
     if len(sys.argv) != 3:
         sys.exit(__doc__)
+    if os.environ.get("AION_TOKEN"):
+        guard_token(sys.argv[1])
     try:
         print(f"run {increment(sys.argv[1], sys.argv[2] + 'runs')}", flush=True)
         watch(sys.argv[1], sys.argv[2])

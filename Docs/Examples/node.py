@@ -169,6 +169,7 @@ class Node:
         settings = Settings(options.name, self.folder, options.api, options.ttl, status_limit=3)
         settings.authority, settings.token = options.authority, options.token_file
         settings.certificate, settings.key = options.certificate, options.key
+        settings.insecure_beyond_loopback = options.insecure_beyond_loopback
         settings.attributes = dict(options.attribute)
         self.host = Host(settings, self)
         shards = [path.stem.replace("_", "/") for path in self.folder.glob("*.copy")]
@@ -319,6 +320,9 @@ if __name__ == "__main__":
     parser.add_argument("--certificate", type=Path, help="from aionctl certs node")
     parser.add_argument("--key", type=Path, help="of that certificate")
     parser.add_argument("--token-file", type=token_in, help="in place of a certificate")
+    parser.add_argument(
+        "--insecure-beyond-loopback", action="store_true", help="send the token there without TLS"
+    )
     arguments = parser.parse_args()
     try:
         asyncio.run(Node(arguments).run(arguments.listen))

@@ -34,6 +34,8 @@ struct NodeCommand: AsyncParsableCommand {
   @Option(help: "The node's certificate, from aionctl certs node.") var certificate: String?
   @Option(help: "The key of that certificate.") var key: String?
   @Option(help: "A file with a token, in place of a certificate.") var tokenFile: String?
+  @Flag(help: "Send the token without TLS to other machines, too.")
+  var insecureBeyondLoopback = false
 
   func validate() throws {
     guard (certificate == nil) == (key == nil), certificate == nil || authority != nil else {
@@ -56,6 +58,7 @@ struct NodeCommand: AsyncParsableCommand {
       // `tools/chaos` can replace all members within the default of 30 s.
       remote.discoveryInterval = .seconds(ttl) / 2
       remote.token = try tokenFile.map { try TextFile.tokenLine(of: $0).words(atMost: 1)[0] }
+      remote.security = .plaintext(beyondLoopback: insecureBeyondLoopback)
       if let authority, let certificate, let key {
         remote.security = .tls(TLSFiles(certificate: certificate, key: key, authority: authority))
       } else if let authority {

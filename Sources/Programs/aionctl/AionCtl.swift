@@ -17,7 +17,8 @@ struct AionCtl: AsyncParsableCommand {
 
       Addresses and credentials can also come from the environment, in AIONCTL_SERVERS (several \
       with commas), AIONCTL_AUTHORITY, AIONCTL_CERTIFICATE, AIONCTL_KEY, AIONCTL_TOKEN, \
-      AIONCTL_TOKEN_FILE, AIONCTL_REVOKED, AIONCTL_TIMEOUT and AIONCTL_RELAY, or from a context \
+      AIONCTL_TOKEN_FILE, AIONCTL_REVOKED, AIONCTL_TIMEOUT, AIONCTL_RELAY and \
+      AIONCTL_INSECURE_BEYOND_LOOPBACK, or from a context \
       (see aionctl context). Options override variables, and variables override the context. \
       Certificate and token are taken from the same one of the three.
 

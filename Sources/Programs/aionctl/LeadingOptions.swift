@@ -9,7 +9,9 @@ enum LeadingOptions {
     "-s", "--server", "--timeout", "--token-file", "--authority", "--certificate", "--key",
     "--revoked", "--context", "--because", "-o", "--output",
   ]
-  private static let flags: Set = ["--relay", "--no-relay", "--json", "--only-flags"]
+  private static let flags: Set = [
+    "--relay", "--no-relay", "--json", "--only-flags", "--insecure-beyond-loopback",
+  ]
 
   /// The arguments, with these options moved behind the command.
   ///

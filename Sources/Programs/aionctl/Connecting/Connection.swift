@@ -49,6 +49,9 @@ struct Connection: ParsableArguments {
   @Option(help: "A file with the token to authenticate with.", completion: .file())
   var tokenFile: String?
 
+  @Flag(help: "Send the token without TLS to other machines, too.")
+  var insecureBeyondLoopback = false
+
   @Option(
     help: "The CA that servers' certificates must come from (PEM). Turns on TLS.",
     completion: .file())
@@ -87,7 +90,8 @@ struct Connection: ParsableArguments {
   var flags: ConnectionSettings {
     ConnectionSettings(
       servers: server.flatMap(\.addresses), timeout: timeout, relay: relay, authority: authority,
-      revoked: revoked, certificate: certificate, key: key, tokenFile: tokenFile)
+      revoked: revoked, certificate: certificate, key: key, tokenFile: tokenFile,
+      isInsecure: insecureBeyondLoopback ? true : nil)
   }
 
   /// Flags override the environment, and the environment overrides the context.

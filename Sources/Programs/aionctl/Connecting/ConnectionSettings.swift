@@ -16,6 +16,8 @@ struct ConnectionSettings {
   var key: String?
   var token: String?
   var tokenFile: String?
+  /// Whether the token may go beyond loopback without TLS.
+  var isInsecure: Bool?
 
   /// The address at which a server listens by default.
   static let local = Address(host: "127.0.0.1", port: 7400)
@@ -37,6 +39,7 @@ struct ConnectionSettings {
     filled.servers = servers.isEmpty ? other.servers : servers
     filled.timeout = timeout ?? other.timeout
     filled.relay = relay ?? other.relay
+    filled.isInsecure = isInsecure ?? other.isInsecure
     filled.authority = authority ?? other.authority
     filled.revoked = revoked ?? other.revoked
     return filled
@@ -73,6 +76,7 @@ struct ConnectionSettings {
     configuration.notice = { StandardError.print("aionctl: \($0.shown)") }
     configuration.token =
       try token ?? tokenFile.map { try TextFile.tokenLine(of: $0).words(atMost: 1)[0] }
+    configuration.security = .plaintext(beyondLoopback: isInsecure ?? false)
     if let authority {
       let identity = certificate.flatMap { certificate in
         key.map { TLSFiles.Identity(certificate: certificate, key: $0) }
@@ -91,6 +95,7 @@ extension ConnectionSettings {
   enum Name: String, CaseIterable {
     case servers, timeout, relay, authority, revoked, certificate, key, token
     case tokenFile = "token-file"
+    case insecure = "insecure-beyond-loopback"
 
     var variable: String { "AIONCTL_" + rawValue.uppercased().replacing("-", with: "_") }
   }
@@ -124,12 +129,15 @@ extension ConnectionSettings {
       }
       return seconds
     }
-    relay = try value(.relay).map {
-      guard let relay = Bool($0) else {
-        throw ValidationError("\(title(.relay)): '\($0)' is neither true nor false")
+    func flag(_ name: Name) throws -> Bool? {
+      guard let text = value(name) else { return nil }
+      guard let flag = Bool(text) else {
+        throw ValidationError("\(title(name)): '\(text)' is neither true nor false")
       }
-      return relay
+      return flag
     }
+    relay = try flag(.relay)
+    isInsecure = try flag(.insecure)
     authority = value(.authority)
     revoked = value(.revoked)
     certificate = value(.certificate)
@@ -159,6 +167,7 @@ extension ConnectionSettings {
     case .key: key
     case .token: token
     case .tokenFile: tokenFile
+    case .insecure: isInsecure.map { "\($0)" }
     }
   }
 }

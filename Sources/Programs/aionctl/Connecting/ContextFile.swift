@@ -169,7 +169,7 @@ extension ConnectionSettings.Name {
   fileprivate var isFile: Bool {
     switch self {
     case .authority, .revoked, .certificate, .key, .tokenFile: true
-    case .servers, .timeout, .relay, .token: false
+    case .servers, .timeout, .relay, .token, .insecure: false
     }
   }
 }

@@ -36,7 +36,8 @@ public final class ClientConnection: Sendable {
   ///   - security: Its files are read anew for each connection, the revocation list included. If
   ///     certificate and key cannot be used now, the last usable pair of this value is shown.
   /// - Throws: Why there is no connection: unreachable, refused, or another protocol; `tls` when a
-  ///   file cannot be used, or the server's certificate is not trusted or was revoked.
+  ///   file cannot be used, or the server's certificate is not trusted or was revoked, or when
+  ///   the token would leave this machine in clear, and `security` does not allow that.
   public static func open(
     to address: Address, cluster: ClusterID? = nil, addressee: Addressee? = nil, as name: String,
     token: String? = nil, security: TransportSecurity = .plaintext(),
@@ -53,6 +54,12 @@ public final class ClientConnection: Sendable {
     to address: Address, isOwnProcess: Bool, cluster: ClusterID?, addressee: Addressee?,
     as name: String, token: String?, security: TransportSecurity, limits: ConnectionLimits
   ) async throws(ConnectionEnd) -> ClientConnection {
+    if token != nil, case .plaintext(beyondLoopback: false) = security, !address.isLoopback {
+      throw .tls(
+        "it is off, so the token would cross the network in clear; give the servers' CA "
+          + "(aionctl --authority), or allow that with --insecure-beyond-loopback, in Swift "
+          + "with .plaintext(beyondLoopback: true)")
+    }
     let dialer: Dialer
     do throws(TLSFault) {
       dialer = try Dialer(limits: limits, security: security, checksName: !isOwnProcess)

@@ -29,7 +29,8 @@ public struct RemoteConfiguration: Sendable {
   package var greetsAllBeforeWriting = false
   /// The client's name in the servers' logs.
   public var name: String
-  /// The client's token; nil: none.
+  /// The client's token; nil: none. Without TLS it is sent to loopback addresses only, unless
+  /// `security` is `.plaintext(beyondLoopback: true)`.
   public var token: String?
   /// The client's certificate, and the authority that it trusts.
   public var security = TransportSecurity.plaintext()
