@@ -23,7 +23,7 @@ struct AionCtlOptionsTests {
         count += 1
       }
     }
-    #expect(count == 16, "\(help.output)")
+    #expect(count == 17, "\(help.output)")
   }
 
   @Test("They reach the command, also with =, and those behind it go first")
