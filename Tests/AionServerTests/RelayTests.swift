@@ -94,6 +94,7 @@ final class RelayTests {
       $0.advertise = self.nowhere
       $0.security = .tls(try certificates.replica($0.name.name))
       $0.policy = AccessPolicy(anonymousRole: nil, requiresReplicaCertificate: true)
+      $0.policy.requiresNodeCertificate = false
     }
     let leader = try await servers.leader()
     let follower = try #require(servers.first { $0 !== leader })

@@ -42,7 +42,7 @@ struct DaemonConfiguration {
     logLevel = reading.read(DaemonSettings.logLevel)
     server.sharding = reading.readSharding()
     effective = try reading.finish().ordered(as: DaemonSettings.rows.map(\.summary.name))
-    server.policy = try access.policy(for: server.security)
+    server.policy = try access.policy()
     server.joinToken = try access.joinToken()
     self.server = server
   }
@@ -161,14 +161,12 @@ private struct DaemonAccess {
     anonymous = reading.read(DaemonSettings.anonymous)
   }
 
-  func policy(for security: TransportSecurity) throws(ServerFault) -> AccessPolicy {
-    let isTLS = if case .tls = security { true } else { false }
-    let standard: AnonymousRole = isTLS ? .none : .admin
-    var policy = AccessPolicy(
-      tokens: try tokens(), anonymousRole: (anonymous ?? standard).role,
-      requiresReplicaCertificate: isTLS)
-    policy.requiresNodeCertificate = isTLS
-    policy.revoked = try revoked()
+  /// The server derives what is not set here from the transport.
+  func policy() throws(ServerFault) -> AccessPolicy {
+    var policy = AccessPolicy()
+    if let tokenFile { policy.tokens = try tokens(in: tokenFile) }
+    if let anonymous { policy.anonymousRole = anonymous.role }
+    try checkRevoked()
     return policy
   }
 
@@ -180,15 +178,14 @@ private struct DaemonAccess {
     }
   }
 
-  private func revoked() throws(ServerFault) -> RevocationList {
-    guard let revokedFile else { return RevocationList() }
-    do throws(TLSFault) { return try RevocationList(file: revokedFile) } catch {
+  private func checkRevoked() throws(ServerFault) {
+    guard let revokedFile else { return }
+    do throws(TLSFault) { _ = try RevocationList(file: revokedFile) } catch {
       throw .configuration("tls.revoked: \(error)")
     }
   }
 
-  private func tokens() throws(ServerFault) -> [AccessToken] {
-    guard let tokenFile else { return [] }
+  private func tokens(in tokenFile: String) throws(ServerFault) -> [AccessToken] {
     let lines: [TextLine]
     do throws(TextFileFault) {
       lines = try TextFile.lines(of: tokenFile, atMost: TextFile.listLimit)

@@ -78,12 +78,13 @@ enum DaemonSettings {
   )
   static let anonymous = Setting(
     name("anonymous"), .optional(.choice), standard: AnonymousRole?.none,
-    standardInWords: "admin without TLS, none with it",
-    help: "What clients without certificate or token may do.")
+    standardInWords: "none, except for the member's user, its group and root on loopback",
+    help: "What all clients without certificate or token may do.")
   static let insecure = Setting(
     name("insecure_beyond_loopback"), .flag, standard: false,
     help: """
-      Listen beyond loopback without TLS: every client that connects has the rights of `anonymous`.
+      Listen beyond loopback without TLS: whoever connects can act as a member, and is an admin \
+      unless `anonymous` is set.
       """)
 
   static let minimumTTL = Setting(
@@ -248,7 +249,7 @@ extension DaemonSettings {
       SettingRow(
         "tls.reload_interval", \.reloadInterval,
         .optional(.duration(.milliseconds(100) ... .seconds(86_400))),
-        help: "How often to look whether those four files have changed, and then read them again."),
+        help: "How often to look whether those four files have changed; empty for never."),
       SettingRow(tokens),
       SettingRow(anonymous),
       SettingRow(insecure),

@@ -102,7 +102,8 @@ public final class MemberServer: Sendable {
     let credentials = CredentialFiles(configuration.security, configuration.policy)
     let certificate = try OwnCertificate(configuration)
     certificate?.check(at: .now, logger: logger)
-    if let warning = configuration.policy.warningOfRepeatedToken { logger.warning("\(warning)") }
+    try configuration.checkAccess()
+    configuration.warnOfAccess(to: logger)
     let starting = StartingPages(logger: logger)
     let pages = try await configuration.pageServer { starting.page(at: $0) }
     var postgres: (any PostgresDoor)?
@@ -313,6 +314,8 @@ extension ServerConfiguration {
     setup.peerLoop = loop.loop
     setup.security = security
     setup.policy = policy
+    // `Renewal` follows the files for all listeners at once.
+    setup.reloadInterval = nil
     setup.limits = limits
     // These closures must not keep a closed control plane alive.
     setup.dropped = { [weak plane] in plane?.peerUnreachable($0) }

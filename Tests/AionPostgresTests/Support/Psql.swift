@@ -54,6 +54,7 @@ extension PostgresServer.Setup {
   /// Other tests may keep this process from answering for a while.
   static var patient: Self {
     var setup = Self(address: Address(host: "127.0.0.1", port: 0))
+    setup.policy = .trustful
     setup.limits.loginTime = .seconds(300)
     setup.limits.silence = .seconds(300)
     return setup

@@ -41,7 +41,10 @@ struct KeyKindTests {
         #expect(text.contains("\(folder.path)/own.pem") && text.contains("\(kind)"), "\(text)")
         continue
       }
-      let endpoint = try await Endpoint.start(for: TestHost(1)) { $0.security = .tls(files) }
+      let endpoint = try await Endpoint.start(for: TestHost(1)) {
+        $0.security = .tls(files)
+        $0.policy = .trustful
+      }
       let client = try await ClientConnection.open(
         to: endpoint.address, as: "x", security: .tls(files))
       #expect(try await client.call(Request([1], timeout: .seconds(60))) == [1], "\(kind)")

@@ -154,6 +154,7 @@ final class FragmentRig: Sendable {
     var setup = FragmentServer.Setup(
       node: node, cluster: cluster, address: try address ?? .ofItsOwn())
     setup.fragments = limits
+    setup.policy.anonymousRole = .admin
     setup.policy.tokens = [AccessToken("read", role: .reader)]
     while true {
       do {

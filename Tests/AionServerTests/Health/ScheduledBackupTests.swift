@@ -136,6 +136,7 @@ struct ScheduledBackupTests {
     let members = try LoopbackMembers()
     defer { members.remove() }
     let server = try await members.start("a", at: try members.addresses()[0]) {
+      $0.policy.anonymousRole = .admin
       $0.policy.tokens = [AccessToken(monitor: "watch")]
     }
     try "watch".write(toFile: "\(members.folder)/token", atomically: true, encoding: .utf8)

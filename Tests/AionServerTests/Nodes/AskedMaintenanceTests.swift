@@ -65,7 +65,8 @@ struct AskedMaintenanceTests {
     defer { for file in [tokens, token] { try? FileManager.default.removeItem(atPath: file) } }
     try "# ours\nadmin sesame name=ops\n".write(toFile: tokens, atomically: true, encoding: .utf8)
     try "sesame\n".write(toFile: token, atomically: true, encoding: .utf8)
-    try await ClusterRig.run(founders: 1, options: ["--tokens", tokens]) { rig in
+    let options = ["--tokens", tokens, "--anonymous", "admin"]
+    try await ClusterRig.run(founders: 1, options: options) { rig in
       let plane = rig.client()
       try await plane.bootstrapDefault(owner: "ada")
       try await prepare(plane)

@@ -10,8 +10,8 @@ extension Certificates {
       abstract: "Sign certificates again, so that they end later.",
       discussion: """
         Subject, role, hosts and key stay. Only NAME.pem is replaced, in one step, and NAME.key \
-        need not be in the directory. Then copy the file to its holder. An aiond without \
-        tls.reload_interval also needs SIGHUP. The old certificate is valid until its own end; \
+        need not be in the directory. Then copy the file to its holder. A member takes it up \
+        within 20 seconds, or at SIGHUP. The old certificate is valid until its own end; \
         NAME.replaced keeps it, so that aionctl certs revoke NAME revokes both. For a new key, \
         revoke the certificate and make another.
 
@@ -139,9 +139,7 @@ extension Certificates {
       guard !done.isEmpty else { return StandardError.print("aionctl: nothing was renewed") }
       let authority = done[0].isAuthority ? ", and ca.pem to every member and client" : ""
       StandardError.print(
-        "aionctl: copy each certificate to its holder\(authority); keys stay as they are. Only "
-          + "an aiond without tls.reload_interval then needs SIGHUP (systemctl reload aiond)"
-      )
+        "aionctl: copy each certificate to its holder\(authority); keys stay as they are")
     }
   }
 }

@@ -7,10 +7,9 @@ extension Certificates {
       commandName: "revoke",
       abstract: "Add a certificate to revoked.txt, the list of revoked certificates.",
       discussion: """
-        Copy the file to every member yourself (aiond --tls-revoked), and send each aiond SIGHUP \
-        unless it has tls.reload_interval. It then closes connections that were made with the \
-        certificate, and refuses new ones. Clients can use the file, too (--revoked; in a program \
-        TLSFiles.revoked).
+        Copy the file to every member yourself (aiond --tls-revoked). Within 20 seconds, or at \
+        SIGHUP, the member closes connections that were made with the certificate, and refuses new \
+        ones. Clients can use the file, too (--revoked; in a program TLSFiles.revoked).
 
         The other certificates of the directory with the same holder and key are revoked, too, \
         such as those that aionctl certs renew has made or replaced.

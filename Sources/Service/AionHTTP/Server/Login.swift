@@ -11,6 +11,7 @@ import NIOHTTP1
 struct Login: Sendable {
   let keyring: Keyring
   let address: String
+  let end: OtherEnd
   /// The authorities of the connection's handshake.
   let authorities: Authorities
   var certificate: Certificate?
@@ -27,7 +28,7 @@ struct Login: Sendable {
     }
     do throws(HelloRefusal) {
       return try keyring.current.client(
-        at: address, token: token, certificate: certificate, verifiedBy: authorities)
+        at: address, token: token, certificate: certificate, verifiedBy: authorities, end: end)
     } catch {
       throw refusal("\(error)")
     }

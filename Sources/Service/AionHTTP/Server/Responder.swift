@@ -38,7 +38,7 @@ final class Responder: Sendable {
     if let tls { try channel.pipeline.syncOperations.addHandler(tls) }
     var login = Login(
       keyring: keyring, address: channel.remoteAddress?.ipAddress ?? "",
-      authorities: keys.authorities)
+      end: OtherEnd(of: channel), authorities: keys.authorities)
     return { [self] head in
       // The handshake is not complete when the connection begins, so the certificate is read here.
       login.certificate = login.certificate ?? tls?.peerCertificate.map { Certificate($0) }

@@ -7,13 +7,17 @@ package import AionSQL
 /// The login of a client as a state machine, without network, clock or randomness.
 ///
 /// A client authenticates with a certificate or a password. Where anonymous clients are allowed
-/// (`AccessPolicy.anonymousRole`), a name without a password is enough.
+/// (`AccessPolicy.anonymousRole`), a name without a password is enough. A trusted user of this
+/// machine needs no password either, but only until some role has one. Otherwise a role would
+/// become a superuser by being dropped.
 package struct Login: Sendable {
   /// The inputs of a login apart from the client's messages.
   package struct Terms: Sendable {
     /// The access that the client's certificate grants, or nil without a certificate.
     package var certificateRole: ClientRole?
     package var anonymousRole: ClientRole?
+    /// Set where the user of this machine decides about a client without a credential.
+    package var local: (trust: LocalTrust, user: LocalUser)?
     /// The channel binding of the TLS connection; nil without TLS.
     package var binding: [UInt8]?
     package var now: WallTime
@@ -42,6 +46,8 @@ package struct Login: Sendable {
   private let role: ClusterRoleDescriptor?
   private let index: LogIndex
   private let terms: Terms
+  /// Whether any role has a password.
+  private let hasPasswords: Bool
   private let verifier: SCRAMVerifier
   private var exchange: SCRAMExchange
   private var hasBegun = false
@@ -67,22 +73,44 @@ package struct Login: Sendable {
         nil
       }
     // An unknown role goes through the same exchange, so that a client cannot detect it.
-    let nobody = SCRAMVerifier(nobody: name, secret: Self.secret(of: state))
+    let first = state.roles().lazy.compactMap(\.passwordHash).first
+    hasPasswords = first != nil
+    let nobody = SCRAMVerifier(nobody: name, secret: Self.secret(from: first))
     verifier = problem == nil ? known ?? nobody : nobody.with(termsOf: known)
     exchange = SCRAMExchange(verifier, nonce: terms.nonce, binding: terms.binding)
   }
 
   /// The key for the salts of unknown names: secret, and the same on all
   /// members and after a restart. Without any password in the catalog it hides nothing.
-  private static func secret(of state: ClusterSnapshot) -> [UInt8] {
-    let first = state.roles().lazy.compactMap(\.passwordHash).first
-    return SCRAMHash.digest(Array((first?.revealed ?? "").utf8))
+  private static func secret(from first: PasswordHash?) -> [UInt8] {
+    SCRAMHash.digest(Array((first?.revealed ?? "").utf8))
   }
 
   package mutating func begin() throws(PostgresError) -> Step {
     if let access = terms.certificateRole { return try admit(as: access) }
-    if role?.passwordHash == nil, let access = terms.anonymousRole { return try admit(as: access) }
+    if role?.passwordHash == nil {
+      try checkLocalUser()
+      if let access = terms.anonymousRole { return try admit(as: access) }
+    }
     return .ask(.authentication(.mechanisms(exchange.mechanisms)))
+  }
+
+  /// Refuses a name without a password at once where that reveals nothing, because a client that is
+  /// asked for a password that it lacks shows no reason. A trusted user can list the roles anyway.
+  private func checkLocalUser() throws(PostgresError) {
+    guard let (trust, user) = terms.local, trust.includes(user) == hasPasswords else { return }
+    let reason =
+      if hasPasswords {
+        "logins need a password once a role has one, and \"\(name)\" is no role with a password"
+      } else if trust == .group {
+        trust.objection(to: user)
+      } else {
+        "tokens are configured, so logins need a password, and no role has one"
+      }
+    throw PostgresError(
+      .invalidAuthorization, reason,
+      hint: "aionctl roles create --superuser --password NAME makes a role that can log in.",
+      isFatal: true)
   }
 
   private func admit(as access: ClientRole) throws(PostgresError) -> Step {

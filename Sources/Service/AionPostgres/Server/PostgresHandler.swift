@@ -34,6 +34,7 @@ final class PostgresHandler: ChannelInboundHandler {
   private var authorities = Authorities()
   /// The access of a client that presented neither a certificate nor a password.
   private var anonymousRole: ClientRole?
+  private var otherEnd: OtherEnd?
   private var key: ProcessKey?
   /// Identifies the client as the author of changes. nil before the login.
   private(set) var origin: ChangeOrigin?
@@ -167,7 +168,9 @@ final class PostgresHandler: ChannelInboundHandler {
   private func checkAccess(_ context: ChannelHandlerContext) throws(PostgresError) {
     do throws(HelloRefusal) {
       _ = try certificateRole(context)
-      guard let anonymousRole, anonymousRole != shared.keyring.policy.anonymousRole else { return }
+      guard let anonymousRole, let otherEnd,
+        anonymousRole != shared.keyring.policy.roleWithoutCredential(of: otherEnd.user)
+      else { return }
       throw .unauthenticated("the rights of anonymous clients have changed")
     } catch {
       throw PostgresError(.adminShutdown, "\(error)")
@@ -290,7 +293,10 @@ final class PostgresHandler: ChannelInboundHandler {
     let name = try startup.checkedUser()
     send(startup.negotiation)
     var terms = Login.Terms(now: .now, nonce: Base64.encode(.random(18)))
-    terms.anonymousRole = shared.keyring.policy.anonymousRole
+    let (policy, end) = (shared.keyring.policy, OtherEnd(of: context.channel))
+    otherEnd = end
+    terms.anonymousRole = policy.roleWithoutCredential(of: end.user)
+    terms.local = policy.localClients.map { ($0, end.user) }
     if isProtected { terms.binding = shared.binding }
     do throws(HelloRefusal) { terms.certificateRole = try certificateRole(context) } catch {
       throw PostgresError(.invalidAuthorization, "\(error)", isFatal: true)
@@ -319,7 +325,11 @@ final class PostgresHandler: ChannelInboundHandler {
       case .failure:
         throw PostgresError(.cannotConnectNow, "this member cannot answer now", isFatal: true)
       }
-      let step = try login.begin()
+      let step: Login.Step
+      do throws(PostgresError) { step = try login.begin() } catch {
+        handler.report(context, error, nil)
+        throw error
+      }
       try handler.proceed(login, step, startup, context)
     }
   }

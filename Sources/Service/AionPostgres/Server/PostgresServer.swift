@@ -12,7 +12,7 @@ package final class PostgresServer: Sendable {
     package var address: Address
     /// With certificates, connections without TLS are refused.
     package var security = TransportSecurity.plaintext()
-    package var policy = AccessPolicy.trustful
+    package var policy = AccessPolicy()
     package var limits = PostgresLimits()
     /// The file that stores replication slots, or nil to keep them in memory only.
     package var slotsFile: String?

@@ -2,29 +2,67 @@ package import AionCatalog
 public import AionModel
 
 /// Decides which connections are accepted, and the role of each client.
+///
+/// What you do not set follows from the server's `TransportSecurity`:
+///
+/// - With TLS, every client shows a certificate or a token, and members and nodes show their own
+///   certificates.
+/// - On loopback without TLS, the process's own user, its group and root are admins, and other
+///   users are refused. Only Linux can tell users apart; elsewhere all of them are admins.
+/// - With plaintext beyond loopback, every client is an admin.
 public struct AccessPolicy: Sendable {
   /// Roles of clients by the token that they show. Compared in constant time.
-  public var tokens: [AccessToken]
-  /// The role of clients without token or certificate; nil: they are refused.
-  public var anonymousRole: ClientRole?
-  /// Whether members must show a member's certificate.
-  public var requiresReplicaCertificate: Bool
-  /// Whether only the node of that name, by its certificate, and admins speak for a node.
-  public var requiresNodeCertificate = false
-  /// Certificates that are refused.
+  ///
+  /// Once this is set, even to an empty list, clients on loopback need a token, too. While no token
+  /// has the role admin, the process's own user needs none.
+  public var tokens: [AccessToken] {
+    get { chosen.tokens ?? [] }
+    set { chosen.tokens = newValue }
+  }
+  /// The role of all clients without token or certificate. Set it to nil to refuse them all.
+  public var anonymousRole: ClientRole? { didSet { chosen.isAnonymousRoleSet = true } }
+  /// Whether members must show a member's certificate. Unless it is set, they must with TLS.
+  public var requiresReplicaCertificate: Bool {
+    get { chosen.requiresReplicaCertificate ?? false }
+    set { chosen.requiresReplicaCertificate = newValue }
+  }
+  /// Whether only the node of that name, by its certificate, and admins speak for a node. Unless it
+  /// is set, that holds with TLS.
+  public var requiresNodeCertificate: Bool {
+    get { chosen.requiresNodeCertificate ?? false }
+    set { chosen.requiresNodeCertificate = newValue }
+  }
+  /// Certificates that are refused, beside those in `TLSFiles.revoked`.
   public var revoked = RevocationList()
 
-  /// A policy with no revoked certificates, which does not require the certificates of nodes.
+  /// What the owner has set; nil for the rest.
+  struct Choices {
+    var tokens: [AccessToken]?
+    var isAnonymousRoleSet = false
+    var requiresReplicaCertificate: Bool?
+    var requiresNodeCertificate: Bool?
+  }
+
+  private(set) var chosen = Choices()
+  /// Set by `completed`. It replaces `anonymousRole`.
+  package internal(set) var localClients: LocalTrust?
+  /// Set by `completed`.
+  var checksUsersOfMembers = false
+
+  /// A policy in which everything follows from the server's `TransportSecurity`.
+  public init() {}
+
+  /// A policy that says who needs no credential.
   public init(
     tokens: [AccessToken] = [], anonymousRole: ClientRole?, requiresReplicaCertificate: Bool
   ) {
-    self.tokens = tokens
     self.anonymousRole = anonymousRole
-    self.requiresReplicaCertificate = requiresReplicaCertificate
+    chosen = Choices(
+      tokens: tokens, isAnonymousRoleSet: true,
+      requiresReplicaCertificate: requiresReplicaCertificate)
   }
 
-  /// Every client is an admin. For a network whose users are all trusted, such as a machine's own
-  /// loopback.
+  /// Every caller is an admin, and may be a member. For a network whose users are all trusted.
   public static let trustful = AccessPolicy(
     anonymousRole: .admin, requiresReplicaCertificate: false)
 }
@@ -103,10 +141,11 @@ extension AccessPolicy {
   ///
   /// - Parameter certificate: The claims in the caller's certificate; nil without one.
   func role(
-    of caller: Hello.Caller, certificate: CertificateClaims?
+    of caller: Hello.Caller, certificate: CertificateClaims?, at end: OtherEnd
   ) throws(HelloRefusal) -> ClientRole? {
     switch caller {
     case .replica(let peer, _):
+      if let objection = objection(toMemberOf: end.user) { throw .unauthenticated(objection) }
       guard requiresReplicaCertificate else { return nil }
       guard let certificate else {
         throw .unauthenticated("a member must show a certificate here; it showed none")
@@ -118,9 +157,10 @@ extension AccessPolicy {
         guard let place = place(of: token) else { throw .unauthenticated("unknown token") }
         return tokens[place].role
       }
-      let roles = [certificate?.clientRole, anonymousRole]
+      let roles = [certificate?.clientRole, roleWithoutCredential(of: end.user)]
       guard let role = roles.compactMap({ $0 }).max() else {
-        throw .unauthenticated("show a client certificate, or a token")
+        throw .unauthenticated(
+          localClients?.objection(to: end.user) ?? "show a client certificate, or a token")
       }
       return role
     }

@@ -43,6 +43,9 @@ package final class CredentialFiles: Sendable {
     var lastSeen: Contents
   }
 
+  /// Four small files are cheap to read, and a revocation takes two looks.
+  package static let standardInterval = Duration.seconds(10)
+
   private let state: Mutex<State>
 
   /// Call it before the server reads the files, so that no change is missed.
@@ -95,11 +98,7 @@ package final class CredentialFiles: Sendable {
         // A revocation must not wait for a certificate that has expired, and was not touched.
         if contents.identity != state.inForce.identity { try files.checkValidity(at: now) }
         if state.inForce.isTrusted { try files.checkChain() }
-        var policy = state.policy
-        let listed = try files.revocations()
-        policy.revoked.replace(state.inForce.revoked.flatMap { try? .init(bytes: $0) }, by: listed)
-        try apply(state.security, policy)
-        state.policy = policy
+        try apply(state.security, state.policy)
         state.inForce = contents
         return .inForce
       } catch {
@@ -124,14 +123,5 @@ extension TLSFiles {
       try !Authorities(file: authority).chain(ofFile: file).isTrusted
     else { return }
     throw .unusable("\(file) is not from a CA in \(authority)")
-  }
-}
-
-extension RevocationList {
-  /// Keeps the numbers that did not come from the old list.
-  fileprivate mutating func replace(_ old: RevocationList?, by new: RevocationList) {
-    let others = serials.subtracting(old?.serials ?? [])
-    self = new
-    for serial in others { insert(serial) }
   }
 }

@@ -24,6 +24,7 @@ struct Credentials: Sendable {
   var certificate: Certificate?
   /// The authorities of the connection's handshake.
   var authorities: Authorities
+  var end: OtherEnd
 
   /// - Throws: Why the keys refuse the caller.
   func rights(under keys: Keyring.Keys) throws(HelloRefusal) -> Rights {
@@ -35,7 +36,9 @@ struct Credentials: Sendable {
     {
       return Rights(role: .reader, nodes: .only([]), keys: own)
     }
-    guard let role = try policy.role(of: caller, certificate: claims) else { return Rights() }
+    guard let role = try policy.role(of: caller, certificate: claims, at: end) else {
+      return Rights()
+    }
     if case .client(_, token: nil) = caller, role == .reader, let claims, claims.isNodeOnly {
       return Rights(role: role, nodes: .only(claims.nodeNames), isNode: true)
     }
@@ -66,10 +69,11 @@ extension Keyring.Keys {
   /// - Throws: Why they are refused.
   package func client(
     at address: String, token: String?, certificate: Certificate?,
-    verifiedBy authorities: Authorities
+    verifiedBy authorities: Authorities, end: OtherEnd
   ) throws(HelloRefusal) -> ClientIdentity {
     let credentials = Credentials(
-      caller: .client(name: "", token: token), certificate: certificate, authorities: authorities)
+      caller: .client(name: "", token: token), certificate: certificate, authorities: authorities,
+      end: end)
     let rights = try credentials.rights(under: self)
     guard let role = rights.role else { preconditionFailure("a client was let in without a role") }
     let credential = token.map(policy.credential(of:)) ?? certificate?.credential ?? ""

@@ -12,6 +12,7 @@ package final class Keyring: Sendable {
     var client: NIOSSLContext?
     /// The authorities by which both contexts verify.
     package var authorities = Authorities()
+    /// Completed for the transport.
     package var policy: AccessPolicy
   }
 
@@ -61,7 +62,7 @@ package final class Keyring: Sendable {
 
 extension Keyring.Keys {
   fileprivate init(_ security: TransportSecurity, _ policy: AccessPolicy) throws(TLSFault) {
-    self.policy = policy
+    self.policy = try policy.completed(for: security)
     guard case .tls(let files) = security else { return }
     authorities = try Authorities(file: files.authority)
     server = try files.serverContext(authorities)

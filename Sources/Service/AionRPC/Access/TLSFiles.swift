@@ -3,8 +3,8 @@ import Synchronization
 
 /// How connections of a process are protected.
 public enum TransportSecurity: Sendable {
-  /// No encryption. A listener then accepts loopback addresses only, unless `beyondLoopback` is
-  /// set.
+  /// No encryption. Unless `beyondLoopback` is set, a listener accepts loopback addresses only, and
+  /// a client sends its token to no others.
   case plaintext(beyondLoopback: Bool = false)
   case tls(TLSFiles)
 }
@@ -31,8 +31,8 @@ public struct TLSFiles: Hashable, Sendable {
   public var identity: Identity?
   /// The trusted authority, or several of them in one file.
   public var authority: String
-  /// The list of revoked certificates (`RevocationList`) by which a client checks servers; nil if
-  /// there is none. A server's own list is its `AccessPolicy.revoked`.
+  /// The list of revoked certificates (`RevocationList`), whose holders are refused; nil if there
+  /// is none.
   public var revoked: String?
 
   /// For a server, or a client with a certificate.

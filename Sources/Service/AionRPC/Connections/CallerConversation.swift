@@ -14,17 +14,21 @@ final class CallerConversation: Conversation {
 
   private let hello: Hello
   private let revoked: RevocationList
+  private let policy: AccessPolicy?
   private let settle: (Outcome) -> (any Conversation)?
   private var timeout: Scheduled<Void>?
 
   /// - Parameters:
   ///   - revoked: The revoked certificates.
+  ///   - policy: Says which users of this machine may run the member that answers; nil: any.
   ///   - settle: Called once, on the connection's event loop.
   init(
-    _ hello: Hello, revoked: RevocationList, settle: @escaping (Outcome) -> (any Conversation)?
+    _ hello: Hello, revoked: RevocationList, policy: AccessPolicy? = nil,
+    settle: @escaping (Outcome) -> (any Conversation)?
   ) {
     self.hello = hello
     self.revoked = revoked
+    self.policy = policy
     self.settle = settle
   }
 
@@ -45,6 +49,10 @@ final class CallerConversation: Conversation {
       let welcome = try Welcome(in: frame)
       if let doubt = doubt(about: welcome.host, on: connection) {
         return connection.close(because: .tls(doubt))
+      }
+      let end = OtherEnd(of: connection.channel)
+      if let objection = policy?.objection(toMemberOf: end.user) {
+        return connection.close(because: .network("it is not taken for a member: \(objection)"))
       }
       if let next = settle(.admitted(welcome, connection)) {
         connection.converse(next)

@@ -160,7 +160,10 @@ extension PeerLink {
     let dialer = Dialer(limits: limits, keys: keys)
     dialer.dial(address, outbox: terms.limits.peerOutbox, on: loop) {
       [self, hello, revoked = dialer.revoked] in
-      CallerConversation(hello, revoked: revoked) { self.settle($0, by: keys.authorities) }
+      // Any user can take the port of a member that is down, and would be sent the log.
+      CallerConversation(hello, revoked: revoked, policy: address.isLoopback ? keys.policy : nil) {
+        self.settle($0, by: keys.authorities)
+      }
     }.whenFailure { [self] error in ended(ConnectionEnd(error)) }
   }
 

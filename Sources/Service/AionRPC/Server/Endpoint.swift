@@ -15,8 +15,10 @@ public final class Endpoint: Sendable {
     public var reserved: ReservedAddress?
     /// The process's certificate, and the authority that it trusts.
     public var security = TransportSecurity.plaintext()
-    /// The rights of clients.
-    public var policy = AccessPolicy.trustful
+    /// How often to look whether the files of `security` have changed; nil for never.
+    package var reloadInterval: Duration? = CredentialFiles.standardInterval
+    /// The rights of clients. By default they follow from `security`.
+    public var policy = AccessPolicy()
     /// The limits of all connections, including those that the endpoint opens itself.
     public var limits = ConnectionLimits()
     /// Threads that connections share.
@@ -36,7 +38,7 @@ public final class Endpoint: Sendable {
     /// Called when a member cannot be reached, once for each reason; from any thread.
     public var notReached: @Sendable (ReplicaID, ConnectionEnd) -> Void = { _, _ in }
 
-    /// An endpoint without TLS that lets every client do everything.
+    /// An endpoint on loopback without TLS.
     public init(address: Address, seed: UInt64) {
       self.address = address
       self.seed = seed
@@ -57,11 +59,13 @@ public final class Endpoint: Sendable {
 
   private let listener: Listener
   private let terms: PeerLink.Terms
+  private let files: CredentialFiles
   private let state: Mutex<State>
 
   private struct State {
     var links: [ReplicaID: Links] = [:]
     var generator: SplitMix64
+    var following: Task<Void, Never>?
     var isClosed = false
   }
 
@@ -70,18 +74,22 @@ public final class Endpoint: Sendable {
     var snapshots: PeerLink
   }
 
-  private init(_ listener: Listener, terms: PeerLink.Terms, seed: UInt64) {
+  private init(_ listener: Listener, terms: PeerLink.Terms, files: CredentialFiles, seed: UInt64) {
+    self.files = files
     self.listener = listener
     self.terms = terms
     state = Mutex(State(generator: SplitMix64(seed: seed)))
   }
 
-  /// Begins to listen.
+  deinit { state.withLock { $0.following?.cancel() } }
+
+  /// Begins to listen. Changed files of `security` take effect by themselves, as with `renew`.
   ///
   /// - Throws: `ListenFault`; nothing is left behind then.
   public static func start(
     _ setup: Setup, for host: any Host
   ) async throws(ListenFault) -> Endpoint {
+    let files = CredentialFiles(setup.security, setup.policy)
     let listener = try await Listener.start(
       Listener.Setup(
         address: setup.address, reserved: setup.reserved, security: setup.security,
@@ -92,7 +100,16 @@ public final class Endpoint: Sendable {
       host: host, process: setup.process, keyring: listener.keyring, limits: setup.limits,
       meters: listener.meters,
       dropped: setup.dropped, lost: setup.lost, notReached: setup.notReached)
-    return Endpoint(listener, terms: terms, seed: setup.seed)
+    let endpoint = Endpoint(listener, terms: terms, files: files, seed: setup.seed)
+    if let interval = setup.reloadInterval { endpoint.followFiles(every: interval) }
+    return endpoint
+  }
+
+  private func followFiles(every interval: Duration) {
+    let following = Task { [weak self, files] in
+      await files.follow(every: interval, applying: { try self?.apply($0, $1) }, report: { _ in })
+    }
+    state.withLock { $0.following = following }
   }
 
   /// Reads the TLS files again, and sets another policy. New connections use both. An open one
@@ -100,6 +117,10 @@ public final class Endpoint: Sendable {
   ///
   /// - Throws: Why the files cannot be used; nothing has changed then.
   public func renew(_ security: TransportSecurity, _ policy: AccessPolicy) throws(TLSFault) {
+    try files.renew(security, policy, applying: apply)
+  }
+
+  private func apply(_ security: TransportSecurity, _ policy: AccessPolicy) throws(TLSFault) {
     try listener.renew(security, policy)
     for links in state.withLock({ Array($0.links.values) }) {
       links.messages.review()
@@ -112,6 +133,7 @@ public final class Endpoint: Sendable {
   public func close() async {
     let links = state.withLock { state in
       state.isClosed = true
+      state.following?.cancel()
       defer { state.links = [:] }
       return Array(state.links.values)
     }

@@ -56,8 +56,9 @@ final class HostConversation: Conversation {
     hasHeard = true
     timeout?.cancel()
     let hello = try Hello(in: frame)
+    let end = OtherEnd(of: connection.channel)
     do throws(HelloRefusal) {
-      let admitted = try admit(hello, on: connection)
+      let admitted = try admit(hello, from: end, on: connection)
       connections.setReview(of: connection.channel, admitted.review)
       guard let caller = caller(of: hello, on: connection), let rival = callers.rival(of: caller)
       else { return accept(admitted, on: connection) }
@@ -76,7 +77,10 @@ final class HostConversation: Conversation {
         }
       }
     } catch {
-      refuse(error, on: connection)
+      guard end.isGone else { return refuse(error, on: connection) }
+      // Most likely a rightful caller has given up, which is no reason for a warning.
+      _ = connection.outbox.send(Frame(.refusal, payload: error.encoded()))
+      connection.close(because: .closed)
     }
   }
 
@@ -134,7 +138,9 @@ final class HostConversation: Conversation {
     }
   }
 
-  private func admit(_ hello: Hello, on connection: Connection) throws(HelloRefusal) -> Admitted {
+  private func admit(
+    _ hello: Hello, from end: OtherEnd, on connection: Connection
+  ) throws(HelloRefusal) -> Admitted {
     let spoken = ProtocolVersion.supported
     let version = min(hello.versions.upperBound, spoken.upperBound)
     guard version >= max(hello.versions.lowerBound, spoken.lowerBound) else {
@@ -146,7 +152,8 @@ final class HostConversation: Conversation {
     }
     try checkAddressee(of: hello)
     let credentials = Credentials(
-      caller: hello.caller, certificate: connection.peerCertificate, authorities: authorities)
+      caller: hello.caller, certificate: connection.peerCertificate, authorities: authorities,
+      end: end)
     let rights = try credentials.rights(under: keyring.current)
     guard rights.keys == nil || host.replicaHost != nil else {
       throw .unauthenticated("the role keys has no rights at a process that is no member")

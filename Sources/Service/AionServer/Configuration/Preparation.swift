@@ -65,6 +65,7 @@ package struct Preparation: Sendable {
     joining.advertise = own == configuration.listen ? configuration.advertise : own
     joining.beginning = .joining(members)
     _ = try OwnCertificate(joining)
+    try joining.checkAccess()
     // A member that cannot start would stay in the group as a dead learner.
     do throws(ClusterError) { try joining.sharding.check() } catch {
       throw .configuration(error.message)

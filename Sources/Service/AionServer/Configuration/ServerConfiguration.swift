@@ -50,10 +50,10 @@ public struct ServerConfiguration: Sendable {
   public var security = TransportSecurity.plaintext()
   /// How often to look whether the files of `security` have changed; nil for never. Changed files
   /// take effect as with `MemberServer.renew`, once two looks agree and they are valid together.
-  /// The certificates in `TLSFiles.revoked` then count as revoked.
-  public var reloadInterval: Duration?
-  /// The rights of clients, by certificate, token or neither.
-  public var policy = AccessPolicy.trustful
+  public var reloadInterval: Duration? = CredentialFiles.standardInterval
+  /// The rights of clients, by certificate, token or neither. By default they follow from
+  /// `security`.
+  public var policy = AccessPolicy()
   /// Limits of all connections: from clients, from members and to members.
   public var limits = ConnectionLimits()
   /// The maximum number of open connections to the pages, as `apiConnections`.
@@ -72,7 +72,7 @@ public struct ServerConfiguration: Sendable {
   /// The maximum time that a leader delays writes to batch them
   /// (`ReplicaConfiguration.commitDelay`).
   public var commitDelay = Duration.milliseconds(2)
-  /// The token for joining a group; nil to use the certificate, if there is one.
+  /// The token for joining a group; nil to use the certificate, or an admin's token of `policy`.
   public var joinToken: String?
   /// How long the process tries to join a group.
   public var joinTimeout = Duration.seconds(60)
@@ -96,7 +96,7 @@ public struct ServerConfiguration: Sendable {
   /// The network in which this process decides whether other machines reach its address.
   package var network = LocalNetwork.system
 
-  /// A member that serves loopback without TLS, and lets every client do everything.
+  /// A member that serves loopback without TLS, to its own user, its group and root.
   public init(
     directory: String, name: NodeID, listen: Address, beginning: ServerBeginning = .alone
   ) {

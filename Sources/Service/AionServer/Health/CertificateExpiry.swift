@@ -35,8 +35,7 @@ package struct CertificateExpiry: Equatable, Sendable {
   }
 
   private var advice: String {
-    "renew it (aionctl certs renew\(authority == nil ? "" : " ca")), and send SIGHUP unless "
-      + "tls.reload_interval is set"
+    "renew it (aionctl certs renew\(authority == nil ? "" : " ca")), and replace the file"
   }
 
   private var subject: String {

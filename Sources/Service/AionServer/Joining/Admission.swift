@@ -29,7 +29,7 @@ struct Admission: Sendable {
   ) async throws(ServerFault) -> Admission {
     let call = JoinCall(
       security: configuration.security, limits: configuration.limits,
-      name: configuration.name.name, token: configuration.joinToken)
+      name: configuration.name.name, token: configuration.tokenForJoining)
     let request = JoinRequest(name: configuration.name.name, address: "\(own)")
     let deadline = ContinuousClock.now + configuration.joinTimeout
     var complaint = "no address was given"

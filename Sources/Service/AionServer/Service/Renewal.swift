@@ -24,6 +24,8 @@ struct Renewal: Sendable {
   func apply(_ security: TransportSecurity, _ policy: AccessPolicy) throws(ServerFault) {
     var renewed = configuration
     renewed.security = security
+    renewed.policy = policy
+    try renewed.checkAccess()
     let (own, earlier) = (try OwnCertificate(renewed), endpoint.keys)
     do throws(TLSFault) { try endpoint.renew(security, policy) } catch {
       throw .listen(.tls(error))
@@ -32,16 +34,17 @@ struct Renewal: Sendable {
     switchboard.relay.renew(security, policy)
     if endpoint.keys.distrustMore(than: earlier) { switchboard.relay.disconnect() }
     switchboard.reloads.note(own?.expiry)
+    let revoked = endpoint.keys.policy.revoked.serials
     logger.info(
       "reloaded certificates and tokens",
       metadata: [
         "certificate": "\(own?.certificate.serial.description ?? "none")",
         "until": "\(own?.expiry.time.description ?? "none")",
-        "tokens": "\(policy.tokens.count)", "revoked": "\(policy.revoked.serials.count)",
+        "tokens": "\(policy.tokens.count)", "revoked": "\(revoked.count)",
       ])
     own?.check(at: .now, logger: logger)
-    if let warning = policy.warningOfRepeatedToken { logger.warning("\(warning)") }
-    let released = earlier.policy.revoked.serials.subtracting(policy.revoked.serials)
+    renewed.warnOfAccess(to: logger)
+    let released = earlier.policy.revoked.serials.subtracting(revoked)
     guard !released.isEmpty else { return }
     logger.warning(
       "certificates have left the list of revoked ones, and are accepted again",

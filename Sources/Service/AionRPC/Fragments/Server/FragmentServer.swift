@@ -22,11 +22,11 @@ public final class FragmentServer: Sendable {
     public var security = TransportSecurity.plaintext()
     /// How often to look whether the files of `security` have changed; nil for never. Changed files
     /// take effect as with `renew`, once two looks agree and they are valid together.
-    public var reloadInterval: Duration?
+    public var reloadInterval: Duration? = CredentialFiles.standardInterval
     /// Called with the reason why changed files are not in force; from any thread.
     public var reloadFailed: @Sendable (String) -> Void = { _ in }
-    /// The accepted clients and their roles. By default every client is an admin.
-    public var policy = AccessPolicy.trustful
+    /// The accepted clients and their roles. By default they follow from `security`.
+    public var policy = AccessPolicy()
     /// The limits of each connection, and the maximum number of connections.
     public var limits = ConnectionLimits()
     /// Limits on the fragments that are executed at a time, and the role that they need.

@@ -1,0 +1,42 @@
+// What a policy means where its owner has set nothing. `Keyring` applies this for every listener.
+
+extension AccessPolicy {
+  /// The policy with the rules that follow from the transport, and the revocations of its file.
+  func completed(for security: TransportSecurity) throws(TLSFault) -> AccessPolicy {
+    var policy = self
+    switch security {
+    case .tls(let files):
+      policy.requiresReplicaCertificate = chosen.requiresReplicaCertificate ?? true
+      policy.requiresNodeCertificate = chosen.requiresNodeCertificate ?? true
+      for serial in try files.revocations().serials { policy.revoked.insert(serial) }
+    case .plaintext(beyondLoopback: true):
+      if !chosen.isAnonymousRoleSet { policy.anonymousRole = .admin }
+    case .plaintext(beyondLoopback: false):
+      policy.localClients = localTrust(under: security)
+      // A member can write anything, so a lower role for anonymous clients must not open this door.
+      policy.checksUsersOfMembers = anonymousRole != .admin
+    }
+    return policy
+  }
+
+  /// The users that are admins without a credential; nil if `anonymousRole` decides instead.
+  package func localTrust(under security: TransportSecurity) -> LocalTrust? {
+    guard case .plaintext(beyondLoopback: false) = security, !chosen.isAnonymousRoleSet else {
+      return nil
+    }
+    guard chosen.tokens != nil else { return .group }
+    return adminToken == nil ? .ownUser : .nobody
+  }
+
+  /// The role of a client that shows nothing; nil if it has none.
+  package func roleWithoutCredential(of user: @autoclosure () -> LocalUser) -> ClientRole? {
+    guard let localClients else { return anonymousRole }
+    return localClients.includes(user()) ? .admin : nil
+  }
+
+  /// Why the user's process is not taken for a member; nil if it is.
+  func objection(toMemberOf user: @autoclosure () -> LocalUser) -> String? {
+    guard checksUsersOfMembers, !LocalTrust.group.includes(user()) else { return nil }
+    return LocalTrust.group.objection(to: user())
+  }
+}

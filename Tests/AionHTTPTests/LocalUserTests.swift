@@ -1,0 +1,123 @@
+import AionCluster
+import AionModel
+import AionRPC
+import AionServer
+import ClusterRig
+import Foundation
+import ServerSupport
+import TestSupport
+import Testing
+
+@Suite(
+  "Other users of the machine", .linux, .needs("setpriv"), .needs("curl"), .needs("psql"),
+  .enabled(if: geteuid() == 0, "only root can play another user"), .timeLimit(.minutes(5)))
+struct LocalUserTests {
+  private static let nobody = 65_534
+
+  /// The arguments of `setpriv` that run a program as that user and group.
+  private func asUser(_ user: Int, group: Int? = nil, _ words: [String]) throws -> [String] {
+    ["--reuid=\(user)", "--regid=\(group ?? user)", "--clear-groups"]
+      + [try #require(Program.find(words[0]))] + words.dropFirst()
+  }
+
+  /// Both outputs.
+  private func run(as user: Int, _ words: [String], password: String = "") async throws -> String {
+    let ended = try await Program.run(
+      "setpriv", asUser(user, words), environment: ["HOME": "/nowhere", "PGPASSWORD": password])
+    return ended.output + ended.errors
+  }
+
+  private func roles(at address: Address, as user: Int, _ more: String...) async throws -> String {
+    let access = ["-s", "\(address)", "--only-flags", "--timeout", "120"]
+    return try await run(as: user, ["aionctl", "roles", "list", "--json"] + access + more)
+  }
+
+  private func get(_ path: String, at address: Address?, _ more: String...) async throws -> String {
+    let url = "http://\(try #require(address))\(path)"
+    let options = ["-qs", "--noproxy", "*", "-w", "status %{http_code}"]
+    return try await run(as: Self.nobody, ["curl", url] + options + more)
+  }
+
+  private func sql(at server: MemberServer, password: String = "") async throws -> String {
+    let target = "postgresql://anna@\(try #require(server.postgresAddress))/aion"
+    let words = ["psql", "-XAtw", target, "-c", "SHOW session_authorization"]
+    return try await run(as: Self.nobody, words, password: password)
+  }
+
+  @Test("A stranger is refused at every door and told the group to join, but may probe")
+  func stranger() async throws {
+    try await withWebGroup {
+      $0.postgres = Address(host: "127.0.0.1", port: 0)
+    } _: { servers, _ in
+      let (server, advice) = (servers[0], "usermod -aG root nobody")
+      let refusal = try await roles(at: server.address, as: Self.nobody)
+      #expect(refusal.contains(advice))
+      #expect(try await get("/v1/roles", at: server.apiAddress).contains(advice))
+      #expect(try await get("/console", at: server.apiAddress).hasSuffix("status 401"))
+      #expect(try await sql(at: server).contains(advice))
+      for page in ["/healthz", "/metrics"] {
+        #expect(try await get(page, at: server.pagesAddress).hasSuffix("status 200"))
+      }
+    }
+  }
+
+  @Test("A stranger gets in with a token or a password")
+  func credentials() async throws {
+    try await withWebGroup {
+      $0.postgres = Address(host: "127.0.0.1", port: 0)
+      $0.policy.tokens = [AccessToken("look", role: .reader)]
+    } _: { servers, _ in
+      let server = servers[0]
+      let create = ["roles", "create", "anna", "--password-file", "-", "-s", "\(server.address)"]
+      try await Program.run("aionctl", create + ["--timeout", "120"], input: "secret".utf8)
+      #expect(try await roles(at: server.address, as: Self.nobody).contains("show one"))
+      let answer = try await get("/v1/roles", at: server.apiAddress, "--oauth2-bearer", "look")
+      #expect(answer.hasSuffix("status 200"))
+      #expect(try await sql(at: server, password: "secret") == "anna\n")
+    }
+  }
+
+  @Test("A member admits its own user, its group and root")
+  func group() async throws {
+    let members = try LoopbackMembers()
+    defer { members.remove() }
+    let address = try members.addresses()[0]
+    let aiond = try startMember(in: members, as: 1, ["--listen", "\(address)"])
+    defer { aiond.signal(SIGKILL) }
+    for user in [1, Self.nobody, 0] {
+      #expect(try await roles(at: address, as: user).hasPrefix("["), "user \(user)")
+    }
+    #expect(try await roles(at: address, as: 2).contains("usermod -aG"))
+  }
+
+  @Test(
+    "A stranger's process is no member, whichever side dials", arguments: [false, true],
+    ["it does not know the caller", "not taken for a member"])
+  func member(refusesAnonymous: Bool, words: String) async throws {
+    let members = try LoopbackMembers()
+    defer { members.remove() }
+    let addresses = try members.addresses()
+    let founders = zip(["a", "b"], addresses).map { FoundingMember(name: $0, address: $1) }
+    let list = "a=\(addresses[0]),b=\(addresses[1])"
+    let aiond = try startMember(in: members, as: 1, ["--name", "b", "--initial-cluster", list])
+    defer { aiond.signal(SIGKILL) }
+    let lines = CountedLines(with: words, from: .debug)
+    let server = try await members.start(
+      "a", at: addresses[0], .founding(founders), logger: lines.logger
+    ) { if refusesAnonymous { $0.policy.anonymousRole = nil } }
+    try await keepLooking(for: words) { lines.count > 0 }
+    #expect(server.member.status().leader == nil)
+    await server.close()
+  }
+
+  /// Its group is that of `nobody`.
+  private func startMember(
+    in members: LoopbackMembers, as user: Int, _ options: [String]
+  ) throws -> StartedProgram {
+    let data = "\(members.folder)/other"
+    try FileManager.default.createDirectory(
+      atPath: data, withIntermediateDirectories: false, attributes: [.ownerAccountID: user])
+    let words = ["aiond", "--data", data, "--http", ""] + options
+    return try StartedProgram("setpriv", asUser(user, group: Self.nobody, words))
+  }
+}
