@@ -113,6 +113,7 @@ struct InputTests {
   func password(first: String, expected: String?) async throws {
     try await withWebGroup { servers, _ in
       let web = try WebClient(servers[0])
+      try await web.ok("PUT /v1/roles/root", "{'passwordHash':'stays'}")
       try await web.ok("PUT /v1/roles/eve", "{'passwordHash':'old'}")
       let second =
         "{'kind':'upsertRole','name':'eve'," + "'validUntil':'2030-01-31T12:00:00.123456+00:00'}"

@@ -147,6 +147,7 @@ struct TableTests {
       let role = try #require(try await plane.role(named: "anna"))
       #expect(role.canLogin && role.canCreateDatabase && role.passwordHash?.revealed == hashes[1])
       #expect(try await run("roles", "create", "ANNA").errors.contains("exists already"))
+      _ = try await run("roles", "create", "root", "--password-file", "-", input: "other")
       #expect(try await run("roles", "drop", "anna").errors.contains("owns database"))
     }
   }

@@ -159,6 +159,9 @@ extension ReplicatedControlPlane {
   @discardableResult
   public func propose(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
     if meetsGate(batch) { try await gate()?.vet(batch) }
+    if mayRemovePassword(batch), let gate = gate() {
+      return try await gate.propose(keepingLastPassword: drawingSessions(of: batch))
+    }
     return try await proposeAsSupervisor(drawingSessions(of: batch))
   }
 
@@ -183,7 +186,7 @@ extension ReplicatedControlPlane {
   }
 
   /// Does the same as `propose(_:)`, with a callback, for callers without a task. It is not for a
-  /// batch that `meetsGate` or `opensSession`.
+  /// batch that `meetsGate`, `mayRemovePassword` or `opensSession`.
   ///
   /// - Parameter done: Called once, on this thread or on the member's. It must return soon.
   package func propose(
