@@ -146,7 +146,6 @@ spec:
             - { name: AIOND_TLS_KEY, value: /certificates/replica-$(POD).key }
             - { name: AIOND_TLS_AUTHORITY, value: /certificates/ca.pem }
             - { name: AIOND_TLS_REVOKED, value: /certificates/revoked.txt }
-            - { name: AIOND_TLS_RELOAD_INTERVAL, value: 10s }
             # For aionctl in the container; a member's certificate is an admin's.
             - name: AIONCTL_SERVERS
               value: aiond-0.aiond:7400,aiond-1.aiond:7400,aiond-2.aiond:7400

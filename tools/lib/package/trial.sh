@@ -6,6 +6,7 @@ try_package() {
   expect "it installs, within 50 MB, and starts nothing" install_package
   expect "it takes over a directory that release 0.1.0 wrote" take_over "$3"
   expect "aionctl writes and reads, with a group that is well" use_control_plane
+  expect "it admits the users of its group, and no others" admit_group
   expect "aionlog finds the directory whole" in_debian aionlog verify /var/lib/aiond
   expect "a reload leaves the process, a kill brings another" reload_and_kill
   expect "a wrong setting ends it once and for all" refuse_setting
@@ -68,6 +69,14 @@ use_control_plane() {
   in_debian aionctl databases create after
   holds_databases before after
   in_debian aionctl status --check
+}
+
+admit_group() {
+  local refusal
+  refusal=$(in_debian runuser -u nobody -- aionctl databases list --only-flags 2>&1 || true)
+  [[ $refusal == *"usermod -aG aiond nobody"* ]]
+  in_debian usermod -aG aiond nobody
+  in_debian runuser -u nobody -- aionctl databases list --only-flags
 }
 
 # holds_databases NAME…: waits for a process that starts.
