@@ -85,6 +85,42 @@ struct ObservationTests {
     }
   }
 
+  @Test(
+    "A busy observer of the newest state hears of a key that was deleted and put back",
+    arguments: PlaneKind.allCases)
+  func putBack(on kind: PlaneKind) async throws {
+    try await kind.run { tested in
+      try await tested.plane.put(1, at: "job", in: numbers)
+      var all = tested.plane.observeNewest(numbers).makeAsyncIterator()
+      var one = tested.plane.observeNewest("job", in: numbers).makeAsyncIterator()
+      #expect(try await all.next(isolation: nil).map(words) == "job=1")
+      #expect(try await one.next(isolation: nil) == 1)
+      // In one entry, so that no observer can see the state in between.
+      try await tested.other.atomically { edit in
+        try edit.delete("job", from: numbers)
+        try edit.put(1, at: "job", in: numbers)
+      }
+      #expect(try await all.next(isolation: nil).map(words) == "job=1")
+      #expect(try await one.next(isolation: nil) == 1)
+    }
+  }
+
+  @Test("After a gap, a key that was put back differs from the copy, and an untouched one does not")
+  func putBackInGap() async throws {
+    let plane = InMemoryControlPlane()
+    func listed() async throws -> MetadataCopy {
+      var follower = MetadataFollower(of: MetadataQuery(prefix: numbers.stored("")), on: plane)
+      var copy = MetadataCopy(in: .cluster)
+      copy.apply(try await follower.next())
+      return copy
+    }
+    for key in ["job", "other"] { try await plane.put(1, at: key, in: numbers) }
+    let earlier = try await listed()
+    try await plane.delete("job", from: numbers)
+    try await plane.put(1, at: "job", in: numbers)
+    #expect(try await listed().edits(since: earlier).map(\.key) == [numbers.stored("job").bytes])
+  }
+
   @Test("An observer of the newest state ends when it is cancelled, or finds no database")
   func newestEnding() async throws {
     let plane = InMemoryControlPlane()

@@ -2,10 +2,18 @@ package import AionModel
 
 /// Follows one key or a prefix from its present entries on. After a gap it lists them again.
 package struct MetadataFollower: Sendable {
+  /// A value, and the index of its write.
+  package struct Written: Equatable, Sendable {
+    package let value: [UInt8]
+    let index: LogIndex
+  }
+
+  package typealias Entries = OrderedTree<MetadataKey, Written>
+
   /// Leads to a state that the entries have had, and never to an older one of the same log.
   package enum Update: Sendable {
-    case all(OrderedTree<MetadataKey, [UInt8]>)
-    case edits([MetadataChange.Edit])
+    case all(Entries)
+    case edits([MetadataChange.Edit], at: LogIndex)
   }
 
   private let plane: any CommandProposer
@@ -43,7 +51,7 @@ package struct MetadataFollower: Sendable {
           return .all(try await list(andWatch: source))
         }
         reached = change.index
-        return .edits(change.edits.filter { isFollowed($0.key) })
+        return .edits(change.edits.filter { isFollowed($0.key) }, at: change.index)
       } catch {
         changes = nil
         isGroupAway = reached != nil && plane.querySender != nil && error.passesWithTime
@@ -71,22 +79,24 @@ package struct MetadataFollower: Sendable {
   /// the newest of those make one state of them.
   private mutating func list(
     andWatch source: any ChangeSource
-  ) async throws(ClusterError) -> OrderedTree<MetadataKey, [UInt8]> {
+  ) async throws(ClusterError) -> Entries {
     let prefix = query.prefix
-    var entries = OrderedTree<MetadataKey, [UInt8]>()
+    var entries = Entries()
     if era != presentEra, reached != nil { reached = .zero }
     era = presentEra
     let pages = try await pages()
     for entry in pages.lazy.flatMap(\.entries) where isFollowed(entry.key) {
-      entries[MetadataKey(database: prefix.database, bytes: entry.key)] = entry.value
+      entries.set(entry.key, in: prefix.database, to: entry.value, at: entry.index)
     }
     var through = pages.map(\.index).min() ?? .zero
     let newest = pages.map(\.index).reduce(reached ?? .zero, max)
     while through < newest, era == presentEra {
       let page = try await appliedPage(from: through.next, of: source)
       for change in page.changes { try apply(change, to: &entries) }
-      for edit in page.entries.flatMap(\.edits) where isFollowed(edit.key) {
-        entries[MetadataKey(database: prefix.database, bytes: edit.key)] = edit.value
+      for change in page.entries {
+        for edit in change.edits where isFollowed(edit.key) {
+          entries.set(edit.key, in: prefix.database, to: edit.value, at: change.index)
+        }
       }
       through = max(through, page.through)
     }
@@ -99,13 +109,13 @@ package struct MetadataFollower: Sendable {
 
   /// - Throws: `compacted` after a drop or an undrop, whose keys the change does not name.
   private func apply(
-    _ change: Change, to entries: inout OrderedTree<MetadataKey, [UInt8]>
+    _ change: Change, to entries: inout Entries
   ) throws(ClusterError) {
     let (prefix, database) = (query.prefix.bytes, query.prefix.database)
     for topic in ChangeSieve(interest).likelyTopics(of: change) {
       if case .entry(let key, let value, database) = topic {
         guard key.starts(with: prefix), isFollowed(key) else { continue }
-        entries[MetadataKey(database: database, bytes: key)] = value
+        entries.set(key, in: database, to: value, at: change.index)
       } else if case .manyEntries(database, let deleted) = topic {
         guard !deleted.isEmpty else {
           throw .compacted(asked: change.index, oldest: change.index.next)
@@ -159,6 +169,17 @@ package struct MetadataFollower: Sendable {
       pages.append(try await source.page(for: next))
     } while pages.last?.next != nil
     return pages
+  }
+}
+
+extension MetadataFollower.Entries {
+  /// - Parameter value: Nil deletes the key.
+  package mutating func set(
+    _ key: [UInt8], in database: DatabaseID, to value: [UInt8]?, at index: LogIndex
+  ) {
+    self[MetadataKey(database: database, bytes: key)] = value.map {
+      MetadataFollower.Written(value: $0, index: index)
+    }
   }
 }
 

@@ -28,7 +28,8 @@ extension CommandProposer {
   }
 
   /// As `observe`, but each element is the newest state that has reached this process. The states
-  /// that pass while your loop is busy are left out, and never decoded.
+  /// that pass while your loop is busy are left out, and never decoded. Every write gives an
+  /// element, also of a value that the key had before: it may have been deleted in between.
   ///
   ///     for try await all in plane.observeNewest(tenants) { await render(all) }
   public func observeNewest<Value>(

@@ -17,7 +17,7 @@ struct KeyspaceObservation<Value: Codable & Sendable>: AsyncSequence, AsyncItera
   /// Has a copy of the follower, from the first element on.
   private var newest: NewestUpdates?
   /// Without the entries that the keyspace skips.
-  private var stored = OrderedTree<MetadataKey, [UInt8]>()
+  private var stored = MetadataFollower.Entries()
   /// In the order of `stored`.
   private var entries: [Entry] = []
 
@@ -39,7 +39,7 @@ struct KeyspaceObservation<Value: Codable & Sendable>: AsyncSequence, AsyncItera
       while let update = try await nextUpdate() {
         switch update {
         case .all(let listed): try replace(by: listed)
-        case .edits(let edits): guard try apply(edits) else { continue }
+        case .edits(let edits, let index): guard try apply(edits, at: index) else { continue }
         }
         return entries
       }
@@ -59,11 +59,11 @@ struct KeyspaceObservation<Value: Codable & Sendable>: AsyncSequence, AsyncItera
     return try await newest?.next()
   }
 
-  private mutating func replace(by listed: OrderedTree<MetadataKey, [UInt8]>) throws(ClusterError) {
+  private mutating func replace(by listed: MetadataFollower.Entries) throws(ClusterError) {
     stored = listed
     entries = []
-    for (key, value) in listed.elements {
-      if let entry = try keyspace.entry(key: key.bytes, value: value) {
+    for (key, written) in listed.elements {
+      if let entry = try keyspace.entry(key: key.bytes, value: written.value) {
         entries.append(entry)
       } else {
         stored[key] = nil
@@ -71,15 +71,18 @@ struct KeyspaceObservation<Value: Codable & Sendable>: AsyncSequence, AsyncItera
     }
   }
 
-  /// - Returns: Whether a value has changed.
-  private mutating func apply(_ edits: [MetadataChange.Edit]) throws(ClusterError) -> Bool {
+  /// - Returns: Whether the reader gets another element.
+  private mutating func apply(
+    _ edits: [MetadataChange.Edit], at index: LogIndex
+  ) throws(ClusterError) -> Bool {
     // Only the last edit of a key was ever part of a state.
     let last = Dictionary(
       edits.map { (MetadataKey(database: keyspace.database, bytes: $0.key), $0.value) }
     ) { $1 }
     var changes: [(place: Range<Int>, key: MetadataKey, bytes: [UInt8]?, new: [Entry])] = []
-    for (key, value) in last.filter({ stored[$0.key] != $0.value }).sorted(by: { $0.key < $1.key })
-    {
+    // Where states are left out, a key with its old value may have been deleted in one of them.
+    let news = last.filter { skipsOlderStates || stored[$0.key]?.value != $0.value }
+    for (key, value) in news.sorted(by: { $0.key < $1.key }) {
       let place = stored.rank(of: key)..<stored.rank(after: key)
       if let value, let entry = try keyspace.entry(key: key.bytes, value: value) {
         changes.append((place, key, value, [entry]))
@@ -88,7 +91,9 @@ struct KeyspaceObservation<Value: Codable & Sendable>: AsyncSequence, AsyncItera
       }
     }
     replaceEntries(changes.map { ($0.place, $0.new) })
-    for change in changes { stored[change.key] = change.bytes }
+    for change in changes {
+      stored.set(change.key.bytes, in: keyspace.database, to: change.bytes, at: index)
+    }
     return !changes.isEmpty
   }
 

@@ -9,6 +9,8 @@ final class NewestUpdates: Sendable {
   private struct State {
     /// Nil until the first listing.
     var newest: MetadataCopy?
+    /// The index of `newest`.
+    var reached = LogIndex.zero
     /// What the reader has.
     var given: MetadataCopy?
     var end: ClusterError?
@@ -32,7 +34,10 @@ final class NewestUpdates: Sendable {
       do throws(ClusterError) {
         while true {
           copy.apply(try await follower.next())
-          shared.state.withLock { [copy] in $0.newest = copy }
+          shared.state.withLock { [copy, reached = follower.reached] state in
+            state.newest = copy
+            state.reached = reached ?? .zero
+          }
           sender.yield()
         }
       } catch {
@@ -54,7 +59,8 @@ final class NewestUpdates: Sendable {
       }
       if let newest = state.newest {
         guard let given = state.given else { return .all(newest.entries) }
-        if case let edits = newest.edits(since: given), !edits.isEmpty { return .edits(edits) }
+        let edits = newest.edits(since: given)
+        if !edits.isEmpty { return .edits(edits, at: state.reached) }
       }
       if let end = state.end { throw end }
       await signals.next()

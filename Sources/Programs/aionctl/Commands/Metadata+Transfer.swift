@@ -33,8 +33,8 @@ extension Metadata {
         return entries
       }
       var output: [UInt8] = []
-      for (key, value) in entries.elements {
-        MetadataLine(key: key.bytes, value: value).json.write(to: &output)
+      for (key, written) in entries.elements {
+        MetadataLine(key: key.bytes, value: written.value).json.write(to: &output)
         output.append(UInt8(ascii: "\n"))
         if output.count >= 1 << 16 { StandardOutput.write(exchange(&output, with: [])) }
       }

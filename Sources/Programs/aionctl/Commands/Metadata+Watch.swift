@@ -70,7 +70,7 @@ extension Metadata {
         let update = try await follower.next()
         let edits: [MetadataChange.Edit]
         switch update {
-        case .edits(let own):
+        case .edits(let own, _):
           copy.apply(update)
           edits = own
         case .all:
