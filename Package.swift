@@ -68,7 +68,8 @@ let core: [Target] = [
   .target(
     name: "AionPlacement", dependencies: ["AionModel", "AionText", "AionCatalog", "AionLeadership"]),
   .target(name: "AionErrors", dependencies: ["AionModel", "AionPlacement"]),
-  .target(name: "AionMetadata", dependencies: ["AionModel", "AionCatalog", "AionPlacement"]),
+  .target(
+    name: "AionMetadata", dependencies: ["AionModel", "AionText", "AionCatalog", "AionPlacement"]),
   .target(name: "AionLog", dependencies: ["AionModel", "AionWire", "AionRaft", "CLZ4", "CCRC32C"]),
   .target(
     name: "AionNode", dependencies: ["AionModel", "AionWire", "AionRaft", "AionCatalog", "AionLog"]),

@@ -96,12 +96,14 @@ struct SurvivedFaultTests {
     let failure = try await #require(throws: CrashTestFailure.self) {
       try await CrashTest(faults: .repeatedClosures).run { plane in
         try await plane.atomically { _ in
-          try await plane.atomically { try $0.put(1, at: "a", in: numbers) }
+          try await plane.outsideTransaction {
+            try await plane.putMetadata([1], value: [], expecting: .zero)
+          }
         }
       } check: { _, _ in
       }
     }
-    #expect(Refusals.nestedTransaction ~= failure.cause)
+    #expect(Refusals.changedSince ~= failure.cause)
   }
 
   @Test("The recovery runs between a program that an unknown outcome has ended and the check")

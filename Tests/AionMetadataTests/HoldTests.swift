@@ -52,7 +52,10 @@ struct HoldTests {
           try await hold.atomically { edit in
             let owner = try await edit.get("job", from: owners)
             #expect(owner?.name == "me")
-            try await tested.other.put(stranger, at: "job", in: owners)
+            _ = try await Task.detached {
+              try await tested.other.put(stranger, at: "job", in: owners)
+            }
+            .value
             try edit.put(1, at: "a", in: numbers)
           }
         }

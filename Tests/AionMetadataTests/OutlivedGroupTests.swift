@@ -112,7 +112,9 @@ struct OutlivedGroupTests {
           // The key is absent in both groups, so its condition would hold.
           try await edit.add(1, to: "a")
           try await group.lose()
-          if step == "session" { try await plane.putMetadata([1], value: []) }
+          if step == "session" {
+            try await plane.outsideTransaction { try await plane.putMetadata([1], value: []) }
+          }
           if step == "read" { try await edit.add(1, to: "b") }
         }
       }

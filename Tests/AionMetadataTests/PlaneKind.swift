@@ -68,8 +68,11 @@ struct TestedPlane: Sendable {
   /// The keyspace `numbers`, as it is stored.
   var stored: String { get async throws { words(try await state.list(numbers)) } }
 
+  /// Writes as a rival, also from the closure of a transaction.
   func fill(_ values: KeyValuePairs<String, Int>) async throws {
-    for (key, value) in values { try await other.put(value, at: key, in: numbers) }
+    try await other.outsideTransaction {
+      for (key, value) in values { try await other.put(value, at: key, in: numbers) }
+    }
   }
 
   /// Runs a transaction, with a rival's writes between its first attempt and that one's commit.
@@ -83,7 +86,7 @@ struct TestedPlane: Sendable {
     try await plane.atomically { edit in
       attempts += 1
       try await body(edit)
-      if attempts == 1 { try await rival() }
+      if attempts == 1 { try await plane.outsideTransaction { try await rival() } }
     }
     return attempts
   }

@@ -119,7 +119,9 @@ struct SerialModelTests {
         guard rivals > 0, Bool.random(using: &random) else { continue }
         rivals -= 1
         let writes = (0..<2).map { _ in Step(isWrite: true, &random) }
-        _ = try await tested.other.propose(CommandBatch(writes.compactMap(\.command)))
+        try await tested.other.outsideTransaction {
+          try await tested.other.propose(CommandBatch(writes.compactMap(\.command)))
+        }
         for write in writes { _ = write.run(in: &model) }
         states.append(model)
       }

@@ -23,17 +23,26 @@ struct RemoteHoldTests {
     await endpoint.close()
   }
 
-  @Test("It is lost in a restored group, although that has its key")
-  func restored() async throws {
+  @Test("It is lost in a restored group, although that has its key", arguments: [false, true])
+  func restored(isPlainWrite: Bool) async throws {
     let restored = SharedPlane(cluster: shared.cluster.restored(random: 1))
     let (old, new) = try await (shared.serve(1), restored.serve(1))
     let plane = RemoteControlPlane(to: old, new)
     let error = await #expect(throws: ClusterError.self) {
       try await plane.whileHolding("job", in: owners, ttl: long) { hold in
         let entry = try #require(shared.snapshot.metadata(Array("owner/job".utf8)))
-        restored.apply(
-          CommandBatch([.raiseFeatureLevel(to: 5), .putMetadata(entry.key, value: entry.value)]))
+        while restored.snapshot.applied.next < entry.index {
+          restored.apply(CommandBatch(.raiseFeatureLevel(to: 5)))
+        }
+        restored.apply(CommandBatch(.putMetadata(entry.key, value: entry.value)))
+        try #require(restored.snapshot.metadata(entry.key) == entry)
         await old.close()
+        guard !isPlainWrite else {
+          // The read moves the client to the restored group.
+          _ = try await plane.get("a", from: numbers)
+          try await plane.put(1, at: "a", in: numbers)
+          return
+        }
         try await hold.atomically { try $0.put(1, at: "a", in: numbers) }
       }
     }

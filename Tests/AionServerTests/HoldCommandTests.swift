@@ -56,6 +56,48 @@ struct HoldCommandTests {
     }
   }
 
+  @Test("Every write of metadata needs the hold, and each hold around it, unless it is unfenced")
+  func fencedByDefault() async throws {
+    try await withGroup { rig, plane in
+      let writes = """
+        $CTL metadata put a 1 >/dev/null; echo $?
+        $CTL metadata delete job --unfenced
+        $CTL metadata put a 2; echo $?
+        $CTL metadata delete a; echo $?
+        $CTL metadata delete --prefix a --yes; echo $?
+        echo '{"key":"a","text":"3"}' | $CTL metadata import - --replace; echo $?
+        $CTL metadata room 512MiB; echo $?
+        $CTL metadata get a
+        """
+      let file = "\(rig.folder)/writes"
+      try Data(writes.utf8).write(to: URL(filePath: file))
+      for script in ["sh \(file)", "$CTL hold inner --ttl 1d -- sh \(file)"] {
+        let ended = try await hold(of: rig, script).end()
+        #expect(ended.output.split(separator: "\n") == ["0", "1", "1", "1", "1", "1", "1"])
+        #expect(ended.errors.ranges(of: "the hold is lost").count == 5, "\(ended.errors)")
+      }
+      #expect(try await plane.metadata(Array("a".utf8))?.value == Array("1".utf8))
+    }
+  }
+
+  @Test(
+    "A hold inside the same hold is refused, and so is --fenced outside any",
+    arguments: [
+      ("$CTL hold job -- true", 1, "would wait for itself"),
+      ("$CTL hold inner -- $CTL hold job -- true", 1, "would wait for itself"),
+      (
+        "unset AION_HOLD_KEY AION_HOLD_INDEX AION_HOLD_CLUSTER; $CTL metadata put a 1 --fenced", 64,
+        "needs the variables"
+      ),
+    ] as [(String, Int32, String)])
+  func refused(script: String, status: Int32, reason: String) async throws {
+    try await withGroup { rig, _ in
+      let ended = try await hold(of: rig, script).end()
+      #expect(ended.exitCode == status)
+      #expect(ended.errors.contains(reason))
+    }
+  }
+
   @Test("A signal goes to the command, or ends the wait without running it")
   func signals() async throws {
     try await withGroup { rig, plane in
@@ -130,10 +172,10 @@ struct HoldCommandTests {
           "sh", ["-c", exports + line], environment: environment(for: 1, of: rig))
       }
       try await keepLooking(for: "the restored key of the hold") {
-        try await run("$CTL metadata put b 1 --if job=$AION_HOLD_INDEX").exitCode == 0
+        try await run("$CTL metadata put b 1 --unfenced --if job=$AION_HOLD_INDEX").exitCode == 0
       }
       for write in ["put a 2", "delete a"] {
-        let late = try await run("$CTL metadata \(write) --fenced")
+        let late = try await run("$CTL metadata \(write)")
         #expect(late.exitCode != 0)
         #expect(late.errors.contains("cluster"))
         let outside = try await run("unset AION_HOLD_CLUSTER; $CTL metadata \(write) --fenced")
@@ -155,8 +197,8 @@ struct HoldCommandTests {
       let script = """
         trap ': >\(ended); exit 1' TERM
         while :; do
-          $CTL metadata put step $AION_HOLD_INDEX --fenced ||
-            $CTL metadata put refused 1
+          $CTL metadata put step $AION_HOLD_INDEX ||
+            $CTL metadata put refused 1 --unfenced
         done
         """
       func step() async throws -> [UInt8]? { try await plane.metadata(Array("step".utf8))?.value }

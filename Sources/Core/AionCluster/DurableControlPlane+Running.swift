@@ -51,7 +51,9 @@ extension DurableControlPlane {
       throw error
     }
     sharding = settings
-    await EmbeddedSupervision(plane: self).run(settings, every: interval, caughtUp: caughtUp)
+    await Enclosure.$current.withValue(nil) {
+      await EmbeddedSupervision(plane: self).run(settings, every: interval, caughtUp: caughtUp)
+    }
     await close()
     if let failure = eventBoard.failure { throw failure }
   }

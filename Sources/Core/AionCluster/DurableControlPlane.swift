@@ -122,6 +122,12 @@ extension DurableControlPlane {
   ///   `cancelled` and `storageFailed` the change may still be applied.
   @discardableResult
   public func propose(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
+    guard let fenced = try fence(batch) else { return try await proposeAsItIs(batch) }
+    return try await fenced.propose { batch throws(ClusterError) in try await proposeAsItIs(batch) }
+  }
+
+  @inline(__always)
+  private func proposeAsItIs(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
     guard let fault, fault.hits(write: batch) else { return try await write(batch) }
     if fault.kind == .appliedWrite { await writeUnanswered(batch) }
     throw .outcomeUnknown
@@ -165,6 +171,11 @@ extension DurableControlPlane {
   @available(*, noasync, message: "it blocks the thread of the task; await propose(_:)")
   @discardableResult
   public func proposeAndWait(_ batch: CommandBatch) throws(ClusterError) -> Applied {
+    guard let fenced = try fence(batch) else { return try proposeAsItIsAndWait(batch) }
+    return try fenced.write(by: proposeAsItIsAndWait)
+  }
+
+  private func proposeAsItIsAndWait(_ batch: CommandBatch) throws(ClusterError) -> Applied {
     guard let fault, fault.hits(write: batch) else { return try writeAndWait(batch) }
     if fault.kind == .appliedWrite { _ = try? writeAndWait(batch) }
     throw .outcomeUnknown

@@ -189,8 +189,8 @@ struct RefusalTextTests {
   @Test("Every named refusal is among the samples")
   func complete() throws {
     // A control plane refuses before the log, so its texts are in no state.
-    let made = try Self.files().filter { !$0.key.contains(#//(Planes|Review)//#) }.values.flatMap {
-      text in
+    let beforeLog = #//(Backup|Enclosures|Planes|Review)//#
+    let made = try Self.files().filter { !$0.key.contains(beforeLog) }.values.flatMap { text in
       text.matches(of: #/static let (\w+) =\s+NamedRefusal/#).map { String($0.1) }
     }
     #expect(

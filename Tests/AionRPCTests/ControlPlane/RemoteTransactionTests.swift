@@ -62,7 +62,9 @@ struct RemoteTransactionTests {
       try await plane.atomically { edit in
         _ = try await edit.get("a", from: numbers)
         await old.close()
-        if step == "session" { try await plane.putMetadata([1], value: []) }
+        if step == "session" {
+          try await plane.outsideTransaction { try await plane.putMetadata([1], value: []) }
+        }
         if step == "read" {
           _ = try await edit.get("b", from: numbers)
         } else {

@@ -29,6 +29,11 @@ public final class InMemoryLog: CommandProposer {
   /// Applies the batch at the next index, which a refused batch uses up, too. If the batch needs a
   /// higher feature level, an entry of its own raises the level before.
   public func propose(_ batch: CommandBatch) throws(ClusterError) -> Applied {
+    guard let fenced = try fence(batch) else { return try write(batch) }
+    return try fenced.write(by: write)
+  }
+
+  private func write(_ batch: CommandBatch) throws(ClusterError) -> Applied {
     try state.withLock { state throws(ClusterError) in
       let needed = batch.levels.needed
       if needed > state.snapshot.featureLevel {

@@ -73,6 +73,7 @@ extension CommandProposer {
   nonisolated(nonsending) package func read<Asked: StateQuery>(
     _ query: Asked
   ) async throws(ClusterError) -> Asked.Answer {
+    if let answer = try await enclosingTransaction?.answer(to: query) { return answer }
     if let sender = querySender {
       return try await sender.answer(to: query, afterAny: pendingSettler)
     }
@@ -82,9 +83,11 @@ extension CommandProposer {
   }
 
   package func ask<Asked: StateQuery>(_ query: Asked) async throws(ClusterError) -> Asked.Answer {
+    if let answer = try await enclosingTransaction?.answer(to: query) { return answer }
     if let sender = querySender {
       return try await sender.answer(to: query, afterAny: pendingSettler)
     }
+    if query.scope == .catalog, enclosingTransaction != nil { try await read(.catalog) { _ in } }
     try await pendingSettler?.settle(before: query.scope)
     return try query.answer(from: try await snapshot())
   }

@@ -36,16 +36,29 @@ extension CommandProposer {
   nonisolated(nonsending) package func read<Answer: Sendable>(
     _ scope: ReadScope, _ body: @Sendable (ClusterSnapshot) throws(ClusterError) -> Answer
   ) async throws(ClusterError) -> Answer {
+    if case .catalog = scope, let transaction = enclosingTransaction {
+      return try await readCatalog(in: transaction, body)
+    }
     guard let settler = pendingSettler else { return try await read(body) }
     return try await read(scope, after: settler, body)
   }
 
   @inline(never)
-  private func read<Answer: Sendable>(
-    _ scope: ReadScope, after settler: any Settler,
+  private func readCatalog<Answer: Sendable>(
+    in transaction: any EnclosingTransaction,
     _ body: @Sendable (ClusterSnapshot) throws(ClusterError) -> Answer
   ) async throws(ClusterError) -> Answer {
-    try await settler.settle(before: scope)
+    let state = try await read(.catalog, after: pendingSettler) { $0 }
+    try transaction.noteCatalog(CatalogVersions(of: state))
+    return try body(state)
+  }
+
+  @inline(never)
+  private func read<Answer: Sendable>(
+    _ scope: ReadScope, after settler: (any Settler)?,
+    _ body: @Sendable (ClusterSnapshot) throws(ClusterError) -> Answer
+  ) async throws(ClusterError) -> Answer {
+    try await settler?.settle(before: scope)
     return try await ReadScope.$ofClosure.withValue(.nothing) {
       do throws(ClusterError) {
         return Result<Answer, ClusterError>.success(try await read(body))

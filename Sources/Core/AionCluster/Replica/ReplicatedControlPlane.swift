@@ -158,6 +158,12 @@ extension ReplicatedControlPlane {
   ///   the change may still be applied.
   @discardableResult
   public func propose(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
+    guard let fenced = try fence(batch) else { return try await proposeAsItIs(batch) }
+    return try await fenced.propose { batch throws(ClusterError) in try await proposeAsItIs(batch) }
+  }
+
+  @inline(__always)
+  private func proposeAsItIs(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
     if meetsGate(batch) { try await gate()?.vet(batch) }
     if mayRemovePassword(batch), let gate = gate() {
       return try await gate.propose(keepingLastPassword: drawingSessions(of: batch))

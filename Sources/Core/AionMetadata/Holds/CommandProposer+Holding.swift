@@ -6,19 +6,20 @@ extension CommandProposer {
   /// Runs `body` while no other task or process holds this key. Needs feature level 5.
   ///
   ///     let owners = Keyspace<HoldOwner>("owner/")
-  ///     try await plane.whileHolding("scheduler", in: owners) { hold in
-  ///       try await hold.atomically { edit in try edit.put(1, at: "step", in: progress) }
+  ///     try await plane.whileHolding("scheduler", in: owners) { _ in
+  ///       try await plane.put(1, at: "step", in: progress)
   ///     }
   ///
   /// It waits for its turn, renews the hold, cancels `body` at a loss, and hands over when `body`
-  /// ends. The body of a frozen process can still run after a loss. So write with
-  /// `Hold.atomically`, and give other systems `Hold.index` as a fence.
+  /// ends. The body of a frozen process can still run after a loss. So each write through this
+  /// control plane is *fenced*: it applies only while the key is still this hold's. That includes
+  /// the tasks that `body` starts, unless they are detached. Give other systems `Hold.index`.
   ///
   /// - Parameters:
   ///   - name: What others read as `HoldOwner.name`.
   ///   - ttl: How long the hold outlasts its last renewal, from 100 ms to a day.
   /// - Throws: `Refusals.holdLost`, once `body` has ended; the error of `body`; `cancelled`;
-  ///   `closed`. It waits through outages of the group.
+  ///   `closed`; `Refusals.nestedHold` inside the same hold. It waits through outages of the group.
   @discardableResult
   public func whileHolding<Answer: Sendable>(
     _ key: String, in owners: Keyspace<HoldOwner>, as name: String = "",
@@ -30,6 +31,7 @@ extension CommandProposer {
     guard !key.hasSuffix(HoldClaim.renewalSuffix) else {
       throw Refusals.invalidArgument("the key of a hold cannot end with \(HoldClaim.renewalSuffix)")
     }
+    try refuseNesting(ofHold: owners.stored(key))
     var owner = HoldOwner(
       name: name, token: String(UInt128.random(in: 0 ... .max), radix: 16),
       ttlMillis: UInt32(ttl / .milliseconds(1)))
@@ -46,8 +48,12 @@ extension CommandProposer {
       throw error
     }
     // No child tasks: if the caller is cancelled, the renewals must go on until the body has ended.
-    let running = Task { try await body(hold) }
-    let keeping = Task { await hold.keep { running.cancel() } }
+    let running = Task { [fence = claim.fence(at: hold.index)] in
+      try await fencing(by: [fence]) { try await body(hold) }
+    }
+    let keeping = Enclosure.$current.withValue(nil) {
+      Task { await hold.keep { running.cancel() } }
+    }
     let outcome = await withTaskCancellationHandler {
       await running.result
     } onCancel: {
@@ -59,14 +65,45 @@ extension CommandProposer {
     if let loss { throw loss }
     return try outcome.get()
   }
+
+  /// Runs `body` as if no body of `whileHolding` on this control plane had called it. Its writes
+  /// are not fenced, so they also apply after the hold is lost or has ended.
+  ///
+  ///     try await plane.outsideHold { try await plane.put("lost", at: me, in: reports) }
+  @discardableResult
+  nonisolated(nonsending) public func outsideHold<Answer>(
+    _ body: nonisolated(nonsending) () async throws -> Answer
+  ) async rethrows -> Answer {
+    let outer = identity.flatMap { Enclosure.current?.withoutHolds(on: $0) }
+    return try await Enclosure.$current.withValue(outer ?? Enclosure.current) { try await body() }
+  }
+
+  /// Runs `body` inside holds that were taken already.
+  nonisolated(nonsending) package func fencing<Answer>(
+    by fences: [Fence], _ body: nonisolated(nonsending) () async throws -> Answer
+  ) async rethrows -> Answer {
+    var inner = Enclosure.current ?? Enclosure()
+    if let identity {
+      for fence in fences { inner = inner.adding(fence, on: identity) }
+    }
+    return try await Enclosure.$current.withValue(inner) { try await body() }
+  }
+
+  /// Refuses before the wait, which would never end.
+  private func refuseNesting(ofHold key: MetadataKey) throws(ClusterError) {
+    guard let enclosure = Enclosure.current, let identity else { return }
+    try enclosure.transaction(on: identity)?.refuse(
+      Refusals.writeInTransaction(("take the hold \(key.words)", "call atomically in the hold")))
+    guard !enclosure.fences(on: identity).contains(where: { $0.key == key }) else {
+      throw Refusals.nestedHold(key.words)
+    }
+  }
 }
 
 extension Refusals {
-  /// The hold of `whileHolding` has ended, and another may have it.
-  public static let holdLost = NamedRefusal(
-    "55P03",  // lock_not_available
-    beginning: "the hold is lost: "
-  ) { (loss: (key: String, reason: String)) in
-    "\(loss.key), because \(loss.reason); stop its work, and ask for it again"
+  /// A hold was asked for inside the same hold.
+  public static let nestedHold = NamedRefusal("ZA112") { (key: String) in
+    "the hold \(key) is asked for inside that same hold, and would wait for itself; do the work "
+      + "without the inner hold, or give that another key"
   }
 }

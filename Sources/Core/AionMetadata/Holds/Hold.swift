@@ -22,6 +22,9 @@ public final class Hold: Sendable {
 
   /// A transaction that commits only while the key is still this hold's. That depends on no clock.
   ///
+  /// In the body, the control plane's own `atomically` does the same. This one also works in a task
+  /// that has not inherited the hold, such as a detached one.
+  ///
   /// - Throws: `Refusals.holdLost`; as `CommandProposer.atomically`.
   @discardableResult
   nonisolated(nonsending) public func atomically<Answer>(

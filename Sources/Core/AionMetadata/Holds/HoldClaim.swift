@@ -37,6 +37,10 @@ struct HoldClaim: Sendable {
 
   private var renewalKey: String { key + Self.renewalSuffix }
 
+  func fence(at index: LogIndex) -> Fence {
+    Fence(key: owners.stored(key), index: index, log: log.map { ($0.cluster, $0.era) })
+  }
+
   func lost(_ reason: String) -> ClusterError {
     Refusals.holdLost((owners.stored(key).words, reason))
   }
@@ -101,7 +105,7 @@ extension HoldClaim {
           let sight = HoldWait.Sight(owner: present, renewal: renewal)
           if let pause = wait.pause(after: sight, at: now) { return pause }
         }
-        try edit.put(owner, at: key, in: owners)
+        try edit.replace(key, in: owners, by: owner)
         try edit.delete(renewalKey, from: owners)
         sent = now
         hasWritten = true
@@ -143,7 +147,7 @@ extension HoldClaim {
           return try await body(edit)
         }, atMost: attempts)
     } catch let error as ClusterError where error == source.refusalOfOtherLog {
-      throw lost("the cluster was restored, bootstrapped again or rolled back")
+      throw Fence.lossOfLog(of: owners.stored(key))
     }
   }
 
@@ -159,10 +163,12 @@ extension HoldClaim {
 
   /// Also works in a cancelled task. If it fails, rivals wait for the TTL.
   func release() async {
-    let releasing = Task {
-      try await fenced { edit in
-        try edit.delete(key, from: owners)
-        try edit.delete(renewalKey, from: owners)
+    let releasing = Enclosure.$current.withValue(nil) {
+      Task {
+        try await fenced { edit in
+          try edit.delete(key, from: owners)
+          try edit.delete(renewalKey, from: owners)
+        }
       }
     }
     let limit = Task {

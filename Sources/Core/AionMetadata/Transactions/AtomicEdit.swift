@@ -1,6 +1,5 @@
 public import AionCatalog
 public import AionModel
-import Synchronization
 
 /// The reads and writes of the closure of `atomically`.
 ///
@@ -8,18 +7,16 @@ import Synchronization
 /// `Refusals.invalidValue` and a cancelled read, it cannot commit, even if the closure catches it.
 /// Reads of several child tasks are made one after the other.
 public final class AtomicEdit: Sendable {
-  private struct State {
-    var draft = TransactionDraft()
-    /// A refusal tells the closure something about the state that the commit would not check.
-    var failure: ClusterError?
-    /// The reads that wait for the present one; nil if none is in progress.
-    var waitingReads: [CheckedContinuation<Void, Never>]?
-  }
-
+  private let attempt: Attempt
   private let source: TransactionSource
-  private let state = Mutex(State())
+  /// Whether it reads for a call through the control plane, or for a nested transaction.
+  private let isGuest: Bool
 
-  init(of source: TransactionSource) { self.source = source }
+  init(of attempt: Attempt, on source: TransactionSource, isGuest: Bool) {
+    self.attempt = attempt
+    self.source = source
+    self.isGuest = isGuest
+  }
 
   /// The value of a key; nil if there is none. The commit checks that the key has not changed.
   ///
@@ -29,7 +26,9 @@ public final class AtomicEdit: Sendable {
   ) async throws(ClusterError) -> Value? {
     let key = keyspace.stored(key)
     guard let bytes = try await value(of: key) else { return nil }
-    return try StoredJSON.decode(bytes, at: key) as Value
+    let value: Value = try StoredJSON.decode(bytes, at: key)
+    try step { $0.readValues.note(bytes, at: key, readAs: Value.self) }
+    return value
   }
 
   /// All entries, in the order of their keys. The commit checks that none was added, changed or
@@ -39,17 +38,32 @@ public final class AtomicEdit: Sendable {
   nonisolated(nonsending) public func list<Value>(
     _ keyspace: Keyspace<Value>
   ) async throws(ClusterError) -> [Keyspace<Value>.Entry] {
-    try keyspace.entries(await entries(under: keyspace.storedPrefix))
+    let stored = try await entries(under: keyspace.storedPrefix)
+    try note(stored, readAs: Value.self)
+    return try keyspace.entries(stored)
   }
 
   /// Stores a value at the commit.
   ///
-  /// - Throws: `Refusals.invalidValue`, `Refusals.overLimit`.
+  /// - Throws: `Refusals.invalidValue`, `Refusals.overLimit`; `Refusals.unknownField` if the
+  ///   transaction has read the key, and the value lacks a stored field that it could not see.
   public func put<Value>(
     _ value: Value, at key: String, in keyspace: Keyspace<Value>
   ) throws(ClusterError) {
     let key = keyspace.stored(key)
-    try apply(.putMetadata(key.bytes, value: StoredJSON.encode(value, at: key), in: key.database))
+    let json = try StoredJSON.encode(value, at: key)
+    try step { draft throws(ClusterError) in
+      try add(.putMetadata(key.bytes, value: json, in: key.database), to: &draft)
+      try draft.readValues.check(putting: json, at: key, dropping: keyspace.droppedFields)
+    }
+  }
+
+  /// As `put`, whatever fields the stored value has.
+  func replace<Value>(
+    _ key: String, in keyspace: Keyspace<Value>, by value: Value
+  ) throws(ClusterError) {
+    try step { $0.readValues.forget(keyspace.stored(key)) }
+    try put(value, at: key, in: keyspace)
   }
 
   /// Removes a key at the commit, if it exists.
@@ -69,7 +83,7 @@ public final class AtomicEdit: Sendable {
   ///
   /// - Throws: `Refusals.overLimit`; `Refusals.invalidArgument` for `check` and `applyOnce`.
   public func apply(_ command: Command) throws(ClusterError) {
-    try step { draft throws(ClusterError) in try draft.add(command) }
+    try step { draft throws(ClusterError) in try add(command, to: &draft) }
   }
 }
 
@@ -151,30 +165,45 @@ extension AtomicEdit {
     return draft.writes.overlaying(all, of: RangeQuery(MetadataRange(under: prefix))).entries
   }
 
+  private func note(
+    _ entries: [MetadataEntry], readAs type: any Decodable.Type
+  ) throws(ClusterError) {
+    try step { draft in
+      for entry in entries {
+        draft.readValues.note(entry.value, at: MetadataKey(of: entry), readAs: type)
+      }
+    }
+  }
+
+  /// - Parameter type: That of the values; nil if the listing has only keys.
   nonisolated(nonsending) func collect<Element>(
-    _ listing: RangeListing<Element>
+    _ listing: RangeListing<Element>, readAs type: (any Decodable.Type)? = nil
   ) async throws(ClusterError) -> [Element] {
     var listing = listing
     while let next = listing.next {
-      let (query, isDeleted) = try step { draft throws(ClusterError) in
-        try draft.requireReadable(next.range.database)
-        return draft.writes.firstPart(of: next)
-      }
-      let listed: OwnWrites.Listed
-      if isDeleted {
-        let nothing = MetadataPage(entries: [], next: nil, index: .zero)
-        listed = draft.writes.overlaying(nothing, of: query)
-      } else {
-        let wider = draft.writes.widening(query)
-        listed = try await read {
-          $0.listing = wider
-        } noting: { draft, answer throws(ClusterError) in
-          try draft.note(answer, about: query)
-        }
-      }
+      let listed = try await firstPart(of: next)
+      if let type { try note(listed.entries, readAs: type) }
       try listing.add(listed.entries, of: listed.extent)
     }
     return listing.elements
+  }
+
+  nonisolated(nonsending) private func firstPart(
+    of whole: RangeQuery
+  ) async throws(ClusterError) -> OwnWrites.Listed {
+    let (query, isDeleted) = try step { draft throws(ClusterError) in
+      try draft.requireReadable(whole.range.database)
+      return draft.writes.firstPart(of: whole)
+    }
+    if isDeleted {
+      return draft.writes.overlaying(MetadataPage(entries: [], next: nil, index: .zero), of: query)
+    }
+    let wider = draft.writes.widening(query)
+    return try await read {
+      $0.listing = wider
+    } noting: { draft, answer throws(ClusterError) in
+      try draft.note(answer, about: query)
+    }
   }
 
   nonisolated(nonsending) func count(in range: MetadataRange) async throws(ClusterError) -> Int {
@@ -214,11 +243,11 @@ extension AtomicEdit {
     madeBy creation: Command? = nil, asking ask: (inout CheckedRead) -> Void,
     noting note: (inout TransactionDraft, CheckedRead.Answer) throws(ClusterError) -> Found
   ) async throws(ClusterError) -> Found {
-    await beginRead()
-    defer { endRead() }
+    await attempt.beginRead(isOwn: !isGuest)
+    defer { attempt.endRead(isOwn: !isGuest) }
     var isPinned = false
     var question = try step { draft throws(ClusterError) in
-      if let creation { try draft.add(creation) }
+      if let creation { try add(creation, to: &draft) }
       isPinned = !draft.hasWrites
       return draft.beginRead()
     }
@@ -235,61 +264,54 @@ extension AtomicEdit {
   }
 }
 
-// MARK: - One step at a time
+// MARK: - Pages of bytes
 
 extension AtomicEdit {
-  private static let misuse = Refusals.invalidArgument(
-    "an edit is used after its closure has ended")
-
-  var draft: TransactionDraft { state.withLock { $0.draft } }
-
-  /// Refuses every later use.
-  ///
-  /// - Throws: The reason why the attempt cannot commit.
-  func finish() throws(ClusterError) -> TransactionDraft {
-    try state.withLock { state throws(ClusterError) in
-      if let failure = exchange(&state.failure, with: Self.misuse) { throw failure }
-      guard state.waitingReads == nil else { throw Self.misuse }
-      return state.draft
+  /// An entry that the transaction has written has no index yet, and shows zero.
+  nonisolated(nonsending) func page(at key: MetadataKey) async throws(ClusterError) -> MetadataPage
+  {
+    let own = try step { draft throws(ClusterError) in
+      try draft.requireReadable(key.database)
+      return draft.writes.value(of: key)
     }
+    guard let own else { return try await read(.key(key, index: .zero)).page }
+    let entry = own.map {
+      MetadataEntry(database: key.database, key: key.bytes, value: $0, index: .zero)
+    }
+    return page(of: entry.map { [$0] } ?? [], next: nil)
   }
+
+  nonisolated(nonsending) func page(of query: RangeQuery) async throws(ClusterError) -> MetadataPage
+  {
+    var rest: RangeQuery? = query
+    var entries: [MetadataEntry] = []
+    while entries.isEmpty, let next = rest {
+      let listed = try await firstPart(of: next)
+      entries = listed.entries
+      rest = next.rest(after: listed.extent, found: 0)
+    }
+    return page(of: entries, next: rest == nil ? nil : entries.last?.key)
+  }
+
+  private func page(of entries: [MetadataEntry], next: [UInt8]?) -> MetadataPage {
+    MetadataPage(entries: entries, next: next, index: draft.reads.checkedAt ?? .zero)
+  }
+}
+
+// MARK: - Steps
+
+extension AtomicEdit {
+  private var draft: TransactionDraft { attempt.draft }
 
   private func step<Answer: Sendable>(
     _ body: (inout TransactionDraft) throws(ClusterError) -> Answer
   ) throws(ClusterError) -> Answer {
-    try state.withLock { state throws(ClusterError) in
-      if let failure = state.failure { throw failure }
-      do throws(ClusterError) { return try body(&state.draft) } catch {
-        state.failure = error
-        throw error
-      }
-    }
+    try attempt.step(body)
   }
 
-  /// Two reads at the same time would not check each other.
-  nonisolated(nonsending) private func beginRead() async {
-    func begins(else waiter: CheckedContinuation<Void, Never>?) -> Bool {
-      state.withLock { state in
-        let isFree = state.waitingReads == nil
-        if isFree {
-          state.waitingReads = []
-        } else if let waiter {
-          state.waitingReads?.append(waiter)
-        }
-        return isFree
-      }
-    }
-    if begins(else: nil) { return }
-    await withCheckedContinuation { if begins(else: $0) { $0.resume() } }
-  }
-
-  private func endRead() {
-    let next = state.withLock { state in
-      let next = state.waitingReads?.popLast()
-      if next == nil { state.waitingReads = nil }
-      return next
-    }
-    next?.resume()
+  private func add(_ command: Command, to draft: inout TransactionDraft) throws(ClusterError) {
+    guard !isGuest else { throw Refusals.nestedTransaction(command.description) }
+    try draft.add(command)
   }
 }
 

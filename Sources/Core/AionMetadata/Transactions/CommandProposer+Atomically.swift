@@ -15,8 +15,9 @@ extension CommandProposer {
   /// A transaction has at most 65,536 reads and writes, and 8 MiB of keys and written values.
   /// Of those, 2,048 may concern the catalog; a creation counts twice.
   ///
-  /// A transaction inside the closure commits by itself. If the closure runs again after that, the
-  /// next one is refused (`Refusals.nestedTransaction`). Pass the edit to other functions instead.
+  /// While the closure runs, a read through this control plane counts as the transaction's. A write
+  /// through it is refused (`Refusals.writeInTransaction`), and so is one of a nested transaction
+  /// (`Refusals.nestedTransaction`). Pass the edit to other functions, or use `outsideTransaction`.
   ///
   /// On a `CommandProposer` of your own, the state comes from `wrappedPlane`, or else from `read`.
   ///
@@ -48,9 +49,32 @@ extension CommandProposer {
     let answer = try await transaction.run(body, atMost: attempts)
     return (answer, transaction.index)
   }
+
+  /// Runs `body` as if no closure of `atomically` on this control plane had called it.
+  ///
+  ///     try await plane.outsideTransaction { try await plane.put(now, at: "tried", in: times) }
+  ///
+  /// Its reads are not checked. Its writes apply at once, again with each attempt, and stay if the
+  /// transaction fails. A hold still fences them.
+  @discardableResult
+  nonisolated(nonsending) public func outsideTransaction<Answer>(
+    _ body: nonisolated(nonsending) () async throws -> Answer
+  ) async rethrows -> Answer {
+    let outer = identity.flatMap { Enclosure.current?.withoutTransactions(on: $0) }
+    return try await Enclosure.$current.withValue(outer ?? Enclosure.current) { try await body() }
+  }
 }
 
 extension Refusals {
+  /// A transaction inside the closure of another has written.
+  public static let nestedTransaction = NamedRefusal(
+    "25001",  // active_sql_transaction
+    beginning: "a nested transaction would commit by itself, with each attempt of the outer one"
+  ) { (write: String) in
+    " (\(write)). Pass the edit to the inner function instead of calling atomically in it, or wrap "
+      + "that call in plane.outsideTransaction { … }"
+  }
+
   /// Others have changed what a transaction had read, in each of its attempts.
   public static let tooManyConflicts = NamedRefusal(
     "40001",  // serialization_failure

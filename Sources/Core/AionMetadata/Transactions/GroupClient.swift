@@ -2,9 +2,7 @@ package import AionCatalog
 package import AionModel
 
 /// What a transaction needs of a control plane that reaches its group over a network.
-package protocol GroupClient: ServerClient {
-  /// The same for all control planes that share their connections.
-  var connections: ObjectIdentifier { get }
+package protocol GroupClient: ServerClient, ConnectionSharer {
   var currentLog: LogOfClient { get }
   var pinTickets: PinTickets { get }
 
@@ -19,6 +17,9 @@ package protocol GroupClient: ServerClient {
     _ read: CheckedRead, in era: Era
   ) async throws(ClusterError) -> CheckedRead.Answer
 
+  /// Those of a state with every acknowledged write.
+  nonisolated(nonsending) func presentVersions() async throws(ClusterError) -> CatalogVersions
+
   /// Proposes the batch, which is never applied in another log than this one.
   ///
   /// - Parameter plane: This client, or a wrapper that passes the batch on to it.
@@ -32,7 +33,7 @@ package protocol GroupClient: ServerClient {
 /// rollback the era.
 package struct LogOfClient: Hashable, Sendable {
   /// Nil until the client has met a server.
-  let cluster: ClusterID?
+  package let cluster: ClusterID?
   package let era: Era
 
   package init(cluster: ClusterID?, era: Era) {

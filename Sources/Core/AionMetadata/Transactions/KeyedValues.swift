@@ -1,10 +1,10 @@
 import AionCatalog
 
-/// The values that a transaction has read, or written. A nil value stands for a key without one.
+/// What a transaction knows about some keys, such as the values that it has read or written.
 ///
 /// Most transactions have a few keys, and comparing those costs less than hashing them.
-struct KeyedValues {
-  typealias Entry = (key: MetadataKey, value: [UInt8]?)
+struct KeyedValues<Value> {
+  typealias Entry = (key: MetadataKey, value: Value)
 
   private(set) var entries: [Entry] = []
   /// Empty while there are few entries.
@@ -13,9 +13,9 @@ struct KeyedValues {
   private static var few: Int { 8 }
 
   /// Nil if it does not have the key.
-  func value(of key: MetadataKey) -> [UInt8]?? { place(of: key).map { entries[$0].value } }
+  func value(of key: MetadataKey) -> Value? { place(of: key).map { entries[$0].value } }
 
-  mutating func set(_ key: MetadataKey, to value: [UInt8]?) {
+  mutating func set(_ key: MetadataKey, to value: Value) {
     if let place = place(of: key) { return entries[place].value = value }
     if entries.isEmpty { entries.reserveCapacity(4) }
     entries.append((key, value))

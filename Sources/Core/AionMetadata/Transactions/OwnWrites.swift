@@ -7,7 +7,7 @@ package struct OwnWrites {
   typealias Listed = (entries: [MetadataEntry], extent: MetadataRange)
 
   /// A nil value stands for a deletion. These are newer than the deletion of their prefix.
-  private var values = KeyedValues()
+  private var values = KeyedValues<[UInt8]?>()
   /// None of them is part of another.
   private var deleted: [MetadataRange] = []
 

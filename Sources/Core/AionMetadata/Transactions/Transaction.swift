@@ -7,7 +7,6 @@ import AionModel
 /// a turn, so that other transactions of this process cannot outdate it again.
 final class Transaction {
   private let source: TransactionSource
-  private let nested: NestedCommits
   private var turn: Turn?
   /// Nil until it has committed, and if it has written nothing.
   private(set) var index: LogIndex?
@@ -19,31 +18,32 @@ final class Transaction {
   private static let attemptsBetweenPauses = 4
   private static let longestPause = Duration.milliseconds(200)
 
-  init(on source: TransactionSource) {
-    self.source = source
-    nested = NestedCommits(on: source.identity)
-  }
+  init(on source: TransactionSource) { self.source = source }
 
   nonisolated(nonsending) func run<Answer>(
     _ body: nonisolated(nonsending) (AtomicEdit) async throws -> Answer, atMost attempts: Int
   ) async throws -> Answer {
-    defer {
-      turn?.end()
-      nested.noteEnd()
+    if let identity = source.identity,
+      let outer = Enclosure.current?.transaction(on: identity) as? Attempt,
+      let answer = try await outer.join(body)
+    {
+      // The closure may have caught the refusal of its write.
+      try outer.requireIntact()
+      return answer
     }
+    defer { turn?.end() }
     var conflicts = 0
     var repeater = attempts > 1 ? source.plane.unwrapped(as: (any ClosureRepeater).self) : nil
     while true {
       try await source.begin()
-      let edit = AtomicEdit(of: source)
-      let outcome = await outcome(of: body, with: edit)
-      if repeater.take()?.repeatsClosure(writing: edit.draft.batch) == true {
-        _ = try? edit.finish()
-        nested.noteRerun()
-        continue
-      }
+      let attempt = Attempt(on: source)
+      let outcome = await outcome(of: body, in: attempt)
+      let (draft, ofEdit) = await attempt.finish()
+      if repeater.take()?.repeatsClosure(writing: draft.batch) == true { continue }
       let hasReturned = if case .success = outcome { true } else { false }
-      let failure = await conclude(edit, commits: hasReturned)
+      // The closure may have caught the error of its edit.
+      let failure: ClusterError? =
+        if let ofEdit { ofEdit } else { await conclude(draft, commits: hasReturned) }
       guard let failure else { return try outcome.get() }
       guard Refusals.conditionFailed ~= failure else {
         // Otherwise the waiting transactions would time out one after the other.
@@ -52,20 +52,13 @@ final class Transaction {
         throw failure
       }
       conflicts += 1
-      guard conflicts < attempts else { throw refusal(after: attempts, last: failure) }
-      nested.noteRerun()
-      try await prepareAttempt(after: conflicts, like: edit.draft)
+      guard conflicts < attempts else { throw Refusals.tooManyConflicts((attempts, failure)) }
+      try await prepareAttempt(after: conflicts, like: draft)
     }
   }
 
-  private func refusal(after attempts: Int, last conflict: ClusterError) -> ClusterError {
-    let refusal = Refusals.tooManyConflicts((attempts, conflict))
-    guard let words = nested.words else { return refusal }
-    return .other(sqlState: refusal.sqlState, message: "\(refusal.message). But \(words)")
-  }
-
   nonisolated(nonsending) private func outcome<Answer>(
-    of body: nonisolated(nonsending) (AtomicEdit) async throws -> Answer, with edit: AtomicEdit
+    of body: nonisolated(nonsending) (AtomicEdit) async throws -> Answer, in attempt: Attempt
   ) async -> Result<Answer, any Error> {
     let timer = turn.map { turn in
       Task.detached {
@@ -74,37 +67,36 @@ final class Transaction {
       }
     }
     defer { timer?.cancel() }
-    return await NestedCommits.$innermost.withValue(nested) {
+    let edit = AtomicEdit(of: attempt, on: source, isGuest: false)
+    let outer = Enclosure.current ?? Enclosure()
+    let enclosure = source.identity.map { outer.adding(attempt, on: $0) } ?? outer
+    return await Enclosure.$current.withValue(enclosure) {
       do { return .success(try await body(edit)) } catch { return .failure(error) }
     }
   }
 
-  /// - Returns: The error of the edit or of the commit. The closure may have caught the former.
+  /// - Returns: The error of the commit, or a conflict.
   nonisolated(nonsending) private func conclude(
-    _ edit: AtomicEdit, commits: Bool
+    _ draft: TransactionDraft, commits: Bool
   ) async -> ClusterError? {
     do throws(ClusterError) {
-      let draft = try edit.finish()
-      guard commits, draft.hasWrites else { return nil }
-      try nested.checkCommit()
+      guard commits, draft.hasWrites else {
+        if let catalog = draft.catalog {
+          try await source.confirm(catalog, at: draft.reads.checkedAt)
+        }
+        return nil
+      }
       let needsTurn = turn?.isOver ?? true
       if needsTurn { await takeTurn(for: draft.updateClaims) }
       if Task.isCancelled { throw .cancelled }
       try await source.recheck(
         draft.reads, isConflictLikely: needsTurn && turn?.isContended == true)
-      try await commit(draft.batch)
+      index = try await source.commit(draft.batch).index
       return nil
     } catch {
+      if case .preconditionFailed = error, draft.catalog != nil { return .catalogChanged }
       return error
     }
-  }
-
-  nonisolated(nonsending) private func commit(_ batch: CommandBatch) async throws(ClusterError) {
-    do { index = try await source.commit(batch).index } catch {
-      if error.leavesChangeOpen { nested.noteCommit(of: batch, at: nil) }
-      throw error
-    }
-    nested.noteCommit(of: batch, at: index)
   }
 
   nonisolated(nonsending) private func prepareAttempt(
@@ -124,7 +116,7 @@ final class Transaction {
 
   nonisolated(nonsending) private func takeTurn(for claims: Turn.Claims) async {
     turn?.end()
-    turn = Turn(for: claims, on: source.identity)
+    turn = Turn(for: claims, on: source.identity ?? ObjectIdentifier(type(of: source.plane)))
     await turn?.wait()
   }
 }

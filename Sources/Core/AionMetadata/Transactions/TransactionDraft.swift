@@ -6,6 +6,9 @@ struct TransactionDraft {
   /// As the next read sends them, without a subject.
   private(set) var reads = CheckedRead()
   private(set) var hasWrites = false
+  /// Set once the closure has read the catalog through the control plane. Unlike the reads of an
+  /// edit, those have no condition of their own.
+  private(set) var catalog: CatalogVersions?
   /// The writes, and the reads of the catalog between them.
   private var commands: [Command] = []
   /// The numbers of commands and steps when the last read began. Another task may add more.
@@ -14,7 +17,9 @@ struct TransactionDraft {
   private var length = Self.reserve
 
   private(set) var writes = OwnWrites()
-  private var fetched = KeyedValues()
+  var readValues = ReadValues()
+  /// A nil value stands for a key without one.
+  private var fetched = KeyedValues<[UInt8]?>()
   private var listedPrefixes: Set<MetadataKey> = []
   private var counts: [MetadataRange: Int] = [:]
   /// The databases that the transaction drops or brings back.
@@ -31,7 +36,7 @@ struct TransactionDraft {
     all.reserveCapacity(reads.conditions.count + commands.count)
     for condition in reads.conditions { all.append(.check(condition)) }
     all += commands
-    return CommandBatch(all)
+    return CommandBatch(all, expecting: catalog?.catalog, placementEpoch: catalog?.placement)
   }
 
   private mutating func makeRoom(for bytes: Int) throws(ClusterError) {
@@ -108,6 +113,11 @@ extension TransactionDraft {
     }
   }
 
+  mutating func note(_ versions: CatalogVersions) throws(ClusterError) {
+    guard versions == catalog ?? versions else { throw .catalogChanged }
+    catalog = versions
+  }
+
   /// The pages of a listing, and listings that reach a little further each time, need only one.
   private mutating func add(_ condition: StateCondition) throws(ClusterError) {
     guard case .range(let range, _, _) = condition.fact else {
@@ -121,6 +131,11 @@ extension TransactionDraft {
     }
     reads.conditions[reads.conditions.count - 1] = both
   }
+}
+
+extension ClusterError {
+  /// The conflict of an attempt that has read the catalog through the control plane.
+  static let catalogChanged = Refusals.conditionFailed("the catalog is unchanged")
 }
 
 extension StateCondition {
@@ -162,12 +177,14 @@ extension TransactionDraft {
     try require(value?.count ?? 0, atMost: Limits.metadataValueLength.bytes, "bytes of a value")
     try makeRoom(for: key.bytes.count + (value?.count ?? 0))
     writes.set(key, to: value)
+    if value == nil { readValues.forget(key) }
   }
 
   private mutating func noteDeletion(of prefix: MetadataKey) throws(ClusterError) {
     try prefix.check(as: "prefix")
     try makeRoom(for: prefix.bytes.count)
     writes.deleteAll(under: prefix)
+    readValues.forget(MetadataRange(under: prefix))
   }
 
   private mutating func noteChangeOfCatalog(by command: Command) throws(ClusterError) {

@@ -13,8 +13,8 @@ final class TransactionSource: @unchecked Sendable {
   }
 
   let plane: any CommandProposer
-  /// The same for all control planes that lead to one log by one way, however they are wrapped.
-  let identity: ObjectIdentifier
+  /// That of `plane`.
+  let identity: ObjectIdentifier?
   private let client: (any GroupClient)?
   /// Of a control plane in this process.
   private let feed: ChangeFeed?
@@ -37,7 +37,7 @@ final class TransactionSource: @unchecked Sendable {
     self.log = log
     client = plane.unwrapped(as: (any GroupClient).self)
     feed = client == nil ? plane.unwrapped(as: (any FeedOwner).self)?.feed : nil
-    identity = client?.connections ?? feed.map { ObjectIdentifier($0) } ?? plane.innermostIdentity
+    identity = client?.connections ?? plane.identity
   }
 
   /// Nil unless the client has left the log of this transaction.
@@ -152,6 +152,23 @@ final class TransactionSource: @unchecked Sendable {
     }
   }
 
+  /// Checks an attempt that has read the catalog through the control plane, and commits nothing.
+  ///
+  /// - Parameter index: That of the state of its other reads, if there were any.
+  nonisolated(nonsending) func confirm(
+    _ versions: CatalogVersions, at index: LogIndex?
+  ) async throws(ClusterError) {
+    let present: CatalogVersions
+    if let client {
+      present = try await client.presentVersions()
+    } else {
+      present = try await plane.read(.nothing) { CatalogVersions(of: $0) }
+    }
+    guard present == versions,
+      max(versions.catalog.index, versions.placement.index) <= index ?? LogIndex(.max)
+    else { throw .catalogChanged }
+  }
+
   nonisolated(nonsending) func commit(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
     try requireSettled(.transaction)
     if let client {
@@ -159,13 +176,5 @@ final class TransactionSource: @unchecked Sendable {
     }
     return try await plane.propose(
       batch.hasUnplacedTables ? plane.placingNewTables(of: batch) : batch)
-  }
-}
-
-extension CommandProposer {
-  fileprivate var innermostIdentity: ObjectIdentifier {
-    if let wrappedPlane { return wrappedPlane.innermostIdentity }
-    // A value has no identity.
-    return Self.self is AnyClass ? ObjectIdentifier(self as AnyObject) : ObjectIdentifier(Self.self)
   }
 }

@@ -8,6 +8,10 @@ extension CommandProposer {
   public func get<Value>(
     _ key: String, from keyspace: Keyspace<Value>
   ) async throws(ClusterError) -> Value? {
+    let joined: Value?? = try await enclosingAttempt?.join { edit throws(ClusterError) -> Value? in
+      try await edit.get(key, from: keyspace)
+    }
+    if let joined { return joined }
     let key = keyspace.stored(key)
     let page = try await read(MetadataQuery(key: key))
     guard let entry = page.entries.first, entry.key == key.bytes else { return nil }
@@ -46,7 +50,7 @@ extension CommandProposer {
   public func list<Value>(
     _ keyspace: Keyspace<Value>
   ) -> some AsyncSequence<Keyspace<Value>.Entry, ClusterError> & Sendable {
-    KeyspaceListing(of: keyspace, on: self)
+    JoiningListing(of: keyspace, on: self)
   }
 }
 

@@ -24,7 +24,12 @@ extension CommandProposer {
     _ keyspace: Keyspace<Value>, after: (any KeyPart)? = nil, before: (any KeyPart)? = nil,
     reversed: Bool = false, limit: Int
   ) async throws(ClusterError) -> [Keyspace<Value>.Entry] {
-    try await collect(keyspace.listingOfEntries(after, before, reversed: reversed, limit: limit))
+    let joined = try await enclosingAttempt?.join { edit throws(ClusterError) in
+      try await edit.list(keyspace, after: after, before: before, reversed: reversed, limit: limit)
+    }
+    if let joined { return joined }
+    return try await collect(
+      keyspace.listingOfEntries(after, before, reversed: reversed, limit: limit))
   }
 
   /// As `list(_:after:before:reversed:limit:)`, without fetching or decoding the values.
@@ -32,13 +37,22 @@ extension CommandProposer {
     _ keyspace: Keyspace<Value>, after: (any KeyPart)? = nil, before: (any KeyPart)? = nil,
     reversed: Bool = false, limit: Int = .max
   ) async throws(ClusterError) -> [String] {
-    try await collect(keyspace.listingOfKeys(after, before, reversed: reversed, limit: limit))
+    let joined = try await enclosingAttempt?.join { edit throws(ClusterError) in
+      try await edit.keys(keyspace, after: after, before: before, reversed: reversed, limit: limit)
+    }
+    if let joined { return joined }
+    return try await collect(
+      keyspace.listingOfKeys(after, before, reversed: reversed, limit: limit))
   }
 
   /// The number of keys above `after` and below `before`. It reads none of them.
   public func count<Value>(
     _ keyspace: Keyspace<Value>, after: (any KeyPart)? = nil, before: (any KeyPart)? = nil
   ) async throws(ClusterError) -> Int {
+    let joined = try await enclosingAttempt?.join { edit throws(ClusterError) in
+      try await edit.count(keyspace, after: after, before: before)
+    }
+    if let joined { return joined }
     let query = CountQuery(of: keyspace.range(after, before))
     return try await PageSource(self, for: query.scope).answer(to: query)
   }
@@ -86,7 +100,8 @@ extension AtomicEdit {
     _ keyspace: Keyspace<Value>, after: (any KeyPart)? = nil, before: (any KeyPart)? = nil,
     reversed: Bool = false, limit: Int = .max
   ) async throws(ClusterError) -> [Keyspace<Value>.Entry] {
-    try await collect(keyspace.listingOfEntries(after, before, reversed: reversed, limit: limit))
+    let listing = try keyspace.listingOfEntries(after, before, reversed: reversed, limit: limit)
+    return try await collect(listing, readAs: Value.self)
   }
 
   /// As `list(_:after:before:reversed:limit:)`, without fetching or decoding the values. A new

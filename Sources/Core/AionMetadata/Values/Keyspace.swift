@@ -19,6 +19,7 @@ public struct Keyspace<Value: Codable & Sendable>: Sendable {
   public let database: DatabaseID
   /// Nil if an entry that does not decode ends its listing.
   private var reportInvalid: (@Sendable (String, ClusterError) -> Void)?
+  private(set) var droppedFields: [String] = []
 
   /// - Parameter prefix: End it with a separator. Otherwise `plan` also lists the keys of `planet`.
   public init(_ prefix: String, in database: DatabaseID = .cluster) {
@@ -37,7 +38,21 @@ public struct Keyspace<Value: Codable & Sendable>: Sendable {
     let parts = ([first] + others).map { String.escaped($0) + String.partEnd }
     var narrowed = Keyspace(prefix + parts.joined(), in: database)
     narrowed.reportInvalid = reportInvalid
+    narrowed.droppedFields = droppedFields
     return narrowed
+  }
+
+  /// The same keyspace, whose puts may erase these fields although `Value` does not know them. This
+  /// is how a field is removed.
+  ///
+  ///     let tenants = Keyspace<Tenant>("tenant/").dropping("fax", "address.county")
+  ///
+  /// - Parameter fields: Stored names, joined by dots as `Refusals.unknownField` shows them. The
+  ///   elements of an array add no name, and `*` stands for any one, such as a key of a dictionary.
+  public func dropping(_ fields: String...) -> Keyspace {
+    var narrower = self
+    narrower.droppedFields += fields
+    return narrower
   }
 
   /// The same keyspace, whose listings and observers go past an entry that does not decode.

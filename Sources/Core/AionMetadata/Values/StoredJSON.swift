@@ -38,6 +38,13 @@ package enum StoredJSON {
     }
   }
 
+  /// The stored fields for which the type does not ask; nil if it cannot decode the value.
+  static func unknownFields<Value: Decodable>(
+    in bytes: [UInt8], to type: Value.Type
+  ) -> Set<FieldPath>? {
+    try? decoder.decode(UnknownFields<Value>.self, from: Data(bytes)).paths
+  }
+
   private static func reason(_ error: any Error) -> String {
     switch error {
     case DecodingError.keyNotFound(let key, let context):

@@ -89,7 +89,7 @@ struct PlanApplier<Plane: ControlPlane> {
       do throws(ClusterError) {
         var batch = CommandBatch(commands, placementEpoch: snapshot.placementEpoch)
         batch.origin = ChangeOrigin(linesForShards: feasible.map { plans[$0].description })
-        let applied = try await proposer.propose(batch)
+        let applied = try await proposer.maintain(by: batch)
         for index in feasible { statuses[index] = Plan.applied(applied.placementEpoch) }
       } catch {
         if case .preconditionFailed = error { continue }
@@ -161,13 +161,13 @@ extension PlanApplier {
     var batch = CommandBatch(
       .updatePlacement(plan.shard, to: plan.placements, expecting: plan.expected))
     batch.origin = ChangeOrigin(linesForShards: [plan.description])
-    do throws(ClusterError) { return try await proposer.propose(batch).placementEpoch } catch {
+    do throws(ClusterError) { return try await proposer.maintain(by: batch).placementEpoch } catch {
       guard case Refusals.otherLeadership = error else { throw error }
     }
     batch.commands = [
       .changeShard(plan.shard, to: .placements(plan.placements), expecting: plan.expected)
     ]
-    return try await proposer.propose(batch).placementEpoch
+    return try await proposer.maintain(by: batch).placementEpoch
   }
 }
 
@@ -180,5 +180,12 @@ extension ClusterError {
     case Refusals.shardBusy, Refusals.noHost: true
     default: false
     }
+  }
+}
+
+extension CommandProposer {
+  /// A plan has conditions of its own, and belongs to no transaction or hold of its caller.
+  fileprivate func maintain(by batch: CommandBatch) async throws(ClusterError) -> Applied {
+    try await Enclosure.leaving { () throws(ClusterError) in try await propose(batch) }
   }
 }

@@ -23,10 +23,10 @@ struct HoldCommand: AsyncParsableCommand {
       aionctl is. Unless the input is a terminal, signals go to the command's process group, and \
       processes that the command leaves there are killed after --kill-after, before the hand-over.
 
-      A frozen holder's command can still run after a loss. So it gets a fence in \
-      AION_HOLD_INDEX, which is higher for each later holder. This write is refused once another \
-      has taken over, and by every other cluster:
-        aionctl metadata put job/step 2 --fenced
+      A frozen holder's command can still run after a loss. So its writes with aionctl metadata \
+      are refused once another has taken over, and by every other cluster, unless they have \
+      --unfenced. For other systems it gets a fence in AION_HOLD_INDEX, which is higher for each \
+      later holder.
 
       Exit codes: that of the command, or 128 plus its signal; 75 the hold was lost; 126 and 127 \
       the command cannot be run, or found. Needs feature level 5.
@@ -73,14 +73,20 @@ struct HoldCommand: AsyncParsableCommand {
   private func run(_ child: ChildCommand, on plane: RemoteControlPlane) async throws -> Int32 {
     let (owners, rest) = try place()
     // This read also fails for a wrong address, for which the hold itself would wait for ever.
-    if let owner = try await plane.get(rest, from: owners) {
+    let owner = try await plane.get(rest, from: owners)
+    let outer = try HoldFence.enclosing()
+    for hold in outer where hold.cluster == plane.cluster {
+      let held = try hold.storedKey
+      if held == owners.stored(rest) { throw Refusals.nestedHold(held.words) }
+    }
+    if let owner {
       StandardError.print("aionctl: waiting for \(key.shown), which '\(owner.name.shown)' holds")
     }
     return try await plane.whileHolding(
       rest, in: owners, as: name ?? ChildCommand.nameOfParent, ttl: time(ttl, "--ttl")
     ) { [key] hold in
       let fence = HoldFence(key: key, index: hold.index, cluster: plane.cluster)
-      return await child.run(adding: fence.variables)
+      return await child.run(adding: try fence.variables(inside: outer))
     }
   }
 

@@ -2,14 +2,8 @@ import AionCatalog
 import AionModel
 import ArgumentParser
 
-#if canImport(FoundationEssentials)
-  import FoundationEssentials
-#else
-  import Foundation
-#endif
-
 extension Metadata {
-  /// Conditions on other keys of the same database, and on a hold.
+  /// Conditions on other keys of the same database.
   struct Conditions: ParsableArguments {
     @Option(
       name: .customLong("if"),
@@ -28,12 +22,6 @@ extension Metadata {
         "The same for the keys from one through another. In them, write .. as .\\x2e.",
         valueName: "first..last=count,index"))
     var ranges: [String] = []
-    @Flag(help: "Only if the aionctl hold that runs this command still has its hold.")
-    var fenced = false
-
-    func fence() throws -> HoldFence? {
-      fenced ? try HoldFence(environment: ProcessInfo.processInfo.environment) : nil
-    }
 
     func validate() throws { _ = try conditions(in: .cluster) }
 
@@ -55,8 +43,7 @@ extension Metadata {
             prefix: prefix, in: database, hasCount: count, highestIndex: LogIndex(numbers[1]))
       }
       let ofRanges = try ranges.map { try Self.condition(onRange: $0, in: database) }
-      let ofHold = try fence().map { [try $0.condition()] } ?? []
-      return ofHold + ofKeys + ofPrefixes + ofRanges
+      return ofKeys + ofPrefixes + ofRanges
     }
 
     private static func condition(

@@ -19,6 +19,7 @@ extension Metadata {
     @Flag(name: .shortAndLong, help: "Do not ask before --prefix.") var yes = false
     @Option(help: "The index that the entry must have.") var expect: UInt64?
     @OptionGroup var conditions: Conditions
+    @OptionGroup var fencing: Fencing
     @OptionGroup var place: Place
     @OptionGroup var connection: Connection
 
@@ -28,7 +29,7 @@ extension Metadata {
 
     func run() async throws {
       let key = try [UInt8](argument: key)
-      let report = try await connection.run(in: conditions.fence()?.cluster) { plane in
+      let report = try await connection.run(in: fencing.cluster()) { plane in
         let database = try await place.id(on: plane)
         try MetadataKey(database: database, bytes: key).check(as: prefix ? "prefix" : "key")
         if prefix, !yes { try await confirmDeletion(under: key, in: database, on: plane) }
@@ -38,7 +39,8 @@ extension Metadata {
           : .deleteMetadata(key, in: database, expecting: expect.map { LogIndex($0) })
         let query = MetadataUsageQuery(prefix: MetadataKey(database: database, bytes: key))
         let before = prefix ? try? await plane.ask(query) : nil
-        let applied = try await plane.propose(conditions.batch(of: command, in: database))
+        let batch = try conditions.batch(of: command, in: database)
+        let applied = try await fencing.run(on: plane) { try await plane.propose(batch) }
         guard applied.hasChanges else {
           return "there was no key \(prefix ? "under " : "")\(key.escaped)"
         }

@@ -26,12 +26,13 @@ extension Metadata {
         return room
       })
     var size: ByteCount?
+    @OptionGroup var fencing: Fencing
     @OptionGroup var connection: Connection
 
     func run() async throws {
-      try await connection.show { plane in
+      try await connection.show(in: size == nil ? nil : fencing.cluster()) { plane in
         if let size {
-          try await plane.setMetadataRoom(size)
+          try await fencing.run(on: plane) { try await plane.setMetadataRoom(size) }
           await printWarnings(on: plane)
         }
         let usage = try await plane.ask(

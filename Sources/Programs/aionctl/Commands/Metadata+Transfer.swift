@@ -54,6 +54,7 @@ extension Metadata {
 
     @Argument(help: "The file; - for standard input.", completion: .file()) var file: String
     @Flag(help: "Also write keys that have another value.") var replace = false
+    @OptionGroup var fencing: Fencing
     @OptionGroup var place: Place
     @OptionGroup var connection: Connection
 
@@ -63,12 +64,14 @@ extension Metadata {
     func run() async throws {
       let lines = try MetadataLine.all(in: file)
       if lines.isEmpty { StandardError.print("aionctl: warning: \(file.shown) has no entries") }
-      try await connection.show { plane in
+      try await connection.show(in: fencing.cluster()) { plane in
         let batches = try await batches(for: lines, in: place.id(on: plane), on: plane)
         let total = batches.reduce(0) { $0 + $1.count }
         var written = 0
         for batch in batches {
-          do { _ = try await plane.propose(CommandBatch(batch)) } catch {
+          do {
+            _ = try await fencing.run(on: plane) { try await plane.propose(CommandBatch(batch)) }
+          } catch {
             guard written > 0 else { throw error }
             throw ExitCode.doneInPart("after \(written) of \(total) keys: \(error); run it again")
           }

@@ -81,6 +81,7 @@ struct Metadata: AsyncParsableCommand {
     @Option(help: "The index that the entry must have; 0 if it must not exist.")
     var expect: UInt64?
     @OptionGroup var conditions: Conditions
+    @OptionGroup var fencing: Fencing
     @OptionGroup var place: Place
     @OptionGroup var connection: Connection
 
@@ -94,13 +95,14 @@ struct Metadata: AsyncParsableCommand {
     func run() async throws {
       let key = try [UInt8](argument: key)
       let read = try file.map { try [UInt8](file: $0, Limits.metadataValueLength) }
-      try await connection.show(in: conditions.fence()?.cluster) { plane in
+      try await connection.show(in: fencing.cluster()) { plane in
         let database = try await place.id(on: plane)
         let put = Command.putMetadata(
           key, value: read ?? Array((value ?? "").utf8), in: database,
           expecting: expect.map { LogIndex($0) })
         try MetadataKey(database: database, bytes: key).check(as: "key")
-        let index = try await plane.propose(conditions.batch(of: put, in: database)).index
+        let batch = try conditions.batch(of: put, in: database)
+        let index = try await fencing.run(on: plane) { try await plane.propose(batch).index }
         return Sheet(columns: ["index"], rows: [[.number(index.rawValue)]])
       }
     }

@@ -48,6 +48,41 @@ extension RemoteControlPlane: GroupClient {
     }.get()
   }
 
+  nonisolated(nonsending) package func presentVersions() async throws(ClusterError)
+    -> CatalogVersions
+  {
+    try await reading(.linearizable).versions()
+  }
+
+  /// Comes before the read that it is for. If the versions still hold at the commit, they have held
+  /// for that read, too.
+  @inline(never)
+  func noteCatalog(in transaction: any EnclosingTransaction) async throws(ClusterError) {
+    try transaction.noteCatalog(await versions())
+  }
+
+  private func versions() async throws(ClusterError) -> CatalogVersions {
+    let found = try await answer(to: .versions, after: nil)
+    return CatalogVersions(catalog: found.catalogVersion, placement: found.placementEpoch)
+  }
+
+  /// Writes only to the log that has given the outermost hold. The others are no older.
+  @inline(never)
+  func outcome(of fenced: FencedBatch) async throws(ClusterError) -> Applied {
+    let outermost = fenced.fences.first { $0.log != nil }
+    let log = outermost?.log.map { LogOfClient(cluster: $0.cluster, era: $0.era) }
+    let result = await OwnCluster.$required.withValue(log ?? OwnCluster.required) {
+      () -> BatchOutcome in
+      do throws(ClusterError) { return .success(try await outcome(asItIs: fenced.batch)) } catch {
+        return .failure(error)
+      }
+    }
+    if case .failure(let error) = result, let outermost, error == log?.refusal(after: currentLog) {
+      throw Fence.lossOfLog(of: outermost.key)
+    }
+    return try fenced.result(of: result)
+  }
+
   /// A member of an earlier release only says that it does not know the request.
   private func withUpgradeAdvice(_ error: ClusterError) async -> ClusterError {
     guard error.sqlState == Refusals.needsFeatureLevel.sqlState,
@@ -73,6 +108,12 @@ extension CachedControlPlane: GroupClient {
     _ read: CheckedRead, in era: Era
   ) async throws(ClusterError) -> CheckedRead.Answer {
     try await remote.send(read, in: era)
+  }
+
+  nonisolated(nonsending) package func presentVersions() async throws(ClusterError)
+    -> CatalogVersions
+  {
+    try await remote.presentVersions()
   }
 
   nonisolated(nonsending) package func commit(

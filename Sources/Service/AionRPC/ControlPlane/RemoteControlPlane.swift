@@ -119,6 +119,14 @@ extension RemoteControlPlane {
   nonisolated(nonsending) func outcome(
     of batch: CommandBatch
   ) async throws(ClusterError) -> Applied {
+    if let fenced = try fence(batch) { return try await outcome(of: fenced) }
+    return try await outcome(asItIs: batch)
+  }
+
+  @inline(__always)
+  nonisolated(nonsending) func outcome(
+    asItIs batch: CommandBatch
+  ) async throws(ClusterError) -> Applied {
     guard let (call, stamp) = begin(batch) else { return noted(try await write(batch)) }
     await call.wait()
     guard let applied = call.applied() else {
@@ -204,6 +212,7 @@ extension RemoteControlPlane {
   /// Answers one query. If the answer is longer than a frame, it is computed here from the complete
   /// state.
   public func answer(to query: Query) async throws(ClusterError) -> ReadAnswer {
+    if let transaction = enclosingTransaction { try await noteCatalog(in: transaction) }
     if hasUnsettledWrites { return try await settleAndAnswer(query) }
     guard let call = begin(query) else { return try await answer(to: query, after: nil) }
     await call.wait()

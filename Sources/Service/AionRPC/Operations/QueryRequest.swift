@@ -124,7 +124,10 @@ extension RemoteControlPlane: QuerySender {
   package func answer<Asked: StateQuery>(
     to query: Asked
   ) async throws(ClusterError) -> Asked.Answer {
-    try await timed { () async throws(ClusterError) in
+    if case .catalog = query.scope, let transaction = enclosingTransaction {
+      try await noteCatalog(in: transaction)
+    }
+    return try await timed { () async throws(ClusterError) in
       if let answer = try await self.membersAnswer(to: query) { return answer }
       if let listing = query as? any ReleasedListing,
         let rows = listing.rows(in: try await self.answer(to: listing.released)) as? Asked.Answer

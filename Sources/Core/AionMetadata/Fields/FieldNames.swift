@@ -1,0 +1,57 @@
+/// The names of the fields of a JSON value that are not null, in the order of its text.
+///
+/// Every put of a value that was read compares two of these, so it allocates nothing and checks no
+/// syntax. It only has to prove the usual case, in which no field is missing.
+struct FieldNames {
+  /// The depth is the number of objects around the field. Arrays do not count.
+  private typealias Name = (depth: Int, bytes: Range<Int>)
+
+  private let json: [UInt8]
+  private var place = 0
+  private var depth = 0
+
+  init(of json: [UInt8]) { self.json = json }
+
+  /// True only if the other value has all these fields, in the same order.
+  consuming func areAll(in other: consuming FieldNames) -> Bool {
+    while let wanted = next() {
+      while true {
+        // At a lower depth, the object that should have had the field is over.
+        guard let found = other.next(), found.depth >= wanted.depth else { return false }
+        if found.depth == wanted.depth, json[wanted.bytes] == other.json[found.bytes] { break }
+      }
+    }
+    return true
+  }
+
+  private mutating func next() -> Name? {
+    while place < json.count {
+      let byte = json[place]
+      place += 1
+      if byte == UInt8(ascii: "{") { depth += 1 }
+      if byte == UInt8(ascii: "}") { depth -= 1 }
+      guard byte == UInt8(ascii: "\"") else { continue }
+      let text = restOfString()
+      guard nextToken() == UInt8(ascii: ":") else { continue }
+      place += 1
+      if nextToken() != UInt8(ascii: "n") { return (depth, text) }
+    }
+    return nil
+  }
+
+  private mutating func restOfString() -> Range<Int> {
+    let start = place
+    while place < json.count, json[place] != UInt8(ascii: "\"") {
+      place += json[place] == UInt8(ascii: "\\") ? 2 : 1
+    }
+    let end = min(place, json.count)
+    place += 1
+    return start..<end
+  }
+
+  /// The first byte after any blanks. It is not consumed.
+  private mutating func nextToken() -> UInt8? {
+    while place < json.count, json[place] <= UInt8(ascii: " ") { place += 1 }
+    return place < json.count ? json[place] : nil
+  }
+}

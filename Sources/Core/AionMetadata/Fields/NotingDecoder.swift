@@ -1,0 +1,189 @@
+#if canImport(FoundationEssentials)
+  import FoundationEssentials
+#else
+  import Foundation
+#endif
+
+/// The names from the top of a value down to a field. All elements of an array have the same path.
+typealias FieldPath = [String]
+
+/// Decodes as `Value` does, and keeps only the stored fields for which `Value` has not asked.
+///
+/// Encoding the value again would not tell: a type may read a field that it no longer writes.
+struct UnknownFields<Value: Decodable>: Decodable {
+  let paths: Set<FieldPath>
+
+  init(from decoder: any Decoder) throws {
+    let top = Place(path: [])
+    _ = try NotingDecoder(base: decoder, place: top).decode(Value.self)
+    var paths: Set<FieldPath> = []
+    var places = [top]
+    while let place = places.popLast() {
+      for name in place.stored where !place.asked.contains(name) {
+        paths.insert(place.path + [name])
+      }
+      places += place.children.values
+    }
+    self.paths = paths
+  }
+}
+
+/// An object or an array of the stored value. A type may open it more than once.
+private final class Place {
+  let path: FieldPath
+  /// The fields that are not null; empty until the type opens it as an object.
+  var stored: [String] = []
+  var asked: Set<String> = []
+  private(set) var children: [String: Place] = [:]
+
+  init(path: FieldPath) { self.path = path }
+
+  func field(_ name: String) -> Place {
+    asked.insert(name)
+    return child(name, at: path + [name])
+  }
+
+  func element(_ number: Int) -> Place { child(String(number), at: path) }
+
+  private func child(_ name: String, at path: FieldPath) -> Place {
+    let child = children[name] ?? Place(path: path)
+    children[name] = child
+    return child
+  }
+}
+
+private struct AnyKey: CodingKey {
+  let stringValue: String
+  var intValue: Int? { nil }
+
+  init(stringValue: String) { self.stringValue = stringValue }
+  init?(intValue: Int) { nil }
+}
+
+/// Whether Foundation decodes this type by itself, from a value without fields.
+private func isLeaf(_ type: any Decodable.Type) -> Bool {
+  let known: [any Decodable.Type] = [
+    String.self, Bool.self, Int.self, Double.self, Date.self, Data.self, URL.self, Decimal.self,
+    Float.self, Int8.self, Int16.self, Int32.self, Int64.self, Int128.self, UInt.self, UInt8.self,
+    UInt16.self, UInt32.self, UInt64.self, UInt128.self,
+  ]
+  return known.contains { $0 == type }
+}
+
+/// Passes every call on to Foundation's decoder, and notes the keys.
+private struct NotingDecoder: Decoder, SingleValueDecodingContainer {
+  let base: any Decoder
+  let place: Place
+
+  var codingPath: [any CodingKey] { base.codingPath }
+  var userInfo: [CodingUserInfoKey: Any] { base.userInfo }
+
+  func container<Key: CodingKey>(keyedBy type: Key.Type) throws -> KeyedDecodingContainer<Key> {
+    let all = try base.container(keyedBy: AnyKey.self)
+    place.stored = try all.allKeys.filter { try !all.decodeNil(forKey: $0) }.map(\.stringValue)
+    return KeyedDecodingContainer(
+      NotingObject(base: try base.container(keyedBy: type), place: place))
+  }
+
+  func unkeyedContainer() throws -> any UnkeyedDecodingContainer {
+    NotingArray(base: try base.unkeyedContainer(), place: place)
+  }
+
+  func singleValueContainer() -> any SingleValueDecodingContainer { self }
+  func decodeNil() -> Bool { (try? base.singleValueContainer().decodeNil()) ?? false }
+
+  func decode<Value: Decodable>(_ type: Value.Type) throws -> Value {
+    try isLeaf(type) ? base.singleValueContainer().decode(type) : Value(from: self)
+  }
+
+  // The protocols have defaults for these two types, which throw.
+  func decode(_ type: Int128.Type) throws -> Int128 { try Int128(from: base) }
+  func decode(_ type: UInt128.Type) throws -> UInt128 { try UInt128(from: base) }
+}
+
+private struct NotingObject<Key: CodingKey>: KeyedDecodingContainerProtocol {
+  let base: KeyedDecodingContainer<Key>
+  let place: Place
+
+  var codingPath: [any CodingKey] { base.codingPath }
+  var allKeys: [Key] { base.allKeys }
+
+  func contains(_ key: Key) -> Bool { base.contains(noting(key)) }
+  func decodeNil(forKey key: Key) throws -> Bool { try base.decodeNil(forKey: noting(key)) }
+
+  func decode<Value: Decodable>(_ type: Value.Type, forKey key: Key) throws -> Value {
+    if isLeaf(type) || !base.contains(key) { return try base.decode(type, forKey: noting(key)) }
+    return try Value(from: superDecoder(forKey: key))
+  }
+
+  func decode(_ type: Int128.Type, forKey key: Key) throws -> Int128 {
+    try base.decode(type, forKey: noting(key))
+  }
+
+  func decode(_ type: UInt128.Type, forKey key: Key) throws -> UInt128 {
+    try base.decode(type, forKey: noting(key))
+  }
+
+  func nestedContainer<Nested: CodingKey>(
+    keyedBy type: Nested.Type, forKey key: Key
+  ) throws -> KeyedDecodingContainer<Nested> {
+    try superDecoder(forKey: key).container(keyedBy: type)
+  }
+
+  func nestedUnkeyedContainer(forKey key: Key) throws -> any UnkeyedDecodingContainer {
+    try superDecoder(forKey: key).unkeyedContainer()
+  }
+
+  func superDecoder() throws -> any Decoder {
+    NotingDecoder(base: try base.superDecoder(), place: place.field("super"))
+  }
+
+  func superDecoder(forKey key: Key) throws -> any Decoder {
+    NotingDecoder(base: try base.superDecoder(forKey: key), place: place.field(key.stringValue))
+  }
+
+  private func noting(_ key: Key) -> Key {
+    place.asked.insert(key.stringValue)
+    return key
+  }
+}
+
+private struct NotingArray: UnkeyedDecodingContainer {
+  var base: any UnkeyedDecodingContainer
+  let place: Place
+
+  var codingPath: [any CodingKey] { base.codingPath }
+  var count: Int? { base.count }
+  var isAtEnd: Bool { base.isAtEnd }
+  var currentIndex: Int { base.currentIndex }
+
+  mutating func decodeNil() throws -> Bool { try base.decodeNil() }
+
+  mutating func decode<Value: Decodable>(_ type: Value.Type) throws -> Value {
+    try isLeaf(type) ? base.decode(type) : next { try Value(from: $0) }
+  }
+
+  mutating func decode(_ type: Int128.Type) throws -> Int128 { try base.decode(type) }
+  mutating func decode(_ type: UInt128.Type) throws -> UInt128 { try base.decode(type) }
+
+  mutating func nestedContainer<Nested: CodingKey>(
+    keyedBy type: Nested.Type
+  ) throws -> KeyedDecodingContainer<Nested> {
+    try next { try $0.container(keyedBy: type) }
+  }
+
+  mutating func nestedUnkeyedContainer() throws -> any UnkeyedDecodingContainer {
+    try next { try $0.unkeyedContainer() }
+  }
+
+  mutating func superDecoder() throws -> any Decoder { try next { $0 } }
+
+  /// After an error it stays at its element, so that the type can try another way.
+  private mutating func next<Answer>(_ read: (NotingDecoder) throws -> Answer) throws -> Answer {
+    var advanced = base
+    let element = try advanced.superDecoder()
+    let answer = try read(NotingDecoder(base: element, place: place.element(base.currentIndex)))
+    base = advanced
+    return answer
+  }
+}

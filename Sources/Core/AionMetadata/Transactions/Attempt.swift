@@ -1,0 +1,149 @@
+import AionCatalog
+import AionModel
+import Synchronization
+
+/// One run of the closure of `atomically`: its draft, and whose turn it is to read.
+///
+/// The closure's own edit works on it, and so do *guests*: edits that only read, for calls through
+/// the control plane and for nested transactions. A guest may be in a task that outlives the
+/// closure. So the attempt waits for a guest's present read, and the guest then starts over.
+final class Attempt: Sendable {
+  private struct State {
+    /// Nil once the closure has ended. A task that outlives it must keep no state or pin alive.
+    var source: TransactionSource?
+    var draft = TransactionDraft()
+    /// A refusal tells the closure something about the state that the commit would not check.
+    var failure: ClusterError?
+    /// The reads that wait for the present one; nil if none is in progress.
+    var waitingReads: [CheckedContinuation<Void, Never>]?
+    /// The reads of the closure's own edit that are in progress, or wait.
+    var ownReads = 0
+  }
+
+  private static let misuse = Refusals.invalidArgument(
+    "an edit is used after its closure has ended")
+
+  private let state: Mutex<State>
+
+  init(on source: TransactionSource) { state = Mutex(State(source: source)) }
+
+  /// Empty once the closure has ended.
+  var draft: TransactionDraft { state.withLock { $0.draft } }
+
+  /// After an error of `body`, the attempt cannot commit.
+  func step<Answer: Sendable>(
+    _ body: (inout TransactionDraft) throws(ClusterError) -> Answer
+  ) throws(ClusterError) -> Answer {
+    try state.withLock { state throws(ClusterError) in
+      if let failure = state.failure { throw failure }
+      do throws(ClusterError) { return try body(&state.draft) } catch {
+        state.failure = error
+        throw error
+      }
+    }
+  }
+
+  /// Refuses every later use.
+  ///
+  /// - Returns: The draft, and the reason why it cannot commit.
+  nonisolated(nonsending) func finish() async -> (draft: TransactionDraft, failure: ClusterError?) {
+    let (ended, failure, hasGuest) = state.withLock { state in
+      state.source = nil
+      let failure = exchange(&state.failure, with: Self.misuse)
+      return (
+        exchange(&state.draft, with: TransactionDraft()),
+        failure ?? (state.ownReads > 0 ? Self.misuse : nil),
+        state.waitingReads != nil && state.ownReads == 0
+      )
+    }
+    if hasGuest {
+      await beginRead(isOwn: false)
+      endRead(isOwn: false)
+    }
+    return (ended, failure)
+  }
+
+  /// Two reads at the same time would not check each other.
+  nonisolated(nonsending) func beginRead(isOwn: Bool) async {
+    let isFree = state.withLock { state in
+      if isOwn { state.ownReads += 1 }
+      guard state.waitingReads == nil else { return false }
+      state.waitingReads = []
+      return true
+    }
+    if isFree { return }
+    await withCheckedContinuation { waiter in
+      let isFree = state.withLock { state in
+        let isFree = state.waitingReads == nil
+        if isFree { state.waitingReads = [] } else { state.waitingReads?.append(waiter) }
+        return isFree
+      }
+      if isFree { waiter.resume() }
+    }
+  }
+
+  func endRead(isOwn: Bool) {
+    let next = state.withLock { state in
+      if isOwn { state.ownReads -= 1 }
+      let next = state.waitingReads?.popLast()
+      if next == nil { state.waitingReads = nil }
+      return next
+    }
+    next?.resume()
+  }
+}
+
+// MARK: - Guests
+
+extension Attempt: EnclosingTransaction {
+  var isOpen: Bool { state.withLock { $0.source != nil } }
+
+  /// Runs `body` with an edit whose reads are this attempt's, and whose writes are refused.
+  ///
+  /// - Returns: Nil if the closure has ended before `body` has.
+  nonisolated(nonsending) func join<Answer, Failure>(
+    _ body: nonisolated(nonsending) (AtomicEdit) async throws(Failure) -> Answer
+  ) async throws(Failure) -> Answer? {
+    guard let source = state.withLock({ $0.source }) else { return nil }
+    do throws(Failure) {
+      let answer = try await body(AtomicEdit(of: self, on: source, isGuest: true))
+      guard isOpen else { return nil }
+      return .some(answer)
+    } catch {
+      guard isOpen else { return nil }
+      throw error
+    }
+  }
+
+  /// - Throws: The reason why the attempt cannot commit, while its closure runs.
+  func requireIntact() throws(ClusterError) { try guestStep { _ in } }
+
+  func refuse(_ refusal: ClusterError) throws(ClusterError) {
+    try guestStep { _ throws(ClusterError) in throw refusal }
+  }
+
+  func noteCatalog(_ versions: CatalogVersions) throws(ClusterError) {
+    try guestStep { draft throws(ClusterError) in try draft.note(versions) }
+  }
+
+  func page(at key: MetadataKey) async throws(ClusterError) -> MetadataPage? {
+    try await join { edit throws(ClusterError) in try await edit.page(at: key) }
+  }
+
+  func page(of query: RangeQuery) async throws(ClusterError) -> MetadataPage? {
+    try await join { edit throws(ClusterError) in try await edit.page(of: query) }
+  }
+
+  private func guestStep(
+    _ body: (inout TransactionDraft) throws(ClusterError) -> Void
+  ) throws(ClusterError) {
+    do { try step(body) } catch {
+      guard error == Self.misuse else { throw error }
+    }
+  }
+}
+
+extension CommandProposer {
+  /// The attempt on this control plane whose closure is running, and has led to this call.
+  var enclosingAttempt: Attempt? { enclosingTransaction.flatMap { $0 as? Attempt } }
+}
