@@ -71,12 +71,12 @@ def value(entry: dict[str, str]) -> bytes:
 
 
 def listing(api: str, prefix: str) -> tuple[dict[str, bytes], int]:
-    page = call(api, "metadata", prefix=prefix, pin="true")
-    items = page["items"]
+    page = call(api, "metadata", prefix=prefix)
+    items, index = page["items"], int(page["index"])
     while "next" in page:
-        page = call(api, "metadata", prefix=prefix, at=page["index"], after=page["next"])
+        page = call(api, "metadata", prefix=prefix, after=page["next"])
         items += page["items"]
-    return {item["key"]: value(item) for item in items}, int(page["index"])
+    return {item["key"]: value(item) for item in items}, index
 
 
 def watch(api: str, prefix: str) -> None:
@@ -96,7 +96,7 @@ def watch(api: str, prefix: str) -> None:
                         print(f"{edit['key']!r} is {copy.get(edit['key'])!r}", flush=True)
                 query["from"] = page["next"]
         except Refused as refusal:
-            if refusal.status != 410:  # The member no longer has those changes: list again.
+            if refusal.status != 410:  # The changes or the listed state are gone: list again.
                 raise
 
 

@@ -34,7 +34,7 @@ struct APITests {
     ("PUT /v1/nodes/n%2F1", "{'rpcEndpoint':'a:1'}", ""),
     ("PUT /v1/nodes/n2", "{'rpcEndpoint':'b:1'}", ""),
     ("POST /v1/nodes/n2/attributes", "{'to':['zone=b']}", ""),
-    ("GET /v1/nodes?limit=1", nil, "'next':'n/1'"),
+    ("GET /v1/nodes?limit=1", nil, #"'next':'n/1\u001f"#),
     ("GET /v1/nodes?after=n/1", nil, "'attributes':['zone=b']"),
     ("PUT /v1/policies/two", "{'voters':2}", ""),
     ("POST /v1/policy-attachments", "{'policy':'two','database':'2'}", ""),
@@ -51,7 +51,7 @@ struct APITests {
     ("GET /v1/problems?limit=0", nil, "'items':[]"),
     (
       "GET /v1/shards?table=2/16384&node=n2&limit=1", nil,
-      "'end':'8000000000000000','isSealed':false}],'next':'2/16384/shard-0'"
+      #"'end':'8000000000000000','isSealed':false}],'next':'2/16384/shard-0\\@"#
     ),
     ("GET /v1/tables/2/16384/route?key=a", nil, "'shard':'2/16384/shard-"),
     ("PUT /v1/shards/1/5/shard-0", "{'placements':['n2:leader']}", ""),
@@ -62,7 +62,7 @@ struct APITests {
     ("PUT /v1/transactions/1/decision", "{'decision':'commit'}", ""),
     ("GET /v1/transactions/1", nil, "'committed'"),
     ("DELETE /v1/transactions/1", nil, ""), ("DELETE /v1/shards/1/5/shard-0", nil, ""),
-    ("PUT /v1/metadata/a/b", #"{'value':'\\x00é','expecting':'0'}"#, ""),
+    ("PUT /v1/metadata/a/b", "{'base64':'AMOp','expecting':'0'}", ""),
     ("GET /v1/metadata/a/b", nil, #"'value':'\\x00\\xc3\\xa9'"#),
     (
       "POST /v1/batch",

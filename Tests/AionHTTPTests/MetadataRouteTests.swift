@@ -20,6 +20,26 @@ struct MetadataRouteTests {
     }
   }
 
+  @Test(
+    "A backslash in a field that has escapes in answers is refused",
+    arguments: [
+      ("PUT /v1/metadata/k", #"{'value':'{\'path\':\'C:\\\\new\'}'}"#, "text"),
+      ("PUT /v1/metadata/k", #"{'value':'C:\\new'}"#, "base64"),
+      (
+        "POST /v1/batch", #"{'commands':[{'kind':'putMetadata','key':'k','value':'\\x41'}]}"#,
+        "text"
+      ),
+      ("POST /v1/tables", #"{'database':'1','name':'t','definition':'\\\\'}"#, "definitionText"),
+      ("PUT /v1/tables/1/16384/definition", #"{'definition':'\\\\'}"#, "definitionBase64"),
+    ])
+  func backslash(line: String, body: String, advised: String) async throws {
+    try await withWebGroup { servers, _ in
+      let answer = try await WebClient(servers[0])(line, body)
+      #expect(answer.status == 400)
+      #expect(answer["detail"]?.contains("\"\(advised)\"") == true, "\(answer)")
+    }
+  }
+
   @Test("A batch with a failed condition is refused, and so is the deletion of an empty prefix")
   func conditions() async throws {
     try await withWebGroup { servers, _ in
@@ -45,9 +65,10 @@ struct MetadataRouteTests {
       let (web, numbers) = (try WebClient(servers[0]), Keyspace<Int>("n/"))
       let index = try await servers[0].member.put(1, at: "a", in: numbers)
       for key in ["b", "c", "d"] { try await servers[0].member.put(1, at: key, in: numbers) }
-      #expect(try await web("GET /v1/metadata?prefix=n/&reversed=true&limit=2")["next"] == "n/c")
+      let last = try await web("GET /v1/metadata?prefix=n/&reversed=true&limit=2")
+      #expect(last["items.1.key"] == "n/c")
       let keys = try await web("GET /v1/metadata-keys?after=n/a&before=n/d&reversed=true&limit=1")
-      #expect(keys["next"] == "n/c")
+      #expect(keys["items.0.key"] == "n/c")
       #expect(!keys.raw.text.contains("value"))
       #expect(try await web("GET /v1/metadata-count?prefix=n/&after=n/a").raw.text.contains(":3,"))
       let head = """

@@ -56,6 +56,10 @@ private struct Comparison {
     guard before is Object else { return "\(before)" == "\(after)" ? [] : ["\(place) has changed"] }
     var (was, now) = (old.resolved(before), new.resolved(after))
     var found: [String] = []
+    // It takes the `next` of a page besides a key, so it is any string.
+    if place.hasSuffix("/parameters/after/schema"), now.keys.elementsEqual(["type"]) {
+      was = was.filter { $0.key == "type" }
+    }
     // An answer may promise more than before, and a request may demand less.
     if !place.contains("/responses") {
       let needs = [was.removeValue(forKey: "required"), now.removeValue(forKey: "required")].map {

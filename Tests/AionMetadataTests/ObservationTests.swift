@@ -193,6 +193,8 @@ private final class RestlessPlane: InMemoryPlane, ChangeSource, QuerySender {
     return page
   }
 
+  func renew(_ pin: StatePin, under prefix: MetadataKey) {}
+
   func answer<Asked: StateQuery>(
     to query: Asked, after settler: any Settler
   ) async throws(ClusterError) -> Asked.Answer {

@@ -39,7 +39,8 @@ extension RemoteControlPlane {
     var rest = keys[...]
     // A page begins above a key, so the first one is read by itself.
     while let key = rest.popFirst() {
-      let page = try await metadata(prefix: prefix, in: database, after: key, limit: .max)
+      let page = try await ask(
+        MetadataQuery(prefix: MetadataKey(database: database, bytes: prefix), after: key))
       found[key] = try await metadata(key, in: database)
       let entries = Dictionary(page.entries.map { ($0.key, $0) }) { $1 }
       while let next = rest.first, page.next?.lexicographicallyPrecedes(next) != true {

@@ -79,24 +79,4 @@ struct PinnedStateTests {
       #expect(pins.count == 1)
     }
   }
-
-  @Test("There is a limit to the number of states, and to the memory that they keep")
-  func limits() {
-    shared.apply(CommandBatch(.raiseFeatureLevel(to: .newest)))
-    let value = [UInt8](repeating: 0, count: 1 << 20)
-    var state = ClusterState(shared.snapshot)
-    func write() {
-      state.apply(CommandBatch(.putMetadata([1], value: value)), at: state.snapshot.applied.next)
-    }
-    write()
-    for ticket in 0...UInt64(PinnedStates.mostStates) {
-      pins.keep(state.snapshot, for: StatePin(ticket: ticket, index: nil))
-    }
-    for _ in 0..<90 { write() }
-    pins.review { state.snapshot }
-    #expect(pins.count == PinnedStates.mostStates)
-    for _ in 0..<10 { write() }
-    pins.review { state.snapshot }
-    #expect(pins.count == 0)
-  }
 }

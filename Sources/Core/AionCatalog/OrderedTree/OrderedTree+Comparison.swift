@@ -93,7 +93,7 @@ extension OrderedTree.Node {
 }
 
 extension Array {
-  fileprivate func isStored(with other: Self) -> Bool {
+  func isStored(with other: Self) -> Bool {
     withUnsafeBufferPointer { own in
       other.withUnsafeBufferPointer { other in
         own.baseAddress == other.baseAddress && own.count == other.count

@@ -21,7 +21,7 @@ extension CommandProposer {
       if let checker = unwrapped(as: (any PolicyChecker).self) {
         missing = try await checker.shortfalls(of: policy)
       } else {
-        let state = try await snapshot()
+        let state = try await currentState(for: .nothing)
         let rules = ReplicaPlacementPolicy().overridden(by: policy, in: state)
         missing = rules.shortfalls(on: state.nodes())
       }

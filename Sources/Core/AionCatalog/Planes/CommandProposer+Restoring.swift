@@ -28,7 +28,7 @@ extension CommandProposer {
     while true {
       attemptsLeft -= 1
       let plan = try DatabaseRestoration(
-        of: name, from: backup, into: try await snapshot(), options)
+        of: name, from: backup, into: try await currentState(for: .nothing), options)
       do throws(ClusterError) {
         try await carryOut(plan, afterEachEntry)
         return plan

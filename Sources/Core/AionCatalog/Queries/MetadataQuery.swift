@@ -10,6 +10,8 @@ package struct MetadataQuery: StateQuery {
   let limit: Int
   /// Asks only for the key that is the prefix. Members before 0.6.0 may answer with a longer one.
   var isExact = false
+  /// That of the page before.
+  package var mark: ListingMark?
   package var pin: StatePin?
 
   package var isBrief: Bool { isExact }
@@ -27,19 +29,24 @@ package struct MetadataQuery: StateQuery {
   }
 
   package func answer(from state: ClusterSnapshot) throws(ClusterError) -> MetadataPage {
-    try state.requireMetadata(in: prefix.database)
     guard isExact else {
-      return state.metadata(prefix: prefix.bytes, in: prefix.database, after: after, limit: limit)
+      var query = RangeQuery(MetadataRange(under: prefix).after(after), limit: limit)
+      query.mark = mark
+      return try query.answer(from: state)
     }
+    try state.requireMetadata(in: prefix.database)
     let entries = state.metadata(prefix.bytes, in: prefix.database).map { [$0] } ?? []
     return MetadataPage(entries: entries, next: nil, index: state.applied)
   }
+
+  package func isLast(_ page: MetadataPage) -> Bool { !isExact && page.next == nil }
 
   package func encode(into writer: inout WireWriter) {
     prefix.encode(into: &writer)
     if let after { writer.alwaysBytes(3, after) }
     writer.varint(4, UInt64(clamping: limit))
     writer.bool(5, isExact)
+    if let mark { writer.message(6) { mark.encode(into: &$0) } }
   }
 
   package static func encode(_ page: MetadataPage, into writer: inout WireWriter) {
@@ -48,13 +55,16 @@ package struct MetadataQuery: StateQuery {
     }
     if let next = page.next { writer.alwaysBytes(2, next) }
     writer.varint(3, page.index.rawValue)
+    if let mark = page.mark { writer.message(4) { mark.encode(into: &$0) } }
   }
 
   package static func decodeAnswer(_ answer: MessageFields) throws(WireError) -> MetadataPage {
     let records: [MetadataRecord] = try answer.records(1)
-    return MetadataPage(
+    var page = MetadataPage(
       entries: records.map(\.entry), next: try answer.has(2) ? try answer.bytes(2) : nil,
       index: LogIndex(try answer.number(3)))
+    page.mark = try ListingMark(field: 4, of: answer)
+    return page
   }
 }
 
@@ -64,6 +74,7 @@ extension MetadataQuery {
       prefix: try MetadataKey(question),
       after: try question.has(3) ? try question.bytes(3) : nil, limit: try question.count(4))
     isExact = try question.number(5) != 0
+    mark = try ListingMark(field: 6, of: question)
   }
 }
 
@@ -76,16 +87,5 @@ extension CommandProposer {
   ) async throws(ClusterError) -> MetadataEntry? {
     let query = MetadataQuery(key: MetadataKey(database: database, bytes: key))
     return try await ask(query).entries.first { $0.key == key }
-  }
-
-  /// A page of the entries whose keys begin with `prefix` and are above `after`. It has at most
-  /// `limit` entries, and ends once it has 1 MiB.
-  ///
-  /// - Throws: `unknownDatabase`.
-  public func metadata(
-    prefix: [UInt8], in database: DatabaseID = .cluster, after: [UInt8]? = nil, limit: Int = 1_000
-  ) async throws(ClusterError) -> MetadataPage {
-    let prefix = MetadataKey(database: database, bytes: prefix)
-    return try await ask(MetadataQuery(prefix: prefix, after: after, limit: limit))
   }
 }

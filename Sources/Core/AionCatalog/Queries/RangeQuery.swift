@@ -16,6 +16,8 @@ package struct RangeQuery: StateQuery {
   package var limit: Int
   /// Whether the entries of the answer have empty values.
   package let omitsValues: Bool
+  /// That of the page before.
+  package var mark: ListingMark?
   package var pin: StatePin?
 
   package var scope: ReadScope { .range(range) }
@@ -31,10 +33,21 @@ package struct RangeQuery: StateQuery {
 
   package func answer(from state: ClusterSnapshot) throws(ClusterError) -> MetadataPage {
     try state.requireMetadata(in: range.database)
+    try mark?.check(range, in: state)
     let run = state.metadataRecords.elements(in: range)
-    return isReversed
+    var page =
+      isReversed
       ? state.page(of: run.reversed(), limit: limit, omitsValues: omitsValues)
       : state.page(of: run, limit: limit, omitsValues: omitsValues)
+    page.index = mark?.index ?? state.applied
+    page.mark = page.next.map { last in
+      ListingMark(after: mark, rest: isReversed ? range.before(last) : range.after(last), in: state)
+    }
+    return page
+  }
+
+  package func isLast(_ page: MetadataPage) -> Bool {
+    page.next == nil || page.entries.count >= limit
   }
 
   /// The part of the range from its beginning, in the order of this query, through a key.
@@ -52,19 +65,6 @@ package struct RangeQuery: StateQuery {
     rest.limit -= found
     return rest
   }
-
-  /// The same question in the form that earlier members know, if it has one.
-  var released: MetadataQuery? {
-    guard !isReversed, !omitsValues else { return nil }
-    var prefix = range.end ?? []
-    if let last = prefix.popLast(), last > 0 { prefix.append(last - 1) }
-    let under = MetadataKey(database: range.database, bytes: prefix)
-    let after = range.start == prefix ? nil : Array(range.start.dropLast())
-    guard MetadataRange(under: under).after(after) == range else { return nil }
-    var query = MetadataQuery(prefix: under, after: after, limit: limit)
-    query.pin = pin
-    return query
-  }
 }
 
 extension RangeQuery {
@@ -73,12 +73,14 @@ extension RangeQuery {
     writer.bool(2, isReversed)
     writer.varint(3, UInt64(clamping: limit))
     writer.bool(4, omitsValues)
+    if let mark { writer.message(5) { mark.encode(into: &$0) } }
   }
 
   package init(_ question: MessageFields) throws(WireError) {
     self.init(
       try MetadataRange(question.required(1)), isReversed: try question.number(2) != 0,
       limit: try question.count(3), omitsValues: try question.number(4) != 0)
+    mark = try ListingMark(field: 5, of: question)
   }
 
   package static func encode(_ page: MetadataPage, into writer: inout WireWriter) {

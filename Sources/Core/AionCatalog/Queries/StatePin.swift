@@ -8,8 +8,8 @@ import Synchronization
 ///
 /// The member keeps the state of its answer under the ticket. A later read that names the ticket
 /// and that state's index is answered from it. Nothing is promised: the member may have dropped the
-/// state, or be of a release that ignores pins, and then answers from its present state. The reader
-/// sees that by the index of the answer, so no pin is needed for safety.
+/// state, and then answers from its present state. A transaction then checks its conditions, and a
+/// listing its `ListingMark`, so no pin is needed for safety.
 package struct StatePin: Hashable, Sendable {
   package let ticket: UInt64
   /// Nil for the first read.
@@ -37,15 +37,22 @@ package struct StatePin: Hashable, Sendable {
 package final class PinTickets: Sendable {
   /// It is free again once it has no reference.
   package final class Ticket: Sendable {
-    private let number: UInt64
+    let number: UInt64
     private let owner: PinTickets
+    private let isRetired = Atomic(false)
 
     fileprivate init(_ number: UInt64, of owner: PinTickets) {
       self.number = number
       self.owner = owner
     }
 
-    deinit { owner.numbers.withLock { [number] in $0.free.append(number) } }
+    deinit {
+      guard !isRetired.load(ordering: .relaxed) else { return }
+      owner.numbers.withLock { [number] in $0.free.append(number) }
+    }
+
+    /// No other reader gets its number, for a listing that goes on in a later call.
+    func retire() { isRetired.store(true, ordering: .relaxed) }
 
     package func pin(at index: LogIndex?) -> StatePin { StatePin(ticket: number, index: index) }
   }

@@ -23,6 +23,9 @@ package protocol StateQuery: Sendable {
 
   func answer(from state: ClusterSnapshot) throws(ClusterError) -> Answer
 
+  /// Whether the reader needs the pinned state no more after this answer.
+  func isLast(_ answer: Answer) -> Bool
+
   /// The wire form of the question.
   func encode(into writer: inout WireWriter)
   init(_ question: MessageFields) throws(WireError)
@@ -36,11 +39,17 @@ extension StateQuery {
   package var isBrief: Bool { false }
   package var scope: ReadScope { .catalog }
   package var pin: StatePin? { nil }
+  package func isLast(_ answer: Answer) -> Bool { false }
 }
 
 /// A control plane that has a member answer its queries, because it has no state of its own.
 package protocol QuerySender: CommandProposer {
   var pinTickets: PinTickets { get }
+
+  /// Reads from the pinned state now and then, until the task is cancelled or the state is lost.
+  ///
+  /// - Parameter prefix: One that the client may read.
+  func renew(_ pin: StatePin, under prefix: MetadataKey) async
 
   func answer<Asked: StateQuery>(to query: Asked) async throws(ClusterError) -> Asked.Answer
 
@@ -87,8 +96,12 @@ extension CommandProposer {
     if let sender = querySender {
       return try await sender.answer(to: query, afterAny: pendingSettler)
     }
-    if query.scope == .catalog, enclosingTransaction != nil { try await read(.catalog) { _ in } }
-    try await pendingSettler?.settle(before: query.scope)
-    return try query.answer(from: try await snapshot())
+    return try query.answer(from: try await currentState(for: query.scope))
+  }
+
+  /// A state that is as new as that of any other read. On a member of a group, `snapshot()` may
+  /// lack acknowledged writes.
+  package func currentState(for scope: ReadScope) async throws(ClusterError) -> ClusterSnapshot {
+    try await read(scope) { $0 }
   }
 }

@@ -55,13 +55,11 @@ extension MetadataRecord {
 
   package func addToIndexes(of snapshot: inout ClusterSnapshot) -> Bool {
     snapshot.metadataLength += ByteCount(length)
-    snapshot.storedEntryTotal += 1
     return true
   }
 
   package func removeFromIndexes(of snapshot: inout ClusterSnapshot) {
     snapshot.metadataLength -= ByteCount(length)
-    snapshot.discardedLength += ByteCount(length)
   }
 }
 
@@ -80,18 +78,6 @@ extension ClusterSnapshot {
     metadataRecords.read(key) { $0.record.entry.index } ?? .zero
   }
 
-  /// About the memory that an earlier state of this process takes beside this one.
-  ///
-  /// - Returns: Nil if this state was loaded anew since, and shares nothing with that one.
-  package func extraMemory(of earlier: ClusterSnapshot) -> ByteCount? {
-    let stored = storedEntryTotal - earlier.storedEntryTotal
-    let discarded = discardedLength - earlier.discardedLength
-    guard stored >= 0, discarded >= .zero, applied >= earlier.applied else { return nil }
-    let entries = Int(UInt32(clamping: applied.rawValue - earlier.applied.rawValue))
-    // Each write copies the leaf of the tree that it changes.
-    return discarded + .kibibytes(2 * max(stored, entries))
-  }
-
   /// The entry with this key; nil if there is none.
   public func metadata(_ key: [UInt8], in database: DatabaseID = .cluster) -> MetadataEntry? {
     metadataRecords.read(MetadataKey(database: database, bytes: key)) { $0.record.entry }
@@ -104,7 +90,8 @@ extension ClusterSnapshot {
   public func metadata(
     prefix: [UInt8], in database: DatabaseID = .cluster, after: [UInt8]? = nil, limit: Int = 1_000
   ) -> MetadataPage {
-    let range = MetadataRange(under: MetadataKey(database: database, bytes: prefix)).after(after)
+    let range = MetadataRange(under: MetadataKey(database: database, bytes: prefix))
+      .after(after.map(PagePosition.key))
     return page(of: metadataRecords.elements(in: range), limit: limit, omitsValues: false)
   }
 

@@ -72,10 +72,6 @@ public struct ClusterSnapshot: Sendable {
   /// The entries that conditions have gone through since this state was loaded, also in refused
   /// batches. A replay has to do that work again.
   package var checkedEntryTotal = 0
-  /// The entries of metadata that were stored since this state was loaded.
-  var storedEntryTotal = 0
-  /// The length of those that were replaced or removed since.
-  var discardedLength = ByteCount.zero
 
   /// Nil until a `ClusterState` applies changes to this state.
   var shardRemovals: ShardRemovals?

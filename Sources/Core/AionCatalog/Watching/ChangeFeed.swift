@@ -19,6 +19,7 @@ package final class ChangeFeed: Sendable {
     /// The number of coming changes to keep decoded, because a reader has asked lately.
     var decodedAhead = 0
     var wakeUps = 0
+    var listed = ListedStates()
   }
 
   let state: Mutex<State>
@@ -58,6 +59,7 @@ package final class ChangeFeed: Sendable {
       }
       state.history = ChangeHistory(after: index, limit: limit, size: size)
       state.through = index
+      state.listed.dropAll()
     }
   }
 
@@ -98,7 +100,12 @@ package final class ChangeFeed: Sendable {
   }
 
   /// Watchers get the changes so far, and then `closed`.
-  package func close() { wakeAll { $0.isClosed = true } }
+  package func close() {
+    wakeAll { state in
+      state.isClosed = true
+      state.listed.dropAll()
+    }
+  }
 
   private func wakeAll(after change: (inout State) -> Void) {
     let sleepers = state.withLock { state in
@@ -137,6 +144,7 @@ extension ChangeFeed.State {
       }
     }
     through = index
+    listed.drop(unreadBefore: history.start)
     wakeUps += sleepers.count
   }
 

@@ -48,7 +48,7 @@ extension MetadataChange {
 extension ChangeSource {
   /// The changes of the keys that begin with `prefix`, at `index` and after it.
   ///
-  /// To keep a copy, list the prefix, and then follow from the first page's `index.next`. The drop
+  /// To keep a copy, list the prefix, and then follow from the listing's `index.next`. The drop
   /// of a database deletes its keys, and an undrop writes them again.
   public func metadataChanges(
     prefix: [UInt8], in database: DatabaseID = .cluster, from index: LogIndex

@@ -45,8 +45,8 @@ extension CommandProposer {
   ///
   ///     for try await (name, tenant) in plane.list(tenants) { … }
   ///
-  /// A `RemoteControlPlane` fetches 1 MiB at a time, each from the newest state. For one state,
-  /// list in `atomically`. Other control planes always list one state.
+  /// They are of one state. A `RemoteControlPlane` fetches 1 MiB at a time, and throws
+  /// `Refusals.listingChanged` if its member has lost that state and the rest has changed.
   public func list<Value>(
     _ keyspace: Keyspace<Value>
   ) -> some AsyncSequence<Keyspace<Value>.Entry, ClusterError> & Sendable {

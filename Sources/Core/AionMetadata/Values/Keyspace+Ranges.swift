@@ -10,7 +10,7 @@ extension CommandProposer {
   ///     let page = try await plane.list(jobs, after: last, limit: 100)
   ///     let newest = try await plane.list(jobs, reversed: true, limit: 20)
   ///
-  /// They are of one state, unless they take over 1 MiB and a member loses that state meanwhile.
+  /// The entries of one call are of one state. To go through all of one state, use `list(_:)`.
   ///
   /// - Parameters:
   ///   - keyspace: The entries to list.
@@ -18,8 +18,8 @@ extension CommandProposer {
   ///   - before: Only keys below this one. The next page of a reversed listing needs this.
   ///   - reversed: Whether to begin with the highest key.
   ///   - limit: The most entries to return.
-  /// - Throws: `Refusals.invalidValue`, `unknownDatabase`; `Refusals.invalidArgument` for a
-  ///   negative limit.
+  /// - Throws: `Refusals.invalidValue`, `Refusals.listingChanged`, `unknownDatabase`;
+  ///   `Refusals.invalidArgument` for a negative limit.
   public func list<Value>(
     _ keyspace: Keyspace<Value>, after: (any KeyPart)? = nil, before: (any KeyPart)? = nil,
     reversed: Bool = false, limit: Int

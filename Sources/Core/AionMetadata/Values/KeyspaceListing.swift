@@ -5,15 +5,12 @@ import AionModel
 struct KeyspaceListing<Value: Codable & Sendable>: AsyncSequence, AsyncIteratorProtocol, Sendable {
   private let keyspace: Keyspace<Value>
   private let plane: any CommandProposer
-  private var source: PageSource?
-  /// Nil after the last page.
-  private var nextPage: MetadataQuery?
+  private var pages: PrefixPages?
   private var entries: ArraySlice<MetadataEntry> = []
 
   init(of keyspace: Keyspace<Value>, on plane: some CommandProposer) {
     self.keyspace = keyspace
     self.plane = plane
-    nextPage = MetadataQuery(prefix: keyspace.storedPrefix)
   }
 
   func makeAsyncIterator() -> Self { self }
@@ -21,12 +18,9 @@ struct KeyspaceListing<Value: Codable & Sendable>: AsyncSequence, AsyncIteratorP
   mutating func next(
     isolation actor: isolated (any Actor)?
   ) async throws(ClusterError) -> Keyspace<Value>.Entry? {
-    if source == nil { source = try await PageSource(plane, for: .prefix(keyspace.storedPrefix)) }
+    if pages == nil { pages = try await PrefixPages(under: keyspace.storedPrefix, on: plane) }
     while true {
-      if entries.isEmpty, let query = nextPage, let page = try await source?.page(for: query) {
-        entries = page.entries[...]
-        nextPage = page.next.map { MetadataQuery(prefix: keyspace.storedPrefix, after: $0) }
-      }
+      if entries.isEmpty, let page = try await pages?.next() { entries = page[...] }
       guard let stored = entries.popFirst() else { return nil }
       if let entry = try keyspace.entry(key: stored.key, value: stored.value) { return entry }
     }

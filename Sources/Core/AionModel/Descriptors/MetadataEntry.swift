@@ -18,10 +18,15 @@ public struct MetadataEntry: Hashable, Sendable, Codable {
 /// Consecutive entries with one prefix, in the order of their keys.
 public struct MetadataPage: Hashable, Sendable, Codable {
   public var entries: [MetadataEntry]
-  /// The value of `after:` for the next page; nil on the last one.
+  /// The value of `after:` for the next page; nil on the last one. From a control plane it is no
+  /// key: it also names the state that the listing shows.
   public var next: [UInt8]?
-  /// The log index of the state that was read. Pages may be of different states.
+  /// The log index of the state that the listing shows.
   public var index: LogIndex
+  /// For the next page. It is not shown to callers, who get it as a part of `next`.
+  package var mark: ListingMark? = nil
+
+  private enum CodingKeys: String, CodingKey { case entries, next, index }
 
   package init(entries: [MetadataEntry], next: [UInt8]?, index: LogIndex) {
     self.entries = entries

@@ -48,7 +48,7 @@ extension CommandProposer {
       settings = own.sharding
     }
     try settings.check()
-    return try batch.placingNewTables(in: try await snapshot(), by: settings)
+    return try batch.placingNewTables(in: try await currentState(for: .nothing), by: settings)
   }
 }
 
@@ -59,7 +59,7 @@ package protocol ShardingOwner: PolicyChecker {
 
 extension ShardingOwner {
   package func shortfalls(of policy: PlacementPolicy) async throws(ClusterError) -> [String] {
-    let state = try await snapshot()
+    let state = try await currentState(for: .nothing)
     return sharding.policy.overridden(by: policy, in: state).shortfalls(on: state.nodes())
   }
 }

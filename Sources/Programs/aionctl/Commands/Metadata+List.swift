@@ -14,15 +14,28 @@ extension Metadata {
 
     func range(in database: DatabaseID) throws -> MetadataRange {
       try MetadataRange(under: MetadataKey(database: database, bytes: [UInt8](argument: prefix)))
-        .after(after.map { try [UInt8](argument: $0) })
-        .before(before.map { try [UInt8](argument: $0) })
+        .after(Self.position(after)?.key).before(Self.position(before)?.key)
+    }
+
+    /// That of the listing which this one continues.
+    func mark(isReversed: Bool) throws -> ListingMark? {
+      try Self.position(isReversed ? before : after)?.mark
+    }
+
+    /// A key, or the `next` of a page of the HTTP interface.
+    private static func position(_ text: String?) throws -> (key: [UInt8], mark: ListingMark?)? {
+      guard let text else { return nil }
+      if let (key, mark) = ListingMark.split(text), let bytes = [UInt8](escaped: key) {
+        return (bytes, mark)
+      }
+      return (try [UInt8](argument: text), nil)
     }
   }
 
   struct List: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
       commandName: "list",
-      abstract: "List entries, in the order of their keys.",
+      abstract: "List entries of one state, in the order of their keys.",
       discussion: "A table shows the beginning of each value, JSON all of it.")
 
     @OptionGroup var bounds: Bounds
@@ -35,9 +48,10 @@ extension Metadata {
 
     func run() async throws {
       try await connection.show(reading) { plane in
-        let query = RangeQuery(
+        var query = RangeQuery(
           try bounds.range(in: await place.id(on: plane)), isReversed: reversed,
           limit: limit.map { Int($0) } ?? .max, omitsValues: keysOnly)
+        query.mark = try bounds.mark(isReversed: reversed)
         let entries = try await PageSource(plane, for: query.scope)
           .collect(RangeListing(of: query) { $0 })
         guard keysOnly else {

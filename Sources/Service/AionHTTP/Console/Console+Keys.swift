@@ -17,9 +17,12 @@ extension Console {
       named.map { "<input type=\"hidden\" name=\"database\" value=\"\($0)\">" } ?? ""
     let form: HTML = "<form>\(input("prefix", "Prefix"))\(hidden)<button>Show</button></form>"
     let title = "Keys of \(owner(of: prefix))"
-    if let after = try take("after", .bytes) {
-      return Content(
-        title: title, body: "<section>\(form)\(page(under: prefix, after: after))</section>")
+    let list = PagedList<[UInt8]>(
+      noun: "keys", address: "\(address(ofPrefix: prefix))&amp;", key: .bytes,
+      rest: { MetadataRange(under: prefix).after($0) })
+    let listed = try page(of: list) { $0.keys(under: prefix, after: $1) }
+    if target["after"] != nil {
+      return Content(title: title, body: "<section>\(form)\(listed)</section>")
     }
     // The first view shows where the room has gone, and so has the prefixes of all databases.
     let shares = PrefixShares(
@@ -30,7 +33,7 @@ extension Console {
     ])
     let sections: [HTML] = [
       "<section>\(form)\(facts)</section>", .section("The largest prefixes", table(of: shares)),
-      .section(title, page(under: prefix, after: nil)),
+      .section(title, listed),
     ]
     return Content(
       title: "Keys", body: "\(sections)", isRefreshed: shares.total.keys <= Self.refreshedKeyLimit)
@@ -73,7 +76,7 @@ extension Console {
     return "\(table)\(HTML.note("A key counts with its value and 128 bytes, as for the limit."))"
   }
 
-  private func page(under prefix: MetadataKey, after: [UInt8]?) -> HTML {
+  private func keys(under prefix: MetadataKey, after: [UInt8]?) -> (table: HTML, next: [UInt8]?) {
     let run = state.metadataRecords.elements(in: MetadataRange(under: prefix).after(after))
     var (rows, length, last) = ([[HTML]](), 0, [UInt8]())
     // The page ends before the table would leave out rows, so that the next one skips none.
@@ -88,9 +91,8 @@ extension Console {
       length += row.reduce(0) { $0 + $1.text.utf8.count }
       last = key.bytes
     }
-    let next: HTML = "\(address(ofPrefix: prefix))&amp;after=\(query: last.escaped)"
-    let more: HTML = run.count > rows.count ? .note("<a href=\"\(next)\">Further keys</a>") : ""
-    return "\(HTML.table(["Key", "Value", "Size", "Index"], rows, else: "There is no key."))\(more)"
+    let table = HTML.table(["Key", "Value", "Size", "Index"], rows, else: "There is no key.")
+    return (table, run.count > rows.count ? last : nil)
   }
 
   /// - Parameter address: By default that of its value.

@@ -128,29 +128,29 @@ extension Console {
     return "\(HTML.list(forecast.notes + stuck))\(table)"
   }
 
-  /// No index has the shards of a node, so a page looks at 200,000 of them at most.
   private func replicas(on id: NodeID) throws -> HTML {
+    let list = PagedList<ShardKey>(
+      noun: "replicas", address: "/console/node?name=\(query: id)&amp;", key: .shard,
+      rest: { _ in CatalogRange.shards(nil) })
+    return try page(of: list) { $0.replicas(on: id, after: $1) }
+  }
+
+  /// No index has the shards of a node, so a page looks at 200,000 of them at most.
+  private func replicas(on id: NodeID, after: ShardKey?) -> (table: HTML, next: ShardKey?) {
     var (found, last) = ([ShardDescriptor](), ShardKey?.none)
     let wanted = min(HTML.rowLimit, state.placementCount(on: id))
-    for shard in state.shards(of: nil, after: try take("after", .shard)).prefix(200_000) {
+    for shard in state.shards(of: nil, after: after).prefix(200_000) {
       guard found.count < wanted else { break }
       if shard.placement(on: id) != nil { found.append(shard) }
       last = shard.key
     }
     let hasMore = found.count < state.placementCount(on: id) && last != state.shardRecords.last?.key
-    let more: HTML =
-      last.flatMap {
-        hasMore
-          ? .note(
-            "<a href=\"/console/node?name=\(query: id)&amp;after=\($0)\">Further replicas</a>")
-          : nil
-      } ?? ""
     let rows = judged(found).map { shard, condition, text -> [HTML] in
       [
         link(shard.key), "\(shard.placement(on: id)?.role.description ?? "")",
         condition.badge(text),
       ]
     }
-    return "\(HTML.table(["Shard", "Role", "State"], rows, else: "None here."))\(more)"
+    return (HTML.table(["Shard", "Role", "State"], rows, else: "None here."), hasMore ? last : nil)
   }
 }

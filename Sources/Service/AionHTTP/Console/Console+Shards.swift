@@ -6,7 +6,21 @@ import AionRPC
 extension Console {
 
   func databases() throws -> Content {
-    let all = state.databaseRecords.after(try take("after", Form<DatabaseID>.id))
+    // A row counts tables and shards.
+    let list = PagedList<DatabaseID>(
+      noun: "databases", address: "/console/databases?", key: .id,
+      rest: { _ in CatalogRange.tables })
+    let listed = try page(of: list) { $0.databases(after: $1) }
+    let others = HTML.note(
+      """
+      <a href="/console/policies">Policies</a> · \
+      <a href="/console/dropped">Dropped tables and databases</a>
+      """)
+    return Content(title: "Databases", body: "<section>\(listed)\(others)</section>")
+  }
+
+  private func databases(after: DatabaseID?) -> (table: HTML, next: DatabaseID?) {
+    let all = state.databaseRecords.after(after)
     let rows = all.lazy.map { id, stored -> [HTML] in
       let database = stored.record
       return [
@@ -18,26 +32,21 @@ extension Console {
     let table = HTML.table(
       ["Database", "Id", "Owner", "Tables", "Shards", "Policy"], rows,
       else: "There is no database yet. <code>aionctl databases create NAME</code>")
-    let more: HTML =
-      all.count > HTML.rowLimit
-      ? .note(
-        """
-        <a href="/console/databases?after=\(all[all.startIndex + HTML.rowLimit - 1].key)">Further \
-        databases</a>
-        """
-      ) : ""
-    let others = HTML.note(
-      """
-      <a href="/console/policies">Policies</a> · \
-      <a href="/console/dropped">Dropped tables and databases</a>
-      """)
-    return Content(title: "Databases", body: "<section>\(table)\(more)\(others)</section>")
+    return (table, all.count > HTML.rowLimit ? all[all.startIndex + HTML.rowLimit - 1].key : nil)
   }
 
   func database(_ id: DatabaseID) throws -> Content {
     guard let database = state.database(id) else { throw ClusterError.unknownDatabase(.id(id)) }
+    let list = PagedList<RelationID>(
+      noun: "tables", address: "/console/database?id=\(id)&amp;", parameter: "from", key: .id,
+      rest: { _ in CatalogRange.tables })
+    let listed = try page(of: list) { $0.tables(in: id, from: $1) }
+    return Content(title: "Database \(database.name)", body: "<section>\(listed)</section>")
+  }
+
+  private func tables(in id: DatabaseID, from: RelationID?) -> (table: HTML, next: RelationID?) {
     // Shards may have no table record, so the tables are found by their shards.
-    var (keys, relation) = ([TableKey](), RelationID?(try take("from", .id) ?? 0))
+    var (keys, relation) = ([TableKey](), RelationID?(from ?? 0))
     while keys.count <= HTML.rowLimit, let first = relation,
       let table = state.firstShardKey(from: ShardKey(database: id, relation: first, shard: 0))?
         .table, table.database == id
@@ -53,14 +62,10 @@ extension Console {
         "\(state.policy(of: .table(key))?.name ?? "–")",
       ]
     }
-    let more: HTML =
-      keys.dropFirst(HTML.rowLimit).first.map {
-        .note("<a href=\"/console/database?id=\(id)&amp;from=\($0.relation)\">Further tables</a>")
-      } ?? ""
     let table = HTML.table(
       ["Table", "Id", "Shards", "Size", "Routing", "Leadership", "Policy"], rows,
       else: "It has no table.")
-    return Content(title: "Database \(database.name)", body: "<section>\(table)\(more)</section>")
+    return (table, keys.dropFirst(HTML.rowLimit).first?.relation)
   }
 
   func table(_ key: TableKey) throws -> Content {

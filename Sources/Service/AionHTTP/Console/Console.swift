@@ -4,7 +4,7 @@ package import AionPlacement
 package import AionRPC
 
 /// What the console needs of the member that renders it.
-package protocol ConsoleSource: Sendable {
+package protocol ConsoleSource: PinningService {
   /// The state, and the leader's observations; on another member they are empty.
   func situation() -> (watch: ClusterWatch, state: ClusterSnapshot)
   func status() async -> ServiceStatus

@@ -66,14 +66,26 @@ final class Fields {
     try find(name, form, help, isRequired: false)
   }
 
-  /// Bytes that are given under one of three names: with our escapes, as text, or in base64.
+  /// Bytes that are given under one of three names: that of the escaped form in answers, as text,
+  /// or in base64.
   ///
   /// - Parameter standard: Nil if they must be given.
   func bytes(
     _ escaped: String, text: String, base64: String, standard: [UInt8]? = nil
   ) throws -> [UInt8] {
+    // Nobody can tell whether a backslash is meant as an escape. In JSON with "C:\\new", to take
+    // it as one would store a line break.
+    var plain = Form<[UInt8]>.bytes
+    plain.expected = "a string"
+    plain.read = { content in
+      guard case .text(let given) = content else { return nil }
+      guard given.utf8.contains(UInt8(ascii: "\\")) else { return Array(given.utf8) }
+      throw Problem.invalid(
+        "\"\(escaped)\" has a backslash; send it as \"\(text)\" or \"\(base64)\", which are stored "
+          + "as they are")
+    }
     let found = [
-      try take(escaped, .bytes, "Or \(text), or \(base64)."),
+      try take(escaped, plain, "Refused if it has a backslash; prefer \(text) or \(base64)."),
       try take(text, .text, "It is stored as UTF-8, and has no escapes.").map { Array($0.utf8) },
       try take(base64, .base64),
     ].compactMap(\.self)

@@ -33,7 +33,7 @@ extension Route {
     list("/metadata-keys", "MetadataKeys", .bytes, .key) { try scanOfEntries($0) }
       .openToKeys(checking: checkRange),
     Route(.GET, "/metadata-count", "countMetadata", "Count keys.", answer: .keyCount) { fields in
-      let range = try fields.keyRange().after(fields.take("after", .bytes, "Only keys above it."))
+      let range = try fields.keyRange().after(fields.bound("after", "Only keys above it."))
       let freshness = try fields.freshness()
       return { call in
         let state = try await call.state(freshness)
@@ -56,23 +56,37 @@ extension Route {
   }
 
   private static func scanOfEntries(_ fields: Fields) throws -> Scan<[UInt8], MetadataEntry> {
-    let range = try fields.keyRange()
+    let (range, before) = try fields.keyRangeAndEnd()
     let isReversed =
       try fields.take("reversed", .flag, "Begin with the highest key; pass next as before.") == true
-    return { state, after in
-      let entries = state.metadataRecords.elements(in: range.after(after)).lazy.map {
-        ($0.key.bytes, Optional($0.value.record.entry))
-      }
-      return isReversed ? entries.reversed() : entries
-    }
+    return Scan(
+      candidates: { state, after in
+        let entries = state.metadataRecords.elements(in: range.after(after)).lazy.map {
+          ($0.key.bytes, Optional($0.value.record.entry))
+        }
+        return isReversed ? entries.reversed() : entries
+      },
+      rest: { after, last in
+        isReversed ? range.after(after).before(last) : range.after(after).after(last)
+      }, mark: { after in isReversed ? before?.mark : after?.mark })
   }
 }
 
 extension Fields {
+  private static let position = Form<[UInt8]>.bytes.position
+
   /// Without `after`, which a list reads itself.
-  func keyRange() throws -> MetadataRange {
+  func keyRange() throws -> MetadataRange { try keyRangeAndEnd().range }
+
+  /// A plain key, or the key of a page's `next`.
+  func bound(_ name: String, _ help: String) throws -> [UInt8]? {
+    try take(name, Self.position, help)?.key
+  }
+
+  fileprivate func keyRangeAndEnd() throws -> (range: MetadataRange, end: Position<[UInt8]>?) {
     let prefix = MetadataKey(database: try database(), bytes: try take("prefix", .bytes) ?? [])
-    return MetadataRange(under: prefix).before(try take("before", .bytes, "Only keys below it."))
+    let end = try take("before", Self.position, "Only keys below it.")
+    return (MetadataRange(under: prefix).before(end?.key), end)
   }
 }
 

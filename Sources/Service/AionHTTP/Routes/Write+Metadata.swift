@@ -50,9 +50,9 @@ extension Write {
       "Refuse a batch if a range has changed since a listing, or has another number of keys.",
       command: { fields in
         let range = try fields.keyRange()
-          .after(fields.take("after", .bytes, "Only keys above it."))
-          .from(fields.take("from", .bytes, "The last key of a reversed listing that has more."))
-          .through(fields.take("through", .bytes, "The last key of a listing that has more."))
+          .after(fields.bound("after", "Only keys above it."))
+          .from(fields.bound("from", "The last key of a reversed listing that has more."))
+          .through(fields.bound("through", "The last key of a listing that has more."))
         let count = try fields.need("count", .count, "The number of keys in the range.")
         let highest: LogIndex? = try fields.take(
           "highestIndex", .id, "Among them; 0 if there are none. Without it only count is checked.")

@@ -38,26 +38,6 @@ struct Call: Sendable {
     return state
   }
 
-  func pin(_ state: ClusterSnapshot) { source.pins.keep(state, for: Self.pin(at: state.applied)) }
-
-  /// - Throws: 410, unless the state is pinned here, or still the present one.
-  func state(pinnedAt index: LogIndex) async throws -> ClusterSnapshot {
-    if let state = source.pins.state(for: Self.pin(at: index)) { return state }
-    let present = try await state(.local(atLeast: .zero))
-    guard present.applied == index else {
-      throw Problem(
-        410, "72000",
-        "this member does not have the state at index \(index); list again with pin=true, and ask "
-          + "the same member for each page within \(PinnedStates.longestRest) s")
-    }
-    return present
-  }
-
-  /// The clients that list at one index share a ticket.
-  private static func pin(at index: LogIndex) -> StatePin {
-    StatePin(ticket: index.rawValue, index: index)
-  }
-
   /// Makes the answer to a read, in its turn if it is long.
   func inTurn<Answer>(
     length: (Answer) -> Int, _ read: () async throws -> Answer

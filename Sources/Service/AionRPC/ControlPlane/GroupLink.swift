@@ -15,7 +15,7 @@ final class GroupLink: CommandProposer {
   let pinTickets = PinTickets(after: .random(in: 0 ... .max))
   let configuration: RemoteConfiguration
   let time: @Sendable () -> ContinuousClock.Instant
-  private let sleep: @Sendable (Duration) async -> Void
+  let sleep: @Sendable (Duration) async -> Void
   private let generator: Mutex<SplitMix64>
 
   init(

@@ -87,7 +87,7 @@ public struct OperationServer<Service: ControlPlaneService>: Sendable {
         guard let asked = further as? QueryRequest, client.role >= further.neededRole else {
           return false
         }
-        return asked.query.isBrief && begin(asked, answer: answer)
+        return asked.query.isBrief && begin(asked, for: client, answer: answer)
       }
       answer { .failure(error.failure) }
       return true
@@ -124,10 +124,12 @@ public struct OperationServer<Service: ControlPlaneService>: Sendable {
     }
   }
 
-  private func begin(_ request: QueryRequest, answer: PendingAnswer) -> Bool {
-    let pins = request.pins(of: service)
+  private func begin(
+    _ request: QueryRequest, for client: ClientIdentity, answer: PendingAnswer
+  ) -> Bool {
+    let pins = request.pins(of: service, for: client)
     if let state = request.pinnedState(in: pins) {
-      request.reply(from: state, keptIn: nil, to: answer)
+      request.reply(from: state, keptIn: pins, to: answer)
       return true
     }
     if request.freshness == .linearizable, service.sharesSnapshot(for: .versions),

@@ -37,29 +37,34 @@ extension QueryRequest: FurtherRequest {
   package func serve(
     by service: some ControlPlaneService, for client: ClientIdentity, through items: ItemStream
   ) async throws(ClusterError) -> OperationAnswer {
-    let pins = pins(of: service)
-    if let state = pinnedState(in: pins) { return .read(try query.readAnswer(from: state)) }
+    let pins = pins(of: service, for: client)
+    if let state = pinnedState(in: pins) { return .read(try answer(from: state, keptIn: pins)) }
     return .read(try answer(from: await service.snapshot(freshness), keptIn: pins))
   }
 
   /// Nil if the request has no pin, or the service keeps none.
-  func pins(of service: some ControlPlaneService) -> PinnedStates? {
-    pin == nil ? nil : (service as? any PinningService)?.pins
+  func pins(
+    of service: some ControlPlaneService, for client: ClientIdentity
+  ) -> PinnedStates.Account? {
+    pin == nil ? nil : (service as? any PinningService)?.pins.account(of: client.origin)
   }
 
-  func pinnedState(in pins: PinnedStates?) -> ClusterSnapshot? {
-    pin.flatMap { pins?.state(for: $0) }
+  func pinnedState(in pins: PinnedStates.Account?) -> ClusterSnapshot? {
+    pin?.index.flatMap { pins?.state(at: $0) }
   }
 
   package func answer(
-    from state: ClusterSnapshot, keptIn pins: PinnedStates?
+    from state: ClusterSnapshot, keptIn pins: PinnedStates.Account?
   ) throws(ClusterError) -> ReadAnswer {
-    if let pin { pins?.keep(state, for: pin) }
-    return try query.readAnswer(from: state)
+    let (read, isLast) = try query.readAnswer(from: state)
+    if let pin { pins?.keep(state, for: pin, isFinished: isLast) }
+    return read
   }
 
   /// Answers a query that is brief, but may be of a long value; called once, by any thread.
-  func reply(from state: ClusterSnapshot, keptIn pins: PinnedStates?, to caller: PendingAnswer) {
+  func reply(
+    from state: ClusterSnapshot, keptIn pins: PinnedStates.Account?, to caller: PendingAnswer
+  ) {
     guard caller.loop.isCurrent else {
       return caller.loop.run(.call { reply(from: state, keptIn: pins, to: caller) })
     }
@@ -68,7 +73,9 @@ extension QueryRequest: FurtherRequest {
     caller.finishInTurn(length: bytes.count) { encodedAnswer(from: state, keptIn: pins) }
   }
 
-  private func encodedAnswer(from state: ClusterSnapshot, keptIn pins: PinnedStates?) -> [UInt8] {
+  private func encodedAnswer(
+    from state: ClusterSnapshot, keptIn pins: PinnedStates.Account?
+  ) -> [UInt8] {
     do throws(ClusterError) {
       return OperationAnswer.read(try answer(from: state, keptIn: pins)).encoded()
     } catch {
@@ -101,11 +108,12 @@ extension QueryRequest: FurtherRequest {
 
 extension StateQuery {
   /// The versions of the state, with the encoded answer.
-  func readAnswer(from state: ClusterSnapshot) throws(ClusterError) -> ReadAnswer {
+  func readAnswer(from state: ClusterSnapshot) throws(ClusterError) -> (ReadAnswer, isLast: Bool) {
     var (read, writer) = (try state.answer(to: .versions), WireWriter())
-    Self.encode(try answer(from: state), into: &writer)
+    let answer = try answer(from: state)
+    Self.encode(answer, into: &writer)
     read.encodedAnswer = writer.take()
-    return read
+    return (read, isLast(answer))
   }
 
   /// Nil if the answer lacks something that this release needs.
@@ -118,6 +126,15 @@ extension StateQuery {
 
 extension RemoteControlPlane: QuerySender {
   package var pinTickets: PinTickets { link.pinTickets }
+
+  package func renew(_ pin: StatePin, under prefix: MetadataKey) async {
+    var query = MetadataQuery(key: prefix)
+    query.pin = pin
+    repeat {
+      await link.sleep(.seconds(PinnedStates.longestRest) / 4)
+      if Task.isCancelled { return }
+    } while (try? await answer(to: query))?.index == pin.index
+  }
 
   /// Has a member answer the query. If the member's release does not know the query or a column,
   /// or if the answer is longer than a frame, it is computed here from the complete state.

@@ -7,7 +7,7 @@ import AionModel
 package struct SharedReads {
   enum Question {
     case query(Query)
-    case request(QueryRequest, PinnedStates?)
+    case request(QueryRequest, PinnedStates.Account?)
   }
 
   fileprivate typealias Read = (question: Question, answer: PendingAnswer)

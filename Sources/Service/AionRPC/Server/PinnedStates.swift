@@ -1,5 +1,5 @@
 package import AionCatalog
-import AionModel
+package import AionModel
 import Synchronization
 
 /// A service that keeps states for readers (`StatePin`).
@@ -10,59 +10,74 @@ package protocol PinningService: Sendable {
 /// The states that a member keeps, so that a long read is not outdated by the writes beside it.
 ///
 /// A state shares with the present one all that has not changed since. So it costs nothing at
-/// first, and more with each write. A reader whose state is dropped goes on in the present one, or
-/// begins again.
+/// first, and more with each key that changes. When there are too many pins, or they take too much
+/// memory, those of finished listings go first, and then those of the client that has the most. A
+/// reader whose state is dropped goes on in the present one, or begins again.
 package final class PinnedStates: Sendable {
-  /// Further readers get no pin, so that they do not push out the long ones.
-  package static let mostStates = 4_096
-  package static let mostMemory = ByteCount.mebibytes(128)
-  /// A state is dropped after so many reviews without a read.
-  package static let longestRest = 10
-  /// The inner nodes of a tree, of which each state has its own copies.
-  private static let memoryOfState = ByteCount.kibibytes(8)
+  /// The pins as one client uses them.
+  package struct Account: Sendable {
+    fileprivate let pins: PinnedStates
+    fileprivate let client: ChangeOrigin
 
-  private let states = Mutex<[UInt64: (state: ClusterSnapshot, rest: Int)]>([:])
+    /// Whoever has pinned it: one index names one state.
+    package func state(at index: LogIndex) -> ClusterSnapshot? {
+      pins.table.withLock { $0.state(at: index) }?.state
+    }
+
+    /// Call it after each read, also from a state that is pinned already.
+    ///
+    /// - Parameter isFinished: Whether that was the last page of a listing.
+    package func keep(_ state: ClusterSnapshot, for pin: StatePin, isFinished: Bool = false) {
+      let progress: PinTable.Progress =
+        isFinished ? .finished : pin.index == nil ? .begun : .continued
+      let key = PinTable.Key(client: client, ticket: pin.ticket)
+      // Former states are freed after the lock.
+      _ = pins.table.withLock { $0.keep(state, for: key, progress) }
+    }
+  }
+
+  package static let mostPins = 4_096
+  package static let mostMemory = ByteCount.mebibytes(128)
+  /// A pin is dropped after so many reviews without a read.
+  package static let longestRest = 10
+  /// What a dropped state has kept alive may pass to an older one. So after these rounds the oldest
+  /// go, which always helps.
+  private static let fairRounds = 3
+
+  private let table = Mutex(PinTable())
 
   package init() {}
 
-  package var count: Int { states.withLock { $0.count } }
+  package var count: Int { table.withLock { $0.count } }
 
-  package func state(for pin: StatePin) -> ClusterSnapshot? {
-    guard let index = pin.index else { return nil }
-    return states.withLock { states in
-      guard let state = states[pin.ticket]?.state, state.applied == index else { return nil }
-      states[pin.ticket]?.rest = 0
-      return state
-    }
-  }
-
-  package func keep(_ state: ClusterSnapshot, for pin: StatePin) {
-    // The former state is freed after the lock.
-    _ = states.withLock { states in
-      states.count < Self.mostStates || states[pin.ticket] != nil
-        ? states.updateValue((state, 0), forKey: pin.ticket) : nil
-    }
-  }
+  /// - Parameter client: Its role, credential and address tell it from others.
+  package func account(of client: ChangeOrigin) -> Account { Account(pins: self, client: client) }
 
   /// Drops the states that nobody reads, and those that take too much memory. Call it each second.
-  ///
-  /// - Parameter present: Called under the lock, so that no pinned state is newer.
   package func review(against present: () -> ClusterSnapshot) {
-    _ = states.withLock { states in
-      guard !states.isEmpty else { return states }
-      let (before, present) = (states, present())
-      let room = Self.mostMemory - ByteCount(Self.memoryOfState.bytes * states.count)
-      states = before.compactMapValues { state, rest in
-        let fits = present.extraMemory(of: state).map { $0 <= room } == true
-        return fits && rest < Self.longestRest ? (state, rest + 1) : nil
-      }
-      return before
+    _ = table.withLock { $0.dropIdle(after: Self.longestRest) }
+    for round in 0...Self.fairRounds + 1 {
+      // Measuring takes long, so it uses a copy. That is older than the present state.
+      let copy = table.withLock { $0 }
+      guard copy.count > 0 else { return }
+      let costs = copy.costs(beside: present())
+      let excess = costs.reduce(ByteCount.zero) { $0 + $1.memory } - Self.mostMemory
+      guard excess > .zero else { return }
+      let dropped =
+        switch round {
+        case 0: costs.filter { $0.pin.progress == .finished }
+        // With a margin, or the next round would be needed for what has passed to older states.
+        case ...Self.fairRounds:
+          costs.ofLargestClients(excess + ByteCount(Self.mostMemory.bytes / 4))
+        default: costs.oldest(excess)
+        }
+      _ = table.withLock { $0.drop(dropped.map(\.pin)) }
     }
   }
 
   /// Reviews the states until the task is cancelled.
   package func run(against present: () -> ClusterSnapshot) async {
     while (try? await Task.sleep(for: .seconds(1))) != nil { review(against: present) }
-    states.withLock { $0 = [:] }
+    table.withLock { $0 = PinTable() }
   }
 }

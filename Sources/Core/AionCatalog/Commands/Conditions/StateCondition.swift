@@ -70,7 +70,8 @@ public struct StateCondition: Hashable, Sendable {
     in database: DatabaseID = .cluster, hasCount count: Int, highestIndex: LogIndex? = nil
   ) -> Self {
     let range = MetadataRange(under: MetadataKey(database: database, bytes: prefix))
-    return Self(.range(range.from(start).before(end), count: count, highest: highestIndex))
+      .from(start.map(PagePosition.key)).before(end.map(PagePosition.key))
+    return Self(.range(range, count: count, highest: highestIndex))
   }
 
   /// The feature level from which on a batch can have it.

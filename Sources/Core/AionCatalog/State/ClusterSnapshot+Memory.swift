@@ -1,0 +1,51 @@
+package import AionModel
+import AionWire
+
+extension ClusterSnapshot {
+  /// About the memory that an earlier state keeps alive beside this one: the leaves of its trees
+  /// that the two do not share, and the records that only it has.
+  ///
+  /// So a million writes to one key cost one leaf and one old value. The time follows the result.
+  package func extraMemory(of earlier: ClusterSnapshot) -> ByteCount {
+    var bytes = earlier.metadataRecords.memory(beside: metadataRecords) { _, old, new in
+      // By address, because a state that was loaded anew has equal values, and shares none.
+      let isShared = new?.record.entry.value.isStored(with: old.record.entry.value) == true
+      return isShared ? 0 : old.record.length
+    }
+    for kind in Self.recordKinds where kind != MetadataRecord.self {
+      bytes += kind.memory(in: earlier, beside: self)
+    }
+    bytes += earlier.shardPlaces.memory(beside: shardPlaces)
+    bytes += earlier.tableNames.memory(beside: tableNames)
+    bytes += earlier.keyedOrder.memory(beside: keyedOrder)
+    bytes += earlier.sessionUses.memory(beside: sessionUses)
+    return ByteCount(bytes)
+  }
+}
+
+extension StateRecord {
+  fileprivate static func memory(in earlier: ClusterSnapshot, beside later: ClusterSnapshot) -> Int
+  {
+    earlier[keyPath: tree].memory(beside: later[keyPath: tree]) { key, old, new in
+      guard old.hash != new?.hash else { return 0 }
+      var writer = WireWriter()
+      Self(key, old).encode(into: &writer)
+      return writer.count
+    }
+  }
+}
+
+extension OrderedTree {
+  /// - Parameter content: The bytes outside of the leaf that only the old value has.
+  fileprivate func memory(
+    beside later: OrderedTree, content: (Key, _ old: Value, _ new: Value?) -> Int = { _, _, _ in 0 }
+  ) -> Int {
+    // A leaf is two thirds full on average.
+    let slot = MemoryLayout<Entry>.stride * 3 / 2
+    var bytes = 0
+    later.compare(with: self) { key, old, new in
+      if let old { bytes += slot + content(key, old, new) }
+    }
+    return bytes
+  }
+}

@@ -1,0 +1,144 @@
+import AionServer
+import Testing
+
+@Suite("A listing shows one state", .serialized, .timeLimit(.minutes(10)))
+struct ListingTests {
+  private let prefix = Array("n/".utf8)
+
+  @Test("Pages by next do not see the writes between them", arguments: PlaneKind.allCases)
+  func pages(on kind: PlaneKind) async throws {
+    try await kind.run { tested in
+      for key in ["a", "b", "c"] { try await tested.plane.put(100, at: key, in: numbers) }
+      var pages = [try await tested.plane.metadata(prefix: prefix, limit: 1)]
+      while let next = pages.last?.next {
+        try await tested.plane.put(pages.count, at: "c", in: numbers)
+        // Another listing of the same client must not take the place of this one.
+        _ = try await tested.plane.keys(numbers)
+        pages.append(try await tested.plane.metadata(prefix: prefix, after: next, limit: 1))
+      }
+      #expect(
+        pages.flatMap(\.entries).map(\.value) == Array(repeating: Array("100".utf8), count: 3))
+      #expect(Set(pages.map(\.index)).count == 1)
+    }
+  }
+
+  @Test("Nor does a loop over a keyspace", arguments: PlaneKind.allCases)
+  func loop(on kind: PlaneKind) async throws {
+    try await kind.run { tested in
+      let texts = Keyspace<String>("t/")
+      for key in ["a", "b", "c"] {
+        try await tested.plane.put(String(repeating: "x", count: 600_000), at: key, in: texts)
+      }
+      var keys: [String] = []
+      for try await (key, _) in tested.plane.list(texts) {
+        keys.append(key)
+        try await tested.plane.delete("c", from: texts)
+      }
+      #expect(keys == ["a", "b", "c"])
+    }
+  }
+
+  @Test("A snapshot and a condition take next as its key, also a key of the greatest length")
+  func bounds() async throws {
+    try await PlaneKind.memory.run { tested in
+      let plane = tested.plane
+      let longest = [UInt8](repeating: 2, count: 1_024)
+      for key in [[1], [1, 0], longest, [3]] { try await plane.putMetadata(key, value: []) }
+      let next = try #require(await plane.metadata(prefix: [], limit: 1).next)
+      #expect(try await tested.state.metadata(prefix: [], after: next).entries.count == 3)
+      _ = try await plane.propose(.check(.metadataRange(before: next, hasCount: 0)))
+      _ = try await plane.propose(.check(.metadataRange(from: next, hasCount: 4)))
+      let later = try await plane.metadata(prefix: [], limit: 3).next
+      #expect(try await plane.metadata(prefix: [], after: later).entries.map(\.key) == [[3]])
+    }
+  }
+
+  @Test(
+    "In this process, a state goes with its last page, for newer ones, and with the history",
+    arguments: ["finished", "pushed out", "forgotten"])
+  func dropped(how: String) async throws {
+    try await PlaneKind.memory.run { tested in
+      let plane = tested.plane
+      try await tested.fill(["a": 1, "b": 1])
+      let next = try await plane.metadata(prefix: prefix, limit: 1).next
+      if how == "finished" { _ = try await plane.metadata(prefix: prefix, after: next) }
+      for value in 2...(how == "pushed out" ? 17 : 2) {
+        try await tested.fill(["b": value])
+        _ = try await plane.metadata(prefix: prefix, limit: 1)
+      }
+      for value in 0..<(how == "forgotten" ? 2 : 0) {
+        let put = Command.putMetadata([1], value: [UInt8(value)])
+        _ = try await plane.propose(CommandBatch(Array(repeating: put, count: 40_000)))
+      }
+      let refusal = await #expect(throws: ClusterError.self) {
+        try await plane.metadata(prefix: prefix, after: next)
+      }
+      #expect(Refusals.listingChanged ~= (refusal ?? .closed))
+    }
+  }
+
+  @Test("A restored log, whose keys may be older ones, continues no listing")
+  func restored() throws {
+    var state = ClusterState()
+    let commands: [Command] = [.putMetadata([1], value: []), .putMetadata([2], value: [])]
+    state.apply(CommandBatch([.raiseFeatureLevel(to: .newest)] + commands), at: 1)
+    var backup = ClusterState(state.snapshot)
+    state.apply(CommandBatch(.putMetadata([2], value: [1])), at: 2)
+    let all = MetadataKey(database: .cluster, bytes: [])
+    var rest = MetadataQuery(prefix: all, after: [1])
+    rest.mark = try MetadataQuery(prefix: all, limit: 1).answer(from: state.snapshot).mark
+    #expect(throws: Refusals.listingChanged(2)) { try rest.answer(from: backup.snapshot) }
+    backup.advance(to: LogIndex(1 << 50))
+    #expect(throws: Refusals.listingChanged(2)) { try rest.answer(from: backup.snapshot) }
+  }
+
+  @Test("With a member of release 0.7.0, a listing goes on only in the same state")
+  func earlierMember() async throws {
+    let plane = PlaneWithoutMarks()
+    _ = try await plane.propose(.raiseFeatureLevel(to: .newest))
+    for key in ["a", "b"] { try await plane.put(1, at: key, in: numbers) }
+    let first = try await plane.metadata(prefix: prefix, limit: 1)
+    #expect(try await plane.metadata(prefix: prefix, after: first.next).entries.count == 1)
+    try await plane.put(2, at: "b", in: numbers)
+    await #expect(throws: Refusals.listingChanged(first.index)) {
+      try await plane.metadata(prefix: prefix, after: first.next)
+    }
+  }
+}
+
+/// A client whose member knows no marks, and has lost every pin.
+private struct PlaneWithoutMarks: QuerySender {
+  let group = InMemoryControlPlane()
+  let pinTickets = PinTickets(after: 0)
+
+  var now: WallTime { group.now }
+
+  func propose(_ batch: CommandBatch) throws(ClusterError) -> Applied { try group.propose(batch) }
+  func snapshot() -> ClusterSnapshot { group.snapshot() }
+  func renew(_ pin: StatePin, under prefix: MetadataKey) {}
+
+  func read<Answer: Sendable>(
+    _ body: (ClusterSnapshot) throws(ClusterError) -> Answer
+  ) throws(ClusterError) -> Answer {
+    try body(snapshot())
+  }
+
+  func appliedPage(of interest: Interest, from index: LogIndex) throws(ClusterError) -> ChangePage {
+    throw .closed
+  }
+
+  func answer<Asked: StateQuery>(
+    to query: Asked, after settler: any Settler
+  ) throws(ClusterError) -> Asked.Answer {
+    try answer(to: query)
+  }
+
+  func answer<Asked: StateQuery>(to query: Asked) throws(ClusterError) -> Asked.Answer {
+    guard var understood = query as? MetadataQuery else { throw .closed }
+    understood.mark = nil
+    var page = try understood.answer(from: snapshot())
+    page.mark = nil
+    guard let answer = page as? Asked.Answer else { throw .closed }
+    return answer
+  }
+}
