@@ -61,7 +61,8 @@ struct KnownLossTests {
     #expect(!plane.recoveryReport.isCopy)
   }
 
-  @Test("A copy that has every write opens, and is reported once", arguments: [false, true])
+  @Test(
+    "A copy that has every write opens, and is a copy until it writes", arguments: [false, true])
   func intactCopy(needsSpare: Bool) async throws {
     let copy = try folder.copy(without: needsSpare ? [newest] : [])
     var strict = DurableConfiguration()
@@ -73,6 +74,10 @@ struct KnownLossTests {
     await plane.close()
     #expect(plane.recoveryReport.isCopy)
     #expect(plane.snapshot().digest == state.digest)
+    await #expect(throws: NodeFault.self) { try await copy.open(strict) }
+    let writer = try await copy.open()
+    try await writer.putMetadata([1], value: [])
+    await writer.close()
     try await copy.open(strict).close()
   }
 

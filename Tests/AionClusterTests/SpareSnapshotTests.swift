@@ -142,6 +142,42 @@ struct SpareSnapshotTests {
     #expect(!disk.paths.contains("/spare.snap"))
   }
 
+  @Test("Outgrowing it is an event, unless it is turned off", arguments: [0, 1_024])
+  func outgrown(limit: Int) async throws {
+    var configuration = DurableConfiguration()
+    configuration.spareLimit = ByteCount(limit)
+    let plane = try await DurableControlPlane.open(on: InMemoryDisk(), configuration: configuration)
+    let events = plane.events()
+    try await plane.putMetadata([1], value: Array(repeating: 0, count: 2_000))
+    for _ in 0..<2 { try await plane.compact() }
+    await plane.close()
+    var count = 0
+    for await event in events where event.message.contains("too large for a spare") { count += 1 }
+    #expect(count == (limit == 0 ? 0 : 1))
+  }
+
+  @Test("A disk without room for it is an event")
+  func noRoom() async throws {
+    let disk = InMemoryDisk()
+    disk.faults.capacity = .mebibytes(3)
+    let plane = try await DurableControlPlane.open(on: disk)
+    let events = plane.events()
+    try await plane.putMetadata([1], value: [])
+    try await plane.compact()
+    await plane.close()
+    #expect(await events.contains { $0.message.contains("no room to renew the spare") })
+  }
+
+  @Test("By default, a store that fills its room with the smallest entries keeps one")
+  func defaultLimit() async throws {
+    let plane = try await DurableControlPlane.open(on: InMemoryDisk())
+    try await plane.putMetadata([1], value: [])
+    await plane.close()
+    let state = plane.snapshot()
+    let entries = Limits.metadataLength.bytes / state.metadataLength.bytes
+    #expect(entries * state.estimatedSize.bytes < DurableConfiguration().spareLimit.bytes)
+  }
+
   @Test("A running control plane writes one")
   func whileRunning() async throws {
     let folder = try DataFolder()

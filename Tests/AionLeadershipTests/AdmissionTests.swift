@@ -37,6 +37,50 @@ struct AdmissionTests {
     #expect(cluster.served() ?? 0 > 20)
   }
 
+  private func skipping(_ state: ClusterSnapshot) throws -> ClusterSnapshot {
+    try state.skipped(at: .epoch.later(by: .seconds(1_800_000_000)), lastWrite: nil)
+  }
+
+  @Test(
+    "A former holder shows a fork after a skip, also without its timeline",
+    arguments: [false, true])
+  func forkAfterSkip(knowsTimeline: Bool) throws {
+    let cluster = try HostedCluster()
+    let old = cluster.state
+    cluster.write(20, to: key, on: "a")
+    try cluster.place(on: "d")
+    cluster.hosts = [:]
+    cluster.changeLeader(restoring: try skipping(old))
+    if !knowsTimeline { cluster.inventories["d"]?.mark?.point = nil }
+    try cluster.start("d")
+    #expect(throws: Refusals.behindHosts(())) { try cluster.pass(.seconds(1)) }
+    for node in ["a", "b", "c", "d"] as [NodeID] { try cluster.start(node) }
+    try cluster.restore(cluster.state)
+    #expect(cluster.served() ?? 0 > 20)
+  }
+
+  @Test("Hosts that have missed nothing go on after a skip, with nothing to confirm")
+  func skipWithoutLoss() throws {
+    let cluster = try HostedCluster()
+    cluster.changeLeader(restoring: try skipping(cluster.state))
+    try cluster.pass(.seconds(6))
+    for node in cluster.voters { try cluster.start(node) }
+    try cluster.pass(.seconds(6))
+    #expect(!cluster.state.awaitsConfirmation)
+    #expect(cluster.served() != nil)
+  }
+
+  @Test("Without timelines no host could show a fork after a skip, so it is confirmed")
+  func skipAtLevel3() throws {
+    let cluster = try HostedCluster(level: 3)
+    cluster.changeLeader(restoring: try skipping(cluster.state))
+    try cluster.pass(.seconds(2))
+    #expect(cluster.state.awaitsConfirmation)
+    _ = try cluster.ask(.confirmRestore(force: false, by: nil))
+    try cluster.pass(.seconds(12))
+    #expect(cluster.served() != nil)
+  }
+
   @Test("A witness from before a restore shows the next fork too, even if it is marked down")
   func secondFork() throws {
     let cluster = try rolledBack()

@@ -11,7 +11,7 @@ struct OutlivedGroupTests {
 
   @Test(
     "Its write is applied, and never answered with another client's outcome",
-    arguments: clients, [Loss.bootstrap, .bootstrapBelowLevel6, .putBack])
+    arguments: clients, [Loss.bootstrap, .bootstrapBelowLevel6, .putBack, .skip])
   func write(on kind: PlaneKind, after loss: Loss) async throws {
     try await OutlivedGroup.run(kind, loss) { group, plane in
       try await plane.put(0, at: "old", in: numbers)
@@ -84,6 +84,24 @@ struct OutlivedGroupTests {
     }
     #expect(servers[0].member.snapshot().sessions().filter { !$0.id.isRandom } == [])
     await members.close(servers)
+  }
+
+  @Test("After a skip a stream ends, an observer lists again, and indexes rise", arguments: clients)
+  func skip(on kind: PlaneKind) async throws {
+    try await OutlivedGroup.run(kind, .skip) { group, plane in
+      var index = LogIndex.zero
+      for number in 1...20 { index = try await plane.put(number, at: "old", in: numbers) }
+      var changes = plane.changes(from: index).makeAsyncIterator()
+      var observed = plane.observe(numbers).makeAsyncIterator()
+      #expect(try await changes.next()?.index == index)
+      #expect(try await observed.next(isolation: nil).map(words) == "old=20")
+      try await group.lose()
+      for number in 1...30 { try await group.server.member.put(number, at: "new", in: numbers) }
+      let error = await #expect(throws: ClusterError.self) { try await changes.next() }
+      guard case .compacted? = error else { throw try #require(error) }
+      while try await observed.next(isolation: nil).map(words) != "new=30" {}
+      #expect(try await plane.put(1, at: "mine", in: numbers).rawValue > index.rawValue + 1_000)
+    }
   }
 
   @Test("A stream and an observer notice a directory that is put back", arguments: clients)
@@ -161,7 +179,15 @@ struct OutlivedGroupTests {
   }
 }
 
-enum Loss { case nothing, bootstrap, bootstrapBelowLevel6, putBack }
+enum Loss {
+  case nothing, bootstrap, bootstrapBelowLevel6
+  /// A copy that the member does not notice, as with a snapshot of its disk.
+  case putBack
+  /// A copy that it notices.
+  case skip
+
+  var isCopy: Bool { self == .putBack || self == .skip }
+}
 
 /// A group of one that is bootstrapped from a list, so that its cluster id is always the same.
 private final class OutlivedGroup: Sendable {
@@ -188,7 +214,7 @@ private final class OutlivedGroup: Sendable {
     let group = try OutlivedGroup(loss)
     defer { group.members.remove() }
     try await group.start()
-    if loss == .putBack {
+    if loss.isCopy {
       await group.server.close()
       try FileManager.default.copyItem(atPath: group.directory, toPath: group.directory + ".old")
       try await group.start()
@@ -213,7 +239,7 @@ private final class OutlivedGroup: Sendable {
     // Until the client has seen its connection end, a write on it would have an unknown outcome.
     _ = await client.withLock { $0 }?.statuses(at: [address])
     if loss != .nothing { try FileManager.default.removeItem(atPath: directory) }
-    if loss == .putBack {
+    if loss.isCopy {
       try FileManager.default.moveItem(atPath: directory + ".old", toPath: directory)
     }
     try await start()
@@ -223,6 +249,7 @@ private final class OutlivedGroup: Sendable {
     let founders = [FoundingMember(name: "a", address: address)]
     let started = try await members.start("a", at: address, .founding(founders)) {
       if loss == .bootstrapBelowLevel6 { $0.upgrade = .manual }
+      $0.isMoved = loss == .putBack
     }
     running.withLock { $0 = [started] }
     let level: FeatureLevel = loss == .bootstrapBelowLevel6 ? 5 : .newest

@@ -32,7 +32,7 @@ enum DataDirectory {
       .refusing(
         directory.path, because: NodeFault.reasonOfCopy,
         advice: "Make a new directory from it with DurableControlPlane.restore(_:into:). If it was "
-          + "only moved, open it once without refusesCopies"))
+          + "only moved, open it once with isMoved"))
   }
 
   /// Writes what the first start of a member writes, and closes the directory again.

@@ -22,18 +22,28 @@ public struct DurableConfiguration: Hashable, Sendable {
   /// Whether an empty directory is refused, instead of starting a new control plane in it: the disk
   /// may not be mounted.
   public var mustExist = false
+  /// Whether an empty directory begins a new control plane although the folder of `backups` has a
+  /// backup with data. Otherwise it is refused: its disk is probably lost, or not mounted.
+  public var mayBeginBesideBackups = false
   /// The size of old log that is kept for `aionlog history`. It is deleted first when the disk is
   /// full.
   public var historySize = ByteCount.zero
   /// The age at which that old log is deleted.
   public var historyTime = Duration.seconds(30 * 86_400)
   /// The size of the catalog below which a lone member keeps a spare snapshot, so that a corrupt
-  /// file costs no write. The metadata counts, and 64 bytes for each record, such as a shard. Zero
-  /// turns the spare snapshot off.
-  public var spareLimit = ByteCount.mebibytes(128)
-  /// Whether a copy of the directory is refused. An old copy would give out ids and epochs again
-  /// that its original has given out since.
+  /// file costs no write. The metadata counts, and 64 bytes for each record, such as a shard. The
+  /// default holds the whole default room for metadata, and ten million shards. Zero turns the
+  /// spare snapshot off.
+  public var spareLimit = ByteCount.gibibytes(1)
+  /// Whether a copy of the directory is refused, because it may lack writes of its original.
+  /// Otherwise it opens, and skips the indexes that the original can have given out.
   public var refusesCopies = false
+  /// States that the directory was moved here while it was closed, and that its original was not
+  /// used since. It then does not count as a copy. Set it for one opening only.
+  public var isMoved = false
+  /// Whether the directory opens on a file system that offers no locks. Something else must then
+  /// keep a second process out, which would corrupt the log.
+  public var allowsMissingLocks = false
   /// The backups that the control plane saves by itself while it is open; nil for none.
   public var backups: BackupSchedule?
 

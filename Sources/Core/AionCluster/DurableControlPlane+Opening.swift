@@ -10,7 +10,11 @@ extension DurableControlPlane {
   /// With any other damage, the opening fails and leaves the files as they are.
   ///
   /// A directory that is known to lack acknowledged writes is refused, because it would give out
-  /// their ids again; `restore` takes it. So is the directory of one voter among several.
+  /// their ids again; `restore` takes it. So is the directory of one voter among several, and an
+  /// empty one whose folder of backups has a backup with data.
+  ///
+  /// A copy of a directory opens. Before its first write or watch it skips to an index that its
+  /// original cannot have reached, which takes up to a second and the time of a snapshot.
   ///
   /// However long the log is, opening needs little more memory than the state itself. If the task
   /// is cancelled, the opening ends soon and changes nothing.
@@ -21,8 +25,8 @@ extension DurableControlPlane {
   ///   - progress: Called often while the directory is opened, on another thread.
   /// - Throws: `NodeFault`, which names the file: it is damaged, or belongs to another cluster or a
   ///   newer release; or the directory is used by another process, is read-only, belongs to another
-  ///   user, is no directory, or is on a file system that cannot sync folders. `cancelled`. On a
-  ///   full disk the opening succeeds, and writes are refused with `diskFull`.
+  ///   user, is no directory, or is on a file system that cannot lock files or sync folders.
+  ///   `cancelled`. On a full disk the opening succeeds, and writes are refused with `diskFull`.
   public static func open(
     at path: String, configuration: DurableConfiguration = DurableConfiguration(),
     progress: (@Sendable (OpeningStage) -> Void)? = nil
@@ -64,6 +68,8 @@ extension MemberSetup {
         try DataDirectory.identity(of: directory, for: configuration.nodeID)
       })
     options.hasPeers = false
+    // Without a group there are no ticks. The check of the files takes their place, once a second.
+    options.markRenewal = 60
   }
 }
 
@@ -71,6 +77,9 @@ extension DurableConfiguration {
   var nodeOptions: NodeOptions {
     var limits = LogLimits(segmentSize: segmentSize, preallocation: preallocation)
     (limits.historySize, limits.historyTime) = (historySize, historyTime)
-    return NodeOptions(log: limits, snapshotAfter: snapshotAfter, keptEntries: keptEntries)
+    var options = NodeOptions(log: limits, snapshotAfter: snapshotAfter, keptEntries: keptEntries)
+    options.isMoved = isMoved
+    options.skipsAsCopy = true
+    return options
   }
 }

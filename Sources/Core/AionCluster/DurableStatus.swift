@@ -29,7 +29,7 @@ public struct DurableStatus: Hashable, Sendable, Codable {
   /// has done about it; nil if there were none.
   public var lostFiles: String?
   /// That the file system offers no lock, so that nothing keeps a second process out of the
-  /// directory; nil if the directory is locked.
+  /// directory (`DurableConfiguration.allowsMissingLocks`); nil if the directory is locked.
   public var lockWarning: String?
   /// The time of the newest backup of `DurableConfiguration.backups`; nil before the first.
   public var lastBackup: WallTime?

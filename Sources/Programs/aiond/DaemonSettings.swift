@@ -131,7 +131,13 @@ extension DaemonSettings {
         "moved", \.isMoved, .flag,
         help: """
           The data directory was moved here while the process was stopped; without this it is \
-          taken for an old copy, and recovers from the other members.
+          taken for an old copy, and recovers from the other members or skips indexes.
+          """),
+      SettingRow(
+        "allow_missing_locks", \.storage.allowsMissingLocks, .flag,
+        help: """
+          Run on a file system without locks; something else must keep a second process out of the \
+          data directory.
           """),
       SettingRow(
         "restore", \.restore, .optional(.text("the path of a backup or a data directory")),

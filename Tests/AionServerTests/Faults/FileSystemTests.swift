@@ -12,10 +12,22 @@ struct FileSystemTests {
     return ["LD_PRELOAD": library, "AION_HOSTILE_LACKS": feature]
   }
 
-  @Test("Without locks a member warns while it runs, and its log does not pass for abandoned")
-  func noLocks() async throws {
+  @Test("Without locks a member neither starts nor is prepared", arguments: [[], ["bootstrap"]])
+  func noLocks(command: [String]) async throws {
+    let members = try LoopbackMembers()
+    defer { members.remove() }
+    let options = ["--data", members.folder + "/a", "--listen", "127.0.0.1:0", "--http", ""]
+    let ended = try await Ended("aiond", command + options, environment: lacking("locks"))
+    #expect(ended.status == 74)
+    #expect(ended.errors.contains("offers no locks"), "\(ended)")
+    #expect(!FileManager.default.fileExists(atPath: members.folder + "/a/identity"))
+  }
+
+  @Test("If that is allowed, it warns while it runs, and its log does not pass for abandoned")
+  func allowedWithoutLocks() async throws {
     let system = try lacking("locks")
-    try await ClusterRig.run(founders: 1, settings: system) { rig in
+    let settings = system.merging(["AIOND_ALLOW_MISSING_LOCKS": "true"]) { $1 }
+    try await ClusterRig.run(founders: 1, settings: settings) { rig in
       try await rig.client().putMetadata([1], value: [2])
       let status = try await Ended("aionctl", ["status", "--strict"] + rig.clientOptions)
       #expect(status.status == 3)

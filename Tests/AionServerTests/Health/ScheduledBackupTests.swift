@@ -54,6 +54,7 @@ struct ScheduledBackupTests {
         "a", at: address, .founding([.init(name: "a", address: address)])
       ) {
         $0.storage.backups = BackupSchedule(folder: folder, every: .seconds(1), keep: 1)
+        $0.storage.mayBeginBesideBackups = true
       }
       try await server.untilReady()
       _ = try await server.client.createDatabase(.init(name: "shop", owner: "anna"))

@@ -4,6 +4,7 @@
 try_package() {
   start_debian "$build_directory/package-trial" "$1"
   expect "it installs, within 50 MB, and starts nothing" install_package
+  expect "it starts only after the bootstrap that the manual names" bootstrap_first
   expect "it takes over a directory that release 0.1.0 wrote" take_over "$3"
   expect "aionctl writes and reads, with a group that is well" use_control_plane
   expect "it admits the users of its group, and no others" admit_group
@@ -51,6 +52,20 @@ install_package() {
   in_debian test -e /usr/share/man/man8/aiond-restore.8.gz
   in_debian test -e /usr/share/man/man8/aiond.8.gz
   in_debian bash -n /usr/share/bash-completion/completions/aionctl
+}
+
+bootstrap_first() {
+  local step
+  in_debian systemctl start aiond || true
+  within 30 "it has refused the empty directory" in_debian systemctl is-failed aiond
+  [[ $(in_debian systemctl show aiond --property ExecMainStatus --value) == 78 ]]
+  step=$(sed -n 's/^[0-9]\. .*`sudo -u aiond \(aiond bootstrap [^`]*\)`.*/\1/p' \
+    "$package_root/Docs/Operating/Install.md")
+  in_debian sh -ec "runuser -u aiond -- ${step:?}"
+  in_debian systemctl start aiond
+  in_debian aionctl databases create first --timeout 30
+  in_debian systemctl stop aiond
+  in_debian find /var/lib/aiond -mindepth 1 -delete
 }
 
 # The earlier release runs outside, where its toolchain is, and is reached through the same loopback.
@@ -120,7 +135,7 @@ upgrade_package() {
 }
 
 recover() {
-  in_debian sed -i '/^  "data":/a "must_exist": true, "backup.folder": "/var/backups/aiond",' /etc/aiond/aiond.json
+  in_debian sed -i '/^  "data":/a "backup.folder": "/var/backups/aiond",' /etc/aiond/aiond.json
   in_debian systemctl restart aiond
   within 30 "there is a backup" in_debian sh -c 'ls /var/backups/aiond/*.backup'
   in_debian sh -c 'aiond rehearse /var/backups/aiond/*.backup'

@@ -35,17 +35,26 @@ extension ClusterSnapshot {
     if restored != cluster { state.put(restored) }
     state.keepDropsUntilPurged()
     state.forgetForks()
+    state.forgetSkips()
     state.continueTableIDs(from: start)
     var founded = state.snapshot
-    founded.applied = start
-    founded.assignmentVersions = nil
-    founded.catalogVersion = CatalogVersion(start)
-    founded.placementEpoch = PlacementEpoch(start)
-    founded.lastTxnID = max(lastTxnID, TxnID(start.rawValue))
-    founded.lastSessionID = max(lastSessionID, SessionID(start.rawValue))
-    founded.lastDatabaseID = try lastDatabase(ofGroupAt: start, savedAt: savedAt)
+    founded.continueNumbers(from: start)
+    founded.lastDatabaseID = try lastDatabase(atSecond: start.second, savedAt: savedAt)
     return founded
   }
+
+  /// Moves the index, the versions, and the ids of transactions and sessions on to `start`.
+  mutating func continueNumbers(from start: LogIndex) {
+    applied = start
+    assignmentVersions = nil
+    catalogVersion = CatalogVersion(start)
+    placementEpoch = PlacementEpoch(start)
+    lastTxnID = max(lastTxnID, TxnID(start.rawValue))
+    lastSessionID = max(lastSessionID, SessionID(start.rawValue))
+  }
+
+  /// No backup or data directory is older.
+  static var secondsTo2025: Int64 { 1_735_689_600 }
 
   /// For the result of `refounded`: the time from which on another call gives higher numbers.
   package var endOfFirstSecond: WallTime {
@@ -79,18 +88,16 @@ extension ClusterSnapshot {
 
   /// The seconds since 2020, plus a lead that depends on the backup only. So a later restore of
   /// one backup always gets a higher id, also if the ids of the backup are ahead of the clock.
-  private func lastDatabase(
-    ofGroupAt start: LogIndex, savedAt: WallTime?
-  ) throws(ClusterError) -> DatabaseID {
-    let (secondsTo2020, secondsTo2025) = (Int64(1_577_836_800), Int64(1_735_689_600))
-    // Without a time, the index of a restored group tells when it was founded. No backup is older
-    // than 2025.
+  func lastDatabase(atSecond second: Int64, savedAt: WallTime?) throws(ClusterError) -> DatabaseID {
+    let secondsTo2020 = Int64(1_577_836_800)
+    // Without a time, the index of a restored group tells when it was founded.
     let saved =
-      savedAt.map { $0.nanosecondsSince1970 / 1_000_000_000 } ?? max(applied.second, secondsTo2025)
+      savedAt.map { $0.nanosecondsSince1970 / 1_000_000_000 }
+      ?? max(applied.second, Self.secondsTo2025)
     // Room for 65,536 databases that the old group may have created right after the backup.
     let room = Int64(lastDatabaseID.rawValue) + 1 << 16
-    let lead = max(0, room - (min(saved, start.second) - secondsTo2020))
-    let next = start.second - secondsTo2020 + lead
+    let lead = max(0, room - (min(saved, second) - secondsTo2020))
+    let next = second - secondsTo2020 + lead
     guard let id = UInt32(exactly: next), id < .max else {
       throw .limitExceeded(.databaseIDs, asked: Int(next), allowed: Int(UInt32.max))
     }
@@ -102,7 +109,11 @@ extension ClusterState {
   /// Skips the ids that a replaced group may have given to tables. Below feature level 2 the state
   /// cannot store that, so raising the level does it again.
   mutating func continueTableIDs(from index: LogIndex) {
-    guard snapshot.featureLevel >= ClusterRecord.kind.level, index.isOfRestoredLog else { return }
+    if index.isOfRestoredLog { skipTableIDs(to: index) }
+  }
+
+  mutating func skipTableIDs(to index: LogIndex) {
+    guard snapshot.featureLevel >= ClusterRecord.kind.level else { return }
     var cluster = snapshot.cluster
     cluster.lastTableID = max(cluster.lastTableID, RelationID(index.rawValue))
     put(cluster)
@@ -110,7 +121,7 @@ extension ClusterState {
 }
 
 extension LogIndex {
-  /// A clock gives such indexes from 2004 on. No log reaches them by counting.
+  /// A restore gives such indexes from 2004 on. No log reaches them by counting, or by a skip.
   package var isOfRestoredLog: Bool { (1 << 50..<1 << 62).contains(rawValue) }
 
   /// The second since 1970 at which a restored log begins with this index.

@@ -20,6 +20,7 @@ package final class ChangeFeed: Sendable {
     var decodedAhead = 0
     var wakeUps = 0
     var listed = ListedStates()
+    var atNextWatch: (@Sendable () -> Void)?
   }
 
   let state: Mutex<State>
@@ -46,6 +47,11 @@ package final class ChangeFeed: Sendable {
   package var wakeUps: Int { state.withLock { $0.wakeUps } }
   /// The watchers that wait for a change now.
   package var sleepers: Int { state.withLock { $0.watchers.all.count { $0.sleeper != nil } } }
+
+  /// Calls `body` once, when the next watch has begun.
+  package func atNextWatch(_ body: @escaping @Sendable () -> Void) {
+    state.withLock { $0.atNextWatch = body }
+  }
 
   /// Drops all changes, because a snapshot up to `index` has replaced the state. Readers get
   /// `compacted`.

@@ -32,6 +32,7 @@ package final class ChangeWatch: PageReader {
     self.feed = feed
     self.watcher = watcher
     self.ended = ended
+    feed.state.withLock { $0.atNextWatch.take() }?()
   }
 
   deinit {

@@ -3,7 +3,8 @@ package import AionModel
 /// Counts how often a client has found another log in place of its own, under the same cluster id:
 /// the group was bootstrapped again, or rolled back. An index means nothing in another era.
 ///
-/// A restore needs no new era, because its log begins above every index of the old one.
+/// A restore needs no new era, because its log begins above every index of the old one. Nor does a
+/// copy that has skipped.
 package struct Era: Hashable, Comparable, Sendable {
   private var count = 0
 

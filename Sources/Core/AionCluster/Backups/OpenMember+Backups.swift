@@ -61,7 +61,10 @@ extension SavedBackups {
     let isAlone = member.membership.hasOnly(member.identity.replica)
     // The record knows better: on some overlays, a lone server looks copied after each mount.
     let isCopy = found.adopts ? member.recoveryReport.isCopy : isInDoubt
-    if isAlone, isCopy, !options.isMoved {
+    // A copy that was written over this very file shows only by its marks. It shows at each opening
+    // until it has skipped.
+    let isPutBack = member.isSkipDue && found.forks.last?.index != last
+    if isAlone, isCopy || isPutBack, !options.isMoved {
       let first = options.hasPeers ? member.instances.first?.incarnation : nil
       let cluster = member.identity.cluster
       fork(

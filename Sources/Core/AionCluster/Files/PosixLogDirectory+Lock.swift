@@ -27,6 +27,8 @@ extension PosixLogDirectory {
       guard locking != .heldByAnother else {
         throw FileError(.locked(holder: holder(in: file)), .lock, path: child(name))
       }
+      // Before the file is signed, which would stop a process that runs here without a lock.
+      if requiresLocks, locking == .notOffered { throw FileError(.notOffered, .lock, path: path) }
       // Otherwise another process removed the file in the meantime, and its lock protects nothing.
       guard try status(of: name)?.st_ino == inode(of: file) else { continue }
       return PosixLock(file: file, folder: folder, words: sign(file), isEnforced: locking == .taken)
@@ -42,6 +44,14 @@ extension PosixLogDirectory {
     }
     return inode(of: present) == inode(of: lock.file)
       && (lock.words.isEmpty || words == lock.words)
+  }
+
+  /// Finds out whether the file system offers locks, with a file of its own.
+  func checkLocks() throws(FileError) {
+    let name = ".probe-\(UInt32.random(in: 0...UInt32.max)).tmp"
+    defer { try? remove(name) }
+    guard try take(open(name, O_RDWR | O_CREAT, .lock), name) == .notOffered else { return }
+    throw FileError(.notOffered, .lock, path: path)
   }
 
   private func take(_ file: PosixLogFile, _ name: String) throws(FileError) -> SystemFile.Locking {

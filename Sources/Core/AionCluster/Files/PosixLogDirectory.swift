@@ -18,6 +18,8 @@ public struct PosixLogDirectory: LogDirectory {
 
   private let syncs: SyncHistogram?
   private let reserve: DescriptorReserve?
+  /// Whether `lock` fails on a file system that offers no locks.
+  var requiresLocks = false
 
   var descriptor: Int32 { handle.descriptor }
 

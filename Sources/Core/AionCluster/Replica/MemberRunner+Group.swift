@@ -45,7 +45,7 @@ extension MemberRunner {
     case .remove(let replica, let waiter): remove(PendingRemoval(replica: replica, caller: waiter))
     case .leave: startLeaving()
     case .compact, .filesReviewed, .snapshotEnded, .spareEnded, .segmentPrepared, .checkFiles,
-      .useDirectory, .run:
+      .skip, .useDirectory, .run:
       break
     }
   }

@@ -26,7 +26,7 @@ public struct ReplicaConfiguration: Hashable, Sendable {
   /// The size of the envelopes that may wait for the member's thread. Further ones are dropped.
   public var maximumQueuedEnvelopes: ByteCount
   /// Whether the directory was moved while no process had it open. Otherwise a directory in a new
-  /// place counts as an old copy, and the member has to recover.
+  /// place counts as an old copy: the member recovers from the others, or skips if it is alone.
   public var isMoved = false
   /// The time limit for each of the two steps of closing, in ticks: answering the accepted writes,
   /// and handing over the leadership.

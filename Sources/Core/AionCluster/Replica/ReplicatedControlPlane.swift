@@ -124,7 +124,7 @@ public final class ReplicatedControlPlane: ControlPlane, ClusterCatalog, TxnCoor
     options.raft.electionJitterTicks = configuration.electionTicks
     options.raft.maximumInflightSize = ReplicaConfiguration.window
     options.tick = configuration.tick
-    options.isMoved = configuration.isMoved
+    options.isMoved = configuration.isMoved || configuration.storage.isMoved
     options.markRenewal = Int(Duration.seconds(60) / max(configuration.tick, .milliseconds(1)))
     let setup = MemberSetup(
       path: path, storage: configuration.storage, options: options,

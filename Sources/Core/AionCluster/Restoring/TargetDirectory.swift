@@ -5,10 +5,12 @@ package import AionModel
 package struct TargetDirectory: Sendable {
   private let path: String
   private let request: SetAside?
+  private let allowsMissingLocks: Bool
 
-  package init(_ path: String, request: SetAside?) {
+  package init(_ path: String, request: SetAside?, allowsMissingLocks: Bool = false) {
     self.path = path
     self.request = request
+    self.allowsMissingLocks = allowsMissingLocks
   }
 
   /// Records a request with a name.
@@ -35,6 +37,7 @@ package struct TargetDirectory: Sendable {
     let isMissing = (try? PosixLogFile.isDirectory(path)) == nil
     let root = try LogFault.ofFiles(open)
     defer { if isMissing { root.removeIfEmpty() } }
+    if !allowsMissingLocks { try LogFault.ofFiles(root.checkLocks) }
     let occupant = try LogFault.ofFiles { () throws(FileError) in try Occupant(of: root) }
     if isMoveDue, occupant != .nothing {
       _ = try LogFault.ofFiles(root.lockPatiently)

@@ -18,6 +18,8 @@ enum MemberRequest: Sendable {
   case spareEnded(Result<SnapshotMetadata, LogFault>)
   /// Look after the directory: deleted files, `reach`, the free space, and the spare snapshot.
   case checkFiles
+  /// A watch has begun, so a copy must skip.
+  case skip
   /// Read or write a small file, while the directory is still locked.
   case useDirectory(@Sendable (MemberDirectory) -> Void)
   /// Run a task until it is suspended again.

@@ -50,6 +50,10 @@ struct MemberRunner: ~Copyable {
   let spareLimit: ByteCount
   var spareSchedule: SpareSchedule
   var isWritingSpare = false
+  /// The event that has said why the spare snapshot is not kept up, until it is again.
+  var spareWarning: String?
+  /// Whether an attempt to skip has failed. Each check of the files then tries again.
+  var hasSkipFailed = false
   private var replayCost: ReplayCost
   private(set) var hasSnapshotLackedRoom = false
   /// The last room for metadata that was compared with the memory and the disk.
@@ -146,6 +150,7 @@ struct MemberRunner: ~Copyable {
     if contents.writes.isEmpty, group?.expectsBatch(waiting: queue.count) == true {
       return carryOut()
     }
+    if member.isSkipDue, !contents.writes.isEmpty { skip() }
     let underWay = callers.count
     let first = callers.add(contents.callers)
     if !contents.writes.isEmpty || underWay == 0 {
@@ -175,6 +180,8 @@ struct MemberRunner: ~Copyable {
     case .spareEnded(let outcome): finishSpare(outcome)
     case .checkFiles:
       checkFiles()
+      if hasSkipFailed { skip() }
+      if !isInGroup { member.renewMarkIfDue(effects: &effects) }
       if let reach = member.advancedReach { background.record(reach, in: directory) }
       keepRoom()
       checkMetadataRoom()
@@ -183,6 +190,7 @@ struct MemberRunner: ~Copyable {
       }
       renewSpare(onlyIfDue: true)
       carryOut()
+    case .skip: skip()
     case .useDirectory(let body): body(directory)
     case .run(let job, let executor): executor.run(job)
     default: handleGroupRequest(request)

@@ -46,7 +46,11 @@ struct MemberSetup: Sendable {
 
   fileprivate func openDirectory() throws(NodeFault) -> MemberDirectory {
     if let simulated { return .simulated(simulated.root) }
-    let directory = try DataDirectory.open(at: path, mustExist: storage.mustExist, syncs: syncs)
+    if !storage.mustExist, !storage.mayBeginBesideBackups, beginning != .join {
+      try storage.backups?.refuseEmptyDirectory(at: path)
+    }
+    var directory = try DataDirectory.open(at: path, mustExist: storage.mustExist, syncs: syncs)
+    directory.requiresLocks = !storage.allowsMissingLocks
     do throws(LogFault) { try Occupant.refuseHalfMoved(at: path) } catch { throw .log(error) }
     if storage.refusesCopies, !options.isMoved { try DataDirectory.refuseCopy(directory) }
     return .real(directory)
@@ -162,6 +166,11 @@ extension MemberRunner {
       post(PlaneEvent(.warning, "the data directory is not locked", ["reason": warning]))
     }
     keepRoom()
+    if group != nil {
+      skip()
+    } else if self.member.isSkipDue {
+      feed.atNextWatch { [weak queue] in try? queue?.submit(.skip) }
+    }
     postReport()
     opened(.success(replica))
     carryOut()

@@ -22,6 +22,8 @@ package struct NextStart: Sendable {
   package var report: RecoveryReport?
   /// Whether the member recovers only because the directory is a copy or was moved.
   package var isCopy = false
+  /// Whether the directory is the copy of a lone member's, and skips.
+  var skips = false
   /// The entries that a copy lacks, in words.
   package var missing: String?
   /// The damage for which opening is refused.
@@ -46,12 +48,17 @@ package struct NextStart: Sendable {
     var fresh = GroupRecord(incarnation: 1, founders: [])
     _ = fresh.learn(.init(identity.replica, 1))
     var refusal: String?
+    var isAlone = false
     do throws(LogFault) {
       let (log, recovered) = try Log.open(
         data.files, as: identity, beginning: fresh, successor: 2,
         limits: LogLimits(preallocation: .zero, growth: .zero), replay: observer, now: .epoch
-      ) { refusal = $0.refusalOfLoss(from: observer.membership) }
-      try log.noticeCopy(as: 2, isMove: false)
+      ) { findings in
+        refusal = findings.refusalOfLoss(from: observer.membership)
+        isAlone = findings.isAlone(from: observer.membership)
+      }
+      skips = isAlone && (recovered.report.isCopy || log.group?.recovery?.isCopy == true)
+      try log.noticeCopy(as: 2, isMove: skips)
       isCopy = log.group?.recovery?.isCopy == true
       try observer.finish(recovered, through: log.hardState.commit)
       (report, snapshot) = (recovered.report, recovered.snapshot)

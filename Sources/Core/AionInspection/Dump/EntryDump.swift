@@ -176,6 +176,10 @@ package struct EntryDump {
   private mutating func apply(_ entry: Entry) -> (CommandBatch, BatchOutcome)? {
     guard let applied = replay?.applied, entry.index > applied else { return nil }
     guard entry.index == applied.next else {
+      if let later = StateReplay(of: data, afterSkipTo: entry.index) {
+        replay = later
+        return apply(entry)
+      }
       replay = StateReplay(of: data, including: entry.index.previous)
       isReplayNew = true
       remarks.append(

@@ -156,8 +156,10 @@ extension Overview.Start {
     switch start.outcome {
     case .refuses(let reason): self.init(outcome: "refuses", words: reason)
     case .opens:
+      let steps = start.report?.words(after: start.snapshot) ?? ""
       self.init(
-        outcome: "opens", words: start.report?.words(after: start.snapshot) ?? "",
+        outcome: "opens",
+        words: steps + (start.skips ? "; this is a copy, and skips unless it is --moved" : ""),
         entries: start.report?.entries)
     case .recovers:
       self.init(

@@ -105,7 +105,8 @@ public struct DirectoryReader: Sendable {
     let data = try DataDirectory.withEntries(at: path)
     guard let first, first > .zero else {
       // Where the log has begun again after a snapshot, older entries do not connect.
-      let restart = try data.files.segmentFiles().compactMap(\.header).last(where: \.startsOver)
+      let restart = try data.files.segmentFiles().compactMap(\.header)
+        .last { $0.startsOver && !$0.followsSkip }
       let start = restart.flatMap { StateReplay(of: data, including: $0.base.index) }
       return try CommittedReplay(try start ?? StateReplay(oldestOf: data), of: data, skips: false)
     }

@@ -77,8 +77,9 @@ extension RepairPlan {
       }
       return GroupRecord(incarnation: incarnation, founders: [identity.replica])
     }
-    // The new directory replaces the old one, so it is not treated as a copy.
-    group.settle(at: nil)
+    // The new directory replaces the old one, so it is not treated as a copy. But a lone copy that
+    // has not skipped must still do so.
+    if isAlone, data.isCopy { group.markAsCopy() } else { group.settle(at: nil) }
     // With a lost batch, a vote may be lost that no other directory has.
     guard mayLackVote || firstLost != nil || !taken.isEmpty, !isAlone else { return group }
     let hasBegun = group.beginRecovery(

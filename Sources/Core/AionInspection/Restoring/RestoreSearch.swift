@@ -44,9 +44,14 @@ struct RestoreSearch {
       if let cluster = state.cluster, let origin = state.origin { origins[cluster] = origin }
     }
     return Histories(of: states, origins: origins) { state, index in
-      let past = try? StateAtMoment(
-        of: DataDirectory(path: state.path), at: .index(index), includesUndecided: true)
-      return past.map { "\($0.snapshot.digest)" }
+      do {
+        let past = try StateAtMoment(
+          of: DataDirectory(path: state.path), at: .index(index), includesUndecided: true)
+        return "\(past.snapshot.digest)"
+      } catch {
+        // A word that equals no digest.
+        return (error as? UnknownState)?.isSkipped == true ? "skipped" : nil
+      }
     }
   }
 

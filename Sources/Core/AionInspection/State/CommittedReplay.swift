@@ -54,6 +54,13 @@ struct CommittedReplay {
         }
         continue
       }
+      if entry.index > replay.applied.next,
+        let later = StateReplay(of: data, afterSkipTo: entry.index)
+      {
+        // No entry is missing here.
+        replay = later
+        origin = later.applied
+      }
       if entry.index > replay.applied.next, let step = try skip(through: entry.index.previous) {
         return step
       }

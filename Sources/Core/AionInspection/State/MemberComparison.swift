@@ -83,6 +83,9 @@ package struct MemberComparison {
     var since: LogIndex?
     for index in try store.indexes() where index < limit && index >= replay.applied {
       while replay.applied < index, let entry = try entries.next() {
+        if entry.index > replay.applied.next {
+          replay = StateReplay(of: source, afterSkipTo: entry.index) ?? replay
+        }
         if entry.index > replay.applied { _ = try replay.applyReadable(entry) }
       }
       guard replay.applied == index, let digest = try? store.verify(at: index).footer.digest

@@ -52,8 +52,10 @@ package struct StateAtMoment: Sendable {
     from replay: StateReplay, of data: DataDirectory, at moment: Moment, _ includesUndecided: Bool
   ) throws {
     let end = if case .index(let index) = moment { index } else { LogIndex(.max) }
+    let skip = data.skips.first { $0.base.index > replay.applied && $0.isAfter(moment) }
     var log = try CommittedReplay(
-      replay, of: data, through: end, skips: false, includesUndecided: includesUndecided)
+      replay, of: data, through: min(end, skip?.base.index.previous ?? end), skips: false,
+      includesUndecided: includesUndecided)
     cluster = data.identity?.cluster
     let created = try? data.snapshots()?.read(at: replay.applied).description.createdAt
     snapshotTime = created == .epoch ? nil : created
@@ -68,6 +70,13 @@ package struct StateAtMoment: Sendable {
     }
     snapshot = log.replay.state.snapshot
     guard !isReached else { return }
+    if let skip {
+      guard case .index = moment else { return }
+      throw UnknownState(
+        reason: "this directory was a copy, and its log skips from entry \(snapshot.applied.words) "
+          + "to \(skip.base.index.words); only its original can have the entries between",
+        isSkipped: true)
+    }
     missingEnd = log.stream.missingEnd
     isUnconfirmed = !data.isAlone
     guard end != LogIndex(.max) else { return }
@@ -118,6 +127,8 @@ package struct StateAtMoment: Sendable {
 /// The reason why a state is unknown.
 package struct UnknownState: Error, CustomStringConvertible {
   package var reason: String
+  /// Whether the log has skipped the entry, so that this directory never had the state.
+  var isSkipped = false
 
   package var description: String { reason }
 }

@@ -128,7 +128,8 @@ package struct HostAdmission {
   // MARK: The history
 
   private var showsFork: Bool {
-    highest > state.applied || mark?.point.map(isInHistory) == false || namesUnsentVersion
+    highest > state.applied || state.hasSkipped(highest) || mark?.point.map(isInHistory) == false
+      || namesUnsentVersion
   }
 
   private func isInHistory(_ point: HistoryPoint) -> Bool {

@@ -191,6 +191,9 @@ extension GroupRecord {
   /// Records the place of the directory; nil leaves that to the next opening.
   package mutating func settle(at place: DirectoryMark?) { self.place = place }
 
+  /// Records a place that no directory has, so that the next opening finds a copy.
+  package mutating func markAsCopy() { place = DirectoryMark(.max) }
+
   /// Ends the recovery: the member has everything again that the group may count on.
   public mutating func endRecovery() { recovery = nil }
 }

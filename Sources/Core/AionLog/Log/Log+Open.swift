@@ -40,6 +40,10 @@ extension Log {
     var opening = try LogOpening(directory, identity, limits, beginning, successor, replay)
     opening.check = check
     let isCopy = directory.looksCopied(by: opening.group, opening.reach)
+    // Only a member passes a check. Other openers would never release the file.
+    if isCopy, check != nil, let group = opening.group, !group.mayHaveVoted {
+      opening.isLoneCopyByReach = (try? directory.isCopy(of: group)) != true
+    }
     var opened = try opening.open(now: now)
     opened.recovered.report.isCopy = isCopy
     return opened
@@ -59,7 +63,9 @@ extension Log {
     if !isCurrent { opening.beginReplay(after: snapshot) }
     try opening.check?(opening.findings(of: scan))
     let log = try opening.log(from: scan, damagedSnapshots.map(\.after), now: now)
-    log.hasCopiedReach = opening.reach?.wasPutBack(in: opening.root, of: opening.group) ?? false
+    log.hasCopiedReach =
+      opening.isLoneCopyByReach
+      || opening.reach?.wasPutBack(in: opening.root, of: opening.group) == true
     log.isNotedAsClosed = opening.isCovered || opening.reach?.isClosed == true
     try log.resume(scan)
     if !isCurrent, let snapshot {

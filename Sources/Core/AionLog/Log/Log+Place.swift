@@ -72,7 +72,7 @@ extension Log {
   ///
   /// - Throws: Errors that do not stop the member, which must go on also on a full disk.
   package func renewMark() throws(FileError) {
-    guard poison == nil, let group, group.mayHaveVoted || isAlwaysMarked,
+    guard poison == nil, !isSkipDue, let group, group.mayHaveVoted || isAlwaysMarked,
       root.mark(of: logDirectoryName) != nil,
       root.isHeld(lock, lockName)
     else { return }

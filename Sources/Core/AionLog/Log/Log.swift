@@ -67,6 +67,9 @@ public final class Log<Directory: LogDirectory> {
   /// Whether `reach` shows that the directory is a copy. That file then stays as it is until
   /// `noticeCopy` has recorded the consequence.
   var hasCopiedReach = false
+  /// Whether the directory is the copy of a lone member's, and has not yet skipped the indexes that
+  /// its original may have given out. The signs of the copy stay until then.
+  package internal(set) var isSkipDue = false
   /// The first record of `reach`, if this opening has written it.
   var notedReach: LogReach?
   /// Whether `reach` may say that the log is closed. No batch is written until that is withdrawn.

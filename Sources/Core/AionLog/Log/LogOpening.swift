@@ -27,6 +27,8 @@ struct LogOpening<Directory: LogDirectory> {
   /// Whether the newest snapshot is known to have every entry, so that the log is not needed.
   var isCovered = false
   var check: OpeningCheck?
+  /// Whether only `reach` shows that the directory of a lone member is a copy.
+  var isLoneCopyByReach = false
 
   init(
     _ root: Directory, _ identity: LogIdentity, _ limits: LogLimits, _ beginning: GroupRecord?,

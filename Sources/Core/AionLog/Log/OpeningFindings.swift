@@ -39,6 +39,14 @@ package struct OpeningFindings {
     return "\(loss), and no other member has them, so it would give out their ids and epochs again"
   }
 
+  /// Whether a copy has no other member to recover from, and no damage to recover.
+  package func isAlone(from applied: Membership) -> Bool {
+    guard let group, unrecoveredLoss == nil else { return false }
+    return [membership(from: applied, through: commit), membership(from: applied)].allSatisfy {
+      $0.members == [replica] && group.isAlone(replica, by: $0)
+    }
+  }
+
   private var unrecoveredLoss: String? {
     group?.recovery?.isCopy == false ? "damaged entries were set aside" : nil
   }

@@ -36,6 +36,11 @@ public struct FileError: Error, Hashable, Sendable, CustomStringConvertible {
   }
 
   public var description: String {
+    if lacksLocks {
+      return "cannot lock \(path): its file system offers no locks, so a second process could open "
+        + "the directory and corrupt it; use a local disk, or mount this one with locks. If "
+        + "something else keeps other processes out, set allow_missing_locks (allowsMissingLocks)"
+    }
     guard lacksSync else { return "cannot \(operation.rawValue) \(path): \(kind.sentence)" }
     return "cannot sync \(path): its file system cannot sync folders (or such a file), so a crash "
       + "could lose writes; use a local disk, or a volume of the container"
@@ -45,6 +50,8 @@ public struct FileError: Error, Hashable, Sendable, CustomStringConvertible {
 extension FileError {
   /// Whether the file system does not offer the sync. Trying again does not help.
   package var lacksSync: Bool { operation == .sync && kind == .notOffered }
+
+  private var lacksLocks: Bool { operation == .lock && kind == .notOffered }
 
   /// Whether the medium has lost the bytes (EIO). Otherwise the operating system refused to read
   /// them.

@@ -29,7 +29,7 @@ extension Node {
 
   /// Renews the mark by which the next opening tells the directory from an older copy. A member
   /// that writes nothing leaves its disk alone: a copy then lacks nothing.
-  mutating func renewMarkIfDue(effects: inout Effects<Machine>) {
+  package mutating func renewMarkIfDue(effects: inout Effects<Machine>) {
     ticksSinceMark = min(ticksSinceMark + 1, options.markRenewal)
     let isDue = ticksSinceMark == options.markRenewal
     guard log.hasMark ? isDue && log.isAheadOfMark : isDue || !hasMarkFailed else { return }

@@ -40,12 +40,14 @@ extension Node {
       founders: fresh.founders, options: options, observer: observer, decoding: decoding)
     let log: Log<Directory>
     let recovered: Recovered
+    var isAlone = false
     do throws(LogFault) {
       (log, recovered) = try Log.open(
         directory, as: identity, beginning: fresh,
         successor: options.hasPeers ? Self.successor(seed) : nil,
         limits: options.log, replay: replay, now: now
       ) { findings throws(LogFault) in
+        isAlone = !options.hasPeers || findings.isAlone(from: replay.origin.membership)
         do throws(NodeFault) {
           try findings.check(
             directory.path, of: identity.replica, from: replay.origin.membership, options: options)
@@ -56,11 +58,16 @@ extension Node {
     } catch {
       throw replay.fault ?? .log(error)
     }
-    log.isAlwaysMarked = !options.hasPeers
+    log.isAlwaysMarked = !options.hasPeers || options.skipsAsCopy
+    let isCopy = recovered.report.isCopy || log.group?.recovery?.isCopy == true
     // `Log.open` may have used the successor of `seed`. That of `~seed` is the incarnation in
     // `fresh`, which only an empty directory uses, and such a directory is no copy.
     do throws(LogFault) {
-      try log.noticeCopy(as: Self.successor(~seed), isMove: options.isMoved || !options.hasPeers)
+      if isCopy, isAlone, options.skipsAsCopy, !options.isMoved {
+        try log.awaitSkip()
+      } else {
+        try log.noticeCopy(as: Self.successor(~seed), isMove: options.isMoved || !options.hasPeers)
+      }
     } catch {
       throw .log(error)
     }
@@ -83,13 +90,13 @@ extension Node {
     }
     self.init(
       raft: raft, log: log, machine: SharedMachine(state), group: group, after: replay,
-      report: recovered.report, options: options, generator: &generator)
+      recovered: recovered, options: options, generator: &generator)
   }
 
   /// It must not throw: Swift 6.2 miscompiles the cleanup of a half-made noncopyable value.
   private init(
     raft: RaftCore, log: Log<Directory>, machine: SharedMachine<Machine>, group: GroupRecord,
-    after replay: Replay<Directory, Machine>, report: RecoveryReport, options: NodeOptions,
+    after replay: Replay<Directory, Machine>, recovered: Recovered, options: NodeOptions,
     generator: inout SplitMix64
   ) {
     self.raft = raft
@@ -100,7 +107,9 @@ extension Node {
     reads = WaitingReads(first: generator.next())
     delays = GroupDelays(tickLength: options.tick)
     self.generator = generator
-    recoveryReport = report
+    recoveryReport = recovered.report
+    let time = recovered.entries.last { $0.proposedAt != .epoch }?.proposedAt ?? replay.time
+    lastWrite = time == .epoch ? nil : time
     self.machine = machine
     applied = replay.origin.position.index
     sizeSinceSnapshot = replay.size
@@ -149,9 +158,9 @@ extension Node {
   }
 
   mutating func campaignIfAlone() {
-    guard raft.membership.voters == [raft.id], !raft.membership.isJoint, raft.leader == nil else {
-      return
-    }
+    guard raft.membership.voters == [raft.id], !raft.membership.isJoint, raft.leader == nil,
+      !log.isSkipDue
+    else { return }
     // Refused while a snapshot is being installed; the next proposal tries again.
     try? raft.step(.campaign)
   }

@@ -12,7 +12,8 @@ extension Node {
     renewMarkIfDue(effects: &effects)
     knownLevels.tick()
     tickDelays(effects: &effects)
-    step(.tick, effects: &effects)
+    // A leader's first entry would take an index that the original has given out.
+    if !isSkipDue { step(.tick, effects: &effects) }
     shareContacts(effects: &effects)
     askForReadmission(effects: &effects)
     reads.tick(

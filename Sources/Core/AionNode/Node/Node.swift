@@ -61,6 +61,10 @@ public struct Node<Directory: LogDirectory, Machine: StateMachine>: ~Copyable {
   var ticksSinceMark = 0
   /// Whether that attempt has failed. The next one then waits as long as a renewal does.
   var hasMarkFailed = false
+  /// The time of the newest entry at the opening; nil if it is not known.
+  var lastWrite: WallTime?
+  /// Why the last attempt to skip has failed.
+  var skipRefusal: ClusterError?
   /// The sender of the last heartbeat, of any term.
   var heartbeatSender: ReplicaID?
 

@@ -32,6 +32,8 @@ public struct NodeOptions: Hashable, Sendable {
   public var isMoved = false
   /// False for a process without a network. It opens only the directory of a group's only voter.
   package var hasPeers = true
+  /// Whether the copy of a lone member's directory writes nothing until its owner calls `skip`.
+  package var skipsAsCopy = false
   /// Ticks after which a member that writes renews the mark of its directory. A copy is noticed if
   /// it is older than the newest mark.
   package var markRenewal = 600

@@ -101,6 +101,7 @@ extension Node {
       advance(effects: &effects)
     }
     if let fault { throw .storageFailed(path: path, reason: "\(fault)") }
+    if isSkipDue { throw skipRefusal ?? notLeader }
     if let shortage { throw ClusterError(shortage, at: path) }
   }
 }

@@ -10,7 +10,8 @@ extension Node {
 
   /// The job that writes the applied state; nil after a storage failure.
   package var spareWork: BackgroundWork<Machine>? {
-    guard fault == nil, log.isSound, !raft.isRecovering, applied > .zero,
+    // An opening refuses a log that ends before the spare snapshot.
+    guard fault == nil, log.isSound, !log.isStartingOver, !raft.isRecovering, applied > .zero,
       let metadata = appliedMetadata
     else { return nil }
     return .snapshot(machine.view, metadata)

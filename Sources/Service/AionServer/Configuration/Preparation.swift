@@ -19,7 +19,7 @@ package struct Preparation: Sendable {
     package var setAside: String?
   }
 
-  private var target: TargetDirectory { TargetDirectory(configuration.directory, request: request) }
+  private var target: TargetDirectory { configuration.target(setAside: request) }
 
   /// - Throws: If the directory has a member's data that is to stay, or the certificate is not this
   ///   member's.

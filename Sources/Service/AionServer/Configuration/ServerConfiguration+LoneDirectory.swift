@@ -69,6 +69,12 @@ extension ServerConfiguration {
   /// The fault of an opening. A directory that only a restore can take gets the server's advice.
   func fault(ofOpening fault: NodeFault) -> ServerFault {
     guard case .log(let cause) = fault, let reason = cause.refusal else { return .directory(fault) }
+    if fault.isEmptyBesideBackups, let folder = storage.backups?.folder {
+      return .configuration(
+        "\(directory): \(reason) (\(folder)); is the disk mounted? If the data is lost, run aiond "
+          + "join, or aiond restore \(folder) if no other member is left. To begin an empty "
+          + "cluster, run aiond bootstrap")
+    }
     return .configuration(
       "\(directory): \(reason). Restore a new group from it: run aiond restore --set-aside; "
         + "or start with another, empty --data, and --restore \(directory)")

@@ -35,7 +35,7 @@ public struct ServerConfiguration: Sendable {
   public var watchers = 65_536
   /// Whether the operator states that the directory was moved while the member was stopped. A
   /// directory at a new place is otherwise treated as an old copy, and recovers from the other
-  /// members first.
+  /// members first. A lone member skips the indexes that its original can have given out.
   public var isMoved = false
   /// A backup to restore a new group from if the directory is empty: a file of `aionctl snapshot
   /// save`, or the data directory of a member. Requires `.alone`.

@@ -48,7 +48,7 @@ struct ServerStart {
       hasBegun = false
       if case .joining = configuration.beginning {
         // Before the group adds a learner.
-        try ServerFault.ofLog(TargetDirectory(configuration.directory, request: nil).check)
+        try ServerFault.ofLog(configuration.target(setAside: nil).check)
       }
       (identity, beginning) = try await Self.begin(
         configuration, at: listening, book: &book, logger: logger)
@@ -175,6 +175,10 @@ extension ServerConfiguration {
     let own = advertise ?? addressAmongFounders ?? listening
     try checkAddresses(own: own)
     return own
+  }
+
+  func target(setAside request: SetAside?) -> TargetDirectory {
+    TargetDirectory(directory, request: request, allowsMissingLocks: storage.allowsMissingLocks)
   }
 
   var addressAmongFounders: Address? {
