@@ -63,6 +63,22 @@ struct GateTests {
     #expect(!cluster.state.awaitsConfirmation)
   }
 
+  @Test("A node with an orphan is removed only if the loss is accepted")
+  func orphan() throws {
+    let cluster = try HostedCluster()
+    let backup = cluster.state
+    cluster.write(20, to: key, on: "a")
+    cluster.hosts["a"] = nil
+    try cluster.restore(backup, force: true)
+    try cluster.start("a")
+    try cluster.pass(.seconds(5))
+    #expect(try cluster.refusal(of: .removeNode("a")) == "ZA140")
+    #expect(try cluster.refusal(of: .removeNode("d")) == nil)
+    var accepted = CommandBatch(.removeNode("a"))
+    accepted.acceptsLoss = true
+    _ = try cluster.ask(.vet(accepted))
+  }
+
   @Test("A rebuild must not take the last quorum, unless it is forced")
   func rebuild() throws {
     let cluster = try HostedCluster()

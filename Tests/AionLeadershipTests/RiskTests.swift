@@ -61,6 +61,8 @@ struct RiskTests {
     #expect(cluster.risks(.removeNode("a")).findings == [])
     try cluster.apply(.removeNode("a"))
     #expect(cluster.risks(.removeNode("b")).warnings.joined().contains("takes the quorum"))
+    let refusal = #expect(throws: ClusterError.self) { try cluster.apply(.removeNode("b")) }
+    #expect(refusal?.sqlState == Refusals.unacceptedLoss.sqlState)
   }
 
   @Test("A clock that is ahead purges only once it has stayed so", arguments: [false, true])

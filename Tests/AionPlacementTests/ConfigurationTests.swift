@@ -126,7 +126,7 @@ struct ConfigurationTests {
   @Test(
     "A wrong value is refused with its key, the value and the allowed ones",
     arguments: [
-      ("ENABLED", "maybe", "true or false"),
+      ("ENABLED", "maybe", "true or false, or nothing"),
       ("REPLICATION_FACTOR", "65", "a whole number from 1 to 64"),
       ("REPLICATION_FACTOR", "three", "a whole number from 1 to 64"),
       ("REPLICATION_FACTOR", "", "a whole number from 1 to 64"),

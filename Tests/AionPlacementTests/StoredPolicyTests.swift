@@ -225,7 +225,7 @@ struct StoredPolicyTests {
     ]
     var (following, complying) = (totals, [Int]())
     for command in commands {
-      try cluster.apply(command)
+      try await cluster.plane.log.propose(command, acceptingLoss: true)
       following.update(to: cluster.state)
       #expect(following.shards == totals.shards, "\(command)")
       for each in [policy, nil] {

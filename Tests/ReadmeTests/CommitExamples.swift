@@ -45,11 +45,19 @@ struct Coordinator<Plane: TxnCoordinator & CommandProposer> {
     return nil
   }
 
-  func recover() async throws {
+  /// Returns the transactions that a restore has left in doubt.
+  @discardableResult
+  func recover() async throws -> [TxnID] {
+    var inDoubt: [TxnID] = []
     for record in try await plane.snapshot().transactions() {
       guard case .multiShardWrite(let owner, _) = record.scope, owner == node else { continue }
-      try await finish(record.id)
+      do {
+        try await finish(record.id)
+      } catch Refusals.transactionInDoubt {
+        inDoubt.append(record.id)
+      }
     }
+    return inDoubt
   }
 
   /// Another process may decide or forget the transaction first.
@@ -113,6 +121,40 @@ struct CommitExamples {
       commits += isCommitted ? 1 : 0
     }
     #expect((commits == 0) == isRefused)
+  }
+
+  @Test("After each restore, recover leaves alone what may have committed", arguments: [1, 2])
+  func restored(times: Int) async throws {
+    let scope = TxnScope.multiShardWrite(coordinator: "a", shards: keys)
+    var plane = InMemoryControlPlane()
+    _ = try await plane.propose(.raiseFeatureLevel(to: .newest))
+    var open: [TxnID] = []
+    for second in 1...times {
+      open.append(try await plane.begin(scope))
+      let now = WallTime.epoch.later(by: .seconds(1_800_000_000 + second))
+      plane = InMemoryControlPlane(
+        log: InMemoryLog(try plane.snapshot().refounded(at: now, savedAt: nil)))
+    }
+    let shards = Shards(refusing: nil)
+    shards.states.withLock { $0 = [keys[0]: .committed, keys[1]: .prepared] }
+    let coordinator = Coordinator(plane: plane, node: "a", engine: shards)
+    #expect(try await coordinator.recover() == open)
+    #expect(shards.states.withLock { $0[keys[1]] } == .prepared)
+    let lost = TxnID(open[times - 1].rawValue + 1)
+    let refusal = await #expect(throws: ClusterError.self) {
+      _ = try await coordinator.finish(lost)
+    }
+    #expect(refusal == Refusals.transactionInDoubt(lost))
+
+    let participants = keys.map { TxnParticipant(shard: $0, leader: "a") }
+    for txn in open {
+      try await plane.prepare(txn, participants: participants)
+      try await plane.decide(txn, .commit)
+    }
+    let later = try await plane.begin(scope)
+    #expect(try await coordinator.recover() == [])
+    #expect(shards.states.withLock { $0[keys[1]] } == .committed)
+    #expect(try await plane.record(later) == nil)
   }
 
   @Test("A process that is overtaken while it finishes still learns the decision")

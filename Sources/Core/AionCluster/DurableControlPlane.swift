@@ -52,6 +52,7 @@ public final class DurableControlPlane: ControlPlane, ClusterCatalog, TxnCoordin
   let catalog: SharedCatalog
   let queue: MemberQueue
   private let unsettled: UnsettledWrites
+  private let losses: LossGate
   package let feed: ChangeFeed
   let board: StatusBoard
   package let ending: Ending
@@ -67,6 +68,7 @@ public final class DurableControlPlane: ControlPlane, ClusterCatalog, TxnCoordin
 
   init(_ replica: OpenMember, _ configuration: DurableConfiguration, fault: InjectedFault? = nil) {
     self.fault = fault
+    losses = LossGate(of: replica.catalog, before: replica.queue)
     directoryMark = replica.place.map {
       String($0.rawValue ^ replica.incarnation.rawValue, radix: 16)
     }
@@ -140,6 +142,7 @@ extension DurableControlPlane {
   private func write(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
     do throws(ClusterError) {
       if let level = try missingLevel(for: batch) { try await raiseFeatureLevel(to: level) }
+      if losses.isFor(batch) { return try await losses.propose(batch, unsettled: unsettled) }
       return try await queue.propose(batch, unsettled: unsettled)
     } catch {
       throw error.forEmbedder
@@ -188,6 +191,7 @@ extension DurableControlPlane {
         _ = try runner.propose(
           Submission(CommandBatch(.raiseFeatureLevel(to: level))), through: queue)
       }
+      if losses.isFor(batch) { return try losses.admit(batch).block() }
       return try runner.propose(Submission(batch), through: queue)
     } catch {
       throw error.forEmbedder

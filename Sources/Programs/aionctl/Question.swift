@@ -12,7 +12,7 @@ import ArgumentParser
   import Darwin
 #endif
 
-/// Questions to the person who typed the command. Scripts are not asked.
+/// Questions to the person who typed the command. A script answers with `--yes`.
 enum Question {
   /// Whether a person can answer. A shell gives each command that is typed at a terminal its own
   /// process group, and commands of a script none.
@@ -58,21 +58,30 @@ enum Question {
 extension RemoteControlPlane {
   enum Mistakes { case refused, printed, leftToCaller }
 
-  /// Prints the findings of the review. A person must confirm a caution or a risk.
+  /// Prints the findings of the review. A person must confirm a caution or a risk, and a script a
+  /// loss.
+  ///
+  /// - Returns: Whether a loss is accepted.
+  @discardableResult
   func approve(
     _ command: Command, isConfirmed: Bool = false, mistakes: Mistakes = .refused
-  ) async throws {
-    guard command.needsReview else { return }
+  ) async throws -> Bool {
+    guard command.needsReview else { return false }
     let review = try await review([command]) { try await snapshot() }
     if mistakes == .refused, let first = review.findings.compactMap(\.refusal).first { throw first }
+    if !isConfirmed, !Question.isPossible { try review.refuseLosses() }
     try Question.warn(
       of: mistakes == .printed ? review.warnings : review.only(.notice, .caution, .risk).warnings,
       asks: !isConfirmed && !review.only(.caution, .risk).findings.isEmpty)
+    return isConfirmed || review.findings.contains(where: \.isLoss)
   }
 
-  func propose(approving command: Command, isConfirmed: Bool) async throws {
-    try await approve(command, isConfirmed: isConfirmed)
-    _ = try await propose(command)
+  @discardableResult
+  func propose(
+    approving command: Command, isConfirmed: Bool, mistakes: Mistakes = .refused
+  ) async throws -> Applied {
+    let acceptsLoss = try await approve(command, isConfirmed: isConfirmed, mistakes: mistakes)
+    return try await propose(command, acceptingLoss: acceptsLoss)
   }
 }
 

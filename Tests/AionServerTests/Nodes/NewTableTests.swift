@@ -33,6 +33,36 @@ struct NewTableTests {
     await server.close()
   }
 
+  @Test(
+    "A table from the time of one node gains its voters, unless sharding is turned off",
+    arguments: [nil, false, true] as [Bool?])
+  func laterNodes(enabled: Bool?) async throws {
+    let members = try LoopbackMembers()
+    defer { members.remove() }
+    let server = try await members.start("a", at: Address(host: "127.0.0.1", port: 0)) {
+      if let enabled { $0.sharding.isEnabled = enabled }
+    }
+    try await server.untilReady()
+    let (plane, engine) = (server.client.within(.hour), SharedLog())
+    var hosts = try await members.startHosts(["x"], engine: engine, on: plane)
+    try await plane.bootstrapDefault(owner: "anna")
+    try await plane.createTable("t", in: .default, shards: 2)
+    #expect(try await plane.askLeader(ShardHealthRequest()).health.underReplicated == 2)
+    #expect((try await plane.status().onlyKeepsVoters ?? false) == (enabled == nil))
+    hosts += try await members.startHosts(["y", "z"], engine: engine, on: plane)
+    if enabled == false {
+      let health = try await plane.askLeader(ShardHealthRequest()).health
+      #expect(health.underReplicated == 2)
+      #expect(health.conditions?.waitingForMaintenance == 2)
+    }
+    var state = server.member.snapshot()
+    while enabled != false, state.shards().map(\.voters.count) != [3, 3] {
+      state = try await server.member.snapshot(atLeast: state.applied.next)
+    }
+    for host in hosts { await host.stop(within: .zero) }
+    await server.close()
+  }
+
   private func planeWithNode() async throws -> InMemoryControlPlane {
     let plane = InMemoryControlPlane()
     try await plane.bootstrapDefault(owner: "anna")

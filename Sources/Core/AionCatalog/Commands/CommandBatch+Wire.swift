@@ -35,6 +35,7 @@ extension CommandBatch {
     }
     if let stamp { writer.message(4) { stamp.encode(into: &$0) } }
     if let origin { writer.bytes(5, origin.encoded) }
+    if acceptsLoss { writer.bool(6, true) }
   }
 
   /// - Throws: `WireError` for bytes that are not a batch, and for commands of a later release.
@@ -64,6 +65,7 @@ extension CommandBatch {
         var nested = try reader.message(field)
         stamp = try SessionStamp(from: &nested)
       case 5: origin = ChangeOrigin(encoded: try reader.bytes(field))
+      case 6: acceptsLoss = try reader.bool(field)
       default: try reader.skip(field)
       }
     }

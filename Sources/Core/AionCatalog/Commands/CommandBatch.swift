@@ -11,6 +11,9 @@ public struct CommandBatch: Hashable, Sendable {
   /// Identifies the write, so that a retry does not apply it again. A batch without a stamp applies
   /// each time that it is sent.
   public var stamp: SessionStamp?
+  /// Whether it may destroy rows as a side effect, as a new table does that takes the id of a kept
+  /// one. Without it, such a batch is refused before the log (`Refusals.unacceptedLoss`).
+  public var acceptsLoss = false
   /// The author and the reason of the change, as far as they are known. A server sets the author
   /// itself.
   public var origin: ChangeOrigin?

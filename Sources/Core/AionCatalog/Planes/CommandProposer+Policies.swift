@@ -11,10 +11,16 @@ extension CommandProposer {
   ///
   /// - Parameter accepting: Whether to store it even if the live nodes cannot satisfy it. Their
   ///   stored attributes count, and those in the settings; over the network, in the leader's.
-  /// - Throws: `policyUnsatisfiable`, `invalidArgument` and `overLimit` of `Refusals`.
+  /// - Throws: `policyUnsatisfiable`, `unacceptedLoss`, `invalidArgument` and `overLimit` of
+  ///   `Refusals`.
   public func setPolicy(
     _ policy: PlacementPolicy, accepting: Bool = false
   ) async throws(ClusterError) {
+    try await check(policy, accepting: accepting)
+    _ = try await propose(.setPolicy(policy))
+  }
+
+  package func check(_ policy: PlacementPolicy, accepting: Bool) async throws(ClusterError) {
     try policy.check()
     if !accepting {
       let missing: [String]
@@ -27,6 +33,5 @@ extension CommandProposer {
       }
       guard missing.isEmpty else { throw Refusals.policyUnsatisfiable((policy.name, missing)) }
     }
-    _ = try await propose(.setPolicy(policy))
   }
 }

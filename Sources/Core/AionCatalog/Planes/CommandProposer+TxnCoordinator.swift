@@ -39,7 +39,7 @@ extension TxnCoordinator where Self: CommandProposer {
   }
 
   public func record(_ txn: TxnID) async throws(ClusterError) -> TxnRecord? {
-    try await read(.catalog) { $0.record(txn) }
+    try await read(.catalog) { snapshot throws(ClusterError) in try snapshot.certainRecord(txn) }
   }
 
   public func undecided() async throws(ClusterError) -> [TxnRecord] {

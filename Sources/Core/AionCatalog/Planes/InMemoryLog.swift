@@ -35,6 +35,9 @@ public final class InMemoryLog: CommandProposer {
 
   private func write(_ batch: CommandBatch) throws(ClusterError) -> Applied {
     try state.withLock { state throws(ClusterError) in
+      if batch.concernsLosses(isInDoubt: { state.snapshot.mayHaveLostDecision(of: $0) }) {
+        try batch.checkForLosses(in: state.snapshot)
+      }
       let needed = batch.levels.needed
       if needed > state.snapshot.featureLevel {
         _ = apply(CommandBatch(.raiseFeatureLevel(to: needed)), to: &state)

@@ -8,6 +8,8 @@ extension CommandBatch {
     var concernsDatabases = false
     for place in commands.indices {
       if case .rebuildCopy(_, _, false) = commands[place] { return true }
+      // Only the reports of hosts show the copies that the catalog does not know.
+      if commands[place].removedNode != nil, !acceptsLoss { return true }
       if commands[place].proposer == .clientOnceConfirmed { concernsDatabases = true }
     }
     return concernsDatabases && isUnconfirmed()

@@ -23,6 +23,7 @@ enum Hazard {
   case heldDown(NodeID)
   case finalDrop(DropTarget)
   case reusedTable(TableKey)
+  case shadowedTables(in: DatabaseID)
   case returningDatabase(DatabaseID)
   case oneCopy(ShardKey)
   case oneCopyByPolicy
@@ -43,7 +44,8 @@ enum Hazard {
     switch self {
     case .heldDown, .finalDrop, .reusedTable, .returningDatabase, .oneCopy, .split:
       (.fewRecords, false)
-    case .databaseName, .nodeAddress, .attributes, .unmetPolicy: (.allNames, false)
+    case .databaseName, .nodeAddress, .attributes, .unmetPolicy, .shadowedTables:
+      (.allNames, false)
     case .oneCopyByPolicy: (.allShards, false)
     case .removal: (.allShards, true)
     // All nodes that a batch marks down share one look at the shards.

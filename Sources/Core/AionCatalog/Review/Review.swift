@@ -1,7 +1,8 @@
 public import AionModel
 
 /// What commands would do that their author may not have meant. The state machine must accept them,
-/// because released logs may have them. A door only chooses whether to refuse, to ask or to warn.
+/// because released logs may have them. The control plane refuses a loss before the log
+/// (`checkForLosses`). For the rest, a door chooses whether to refuse, to ask or to warn.
 package struct Review: Hashable, Sendable {
   /// The raw value is that of `aion.v1.Review`.
   package enum Severity: UInt8, Sendable {
@@ -17,12 +18,15 @@ package struct Review: Hashable, Sendable {
   package struct Finding: Hashable, Sendable {
     package let severity: Severity
     package let text: String
+    /// Whether rows are destroyed that the command does not name.
+    package let isLoss: Bool
     /// For a door that refuses a mistake.
     package private(set) var refusal: ClusterError?
 
-    package init(_ severity: Severity, _ text: String) {
+    package init(_ severity: Severity, _ text: String, isLoss: Bool = false) {
       self.severity = severity
       self.text = text
+      self.isLoss = isLoss
     }
 
     package init(mistake: ClusterError) {

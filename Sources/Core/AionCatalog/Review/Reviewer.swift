@@ -52,16 +52,21 @@ struct Reviewer {
       add(.notice, "node \(node) is marked down, until aionctl nodes mark \(node) live")
     case .finalDrop(let target): examineDrop(of: target)
     case .reusedTable(let key):
-      guard let table = state.kept(.table(key))?.table else { return }
-      add(.caution, "this purges the rows of the dropped \(table.title), which has the same id")
-    case .returningDatabase(let id): examineReturn(of: id)
+      examinePurge(of: state.kept(.table(key))?.table, by: command, since: "it has the same id")
+    case .shadowedTables(let id):
+      examinePurge(
+        of: state.shadowedTables(in: id).first, by: command, since: "other shards have its id")
+    case .returningDatabase(let id): examineReturn(of: id, by: command)
     case .oneCopy(let key):
-      if state.shard(key)?.voters.count ?? 0 > 1, outcome(of: command) != nil { noteCut(of: 1) }
+      if state.shard(key)?.voters.count ?? 0 > 1, outcome(of: command) != nil {
+        add(.caution, Self.words(forCutOf: 1))
+      }
     case .oneCopyByPolicy: if let future = outcome(of: command) { examinePolicies(of: future) }
     case .split(let key): if outcome(of: command) != nil { examineSplit(of: key) }
     case .removal(let node, let mayReturn):
-      if outcome(of: command) != nil { examineRemoval(of: node, mayReturn: mayReturn) }
-      examineCopies(on: node)
+      let succeeds = outcome(of: command) != nil
+      if succeeds { examineRemoval(of: node, mayReturn: mayReturn) }
+      examineCopies(on: node, areLost: succeeds)
     case .lostVoters(let node): markedDown.insert(node)
     case .force(let key):
       guard let cost = reports.costOfForcing(key) else { return }
@@ -86,8 +91,8 @@ struct Reviewer {
     return future.snapshot
   }
 
-  private mutating func add(_ severity: Review.Severity, _ text: String) {
-    review.findings.append(Review.Finding(severity, text))
+  private mutating func add(_ severity: Review.Severity, _ text: String, isLoss: Bool = false) {
+    review.findings.append(Review.Finding(severity, text, isLoss: isLoss))
   }
 
   private mutating func add(_ mistake: ClusterError?) {
@@ -106,27 +111,39 @@ extension Reviewer {
     add(.notice, state.withTableNames(text))
   }
 
+  private mutating func examinePurge(
+    of table: TableDescriptor?, by command: Command, since reason: String
+  ) {
+    // With `ifNotExists`, a creation may succeed and do nothing.
+    guard let table, let future = outcome(of: command), future.kept(.table(table.key)) == nil
+    else { return }
+    add(
+      .caution,
+      "this purges the rows of the dropped \(table.title), because \(reason); first undrop or "
+        + "purge table \(table.key)", isLoss: true)
+  }
+
   /// `upsertShard` needs no database.
-  private mutating func examineReturn(of id: DatabaseID) {
+  private mutating func examineReturn(of id: DatabaseID, by command: Command) {
     guard state.kept(.database(id)) != nil, let first = state.run(in: id).first else { return }
     add(
       .caution,
       "shards such as \(first.key) were added after the drop, and would mix with those that come "
-        + "back; remove them first")
+        + "back; remove them first", isLoss: outcome(of: command) != nil)
   }
 
-  private mutating func examinePolicies(of future: ClusterSnapshot) {
+  mutating func examinePolicies(of future: ClusterSnapshot) {
     guard future.policies().contains(where: { $0.voters == 1 }) else { return }
     let count = state.shards().count { shard in
       shard.voters.count > 1 && future.policy(of: .table(shard.key.table))?.voters == 1
         && state.policy(of: .table(shard.key.table))?.voters != 1
     }
-    if count > 0 { noteCut(of: count) }
+    if count > 0 { add(.caution, Self.words(forCutOf: count), isLoss: true) }
   }
 
-  private mutating func noteCut(of count: Int) {
+  private static func words(forCutOf count: Int) -> String {
     let shards = count == 1 ? "1 shard" : "\(count) shards"
-    add(.caution, "this cuts \(shards) to one copy; one lost disk then loses rows")
+    return "this cuts \(shards) to one copy; one lost disk then loses rows"
   }
 
   private mutating func examineSplit(of key: ShardKey) {
@@ -165,7 +182,7 @@ extension Reviewer {
     }
   }
 
-  private mutating func examineCopies(on node: NodeID) {
+  private mutating func examineCopies(on node: NodeID, areLost: Bool) {
     let hit = state.keptShards(on: node).filter { shard in
       !shard.isMajority {
         $0.node != node && shard.present.contains($0) && state.host(of: $0.node) != nil
@@ -175,13 +192,13 @@ extension Reviewer {
       add(
         .risk,
         "this takes the quorum of the dropped \(state.keptNames(of: hit)), so an undrop may find "
-          + "no rows; first undrop and drain, or purge")
+          + "no rows; first undrop and drain, or purge", isLoss: areLost)
     }
     if case let unadopted = reports.unadoptedCopies(on: node), !unadopted.isEmpty {
       add(
         .risk,
         "\(node) may have the only copies of \(unadopted.sample); see aionctl shards confirm and "
-          + "aionctl shards orphans")
+          + "aionctl shards orphans", isLoss: areLost)
     }
   }
 

@@ -38,6 +38,7 @@ public final class ReplicatedControlPlane: ControlPlane, ClusterCatalog, TxnCoor
   let catalog: SharedCatalog
   let queue: MemberQueue
   private let unsettled: UnsettledWrites
+  private let losses: LossGate
   package let feed: ChangeFeed
   let board: StatusBoard
   let room: EnvelopeRoom
@@ -60,6 +61,7 @@ public final class ReplicatedControlPlane: ControlPlane, ClusterCatalog, TxnCoor
     catalog = replica.catalog
     queue = replica.queue
     unsettled = replica.unsettled
+    losses = LossGate(of: replica.catalog, before: replica.queue)
     feed = replica.feed
     board = replica.board
     ending = replica.ending
@@ -164,11 +166,20 @@ extension ReplicatedControlPlane {
 
   @inline(__always)
   private func proposeAsItIs(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
-    if meetsGate(batch) { try await gate()?.vet(batch) }
-    if mayRemovePassword(batch), let gate = gate() {
-      return try await gate.propose(keepingLastPassword: drawingSessions(of: batch))
-    }
+    if meetsGate(batch) { return try await proposeThroughGates(drawingSessions(of: batch)) }
     return try await proposeAsSupervisor(drawingSessions(of: batch))
+  }
+
+  @inline(never)
+  private func proposeThroughGates(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
+    if needsVetting(batch) { try await gate()?.vet(batch) }
+    guard losses.isFor(batch) else { return try await proposeAsSupervisor(batch) }
+    let start = ContinuousClock.now
+    // A new leader may not have applied the last entries of the former one yet.
+    try await confirmRead()
+    let applied = try await losses.propose(batch, unsettled: unsettled)
+    commits.add(.now - start)
+    return applied
   }
 
   @inline(never)
@@ -179,6 +190,10 @@ extension ReplicatedControlPlane {
   }
 
   package func meetsGate(_ batch: CommandBatch) -> Bool {
+    losses.isFor(batch) || needsVetting(batch)
+  }
+
+  private func needsVetting(_ batch: CommandBatch) -> Bool {
     batch.meetsGate(isUnconfirmed: catalog.read { $0.mayBeBehindHosts })
   }
 

@@ -12,6 +12,9 @@ extension Elector {
         message: "the control plane was restored or rolled back, so its names may be out of date; "
           + "no database or table changes until that is confirmed: see aionctl shards confirm")
     }
+    if batch.commands.contains(where: { $0.removedNode != nil }) {
+      try batch.checkForLosses(in: state, reports: reports(at: now))
+    }
     var rebuilt: [ShardKey: [NodeID]] = [:]
     for case .rebuildCopy(let key, let node, let isForced) in batch.commands {
       rebuilt[key, default: []].append(node)

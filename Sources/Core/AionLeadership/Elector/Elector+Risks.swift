@@ -4,8 +4,10 @@ import AionModel
 extension Elector {
   /// As `ClusterSnapshot.review`, by the conditions of the shards at this moment.
   package func review(_ commands: [Command], at now: Instant) -> Review {
-    state.review(commands, settings: settings, reports: PresentReports(elector: self, now: now))
+    state.review(commands, settings: settings, reports: reports(at: now))
   }
+
+  func reports(at now: Instant) -> any HostReports { PresentReports(elector: self, now: now) }
 }
 
 private struct PresentReports: HostReports {

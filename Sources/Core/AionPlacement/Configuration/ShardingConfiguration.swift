@@ -6,8 +6,15 @@ import AionText
 ///
 /// Values from sources are checked at once. Others are checked when a control plane uses them.
 public struct ShardingConfiguration: Hashable, Sendable {
-  /// Whether sharding is on. If not, maintenance never runs automatically.
-  public var isEnabled = false
+  /// Whether all maintenance runs automatically. While it was never set, it reads as false, and a
+  /// server only adds and replaces the voters of granted and reported shards. Set it to false to
+  /// turn that off, too.
+  public var isEnabled: Bool {
+    get { enabled == true }
+    set { enabled = newValue }
+  }
+  /// Nil while it was never set.
+  package var enabled: Bool?
   /// Whether maintenance runs automatically: when a node comes or goes, and on a timer.
   public var autoRebalance = true
   /// The number of voters of a shard, the leader included. Voters and learners together are at most

@@ -47,8 +47,11 @@ package struct ShardingSetting: Sendable {
 
   package static let all: [Self] = [
     Self(
-      "enabled", \.isEnabled, .flag,
-      help: "Whether sharding is on; without it the leader maintains no shards by itself."),
+      "enabled", \.enabled, .optional(.flag),
+      help: """
+        Whether the leader maintains shards by itself; unless set, it only adds and replaces \
+        voters of granted and reported shards.
+        """),
     Self(
       "auto_rebalance", \.autoRebalance, .flag,
       help: "Whether the leader maintains shards, on a timer and when a node comes or goes."),

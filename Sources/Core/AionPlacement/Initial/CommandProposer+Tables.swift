@@ -23,7 +23,8 @@ extension CommandProposer {
   /// - Parameter settings: For a control plane in this process. If they are all defaults, an
   ///   embedded one or a member uses its own, as a server always does.
   /// - Throws: `unknownDatabase`; `tableExists`, `tableNotPlaced`, `unknownPolicy`,
-  ///   `invalidArgument` and `overLimit` of `Refusals`.
+  ///   `invalidArgument` and `overLimit` of `Refusals`; its `unacceptedLoss` if a kept table has
+  ///   the request's id.
   @discardableResult
   public func createTable(
     _ request: CreateTableRequest, settings: ShardingConfiguration = ShardingConfiguration()

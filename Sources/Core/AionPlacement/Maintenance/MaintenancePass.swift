@@ -5,7 +5,12 @@ import AionModel
 /// given. Its caller reads the state and carries out the plans.
 package struct MaintenancePass: Sendable {
   /// The steps, in their order.
-  package enum Step: String, CaseIterable, Sendable { case promote, repair, remove, move, lead }
+  package enum Step: String, CaseIterable, Sendable {
+    case promote, repair, remove, move, lead
+
+    /// Those that add and replace voters.
+    static let repairs: [Self] = [.promote, .repair, .remove]
+  }
 
   /// The learners that may be promoted.
   package var caughtUp: Set<ReplicaCatchupKey> = []

@@ -36,7 +36,7 @@ package struct MaintenanceRound: Sendable {
   package init(by watch: ClusterWatch, in state: ClusterSnapshot) {
     memory = watch.rounds
     isPostponed = watch.elector.isBehind
-    guard watch.rules.maintenanceOff == nil, !isPostponed else { return }
+    guard watch.rules.repairsAnyShard, !isPostponed else { return }
     let rules = watch.rules
     let before = exchange(&memory.prompts, with: watch.prompts)
     let isPrompted = before != watch.prompts
@@ -71,6 +71,7 @@ package struct MaintenanceRound: Sendable {
     slice.changing = memory.work.changing.count
     memory.work.shardsRead += slice.keys.count
     var pass = watch.pass(over: .slice(slice), in: state)
+    if watch.rules.onlyKeepsVoters { pass.steps = MaintenancePass.Step.repairs }
     if let last { pass.follow(last) }
     return pass
   }
@@ -90,6 +91,7 @@ package struct MaintenanceRound: Sendable {
     guard let first = shards.first, let last = shards.last else { return }
     stretch = first.key...last.key
     for shard in shards where memory.work.patrol(shard, by: &triage) { missed.append(shard.key) }
+    guard !watch.rules.onlyKeepsVoters else { return }
     // A full disk cannot wait for the patrol to come by.
     let full = watch.space.known.sheddingNodes.sorted().lazy.flatMap { [work = memory.work] in
       work.shards(on: $0, watch.elector)
@@ -130,7 +132,7 @@ extension MaintenanceRound {
     guard watch.rules.maintenanceOff == nil, !watch.elector.isBehind else { return [] }
     var pass = watch.pass(over: database, in: state)
     let topology = pass.topology(in: state)
-    let repairs = [MaintenancePass.Step.promote, .repair, .remove].flatMap {
+    let repairs = MaintenancePass.Step.repairs.flatMap {
       pass.plans(for: $0, in: topology).changes
     }
     let failovers = pass.plans(for: .lead, in: topology).changes.filter(\.isFailover)
@@ -157,7 +159,7 @@ extension ClusterWatch {
     stalled.endPasses(failure: failure, in: state) { key in
       round.map { $0.stretch?.contains(key) == true || settled.contains(key) } ?? true
     }
-    guard let round, failure == nil, rules.maintenanceOff == nil else { return }
+    guard let round, failure == nil, rules.repairsAnyShard else { return }
     rounds = round.memory
     space.endWaiting(of: round.settled)
     if rounds.work.queue.hasNews || round.isPostponed { isPassDue = true }

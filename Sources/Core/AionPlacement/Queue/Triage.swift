@@ -76,7 +76,8 @@ struct Triage {
 
   /// The elector fails hosted shards over.
   mutating func mayFailOver(_ shard: ShardDescriptor) -> Bool {
-    guard !unusual.isEmpty, rules(of: shard.key.table).isRecorded, let leader = shard.leader,
+    guard !unusual.isEmpty, !rules.onlyKeepsVoters, rules(of: shard.key.table).isRecorded,
+      let leader = shard.leader,
       let node = unusual[leader.node]
     else { return false }
     return !node.isLive || node.mayBeSuspect
@@ -84,6 +85,7 @@ struct Triage {
 
   mutating func need(of shard: ShardDescriptor) -> RepairNeed? {
     let rules = rules(of: shard.key.table)
+    guard !rules.isRecorded || !self.rules.onlyKeepsVoters else { return nil }
     let sick = sick[shard.key] ?? []
     var voters = (all: 0, working: 0, kept: 0, staying: 0)
     var learners = (all: 0, pending: 0)

@@ -88,6 +88,7 @@ extension ReplicationTotals {
   ///
   /// - Parameters:
   ///   - maintains: Whether the leader of the control plane runs maintenance passes automatically.
+  ///   - onlyKeepsVoters: As in `MaintenanceRules`.
   ///   - needsAgents: Whether only agents report which learners have caught up. A PostgreSQL
   ///     primary may do so, too.
   ///   - withoutPositions: The nodes whose agents report no position.
@@ -95,8 +96,8 @@ extension ReplicationTotals {
   ///   - withoutRoom: For each node, the number of its shards that wait for room.
   package func drains(
     in snapshot: ClusterSnapshot, configuration: ShardingConfiguration, maintains: Bool,
-    needsAgents: Bool = true, withoutPositions: Set<NodeID> = [], stalled: [NodeID: Duration] = [:],
-    withoutRoom: [NodeID: Int] = [:]
+    onlyKeepsVoters: Bool = false, needsAgents: Bool = true, withoutPositions: Set<NodeID> = [],
+    stalled: [NodeID: Duration] = [:], withoutRoom: [NodeID: Int] = [:]
   ) -> [DrainStatus] {
     let nodes = snapshot.nodes()
     let draining = nodes.filter { $0.isDraining && snapshot.copyCount(on: $0.id) > 0 }
@@ -107,13 +108,18 @@ extension ReplicationTotals {
         needsAgents: needsAgents, withoutPositions: withoutPositions)
       return (totals, takers)
     }
-    let canMaintain =
-      maintains && configuration.isEnabled && configuration.autoRebalance
-      && configuration.maxLearnersPerShard > 0 && configuration.maxLearnersPerNode > 0
+    let maintainsAll = maintains && configuration.isEnabled && configuration.autoRebalance
+    let mayStage = configuration.maxLearnersPerShard > 0 && configuration.maxLearnersPerNode > 0
     return draining.map { node in
+      let hasRecorded = byPolicy.contains { key, totals in
+        key.kind == .recorded && totals.shardsByDrainingNode[node.id]?.isEmpty == false
+      }
+      let canMaintain = mayStage && (maintainsAll || onlyKeepsVoters && !hasRecorded)
+      // A drain that nothing carries on is not stalled.
+      let stall = onlyKeepsVoters && hasRecorded ? nil : stalled[node.id]
       var obstacle =
         self.obstacle(to: node.id, groups) ?? withoutRoom[node.id].map(DrainObstacle.noRoom)
-        ?? snapshot.unmovableTables(on: node.id) ?? stalled[node.id].map(DrainObstacle.noProgress)
+        ?? snapshot.unmovableTables(on: node.id) ?? stall.map(DrainObstacle.noProgress)
       if !canMaintain { obstacle = .maintenanceOff(other: obstacle) }
       if snapshot.isMaintenancePaused { obstacle = .paused(other: obstacle) }
       return DrainStatus(

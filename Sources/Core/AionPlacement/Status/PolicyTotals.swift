@@ -16,11 +16,11 @@ struct PolicyTotals: Sendable {
   var compliance = PolicyCompliance()
 
   init(
-    _ policy: PlacementPolicy?, rules: ReplicaPlacementPolicy, _ facts: ShardJudge.Facts,
-    withoutHost: Set<NodeID>
+    _ policy: PlacementPolicy?, _ kind: LeadershipKind, rules: ReplicaPlacementPolicy,
+    _ facts: ShardJudge.Facts, withoutHost: Set<NodeID>
   ) {
     self.policy = policy
-    judge = ShardJudge(facts, policy: rules, withoutHost: withoutHost)
+    judge = ShardJudge(facts, kind: kind, policy: rules, withoutHost: withoutHost)
     for node in facts.nodes where node.isDraining { shardsByDrainingNode[node.id] = [:] }
   }
 

@@ -14,7 +14,7 @@ package struct ReplicationTotals: Sendable {
 
   private let settings: ReplicaPlacementPolicy
   private var stored = StoredRules()
-  private var facts = ShardJudge.Facts([], lost: [], isHalted: false)
+  private var facts = ShardJudge.Facts([], lost: [])
   private var counted = ShardVersion()
   /// Those of policies that have or had shards.
   private(set) var byPolicy: [PolicyGroup.Key: PolicyTotals] = [:]
@@ -72,7 +72,7 @@ package struct ReplicationTotals: Sendable {
     }
     stored = now
     let newest =
-      watch?.facts(in: snapshot) ?? ShardJudge.Facts(snapshot.nodes(), lost: [], isHalted: false)
+      watch?.facts(in: snapshot) ?? ShardJudge.Facts(snapshot.nodes(), lost: [])
     if newest != facts || now.differsInAttributes(from: before)
       || now.hosts.differsInHosts(from: before.hosts)
     {
@@ -120,7 +120,7 @@ package struct ReplicationTotals: Sendable {
     let key = PolicyGroup.Key(policy, kind)
     if byPolicy.index(forKey: key) == nil {
       byPolicy[key] = PolicyTotals(
-        policy, rules: stored.rules(under: policy, settings), facts,
+        policy, kind, rules: stored.rules(under: policy, settings), facts,
         withoutHost: stored.hosts.unable(among: facts.nodes, for: kind))
     }
     guard let findings = byPolicy[key]?.count(replicas, by: change) else { return }

@@ -7,12 +7,12 @@ struct ShardJudge {
   struct Facts: Equatable {
     var nodes: [NodeDescriptor]
     var lost: Set<NodeID>
-    /// Whether maintenance is off or paused.
-    var isHalted: Bool
+    /// The kinds of shards for which maintenance is off or paused.
+    var halted: Set<LeadershipKind>
 
     /// - Parameter lost: The silent nodes whose replicas are to be replaced.
-    init(_ nodes: [NodeDescriptor], lost: Set<NodeID>, isHalted: Bool) {
-      self.isHalted = isHalted
+    init(_ nodes: [NodeDescriptor], lost: Set<NodeID>, halted: Set<LeadershipKind> = []) {
+      self.halted = halted
       self.nodes = nodes.map {
         NodeDescriptor(id: $0.id, rpcEndpoint: "", isLive: $0.isLive, isDraining: $0.isDraining)
       }
@@ -32,11 +32,13 @@ struct ShardJudge {
   /// Whether a spread by zone would let shards outlive a zone, and the policy has none.
   private let hasUnusedZones: Bool
 
-  init(_ facts: Facts, policy: ReplicaPlacementPolicy, withoutHost: Set<NodeID>) {
+  init(
+    _ facts: Facts, kind: LeadershipKind, policy: ReplicaPlacementPolicy, withoutHost: Set<NodeID>
+  ) {
     var observed = ClusterObservations()
     observed.withoutHost = withoutHost
     observed.doubtsUnlabelled = true
-    isHalted = facts.isHalted
+    isHalted = facts.halted.contains(kind)
     let nodes = NodeTable(facts.nodes, policy: policy, observed: observed)
     self.nodes = nodes
     isLost = nodes.ids.map(facts.lost.contains)

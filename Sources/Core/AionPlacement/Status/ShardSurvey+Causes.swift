@@ -140,7 +140,8 @@ extension ShardSurvey {
     add(
       .maintenanceOff,
       "not repaired: "
-        + (watch.rules.maintenanceOff.map { "\($0) is off" } ?? "maintenance is paused"))
+        + (watch.rules.settingThatHalts(examined.group.kind).map { "\($0) is off" }
+          ?? "maintenance is paused"))
     causes += examined.observed
     if let worst = causes.lastIndex(where: { $0.cause == known.worstCause }) {
       for activity in elector.activities(of: examined.shard.key, at: watch.lastLook) {

@@ -74,11 +74,11 @@ extension ShardSurvey {
     let count =
       tolerance.levelOfShards == .nothing
       ? tolerance.shardsNeedingNode : tolerance.shardsNeedingZone
-    // The tolerance of a shard does not depend on its policy, so one judge serves for all.
+    // The tolerance of a shard does not depend on its policy or kind, so one judge serves for all.
     let attributes = watch.rules.policy.overridden(by: nil, in: state).nodeAttributes
     var judge = ShardJudge(
-      watch.facts(in: state), policy: ReplicaPlacementPolicy(nodeAttributes: attributes),
-      withoutHost: [])
+      watch.facts(in: state), kind: .recorded,
+      policy: ReplicaPlacementPolicy(nodeAttributes: attributes), withoutHost: [])
     for shard in state.shards() {
       guard keys.count < min(count, Self.obstacleLimit) else { break }
       if judge.findings(of: ReplicaNodes(shard.placements)).tolerance == tolerance.levelOfShards {

@@ -108,7 +108,7 @@ package struct ShardSurvey {
       var pass = ReplicaPass(
         group, on: state.nodes(), load: load, options: watch.rules.options, observed: observed)
       var judge = ShardJudge(
-        facts, policy: group.rules, withoutHost: pass.nodes.observed.withoutHost)
+        facts, kind: group.kind, policy: group.rules, withoutHost: pass.nodes.observed.withoutHost)
       let key = PolicyGroup.Key(group.stored, group.kind)
       for (index, shard) in pass.table.shards.enumerated() {
         var examined = ExaminedShard(
@@ -203,7 +203,9 @@ extension ShardSurvey {
         "unstable, and so the last choice for leaders and new replicas: \(unstable.names)")
     }
     if state.isMaintenancePaused { health.warn(Self.pauseNotice) }
-    if let off = watch.rules.maintenanceOff, health.conditions?.waitingForMaintenance ?? 0 > 0 {
+    if let off = watch.rules.settingThatHalts(state.isMaintenancePaused ? .granted : .recorded),
+      health.conditions?.waitingForMaintenance ?? 0 > 0
+    {
       health.warn(
         "repairs wait because \(off) is off; turn it on, or run "
           + "aionctl maintenance DATABASE --apply"

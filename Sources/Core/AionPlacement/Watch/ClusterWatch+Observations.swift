@@ -74,7 +74,8 @@ extension ClusterWatch {
 
   func facts(in state: ClusterSnapshot) -> ShardJudge.Facts {
     let lost = presences.filter { $0.value.node.isSilent && $0.value.isMature }.keys
-    return ShardJudge.Facts(state.nodes(), lost: Set(lost), isHalted: isHalted(in: state))
+    let halted = LeadershipKind.allCases.filter { isHalted($0, in: state) }
+    return ShardJudge.Facts(state.nodes(), lost: Set(lost), halted: Set(halted))
   }
 
   /// The drains that have made no progress for longer than a pass and the settling of a node

@@ -155,7 +155,7 @@ extension ClusterWatch {
 
   /// A large shard takes long to copy, so a learner that advances is progress, too.
   private mutating func followDrains(of nodes: [NodeID], in state: ClusterSnapshot) {
-    let isHalted = isHalted(in: state)
+    let isHalted = !rules.repairsAnyShard || state.isMaintenancePaused
     stalled.followDrains(of: nodes, in: state, at: clock.time) {
       [learners, time = clock.time] drained in
       isHalted
@@ -169,8 +169,8 @@ extension ClusterWatch {
     }
   }
 
-  func isHalted(in state: ClusterSnapshot) -> Bool {
-    rules.maintenanceOff != nil || state.isMaintenancePaused
+  func isHalted(_ kind: LeadershipKind, in state: ClusterSnapshot) -> Bool {
+    rules.settingThatHalts(kind) != nil || state.isMaintenancePaused
   }
 
   /// The nodes to mark down, as `LivenessTable.takeSilent` finds them.
@@ -380,7 +380,8 @@ extension ClusterWatch {
 
   /// Without maintenance no plan is repeated, so none is stuck.
   mutating func noteSetback(of key: ShardKey, _ text: String, in state: ClusterSnapshot) {
-    guard !isHalted(in: state), let shard = state.shard(key) else { return }
+    guard let shard = state.shard(key), !isHalted(state.leadership(of: key.table), in: state)
+    else { return }
     stalled.noteSetback(of: shard, text, at: clock.time)
   }
 

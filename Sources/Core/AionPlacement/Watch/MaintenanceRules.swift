@@ -23,6 +23,9 @@ package struct MaintenanceRules: Hashable, Sendable {
   package var passInterval: Duration? = .seconds(10)
   /// The setting that keeps the leader from moving replicas by itself; nil if there is none.
   package var maintenanceOff: String?
+  /// Whether it adds and replaces the voters of hosted shards in spite of `maintenanceOff`. Their
+  /// hosts copy the rows, so the catalog cannot name a voter that has none.
+  package var onlyKeepsVoters = false
 
   /// As `CopyBudget.places`.
   package var largeCopies = 4
@@ -34,6 +37,13 @@ package struct MaintenanceRules: Hashable, Sendable {
   package var patrolLimit = 16_384
 
   package init() {}
+
+  /// Nil if the leader repairs shards of this kind by itself.
+  package func settingThatHalts(_ kind: LeadershipKind) -> String? {
+    onlyKeepsVoters && kind != .recorded ? nil : maintenanceOff
+  }
+
+  var repairsAnyShard: Bool { maintenanceOff == nil || onlyKeepsVoters }
 
   /// How long a learner may make no progress before its shard counts as stuck.
   var stuckAfter: Duration { min(.seconds(60), learnerTimeout / 2) }

@@ -64,7 +64,7 @@ struct Databases: AsyncParsableCommand {
         """)
 
     @Argument(help: "Its name.") var name: String
-    @Flag(name: .shortAndLong, help: "Do not ask.") var yes = false
+    @Flag(name: .shortAndLong, help: "Do not ask, and accept a loss.") var yes = false
     @Flag(help: "Do not keep it: the nodes delete its rows at once.") var purge = false
     @OptionGroup var connection: Connection
 
@@ -78,7 +78,8 @@ struct Databases: AsyncParsableCommand {
             of: "database \(name.shown) with \(contents.joined(separator: ", "))")
         }
         if !purge, try await plane.supports(.keepsCopies) {
-          return try await plane.dropKeeping(.database(id))
+          try await plane.propose(approving: .dropKeeping(.database(id)), isConfirmed: yes)
+          return
         }
         try await plane.approve(.dropDatabase(id))
         try await plane.propose(.dropIdleDatabase(id), orBelowItsLevel: .dropDatabase(id))

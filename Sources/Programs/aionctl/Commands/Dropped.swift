@@ -83,10 +83,13 @@ extension Databases {
     @Argument(help: "Its name or id.") var database: String
     @Option(name: .customLong("as"), help: "Another name, if its own is taken.") var newName:
       String?
+    @Flag(name: .shortAndLong, help: "Also if shards have been added under its id.") var yes = false
     @OptionGroup var connection: Connection
 
     func run() async throws {
-      try await connection.run { try await $0.bringBack($0.kept(database), as: newName) }
+      try await connection.run {
+        try await $0.bringBack($0.kept(database), as: newName, isConfirmed: yes)
+      }
     }
   }
 
@@ -122,9 +125,12 @@ extension RemoteControlPlane {
     return refusal.adding("It was dropped, and aionctl tables undrop \(key) brings it back")
   }
 
-  fileprivate func bringBack(_ target: DropTarget, as name: String?) async throws {
-    try await approve(.undrop(target, as: name), mistakes: .printed)
-    do throws(ClusterError) { try await undrop(target, as: name) } catch {
+  fileprivate func bringBack(
+    _ target: DropTarget, as name: String?, isConfirmed: Bool = false
+  ) async throws {
+    let undrop = Command.undrop(target, as: name)
+    let acceptsLoss = try await approve(undrop, isConfirmed: isConfirmed, mistakes: .printed)
+    do throws(ClusterError) { try await propose(undrop, acceptingLoss: acceptsLoss) } catch {
       let taken = [
         Refusals.tableExists("").sqlState, ClusterError.databaseExists(name: "").sqlState,
       ]

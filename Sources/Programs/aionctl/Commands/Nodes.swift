@@ -211,12 +211,15 @@ struct Nodes: AsyncParsableCommand {
 
     @Argument(help: "Its name.", completion: .nodes, transform: { try NodeID($0) }) var node: NodeID
     @Flag(help: "Refuse its processes, until aionctl nodes add names it again.") var keepOut = false
-    @Flag(name: .shortAndLong, help: "Do not ask.") var yes = false
+    @Flag(
+      name: .shortAndLong, help: "Also if it may have the last copies of dropped tables or orphans."
+    )
+    var yes = false
     @OptionGroup var connection: Connection
 
     func run() async throws {
       let command: Command = keepOut ? .barNode(node) : .removeNode(node)
-      try await connection.run { try await $0.propose(approving: command, isConfirmed: yes) }
+      try await connection.run { _ = try await $0.propose(approving: command, isConfirmed: yes) }
     }
   }
 }
@@ -225,8 +228,9 @@ extension ServiceStatus {
   func warnIfNothingMoves() {
     warnIfPaused()
     guard let maintenanceOff else { return }
+    let repairs = onlyKeepsVoters == true ? ", and granted and reported shards get new voters" : ""
     StandardError.print(
       "aionctl: \(maintenanceOff) is off, so nothing will move by itself, except that granted "
-        + "shards fail over; turn it on, or run aionctl maintenance DATABASE --apply")
+        + "shards fail over\(repairs); turn it on, or run aionctl maintenance DATABASE --apply")
   }
 }

@@ -78,7 +78,7 @@ struct Policies: AsyncParsableCommand {
       transform: { try NodeAttributeConstraint(argument: $0) })
     var prefer: [NodeAttributeConstraint] = []
     @Flag(help: "Store it even if the live nodes cannot satisfy it.") var accept = false
-    @Flag(name: .shortAndLong, help: "Do not ask.") var yes = false
+    @Flag(name: .shortAndLong, help: "Also if it cuts shards to one copy.") var yes = false
     @OptionGroup var connection: Connection
 
     func run() async throws {
@@ -86,8 +86,9 @@ struct Policies: AsyncParsableCommand {
         name: name, voters: voters, requiredAttributes: require, spreadAttributes: spread,
         leasePreferences: prefer)
       try await connection.run { plane in
-        try await plane.approve(.setPolicy(policy), isConfirmed: yes, mistakes: .leftToCaller)
-        try await plane.setPolicy(policy, accepting: accept)
+        try await plane.check(policy, accepting: accept)
+        try await plane.propose(
+          approving: .setPolicy(policy), isConfirmed: yes, mistakes: .leftToCaller)
       }
     }
   }
@@ -134,7 +135,7 @@ struct Policies: AsyncParsableCommand {
   struct Target: ParsableArguments {
     @Argument(help: "A database, shop, or a table, shop.orders.") var object: String?
     @Flag(help: "The whole cluster.") var cluster = false
-    @Flag(name: .shortAndLong, help: "Do not ask.") var yes = false
+    @Flag(name: .shortAndLong, help: "Also if it cuts shards to one copy.") var yes = false
 
     func validate() throws {
       guard cluster == (object == nil) else {
@@ -144,8 +145,7 @@ struct Policies: AsyncParsableCommand {
 
     func attach(_ policy: String?, on plane: RemoteControlPlane) async throws {
       let target = try await resolved(on: plane)
-      try await plane.approve(.attachPolicy(policy, to: target), isConfirmed: yes)
-      try await plane.attachPolicy(policy, to: target)
+      try await plane.propose(approving: .attachPolicy(policy, to: target), isConfirmed: yes)
       try? await plane.leadersStatus().warnIfNothingMoves()
     }
 

@@ -100,6 +100,7 @@ struct Tables: AsyncParsableCommand {
     @Option(help: "recorded, granted or reported. (default: that of the nodes' hosts)")
     var leadership: LeadershipKind?
     @Flag(help: "A table of this name is no error, and stays as it is.") var ifNotExists = false
+    @Flag(name: .shortAndLong, help: "Purge a dropped table that has this --id.") var yes = false
     @OptionGroup var connection: Connection
 
     func run() async throws {
@@ -113,7 +114,7 @@ struct Tables: AsyncParsableCommand {
             id: id.map { RelationID($0) }, routing: routing, shardCount: shards,
             splitPoints: points, policy: policy, leadership: leadership,
             definition: definition ?? [],
-            ifNotExists: ifNotExists))
+            ifNotExists: ifNotExists), isConfirmed: yes)
       }
     }
   }
@@ -130,6 +131,7 @@ struct Tables: AsyncParsableCommand {
     @Argument(help: "Its name: database.name or database.schema.name.") var table: TableName
     @Option(help: "The id that its shards have.") var id: UInt64
     @Option(help: "recorded, or reported if the engine elects.") var leadership: LeadershipKind?
+    @Flag(name: .shortAndLong, help: "Purge a dropped table that has this --id.") var yes = false
     @OptionGroup var connection: Connection
 
     func run() async throws {
@@ -138,7 +140,7 @@ struct Tables: AsyncParsableCommand {
         try await plane.sheet(
           creating: CreateTableRequest(
             name: name, database: try await plane.id(of: table.database), schema: schema,
-            id: RelationID(id), routing: .modulo, leadership: leadership))
+            id: RelationID(id), routing: .modulo, leadership: leadership), isConfirmed: yes)
       }
     }
   }
@@ -278,11 +280,14 @@ extension Shards {
 }
 
 extension RemoteControlPlane {
-  fileprivate func sheet(creating request: CreateTableRequest) async throws -> Sheet {
+  fileprivate func sheet(
+    creating request: CreateTableRequest, isConfirmed: Bool
+  ) async throws -> Sheet {
     try request.check()
-    try await approve(.createTable(request))
-    guard case .createdTable(let key)? = try await propose(.createTable(request)).outcomes.first
-    else { throw ClusterError.outcomeUnknown }
+    let applied = try await propose(approving: .createTable(request), isConfirmed: isConfirmed)
+    guard case .createdTable(let key)? = applied.outcomes.first else {
+      throw ClusterError.outcomeUnknown
+    }
     return try await sheet(of: TableListing(key))
   }
 

@@ -35,9 +35,13 @@ struct Transactions: AsyncParsableCommand {
       abstract: "Abort a transaction.")
 
     @Argument(help: "Its id.") var txn: UInt64
+    @Flag(help: "Also if a restore may have lost its commit; ask its shards first.")
+    var force = false
     @OptionGroup var connection: Connection
 
-    func run() async throws { try await connection.run { try await $0.abort(TxnID(txn)) } }
+    func run() async throws {
+      try await connection.run { try await $0.abort(TxnID(txn), force: force) }
+    }
   }
 
   struct Forget: AsyncParsableCommand {

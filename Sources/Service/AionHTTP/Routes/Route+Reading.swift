@@ -25,7 +25,7 @@ extension Route {
   /// One record, or 404.
   private static func one<Key: Sendable, Record>(
     _ path: String, _ name: String, _ key: (String, Form<Key>), _ form: Form<Found<Record>>,
-    find: @escaping @Sendable (ClusterSnapshot, Key) -> Record?
+    find: @escaping @Sendable (ClusterSnapshot, Key) throws -> Record?
   ) -> Route {
     Route(.GET, "\(path)/{\(key.0)}", "get\(name)", "Read a \(name.lowercased()).", answer: form) {
       fields in
@@ -33,7 +33,7 @@ extension Route {
       let freshness = try fields.freshness()
       return { call in
         let state = try await call.state(freshness)
-        guard let record = find(state, wanted) else {
+        guard let record = try find(state, wanted) else {
           throw Problem.missing("such \(name.lowercased())")
         }
         return Found(record: record, state: state)
@@ -102,7 +102,7 @@ extension Route {
         }
       }
     },
-    one("/transactions", "Transaction", ("txn", .id), .transaction) { $0.record($1) },
+    one("/transactions", "Transaction", ("txn", .id), .transaction) { try $0.certainRecord($1) },
   ]
 
   private static let placement: [Route] = [

@@ -100,11 +100,13 @@ extension Route {
       let version: CatalogVersion? = try fields.take("expectedCatalogVersion", .id)
       let epoch: PlacementEpoch? = try fields.take("expectedPlacementEpoch", .id)
       let cause = try fields.take("cause", .text, "The log keeps it.")
+      let acceptsLoss = try fields.take("acceptLoss", .flag, "Allow a loss of rows.") == true
       return { call in
         var batch = CommandBatch(
           call.once.map { [.applyOnce(key: $0.key, fingerprint: $0.fingerprint)] } ?? [],
           expecting: version, placementEpoch: epoch)
         batch.origin = cause.map { ChangeOrigin(cause: $0) }
+        batch.acceptsLoss = acceptsLoss
         var drafted = DraftBatch(batch)
         for draft in drafts { try await draft(call, &drafted) }
         if let keys = call.client.keys {
@@ -129,7 +131,7 @@ extension Route {
 }
 
 extension Call {
-  /// Released calls must succeed, so even a mistake is only a warning.
+  /// The control plane refuses a loss. Anything else is only a warning here, even a mistake.
   fileprivate func cautions(about batch: CommandBatch) async -> [String] {
     let commands = batch.commands.filter(\.needsReview)
     guard !commands.isEmpty else { return [] }

@@ -67,6 +67,7 @@ extension Review: WireMessage {
       writer.message(1) { fields in
         fields.varint(1, UInt32(finding.severity.rawValue))
         fields.string(2, finding.text)
+        fields.bool(4, finding.isLoss)
         guard let refusal = finding.refusal else { return }
         fields.message(3) { refusal.encode(into: &$0, inWords: true) }
       }
@@ -83,7 +84,8 @@ extension Review: WireMessage {
         findings.append(Finding(mistake: try ClusterError(from: &refusal)))
       } else {
         let severity = Severity(rawValue: UInt8(clamping: try finding.number(1))) ?? .risk
-        findings.append(Finding(severity, try finding.text(2)))
+        let isLoss = try finding.number(4) != 0
+        findings.append(Finding(severity, try finding.text(2), isLoss: isLoss))
       }
     }
     for key in try fields.messages(2) { endangered.append(try ShardKey(MessageFields(key))) }

@@ -93,7 +93,7 @@ extension ClusterSnapshot {
       answer.leaders = [try resolveWriteShard(of: table, key: key)]
     case .leader(let reference): answer.leaders = list(try leader(of: reference))
     case .lease(let reference): answer.leases = list(try currentLease(of: reference))
-    case .transaction(let id): answer.transactions = list(record(id))
+    case .transaction(let id): answer.transactions = list(try certainRecord(id))
     case .transactions: answer.transactions = transactions()
     case .undecided: answer.transactions = undecided()
     }

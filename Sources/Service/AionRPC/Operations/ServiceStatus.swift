@@ -111,6 +111,9 @@ public struct ServiceStatus: Hashable, Sendable, Codable {
   public var postgres: Primary?
   /// The setting that keeps this member from maintaining shards by itself; nil if there is none.
   package var maintenanceOff: String?
+  /// Whether it adds and replaces voters of granted and reported shards all the same.
+  /// Optional, so that a coded status without this key decodes.
+  package var onlyKeepsVoters: Bool?
   package var isMaintenancePaused = false
   /// The settings of placement in which other members differ, in words; nil if there are none.
   package var differingSettings: String?

@@ -40,12 +40,13 @@ final class NodeWatch: Sendable {
     // Only PostgreSQL can make a standby take writes.
     settings.rules.keepsUnreportedLeaders = standbys != nil
     settings.rules.passInterval = configuration.maintenanceInterval
-    settings.rules.maintenanceOff =
-      [
-        (sharding.isEnabled, ShardingKey.enabled.fileName),
-        (sharding.autoRebalance, ShardingKey.autoRebalance.fileName),
-        (configuration.maintenanceInterval != nil, "maintenance.interval"),
-      ].first { !$0.0 }?.1
+    let off = [
+      (sharding.enabled != false, ShardingKey.enabled.fileName),
+      (sharding.autoRebalance, ShardingKey.autoRebalance.fileName),
+      (configuration.maintenanceInterval != nil, "maintenance.interval"),
+    ].first { !$0.0 }?.1
+    settings.rules.maintenanceOff = off ?? (sharding.isEnabled ? nil : ShardingKey.enabled.fileName)
+    settings.rules.onlyKeepsVoters = off == nil && !sharding.isEnabled
     self.settings = settings
     self.logger = logger
     absences = Mutex(Absences(longestLook: settings.longestLook))
@@ -54,9 +55,18 @@ final class NodeWatch: Sendable {
 
   /// As `MaintenanceRules.maintenanceOff`.
   var maintenanceOff: String? { settings.rules.maintenanceOff }
+  /// As `MaintenanceRules.onlyKeepsVoters`.
+  var onlyKeepsVoters: Bool { settings.rules.onlyKeepsVoters }
 
   /// Supervises also while no request comes, until the task is cancelled.
   func run(on switchboard: Switchboard) async {
+    if onlyKeepsVoters {
+      logger.info(
+        "maintenance only adds and replaces voters of granted and reported shards",
+        metadata: [
+          "reason": "\(ShardingKey.enabled.fileName) is not set; true runs all of it, false none"
+        ])
+    }
     while (try? await Task.sleep(for: settings.lookInterval)) != nil {
       if let catalog = switchboard.plane?.snapshot() {
         let isLed = switchboard.leadership.leader != nil

@@ -58,7 +58,8 @@ final class ReplicationRecord: Sendable {
     return totals(of: snapshot, by: observer)
       .drains(
         in: snapshot, configuration: sharding, maintains: watch.maintenanceOff == nil,
-        needsAgents: watch.standbys == nil, withoutPositions: observer.nodesWithoutPositions,
+        onlyKeepsVoters: watch.onlyKeepsVoters, needsAgents: watch.standbys == nil,
+        withoutPositions: observer.nodesWithoutPositions,
         stalled: observer.stalledDrains, withoutRoom: observer.shardsWithoutRoom(in: snapshot))
   }
 }

@@ -50,7 +50,12 @@ extension ReplicaService {
 
   /// Why this leader moves no replica by itself.
   private func halts(in state: ClusterSnapshot) -> [String] {
-    let off = switchboard.watch.maintenanceOff.map { ["\($0) is off, so nothing moves by itself"] }
+    let exception =
+      switchboard.watch.onlyKeepsVoters
+      ? ", except that voters of granted and reported shards are added and replaced" : ""
+    let off = switchboard.watch.maintenanceOff.map {
+      ["\($0) is off, so nothing moves by itself\(exception)"]
+    }
     let paused = "maintenance is paused until aionctl maintenance resume"
     return (off ?? []) + (state.isMaintenancePaused ? [paused] : [])
   }

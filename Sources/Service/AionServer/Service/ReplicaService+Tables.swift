@@ -78,10 +78,11 @@ extension ReplicaService {
       let shard = state.shard(ShardKey(table: table.key, shard: 0)),
       shard.voters.count < wanted
     else { return nil }
+    let off = switchboard.watch.onlyKeepsVoters ? nil : switchboard.watch.maintenanceOff
     let remedy =
       shard.placements.count >= wanted
       ? "it gains the others when their nodes return"
-      : "start more nodes" + (switchboard.watch.maintenanceOff.map { ", and set \($0)" } ?? "")
+      : "start more nodes" + (off.map { ", and set \($0)" } ?? "")
     let lack = hasFullNodes ? "are live and have room" : "are live"
     return "has \(shard.voters.count) of \(wanted) voters, because too few nodes \(lack); \(remedy)"
   }

@@ -145,6 +145,7 @@ struct ReplicaService: ControlPlaneService, FeedService, PinningService {
     status.unfitNodes = await unfitNodes(in: plane.snapshot())
     status.isMaintenancePaused = plane.snapshot().isMaintenancePaused
     status.maintenanceOff = switchboard.watch.maintenanceOff
+    if switchboard.watch.onlyKeepsVoters { status.onlyKeepsVoters = true }
     status.differingSettings = switchboard.differingSettings
     status.accessWarnings = switchboard.warnings
     status.lastBackup = switchboard.backups.last

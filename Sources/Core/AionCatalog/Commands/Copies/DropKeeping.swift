@@ -12,7 +12,7 @@ struct DropKeeping: CatalogCommand {
 
   var levels: CommandLevels { .since(.keepsCopies) }
   var proposer: Proposer { .clientOnceConfirmed }
-  var hazards: [Hazard] { [] }
+  var hazards: [Hazard] { target.table == nil ? [.shadowedTables(in: target.database)] : [] }
   var subjects: CommandSubjects {
     .init(replicas: target.table.map { .removedTable($0) } ?? .removedDatabase(target.database))
   }
@@ -61,11 +61,7 @@ struct DropKeeping: CatalogCommand {
 extension ClusterState {
   fileprivate mutating func keep(_ database: DatabaseDescriptor, until: WallTime?) {
     let id = database.id
-    // Shards without a table record may have taken the id of a kept table.
-    for table in snapshot.keptObjects().compactMap(\.table)
-    where table.key.database == id && !snapshot.run(of: table.key).isEmpty {
-      purgeKept(.table(table.key))
-    }
+    for table in snapshot.shadowedTables(in: id) { purgeKept(.table(table.key)) }
     let policy = snapshot.attachedPolicy(of: .database(id))
     put(KeptRecord(content: .database(database, policy: policy), dropped: index, until: until))
     for table in snapshot.tables(in: id) { put(KeptRecord(content: .table(table), dropped: index)) }
@@ -73,6 +69,15 @@ extension ClusterState {
       put(KeptRecord(content: .metadata(stored.record), dropped: index))
     }
     keep(ShardDescriptor.run(in: id, of: snapshot))
+  }
+}
+
+extension ClusterSnapshot {
+  /// The kept tables whose ids shards without a table record have taken.
+  func shadowedTables(in database: DatabaseID) -> [TableDescriptor] {
+    keptObjects().compactMap(\.table).filter {
+      $0.key.database == database && !run(of: $0.key).isEmpty
+    }
   }
 }
 

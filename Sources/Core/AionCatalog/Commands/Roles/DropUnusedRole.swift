@@ -22,12 +22,18 @@ struct DropUnusedRole: CatalogCommand {
   }
 
   func apply(to state: inout ClusterState) throws(ClusterError) -> CommandOutcome {
-    if let role = state.snapshot.role(named: drop.name),
-      let owned = state.snapshot.databases().first(where: { FoldedName($0.owner) == role.key })
+    try state.requireNoDatabase(ownedBy: drop.name)
+    return try drop.apply(to: &state)
+  }
+}
+
+extension ClusterState {
+  func requireNoDatabase(ownedBy name: String) throws(ClusterError) {
+    if let role = snapshot.role(named: name),
+      let owned = snapshot.databases().first(where: { FoldedName($0.owner) == role.key })
     {
       throw Refusals.roleOwnsDatabase((role.name, owned.name))
     }
-    return try drop.apply(to: &state)
   }
 }
 

@@ -1,0 +1,68 @@
+public import AionModel
+
+// A backup has a transaction as it was then. The replaced group may have committed it afterwards,
+// and some shards may have shown its writes. To abort it, or to say that it has no record, would
+// make the other shards discard theirs.
+
+extension ClusterSnapshot {
+  /// Whether the transaction may have a decision in a log that this state does not come from.
+  package func mayHaveLostDecision(of txn: TxnID) -> Bool {
+    txn.rawValue < startOfRestoredLog || cluster.isBehindHosts
+  }
+
+  /// Whether it is undecided here, and yet may have committed writes.
+  func mayHaveCommitted(_ txn: TxnID) -> Bool {
+    guard mayHaveLostDecision(of: txn), let record = record(txn), record.decision == nil else {
+      return false
+    }
+    return if case .readOnlyMultiShard = record.scope { false } else { true }
+  }
+
+  /// As `record`, for a caller that takes a missing record for an abort.
+  ///
+  /// - Throws: `Refusals.transactionInDoubt` if a restore may have lost the record.
+  package func certainRecord(_ txn: TxnID) throws(ClusterError) -> TxnRecord? {
+    if let record = record(txn) { return record }
+    guard !mayHaveLostDecision(of: txn) else { throw Refusals.transactionInDoubt(txn) }
+    return nil
+  }
+
+  /// The index at which the last restore has begun this log; 0 if there was none.
+  ///
+  /// No record has it. But `refounded` sets three counters to it, and it is a multiple of 2^20. So
+  /// the lowest counter shows it, until each of them has counted a million.
+  private var startOfRestoredLog: UInt64 {
+    var lowest = min(lastTxnID.rawValue, lastSessionID.rawValue)
+    guard LogIndex(lowest).isOfRestoredLog else { return 0 }
+    // Below feature level 2 there is no counter of tables.
+    if case let tables = cluster.lastTableID.rawValue, LogIndex(tables).isOfRestoredLog {
+      lowest = min(lowest, tables)
+    }
+    return (lowest >> 20) << 20
+  }
+}
+
+extension Refusals {
+  /// The transaction may have committed after the backup from which the control plane was restored.
+  public static let transactionInDoubt = NamedRefusal("ZA141") { (txn: TxnID) in
+    "transaction \(txn) may have committed, because the control plane was restored or rolled back "
+      + "since it began; ask its shards. If one has committed it, commit it on all. If none has, "
+      + "abort it by force: aionctl txns abort --force, acceptLoss over HTTP, or abort(_:force:)"
+  }
+}
+
+extension TxnCoordinator where Self: CommandProposer {
+  /// Aborts a transaction.
+  ///
+  /// - Parameter force: Whether to abort it even if a restore may have lost its commit. Ask its
+  ///   shards first.
+  /// - Throws: `unknownTransaction`, `alreadyDecided`, `Refusals.transactionInDoubt`.
+  @discardableResult
+  public func abort(_ txn: TxnID, force: Bool) async throws(ClusterError) -> SnapshotTimestamp {
+    let outcomes = try await propose(.decideTxn(txn, .abort), acceptingLoss: force).outcomes
+    guard case .decided(let timestamp)? = outcomes.first else {
+      preconditionFailure("an abort answered \(outcomes)")
+    }
+    return timestamp
+  }
+}

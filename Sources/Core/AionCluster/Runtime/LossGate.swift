@@ -1,0 +1,83 @@
+import AionCatalog
+import AionModel
+import AionNode
+import Synchronization
+
+/// The way into the log for a batch that `concernsLosses`.
+///
+/// A check of the applied state alone would have a gap. Suppose that the drop of a table is on its
+/// way to the disk, and an engine makes sure that the table with this id exists. The creation looks
+/// harmless, and then purges the dropped table. So the gate remembers the batches that it has let
+/// through until they are answered, and checks and queues each batch in one step.
+final class LossGate: Sendable {
+  private struct Admitted {
+    let batch: CommandBatch
+    /// Not the caller, who may stop waiting before the batch is applied.
+    let end = Waiter<Void>()
+  }
+
+  private let catalog: SharedCatalog
+  private let queue: MemberQueue
+  /// In the order of the queue.
+  private let underWay = Mutex<[Admitted]>([])
+
+  init(of catalog: SharedCatalog, before queue: MemberQueue) {
+    self.catalog = catalog
+    self.queue = queue
+  }
+
+  @inline(__always)
+  func isFor(_ batch: CommandBatch) -> Bool {
+    batch.concernsLosses { txn in catalog.read { $0.mayHaveLostDecision(of: txn) } }
+  }
+
+  /// As `MemberQueue.propose`.
+  @inline(never)
+  func propose(
+    _ batch: CommandBatch, unsettled: UnsettledWrites
+  ) async throws(ClusterError) -> Applied {
+    if Task.isCancelled { throw .cancelled }
+    let caller = try admit(batch)
+    do throws(ClusterError) { return try await caller.wait() } catch {
+      if error == .cancelled, let ticket = unsettled.add(batch) {
+        caller.whenAnswered { unsettled.remove(ticket) }
+      }
+      throw error
+    }
+  }
+
+  /// Queues the batch, unless `checkForLosses` refuses it.
+  func admit(_ batch: CommandBatch) throws(ClusterError) -> Waiter<Applied> {
+    guard !queue.isClosed else { throw .closed }
+    let (submission, caller) = (Submission(batch), Waiter<Applied>())
+    try underWay.withLock { underWay throws(ClusterError) in
+      // Before the state is read, so that a batch is in at least one of the two.
+      underWay.removeAll(where: \.end.isAnswered)
+      try check(batch, after: underWay.map(\.batch))
+      let admitted = Admitted(batch: batch)
+      let answer = Waiter<Applied> { [end = admitted.end] outcome in
+        end.resume(.success(()))
+        caller.resume(outcome)
+      }
+      try queue.propose(submission, from: answer)
+      // A new table leaves nothing that a later batch could destroy, and is costly to rehearse.
+      if !batch.onlyCreatesTables { underWay.append(admitted) }
+    }
+    return caller
+  }
+
+  /// The earlier batches may yet be refused, so it must be safe both with and without them.
+  private func check(_ batch: CommandBatch, after earlier: [CommandBatch]) throws(ClusterError) {
+    var state = ClusterState(catalog.snapshot)
+    try batch.checkForLosses(in: state.snapshot)
+    guard !earlier.isEmpty, !batch.acceptsLoss else { return }
+    for other in earlier { state.rehearse(other) }
+    try batch.checkForLosses(in: state.snapshot)
+  }
+}
+
+extension CommandBatch {
+  fileprivate var onlyCreatesTables: Bool {
+    commands.allSatisfy { if case .createTable = $0 { true } else { false } }
+  }
+}
