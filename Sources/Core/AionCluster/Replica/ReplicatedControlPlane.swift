@@ -173,11 +173,13 @@ extension ReplicatedControlPlane {
   @inline(never)
   private func proposeThroughGates(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
     if needsVetting(batch) { try await gate()?.vet(batch) }
-    guard losses.isFor(batch) else { return try await proposeAsSupervisor(batch) }
+    let keepsPassword = mayRemovePassword(batch) && gate()?.keepsLastPassword == true
+    guard keepsPassword || losses.isFor(batch) else { return try await proposeAsSupervisor(batch) }
     let start = ContinuousClock.now
     // A new leader may not have applied the last entries of the former one yet.
     try await confirmRead()
-    let applied = try await losses.propose(batch, unsettled: unsettled)
+    let applied = try await losses.propose(
+      batch, keepingLastPassword: keepsPassword, unsettled: unsettled)
     commits.add(.now - start)
     return applied
   }
@@ -190,7 +192,11 @@ extension ReplicatedControlPlane {
   }
 
   package func meetsGate(_ batch: CommandBatch) -> Bool {
-    losses.isFor(batch) || needsVetting(batch)
+    losses.isFor(batch) || needsVetting(batch) || mayRemovePassword(batch)
+  }
+
+  private func mayRemovePassword(_ batch: CommandBatch) -> Bool {
+    batch.mayRemovePassword { name in catalog.read { $0.role(named: name)?.passwordHash != nil } }
   }
 
   private func needsVetting(_ batch: CommandBatch) -> Bool {
@@ -207,7 +213,7 @@ extension ReplicatedControlPlane {
   }
 
   /// Does the same as `propose(_:)`, with a callback, for callers without a task. It is not for a
-  /// batch that `meetsGate`, `mayRemovePassword` or `opensSession`.
+  /// batch that `meetsGate` or `opensSession`.
   ///
   /// - Parameter done: Called once, on this thread or on the member's. It must return soon.
   package func propose(

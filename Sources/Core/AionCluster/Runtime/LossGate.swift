@@ -3,7 +3,7 @@ import AionModel
 import AionNode
 import Synchronization
 
-/// The way into the log for a batch that `concernsLosses`.
+/// The way into the log for a batch that `concernsLosses`, or `mayRemovePassword`.
 ///
 /// A check of the applied state alone would have a gap. Suppose that the drop of a table is on its
 /// way to the disk, and an engine makes sure that the table with this id exists. The creation looks
@@ -34,10 +34,10 @@ final class LossGate: Sendable {
   /// As `MemberQueue.propose`.
   @inline(never)
   func propose(
-    _ batch: CommandBatch, unsettled: UnsettledWrites
+    _ batch: CommandBatch, keepingLastPassword: Bool = false, unsettled: UnsettledWrites
   ) async throws(ClusterError) -> Applied {
     if Task.isCancelled { throw .cancelled }
-    let caller = try admit(batch)
+    let caller = try admit(batch, keepingLastPassword: keepingLastPassword)
     do throws(ClusterError) { return try await caller.wait() } catch {
       if error == .cancelled, let ticket = unsettled.add(batch) {
         caller.whenAnswered { unsettled.remove(ticket) }
@@ -46,14 +46,19 @@ final class LossGate: Sendable {
     }
   }
 
-  /// Queues the batch, unless `checkForLosses` refuses it.
-  func admit(_ batch: CommandBatch) throws(ClusterError) -> Waiter<Applied> {
+  /// Queues the batch, unless a check refuses it.
+  func admit(
+    _ batch: CommandBatch, keepingLastPassword: Bool = false
+  ) throws(ClusterError) -> Waiter<Applied> {
     guard !queue.isClosed else { throw .closed }
     let (submission, caller) = (Submission(batch), Waiter<Applied>())
     try underWay.withLock { underWay throws(ClusterError) in
       // Before the state is read, so that a batch is in at least one of the two.
       underWay.removeAll(where: \.end.isAnswered)
-      try check(batch, after: underWay.map(\.batch))
+      try inEachState(after: underWay.map(\.batch)) { state throws(ClusterError) in
+        try batch.checkForLosses(in: state)
+        if keepingLastPassword { try batch.checkForLastPassword(in: state) }
+      }
       let admitted = Admitted(batch: batch)
       let answer = Waiter<Applied> { [end = admitted.end] outcome in
         end.resume(.success(()))
@@ -66,13 +71,15 @@ final class LossGate: Sendable {
     return caller
   }
 
-  /// The earlier batches may yet be refused, so it must be safe both with and without them.
-  private func check(_ batch: CommandBatch, after earlier: [CommandBatch]) throws(ClusterError) {
+  /// The earlier batches may yet be refused, so a batch must be safe both with and without them.
+  private func inEachState(
+    after earlier: [CommandBatch], _ check: (ClusterSnapshot) throws(ClusterError) -> Void
+  ) throws(ClusterError) {
     var state = ClusterState(catalog.snapshot)
-    try batch.checkForLosses(in: state.snapshot)
-    guard !earlier.isEmpty, !batch.acceptsLoss else { return }
+    try check(state.snapshot)
+    guard !earlier.isEmpty else { return }
     for other in earlier { state.rehearse(other) }
-    try batch.checkForLosses(in: state.snapshot)
+    try check(state.snapshot)
   }
 }
 

@@ -21,7 +21,6 @@ final class Switchboard: Host, FoundedHost, ReplicaDelegate {
   let watch: NodeWatch
   let peerSettings: PeerSettings
   let reloads = ReloadRecord()
-  let passwords = PasswordKeeper()
   let pulse = ReadPulse()
   let pins = PinnedStates()
   let memberStatuses: MemberStatuses

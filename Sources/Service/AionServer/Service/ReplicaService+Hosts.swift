@@ -108,6 +108,8 @@ extension Switchboard: WriteGate {
   func vet(_ batch: CommandBatch) async throws(ClusterError) {
     _ = try await watch.runtime(of: leading()).ask(.vet(batch))
   }
+
+  var keepsLastPassword: Bool { endpoint.map { $0.keys.policy.localClients != nil } ?? true }
 }
 
 extension MemberServer {

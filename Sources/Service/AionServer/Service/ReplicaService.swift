@@ -48,7 +48,6 @@ struct ReplicaService: ControlPlaneService, FeedService, PinningService {
     guard let plane = switchboard.planeForWrites, !batch.hasUnplacedTables, !batch.hasUntimedDrops,
       !batch.opensSession, !plane.meetsGate(batch), (try? batch.checkForHosts(by: plane)) != nil
     else { return false }
-    if plane.mayRemovePassword(batch) { return false }
     plane.propose(batch) { outcome in
       done(outcome.mapError { $0 == .closed ? .nobodyLeads : $0 })
     }
