@@ -14,8 +14,8 @@ public struct CatalogBackup: Sendable {
   /// Whether no leader has confirmed the state, so that it may lack acknowledged writes. Releases
   /// before 0.3.0 do not record it.
   public var isUnconfirmed = false
-  /// False for a file of `snapshot().encoded()` or of release 0.1.0. Such a file has no digest, so
-  /// it may decode although it is corrupt or cut short.
+  /// False for a file of an earlier release that has no digest. Such a file may decode although it
+  /// is corrupt or cut short.
   public private(set) var isChecked = true
 
   package static let uncheckedWords =

@@ -55,8 +55,8 @@ extension StateRecord {
 }
 
 extension ClusterSnapshot {
-  /// The complete state as one `aion.v1.SnapshotFile`.
-  public func encoded() -> [UInt8] {
+  /// The complete state as one `aion.v1.SnapshotFile`. It has no checksum, so it is no backup.
+  package func encoded() -> [UInt8] {
     var writer = WireWriter()
     var encoder = SnapshotEncoder(self)
     _ = encoder.fill(&writer, upTo: .max)

@@ -9,8 +9,7 @@ extension DurableControlPlane {
   /// version, an epoch or an ID that the old one may have used after the backup.
   ///
   /// - Parameter source: A file from `backup(to:)` or `aionctl snapshot save`, a data directory, or
-  ///   a snapshot out of one. It is not changed. A file from `snapshot().encoded()` is taken too,
-  ///   but has no checksum, as the report's `doubts` then say.
+  ///   a snapshot out of one. It is not changed.
   /// - Throws: The reason why the backup cannot be read or the directory cannot be written. The
   ///   directory still counts as empty then, so you can try again.
   @discardableResult
