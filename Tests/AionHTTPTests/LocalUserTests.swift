@@ -110,6 +110,23 @@ struct LocalUserTests {
     await server.close()
   }
 
+  @Test("A member that joins sends its token to no stranger's process")
+  func joining() async throws {
+    let members = try LoopbackMembers()
+    defer { members.remove() }
+    let addresses = try members.addresses()
+    let aiond = try startMember(in: members, as: 1, ["--listen", "\(addresses[1])"])
+    defer { aiond.signal(SIGKILL) }
+    #expect(try await roles(at: addresses[1], as: 0).hasPrefix("["))
+    let fault = await #expect(throws: ServerFault.self) {
+      try await members.start("a", at: addresses[0], .joining([addresses[1]])) {
+        $0.policy.tokens = [AccessToken("secret", role: .admin)]
+        $0.joinTimeout = .milliseconds(100)
+      }.close()
+    }
+    #expect("\(try #require(fault))".contains("not taken for a member"))
+  }
+
   /// Its group is that of `nobody`.
   private func startMember(
     in members: LoopbackMembers, as user: Int, _ options: [String]

@@ -103,7 +103,7 @@ extension Switchboard {
     remote.cluster = cluster
     remote.limits = configuration.limits
     remote.notice = { logger.notice("\($0)") }
-    remote.credentials = { [relay] in (relay.credentials.security, relay.credentials.token) }
+    remote.credentials = { [relay] in relay.credentials }
     return RemoteControlPlane(remote)
   }
 }

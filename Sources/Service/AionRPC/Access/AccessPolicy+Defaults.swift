@@ -13,10 +13,15 @@ extension AccessPolicy {
       if !chosen.isAnonymousRoleSet { policy.anonymousRole = .admin }
     case .plaintext(beyondLoopback: false):
       policy.localClients = localTrust(under: security)
-      // A member can write anything, so a lower role for anonymous clients must not open this door.
-      policy.checksUsersOfMembers = anonymousRole != .admin
     }
+    policy.checksUsersOfMembers = checksUsersOfMembers(under: security)
     return policy
+  }
+
+  /// A member can write anything, so a lower role for anonymous clients must not open this door.
+  func checksUsersOfMembers(under security: TransportSecurity) -> Bool {
+    guard case .plaintext(beyondLoopback: false) = security else { return false }
+    return anonymousRole != .admin
   }
 
   /// The users that are admins without a credential; nil if `anonymousRole` decides instead.

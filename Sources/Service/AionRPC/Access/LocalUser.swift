@@ -44,6 +44,13 @@ package enum LocalUser: Hashable, Sendable {
     #endif
   }
 
+  /// A connection has no owner until it is accepted, so its caller asks for the listener's.
+  init(listeningAt address: SocketAddress?) {
+    var nowhere = address
+    nowhere?.port = 0
+    self.init(at: address, connectedTo: nowhere)
+  }
+
   /// The name of this process's user, or its number.
   static var ownName: String { account(of: geteuid())?.name ?? "\(geteuid())" }
 

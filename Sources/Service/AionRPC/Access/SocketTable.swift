@@ -32,7 +32,8 @@
       return answer.load(UInt16.self, at: 4) == endOfList && answer.load(Int32.self, at: 16) == 0
     }()
 
-    /// The user that has opened the socket at `own`, which is connected to `other`.
+    /// The user that has opened the socket at `own`, which is connected to `other`; or which
+    /// listens, if the port of `other` is 0.
     ///
     /// - Returns: nil if no process of this machine has such a socket.
     static func owner(ofSocketAt own: SocketAddress, connectedTo other: SocketAddress) -> uid_t? {

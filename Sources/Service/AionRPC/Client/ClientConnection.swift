@@ -45,14 +45,26 @@ public final class ClientConnection: Sendable {
   ) async throws(ConnectionEnd) -> ClientConnection {
     try await open(
       to: address, isOwnProcess: false, cluster: cluster, addressee: addressee, as: name,
-      token: token, security: security, limits: limits)
+      token: token, security: security, checksUser: false, limits: limits)
+  }
+
+  /// The same for a member that calls another.
+  package static func open(
+    to address: Address, cluster: ClusterID?, addressee: Addressee? = nil, as name: String,
+    showing credentials: MemberCredentials, limits: ConnectionLimits
+  ) async throws(ConnectionEnd) -> ClientConnection {
+    try await open(
+      to: address, isOwnProcess: false, cluster: cluster, addressee: addressee, as: name,
+      token: credentials.token, security: credentials.security, checksUser: credentials.checksUser,
+      limits: limits)
   }
 
   /// - Parameter isOwnProcess: Whether this process listens at the address. Its certificate is
   ///   then verified, but need not name that address.
   static func open(
     to address: Address, isOwnProcess: Bool, cluster: ClusterID?, addressee: Addressee?,
-    as name: String, token: String?, security: TransportSecurity, limits: ConnectionLimits
+    as name: String, token: String?, security: TransportSecurity, checksUser: Bool,
+    limits: ConnectionLimits
   ) async throws(ConnectionEnd) -> ClientConnection {
     if token != nil, case .plaintext(beyondLoopback: false) = security, !address.isLoopback {
       throw .tls(
@@ -74,7 +86,9 @@ public final class ClientConnection: Sendable {
     let outcome = await withCheckedContinuation { continuation in
       let opening = Opening(continuation, showing: dialer.shown)
       dialer.dial(address, outbox: limits.clientOutbox, on: loop) { [revoked = dialer.revoked] in
-        CallerConversation(hello, revoked: revoked) { outcome in opening.settle(outcome, on: loop) }
+        CallerConversation(hello, revoked: revoked, checksUser: checksUser && address.isLoopback) {
+          opening.settle($0, on: loop)
+        }
       }.whenFailure { opening.fail(ConnectionEnd($0)) }
     }
     return try outcome.get()

@@ -14,25 +14,32 @@ final class CallerConversation: Conversation {
 
   private let hello: Hello
   private let revoked: RevocationList
-  private let policy: AccessPolicy?
+  private let checksUser: Bool
   private let settle: (Outcome) -> (any Conversation)?
   private var timeout: Scheduled<Void>?
 
   /// - Parameters:
   ///   - revoked: The revoked certificates.
-  ///   - policy: Says which users of this machine may run the member that answers; nil: any.
+  ///   - checksUser: Whether only a user of this machine that may run a member gets the hello.
   ///   - settle: Called once, on the connection's event loop.
   init(
-    _ hello: Hello, revoked: RevocationList, policy: AccessPolicy? = nil,
+    _ hello: Hello, revoked: RevocationList, checksUser: Bool,
     settle: @escaping (Outcome) -> (any Conversation)?
   ) {
     self.hello = hello
     self.revoked = revoked
-    self.policy = policy
+    self.checksUser = checksUser
     self.settle = settle
   }
 
   func began(on connection: Connection) {
+    // Any user can take the port of a member that is down, and would get a token or the log.
+    if checksUser, case let user = LocalUser(listeningAt: connection.channel.remoteAddress),
+      !LocalTrust.group.includes(user)
+    {
+      let objection = LocalTrust.group.objection(to: user)
+      return connection.close(because: .network("it is not taken for a member: \(objection)"))
+    }
     _ = connection.outbox.send(Frame(.hello, payload: hello.encoded()))
     // The handshake of TLS comes first, and has as much time.
     let pipeline = connection.channel.pipeline.syncOperations
@@ -49,10 +56,6 @@ final class CallerConversation: Conversation {
       let welcome = try Welcome(in: frame)
       if let doubt = doubt(about: welcome.host, on: connection) {
         return connection.close(because: .tls(doubt))
-      }
-      let end = OtherEnd(of: connection.channel)
-      if let objection = policy?.objection(toMemberOf: end.user) {
-        return connection.close(because: .network("it is not taken for a member: \(objection)"))
       }
       if let next = settle(.admitted(welcome, connection)) {
         connection.converse(next)

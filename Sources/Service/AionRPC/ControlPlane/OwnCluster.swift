@@ -286,15 +286,15 @@ extension OwnCluster {
   }
 
   private func greet(_ address: Address, as cluster: ClusterID?) async -> ReplicaDirectory.Opened {
-    let (security, token) =
-      configuration.credentials?() ?? (configuration.security, configuration.token)
+    let ofMember = configuration.credentials?()
     let local = configuration.ownMember.flatMap { $0.advertised == address ? $0.local : nil }
     do throws(ConnectionEnd) {
       return .success(
         try await ClientConnection.open(
           to: local ?? address, isOwnProcess: local != nil, cluster: cluster, addressee: nil,
-          as: configuration.name, token: token,
-          security: security, limits: configuration.limits))
+          as: configuration.name, token: ofMember.map(\.token) ?? configuration.token,
+          security: ofMember?.security ?? configuration.security,
+          checksUser: ofMember?.checksUser == true, limits: configuration.limits))
     } catch {
       return .failure(error)
     }

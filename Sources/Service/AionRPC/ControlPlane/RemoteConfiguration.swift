@@ -38,7 +38,7 @@ public struct RemoteConfiguration: Sendable {
   /// this machine reaches it. A machine often cannot reach its own public address.
   package var ownMember: (advertised: Address, local: Address)?
   /// Replaces `security` and `token` for each new connection.
-  package var credentials: (@Sendable () -> (security: TransportSecurity, token: String?))?
+  package var credentials: (@Sendable () -> MemberCredentials)?
   /// Gets the result of each write.
   package var applied: (@Sendable (Applied) -> Void)?
   /// The limits of each connection.

@@ -160,10 +160,9 @@ extension PeerLink {
     let dialer = Dialer(limits: limits, keys: keys)
     dialer.dial(address, outbox: terms.limits.peerOutbox, on: loop) {
       [self, hello, revoked = dialer.revoked] in
-      // Any user can take the port of a member that is down, and would be sent the log.
-      CallerConversation(hello, revoked: revoked, policy: address.isLoopback ? keys.policy : nil) {
-        self.settle($0, by: keys.authorities)
-      }
+      CallerConversation(
+        hello, revoked: revoked, checksUser: address.isLoopback && keys.policy.checksUsersOfMembers
+      ) { self.settle($0, by: keys.authorities) }
     }.whenFailure { [self] error in ended(ConnectionEnd(error)) }
   }
 

@@ -19,9 +19,10 @@ extension ServerConfiguration {
       "this system cannot say which user calls, so every user of this machine is an admin")
   }
 
-  /// The token to join with. Without TLS, the members of a group have an admin's token in common.
-  var tokenForJoining: String? {
-    guard case .plaintext = security else { return joinToken }
-    return joinToken ?? policy.adminToken
+  /// Without a `joinToken`, those for relaying: the members of a group have them in common.
+  var credentialsForJoining: MemberCredentials {
+    var credentials = MemberCredentials(security, policy, joinToken: nil)
+    if let joinToken { credentials.token = joinToken }
+    return credentials
   }
 }

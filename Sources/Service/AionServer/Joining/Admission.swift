@@ -28,8 +28,8 @@ struct Admission: Sendable {
     logger: Logger
   ) async throws(ServerFault) -> Admission {
     let call = JoinCall(
-      security: configuration.security, limits: configuration.limits,
-      name: configuration.name.name, token: configuration.tokenForJoining)
+      credentials: configuration.credentialsForJoining, limits: configuration.limits,
+      name: configuration.name.name)
     let request = JoinRequest(name: configuration.name.name, address: "\(own)")
     let deadline = ContinuousClock.now + configuration.joinTimeout
     var complaint = "no address was given"

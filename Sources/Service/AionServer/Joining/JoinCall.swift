@@ -4,10 +4,9 @@ import AionRPC
 /// Asks the leader of a group for admission. Starts with the known addresses, and follows
 /// redirects.
 struct JoinCall {
-  let security: TransportSecurity
+  let credentials: MemberCredentials
   let limits: ConnectionLimits
   let name: String
-  let token: String?
 
   /// The final answer.
   struct Outcome {
@@ -33,7 +32,7 @@ struct JoinCall {
       guard asked.insert(address).inserted, asked.count <= 16 else { continue }
       do {
         let connection = try await ClientConnection.open(
-          to: address, cluster: cluster, as: name, token: token, security: security, limits: limits)
+          to: address, cluster: cluster, as: name, showing: credentials, limits: limits)
         cluster = connection.welcome.cluster
         defer { connection.close() }
         let response = try await answer(to: request, over: connection)

@@ -45,11 +45,10 @@ struct PeerSearch {
   }
 
   private func ask(at address: Address) async {
-    let credentials = switchboard.relay.credentials
     do {
       let connection = try await ClientConnection.open(
         to: address, cluster: switchboard.cluster, as: switchboard.identity.name,
-        token: credentials.token, security: credentials.security, limits: limits)
+        showing: switchboard.relay.credentials, limits: limits)
       defer { connection.close() }
       guard case .replica(let peer) = connection.welcome.host else { return }
       switchboard.found(peer, at: address)

@@ -9,7 +9,7 @@ import Synchronization
 /// checks the role of this member.
 final class LeaderRelay: Sendable {
   private struct State {
-    var credentials: Credentials
+    var credentials: MemberCredentials
     var connection: Connection?
     /// Also the connections that are no longer used for new requests, while requests wait on them.
     var opened: [Opened] = []
@@ -30,19 +30,6 @@ final class LeaderRelay: Sendable {
 
   private struct Opened { weak var connection: ClientConnection? }
 
-  /// The credentials with which this member sends requests to other members.
-  struct Credentials {
-    var security: TransportSecurity
-    var token: String?
-
-    /// With TLS, the member's certificate gives it the role admin. Without TLS, it uses a token if
-    /// clients need one.
-    init(_ security: TransportSecurity, _ policy: AccessPolicy, joinToken: String?) {
-      self.security = security
-      if case .plaintext = security { token = policy.adminToken ?? joinToken }
-    }
-  }
-
   private let cluster: ClusterID
   private let name: String
   private let limits: ConnectionLimits
@@ -57,16 +44,16 @@ final class LeaderRelay: Sendable {
     joinToken = configuration.joinToken
     state = Mutex(
       State(
-        credentials: Credentials(
+        credentials: MemberCredentials(
           configuration.security, configuration.policy, joinToken: joinToken)))
   }
 
-  var credentials: Credentials { state.withLock { $0.credentials } }
+  var credentials: MemberCredentials { state.withLock { $0.credentials } }
 
   /// Changes the credentials for the next connection.
   func renew(_ security: TransportSecurity, _ policy: AccessPolicy) {
     state.withLock { state in
-      state.credentials = Credentials(security, policy, joinToken: joinToken)
+      state.credentials = MemberCredentials(security, policy, joinToken: joinToken)
       state.connection = nil
     }
   }
@@ -169,13 +156,13 @@ final class LeaderRelay: Sendable {
   }
 
   private func open(
-    to leader: ReplicaID, at addresses: [Address], showing credentials: Credentials
+    to leader: ReplicaID, at addresses: [Address], showing credentials: MemberCredentials
   ) async -> ClientConnection? {
     for address in addresses {
       do throws(ConnectionEnd) {
         return try await ClientConnection.open(
           to: address, cluster: cluster, addressee: .replica(leader), as: name,
-          token: credentials.token, security: credentials.security, limits: limits)
+          showing: credentials, limits: limits)
       } catch {
         complain("\(address): \(error)", of: leader)
       }
