@@ -21,6 +21,37 @@ struct FenceTests {
     #expect(error?.sqlState == Refusals.holdLost.sqlState, sourceLocation: place)
   }
 
+  @Test("A wrapper that names no wrapped plane escapes neither a hold nor a transaction")
+  func hidden() async throws {
+    struct Wrapper: CommandProposer {
+      let base: any CommandProposer
+      var now: WallTime { base.now }
+
+      func propose(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
+        try await base.propose(batch)
+      }
+      func read<Answer: Sendable>(
+        _ body: (ClusterSnapshot) throws(ClusterError) -> Answer
+      ) async throws(ClusterError) -> Answer { try await base.read(body) }
+      func snapshot() async throws(ClusterError) -> ClusterSnapshot { try await base.snapshot() }
+    }
+    try await PlaneKind.embedded.run { tested in
+      let plane = Wrapper(base: tested.plane)
+      let refusal = await #expect(throws: ClusterError.self) {
+        try await plane.atomically { _ in try await plane.put(1, at: "a", in: numbers) }
+      }
+      #expect(refusal?.sqlState == Refusals.writeInTransaction.sqlState)
+      try await plane.whileHolding("job", in: owners, ttl: long) { _ in
+        await #expect(throws: Refusals.nestedHold(#"metadata "owner/job""#)) {
+          try await plane.whileHolding("job", in: owners, ttl: long) { _ in }
+        }
+        try await takeOver("job", in: tested)
+        await expectLoss { try await plane.put(1, at: "a", in: numbers) }
+      }
+      #expect(try await plane.get("a", from: numbers) == nil)
+    }
+  }
+
   @Test("No write of a former holder applies, but one outside", arguments: PlaneKind.allCases)
   func lost(on kind: PlaneKind) async throws {
     try await kind.run { tested in

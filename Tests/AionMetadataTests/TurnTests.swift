@@ -12,7 +12,7 @@ final class TurnTests {
     writes.set(key(written), to: nil)
     let claims = Turn.Claims(
       keys: [], ranges: range.map { [$0] } ?? [], hasCatalog: false, writes: writes)
-    return Turn(for: claims, on: ObjectIdentifier(self))
+    return Turn(for: claims, on: .known(ObjectIdentifier(self)))
   }
 
   @Test(

@@ -10,14 +10,13 @@ package struct Enclosure: Sendable {
   /// Nil outside all transactions and holds.
   @TaskLocal package static var current: Enclosure?
 
-  private var transactions: [(plane: ObjectIdentifier, transaction: any EnclosingTransaction)] = []
+  private var transactions: [(plane: PlaneIdentity, transaction: any EnclosingTransaction)] = []
   /// The outermost first.
-  private var holds: [(plane: ObjectIdentifier, fence: Fence)] = []
+  private var holds: [(plane: PlaneIdentity, fence: Fence)] = []
 
   package init() {}
 
-  /// - Parameter plane: An `identity`.
-  package func adding(_ transaction: any EnclosingTransaction, on plane: ObjectIdentifier) -> Self {
+  package func adding(_ transaction: any EnclosingTransaction, on plane: PlaneIdentity) -> Self {
     var inner = self
     // A task that outlives a closure may begin the next transaction, and so on for ever.
     inner.transactions.removeAll { !$0.transaction.isOpen }
@@ -25,30 +24,40 @@ package struct Enclosure: Sendable {
     return inner
   }
 
-  package func adding(_ fence: Fence, on plane: ObjectIdentifier) -> Self {
+  package func adding(_ fence: Fence, on plane: PlaneIdentity) -> Self {
     var inner = self
     inner.holds.append((plane, fence))
     return inner
   }
 
-  package func withoutTransactions(on plane: ObjectIdentifier) -> Self {
+  package func withoutTransactions(on plane: PlaneIdentity) -> Self {
     var outer = self
-    outer.transactions.removeAll { $0.plane == plane }
+    outer.transactions.removeAll { $0.plane.mayLead(to: plane) }
     return outer
   }
 
-  package func withoutHolds(on plane: ObjectIdentifier) -> Self {
+  package func withoutHolds(on plane: PlaneIdentity) -> Self {
     var outer = self
-    outer.holds.removeAll { $0.plane == plane }
+    outer.holds.removeAll { $0.plane.mayLead(to: plane) }
     return outer
   }
 
-  package func transaction(on plane: ObjectIdentifier) -> (any EnclosingTransaction)? {
-    transactions.last { $0.plane == plane && $0.transaction.isOpen }?.transaction
+  /// The transaction that a read joins. A read of another store must never do so.
+  package func transaction(on plane: PlaneIdentity) -> (any EnclosingTransaction)? {
+    guard plane != .hidden(nil) else { return nil }
+    return transactions.last { $0.plane == plane && $0.transaction.isOpen }?.transaction
   }
 
-  package func fences(on plane: ObjectIdentifier) -> [Fence] {
-    holds.filter { $0.plane == plane }.map(\.fence)
+  /// - Throws: The refusal, if a transaction may be on this control plane.
+  package func refuseWrite(
+    on plane: PlaneIdentity, with refusal: @autoclosure () -> ClusterError
+  ) throws(ClusterError) {
+    try transactions.last { $0.plane.mayLead(to: plane) && $0.transaction.isOpen }?.transaction
+      .refuse(refusal())
+  }
+
+  package func fences(on plane: PlaneIdentity) -> [Fence] {
+    holds.filter { $0.plane.mayLead(to: plane) }.map(\.fence)
   }
 
   /// Runs the library's own work, which no transaction or hold of its caller concerns.
@@ -61,26 +70,11 @@ package struct Enclosure: Sendable {
   }
 }
 
-/// A control plane that shares its connections to a group with others.
-package protocol ConnectionSharer {
-  /// The same for all of them.
-  var connections: ObjectIdentifier { get }
-}
-
 extension CommandProposer {
-  /// The same for all control planes that lead to one log by one way, however they are wrapped. Nil
-  /// for a value that does not name its `wrappedPlane`.
-  package var identity: ObjectIdentifier? {
-    if let wrappedPlane { return wrappedPlane.identity }
-    if let client = self as? any ConnectionSharer { return client.connections }
-    if let plane = self as? any InMemoryPlane { return ObjectIdentifier(plane.log) }
-    return Self.self is AnyClass ? ObjectIdentifier(self as AnyObject) : nil
-  }
-
   /// The transaction on this control plane whose closure is running, and has led to this call.
   @inline(__always)
   package var enclosingTransaction: (any EnclosingTransaction)? {
-    guard let enclosure = Enclosure.current, let identity else { return nil }
+    guard let enclosure = Enclosure.current else { return nil }
     return enclosure.transaction(on: identity)
   }
 
@@ -90,8 +84,9 @@ extension CommandProposer {
   /// - Throws: `Refusals.writeInTransaction`.
   @inline(never)
   package func fence(_ batch: CommandBatch) throws(ClusterError) -> FencedBatch? {
-    guard let enclosure = Enclosure.current, !batch.isOfLibrary, let identity else { return nil }
-    try enclosure.transaction(on: identity)?.refuse(batch.refusalInTransaction)
+    guard let enclosure = Enclosure.current, !batch.isOfLibrary else { return nil }
+    let identity = identity
+    try enclosure.refuseWrite(on: identity, with: batch.refusalInTransaction)
     let fences = enclosure.fences(on: identity)
     return fences.isEmpty ? nil : FencedBatch(batch, by: fences)
   }

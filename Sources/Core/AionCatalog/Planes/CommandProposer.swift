@@ -38,8 +38,8 @@ public protocol CommandProposer: Sendable {
   /// Give it if your type wraps another control plane, as for logging. Yours then reads, watches
   /// and places tables as that one does, and its `propose` still sees every write. Without it all
   /// reads go through `read` and `snapshot()`. On a client those fetch the whole state, and on an
-  /// embedded control plane or a cache they may overtake a cancelled write. And the other control
-  /// plane would not know that a write belongs to a transaction or a hold on yours.
+  /// embedded control plane or a cache they may overtake a cancelled write. And a transaction or a
+  /// hold on yours would refuse or fence the writes to every control plane.
   var wrappedPlane: (any CommandProposer)? { get }
 
   /// Not for use outside this package.

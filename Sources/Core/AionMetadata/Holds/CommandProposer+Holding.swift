@@ -74,8 +74,8 @@ extension CommandProposer {
   nonisolated(nonsending) public func outsideHold<Answer>(
     _ body: nonisolated(nonsending) () async throws -> Answer
   ) async rethrows -> Answer {
-    let outer = identity.flatMap { Enclosure.current?.withoutHolds(on: $0) }
-    return try await Enclosure.$current.withValue(outer ?? Enclosure.current) { try await body() }
+    let outer = Enclosure.current?.withoutHolds(on: identity)
+    return try await Enclosure.$current.withValue(outer) { try await body() }
   }
 
   /// Runs `body` inside holds that were taken already.
@@ -83,17 +83,17 @@ extension CommandProposer {
     by fences: [Fence], _ body: nonisolated(nonsending) () async throws -> Answer
   ) async rethrows -> Answer {
     var inner = Enclosure.current ?? Enclosure()
-    if let identity {
-      for fence in fences { inner = inner.adding(fence, on: identity) }
-    }
+    for fence in fences { inner = inner.adding(fence, on: identity) }
     return try await Enclosure.$current.withValue(inner) { try await body() }
   }
 
   /// Refuses before the wait, which would never end.
   private func refuseNesting(ofHold key: MetadataKey) throws(ClusterError) {
-    guard let enclosure = Enclosure.current, let identity else { return }
-    try enclosure.transaction(on: identity)?.refuse(
-      Refusals.writeInTransaction(("take the hold \(key.words)", "call atomically in the hold")))
+    guard let enclosure = Enclosure.current else { return }
+    try enclosure.refuseWrite(
+      on: identity,
+      with: Refusals.writeInTransaction(
+        ("take the hold \(key.words)", "call atomically in the hold")))
     guard !enclosure.fences(on: identity).contains(where: { $0.key == key }) else {
       throw Refusals.nestedHold(key.words)
     }

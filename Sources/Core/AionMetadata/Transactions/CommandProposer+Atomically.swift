@@ -60,8 +60,8 @@ extension CommandProposer {
   nonisolated(nonsending) public func outsideTransaction<Answer>(
     _ body: nonisolated(nonsending) () async throws -> Answer
   ) async rethrows -> Answer {
-    let outer = identity.flatMap { Enclosure.current?.withoutTransactions(on: $0) }
-    return try await Enclosure.$current.withValue(outer ?? Enclosure.current) { try await body() }
+    let outer = Enclosure.current?.withoutTransactions(on: identity)
+    return try await Enclosure.$current.withValue(outer) { try await body() }
   }
 }
 

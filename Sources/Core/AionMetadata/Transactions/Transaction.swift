@@ -23,8 +23,7 @@ final class Transaction {
   nonisolated(nonsending) func run<Answer>(
     _ body: nonisolated(nonsending) (AtomicEdit) async throws -> Answer, atMost attempts: Int
   ) async throws -> Answer {
-    if let identity = source.identity,
-      let outer = Enclosure.current?.transaction(on: identity) as? Attempt,
+    if let outer = Enclosure.current?.transaction(on: source.identity) as? Attempt,
       let answer = try await outer.join(body)
     {
       // The closure may have caught the refusal of its write.
@@ -68,8 +67,7 @@ final class Transaction {
     }
     defer { timer?.cancel() }
     let edit = AtomicEdit(of: attempt, on: source, isGuest: false)
-    let outer = Enclosure.current ?? Enclosure()
-    let enclosure = source.identity.map { outer.adding(attempt, on: $0) } ?? outer
+    let enclosure = (Enclosure.current ?? Enclosure()).adding(attempt, on: source.identity)
     return await Enclosure.$current.withValue(enclosure) {
       do { return .success(try await body(edit)) } catch { return .failure(error) }
     }
@@ -116,7 +114,7 @@ final class Transaction {
 
   nonisolated(nonsending) private func takeTurn(for claims: Turn.Claims) async {
     turn?.end()
-    turn = Turn(for: claims, on: source.identity ?? ObjectIdentifier(type(of: source.plane)))
+    turn = Turn(for: claims, on: source.identity)
     await turn?.wait()
   }
 }

@@ -14,7 +14,7 @@ final class TransactionSource: @unchecked Sendable {
 
   let plane: any CommandProposer
   /// That of `plane`.
-  let identity: ObjectIdentifier?
+  let identity: PlaneIdentity
   private let client: (any GroupClient)?
   /// Of a control plane in this process.
   private let feed: ChangeFeed?
@@ -37,7 +37,8 @@ final class TransactionSource: @unchecked Sendable {
     self.log = log
     client = plane.unwrapped(as: (any GroupClient).self)
     feed = client == nil ? plane.unwrapped(as: (any FeedOwner).self)?.feed : nil
-    identity = client?.connections ?? plane.identity
+    let known = client?.connections ?? feed.map { ObjectIdentifier($0) }
+    identity = known.map(PlaneIdentity.known) ?? plane.identity
   }
 
   /// Nil unless the client has left the log of this transaction.

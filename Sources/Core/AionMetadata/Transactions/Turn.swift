@@ -1,4 +1,4 @@
-import AionCatalog
+package import AionCatalog
 import Synchronization
 
 /// A place in the order of the transactions of this process that would conflict with each other.
@@ -25,7 +25,7 @@ package final class Turn: @unchecked Sendable {
   let claims: Claims
   /// Whether an earlier turn was in its way.
   package private(set) var isContended = false
-  private let plane: ObjectIdentifier
+  private let plane: PlaneIdentity
   private let slots: [Slot]
   private var place = 0
   private var blockers = 0
@@ -35,7 +35,7 @@ package final class Turn: @unchecked Sendable {
 
   var isOver: Bool { Self.register.withLock { _ in hasEnded } }
 
-  package init(for claims: Claims, on plane: ObjectIdentifier) {
+  package init(for claims: Claims, on plane: PlaneIdentity) {
     self.claims = claims
     self.plane = plane
     var slots = claims.keys.map { key in
