@@ -84,7 +84,12 @@ struct NestingTests {
       } against: {
         try await tested.plane.createTable("orders", in: .default, shards: 1)
       }
-      #expect(try await tested.stored == "nodes=1 tables=1")
+      try await tested.race {
+        try $0.put(await plane.shards(in: .default).count, at: "shards", in: numbers)
+      } against: {
+        try await tested.plane.createTable("users", in: .default, shards: 1)
+      }
+      #expect(try await tested.stored == "nodes=1 shards=2 tables=1")
     }
   }
 

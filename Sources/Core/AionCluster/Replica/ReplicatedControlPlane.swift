@@ -283,14 +283,6 @@ extension ReplicatedControlPlane {
     throw queue.isClosed ? .closed : .busy(.queueFull(limit: requestLimit))
   }
 
-  /// The shards of a database, including every write acknowledged before the call.
-  ///
-  /// - Throws: As `confirmRead`.
-  public func shards(in database: DatabaseID) async throws(ClusterError) -> [ShardDescriptor] {
-    try await confirmRead()
-    return catalog.snapshot.shards(in: database)
-  }
-
   /// The changes at `index` and after it, in order, as this member applies them.
   ///
   /// To follow the state, take a `snapshot()`, and then the changes from the index after its
