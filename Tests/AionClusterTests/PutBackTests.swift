@@ -54,6 +54,22 @@ struct PutBackTests {
     #expect(try await write(to: copy) == plane.snapshot().applied.next.next)
   }
 
+  @Test("A transaction from before the skip is in doubt, and one from after it is not")
+  func transactions() async throws {
+    let scope = TxnScope.singleShard(ShardKey(database: 1, relation: 1, shard: 0))
+    var plane = try await original.open(.small)
+    let txn = try await plane.begin(scope)
+    await plane.close()
+    let later = try original.copy()
+    plane = try await later.open(.small)
+    await #expect(throws: Refusals.transactionInDoubt(txn)) { try await plane.abort(txn) }
+    let unknown = TxnID(txn.rawValue + 1)
+    await #expect(throws: Refusals.transactionInDoubt(unknown)) { try await plane.record(unknown) }
+    try await plane.abort(txn, force: true)
+    try await plane.abort(plane.begin(scope))
+    await plane.close()
+  }
+
   @Test("The same copy, put back a second time, passes what the first has given out")
   func twice() async throws {
     let again = try copy.copy()

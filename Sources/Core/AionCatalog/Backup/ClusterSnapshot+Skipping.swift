@@ -37,6 +37,7 @@ extension ClusterSnapshot {
     state.showSkipToHosts(from: applied.next)
     state.skipTableIDs(to: start)
     var skipped = state.snapshot
+    skipped.awaitsSkip = false
     skipped.shardRemovals = nil
     skipped.continueNumbers(from: start)
     skipped.lastDatabaseID = try lastDatabase(atSecond: seconds, savedAt: lastWrite)

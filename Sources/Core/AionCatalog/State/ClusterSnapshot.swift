@@ -72,6 +72,8 @@ public struct ClusterSnapshot: Sendable {
   /// The entries that conditions have gone through since this state was loaded, also in refused
   /// batches. A replay has to do that work again.
   package var checkedEntryTotal = 0
+  /// Whether this is the state of a copied directory that has yet to skip. It is not stored.
+  package var awaitsSkip = false
 
   /// Nil until a `ClusterState` applies changes to this state.
   var shardRemovals: ShardRemovals?

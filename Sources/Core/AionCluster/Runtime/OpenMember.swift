@@ -166,6 +166,7 @@ extension MemberRunner {
       post(PlaneEvent(.warning, "the data directory is not locked", ["reason": warning]))
     }
     keepRoom()
+    self.member.markStateOfCopy()
     if group != nil {
       skip()
     } else if self.member.isSkipDue {

@@ -12,6 +12,14 @@ extension Node {
 }
 
 extension Node where Machine == ClusterState {
+  /// Tells the readers of the state that it may lack writes, until `skip` has succeeded.
+  package func markStateOfCopy() {
+    guard log.isSkipDue else { return }
+    var state = machine.view
+    state.awaitsSkip = true
+    machine.replace(by: state)
+  }
+
   /// Goes on above every index that the original can have given out (`ClusterSnapshot.skipped`),
   /// and becomes the leader. It blocks while it writes a snapshot. Call it after `start`.
   ///
