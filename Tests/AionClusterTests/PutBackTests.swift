@@ -93,16 +93,21 @@ struct PutBackTests {
     #expect(oldest > lost.applied)
   }
 
-  @Test("A copy that is only read keeps its state and its log, and skips later")
+  @Test("A copy that is only read keeps its state and its files, and skips later")
   func onlyRead() async throws {
-    func log() throws -> [String: Data] { try copy.contents().filter { $0.key.hasSuffix(".log") } }
-    let before = try log()
+    func files() throws -> [String: Data] {
+      // Every opening keeps its notes in these three.
+      try copy.contents().filter { !["LOCK", "reach", "saved-backups"].contains($0.key) }
+    }
+    try FileManager.default.removeItem(at: copy.url("spare.snap"))
+    let before = try files()
     let plane = try await copy.open(.small)
     #expect(try await plane.metadata([1])?.value == [3])
     await plane.close()
     #expect(plane.snapshot().applied == copied.applied)
     #expect(plane.snapshot().digest == copied.digest)
-    #expect(try log() == before)
+    let after = try files()
+    #expect(Set(before.keys).union(after.keys).filter { before[$0] != after[$0] } == [])
     #expect(try await write(to: copy) > lost.applied)
   }
 

@@ -12,7 +12,7 @@ extension Node {
   package var spareWork: BackgroundWork<Machine>? {
     // An opening refuses a log that ends before the spare snapshot.
     guard fault == nil, log.isSound, !log.isStartingOver, !raft.isRecovering, applied > .zero,
-      let metadata = appliedMetadata
+      !isSkipDue, let metadata = appliedMetadata
     else { return nil }
     return .snapshot(machine.view, metadata)
   }
