@@ -18,7 +18,7 @@ struct LossDoorTests {
       let server = servers[0]
       func needsYes(_ words: String) async throws {
         #expect(try await server.aionctl(words, exiting: 1).contains("ZA140"), "\(words)")
-        _ = try await server.aionctl(words + " --yes")
+        #expect(try await server.aionctl(words + " --yes").contains("warning"), "\(words)")
       }
       try await server.fillShop()
       try await server.client.dropKeeping(Self.orders)

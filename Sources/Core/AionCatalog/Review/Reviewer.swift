@@ -114,13 +114,20 @@ extension Reviewer {
   private mutating func examinePurge(
     of table: TableDescriptor?, by command: Command, since reason: String
   ) {
-    // With `ifNotExists`, a creation may succeed and do nothing.
-    guard let table, let future = outcome(of: command), future.kept(.table(table.key)) == nil
-    else { return }
+    guard let table, purges(table.key, by: command) else { return }
     add(
       .caution,
       "this purges the rows of the dropped \(table.title), because \(reason); first undrop or "
         + "purge table \(table.key)", isLoss: true)
+  }
+
+  private func purges(_ key: TableKey, by command: Command) -> Bool {
+    // A client's creation cannot be tried, because only the leader places it.
+    if case .createTable(let request, placements: []) = command, request.routing != .modulo {
+      return state.table(named: request.name, in: request.database, schema: request.schema) == nil
+    }
+    // With `ifNotExists`, a creation may succeed and do nothing.
+    return outcome(of: command).map { $0.kept(.table(key)) == nil } ?? false
   }
 
   /// `upsertShard` needs no database.
