@@ -15,6 +15,17 @@ struct BackupTests {
     shop = try await plane.createDatabase(.init(name: "shop", owner: "anna")).id
   }
 
+  @Test("A state that is known to be rolled back is unconfirmed, and replaces no file")
+  func rolledBack() async throws {
+    try await plane.backup(to: file)
+    _ = try await plane.propose(Command(.withhold(isBehindHosts: true)))
+    await #expect(throws: ClusterError.self) { try await plane.backup(to: file) }
+    #expect(try !CatalogBackup(path: file).isUnconfirmed)
+    try await plane.backup(to: file + "2")
+    #expect(try CatalogBackup(path: file + "2").isUnconfirmed)
+    await plane.close()
+  }
+
   @Test("Under writes, each has what was acknowledged before, and only its owner reads it")
   func underWrites() async throws {
     try await withThrowingDiscardingTaskGroup { tasks in

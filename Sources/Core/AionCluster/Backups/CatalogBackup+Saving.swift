@@ -11,7 +11,8 @@ extension DurableControlPlane {
   ///
   /// - Parameter file: A path outside the data directory. Its folder must exist.
   /// - Returns: The last log entry that the backup includes.
-  /// - Throws: The reason why the file cannot be written.
+  /// - Throws: The reason why the file cannot be written. A state that is known to be rolled back
+  ///   is saved as unconfirmed, and replaces no file.
   @discardableResult
   public func backup(to file: String) async throws(ClusterError) -> LogIndex {
     let backup = CatalogBackup(snapshot(), savedAt: now, cluster: status().clusterID)
@@ -77,7 +78,11 @@ extension CatalogBackup {
     to file: String, outside data: String
   ) async throws(ClusterError) -> LogIndex {
     if Task.isCancelled { throw .cancelled }
-    try await DedicatedThread.run { () throws(ClusterError) in try write(to: file, outside: data) }
+    var backup = self
+    backup.isUnconfirmed = snapshot.cluster.isBehindHosts
+    try await DedicatedThread.run { [backup] () throws(ClusterError) in
+      try backup.write(to: file, outside: data)
+    }
     return snapshot.applied
   }
 
@@ -93,6 +98,12 @@ extension CatalogBackup {
     }
     guard !folder.isPart(ofDataDirectory: data) else {
       throw Refusals.invalidArgument("\(file) is in the data directory; name a file outside of it")
+    }
+    guard !isUnconfirmed || (try? folder.status(of: name)) == nil else {
+      throw .other(
+        sqlState: "55000",
+        message: "nodes have seen entries that this catalog lacks, so \(file) may have them too; "
+          + "to save this state anyway, name a new file")
     }
     // Several backups may be written to one path at the same time.
     let temporary = ".backup-\(String(UInt64.random(in: 0...UInt64.max), radix: 16)).tmp"

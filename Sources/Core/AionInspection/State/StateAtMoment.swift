@@ -102,7 +102,8 @@ package struct StateAtMoment: Sendable {
       throw UnknownState(reason: "no entry was written by then, so there is nothing to save")
     }
     var backup = CatalogBackup(snapshot, savedAt: time ?? snapshotTime, cluster: cluster)
-    backup.isUnconfirmed = isUnconfirmed || firstUndecided != nil || missingEnd != nil
+    backup.isUnconfirmed =
+      isUnconfirmed || firstUndecided != nil || missingEnd != nil || snapshot.cluster.isBehindHosts
     return backup
   }
 
