@@ -42,6 +42,13 @@ struct BesideBackupsTests {
     #expect(await refusal().contains("corrupt backup"))
   }
 
+  @Test("A path that cannot be read is refused for that, and not as an empty directory")
+  func unreadable() async throws {
+    try await save("1", after: .upsertRole(.init(name: "anna")))
+    try Data().write(to: URL(filePath: data.path))
+    #expect(await !refusal().contains("there is no data"))
+  }
+
   @Test("Backups of an empty store are no obstacle")
   func empty() async throws {
     try await save("1")

@@ -13,7 +13,13 @@ extension BackupSchedule {
   /// Refuses to begin a new store at this path, unless the folder is known to have no backup with
   /// data. It blocks, and creates nothing.
   func refuseEmptyDirectory(at path: String) throws(NodeFault) {
-    guard Occupant(at: path) ?? .nothing == .nothing else { return }
+    do throws(FileError) {
+      let root = try PosixLogDirectory(path: path, creating: false)
+      guard try Occupant(of: root) == .nothing else { return }
+    } catch {
+      // The opening reports any other error.
+      guard error.kind == .notFound else { return }
+    }
     var finding = "does not answer"
     do throws(ClusterError) {
       let hasData = try DedicatedThread.run(within: Self.timeout) { () throws(ClusterError) in
