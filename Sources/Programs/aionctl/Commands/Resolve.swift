@@ -33,7 +33,7 @@ struct Resolve: AsyncParsableCommand {
           .text("\(leader.shard)"), .text("\(leader.node)"), .number(leader.leaseEpoch.rawValue))
       }
       let keys = leaders.map { ShardKey(table: table, shard: $0.shard) }
-      sheet = try await sheet.showingSeals(of: keys, on: plane)
+      sheet = sheet.showing(try await plane.seals(), of: keys)
       let addresses = Dictionary(try await plane.nodes().map { ($0.id, $0.rpcEndpoint) }) { $1 }
       sheet.add(column: "address", leaders.map { Sheet.Cell(addresses[$0.node]) })
       return sheet

@@ -59,13 +59,13 @@ extension Shards {
           let state = try await plane.snapshot()
           return Self.sheet(ofOrphansAmong: state.shards().filter(scope.contains), in: state)
         }
-        let shards = try await scope.shards(on: plane)
+        let (shards, seals) = try await scope.shards(on: plane)
         if shards.isEmpty, let id = scope.database, try await plane.database(id) == nil {
           StandardError.print(
             "aionctl: warning: database \(id) does not exist; aionctl databases lists the ids")
         }
         let shown = shards.filter(scope.contains)
-        return try await Shards.sheet(of: shown).showingSeals(of: shown.map(\.key), on: plane)
+        return Shards.sheet(of: shown).showing(seals, of: shown.map(\.key))
       }
     }
 
@@ -82,10 +82,19 @@ extension Shards {
       }
 
       /// These shards, and perhaps others.
-      func shards(on plane: RemoteControlPlane) async throws(ClusterError) -> [ShardDescriptor] {
-        if let table { return try await plane.shards(of: table) }
-        if let database { return try await plane.shards(in: database) }
-        return Array(try await plane.snapshot().shards())
+      func shards(
+        on plane: RemoteControlPlane
+      ) async throws -> (found: [ShardDescriptor], seals: [ShardLeadership]) {
+        guard let database = table?.database ?? database else {
+          let state = try await plane.snapshot()
+          return (Array(state.shards()), try SealQuery().answer(from: state))
+        }
+        return try await plane.withSeals {
+          if let table { return try await plane.shards(of: table) }
+          return try await plane.shards(in: database)
+        } fromState: {
+          $0.shards(in: database)
+        }
       }
     }
 

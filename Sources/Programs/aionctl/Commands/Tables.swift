@@ -58,10 +58,15 @@ struct Tables: AsyncParsableCommand {
 
     func run() async throws {
       try await connection.show(reading) { plane in
-        let table = try await plane.record(of: table)
-        let shards = try await plane.shards(of: table.key)
-        // The ranges number the shards from 0. A split between the two reads adds one.
-        let ranges = table.ranges.filter { $0.shard.rawValue < shards.count }
+        let key = try await plane.record(of: table).key
+        let ((found, shards), seals) = try await plane.withSeals {
+          (try await plane.table(key), try await plane.shards(of: key))
+        } fromState: {
+          ($0.table(key), $0.shards(of: key))
+        }
+        guard let table = found else { throw Refusals.unknownTable("\(key)") }
+        // The ranges number the shards from 0.
+        let ranges = Array(table.ranges)
         let ordered = ranges.isEmpty ? shards : ranges.map { shards[Int($0.shard.rawValue)] }
         var sheet = Shards.sheet(of: ordered)
         func cells(_ value: (ShardRange) -> [UInt8]?) -> [Sheet.Cell] {
@@ -70,7 +75,7 @@ struct Tables: AsyncParsableCommand {
         }
         sheet.add(column: "start", cells { $0.start.isEmpty ? nil : $0.start })
         sheet.add(column: "end", cells(\.end))
-        return try await sheet.showingSeals(of: ordered.map(\.key), on: plane)
+        return sheet.showing(seals, of: ordered.map(\.key))
       }
     }
   }
