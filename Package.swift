@@ -293,7 +293,9 @@ let tests: [Target] = [
     exclude: ["Mutants.txt"], swiftSettings: mutated + [ownIndex], plugins: ["Mutants"]),
   .target(
     name: "WorldMutants",
-    dependencies: ["AionModel", "AionWire", "AionText", "AionHistory", "CLZ4", "CCRC32C"],
+    dependencies: [
+      "AionModel", "AionWire", "AionText", "AionHistory", "CLZ4", "CCRC32C", "CWallClock",
+    ],
     exclude: ["Mutants.txt"], swiftSettings: mutated, plugins: ["Mutants"]),
   .testTarget(name: "WorldMutantTests", dependencies: ["WorldMutants"], swiftSettings: optimized),
   .testTarget(

@@ -12,7 +12,7 @@ package protocol EnclosingTransaction: Sendable {
   func refuse(_ refusal: ClusterError) throws(ClusterError)
 
   /// Makes the commit depend on these versions, which are those of a state that the closure reads.
-  func noteCatalog(_ versions: CatalogVersions) throws(ClusterError)
+  func noteCatalog(_ versions: VersionPair) throws(ClusterError)
 
   /// Reads as the transaction does: the entry of a key, if there is one.
   func page(at key: MetadataKey) async throws(ClusterError) -> MetadataPage?
@@ -22,7 +22,7 @@ package protocol EnclosingTransaction: Sendable {
 }
 
 /// While both stay the same, so do the databases, roles, tables, nodes and shards.
-package struct CatalogVersions: Hashable, Sendable {
+package struct VersionPair: Hashable, Sendable {
   package let catalog: CatalogVersion
   package let placement: PlacementEpoch
 

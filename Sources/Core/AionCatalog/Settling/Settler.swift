@@ -49,7 +49,7 @@ extension CommandProposer {
     _ body: @Sendable (ClusterSnapshot) throws(ClusterError) -> Answer
   ) async throws(ClusterError) -> Answer {
     let state = try await read(.catalog, after: pendingSettler) { $0 }
-    try transaction.noteCatalog(CatalogVersions(of: state))
+    try transaction.noteCatalog(VersionPair(of: state))
     return try body(state)
   }
 

@@ -122,7 +122,7 @@ extension Attempt: EnclosingTransaction {
     try guestStep { _ throws(ClusterError) in throw refusal }
   }
 
-  func noteCatalog(_ versions: CatalogVersions) throws(ClusterError) {
+  func noteCatalog(_ versions: VersionPair) throws(ClusterError) {
     try guestStep { draft throws(ClusterError) in try draft.note(versions) }
   }
 

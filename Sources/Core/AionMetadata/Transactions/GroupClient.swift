@@ -18,7 +18,7 @@ package protocol GroupClient: ServerClient, ConnectionSharer {
   ) async throws(ClusterError) -> CheckedRead.Answer
 
   /// Those of a state with every acknowledged write.
-  nonisolated(nonsending) func presentVersions() async throws(ClusterError) -> CatalogVersions
+  nonisolated(nonsending) func presentVersions() async throws(ClusterError) -> VersionPair
 
   /// Proposes the batch, which is never applied in another log than this one.
   ///

@@ -8,7 +8,7 @@ struct TransactionDraft {
   private(set) var hasWrites = false
   /// Set once the closure has read the catalog through the control plane. Unlike the reads of an
   /// edit, those have no condition of their own.
-  private(set) var catalog: CatalogVersions?
+  private(set) var catalog: VersionPair?
   /// The writes, and the reads of the catalog between them.
   private var commands: [Command] = []
   /// The numbers of commands and steps when the last read began. Another task may add more.
@@ -113,7 +113,7 @@ extension TransactionDraft {
     }
   }
 
-  mutating func note(_ versions: CatalogVersions) throws(ClusterError) {
+  mutating func note(_ versions: VersionPair) throws(ClusterError) {
     guard versions == catalog ?? versions else { throw .catalogChanged }
     catalog = versions
   }

@@ -157,13 +157,13 @@ final class TransactionSource: @unchecked Sendable {
   ///
   /// - Parameter index: That of the state of its other reads, if there were any.
   nonisolated(nonsending) func confirm(
-    _ versions: CatalogVersions, at index: LogIndex?
+    _ versions: VersionPair, at index: LogIndex?
   ) async throws(ClusterError) {
-    let present: CatalogVersions
+    let present: VersionPair
     if let client {
       present = try await client.presentVersions()
     } else {
-      present = try await plane.read(.nothing) { CatalogVersions(of: $0) }
+      present = try await plane.read(.nothing) { VersionPair(of: $0) }
     }
     guard present == versions,
       max(versions.catalog.index, versions.placement.index) <= index ?? LogIndex(.max)

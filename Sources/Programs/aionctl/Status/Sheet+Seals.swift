@@ -31,9 +31,9 @@ extension RemoteControlPlane {
   func withSeals<Found>(
     _ read: () async throws -> Found, fromState: (ClusterSnapshot) throws -> Found
   ) async throws -> (found: Found, seals: [ShardLeadership]) {
-    func versions() async throws -> CatalogVersions {
+    func versions() async throws -> VersionPair {
       let answer = try await answer(to: .versions)
-      return CatalogVersions(catalog: answer.catalogVersion, placement: answer.placementEpoch)
+      return VersionPair(catalog: answer.catalogVersion, placement: answer.placementEpoch)
     }
     for _ in 1...3 {
       let (before, sealed) = (try await versions(), try await seals())

@@ -49,7 +49,7 @@ extension RemoteControlPlane: GroupClient {
   }
 
   nonisolated(nonsending) package func presentVersions() async throws(ClusterError)
-    -> CatalogVersions
+    -> VersionPair
   {
     try await reading(.linearizable).versions()
   }
@@ -61,9 +61,9 @@ extension RemoteControlPlane: GroupClient {
     try transaction.noteCatalog(await versions())
   }
 
-  private func versions() async throws(ClusterError) -> CatalogVersions {
+  private func versions() async throws(ClusterError) -> VersionPair {
     let found = try await answer(to: .versions, after: nil)
-    return CatalogVersions(catalog: found.catalogVersion, placement: found.placementEpoch)
+    return VersionPair(catalog: found.catalogVersion, placement: found.placementEpoch)
   }
 
   /// Writes only to the log that has given the outermost hold. The others are no older.
@@ -111,7 +111,7 @@ extension CachedControlPlane: GroupClient {
   }
 
   nonisolated(nonsending) package func presentVersions() async throws(ClusterError)
-    -> CatalogVersions
+    -> VersionPair
   {
     try await remote.presentVersions()
   }
