@@ -44,12 +44,12 @@ struct LocalUserTests {
     return try await run(as: Self.nobody, words, password: password)
   }
 
-  @Test("A stranger is refused at every door and told the group to join, but may probe")
+  @Test("A stranger is refused at every door and told what to do, but may probe")
   func stranger() async throws {
     try await withWebGroup {
       $0.postgres = Address(host: "127.0.0.1", port: 0)
     } _: { servers, _ in
-      let (server, advice) = (servers[0], "usermod -aG root nobody")
+      let (server, advice) = (servers[0], "give the user nobody a credential")
       let refusal = try await roles(at: server.address, as: Self.nobody)
       #expect(refusal.contains(advice))
       #expect(try await get("/v1/roles", at: server.apiAddress).contains(advice))

@@ -26,14 +26,18 @@ package enum LocalTrust: Hashable, Sendable {
   package func objection(to user: LocalUser) -> String {
     switch self {
     case .group:
-      let rule =
-        "without a credential, only the user \(LocalUser.ownName), the group "
-        + "\(LocalUser.ownGroup) and root are admitted"
+      let (own, group) = (LocalUser.ownName, LocalUser.ownGroup)
+      let users = own == "root" ? "root" : "root, the user \(own)"
+      let rule = "without a credential, only \(users) and the group \(group) are admitted"
       guard case .stranger(let name) = user else {
         return "no process of this machine has the other end of the connection; \(rule)"
       }
-      return "\(rule); add the user \(name) to that group: "
-        + "sudo usermod -aG \(LocalUser.ownGroup) \(name)"
+      // That group would give the user far more than this member.
+      guard group != "root" else {
+        return "\(rule); give the user \(name) a credential, or run the member under another "
+          + "group and add the user to that"
+      }
+      return "\(rule); add the user \(name) to that group: sudo usermod -aG \(group) \(name)"
     case .ownUser:
       return "tokens are configured, so show one; only the user \(LocalUser.ownName) needs none"
     case .nobody: return "tokens are configured, so show one"
