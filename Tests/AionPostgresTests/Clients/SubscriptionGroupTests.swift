@@ -49,7 +49,8 @@ struct SubscriptionGroupTests {
 
   @Test("10,000 shards, written beside a slow query, through a change of leader and crashes")
   func members() async throws {
-    let group = try ServedGroup()
+    // Under root, the subscriber runs as the user postgres.
+    let group = try ServedGroup(after: "export AIOND_ANONYMOUS=admin")
     defer { group.rig.close() }
     let plane = group.client
     let first = try await group.rig.leader()

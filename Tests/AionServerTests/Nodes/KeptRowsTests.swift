@@ -49,6 +49,8 @@ struct KeptRowsTests {
       #expect(try await shop.aionctl("shards confirm --apply").contains("is confirmed"))
       #expect(try await shop.aionctl("shards confirm").contains("1 shard will"))
       #expect(try await shop.aionctl("shards recover store", ending: 1).contains("may be lost"))
+      // Else the shard goes to n3 again, which ends the orphan there.
+      try await shop.aionctl("maintenance pause")
       try await shop.aionctl("shards recover store.rows --force")
       try await keepLooking(for: "the restored cache") {
         shop.store.catalog.snapshot().cluster.restored > .zero
