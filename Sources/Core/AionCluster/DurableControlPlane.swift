@@ -242,7 +242,7 @@ extension DurableControlPlane {
   }
 
   /// Not for use outside this package.
-  public var _settler: _SettlerReference { _SettlerReference(unsettled) }
+  public var _parts: _PlaneParts { _PlaneParts(settler: unsettled, ownFeed: feed) }
 
   /// The changes at `index` and after it, in order, as they are applied.
   ///

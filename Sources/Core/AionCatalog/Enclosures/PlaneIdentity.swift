@@ -19,6 +19,7 @@ package protocol ConnectionSharer {
 
 extension CommandProposer {
   package var identity: PlaneIdentity {
+    if let feed = _parts.ownFeed { return .known(ObjectIdentifier(feed)) }
     if let wrappedPlane { return wrappedPlane.identity }
     if let client = self as? any ConnectionSharer { return .known(client.connections) }
     if let owner = self as? any FeedOwner { return .known(ObjectIdentifier(owner.feed)) }

@@ -43,7 +43,7 @@ public protocol CommandProposer: Sendable {
   var wrappedPlane: (any CommandProposer)? { get }
 
   /// Not for use outside this package.
-  var _settler: _SettlerReference { get }
+  var _parts: _PlaneParts { get }
 }
 
 extension CommandProposer {

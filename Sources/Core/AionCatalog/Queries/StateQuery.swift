@@ -76,7 +76,9 @@ extension QuerySender {
 }
 
 extension CommandProposer {
-  var querySender: (any QuerySender)? { unwrapped(as: (any QuerySender).self) }
+  var querySender: (any QuerySender)? {
+    _parts.ownFeed == nil ? unwrapped(as: (any QuerySender).self) : nil
+  }
 
   /// For a query that `isBrief`. It is answered by `read`, which needs no copy of the state.
   nonisolated(nonsending) package func read<Asked: StateQuery>(

@@ -66,7 +66,7 @@ public final class SessionProposer<Base: CommandProposer>: CommandProposer, Cont
   public var session: SessionID? { state.withLock { $0.session?.id } }
 
   /// Not for use outside this package.
-  public var _settler: _SettlerReference { _SettlerReference(self) }
+  public var _parts: _PlaneParts { _PlaneParts(settler: self) }
 
   /// Reads through the other proposer, once and without a session.
   public func read<Answer: Sendable>(

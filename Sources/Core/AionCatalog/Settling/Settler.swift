@@ -13,21 +13,11 @@ package protocol Settler: AnyObject, Sendable {
   func settle(before scope: ReadScope) async throws(ClusterError)
 }
 
-/// Not for use outside this package.
-public struct _SettlerReference: Sendable {
-  let settler: (any Settler)?
-
-  package init(_ settler: (any Settler)?) { self.settler = settler }
-}
-
 extension CommandProposer {
-  /// Follows `wrappedPlane` as `unwrapped(as:)` does, without the cost of a cast for each read.
-  public var _settler: _SettlerReference { wrappedPlane?._settler ?? _SettlerReference(nil) }
-
   /// Nil while every write has its outcome.
   @inline(__always)
   package var pendingSettler: (any Settler)? {
-    guard let settler = _settler.settler, settler.hasUnsettledWrites else { return nil }
+    guard let settler = _parts.settler, settler.hasUnsettledWrites else { return nil }
     return settler
   }
 

@@ -264,7 +264,7 @@ extension ReplicatedControlPlane {
   }
 
   /// Not for use outside this package.
-  public var _settler: _SettlerReference { _SettlerReference(unsettled) }
+  public var _parts: _PlaneParts { _PlaneParts(settler: unsettled, ownFeed: feed) }
 
   /// Does the same as `confirmRead()`, with a callback, for callers without a task.
   ///

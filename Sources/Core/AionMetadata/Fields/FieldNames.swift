@@ -18,7 +18,8 @@ struct FieldNames {
       while true {
         // At a lower depth, the object that should have had the field is over.
         guard let found = other.next(), found.depth >= wanted.depth else { return false }
-        if found.depth == wanted.depth, json[wanted.bytes] == other.json[found.bytes] { break }
+        guard found.depth == wanted.depth, found.bytes.count == wanted.bytes.count else { continue }
+        if zip(wanted.bytes, found.bytes).allSatisfy({ json[$0] == other.json[$1] }) { break }
       }
     }
     return true

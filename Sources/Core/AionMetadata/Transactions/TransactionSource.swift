@@ -35,8 +35,9 @@ final class TransactionSource: @unchecked Sendable {
   init(_ plane: some CommandProposer, boundTo log: LogOfClient? = nil) {
     self.plane = plane
     self.log = log
-    client = plane.unwrapped(as: (any GroupClient).self)
-    feed = client == nil ? plane.unwrapped(as: (any FeedOwner).self)?.feed : nil
+    let ownFeed = plane._parts.ownFeed
+    client = ownFeed == nil ? plane.unwrapped(as: (any GroupClient).self) : nil
+    feed = client == nil ? ownFeed ?? plane.unwrapped(as: (any FeedOwner).self)?.feed : nil
     let known = client?.connections ?? feed.map { ObjectIdentifier($0) }
     identity = known.map(PlaneIdentity.known) ?? plane.identity
   }

@@ -1,0 +1,16 @@
+/// Not for use outside this package. What each read and transaction needs of a control plane.
+public struct _PlaneParts: Sendable {
+  let settler: (any Settler)?
+  /// Set only if the log is in this process, so that no server has to be looked for.
+  package let ownFeed: ChangeFeed?
+
+  package init(settler: (any Settler)?, ownFeed: ChangeFeed? = nil) {
+    self.settler = settler
+    self.ownFeed = ownFeed
+  }
+}
+
+extension CommandProposer {
+  /// Follows `wrappedPlane` as `unwrapped(as:)` does, without the cost of a cast for each read.
+  public var _parts: _PlaneParts { wrappedPlane?._parts ?? _PlaneParts(settler: nil) }
+}
