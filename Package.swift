@@ -146,7 +146,7 @@ let programs: [Target] = [
     dependencies: [
       "AionModel", "AionText", "AionCatalog", "AionLeadership", "AionRPC", "AionPasswords",
       "AionOutput", "AionFiles", "AionPlacement", "AionMetadata", argumentParser, asn1, crypto,
-      x509, signals,
+      x509,
     ]),
   .executableTarget(
     name: "aionlog-cli",

@@ -12,6 +12,18 @@ struct FenceTests {
     try await tested.other.outsideHold { try await tested.other.put(stranger, at: key, in: owners) }
   }
 
+  /// Runs a body that loses its hold, and ignores its cancellation, as if it were frozen.
+  private func losing(
+    _ key: String = "job", on plane: some CommandProposer,
+    _ body: @escaping @Sendable () async throws -> Void
+  ) async throws {
+    do {
+      try await plane.whileHolding(key, in: owners, ttl: long) { _ in
+        await Task { await #expect(throws: Never.self) { try await body() } }.value
+      }
+    } catch let error as ClusterError where Refusals.holdLost ~= error {}
+  }
+
   private func expectLoss(
     sourceLocation place: SourceLocation = #_sourceLocation, _ write: () async throws -> Void
   ) async {
@@ -41,7 +53,7 @@ struct FenceTests {
         try await plane.atomically { _ in try await plane.put(1, at: "a", in: numbers) }
       }
       #expect(refusal?.sqlState == Refusals.writeInTransaction.sqlState)
-      try await plane.whileHolding("job", in: owners, ttl: long) { _ in
+      try await losing(on: plane) {
         await #expect(throws: Refusals.nestedHold(#"metadata "owner/job""#)) {
           try await plane.whileHolding("job", in: owners, ttl: long) { _ in }
         }
@@ -56,7 +68,7 @@ struct FenceTests {
   func lost(on kind: PlaneKind) async throws {
     try await kind.run { tested in
       let plane = tested.plane
-      try await plane.whileHolding("job", in: owners, ttl: long) { _ in
+      try await losing(on: plane) {
         try await plane.put(1, at: "a", in: numbers)
         try await takeOver("job", in: tested)
         await expectLoss { try await plane.put(2, at: "a", in: numbers) }
@@ -113,8 +125,8 @@ struct FenceTests {
   func two(on kind: PlaneKind, lost: String) async throws {
     try await kind.run { tested in
       let plane = tested.plane
-      try await plane.whileHolding("outer", in: owners, ttl: long) { _ in
-        try await plane.whileHolding("inner", in: owners, ttl: long) { _ in
+      try await losing("outer", on: plane) {
+        try await losing("inner", on: plane) {
           try await plane.put(1, at: "a", in: numbers)
           try await takeOver(lost, in: tested)
           await expectLoss { try await plane.put(2, at: "a", in: numbers) }
@@ -139,7 +151,7 @@ struct FenceTests {
   @Test("A former holder still opens and closes sessions")
   func sessions() async throws {
     try await PlaneKind.memory.run { tested in
-      try await tested.plane.whileHolding("job", in: owners, ttl: long) { _ in
+      try await losing(on: tested.plane) {
         try await takeOver("job", in: tested)
         let plane = SessionProposer(RecordingPlane(tested.plane)) { _ in false }
         await expectLoss { try await plane.put(1, at: "a", in: numbers) }

@@ -74,15 +74,51 @@ struct HoldTests {
     #expect(try await plane.whileHolding("job", in: owners, ttl: long) { $0.index } > earlier)
   }
 
-  @Test("The body is cancelled at a loss, and the call throws although the body returns")
-  func loss() async throws {
-    let plane = InMemoryControlPlane()
-    await expectLoss {
-      try await plane.whileHolding("job", in: owners, ttl: .milliseconds(400)) { _ in
-        try await plane.put(stranger, at: "job", in: owners)
+  @Test(
+    "The body is cancelled once its key is deleted or replaced, and the call throws",
+    arguments: PlaneKind.allCases, ["delete", "take", "garble", "put back"])
+  func loss(on kind: PlaneKind, change: String) async throws {
+    try await kind.run { tested in
+      let (key, other) = (Array("owner/job".utf8), tested.other)
+      await expectLoss {
+        try await tested.plane.whileHolding("job", in: owners, ttl: long) { _ in
+          try await other.outsideHold {
+            switch change {
+            case "delete": try await other.delete("job", from: owners)
+            case "take": try await other.put(stranger, at: "job", in: owners)
+            case "garble": try await other.putMetadata(key, value: [0])
+            default: try await other.putMetadata(key, value: other.metadata(key)?.value ?? [])
+            }
+          }
+          await untilCancelled()
+        }
+      }
+    }
+  }
+
+  @Test("A loss names the refusal of its renewals")
+  func refusedRenewals() async throws {
+    struct Refusing: CommandProposer {
+      let plane = InMemoryControlPlane()
+      var now: WallTime { plane.now }
+      var wrappedPlane: (any CommandProposer)? { plane }
+
+      func propose(_ batch: CommandBatch) throws(ClusterError) -> Applied {
+        guard case .putMetadata? = batch.commands.last else { return try plane.propose(batch) }
+        throw Refusals.invalidArgument("the token is withdrawn")
+      }
+      func snapshot() -> ClusterSnapshot { plane.snapshot() }
+      func read<Answer: Sendable>(
+        _ body: (ClusterSnapshot) throws(ClusterError) -> Answer
+      ) throws(ClusterError) -> Answer { try body(plane.snapshot()) }
+    }
+    let error = try await #require(throws: ClusterError.self) {
+      try await Refusing().whileHolding("job", in: owners, ttl: .seconds(4)) { _ in
         await untilCancelled()
       }
     }
+    #expect(Refusals.holdLost ~= error)
+    #expect(error.message.contains("the token is withdrawn"))
   }
 
   @Test("The body is cancelled when no renewal is answered")

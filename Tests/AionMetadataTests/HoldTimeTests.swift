@@ -5,7 +5,7 @@ import Testing
 @Suite("The times of a hold")
 struct HoldTimeTests {
   private let owner = HoldOwner(name: "a", token: "1", ttlMillis: 10_000)
-  private var sight: HoldWait.Sight { HoldWait.Sight(owner: owner, renewal: nil) }
+  private var sight: HoldWait.Sight { HoldWait.Sight(owner: owner, taken: 1, renewed: nil) }
 
   /// Looks as often as it is told to, and returns the time at which it may take the hold.
   private func takeover(by wait: inout HoldWait, from start: Duration) -> Duration {
@@ -21,6 +21,13 @@ struct HoldTimeTests {
     wait.noteOutage()
     #expect(takeover(by: &wait, from: .seconds(12)) == .seconds(23))
     #expect(takeover(by: &wait, from: .seconds(30)) == .seconds(41), "after a gap")
+  }
+
+  @Test("A rival counts anew when the hold is taken again with the same value")
+  func takenAgain() {
+    var wait = HoldWait()
+    let end = takeover(by: &wait, from: .zero)
+    #expect(wait.pause(after: .init(owner: owner, taken: 2, renewed: nil), at: end) != nil)
   }
 
   @Test("A renewal counts from its sending, and revives no term that is over")
@@ -54,9 +61,8 @@ struct HoldTimeTests {
       term.noteRenewal(sent: sent, acknowledged: now)
     }
     func sight(at time: Duration) -> HoldWait.Sight {
-      var renewal = owner
-      renewal.renewal = UInt64(commits.count { $0 <= time })
-      return HoldWait.Sight(owner: owner, renewal: renewal)
+      HoldWait.Sight(
+        owner: owner, taken: 1, renewed: LogIndex(UInt64(commits.count { $0 <= time })))
     }
     var wait = HoldWait()
     now = .zero

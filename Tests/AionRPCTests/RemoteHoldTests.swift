@@ -19,6 +19,9 @@ struct RemoteHoldTests {
     shared.next(.loseAnswer {}, .forgetSession)
     try await plane.whileHolding("job", in: owners, ttl: long) { hold in
       #expect(hold.index == shared.snapshot.metadata(Array("owner/job".utf8))?.index)
+      // A rival may compare values.
+      let owner = try shared.snapshot.get("job", from: owners)
+      #expect(owner?.renewal == 2)
     }
     await endpoint.close()
   }

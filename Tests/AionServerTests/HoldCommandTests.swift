@@ -26,10 +26,12 @@ struct HoldCommandTests {
 
   /// - Parameter member: The only one that it and its script reach.
   private func hold(
-    ttl: String = "1d", at member: Int = 1, of rig: ClusterRig, _ script: String
+    ttl: String = "1d", killAfter: String = "1s", at member: Int = 1, of rig: ClusterRig,
+    _ script: String
   ) throws -> StartedProgram {
     try StartedProgram(
-      "aionctl", ["hold", "job", "--ttl", ttl, "--", "sh", "-c", script],
+      "aionctl",
+      ["hold", "job", "--ttl", ttl, "--kill-after", killAfter, "--", "sh", "-c", script],
       environment: environment(for: member, of: rig))
   }
 
@@ -72,9 +74,9 @@ struct HoldCommandTests {
       let file = "\(rig.folder)/writes"
       try Data(writes.utf8).write(to: URL(filePath: file))
       for script in ["sh \(file)", "$CTL hold inner --ttl 1d -- sh \(file)"] {
-        let ended = try await hold(of: rig, script).end()
+        let ended = try await hold(killAfter: "1h", of: rig, "trap '' TERM; " + script).end()
         #expect(ended.output.split(separator: "\n") == ["0", "1", "1", "1", "1", "1", "1"])
-        #expect(ended.errors.ranges(of: "the hold is lost").count == 5, "\(ended.errors)")
+        #expect(ended.errors.ranges(of: "it has ended, or another").count == 5, "\(ended.errors)")
       }
       #expect(try await plane.metadata(Array("a".utf8))?.value == Array("1".utf8))
     }
@@ -118,7 +120,7 @@ struct HoldCommandTests {
   @Test(
     "No process of the command outlives the hold, or aionctl",
     arguments: [
-      ("1s", #"trap "" TERM; $CTL metadata delete job"#, "75"),
+      ("1h", #"trap "" TERM; $CTL metadata delete job"#, "75"),
       ("1h", "$CTL metadata count >/dev/null; kill -9 $PPID", "137"),
       ("1h", "sleep 3600 & exit 3", "3"),
       ("1h", #"trap "" TERM; sleep 3600 & trap - TERM; kill $PPID; wait"#, "143"),
@@ -129,6 +131,14 @@ struct HoldCommandTests {
         "{ $CTL hold job --ttl \(ttl) -- sh -c '\(script); sleep 3600; :'; echo $?; } | cat"
       let ended = try await Ended("sh", ["-c", line], environment: environment(for: 1, of: rig))
       #expect(ended.output == status + "\n", "\(ended.errors)")
+    }
+  }
+
+  @Test("Rivals are told to wait for --kill-after, too")
+  func storedTTL() async throws {
+    try await withGroup { rig, _ in
+      let ended = try await hold(ttl: "1m", killAfter: "7s", of: rig, "$CTL metadata get job").end()
+      #expect(ended.output.contains(#""ttlMillis":67000"#), "\(ended.errors)")
     }
   }
 

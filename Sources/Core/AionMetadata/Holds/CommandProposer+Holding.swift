@@ -25,6 +25,14 @@ extension CommandProposer {
     _ key: String, in owners: Keyspace<HoldOwner>, as name: String = "",
     ttl: Duration = .seconds(10), _ body: @escaping @Sendable (Hold) async throws -> Answer
   ) async throws -> Answer {
+    try await whileHolding(key, in: owners, as: name, ttl: ttl, timeToEnd: .zero, body)
+  }
+
+  /// - Parameter timeToEnd: What a cancelled `body` needs at most. Rivals wait that much longer.
+  package func whileHolding<Answer: Sendable>(
+    _ key: String, in owners: Keyspace<HoldOwner>, as name: String, ttl: Duration,
+    timeToEnd: Duration, _ body: @escaping @Sendable (Hold) async throws -> Answer
+  ) async throws -> Answer {
     guard ttl >= .milliseconds(100), ttl <= .seconds(86_400) else {
       throw Refusals.invalidArgument("the TTL of a hold is 100 ms to a day, not \(ttl)")
     }
@@ -34,17 +42,17 @@ extension CommandProposer {
     try refuseNesting(ofHold: owners.stored(key))
     var owner = HoldOwner(
       name: name, token: String(UInt128.random(in: 0 ... .max), radix: 16),
-      ttlMillis: UInt32(ttl / .milliseconds(1)))
+      ttlMillis: UInt32((ttl + timeToEnd) / .milliseconds(1)))
     owner.directory = unwrapped(as: (any DirectoryOwner).self)?.directoryMark
     HoldClaim.tokensInUse.withLock { [owner] in _ = $0.insert(owner.token) }
     defer { HoldClaim.tokensInUse.withLock { [owner] in _ = $0.remove(owner.token) } }
-    var claim = HoldClaim(key, in: owners, by: owner, on: self)
+    var claim = HoldClaim(key, in: owners, by: owner, ttl: ttl, on: self)
     let hold: Hold
     do {
       let (index, term) = try await claim.take()
       hold = Hold(claim, index: index, term: term)
     } catch {
-      if claim.hasWritten { await claim.release() }
+      if claim.takes > 0 { await claim.release() }
       throw error
     }
     // No child tasks: if the caller is cancelled, the renewals must go on until the body has ended.

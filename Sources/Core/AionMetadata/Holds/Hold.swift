@@ -10,6 +10,8 @@ public final class Hold: Sendable {
 
   private let claim: HoldClaim
   private let term: Mutex<HoldTerm>
+  /// Why the newest renewal has failed.
+  private let failure = Mutex<(any Error)?>(nil)
 
   /// A timer may not count the time for which the machine was suspended.
   private static let longestSleep = Duration.milliseconds(250)
@@ -30,8 +32,11 @@ public final class Hold: Sendable {
   nonisolated(nonsending) public func atomically<Answer>(
     attempts: Int = 100, _ body: nonisolated(nonsending) (AtomicEdit) async throws -> Answer
   ) async throws -> Answer {
-    try await claim.fenced(attempts: attempts, body)
+    try await claim.fenced(at: index, attempts: attempts, body)
   }
+
+  /// Until the end of its term, by the clock alone; negative after that.
+  package var timeLeft: Duration { term.withLock { $0.end } - claim.now }
 
   /// Renews the hold until it is lost, or the task is cancelled.
   ///
@@ -41,9 +46,9 @@ public final class Hold: Sendable {
     await withTaskGroup(of: ClusterError?.self) { group in
       group.addTask { await self.renewals() }
       group.addTask { await self.expiry() }
-      if claim.owner.directory != nil { group.addTask { await self.closing() } }
+      group.addTask { await self.watching() }
       defer { group.cancelAll() }
-      let loss = await group.next() ?? nil
+      let loss = await group.next().flatMap(\.self) ?? lapse
       if loss != nil { stop() }
       return loss
     }
@@ -54,31 +59,57 @@ public final class Hold: Sendable {
     while await sleep(until: \.nextRenewal) {
       number += 1
       do {
-        let sent = try await claim.renew(number: number)
+        let sent = try await claim.renew(number: number, at: index)
         term.withLock { $0.noteRenewal(sent: sent, acknowledged: claim.now) }
-      } catch let error as ClusterError where Refusals.holdLost ~= error || error == .closed {
+        failure.withLock { $0 = nil }
+      } catch let error as ClusterError where Self.isLoss(error) {
         return error
       } catch {
-        try? await Task.sleep(for: min(claim.owner.ttl / 20, Self.longestSleep))
+        failure.withLock { $0 = error }
+        try? await Task.sleep(for: min(claim.ttl / 20, Self.longestSleep))
       }
     }
     return nil
   }
 
-  /// The next process that opens the directory takes over at once, so this one must not wait for
-  /// its next renewal to learn that its control plane is closed.
-  private func closing() async -> ClusterError? {
+  /// A rival takes a deleted key at once, and so does the next process that opens a closed
+  /// directory. So a holder must not wait for its next renewal to learn of either.
+  private func watching() async -> ClusterError? {
     do {
-      for try await _ in claim.plane.observeNewest(claim.key, in: claim.owners) {}
-      return Task.isCancelled ? nil : .closed
+      // A watch may begin with a state from before the take, so it only says when to look.
+      for try await _ in claim.plane.observeNewest(claim.key, in: claim.owners) {
+        if let loss = await look() { return loss }
+      }
+      if claim.owner.directory != nil, !Task.isCancelled { return .closed }
     } catch {
-      // A renewal will meet the same error.
-      return await expiry()
+      if let loss = await look() { return loss }
+    }
+    return await expiry()
+  }
+
+  /// Any other failure is left to the renewals.
+  private func look() async -> ClusterError? {
+    do {
+      try await claim.fenced(at: index) { _ in }
+      return nil
+    } catch {
+      return (error as? ClusterError).flatMap { Self.isLoss($0) ? $0 : nil }
     }
   }
 
+  private static func isLoss(_ error: ClusterError) -> Bool {
+    Refusals.holdLost ~= error || error == .closed
+  }
+
   private func expiry() async -> ClusterError? {
-    await sleep(until: \.end) ? claim.lost("no renewal was acknowledged within its TTL") : nil
+    await sleep(until: \.end) ? lapse : nil
+  }
+
+  /// Nil while the term lasts.
+  private var lapse: ClusterError? {
+    guard timeLeft <= .zero else { return nil }
+    let cause = failure.withLock { $0.map { " (the last one failed: \($0))" } }
+    return claim.lost("no renewal was acknowledged within its TTL" + (cause ?? ""))
   }
 
   /// - Returns: False if the task is cancelled.

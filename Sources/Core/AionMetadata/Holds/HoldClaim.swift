@@ -16,19 +16,22 @@ struct HoldClaim: Sendable {
   let key: String
   let owners: Keyspace<HoldOwner>
   let owner: HoldOwner
+  /// As the holder counts it.
+  let ttl: Duration
   /// The log in which the hold was taken; nil before that, and for a control plane in this process.
   private var log: LogOfClient?
-  /// Whether a write that takes the hold may have been sent.
-  private(set) var hasWritten = false
+  /// How many writes that take the hold may have been sent.
+  private(set) var takes: UInt64 = 0
   private let start = ContinuousClock.now
 
   init(
-    _ key: String, in owners: Keyspace<HoldOwner>, by owner: HoldOwner,
+    _ key: String, in owners: Keyspace<HoldOwner>, by owner: HoldOwner, ttl: Duration,
     on plane: any CommandProposer
   ) {
     self.key = key
     self.owners = owners
     self.owner = owner
+    self.ttl = ttl
     self.plane = plane
   }
 
@@ -43,6 +46,17 @@ struct HoldClaim: Sendable {
 
   func lost(_ reason: String) -> ClusterError {
     Refusals.holdLost((owners.stored(key).words, reason))
+  }
+
+  /// Not by `get`: the index counts, and a take replaces the value, whatever fields it has.
+  nonisolated(nonsending) private func entry(
+    of key: String, in edit: AtomicEdit
+  ) async throws -> MetadataEntry? {
+    try await edit.page(at: owners.stored(key)).entries.first
+  }
+
+  private func owner(in entry: MetadataEntry) throws -> HoldOwner {
+    try StoredJSON.decode(entry.value, at: owners.stored(key))
   }
 }
 
@@ -98,22 +112,30 @@ extension HoldClaim {
     var sent = now
     let pause = try await transaction.run(
       { edit -> Duration? in
-        if let present = try await edit.get(key, from: owners), mustOutwait(present) {
-          let renewal = try await edit.get(renewalKey, from: owners)
+        if let entry = try await entry(of: key, in: edit), case let present = try owner(in: entry),
+          mustOutwait(present)
+        {
+          let renewal = try await self.entry(of: renewalKey, in: edit)
           if source.log != log { wait.noteOutage() }
           log = source.log
-          let sight = HoldWait.Sight(owner: present, renewal: renewal)
+          let sight = HoldWait.Sight(owner: present, taken: entry.index, renewed: renewal?.index)
           if let pause = wait.pause(after: sight, at: now) { return pause }
         }
-        try edit.replace(key, in: owners, by: owner)
+        takes += 1
+        try edit.put(owner(numbered: takes), at: key, in: owners)
         try edit.delete(renewalKey, from: owners)
         sent = now
-        hasWritten = true
         return nil
       }, atMost: 100)
     log = source.log
     guard let index = transaction.index else { return .wait(pause ?? .zero) }
-    return .taken(index: index, HoldTerm(ttl: owner.ttl, sent: sent))
+    return .taken(index: index, HoldTerm(ttl: ttl, sent: sent))
+  }
+
+  private func owner(numbered number: UInt64) -> HoldOwner {
+    var numbered = owner
+    numbered.renewal = number
+    return numbered
   }
 
   private func mustOutwait(_ present: HoldOwner) -> Bool {
@@ -132,18 +154,22 @@ extension HoldClaim {
 
 extension HoldClaim {
   /// Runs a transaction that commits only while the key is this claim's, in the log that gave it.
+  ///
+  /// - Parameter index: That of the take; nil for any take.
   nonisolated(nonsending) func fenced<Answer>(
-    attempts: Int = 100, _ body: nonisolated(nonsending) (AtomicEdit) async throws -> Answer
+    at index: LogIndex?, attempts: Int = 100,
+    _ body: nonisolated(nonsending) (AtomicEdit) async throws -> Answer
   ) async throws -> Answer {
     guard attempts > 0 else { throw Refusals.invalidArgument("a transaction needs an attempt") }
     let source = TransactionSource(plane, boundTo: log)
     do {
       return try await Transaction(on: source).run(
         { edit in
-          let present = try await edit.get(key, from: owners)
-          guard present?.token == owner.token else {
-            throw lost(present == nil ? "it has no owner" : "another has taken it")
+          guard let entry = try await entry(of: key, in: edit) else {
+            throw lost("it has no owner")
           }
+          guard (try? owner(in: entry))?.token == owner.token, entry.index == index ?? entry.index
+          else { throw lost("another has taken or changed it") }
           return try await body(edit)
         }, atMost: attempts)
     } catch let error as ClusterError where error == source.refusalOfOtherLog {
@@ -152,11 +178,9 @@ extension HoldClaim {
   }
 
   /// - Returns: When it was sent.
-  func renew(number: UInt64) async throws -> Duration {
-    var renewal = owner
-    renewal.renewal = number
-    return try await fenced { edit in
-      try edit.put(renewal, at: renewalKey, in: owners)
+  func renew(number: UInt64, at index: LogIndex) async throws -> Duration {
+    try await fenced(at: index) { edit in
+      try edit.put(owner(numbered: number), at: renewalKey, in: owners)
       return now
     }
   }
@@ -165,14 +189,14 @@ extension HoldClaim {
   func release() async {
     let releasing = Enclosure.$current.withValue(nil) {
       Task {
-        try await fenced { edit in
+        try await fenced(at: nil) { edit in
           try edit.delete(key, from: owners)
           try edit.delete(renewalKey, from: owners)
         }
       }
     }
     let limit = Task {
-      try await Task.sleep(for: min(max(owner.ttl, .seconds(1)), .seconds(60)))
+      try await Task.sleep(for: min(max(ttl, .seconds(1)), .seconds(60)))
       releasing.cancel()
     }
     _ = await releasing.result

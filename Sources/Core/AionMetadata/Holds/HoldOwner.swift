@@ -4,8 +4,9 @@ public struct HoldOwner: Codable, Hashable, Sendable {
   public let name: String
   /// Drawn anew by each call of `whileHolding`.
   package let token: String
+  /// For how long a rival waits: the holder's TTL, and the time that its work may need to end.
   package let ttlMillis: UInt32
-  /// Only in the key of the renewals, which must differ each time.
+  /// The number of the take or the renewal. A rival may compare values, so each write differs.
   package var renewal: UInt64?
   /// Set if the holder has the store embedded: `DirectoryOwner.directoryMark`.
   package var directory: String?

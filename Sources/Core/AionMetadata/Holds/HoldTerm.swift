@@ -1,3 +1,5 @@
+package import AionModel
+
 /// For how long a holder may run its body, by its own clock.
 ///
 /// It counts from *sending* its last acknowledged write, and a rival (`HoldWait`) from *seeing*
@@ -26,14 +28,16 @@ package struct HoldTerm: Sendable {
 
 /// Decides when a rival may take a hold that its owner no longer renews.
 package struct HoldWait: Sendable {
-  /// The values of the two keys of a hold.
+  /// The two keys of a hold. A write shows in its index, also if the value is the same.
   package struct Sight: Hashable, Sendable {
     package let owner: HoldOwner
-    package let renewal: HoldOwner?
+    package let taken: LogIndex
+    package let renewed: LogIndex?
 
-    package init(owner: HoldOwner, renewal: HoldOwner?) {
+    package init(owner: HoldOwner, taken: LogIndex, renewed: LogIndex?) {
       self.owner = owner
-      self.renewal = renewal
+      self.taken = taken
+      self.renewed = renewed
     }
   }
 

@@ -58,14 +58,6 @@ public final class AtomicEdit: Sendable {
     }
   }
 
-  /// As `put`, whatever fields the stored value has.
-  func replace<Value>(
-    _ key: String, in keyspace: Keyspace<Value>, by value: Value
-  ) throws(ClusterError) {
-    try step { $0.readValues.forget(keyspace.stored(key)) }
-    try put(value, at: key, in: keyspace)
-  }
-
   /// Removes a key at the commit, if it exists.
   public func delete<Value>(_ key: String, from keyspace: Keyspace<Value>) throws(ClusterError) {
     try apply(.deleteMetadata(keyspace.stored(key).bytes, in: keyspace.database))

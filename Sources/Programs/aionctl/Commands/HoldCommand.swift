@@ -4,7 +4,6 @@ import AionModel
 import AionOutput
 import AionRPC
 import ArgumentParser
-import UnixSignals
 
 #if canImport(FoundationEssentials)
   import FoundationEssentials
@@ -18,10 +17,11 @@ struct HoldCommand: AsyncParsableCommand {
     abstract: "Run a command while no other process holds a key.",
     usage: "aionctl hold [<options>] <key> -- <command> ...",
     discussion: """
-      It waits for its turn, renews the hold, and hands over when the command ends. At a loss it \
-      sends the command SIGTERM, and SIGKILL after --kill-after. The command is also killed if \
-      aionctl is. Unless the input is a terminal, signals go to the command's process group, and \
-      processes that the command leaves there are killed after --kill-after, before the hand-over.
+      It waits for its turn, renews the hold, and hands over when the command has ended. The \
+      command has a process group of its own, which gets the signals to aionctl, and is killed if \
+      aionctl is. At a loss that group gets SIGTERM. What is left of it --kill-after after a loss, \
+      or after the command's end, is killed. A job that was stopped with Ctrl-Z goes on only \
+      while its hold lasts.
 
       A frozen holder's command can still run after a loss. So its writes with aionctl metadata \
       are refused once another has taken over, and by every other cluster, unless they have \
@@ -38,7 +38,7 @@ struct HoldCommand: AsyncParsableCommand {
   var command: [String] = []
   @Option(help: "How long the hold outlasts its last renewal, from 100ms to a day.")
   var ttl = "10s"
-  @Option(help: "How long the command may outlast a loss, and its children may outlast it.")
+  @Option(help: "How long the command may need to end. Rivals wait that much beyond the TTL.")
   var killAfter = "1s"
   @Option(help: "What others see as the owner. (default: host and process)") var name: String?
   @OptionGroup var connection: Connection
@@ -53,24 +53,22 @@ struct HoldCommand: AsyncParsableCommand {
 
   func run() async throws {
     let child = ChildCommand(command, killAfter: try time(killAfter, "--kill-after"))
-    let signals = await UnixSignalsSequence(trapping: .sigterm, .sigint, .sighup)
-    let status = try await connection.run { plane in
+    ChildCommand.trapSignals()
+    let ending = try await connection.run { plane in
       let holding = Task { try await run(child, on: plane) }
-      let forwarding = Task {
-        for await signal in signals where !child.forward(signal.rawValue) { holding.cancel() }
-      }
-      defer { forwarding.cancel() }
+      child.takeSignals { holding.cancel() }
       do { return try await holding.value } catch {
-        if let status = child.interruption { return status }
+        if let ending = child.interruption { return ending }
         guard let loss = error as? ClusterError, Refusals.holdLost ~= loss else { throw error }
         StandardError.print(JSONMessages.line("aionctl: \(loss)", sqlState: loss.sqlState))
-        return Self.lost
+        return .exited(Self.lost)
       }
     }
-    if status != 0 { throw ExitCode(status) }
+    ending.passOnInterrupt()
+    if ending.exitCode != 0 { throw ExitCode(ending.exitCode) }
   }
 
-  private func run(_ child: ChildCommand, on plane: RemoteControlPlane) async throws -> Int32 {
+  private func run(_ child: ChildCommand, on plane: RemoteControlPlane) async throws -> Job.Ending {
     let (owners, rest) = try place()
     // This read also fails for a wrong address, for which the hold itself would wait for ever.
     let owner = try await plane.get(rest, from: owners)
@@ -83,10 +81,11 @@ struct HoldCommand: AsyncParsableCommand {
       StandardError.print("aionctl: waiting for \(key.shown), which '\(owner.name.shown)' holds")
     }
     return try await plane.whileHolding(
-      rest, in: owners, as: name ?? ChildCommand.nameOfParent, ttl: time(ttl, "--ttl")
+      rest, in: owners, as: name ?? ChildCommand.nameOfParent, ttl: time(ttl, "--ttl"),
+      timeToEnd: time(killAfter, "--kill-after")
     ) { [key] hold in
       let fence = HoldFence(key: key, index: hold.index, cluster: plane.cluster)
-      return await child.run(adding: try fence.variables(inside: outer))
+      return await child.run(adding: try fence.variables(inside: outer)) { hold.timeLeft }
     }
   }
 

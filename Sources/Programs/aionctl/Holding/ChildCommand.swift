@@ -1,0 +1,144 @@
+import AionModel
+import AionOutput
+import Dispatch
+import Synchronization
+
+#if canImport(FoundationEssentials)
+  import FoundationEssentials
+#else
+  import Foundation
+#endif
+
+#if canImport(Glibc)
+  import Glibc
+#elseif canImport(Musl)
+  import Musl
+#else
+  import Darwin
+#endif
+
+/// A user's command that must not outlive its reason to run, or this process.
+final class ChildCommand: Sendable {
+  private enum Stage {
+    case waiting
+    /// By a signal that came before its start.
+    case interrupted(Int32)
+    case running(Job, watchdog: pid_t?, CheckedContinuation<Job.Ending, Never>)
+    case ended
+  }
+
+  private let arguments: [String]
+  private let killAfter: Duration
+  private let launcher = Launcher()
+  private let stage = Mutex(Stage.waiting)
+
+  /// Make it before any connection.
+  init(_ arguments: [String], killAfter: Duration) {
+    self.arguments = arguments
+    self.killAfter = killAfter
+  }
+
+  static var nameOfParent: String { "\(ProcessInfo.processInfo.hostName), process \(getpid())" }
+
+  /// Set if a signal has kept the command from starting.
+  var interruption: Job.Ending? {
+    stage.withLock { if case .interrupted(let signal) = $0 { .signalled(signal) } else { nil } }
+  }
+
+  /// Takes this process's signals from now on. `run` does not return without that.
+  ///
+  /// - Parameter interrupt: Called at a signal before the command's start. It never starts then.
+  func takeSignals(interrupt: @escaping @Sendable () -> Void) {
+    DispatchQueue.global().async { [self] in
+      var pause: Int32?
+      while true {
+        pause = advance(by: SignalTrap.next(within: pause))
+        if interruption != nil { return interrupt() }
+      }
+    }
+  }
+
+  /// Call it first. Where SIGCHLD is ignored, the system would not keep the command's status.
+  static func trapSignals() {
+    signal(SIGCHLD, SIG_DFL)
+    SignalTrap.trap([SIGCHLD, SIGTERM, SIGINT, SIGHUP, SIGQUIT, SIGUSR1, SIGUSR2])
+  }
+
+  /// Runs the command until its process group has ended. Cancelling the task ends the command.
+  func run(
+    adding variables: [String: String], timeLeftOfHold: @escaping @Sendable () -> Duration
+  ) async -> Job.Ending {
+    let environment = ProcessInfo.processInfo.environment.merging(variables) { $1 }
+    return await withTaskCancellationHandler {
+      await withCheckedContinuation { caller in
+        stage.withLock { stage in
+          if case .interrupted(let signal) = stage {
+            return caller.resume(returning: .signalled(signal))
+          }
+          guard !Task.isCancelled, timeLeftOfHold() > .zero else {
+            return caller.resume(returning: .signalled(SIGTERM))
+          }
+          SignalTrap.trap(Job.terminalSignals)
+          var group: pid_t = 0
+          let error = launcher.spawn(arguments, environment, as: &group)
+          guard error == 0 else {
+            SignalTrap.release(Job.terminalSignals)
+            stage = .ended
+            StandardError.print(
+              "aionctl: cannot run \(arguments[0].shown): \(OutputFailure(error))")
+            return caller.resume(returning: .exited(error == ENOENT ? 127 : 126))
+          }
+          let watchdog = launcher.startWatchdog(for: group)
+          let job = Job(group: group, killAfter: killAfter, timeLeftOfHold: timeLeftOfHold)
+          stage = .running(job, watchdog: watchdog, caller)
+        }
+      }
+    } onCancel: {
+      // The handler must not wait for the lock, under which the task is resumed.
+      DispatchQueue.global().async { [self] in noteLoss() }
+    }
+  }
+
+  private func noteLoss() {
+    stage.withLock { stage in
+      guard case .running(var job, let watchdog, let caller) = stage else { return }
+      job.noteLoss()
+      stage = .running(job, watchdog: watchdog, caller)
+    }
+    SignalTrap.wake()
+  }
+
+  /// - Returns: The milliseconds until the next call, if there is no signal.
+  private func advance(by signal: Int32?) -> Int32? {
+    stage.withLock { stage in
+      if case .waiting = stage, let signal, signal != SIGCHLD { stage = .interrupted(signal) }
+      guard case .running(var job, let watchdog, let caller) = stage else { return nil }
+      if let signal { job.receive(signal) }
+      guard let ending = job.advance() else {
+        stage = .running(job, watchdog: watchdog, caller)
+        return job.pause
+      }
+      if let watchdog { kill(watchdog, SIGKILL) }
+      SignalTrap.release(Job.terminalSignals)
+      stage = .ended
+      caller.resume(returning: ending)
+      return nil
+    }
+  }
+}
+
+extension Job.Ending {
+  /// As a shell gives it.
+  var exitCode: Int32 {
+    switch self {
+    case .exited(let code): code
+    case .signalled(let signal, _): 128 + signal
+    }
+  }
+
+  /// A shell leaves its loop or script only if its program has died of SIGINT.
+  func passOnInterrupt() {
+    guard case .signalled(SIGINT, let atTerminal) = self else { return }
+    SignalTrap.suffer(SIGINT, withGroup: atTerminal)
+  }
+}

@@ -1,0 +1,25 @@
+#if canImport(Glibc)
+  import Glibc
+#elseif canImport(Musl)
+  import Musl
+#else
+  import Darwin
+#endif
+
+/// The controlling terminal. Only the process group in its foreground may read from it, and gets
+/// the signals of its keys.
+struct Terminal {
+  private let descriptor = open("/dev/tty", O_RDONLY | O_NONBLOCK | O_CLOEXEC)
+
+  /// False in a pipeline, and in the background of a script. There other programs may use it.
+  static var isForThisCommand: Bool { isatty(STDIN_FILENO) == 1 && isatty(STDOUT_FILENO) == 1 }
+
+  /// Also false if there is no terminal.
+  func isHeld(by group: pid_t) -> Bool { tcgetpgrp(descriptor) == group }
+
+  /// Does nothing unless `holder` has it.
+  func pass(from holder: pid_t, to group: pid_t) {
+    guard isHeld(by: holder) else { return }
+    SignalTrap.inBackground { tcsetpgrp(descriptor, group) }
+  }
+}
