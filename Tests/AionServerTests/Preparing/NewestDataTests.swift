@@ -9,13 +9,16 @@ import Testing
 struct NewestDataTests {
   private var files: FileManager { .default }
 
-  @Test("It takes the newest, and goes back only when it is told to")
+  @Test("It passes over no named backup unasked, and goes back only when it is told to")
   func goingBack() async throws {
     try await Machine.run { machine in
       try await machine.write("a", savesBackup: true)
       try await machine.write("b")
       let backup = try machine.backupFiles()[0]
-      #expect(try await machine.aiond("restore", "--set-aside", backup).contains("add --exactly"))
+      let refusal = try await machine.aiond("restore", "--set-aside", backup, ending: 78)
+      #expect(refusal.contains("add --exactly"))
+      #expect(machine.setAside == [])
+      try await machine.aiond("restore", "--set-aside", backup, machine.data)
       #expect(try machine.keys() == ["a", "b"])
       let said = try await machine.aiond("restore", "--set-aside", "--exactly", backup)
       #expect(said.contains("may lack writes of \(machine.data)"))

@@ -10,7 +10,8 @@ package struct RestoreChoice {
     case sources
     /// The same, and a folder stands for its newest backup.
     case exactly
-    /// The newest of the sources and of all that this machine has.
+    /// The newest of the sources and of all that this machine has, unless that would pass over a
+    /// backup among the sources.
     case newest
   }
 
@@ -102,10 +103,16 @@ package struct RestoreChoice {
         "these histories may differ, as after a rollback, a second bootstrap or an earlier "
           + "restore. Name the right one, and add --exactly:", search)
     }
-    for state in search.states where state.path != newest.path { say("not newer: \(state.words)") }
     if !named.isEmpty, !named.contains(where: { $0.index == newest.index }) {
+      // Who names a backup may want to undo a mistake, which the newer data has.
+      guard named.allSatisfy({ $0.member != nil }) else {
+        throw refusal(
+          "\(newest.path) is newer than the backup that you named. To go back to the backup, add "
+            + "--exactly; for the newest data, name that too:", search)
+      }
       say("\(newest.path) is newer than what you named; to go back on purpose, add --exactly")
     }
+    for state in search.states where state.path != newest.path { say("not newer: \(state.words)") }
     return newest
   }
 

@@ -14,8 +14,9 @@ struct Restore: PreparingCommand {
       Docs/Operating/Backup.md has all steps.
 
       It compares the sources with the data directory, with what was set aside there, and with \
-      backup.folder. With --set-aside it takes the newest of all, and refuses if their histories \
-      may differ. Otherwise it takes the newest source, and warns of other data.
+      backup.folder. With --set-aside it takes the newest of all. It refuses if their histories \
+      may differ, or if you name a backup and the newest is none of your sources. With --exactly, \
+      or without --set-aside, it takes the newest source, and warns of other data.
 
         sudo -u aiond aiond restore --config /etc/aiond/aiond.json --set-aside /mnt/b
         sudo -u aiond aiond restore --config … --set-aside --exactly FILE
