@@ -61,6 +61,35 @@ final class DeletedKeysTests {
     }
   }
 
+  @Test("That line reaches its own server, and keeps later writes and holds")
+  func undoBesideWrites() async throws {
+    try await members.withServer { server in
+      let plane = server.member
+      let hold = #"{"name":"","token":"1","ttlMillis":100}"#
+      let login = #"{"name":"","token":"1","ttlMillis":100,"user":7}"#
+      for (key, value) in ["t/a": "old", "t/b": "old", "t/hold": hold, "t/login": login] {
+        try await plane.putMetadata(Array(key.utf8), value: Array(value.utf8))
+      }
+      func present() -> [String] {
+        plane.snapshot().metadata(prefix: []).entries.map {
+          String(decoding: $0.value, as: UTF8.self)
+        }
+      }
+      let said = try await run("aionctl metadata delete --prefix t/ --yes", on: server).errors
+      let undo = try #require(said.firstMatch(of: /aionlog export .*/)).0
+      try await plane.putMetadata(Array("t/a".utf8), value: Array("new".utf8))
+      let refused = try await run(undo.replacing(" --missing", with: ""), on: server, exiting: 1)
+      #expect(refused.errors.contains("add --missing"))
+      let ended = try await run(
+        "export AIONCTL_SERVERS=\(try members.addresses()[1]); " + undo, on: server)
+      #expect(ended.errors.contains("1 key of holds, such as t/hold"))
+      #expect(present() == ["new", "old", login])
+      try await plane.putMetadata(Array("t/b".utf8), value: Array(hold.utf8))
+      _ = try await run(undo.replacing("--missing", with: "--replace"), on: server)
+      #expect(present() == ["old", hold, login])
+    }
+  }
+
   @Test("Every JSON output has a value as text or in base64")
   func plainValues() async throws {
     try await members.withServer { server in

@@ -14,7 +14,7 @@ struct Export: ParsableCommand {
       --database it prints the keys of the cluster.
 
       Examples:
-        aionlog export /var/lib/aion tenant/ --at 10m | aionctl metadata import -
+        aionlog export /var/lib/aion tenant/ --at 10m | aionctl metadata import - --missing
         aionlog export /backup/aion-2026-03-01 tenant/acme --exact
 
       Exit codes: as for state.

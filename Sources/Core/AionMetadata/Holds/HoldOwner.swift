@@ -18,4 +18,10 @@ public struct HoldOwner: Codable, Hashable, Sendable {
   }
 
   package var ttl: Duration { .milliseconds(ttlMillis) }
+
+  /// Whether a stored value has the fields of a hold, and no others.
+  package static func isStored(as value: [UInt8]) -> Bool {
+    value.first == UInt8(ascii: "{") && value.firstRange(of: #""ttlMillis""#.utf8) != nil
+      && StoredJSON.unknownFields(in: value, to: Self.self)?.isEmpty == true
+  }
 }

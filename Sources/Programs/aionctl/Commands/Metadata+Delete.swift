@@ -29,6 +29,7 @@ extension Metadata {
 
     func run() async throws {
       let key = try [UInt8](argument: key)
+      let options = try connection.repeated()
       let report = try await connection.run(in: fencing.cluster()) { plane in
         let database = try await place.id(on: plane)
         try MetadataKey(database: database, bytes: key).check(as: prefix ? "prefix" : "key")
@@ -45,7 +46,7 @@ extension Metadata {
           return "there was no key \(prefix ? "under " : "")\(key.escaped)"
         }
         return "deleted \(amount(before, at: applied.index)) at entry \(applied.index). "
-          + wayBack(for: key, in: database, to: applied.index.previous)
+          + wayBack(for: key, in: database, to: applied.index.previous, by: options)
       }
       StandardError.print("aionctl: \(report)")
     }
@@ -57,7 +58,9 @@ extension Metadata {
       return (index > before.index.next.next ? "about " : "") + counted(before.keys, "key")
     }
 
-    private func wayBack(for key: [UInt8], in database: DatabaseID, to index: LogIndex) -> String {
+    private func wayBack(
+      for key: [UInt8], in database: DatabaseID, to index: LogIndex, by connection: String
+    ) -> String {
       let place = database.isCluster ? "" : " --database \(database.rawValue)"
       // A leading dash would be read as an option.
       let word =
@@ -65,7 +68,7 @@ extension Metadata {
       return """
         To undo that, with a member's data directory:
           aionlog export DIR \(shellWord(word))\(prefix ? "" : " --exact")\(place) --at \(index) \
-        | aionctl metadata import -\(place)
+        | aionctl metadata import - --missing\(place) \(connection)
         If its log no longer reaches back, name a backup for DIR, without --at.
         """
     }

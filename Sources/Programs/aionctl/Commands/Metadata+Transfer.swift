@@ -1,4 +1,5 @@
 import AionCatalog
+import AionMetadata
 import AionModel
 import AionOutput
 import AionRPC
@@ -48,11 +49,12 @@ extension Metadata {
       abstract: "Store a file that metadata export or aionlog export has written.",
       discussion: """
         The whole file is checked first, and so is the room for it. Keys that have their value \
-        already are skipped, and other keys stay. Up to 4 MiB are one change. If a longer import \
-        stops halfway, the exit code is 5; run it again.
+        already are skipped, and so are holds; other keys stay. Up to 4 MiB are one change. If a \
+        longer import stops halfway, the exit code is 5; run it again.
         """)
 
     @Argument(help: "The file; - for standard input.", completion: .file()) var file: String
+    @Flag(help: "Write only the keys that do not exist.") var missing = false
     @Flag(help: "Also write keys that have another value.") var replace = false
     @OptionGroup var fencing: Fencing
     @OptionGroup var place: Place
@@ -60,6 +62,10 @@ extension Metadata {
 
     /// Of keys and values, with 128 bytes for each entry.
     private static let batchLength = 4 << 20
+
+    func validate() throws {
+      if missing, replace { throw ValidationError("give --missing or --replace, not both") }
+    }
 
     func run() async throws {
       let lines = try MetadataLine.all(in: file)
@@ -94,14 +100,10 @@ extension Metadata {
       func growth(by line: MetadataLine) -> Int {
         present[line.key].map { line.value.count - $0.value.count } ?? line.length
       }
-      let changed = lines.filter { present[$0.key]?.value != $0.value }
+      let changed = try chosen(among: lines, beside: present)
       // Values that shrink go first, so that no step needs more room than the result.
       for line in changed.filter({ growth(by: $0) < 0 }) + changed.filter({ growth(by: $0) >= 0 }) {
         let index = present[line.key]?.index
-        guard replace || index == nil else {
-          throw Refusals.invalidArgument(
-            "the key \(line.key.escaped) has another value, so nothing was written; add --replace")
-        }
         if room < line.length {
           batches.append([])
           room = Self.batchLength
@@ -115,6 +117,35 @@ extension Metadata {
         try await requireRoom(for: changed.map(growth).reduce(0, +), on: plane)
       }
       return batches
+    }
+
+    /// A hold that came back would have no holder, and one that was replaced would end its job.
+    private func chosen(
+      among lines: [MetadataLine], beside present: [[UInt8]: MetadataEntry]
+    ) throws(ClusterError) -> [MetadataLine] {
+      var (chosen, holds, others) = ([MetadataLine](), [[UInt8]](), [[UInt8]]())
+      for line in lines {
+        let value = present[line.key]?.value
+        if value == line.value { continue }
+        if HoldOwner.isStored(as: line.value) || value.map(HoldOwner.isStored) == true {
+          holds.append(line.key)
+        } else if value == nil || replace {
+          chosen.append(line)
+        } else {
+          others.append(line.key)
+        }
+      }
+      if let key = others.first, !missing {
+        throw Refusals.invalidArgument(
+          "the key \(key.escaped) has another value, so nothing was written; add --missing to keep "
+            + "such values, or --replace to overwrite them")
+      }
+      for (keys, kind) in [(holds, "of holds"), (others, "with another value")] {
+        guard let key = keys.first else { continue }
+        StandardError.print(
+          "aionctl: leaving out \(counted(keys.count, "key")) \(kind), such as \(key.escaped)")
+      }
+      return chosen
     }
 
     private func requireRoom(for growth: Int, on plane: RemoteControlPlane) async throws {

@@ -94,37 +94,55 @@ struct Connection: ParsableArguments {
       isInsecure: insecureBeyondLoopback ? true : nil)
   }
 
-  /// Flags override the environment, and the environment overrides the context.
-  ///
-  /// - Returns: With the memory of the context, unless other servers are named than its own.
-  private func settings() throws -> (ConnectionSettings, ContextMemory?) {
+  /// What the flags and the environment give, and the name of the context that adds the rest.
+  private func sources() throws -> (given: ConnectionSettings, context: (String, ContextFile)?) {
     guard !onlyFlags else {
       guard context?.isEmpty != false else {
         throw ValidationError("--only-flags takes no --context")
       }
-      try flags.check()
       return (flags, nil)
     }
     let environment = ProcessInfo.processInfo.environment
-    for warning in ConnectionSettings.warnings(of: environment) {
+    let given = flags.filled(from: try ConnectionSettings(environment: environment))
+    let named = context ?? environment["AIONCTL_CONTEXT"].flatMap { $0.isEmpty ? nil : $0 }
+    guard named?.isEmpty != true else { return (given, nil) }
+    let file = try ContextFile()
+    return (given, (named ?? file.current).map { ($0, file) })
+  }
+
+  /// Flags override the environment, and the environment overrides the context.
+  ///
+  /// - Returns: With the memory of the context, unless other servers are named than its own.
+  private func settings() throws -> (ConnectionSettings, ContextMemory?) {
+    for warning in onlyFlags
+      ? [] : ConnectionSettings.warnings(of: ProcessInfo.processInfo.environment)
+    {
       StandardError.print("aionctl: \(warning)")
     }
-    var settings = flags.filled(from: try ConnectionSettings(environment: environment))
-    let named = context ?? environment["AIONCTL_CONTEXT"].flatMap { $0.isEmpty ? nil : $0 }
+    var (settings, source) = try sources()
     var memory: ContextMemory?
-    if named?.isEmpty != true {
-      let file = try ContextFile()
-      if let name = named ?? file.current {
-        let context = try file.context(name)
-        settings = settings.filled(from: context)
-        memory = ContextMemory(of: name, in: file, servers: context.servers)
-        // A few of its servers may keep to the context's cluster, but not choose it.
-        let (own, used) = (Set(context.servers), Set(settings.servers))
-        if !used.isSubset(of: own) || (used != own && memory?.known == nil) { memory = nil }
-      }
+    if let (name, file) = source.take() {
+      let context = try file.context(name)
+      settings = settings.filled(from: context)
+      memory = ContextMemory(of: name, in: file, servers: context.servers)
+      // A few of its servers may keep to the context's cluster, but not choose it.
+      let (own, used) = (Set(context.servers), Set(settings.servers))
+      if !used.isSubset(of: own) || (used != own && memory?.known == nil) { memory = nil }
     }
     try settings.check()
     return (settings, memory)
+  }
+
+  /// The options with which a printed command reaches the same group, also in a shell that has
+  /// other variables, or after the current context has changed.
+  func repeated() throws -> String {
+    var (given, source) = try sources()
+    var words = onlyFlags ? ["--only-flags"] : context == "" ? ["--context", "''"] : []
+    if let (name, file) = source.take() {
+      given.servers = try given.filled(from: file.context(name)).servers
+      words = ["--context", shellWord(name)]
+    }
+    return (words + given.options).joined(separator: " ")
   }
 
   /// Runs `body` with the control plane, and turns a refusal into an exit code.

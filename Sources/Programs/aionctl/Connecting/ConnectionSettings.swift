@@ -154,6 +154,16 @@ extension ConnectionSettings {
       }
   }
 
+  /// As they are given on the command line, which has no place for a token itself.
+  var options: [String] {
+    let files = [Name.authority, .revoked, .certificate, .key, .tokenFile].flatMap { name in
+      value(of: name).map { ["--\(name.rawValue)", shellWord($0)] } ?? []
+    }
+    return ["-s", shellWord(value(of: .servers) ?? "\(Self.local)")] + files
+      + (relay.map { [$0 ? "--relay" : "--no-relay"] } ?? [])
+      + (isInsecure == true ? ["--\(Name.insecure.rawValue)"] : [])
+  }
+
   /// The setting as text; nil if it is not set.
   func value(of name: Name) -> String? {
     switch name {
