@@ -15,6 +15,8 @@ final class BackupWorld: Sendable {
   let plane: InMemoryControlPlane
   let disk = InMemoryDisk()
   let isDiskFull = Mutex(false)
+  /// What the backups and the free space have together, and whether the data is there, too.
+  let space = Mutex<(size: ByteCount, isOfData: Bool)?>(nil)
   let obstacle = Mutex<ClusterError?>(nil)
   let reports = AsyncStream<BackupKeeper.Report>.makeStream()
   private let status = Mutex<(failure: String?, leftOver: [BackupFile])>((nil, []))
@@ -39,7 +41,7 @@ final class BackupWorld: Sendable {
       case .failed(let reason): status.failure = reason
       case .ended(let doubt): status.failure = doubt
       case .leftOver(let files): status.leftOver = files
-      case .saved, .found: break
+      case .saved, .found, .gaveWay: break
       }
     }
     reports.continuation.yield(report)
@@ -49,11 +51,20 @@ final class BackupWorld: Sendable {
 /// A folder in which a test can make the next file fail, or hang.
 private struct FaultyFolder: BackupStore {
   let real: BackupFolder
+  let world: BackupWorld
   let beforeAdding: @Sendable () throws(ClusterError) -> Void
 
   func files() throws(ClusterError) -> [BackupFile] { try real.files() }
   func verify(_ file: BackupFile) throws(ClusterError) { try real.verify(file) }
   func remove(_ files: [BackupFile]) throws(ClusterError) { try real.remove(files) }
+
+  func room(with files: [BackupFile]) throws(ClusterError) -> BackupRoom? {
+    guard let space = world.space.withLock({ $0 }), var room = try real.room(with: real.files())
+    else { return try real.room(with: files) }
+    room.free = room.sizes.values.reduce(space.size, -)
+    room.isOfData = space.isOfData
+    return room
+  }
 
   func add(
     _ backup: CatalogBackup, as file: BackupFile, unless isRival: (BackupFile) -> Bool
@@ -82,7 +93,7 @@ extension BackupScene {
     record.openedAt = world.plane.snapshot().applied
     return BackupKeeper(
       BackupSchedule(folder: folder, keep: keep),
-      store: FaultyFolder(real: real, beforeAdding: beforeAdding), record: record
+      store: FaultyFolder(real: real, world: world, beforeAdding: beforeAdding), record: record
     ) { () throws(ClusterError) in
       if let obstacle = world.obstacle.withLock({ $0 }) { throw obstacle }
       return .init(

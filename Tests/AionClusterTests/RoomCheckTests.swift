@@ -10,12 +10,12 @@ struct RoomCheckTests {
 
   @Test("It names what is too small, and what is needed")
   func words() {
-    #expect(objection(toGiB: 2, memory: 8, disk: 10) == nil)
+    #expect(objection(toGiB: 2, memory: 8, disk: 12) == nil)
     #expect(
-      objection(toGiB: 2, memory: 7, disk: 10)
+      objection(toGiB: 2, memory: 7, disk: 12)
         == "a room of 2 GiB for metadata, with a backup, needs 8 GiB of memory, and it has 7 GiB. "
         + "Give it more, or lower the room")
-    #expect(objection(toGiB: 2, memory: 8, disk: 9)?.contains("needs 10 GiB of disk") == true)
+    #expect(objection(toGiB: 2, memory: 8, disk: 9)?.contains("needs 12 GiB of disk") == true)
   }
 
   @Test("A small machine with the default room is not warned")

@@ -14,6 +14,8 @@ package protocol BackupStore: Sendable {
   ) throws(ClusterError)
   func verify(_ file: BackupFile) throws(ClusterError)
   func remove(_ files: [BackupFile]) throws(ClusterError)
+  /// Nil if the file system states no size.
+  func room(with files: [BackupFile]) throws(ClusterError) -> BackupRoom?
 }
 
 /// A folder of the operating system. It is opened for each call, because it may be mounted again.
@@ -82,6 +84,16 @@ package struct BackupFolder: BackupStore {
         }
       }
     }
+  }
+
+  package func room(with files: [BackupFile]) throws(ClusterError) -> BackupRoom? {
+    let folder = try open()
+    guard let free = folder.freeSpace else { return nil }
+    let sizes = files.map { ($0, folder.size(of: $0.name) ?? .zero) }
+    let data = try? PosixLogDirectory(path: dataDirectory, creating: false)
+    return BackupRoom(
+      free: free, sizes: Dictionary(sizes) { $1 },
+      isOfData: data?.sharesFileSystem(with: folder) == true)
   }
 
   private func open() throws(ClusterError) -> PosixLogDirectory {

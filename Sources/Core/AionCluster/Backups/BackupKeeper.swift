@@ -24,6 +24,8 @@ package struct BackupKeeper: Sendable {
     case found(BackupFile)
     /// These are too old to keep, and stay because another directory has saved them.
     case leftOver([BackupFile])
+    /// These went before their time, to leave the log its room.
+    case gaveWay([BackupFile])
     /// The folder has writes that the catalog lacks; nil if a round has ended without a doubt.
     case ended(doubt: String?)
     case failed(String)
@@ -42,6 +44,8 @@ package struct BackupKeeper: Sendable {
   private let report: @Sendable (Report) -> Void
   /// After this time, a call of the folder is reported as hanging.
   package var timeout: Duration
+  /// The most that the log takes, without its snapshots.
+  package var logSize = ByteCount.zero
   private var finishedPeriod: Int64?
   private var waits = 0
   private var retryPause = Duration.zero
@@ -101,7 +105,11 @@ package struct BackupKeeper: Sendable {
       if !isSaved, presentFile(among: listed, of: source, at: now) == nil {
         // A lower `keep` frees a full folder. If its newest file is corrupt, the new one stands in.
         try? await rotate(listed, of: source)
-        new = try await add(source, at: now)
+        let room = try await room(with: listed)
+        try requireRoom(room, for: source)
+        do throws(ClusterError) { new = try await add(source, at: now) } catch {
+          throw explaining(error, by: room, for: source)
+        }
         files = try await useFolder { store throws(ClusterError) in try store.files() }
       }
       let present = presentFile(among: files, of: source, at: now)
@@ -210,13 +218,61 @@ package struct BackupKeeper: Sendable {
     _ files: [BackupFile], of source: Source
   ) async throws(ClusterError) {
     let counted = counted(among: files, of: source)
+    guard let newest = counted.max() else { return }
     let surplus = schedule.surplus(among: counted).filter(record.own.contains)
-    guard !surplus.isEmpty, let newest = counted.max() else { return }
+    try await remove(surplus, before: newest)
+    let older = counted.filter { record.own.contains($0) && $0 != newest }
+    guard !older.isEmpty, let room = try await room(with: older) else { return }
+    let state = source.backup.snapshot
+    let early = room.surplus(
+      among: older, forStateOf: state.estimatedSize,
+      logNeed: ByteCount(RoomCheck.snapshotsOnDisk * state.metadataRoom.bytes) + logSize)
+    try await remove(early, before: newest)
+    if !early.isEmpty { report(.gaveWay(early)) }
+  }
+
+  private mutating func remove(
+    _ files: [BackupFile], before newest: BackupFile
+  ) async throws(ClusterError) {
+    guard !files.isEmpty else { return }
     try await useFolder { [verified] store throws(ClusterError) in
       if newest != verified { try store.verify(newest) }
-      try store.remove(surplus)
+      try store.remove(files)
     }
-    record.own.subtract(surplus)
+    record.own.subtract(files)
+  }
+
+  private func room(with files: [BackupFile]) async throws(ClusterError) -> BackupRoom? {
+    try await useFolder { store throws(ClusterError) in try store.room(with: files) }
+  }
+
+  private func requireRoom(_ room: BackupRoom?, for source: Source) throws(ClusterError) {
+    guard let room, room.isTooSmall(forStateOf: source.backup.snapshot.estimatedSize) else {
+      return
+    }
+    let refusal = ClusterError.other(
+      sqlState: "53100",  // disk_full
+      message:
+        "\(schedule.folder) is on the disk of the data, where another backup would leave the "
+        + "log no room; free some space, or name a folder on another disk")
+    throw explaining(refusal, by: room, for: source)
+  }
+
+  /// Names the files that take the room, and that no schedule will delete.
+  private func explaining(
+    _ failure: ClusterError, by room: BackupRoom?, for source: Source
+  ) -> ClusterError {
+    let size = source.backup.snapshot.estimatedSize
+    guard let room, room.free < size || room.isTooSmall(forStateOf: size) else { return failure }
+    let former = room.sizes.keys.filter {
+      !record.own.contains($0) && $0.founding != record.founding ?? source.founding
+    }
+    guard let first = former.min(), let last = former.max() else { return failure }
+    return .other(
+      sqlState: failure.sqlState,
+      message: "\(failure.message). Backups of a former group take \(room.size(of: former)) there, "
+        + "until you delete or move them: "
+        + (first == last ? first.name : "\(former.count) files from \(first.name) to \(last.name)"))
   }
 
   /// A data disk that is full or hangs must not prevent a backup. The next round tries again.

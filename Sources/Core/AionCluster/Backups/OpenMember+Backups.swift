@@ -22,7 +22,7 @@ extension OpenMember {
   ) -> Task<Void, Never>? {
     guard let schedule = storage.backups else { return nil }
     let folder = BackupFolder(path: schedule.folder, dataDirectory: path, writer: identity.replica)
-    let keeper = BackupKeeper(schedule, store: folder, record: savedBackups, take: take) {
+    var keeper = BackupKeeper(schedule, store: folder, record: savedBackups, take: take) {
       [queue] record in
       await queue.useDirectory { record.write(to: $0) } == true
     } report: { [board] report in
@@ -34,13 +34,21 @@ extension OpenMember {
         post(PlaneEvent(.info, "saved a backup", ["file": "\(schedule.folder)/\(file.name)"]))
       case .leftOver(let files):
         board.post(leftOverBackups: files.map { "\(schedule.folder)/\($0.name)" })
+      case .gaveWay(let files):
+        post(
+          PlaneEvent(
+            .warning, "backups were deleted early, to leave the log its room on their disk",
+            ["folder": schedule.folder, "files": files.map(\.name).joined(separator: " ")]))
       case .ended(doubt: nil): _ = board.post(backupFailure: nil)
       case .failed(let reason), .ended(doubt: let reason?):
         guard board.post(backupFailure: reason) else { return }
         post(PlaneEvent(.warning, "the scheduled backups fail", ["reason": reason]))
       }
     }
-    return Task.detached {
+    // The log reaches back to the snapshot before the newest.
+    keeper.logSize = [storage.snapshotAfter, storage.snapshotAfter, storage.historySize]
+      .reduce(.zero) { $0 + min($1, ByteCount(.max / 8)) }
+    return Task.detached { [keeper] in
       var keeper = keeper
       await keeper.run { if !storage.mustExist { folder.makeIfMissing() } }
     }

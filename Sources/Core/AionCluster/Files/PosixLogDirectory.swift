@@ -207,6 +207,17 @@ public struct PosixLogDirectory: LogDirectory {
 
   func isSame(as other: PosixLogDirectory) -> Bool { isSameFile(other.handle, as: ".") }
 
+  func sharesFileSystem(with other: PosixLogDirectory) -> Bool {
+    guard let own = try? status(of: "."), let theirs = try? other.status(of: ".") else {
+      return false
+    }
+    return own.st_dev == theirs.st_dev
+  }
+
+  func size(of name: String) -> ByteCount? {
+    (try? status(of: name)).map { ByteCount(Int($0.st_size)) }
+  }
+
   func isFreeOrPlainFile(_ name: String) -> Bool {
     (try? status(of: name)).map { $0.st_mode & S_IFMT == S_IFREG } ?? true
   }

@@ -6,9 +6,12 @@ import AionNode
 // Keeps the log from filling its disk (Docs/Reference/LogFormat.md, "A disk that fills up").
 
 extension MemberRunner {
-  /// The room for one snapshot, and for the segment that begins with it.
+  /// For the segment that begins with a snapshot.
+  static let segmentRoom = ByteCount.mebibytes(2)
+
+  /// The room for one snapshot, with that segment.
   var snapshotRoom: ByteCount {
-    max(member.catalog.snapshot.estimatedSize, member.snapshotFileSize) + .mebibytes(2)
+    max(member.catalog.snapshot.estimatedSize, member.snapshotFileSize) + Self.segmentRoom
   }
 
   /// Fits the next snapshot to the free space, and makes room if there is too little for it.

@@ -10,8 +10,10 @@ package import AionModel
 package struct RoomCheck {
   /// The state, the bytes of a backup, and the state that is read back to verify them.
   private static var copiesInMemory: Int { 4 }
-  /// Three snapshots, the one that is being written, and a backup.
-  private static var copiesOnDisk: Int { 5 }
+  /// Three, and the one that is being written.
+  static var snapshotsOnDisk: Int { 4 }
+  /// With a backup, and the one that replaces it.
+  private static var copiesOnDisk: Int { snapshotsOnDisk + 2 }
 
   private let memory: ByteCount
   private let disk: DiskUsage?
