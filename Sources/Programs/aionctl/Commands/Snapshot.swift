@@ -94,7 +94,7 @@ struct Snapshot: AsyncParsableCommand {
       try await connection.run { plane in
         let state = backup.snapshot
         var isDiscredited = state.cluster.isBehindHosts
-        if !isDiscredited, !backup.isUnconfirmed {
+        if !isDiscredited, !backup.isUnconfirmed, try await !plane.status().isFullSoleVoter {
           do throws(ClusterError) {
             isDiscredited =
               try await plane.askLeader(ShardHealthRequest()).health.catalog == .discredited

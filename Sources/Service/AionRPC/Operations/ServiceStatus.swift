@@ -145,6 +145,12 @@ public struct ServiceStatus: Hashable, Sendable, Codable {
   /// Whether the member knows that it was removed. `members` still has it if it was down then.
   package var wasRemoved: Bool { problem?.hasPrefix(Self.removalWords) == true }
 
+  /// Such a member cannot lead, and confirms its reads alone.
+  package var isFullSoleVoter: Bool {
+    problem == Self.fullDiskWords
+      && members.filter(\.votes).map(\.peer.replica) == [replica.replica]
+  }
+
   public init(cluster: ClusterID, replica: PeerIdentity, role: Role) {
     self.cluster = cluster
     self.replica = replica

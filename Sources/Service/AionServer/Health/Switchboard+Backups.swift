@@ -2,6 +2,7 @@ import AionCatalog
 import AionCluster
 package import AionModel
 import AionRPC
+import AionRaft
 
 extension Switchboard: BackupWitness {
   /// Only the leader hears the hosts, so the other members ask it.
@@ -13,6 +14,12 @@ extension Switchboard: BackupWitness {
     guard !state.mayBeBehindHosts else {
       throw .other(
         sqlState: "55000", message: "the restore is not confirmed, so nothing is saved or deleted")
+    }
+    // Such a member has confirmed its state alone, and cannot lead.
+    if let status = plane?.status(), status.storage.health == .diskFull,
+      status.membership.voters == [identity.replica]
+    {
+      return
     }
     guard try await leadersHealth()?.catalog != .discredited else { throw discredited }
   }
