@@ -39,6 +39,8 @@ public struct DurableStatus: Hashable, Sendable, Codable {
   /// The paths of backups that are too old to keep, oldest first; nil if there are none. They stay
   /// until you delete them, because another data directory has saved them.
   public var leftOverBackups: [String]?
+  /// As `SetAside.obstacle`.
+  package var oldData: String?
 
   // The log
   /// The newest Raft term that this member knows.

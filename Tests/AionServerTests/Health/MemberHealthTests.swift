@@ -50,6 +50,15 @@ struct MemberHealthTests {
     #expect(found.kinds == [.diskFull, .noLeader])
   }
 
+  @Test("A new member without room blames its disk, and not the network")
+  func fullAndEmpty() {
+    let found = problems {
+      $0.status.membership = Membership(voters: [])
+      $0.status.storage.disk = DiskUsage(used: .mebibytes(9), free: .zero)
+    }
+    #expect(found.text == "its disk is full, so it cannot store its group's state")
+  }
+
   private func problems(
     _ change: (inout MemberHealth) -> Void
   ) -> (kinds: [MemberProblem.Kind], text: String) {

@@ -27,6 +27,18 @@ struct NewestDataTests {
     }
   }
 
+  @Test("What was set aside is named only if the disk has little room")
+  func obstacle() async throws {
+    try await Machine.run { machine in
+      try await machine.write("a")
+      #expect(SetAside.obstacle(in: machine.data, free: .zero) == nil)
+      try await machine.aiond("restore", "--set-aside")
+      let advice = try #require(SetAside.obstacle(in: machine.data, free: .kibibytes(4)))
+      #expect(advice.hasSuffix(machine.setAside[0]))
+      #expect(SetAside.obstacle(in: machine.data, free: .gibibytes(1)) == nil)
+    }
+  }
+
   @Test("A released command line keeps its result, and warns of a nested directory and a backup")
   func released() async throws {
     try await Machine.run { machine in

@@ -30,6 +30,25 @@ extension DiskUsage {
   }
 }
 
+extension SetAside {
+  /// Names the old data in a data directory, if the free space could not hold as much again, with
+  /// its next snapshot.
+  ///
+  /// - Parameter free: Nil to ask the system.
+  package static func obstacle(in path: String, free: ByteCount? = nil) -> String? {
+    let folders = folders(in: path)
+    guard !folders.isEmpty else { return nil }
+    let size = folders.reduce(ByteCount.zero) {
+      $0 + ((try? PosixLogDirectory(path: $1, creating: false).usedSpace()) ?? .zero)
+    }
+    guard let free = free ?? (try? PosixLogDirectory(path: path, creating: false))?.freeSpace,
+      free < size + size
+    else { return nil }
+    return "its disk has little room, and old data takes \(size) there; move that to another "
+      + "disk, or delete it once you no longer need it: \(folders.joined(separator: ", "))"
+  }
+}
+
 extension PosixLogDirectory {
   /// Blocks of all files in it. A file that is removed meanwhile counts as 0.
   fileprivate func usedSpace() throws(FileError) -> ByteCount {

@@ -244,7 +244,10 @@ struct MemberRunner: ~Copyable {
   }
 
   /// Measures the disk for the next status.
-  mutating func measureDisk() { disk = directory.usage }
+  mutating func measureDisk() {
+    disk = directory.usage
+    board.post(oldData: disk.flatMap { SetAside.obstacle(in: path, free: $0.free) })
+  }
 
   private mutating func publishChanges() {
     // Changes that an installed snapshot includes are not published.

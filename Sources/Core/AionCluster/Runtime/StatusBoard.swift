@@ -52,6 +52,8 @@ final class StatusBoard: Sendable {
     state.withLock { $0.storage.snapshotFailure = failure }
   }
 
+  func post(oldData advice: String?) { state.withLock { $0.storage.oldData = advice } }
+
   func post(lostFiles report: String) { state.withLock { $0.storage.lostFiles = report } }
 
   func post(backupAt time: WallTime) { state.withLock { $0.storage.lastBackup = time } }

@@ -1,3 +1,4 @@
+import AionCluster
 import AionConfiguration
 import AionLog
 import AionModel
@@ -54,6 +55,9 @@ extension PreparingCommand {
       let preparation = try Preparation(server, setAside: old.request, logger: logger)
       guard try !preparation.isDone() else { return printKept(server.directory) }
       print(try await work(preparation, server), in: server.directory)
+      if let obstacle = SetAside.obstacle(in: server.directory) {
+        StandardError.print("aiond: warning: \(obstacle.shown)")
+      }
     } catch let fault as ServerFault {
       StandardError.print("aiond: \(fault.explained(for: server).shownInLines)")
       throw ExitCode(fault.exitCode)

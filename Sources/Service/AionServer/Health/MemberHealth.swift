@@ -102,6 +102,12 @@ package struct MemberHealth: Sendable {
         return MemberProblem(
           .empty, "it cannot answer its leader, \(names(of: [leader])): \(advice)")
       }
+      // A snapshot that does not fit leaves the log writable.
+      let isFull = status.storage.disk.map { $0.free < .mebibytes(1) } == true
+      if isFull || status.storage.health == .diskFull {
+        return MemberProblem(
+          .empty, "\(ServiceStatus.fullDiskWords), so it cannot store its group's state")
+      }
       let advice =
         identity.address.isEmpty
         ? "--advertise must say where the other members reach it"

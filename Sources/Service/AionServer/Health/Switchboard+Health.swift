@@ -33,7 +33,8 @@ extension Switchboard {
       RoomCheck(disk: storage?.disk).objection(to: $0.snapshot().metadataRoom)
     }
     return reloads.warnings(at: .now)
-      + [storage?.lockWarning, backups, room, isAlone ? joins : nil].compactMap(\.self)
+      + [storage?.lockWarning, storage?.oldData, backups, room, isAlone ? joins : nil].compactMap(
+        \.self)
   }
 }
 
