@@ -223,7 +223,7 @@ struct BackupScheduleTests: BackupScene {
     }
     let state = world.plane.snapshot()
     for bytes in [CatalogBackup(state, savedAt: nil, cluster: 1).encoded(), state.encoded()] {
-      try #require(bytes.count > CatalogBackup.headLength)
+      try #require(bytes.count > BackupDecoder.headLength)
       try Data(bytes).write(to: URL(filePath: path))
       #expect(try CatalogBackup(path: path).snapshot.digest == state.digest)
     }

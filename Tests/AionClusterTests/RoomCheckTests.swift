@@ -12,8 +12,8 @@ struct RoomCheckTests {
   func words() {
     #expect(objection(toGiB: 2, memory: 8, disk: 12) == nil)
     #expect(
-      objection(toGiB: 2, memory: 7, disk: 12)
-        == "a room of 2 GiB for metadata, with a backup, needs 8 GiB of memory, and it has 7 GiB. "
+      objection(toGiB: 2, memory: 5, disk: 12)
+        == "a room of 2 GiB for metadata, with a backup, needs 6 GiB of memory, and it has 5 GiB. "
         + "Give it more, or lower the room")
     #expect(objection(toGiB: 2, memory: 8, disk: 9)?.contains("needs 12 GiB of disk") == true)
   }

@@ -43,7 +43,13 @@ package struct AtomicFile: Sendable {
   /// - Returns: Why the folder was not synced, with `ifPossible`.
   @discardableResult
   package func replace(by bytes: [UInt8]) throws(SystemError) -> SystemError? {
-    try write(bytes) { rename(temporary, path) == 0 }
+    try replace(byChunks: CollectionOfOne(bytes))
+  }
+
+  @discardableResult
+  package func replace(byChunks chunks: some Sequence<[UInt8]>) throws(SystemError) -> SystemError?
+  {
+    try write(chunks) { rename(temporary, path) == 0 }
     return try syncFolder()
   }
 
@@ -51,7 +57,7 @@ package struct AtomicFile: Sendable {
   @discardableResult
   package func create(holding bytes: [UInt8]) throws(SystemError) -> SystemError? {
     // Some file systems have no hard links.
-    try write(bytes) {
+    try write(CollectionOfOne(bytes)) {
       link(temporary, path) == 0 || (errno != EEXIST && rename(temporary, path) == 0)
     }
     do throws(SystemError) { return try syncFolder() } catch {
@@ -61,7 +67,7 @@ package struct AtomicFile: Sendable {
   }
 
   /// - Parameter publish: Gives the finished file its name; sets `errno` if it returns false.
-  private func write(_ bytes: [UInt8], publish: () -> Bool) throws(SystemError) {
+  private func write(_ chunks: some Sequence<[UInt8]>, publish: () -> Bool) throws(SystemError) {
     var former = stat()
     let inherits = mode == nil && stat(path, &former) == 0
     unlink(temporary)
@@ -73,7 +79,7 @@ package struct AtomicFile: Sendable {
         _ = fchown(file.descriptor, former.st_uid, former.st_gid)
         _ = fchmod(file.descriptor, former.st_mode & 0o777)
       }
-      try file.writeAll(bytes)
+      for chunk in chunks { try file.writeAll(chunk) }
       try file.syncAll()
     }
     guard publish() else { throw .last }

@@ -82,7 +82,7 @@ struct State: ParsableCommand {
       throw ExitCode(74)
     }
     // It has the hashes of passwords.
-    do { try NamedFile.write(backup.encoded(), to: file, isSecret: true) } catch {
+    do { try NamedFile.write(chunks: backup.chunks, to: file, isSecret: true) } catch {
       StandardError.print("aionlog: \(error)")
       throw ExitCode(74)
     }

@@ -23,16 +23,26 @@ public enum NamedFile {
   ///   the old one were.
   /// - Throws: `NamedFileFault`.
   public static func write(_ bytes: [UInt8], to path: String, isSecret: Bool = false) throws {
+    try write(chunks: CollectionOfOne(bytes), to: path, isSecret: isSecret)
+  }
+
+  package static func write(
+    chunks: some Sequence<[UInt8]>, to path: String, isSecret: Bool
+  ) throws {
     var status = stat()
     guard stat(path, &status) == 0, status.st_mode & S_IFMT != S_IFREG else {
       // A symbolic link is followed and stays.
       let file = URL(filePath: path).resolvingSymlinksInPath()
-      return try replace(file.path(percentEncoded: false), by: bytes, mode: isSecret ? 0o600 : nil)
+      return try publish(file.path(percentEncoded: false), mode: isSecret ? 0o600 : nil) {
+        file throws(SystemError) in try file.replace(byChunks: chunks)
+      }
     }
     let descriptor = open(path, O_WRONLY | O_CLOEXEC)
     guard descriptor >= 0 else { throw NamedFileFault(path: path, failure: OutputFailure(errno)) }
     defer { close(descriptor) }
-    do throws(OutputFailure) { try OpenFile(descriptor).writeAll(bytes) } catch {
+    do throws(OutputFailure) {
+      for chunk in chunks { try OpenFile(descriptor).writeAll(chunk) }
+    } catch {
       throw NamedFileFault(path: path, failure: error)
     }
   }

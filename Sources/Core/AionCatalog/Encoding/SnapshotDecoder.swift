@@ -11,6 +11,16 @@ public import AionWire
 /// placements. The caller has to compare the digest of the result with the stored one.
 @_documentation(visibility: internal)
 public struct SnapshotDecoder: Sendable {
+  /// The records that the result has. The others are decoded all the same, and count in its digest.
+  package enum Kept: Sendable {
+    case all, allButKeys, nothing
+
+    fileprivate func includes(_ kind: RecordKind) -> Bool {
+      self == .all || self == .allButKeys && kind.field != MetadataRecord.kind.field
+    }
+  }
+
+  package var kept = Kept.all
   private var snapshot = ClusterSnapshot()
   private var hasCounters = false
   /// The builders of the trees, by field number.
@@ -23,7 +33,7 @@ public struct SnapshotDecoder: Sendable {
 
   /// Decodes complete records. After an error the decoder cannot be used any more.
   public mutating func read(_ chunk: [UInt8]) throws(WireError) {
-    try read(chunk, shards: shardChunks.read(chunk))
+    try read(chunk, shards: kept == .nothing ? nil : shardChunks.read(chunk))
   }
 
   /// Decodes a chunk.
@@ -117,13 +127,16 @@ public struct SnapshotDecoder: Sendable {
   ) throws(WireError) {
     var builder = takeBuilder(of: Record.self)
     var next = Optional(first)
+    let isKept = kept.includes(Record.kind)
     while let field = next {
       var nested = try reader.message(field)
       let record = try Record(from: &nested, names: &shardChunks.names)
       let hash = record.hash(using: &scratch)
-      guard builder.append(record.key, record.stored(with: hash)),
-        record.addToIndexes(of: &snapshot)
-      else { throw reader.outOfRange(field) }
+      if isKept {
+        guard builder.append(record.key, record.stored(with: hash)),
+          record.addToIndexes(of: &snapshot)
+        else { throw reader.outOfRange(field) }
+      }
       snapshot.recordDigest.add(hash)
       next = try reader.next(like: field)
     }

@@ -51,9 +51,9 @@ package struct BackupFolder: BackupStore {
     try? folder.remove(draft)
     defer { try? folder.remove(draft) }
     try ClusterError.naming(path) { () throws(FileError) in
-      try folder.create(draft).fill(with: backup.encoded())
+      try folder.create(draft).fill(withChunks: backup.chunks)
     }
-    let read = try CatalogBackup(path: folder.child(draft))
+    let read = try CatalogBackup(path: folder.child(draft), keeping: .nothing)
     guard read.isChecked, read.snapshot.digest == backup.snapshot.digest else {
       throw .unusableBackup("\(folder.child(draft)) does not have what was written to it")
     }
@@ -71,7 +71,7 @@ package struct BackupFolder: BackupStore {
 
   package func verify(_ file: BackupFile) throws(ClusterError) {
     let path = try open().child(file.name)
-    guard try !CatalogBackup(path: path).isChecked else { return }
+    guard try !CatalogBackup(path: path, keeping: .nothing).isChecked else { return }
     throw .unusableBackup("\(path): \(CatalogBackup.uncheckedWords)")
   }
 

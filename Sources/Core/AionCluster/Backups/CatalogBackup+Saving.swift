@@ -108,7 +108,7 @@ extension CatalogBackup {
     // Several backups may be written to one path at the same time.
     let temporary = ".backup-\(String(UInt64.random(in: 0...UInt64.max), radix: 16)).tmp"
     try ClusterError.naming(file) { () throws(LogFault) in
-      try folder.writeAtomically(encoded(), as: name, through: temporary)
+      try folder.writeChunksAtomically(as: name, through: temporary) { _ in chunks }
     }
   }
 }

@@ -64,23 +64,4 @@ extension PosixLogFile {
     let opened = try retrying(.open, path) { Int(open(path, O_RDONLY | O_CLOEXEC)) }
     self.init(descriptor: Int32(opened), path: path)
   }
-
-  /// The contents of a file that a person names.
-  static func contents(of path: String, atMost limit: Int) throws(FileError) -> [UInt8] {
-    let file = try PosixLogFile(reading: path)
-    var bytes = [UInt8](repeating: 0, count: min(try file.size().bytes, limit))
-    var filled = 0
-    while filled < bytes.count {
-      let count = try retrying(.read, path) {
-        bytes.withUnsafeMutableBytes {
-          pread(
-            file.descriptor, $0.baseAddress?.advanced(by: filled), $0.count - filled, off_t(filled))
-        }
-      }
-      guard count > 0 else { break }
-      filled += count
-    }
-    bytes.removeLast(bytes.count - filled)
-    return bytes
-  }
 }

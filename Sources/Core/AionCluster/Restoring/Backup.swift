@@ -95,21 +95,33 @@ extension CatalogBackup {
   ///
   /// - Throws: The reason why the file cannot be read, or is no intact backup.
   public init(path: String) throws(ClusterError) {
-    if let snapshot = try CatalogBackup(snapshotAt: path) {
-      self = snapshot
+    guard let snapshot = try CatalogBackup(snapshotAt: path) else {
+      self = try CatalogBackup(path: path, keeping: .all)
       return
     }
-    func read(atMost limit: Int) throws(ClusterError) -> [UInt8] {
-      try ClusterError.naming(path) { () throws(FileError) in
-        try PosixLogFile.contents(of: path, atMost: limit)
+    self = snapshot
+  }
+
+  init(path: String, keeping kept: SnapshotDecoder.Kept) throws(ClusterError) {
+    let file = try ClusterError.naming(path) { () throws(FileError) in
+      try PosixLogFile(reading: path)
+    }
+    var decoder = BackupDecoder(keeping: kept)
+    var offset = ByteCount.zero
+    let buffer = UnsafeMutableRawBufferPointer.allocate(
+      byteCount: BackupChunks.length, alignment: 1)
+    defer { buffer.deallocate() }
+    while true {
+      let count = try ClusterError.naming(path) { () throws(FileError) in
+        try file.read(into: buffer, at: offset)
+      }
+      guard count > .zero else { break }
+      offset += count
+      try ClusterError.inBackup(path) { () throws(ClusterError) in
+        try decoder.read(ArraySlice(buffer[..<count.bytes]))
       }
     }
-    var bytes = try read(atMost: Self.headLength)
-    if bytes.count == Self.headLength {
-      try ClusterError.inBackup(path) { () throws(ClusterError) in try Self.checkHead(bytes) }
-      bytes = try read(atMost: .max)
-    }
-    self = try ClusterError.inBackup(path) { () throws(ClusterError) in try Self(decoding: bytes) }
+    self = try ClusterError.inBackup(path) { () throws(ClusterError) in try decoder.finish() }
   }
 
   /// Nil if the file is no snapshot out of a data directory.

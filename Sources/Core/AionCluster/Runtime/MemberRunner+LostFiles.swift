@@ -59,15 +59,14 @@ extension MemberRunner {
     var backup = CatalogBackup(
       member.catalog.snapshot, savedAt: .now, cluster: member.identity.cluster)
     backup.isUnconfirmed = member.membership.members.count > 1
-    let bytes = backup.encoded()
     let name =
       "rescued-\(member.identity.cluster)-\(member.identity.replica)-\(member.applied).backup"
     let parent = String(path.reversed().drop { $0 == "/" }.drop { $0 != "/" }.reversed())
     for folder in [path + "/", parent.isEmpty ? "./" : parent] where directory.real != nil {
-      guard
-        (try? PosixLogDirectory(path: folder, creating: false).writeAtomically(bytes, as: name))
-          != nil
-      else { continue }
+      do {
+        try PosixLogDirectory(path: folder, creating: false)
+          .writeChunksAtomically(as: name) { _ in backup.chunks }
+      } catch { continue }
       let use = group == nil ? "restore(_:into:)" : "aiond restore"
       return report(lost, "the member has stopped. Its state is in \(folder)\(name), for \(use)")
     }

@@ -8,8 +8,8 @@ package import AionModel
 
 /// Whether a member could hold metadata that fills its room, and a backup of that.
 package struct RoomCheck {
-  /// The state, the bytes of a backup, and the state that is read back to verify them.
-  private static var copiesInMemory: Int { 4 }
+  /// The state, and the one that a follower receives in its place, each with its trees.
+  private static var copiesInMemory: Int { 3 }
   /// Three, and the one that is being written.
   static var snapshotsOnDisk: Int { 4 }
   /// With a backup, and the one that replaces it.

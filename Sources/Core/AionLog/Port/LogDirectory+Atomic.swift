@@ -14,10 +14,17 @@ extension LogDirectory {
   package func writeAtomically(
     as name: String, through temporary: String? = nil, bytes: (DirectoryMark?) -> [UInt8]
   ) throws(LogFault) {
+    try writeChunksAtomically(as: name, through: temporary) { CollectionOfOne(bytes($0)) }
+  }
+
+  /// The same for a file of any size.
+  package func writeChunksAtomically<Chunks: Sequence<[UInt8]>>(
+    as name: String, through temporary: String? = nil, _ chunks: (DirectoryMark?) -> Chunks
+  ) throws(LogFault) {
     let temporary = temporary ?? name + Self.temporaryExtension
     do throws(FileError) {
       let file = try create(temporary)
-      try file.fill(with: bytes(mark(of: temporary)))
+      try file.fill(withChunks: chunks(mark(of: temporary)))
       try rename(temporary, to: name)
       try sync()
     } catch {

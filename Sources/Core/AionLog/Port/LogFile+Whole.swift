@@ -23,10 +23,20 @@ extension LogFile {
 
   /// Writes the contents of a new file, and syncs them.
   package func fill(with bytes: [UInt8]) throws(FileError) {
-    do throws(IncompleteWrite) {
-      try bytes.withBytes { (raw) throws(IncompleteWrite) in try writeAll(raw, at: .zero) }
-    } catch {
-      throw error.cause
+    try fill(withChunks: CollectionOfOne(bytes))
+  }
+
+  package func fill(withChunks chunks: some Sequence<[UInt8]>) throws(FileError) {
+    var end = ByteCount.zero
+    for chunk in chunks {
+      // Syncs of the log would wait behind one sync of a large file.
+      if end > .zero { beginWriteback(before: end) }
+      do throws(IncompleteWrite) {
+        try chunk.withBytes { (raw) throws(IncompleteWrite) in try writeAll(raw, at: end) }
+      } catch {
+        throw error.cause
+      }
+      end += ByteCount(chunk.count)
     }
     try sync()
   }

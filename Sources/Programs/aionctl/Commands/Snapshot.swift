@@ -38,17 +38,21 @@ struct Snapshot: AsyncParsableCommand {
     func run() async throws {
       let backup = try await backup()
       let snapshot = backup.snapshot
-      let bytes = backup.encoded()
+      var length = 0
+      let chunks = backup.chunks.lazy.map { chunk in
+        length += chunk.count
+        return chunk
+      }
+      if file == "-" {
+        for chunk in chunks { StandardOutput.write(chunk) }
+      } else {
+        try NamedFile.write(chunks: chunks, to: file, isSecret: true)
+      }
       var sheet = Sheet("index", "version", "epoch", "digest", "bytes")
       sheet.add(
         .number(snapshot.applied.rawValue), .number(snapshot.catalogVersion.rawValue),
         .number(snapshot.placementEpoch.rawValue), .text("\(snapshot.digest)"),
-        .number(UInt64(bytes.count)))
-      if file == "-" {
-        StandardOutput.write(bytes)
-      } else {
-        try NamedFile.write(bytes, to: file, isSecret: true)
-      }
+        .number(UInt64(length)))
       // Only now, so that monitoring does not count a backup that could not be written.
       if !backup.isUnconfirmed,
         let refusal = try? await connection.run({ await $0.announceBackup() })
@@ -212,7 +216,7 @@ extension Snapshot {
     @OptionGroup var printing: Printing
 
     func run() throws {
-      let backup = try CatalogBackup(file: file)
+      let backup = try CatalogBackup(file: file, keeping: .allButKeys)
       if let refusal = refusal(of: backup) {
         StandardError.print("aionctl: \(file): \(refusal)")
         throw ExitCode(1)
@@ -260,28 +264,25 @@ extension CatalogBackup {
   /// Reads a file from `snapshot save`.
   ///
   /// - Throws: `ExitCode`, after the reason was printed to standard error.
-  init(file: String) throws {
-    var bytes: [UInt8] = []
+  init(file: String, keeping kept: SnapshotDecoder.Kept = .all) throws {
+    var head: ArraySlice<UInt8>?
     do {
-      var isHeadChecked = false
+      var decoder = BackupDecoder(keeping: kept)
       var refusal: (any Error)?
       try TextFile.forEachChunk(of: file) { chunk in
-        bytes += chunk
-        guard bytes.count >= Self.headLength, !exchange(&isHeadChecked, with: true) else {
-          return true
-        }
-        do { try Self.checkHead(bytes) } catch { refusal = error }
+        head = head ?? chunk
+        do { try decoder.read(chunk) } catch { refusal = error }
         return refusal == nil
       }
       if let refusal { throw refusal }
-      self = try CatalogBackup(decoding: bytes)
+      self = try decoder.finish()
       if !isChecked { StandardError.print("aionctl: \(file): \(Self.uncheckedWords)") }
     } catch TextFileFault.unreadable(_, let number) {
       StandardError.print("aionctl: \(file): \(OutputFailure(number))")
       throw ExitCode(1)
     } catch {
       let reason =
-        Self.isOfDataDirectory(bytes)
+        Self.isOfDataDirectory(head ?? [])
         ? Self.snapshotAdvice : (error as? ClusterError)?.message ?? "\(error)"
       StandardError.print("aionctl: \(file): \(reason)")
       throw ExitCode(1)
@@ -289,7 +290,7 @@ extension CatalogBackup {
   }
 
   /// Whether the bytes begin as a file in `snapshots` does (Docs/Reference/LogFormat.md).
-  private static func isOfDataDirectory(_ bytes: [UInt8]) -> Bool {
+  private static func isOfDataDirectory(_ bytes: ArraySlice<UInt8>) -> Bool {
     bytes.dropFirst(12).starts(with: "SNAP".utf8)
   }
 
