@@ -23,10 +23,10 @@ struct AnswerBudgetTests {
   }
 
   /// Returns once it stands in the line.
-  private func waiter(for bytes: Int) async -> Task<AnswerShare, any Error> {
+  private func waiter(for bytes: Int, of credential: String = "") async -> Task<AnswerShare, any Error> {
     let before = budget.meters.waiting
     let task = Task {
-      let share = AnswerShare(of: budget)
+      let share = AnswerShare(of: budget, for: credential)
       try await share.take(bytes)
       return share
     }
@@ -56,6 +56,21 @@ struct AnswerBudgetTests {
     #expect(budget.meters == (9 * mebibyte, 1, 0))
     try await huge.value.release()
     try await last.value.release()
+    #expect(budget.meters == (0, 0, 0))
+  }
+
+  @Test("Another credential does not wait behind all answers of a busy one")
+  func credentials() async throws {
+    let first = reader("first", of: 2 * mebibyte)
+    var lists: [Task<AnswerShare, any Error>] = []
+    for _ in 0..<3 { lists.append(await waiter(for: 9 * mebibyte, of: "lister")) }
+    let value = await waiter(for: 3 * mebibyte, of: "other")
+    first.release()
+    try await lists[0].value.release()
+    #expect(budget.meters == (3 * mebibyte, 2, 0))
+    value.cancel()
+    try? await value.value.release()
+    for list in lists { try await list.value.release() }
     #expect(budget.meters == (0, 0, 0))
   }
 

@@ -74,10 +74,11 @@ final class Responder: Sendable {
     return { [self] body, interruption in
       do {
         // The credential may have been withdrawn while the body arrived.
+        let client = try login.client()
         let call = Call(
-          source: source, client: try login.client(), login: login, waiting: waiting,
+          source: source, client: client, login: login, waiting: waiting,
           roleWrites: roleWrites,
-          interruption: interruption)
+          interruption: interruption, share: AnswerShare(for: client.credential))
         let isRead = head.method == .GET || head.method == .HEAD
         var reply = try await call.inTurn(length: { isRead ? $0.body.count : 0 }) { () -> Reply in
           try await answer(head, to: target, body: body, in: call)

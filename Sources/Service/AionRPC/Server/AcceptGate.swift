@@ -51,6 +51,12 @@ extension ServerBootstrap {
   ) -> ServerBootstrap {
     serverChannelInitializer { channel in
       channel.eventLoop.makeCompletedFuture {
+        #if os(Linux)
+          // Connections inherit it. With megabytes in the kernel, a steady reader would seem to
+          // take nothing for seconds.
+          try? channel.syncOptions?.setOption(
+            .tcpOption(.init(rawValue: TCP_NOTSENT_LOWAT)), value: .init(AnswerBudget.chunkLength))
+        #endif
         let pause = AcceptBackoffHandler(shouldForwardIOErrorCaught: false) { error in
           guard [EMFILE, ENFILE, ENOBUFS, ENOMEM].contains(error.errnoCode) else { return nil }
           shortage(systemReason(of: error))

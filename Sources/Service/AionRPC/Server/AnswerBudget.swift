@@ -4,8 +4,9 @@ import Synchronization
 ///
 /// One change of 3 MB for 1,000 watchers is 3 GB of answers. So a large answer takes a share of the
 /// budget before it is encoded, and gives it back once the kernel has its bytes. While the budget
-/// is used up, further ones wait in the order of their arrival, and hold only references to the
-/// state. The last one to get in may exceed the budget, so every answer goes out in the end.
+/// is used up, further ones wait, and hold only references to the state. The credentials take
+/// turns, so that one program's many lists do not hold up another's one value.
+/// The last one to get in may exceed the budget, so every answer goes out in the end.
 ///
 /// A client that does not read would keep its share for ever. So while the budget is used up, the
 /// connections of the slowest readers are closed.
@@ -42,7 +43,7 @@ package final class AnswerBudget: Sendable {
     /// The number of holdings with each shared encoding, by its address.
     var sharers: [UInt: Int] = [:]
     var used = 0
-    var line: ArraySlice<(id: ObjectIdentifier, bytes: Int, turn: Latch<Void>)> = []
+    var line = FairLine<(id: ObjectIdentifier, bytes: Int, turn: Latch<Void>)>()
     /// When the first in the line has become that.
     var lastMove: ContinuousClock.Instant
     var isReviewDue = false
@@ -82,19 +83,23 @@ package final class AnswerBudget: Sendable {
 
   /// - Parameter turn: If there is no room, it joins the line, and is opened with the share.
   /// - Returns: Whether the share was given at once.
-  func take(_ bytes: Int, for id: ObjectIdentifier, orOpen turn: Latch<Void>?) -> Bool {
+  func take(
+    _ bytes: Int, for id: ObjectIdentifier, of credential: String, orOpen turn: Latch<Void>?
+  ) -> Bool {
     update { state in
       guard state.used >= limit else {
         state.set(id, to: Holding(bytes: bytes))
         return true
       }
       if state.line.isEmpty { state.lastMove = now() }
-      if let turn { state.line.append((id, bytes, turn)) }
+      if let turn { state.line.append((id, bytes, turn), of: credential) }
       return false
     }
   }
 
-  func leaveLine(_ id: ObjectIdentifier) { update { $0.line.removeAll { $0.id == id } } }
+  func leaveLine(_ id: ObjectIdentifier, of credential: String) {
+    update { $0.line.removeAll(of: credential) { $0.id == id } }
+  }
 
   /// Counts bytes that exist already; nil gives the share back.
   func set(_ id: ObjectIdentifier, to holding: Holding?) {

@@ -5,19 +5,24 @@ import Synchronization
 /// lives. It takes no lock for small answers.
 package final class AnswerShare: Sendable {
   private let budget: AnswerBudget
+  private let credential: String
   private let held = Atomic(false)
 
   private var id: ObjectIdentifier { ObjectIdentifier(self) }
   package var isHeld: Bool { held.load(ordering: .relaxed) }
 
-  package init(of budget: AnswerBudget = .shared) { self.budget = budget }
+  /// - Parameter credential: That of the client, if the answer may have to wait.
+  package init(of budget: AnswerBudget = .shared, for credential: String = "") {
+    self.budget = budget
+    self.credential = credential
+  }
 
   deinit { release() }
 
   /// - Returns: False if an answer of about this length must wait for its turn.
   package func takeAtOnce(_ bytes: Int) -> Bool {
     guard bytes > AnswerBudget.smallLength, !isHeld else { return true }
-    held.store(budget.take(bytes, for: id, orOpen: nil), ordering: .relaxed)
+    held.store(budget.take(bytes, for: id, of: credential, orOpen: nil), ordering: .relaxed)
     return isHeld
   }
 
@@ -26,8 +31,8 @@ package final class AnswerShare: Sendable {
     guard !takeAtOnce(bytes) else { return }
     let turn = Latch<Void>()
     held.store(true, ordering: .relaxed)
-    guard !budget.take(bytes, for: id, orOpen: turn), await turn.wait() == nil else { return }
-    budget.leaveLine(id)
+    guard !budget.take(bytes, for: id, of: credential, orOpen: turn), await turn.wait() == nil else { return }
+    budget.leaveLine(id, of: credential)
     release()
     throw .cancelled
   }

@@ -117,6 +117,9 @@ public struct ClientIdentity: Hashable, Sendable {
   /// Set for the role `keys`. Its `role` is a reader's, until `KeyGate` has checked a request.
   package var keys: KeyRights?
 
+  /// What it has shown, without the secret.
+  package var credential: String { origin.author?.credential ?? "" }
+
   package var readsPasswords: Bool { !isNode && !isMonitor && keys == nil }
 
   /// The client that a request is made for: another than this one when a member passes it on.

@@ -14,12 +14,13 @@ public final class ItemStream: Sendable {
   }
 
   /// Covers what the request has made, until the outbox has it.
-  let share = AnswerShare()
+  let share: AnswerShare
   private let outbox: Outbox
   private let exchange: ExchangeID
   private let state: Mutex<State>
 
-  init(outbox: Outbox, exchange: ExchangeID, credit: Int) {
+  init(outbox: Outbox, exchange: ExchangeID, credit: Int, for credential: String) {
+    share = AnswerShare(for: credential)
     self.outbox = outbox
     self.exchange = exchange
     state = Mutex(State(credit: credit))

@@ -43,8 +43,8 @@ public struct PendingAnswer: Sendable {
 
   /// Answers once there is room for so many bytes; called on the event loop.
   func finishInTurn(length: Int, _ encode: @escaping @Sendable () -> [UInt8]) {
+    let share = AnswerShare(for: conversation.credential)
     let task = Task(executorPreference: BulkExecutor.shared) {
-      let share = AnswerShare()
       if (try? await share.take(length)) != nil { self(.answer(encode()), holding: share) }
     }
     conversation.attach(task, to: exchange)

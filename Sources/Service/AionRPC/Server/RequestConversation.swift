@@ -27,6 +27,7 @@ final class RequestConversation: Conversation {
 
   private let host: any RequestHost
   private let client: ClientIdentity
+  var credential: String { client.credential }
   private let tasks: RequestTasks
   private let meters: TransportMeters
   /// The longest frame that the client accepts.
@@ -99,7 +100,7 @@ final class RequestConversation: Conversation {
     on connection: Connection, _ answer: PendingAnswer
   ) {
     let items = ItemStream(
-      outbox: connection.outbox, exchange: exchange, credit: request.credit)
+      outbox: connection.outbox, exchange: exchange, credit: request.credit, for: client.credential)
     work[exchange]?.items = items
     let loop = connection.channel.eventLoop
     let task = tasks.begin(on: loop, isBrief: isBrief) { [host, meters] in
