@@ -30,12 +30,6 @@ struct ManyReadersTests {
     }
   }
 
-  private func peak(of rig: ClusterRig) throws -> ByteCount {
-    let process = try #require(try rig.processIdentifier(of: 1))
-    let status = try String(contentsOfFile: "/proc/\(process)/status", encoding: .utf8)
-    return .kibibytes(try #require(status.firstMatch(of: /VmHWM:\s+(\d+)/).flatMap { Int($0.1) }))
-  }
-
   /// - Returns: Whether it has got its whole answer.
   private func read(
     as reader: Reader, from index: LogIndex, at rig: ClusterRig
@@ -68,7 +62,9 @@ struct ManyReadersTests {
     try await withMember { rig in
       let writer = rig.client()
       let start = try await writer.putMetadata([1], value: []).next
-      let (before, isEarly) = (try peak(of: rig), [.httpWatcher, .watcher].contains(reader))
+      let (before, isEarly) = (
+        try rig.peakMemory(of: 1), [.httpWatcher, .watcher].contains(reader)
+      )
       if !isEarly { _ = try await writer.propose(batch) }
       try await withThrowingTaskGroup { readers in
         for _ in 0..<count {
@@ -91,7 +87,7 @@ struct ManyReadersTests {
           if served.isMultiple(of: 100) { try await writer.putMetadata([1], value: []) }
         }
       }
-      let growth = try peak(of: rig) - before
+      let growth = try rig.peakMemory(of: 1) - before
       print("\(count) × \(reader): the member has grown by \(growth)")
       #expect(growth <= .mebibytes(256))
       try await keepLooking(for: "an empty budget") {
@@ -105,7 +101,7 @@ struct ManyReadersTests {
   func stalled() async throws {
     try await withMember { rig in
       let writer = rig.client()
-      let (index, before) = (try await writer.propose(batch).index, try peak(of: rig))
+      let (index, before) = (try await writer.propose(batch).index, try rig.peakMemory(of: 1))
       let request = HTTPConnection.request("GET", "/v1/metadata-changes?from=\(index)")
       let stalled = try (0..<100).map { _ in try #require(HTTPConnection(port: rig.apiPort(of: 1)))
       }
@@ -116,7 +112,7 @@ struct ManyReadersTests {
       for reader in [.watcher, .lateWatcher, .list, .value, .state] as [Reader] {
         #expect(try await read(as: reader, from: index, at: rig), "\(reader)")
       }
-      #expect(try peak(of: rig) - before <= .mebibytes(256))
+      #expect(try rig.peakMemory(of: 1) - before <= .mebibytes(256))
       withExtendedLifetime(stalled) {}
       await writer.close()
     }

@@ -10,7 +10,7 @@ struct Call: Sendable {
   let waiting: WaitingRoom
   let roleWrites: WriteQueue
   let interruption: Latch<Interruption>
-  let share: AnswerShare
+  let share: BudgetShare
   /// The idempotency key, and a hash of the request.
   var once: (key: [UInt8], fingerprint: UInt64)?
 

@@ -9,7 +9,7 @@ package struct Reply: Sendable {
   package var headers: HTTPHeaders
   var body: ReplyBody
   /// Its part of the budget for answers, if it has taken one.
-  var share: AnswerShare?
+  var share: BudgetShare?
 
   /// The console shows names that clients have chosen. Should one escape its quoting, the browser
   /// still runs no inline script, and sends nothing elsewhere.

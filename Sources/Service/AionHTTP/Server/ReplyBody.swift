@@ -14,7 +14,7 @@ struct ReplyBody: Sendable {
 
   var longParts: [[UInt8]] { parts.filter(Self.isLong) }
 
-  private static func isLong(_ part: [UInt8]) -> Bool { part.count > AnswerBudget.smallLength }
+  private static func isLong(_ part: [UInt8]) -> Bool { part.count > MemoryBudget.smallLength }
 
   mutating func append(_ bytes: [UInt8]) {
     count += bytes.count
@@ -28,7 +28,7 @@ struct ReplyBody: Sendable {
 
   /// The bytes for one write.
   func chunk(at offset: Int) -> ByteBuffer {
-    let length = min(count - offset, AnswerBudget.chunkLength)
+    let length = min(count - offset, MemoryBudget.chunkLength)
     var chunk = ByteBufferAllocator().buffer(capacity: length)
     var skipped = offset
     for part in parts {

@@ -44,7 +44,7 @@ final class Responder: Sendable {
       login.certificate = login.certificate ?? tls?.peerCertificate.map { Certificate($0) }
       login.authorization = head[header: "authorization"]
       login.isOfBrowser = !head.uri.hasPrefix("/v1/")
-      do { return .accepted(try admit(head, login, isEncrypted: tls != nil)) } catch {
+      do { return try admit(head, login, isEncrypted: tls != nil) } catch {
         let problem = Problem(error)
         let isPage = login.isOfBrowser && head[header: "accept"]?.contains("text/html") == true
         return .refused(namingCluster(isPage ? problem.page : problem.reply))
@@ -54,11 +54,13 @@ final class Responder: Sendable {
 
   private func admit(
     _ head: HTTPRequestHead, _ login: Login, isEncrypted: Bool
-  ) throws -> Reception.Work {
+  ) throws -> Reception {
     let target = try Target(head.uri)
     // Before the login, so that a foreign page cannot try tokens or make the browser ask for one.
     try head.checkOrigin(to: target, among: hosts, isEncrypted: isEncrypted)
-    do throws(Problem) { _ = try login.client() } catch {
+    var sender = Reception.Sender()
+    sender.waitsForNews = target.path.hasPrefix("/v1/nodes/") && target.path.hasSuffix("/host")
+    do throws(Problem) { sender.credential = try login.client().credential } catch {
       loginFailed(login.address, error.message)
       throw error
     }
@@ -71,14 +73,14 @@ final class Responder: Sendable {
         "this member belongs to cluster \(cluster), and the request names another")
     }
     try head.checkHeaders()
-    return { [self] body, interruption in
+    return .accepted(sender) { [self] body, interruption in
       do {
         // The credential may have been withdrawn while the body arrived.
         let client = try login.client()
         let call = Call(
           source: source, client: client, login: login, waiting: waiting,
           roleWrites: roleWrites,
-          interruption: interruption, share: AnswerShare(for: client.credential))
+          interruption: interruption, share: BudgetShare(for: client.credential))
         let isRead = head.method == .GET || head.method == .HEAD
         var reply = try await call.inTurn(length: { isRead ? $0.body.count : 0 }) { () -> Reply in
           try await answer(head, to: target, body: body, in: call)

@@ -45,7 +45,8 @@ final class WebConnection: ChannelDuplexHandler {
   private var request: HTTPRequestHead?
   private var body: [UInt8] = []
   /// That of the answer that is being sent.
-  private var share: AnswerShare?
+  private var share: BudgetShare?
+  private let uploads = UploadGate()
   private var isReadPending = false
   private var isAdvancing = false
   private var hasInputEnded = false
@@ -155,12 +156,13 @@ extension WebConnection {
     case (.lingering, _): break
     case (_, .failure(let problem)): send(problem.reply, isEarly: true)
     case (_, .success(.head(let head))): begin(head)
-    case (.receiving(.accepted), .success(.body(let part))):
+    case (.receiving(.accepted(let sender, _)), .success(.body(let part))):
       lastProgress = .now()
       body += part.readableBytesView
       // A chunked body has not stated its length in the head.
+      if body.count > MemoryBudget.smallLength { expect(APILimits.body, from: sender) }
       if body.count > APILimits.body { send(Problem.bodyTooLong.reply, isEarly: true) }
-    case (.receiving(.accepted(let work)), .success(.end)): start(work)
+    case (.receiving(.accepted(let sender, let work)), .success(.end)): start(work, for: sender)
     case (.receiving(.refused(let reply)), .success(.end)): send(reply)
     case (_, .success(.body)), (_, .success(.end)): break
     }
@@ -169,7 +171,8 @@ extension WebConnection {
   private func begin(_ head: HTTPRequestHead) {
     request = head
     let reception = admit(head)
-    let isTooLong = head[header: "content-length"].map { Int($0) ?? .max } ?? 0 > APILimits.body
+    let length = head[header: "content-length"].map { Int($0) ?? .max } ?? 0
+    let isTooLong = length > APILimits.body
     let awaitsConsent = head[header: "expect"]?.lowercased() == "100-continue"
     // Any other refusal waits for the end of the body, so that the connection can be used again.
     // Here the body is too long to wait for, or will not come.
@@ -178,20 +181,28 @@ extension WebConnection {
     }
     guard !isTooLong else { return send(Problem.bodyTooLong.reply, isEarly: true) }
     phase = .receiving(reception)
+    if case .accepted(let sender, _) = reception { expect(length, from: sender) }
     // An HTTP/1.0 client would take the interim answer for the final one.
     guard awaitsConsent, head.version == .http1_1 else { return }
     let consent = HTTPResponseHead(version: .http1_1, status: .continue)
     context?.writeAndFlush(wrapOutboundOut(.head(consent)), promise: nil)
   }
 
-  private func start(_ work: @escaping Reception.Work) {
+  private func expect(_ length: Int, from sender: Reception.Sender) {
+    if let context { uploads.expect(length, from: sender.credential, on: context.channel) }
+  }
+
+  private func start(_ work: @escaping Reception.Work, for sender: Reception.Sender) {
     guard let loop = context?.eventLoop else { return }
+    let upload = uploads.finish()
+    if sender.waitsForNews { upload?.release() }
     let interruption = Latch<Interruption>()
     if hasInputEnded { interruption.open(.clientLeft) }
     let body = exchange(&body, with: [])
     let connection = NIOLoopBound(self, eventLoop: loop)
     let task = table.tasks.begin(on: loop, isBrief: true) {
       let reply = await work(body, interruption)
+      upload?.release()
       loop.execute { connection.value.send(reply) }
     }
     phase = .working(task, interruption)
@@ -200,7 +211,8 @@ extension WebConnection {
   /// Ends a connection whose client has used up its time.
   func timeOut() {
     guard case .receiving = phase else { return abort() }
-    send(Problem(408, "57014", "the body comes too slowly").reply, isEarly: true)
+    let problem = uploads.isWaiting ? .noTurn : Problem(408, "57014", "the body comes too slowly")
+    send(problem.reply, isEarly: true)
   }
 }
 
@@ -220,15 +232,16 @@ extension WebConnection {
     head.headers.add(name: "connection", value: isLast ? "close" : "keep-alive")
     if isLast { decoder.discardRest() }
     body = []
+    uploads.finish()
     table.meters.countAnswer(status: reply.status)
     phase = .sending
     share = reply.share
-    if reply.body.count > AnswerBudget.smallLength {
+    if reply.body.count > MemoryBudget.smallLength {
       let long = reply.body.longParts
       let own =
         long.reduce(reply.body.count) { $0 - $1.count }
-        + min(reply.body.count, AnswerBudget.chunkLength)
-      share = share ?? AnswerShare()
+        + min(reply.body.count, MemoryBudget.chunkLength)
+      share = share ?? BudgetShare()
       share?.hold(own, shared: long) { [channel = context.channel, meters = table.meters] in
         meters.evictions.add()
         channel.abort()
@@ -265,4 +278,7 @@ extension WebConnection {
 extension Problem {
   fileprivate static let bodyTooLong = Problem(
     413, "54000", "a body may take \(ByteCount(APILimits.body))")
+  fileprivate static let noTurn = Problem(
+    429, "53300", "too many long requests are arriving; send this one again",
+    headers: ["retry-after": "1"])
 }

@@ -13,7 +13,16 @@ package enum Reception {
   /// The body is not kept, so a client without credentials takes no memory.
   case refused(Reply)
   /// The work begins on the server's thread, and must leave that thread for anything long.
-  case accepted(Work)
+  case accepted(Sender = Sender(), Work)
+
+  /// What the budget for requests must know.
+  package struct Sender {
+    var credential = ""
+    /// Such a request counts only until its body has arrived, and any other until its answer.
+    var waitsForNews = false
+
+    package init() {}
+  }
 }
 
 /// Why a request must no longer wait for news.

@@ -28,6 +28,14 @@ package struct FrontendDecoder: Sendable {
   package var count: Int { bytes.count - read }
   package var isEmpty: Bool { count == 0 }
 
+  /// The length of a session's next message, while only its beginning has arrived.
+  var expectedLength: Int? {
+    guard phase == .session, count >= 5 else { return nil }
+    var reader = MessageReader(bytes[(read + 1)...])
+    guard let length = try? Int(reader.integer(UInt32.self)) else { return nil }
+    return length >= count && length <= limit ? length : nil
+  }
+
   package mutating func append(_ new: some Collection<UInt8>) {
     if read == bytes.count {
       bytes.removeAll(keepingCapacity: bytes.capacity <= 1 << 16)

@@ -101,7 +101,7 @@ extension PostgresHandler {
     case .read(let cursor, let maximum, let output):
       cursor.resume()
       self.cursor = cursor
-      let share = AnswerShare(for: client.credential)
+      let share = BudgetShare(for: client.credential)
       wait(context) { [shared] in
         try? await written?.get()
         // After long rows, the next ones are likely to be long, too.

@@ -24,6 +24,7 @@ final class PostgresHandler: ChannelInboundHandler {
   let shared: SharedState
   var phase = Phase.beginning
   private var decoder: FrontendDecoder
+  private let uploads = UploadGate()
   var writer = MessageWriter()
   /// Whether the next message must wait for the result of a task.
   var isWaiting = false
@@ -106,6 +107,7 @@ final class PostgresHandler: ChannelInboundHandler {
         let buffered = decoder.count
         guard let message = try decoder.next() else { break }
         handled += buffered - decoder.count
+        uploads.finish()
         try handle(message, context)
       }
     } catch {
@@ -133,8 +135,11 @@ final class PostgresHandler: ChannelInboundHandler {
 
   var isOver: Bool { if case .over = phase { true } else { false } }
 
-  /// Stops reading from a client that has pipelined too much.
+  /// Stops reading from a client that has pipelined too much, or whose long message must wait.
   private func throttle(_ context: ChannelHandlerContext) {
+    if !isWaiting, let client, let length = decoder.expectedLength {
+      uploads.expect(length, from: client.credential, on: context.channel)
+    }
     let isAhead = isWaiting && decoder.count > shared.limits.ahead
     context.channel.setOption(.autoRead, value: !isAhead).whenFailure { _ in }
   }

@@ -19,6 +19,8 @@ final class Connection: ChannelInboundHandler {
   /// Whether a client has received a part of a frame in this round.
   private var hasReceivedPart = false
   private var lifeCheck: LifeCheck?
+  /// Set on a member's side of a client's connection.
+  private var uploads: (gate: UploadGate, credential: String)?
 
   /// Callbacks that wait for a sign of life from the other side.
   private struct LifeCheck {
@@ -62,6 +64,9 @@ extension Connection {
     ) { _ in bound.value.checkKeepAlive() }
     next.began(on: self)
   }
+
+  /// From now on long frames count in `MemoryBudget.requests` while they arrive.
+  func limitUploads(of credential: String) { uploads = (UploadGate(), credential) }
 
   /// Closes the connection; the conversation gets the reason.
   func close(because end: ConnectionEnd) {
@@ -120,7 +125,7 @@ extension Connection {
   }
 
   private func checkKeepAlive() {
-    silentRounds += 1
+    silentRounds = uploads?.gate.isWaiting == true ? 0 : silentRounds + 1
     if silentRounds > 2 {
       close(because: .fault(.silent))
     } else if silentRounds > 1 {
@@ -149,11 +154,18 @@ extension Connection {
     silentRounds = 0
     decoder.add(&bytes)
     do throws(FrameFault) {
-      while end == nil, let frame = try decoder.next() { try handle(frame) }
+      while end == nil, let frame = try decoder.next() {
+        if frame.payload.count > MemoryBudget.smallLength { uploads?.gate.finish() }
+        try handle(frame)
+      }
     } catch {
       return close(because: .fault(error))
     }
-    guard !decoder.isEmpty, let client = conversation as? OpenRequests else { return }
+    guard !decoder.isEmpty else { return }
+    if let uploads, let length = decoder.expectedLength {
+      uploads.gate.expect(length, from: uploads.credential, on: channel)
+    }
+    guard let client = conversation as? OpenRequests else { return }
     hasReceivedPart = true
     client.receivedPart()
   }

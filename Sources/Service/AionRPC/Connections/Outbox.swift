@@ -18,7 +18,7 @@ final class Outbox: Sendable {
     var isFlushScheduled = false
     var isClosed = false
     /// Counts the bytes that wait; only in a member's connection to a client.
-    var share: AnswerShare?
+    var share: BudgetShare?
     /// Paces the long writes of such a connection.
     var serving: ServingLoop?
     /// Items leave the rest of the limit to responses, which cannot wait.
@@ -44,19 +44,19 @@ final class Outbox: Sendable {
     state = Mutex(State(itemLimit: limit.bytes / 2))
   }
 
-  /// From now on the waiting bytes count in the `AnswerBudget`.
+  /// From now on the waiting bytes count in the `MemoryBudget`.
   func joinBudget(on serving: ServingLoop) {
     state.withLock { state in
-      state.share = AnswerShare()
+      state.share = BudgetShare()
       state.serving = serving
       // The socket's own buffer keeps a link busy, and one stream must not take the whole budget.
-      state.itemLimit = min(state.itemLimit, 4 * AnswerBudget.chunkLength)
+      state.itemLimit = min(state.itemLimit, 4 * MemoryBudget.chunkLength)
     }
   }
 
   private func account(_ state: inout State) {
     guard let share = state.share else { return }
-    guard state.queued > AnswerBudget.smallLength else { return share.release() }
+    guard state.queued > MemoryBudget.smallLength else { return share.release() }
     share.hold(state.queued) { [channel] in channel.abort() }
   }
 
@@ -104,7 +104,7 @@ final class Outbox: Sendable {
   }
 
   private func pacing(for length: Int) -> ServingLoop? {
-    length > AnswerBudget.smallLength ? state.withLock { $0.serving } : nil
+    length > MemoryBudget.smallLength ? state.withLock { $0.serving } : nil
   }
 
   private func scheduleFlush(of length: Int) {
@@ -180,7 +180,7 @@ final class Outbox: Sendable {
       sent = isChannelEmpty ? socket.write(frames.bytes) : 0
       // The channel waits until the socket has room, or finds the error again.
       if sent < length { writeInChunks(frames.bytes[sent...]) }
-    } else if length > AnswerBudget.chunkLength {
+    } else if length > MemoryBudget.chunkLength {
       sent = 0
       writeInChunks(frames.bytes[...])
     } else {
@@ -203,8 +203,8 @@ final class Outbox: Sendable {
   }
 
   private func writeInChunks(_ bytes: ArraySlice<UInt8>) {
-    for start in stride(from: bytes.startIndex, to: bytes.endIndex, by: AnswerBudget.chunkLength) {
-      let chunk = bytes[start...].prefix(AnswerBudget.chunkLength)
+    for start in stride(from: bytes.startIndex, to: bytes.endIndex, by: MemoryBudget.chunkLength) {
+      let chunk = bytes[start...].prefix(MemoryBudget.chunkLength)
       write(ByteBuffer(bytes: chunk), counted: chunk.count)
     }
   }

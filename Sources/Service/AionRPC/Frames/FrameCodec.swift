@@ -17,6 +17,11 @@ package struct FrameDecoder {
   /// Whether all received bytes were complete frames, and were taken.
   package var isEmpty: Bool { received.readableBytes == 0 }
 
+  /// The length of the incomplete frame's payload, once its header has arrived.
+  var expectedLength: Int? {
+    (try? FrameHeader(peekingInto: received, limit: limit))?.payloadLength
+  }
+
   /// Adds received bytes. `next` returns the complete frames.
   package mutating func add(_ bytes: inout ByteBuffer) {
     if received.readableBytes == 0 { swap(&received, &bytes) } else { received.writeBuffer(&bytes) }

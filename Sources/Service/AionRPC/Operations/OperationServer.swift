@@ -65,7 +65,7 @@ public struct OperationServer<Service: ControlPlaneService>: Sendable {
 
   /// - Parameter isRead: Whether the answer can be made again, and so can wait for its turn.
   func response(
-    isRead: Bool, in share: AnswerShare, _ answer: () async throws(ClusterError) -> OperationAnswer
+    isRead: Bool, in share: BudgetShare, _ answer: () async throws(ClusterError) -> OperationAnswer
   ) async throws(ClusterError) -> Response {
     let bytes = try await share.make(length: { isRead ? $0.count : 0 }) {
       () throws(ClusterError) -> [UInt8] in
@@ -194,7 +194,7 @@ public struct OperationServer<Service: ControlPlaneService>: Sendable {
   ) async throws(ClusterError) -> SnapshotEnd {
     var encoder = SnapshotEncoder(snapshot)
     // The first chunk is small, so that a small state waits for no turn.
-    var length = AnswerBudget.smallLength
+    var length = MemoryBudget.smallLength
     while true {
       try await items.takeTurn(for: length)
       defer { items.share.release() }
@@ -202,7 +202,7 @@ public struct OperationServer<Service: ControlPlaneService>: Sendable {
       guard encoder.fill(&chunk, upTo: length) else { break }
       guard await items.send(chunk.bytes) else { throw .cancelled }
       guard chunk.count >= length else { break }
-      length = AnswerBudget.chunkLength
+      length = MemoryBudget.chunkLength
     }
     return SnapshotEnd(index: snapshot.applied, digest: snapshot.digest)
   }

@@ -55,7 +55,7 @@ extension ServerBootstrap {
           // Connections inherit it. With megabytes in the kernel, a steady reader would seem to
           // take nothing for seconds.
           try? channel.syncOptions?.setOption(
-            .tcpOption(.init(rawValue: TCP_NOTSENT_LOWAT)), value: .init(AnswerBudget.chunkLength))
+            .tcpOption(.init(rawValue: TCP_NOTSENT_LOWAT)), value: .init(MemoryBudget.chunkLength))
         #endif
         let pause = AcceptBackoffHandler(shouldForwardIOErrorCaught: false) { error in
           guard [EMFILE, ENFILE, ENOBUFS, ENOMEM].contains(error.errnoCode) else { return nil }

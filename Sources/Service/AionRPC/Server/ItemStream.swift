@@ -14,13 +14,13 @@ public final class ItemStream: Sendable {
   }
 
   /// Covers what the request has made, until the outbox has it.
-  let share: AnswerShare
+  let share: BudgetShare
   private let outbox: Outbox
   private let exchange: ExchangeID
   private let state: Mutex<State>
 
   init(outbox: Outbox, exchange: ExchangeID, credit: Int, for credential: String) {
-    share = AnswerShare(for: credential)
+    share = BudgetShare(for: credential)
     self.outbox = outbox
     self.exchange = exchange
     state = Mutex(State(credit: credit))
@@ -40,7 +40,7 @@ public final class ItemStream: Sendable {
 
   /// Waits until items of about this length may be made. Release the share once they are sent.
   func takeTurn(for bytes: Int) async throws(ClusterError) {
-    guard bytes > AnswerBudget.smallLength else { return }
+    guard bytes > MemoryBudget.smallLength else { return }
     // Credit comes first, so that a client which has paused holds nothing.
     let hasCredit = await withTaskCancellationHandler {
       await takeCredit()
@@ -54,7 +54,7 @@ public final class ItemStream: Sendable {
 
   private func send(_ item: Frame) async -> Bool {
     if share.isHeld, state.withLock({ $0.credit == 0 }) {
-      share.awaitReader { [outbox] in outbox.abort() }
+      share.awaitClient { [outbox] in outbox.abort() }
     }
     guard await takeCredit() else { return false }
     while true {

@@ -22,7 +22,7 @@ public struct PendingAnswer: Sendable {
   }
 
   /// Answers, and gives the share back once the connection counts the bytes.
-  func callAsFunction(_ response: Response, holding share: AnswerShare) {
+  func callAsFunction(_ response: Response, holding share: BudgetShare) {
     loop.run(
       .call {
         conversation.finish(exchange, with: response)
@@ -34,7 +34,7 @@ public struct PendingAnswer: Sendable {
   ///
   /// - Returns: false if the answer is long, and must be made again in its turn.
   func finish(ifThereIsRoomFor bytes: [UInt8]) -> Bool {
-    guard bytes.count <= AnswerBudget.smallLength || AnswerShare().takeAtOnce(bytes.count) else {
+    guard bytes.count <= MemoryBudget.smallLength || BudgetShare().takeAtOnce(bytes.count) else {
       return false
     }
     conversation.finish(exchange, with: .answer(bytes))
@@ -43,7 +43,7 @@ public struct PendingAnswer: Sendable {
 
   /// Answers once there is room for so many bytes; called on the event loop.
   func finishInTurn(length: Int, _ encode: @escaping @Sendable () -> [UInt8]) {
-    let share = AnswerShare(for: conversation.credential)
+    let share = BudgetShare(for: conversation.credential)
     let task = Task(executorPreference: BulkExecutor.shared) {
       if (try? await share.take(length)) != nil { self(.answer(encode()), holding: share) }
     }

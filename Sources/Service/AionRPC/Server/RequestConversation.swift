@@ -52,7 +52,9 @@ final class RequestConversation: Conversation {
 
   func began(on connection: Connection) {
     self.connection = connection
-    if host.replicaHost != nil { connection.outbox.joinBudget(on: loop) }
+    guard host.replicaHost != nil else { return }
+    connection.outbox.joinBudget(on: loop)
+    connection.limitUploads(of: credential)
   }
 
   func received(_ frame: Frame, on connection: Connection) throws(FrameFault) {

@@ -57,7 +57,7 @@ struct MetricsPage {
       transport.latencies.withLock { $0 })
     addBackups(last: switchboard.backups.last, fail: status.storage.backupFailure != nil)
     add(transport)
-    add(AnswerBudget.shared)
+    addBudgets()
     if let expiry = reloads.value.expiry { add(expiry.life) }
     add(reloads.value)
     addNodes(watch.meters, watch.table)
@@ -201,14 +201,23 @@ extension MetricsPage {
     }
   }
 
-  private mutating func add(_ budget: AnswerBudget) {
-    let meters = budget.meters
+  private mutating func addBudgets() {
+    let meters = MemoryBudget.answers.meters
     page.single("aion_answer_bytes", .gauge, "Memory of the large answers under way.", meters.bytes)
     page.single(
       "aion_answers_waiting", .gauge, "Large answers that wait for their turn.", meters.waiting)
     page.single(
       "aion_slow_readers_closed_total", .counter,
-      "Connections closed because their unread answers held up others.", meters.closedReaders)
+      "Connections closed because their unread answers held up others.", meters.closedClients)
+    let requests = MemoryBudget.requests.meters
+    page.single(
+      "aion_request_bytes", .gauge, "Memory of the large requests under way.", requests.bytes)
+    page.single(
+      "aion_requests_waiting", .gauge, "Large requests that wait for their turn.", requests.waiting)
+    page.single(
+      "aion_slow_senders_closed_total", .counter,
+      "Connections closed because their unfinished requests held up others.", requests.closedClients
+    )
   }
 
   private mutating func addBackups(last: WallTime?, fail: Bool) {

@@ -4,7 +4,7 @@ import Synchronization
 import Testing
 
 @Suite("The budget for answers", .timeLimit(.minutes(5)))
-struct AnswerBudgetTests {
+struct MemoryBudgetTests {
   private final class World: Sendable {
     let time = Mutex(ContinuousClock.now)
     let closed = Mutex<[String]>([])
@@ -12,21 +12,23 @@ struct AnswerBudgetTests {
 
   private let mebibyte = 1 << 20
   private let world = World()
-  private let budget: AnswerBudget
+  private let budget: MemoryBudget
 
-  init() { budget = AnswerBudget(limit: 2 << 20) { [world] in world.time.withLock { $0 } } }
+  init() { budget = MemoryBudget(limit: 2 << 20) { [world] in world.time.withLock { $0 } } }
 
-  private func reader(_ name: String, of bytes: Int, shared: [[UInt8]] = []) -> AnswerShare {
-    let share = AnswerShare(of: budget)
+  private func reader(_ name: String, of bytes: Int, shared: [[UInt8]] = []) -> BudgetShare {
+    let share = BudgetShare(of: budget)
     share.hold(bytes, shared: shared) { [world] in world.closed.withLock { $0.append(name) } }
     return share
   }
 
   /// Returns once it stands in the line.
-  private func waiter(for bytes: Int, of credential: String = "") async -> Task<AnswerShare, any Error> {
+  private func waiter(
+    for bytes: Int, of credential: String = ""
+  ) async -> Task<BudgetShare, any Error> {
     let before = budget.meters.waiting
     let task = Task {
-      let share = AnswerShare(of: budget, for: credential)
+      let share = BudgetShare(of: budget, for: credential)
       try await share.take(bytes)
       return share
     }
@@ -38,7 +40,7 @@ struct AnswerBudgetTests {
     world.time.withLock { $0 += .milliseconds(milliseconds) }
     budget.review()
     // The budget's own timer may have come first.
-    while world.closed.withLock({ $0.count }) < budget.meters.closedReaders { await Task.yield() }
+    while world.closed.withLock({ $0.count }) < budget.meters.closedClients { await Task.yield() }
     return world.closed.withLock { $0 }
   }
 
@@ -48,8 +50,8 @@ struct AnswerBudgetTests {
     let huge = await waiter(for: 9 * mebibyte)
     let cancelled = await waiter(for: mebibyte)
     let last = await waiter(for: mebibyte)
-    #expect(AnswerShare(of: budget).takeAtOnce(AnswerBudget.smallLength))
-    #expect(!AnswerShare(of: budget).takeAtOnce(AnswerBudget.smallLength + 1))
+    #expect(BudgetShare(of: budget).takeAtOnce(MemoryBudget.smallLength))
+    #expect(!BudgetShare(of: budget).takeAtOnce(MemoryBudget.smallLength + 1))
     cancelled.cancel()
     await #expect(throws: ClusterError.cancelled) { try await cancelled.value }
     first.release()
@@ -62,7 +64,7 @@ struct AnswerBudgetTests {
   @Test("Another credential does not wait behind all answers of a busy one")
   func credentials() async throws {
     let first = reader("first", of: 2 * mebibyte)
-    var lists: [Task<AnswerShare, any Error>] = []
+    var lists: [Task<BudgetShare, any Error>] = []
     for _ in 0..<3 { lists.append(await waiter(for: 9 * mebibyte, of: "lister")) }
     let value = await waiter(for: 3 * mebibyte, of: "other")
     first.release()
@@ -83,7 +85,7 @@ struct AnswerBudgetTests {
     }
     let first = reader("first", of: 2 * mebibyte)
     let dropped = Latch<Void>()
-    async let made = AnswerShare(of: budget).make(length: { _ in mebibyte }) { Answer(dropped) }
+    async let made = BudgetShare(of: budget).make(length: { _ in mebibyte }) { Answer(dropped) }
     await dropped.wait()
     first.release()
     #expect(await made != nil)

@@ -1,10 +1,10 @@
 package import AionModel
 import Synchronization
 
-/// The part of the `AnswerBudget` that one answer or connection holds, at most while this object
-/// lives. It takes no lock for small answers.
-package final class AnswerShare: Sendable {
-  private let budget: AnswerBudget
+/// The part of a `MemoryBudget` that one answer, request or connection holds, at most while this
+/// object lives. It takes no lock for small answers.
+package final class BudgetShare: Sendable {
+  private let budget: MemoryBudget
   private let credential: String
   private let held = Atomic(false)
 
@@ -12,7 +12,7 @@ package final class AnswerShare: Sendable {
   package var isHeld: Bool { held.load(ordering: .relaxed) }
 
   /// - Parameter credential: That of the client, if the answer may have to wait.
-  package init(of budget: AnswerBudget = .shared, for credential: String = "") {
+  package init(of budget: MemoryBudget = .answers, for credential: String = "") {
     self.budget = budget
     self.credential = credential
   }
@@ -21,7 +21,7 @@ package final class AnswerShare: Sendable {
 
   /// - Returns: False if an answer of about this length must wait for its turn.
   package func takeAtOnce(_ bytes: Int) -> Bool {
-    guard bytes > AnswerBudget.smallLength, !isHeld else { return true }
+    guard bytes > MemoryBudget.smallLength, !isHeld else { return true }
     held.store(budget.take(bytes, for: id, of: credential, orOpen: nil), ordering: .relaxed)
     return isHeld
   }
@@ -31,7 +31,8 @@ package final class AnswerShare: Sendable {
     guard !takeAtOnce(bytes) else { return }
     let turn = Latch<Void>()
     held.store(true, ordering: .relaxed)
-    guard !budget.take(bytes, for: id, of: credential, orOpen: turn), await turn.wait() == nil else { return }
+    guard !budget.take(bytes, for: id, of: credential, orOpen: turn), await turn.wait() == nil
+    else { return }
     budget.leaveLine(id, of: credential)
     release()
     throw .cancelled
@@ -60,15 +61,15 @@ package final class AnswerShare: Sendable {
   ///   - shared: Further bytes, which other answers may have, too.
   ///   - close: Ends the reader's connection; any thread may call it.
   package func hold(_ bytes: Int, shared: [[UInt8]] = [], close: @escaping @Sendable () -> Void) {
-    guard bytes > AnswerBudget.smallLength || !shared.isEmpty else { return release() }
+    guard bytes > MemoryBudget.smallLength || !shared.isEmpty else { return release() }
     held.store(true, ordering: .relaxed)
     budget.set(id, to: .init(bytes: bytes, shared: shared, close: close))
   }
 
-  /// As `hold`, for the share as it is.
-  func awaitReader(close: @escaping @Sendable () -> Void) { budget.noteProgress(id, close: close) }
+  /// As `hold`, for the share as it is. With nil, it no longer waits for its client.
+  func awaitClient(close: (@Sendable () -> Void)?) { budget.awaitClient(of: id, close: close) }
 
-  /// The reader has taken a chunk.
+  /// The client has taken or sent a chunk.
   package func noteProgress() { if isHeld { budget.noteProgress(id) } }
 
   package func release() {

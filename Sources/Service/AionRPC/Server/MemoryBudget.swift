@@ -1,6 +1,6 @@
 import Synchronization
 
-/// Bounds the memory of all answers that are being made or sent, at every door of this process.
+/// Bounds the memory of all answers, or of all requests, at every door of this process.
 ///
 /// One change of 3 MB for 1,000 watchers is 3 GB of answers. So a large answer takes a share of the
 /// budget before it is encoded, and gives it back once the kernel has its bytes. While the budget
@@ -9,12 +9,15 @@ import Synchronization
 /// The last one to get in may exceed the budget, so every answer goes out in the end.
 ///
 /// A client that does not read would keep its share for ever. So while the budget is used up, the
-/// connections of the slowest readers are closed.
-package final class AnswerBudget: Sendable {
+/// connections of the slowest clients are closed. Requests have a budget of their own, with the
+/// same rules: see `UploadGate`.
+package final class MemoryBudget: Sendable {
   /// It is below `ConnectionLimits.clientOutbox`, so that one client's many lists take turns, and
   /// do not overflow its connection.
-  package static let shared = AnswerBudget(limit: 24 << 20)
-  /// An answer of up to this many bytes never waits, and is not counted.
+  package static let answers = MemoryBudget(limit: 24 << 20)
+  /// Two frames of the greatest length.
+  package static let requests = MemoryBudget(limit: 32 << 20)
+  /// An answer or a request of up to this many bytes never waits, and is not counted.
   package static let smallLength = 64 << 10
   /// Long answers are written in chunks of this length, and each is a sign of progress. TLS
   /// encrypts a write at once, so a longer one would hold up the other connections.
@@ -27,7 +30,7 @@ package final class AnswerBudget: Sendable {
     var bytes: Int
     /// Encodings that other answers have, too. Each counts once.
     var shared: [[UInt8]] = []
-    /// Ends the reader's connection; nil while the answer waits for no reader.
+    /// Ends the client's connection; nil while the bytes do not wait for their client.
     var close: (@Sendable () -> Void)?
     fileprivate var progress: ContinuousClock.Instant?
 
@@ -47,7 +50,7 @@ package final class AnswerBudget: Sendable {
     /// When the first in the line has become that.
     var lastMove: ContinuousClock.Instant
     var isReviewDue = false
-    var closedReaders = 0
+    var closedClients = 0
 
     mutating func set(_ id: ObjectIdentifier, to holding: Holding?) {
       count(holdings[id], by: -1)
@@ -77,8 +80,8 @@ package final class AnswerBudget: Sendable {
     state = Mutex(State(lastMove: now()))
   }
 
-  package var meters: (bytes: Int, waiting: Int, closedReaders: Int) {
-    state.withLock { ($0.used, $0.line.count, $0.closedReaders) }
+  package var meters: (bytes: Int, waiting: Int, closedClients: Int) {
+    state.withLock { ($0.used, $0.line.count, $0.closedClients) }
   }
 
   /// - Parameter turn: If there is no room, it joins the line, and is opened with the share.
@@ -110,10 +113,14 @@ package final class AnswerBudget: Sendable {
     }
   }
 
-  func noteProgress(_ id: ObjectIdentifier, close: (@Sendable () -> Void)? = nil) {
+  func noteProgress(_ id: ObjectIdentifier) {
+    state.withLock { $0.holdings[id]?.progress = now() }
+  }
+
+  func awaitClient(of id: ObjectIdentifier, close: (@Sendable () -> Void)?) {
     state.withLock { state in
       state.holdings[id]?.progress = now()
-      if let close { state.holdings[id]?.close = close }
+      state.holdings[id]?.close = close
     }
   }
 
@@ -133,7 +140,7 @@ package final class AnswerBudget: Sendable {
         slow = readers.min { $0.value < $1.value }.map { [$0.key] } ?? []
       }
       if !slow.isEmpty { state.lastMove = time }
-      state.closedReaders += slow.count
+      state.closedClients += slow.count
       return slow.compactMap { state.holdings[$0]?.close.take() }
     }
     for close in closings { close() }
