@@ -75,7 +75,7 @@ extension RemoteControlPlane {
     case .id(let id):
       guard let named = try await self.database(named: "\(id)"), named.id != id else { return id }
       if try await self.database(id) == nil, try await shards(in: id).isEmpty { return named.id }
-      StandardError.print(
+      Message.print(
         "aionctl: warning: \(id) is taken as an id; for the database named \(id), write \(named.id)"
       )
       return id

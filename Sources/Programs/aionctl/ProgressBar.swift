@@ -27,14 +27,14 @@ struct ProgressBar {
       StandardError.print(Self.erase + "[\(bar)] \(text)".prefix(79), terminator: "")
       isDrawn = true
     } else if percent != printedPercent {
-      StandardError.print("aionctl: \(text)")
+      Message.print("aionctl: \(text)")
       printedPercent = percent
     }
   }
 
   /// Prints a line in the place of the bar.
   mutating func say(_ text: String) {
-    StandardError.print((isDrawn ? Self.erase : "") + "aionctl: \(text.shown)")
+    Message.print((isDrawn ? Self.erase : "") + "aionctl: \(text.shown)")
     isDrawn = false
   }
 

@@ -28,7 +28,7 @@ enum Question {
 
   /// Prints the lines. If there are any, then with `asks` a person must confirm them.
   static func warn(of lines: [String], asks: Bool) throws {
-    for line in lines { StandardError.print("aionctl: warning: \(line.shown)") }
+    for line in lines { Message.print("aionctl: warning: \(line.shown)") }
     guard !lines.isEmpty, asks, isPossible, !ask("Go on?") else { return }
     StandardError.print("aionctl: nothing was changed")
     throw ExitCode(1)

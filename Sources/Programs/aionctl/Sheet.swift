@@ -67,6 +67,10 @@ extension Sheet {
 // MARK: - For people
 
 extension Sheet {
+  private static let advisingColumns: Set = [
+    "advice", "condition", "finding", "obstacle", "problem", "problems",
+  ]
+
   /// A table with aligned columns. Numbers are aligned to the right.
   var table: String {
     textTable(atLeast: nil)
@@ -90,7 +94,10 @@ extension Sheet {
       return (heading.uppercased(), isNumber ? .right : .left)
     }
     var table = TextTable(header, widths: least)
-    for row in rows { table.add(row.map(\.shown)) }
+    let advises = columns.map(Self.advisingColumns.contains)
+    for row in rows {
+      table.add(zip(row, advises).map { $1 ? Message.connected($0.shown) : $0.shown })
+    }
     return table
   }
 }

@@ -70,7 +70,9 @@ struct Aiond: AsyncParsableCommand {
       for warning in configuration.effective.warnings { StandardError.print("aiond: \(warning)") }
       return StandardOutput.print("\(configuration.effective)", terminator: "")
     }
-    let logger = Logger.lines(configuration.logFormat, from: configuration.logLevel, as: "aiond")
+    let logger = Logger.lines(
+      configuration.logFormat, from: configuration.logLevel, as: "aiond",
+      connection: configuration.server.connectionOption)
     for warning in configuration.effective.warnings { logger.warning("\(warning)") }
     if !Build.isOptimized {
       logger.notice("this build is not optimised; tools/aiond and tools/package make one that is")

@@ -36,6 +36,20 @@ struct AionCtlRefusalTests {
     }
   }
 
+  @Test("The command that a refusal advises reaches the same group, whatever the shell has set")
+  func advice() async throws {
+    try await withRun { _, run in
+      #expect(try await run("databases", "create", "shop").exitCode == 0)
+      let refusal = try await run("roles", "alter", "ada", "--superuser").errors
+      let advised = try #require(
+        refusal.firstMatch(of: /aionctl (-s \S+) roles list/), "\(refusal)")
+      let listed = try await Program.aionctl(
+        advised.1.split(separator: " ").map(String.init) + ["databases", "list"],
+        environment: ["AIONCTL_SERVERS": "127.0.0.1:1"])
+      #expect(listed.output.contains("shop"), "\(listed)")
+    }
+  }
+
   @Test("Two live nodes are not at one address; what is no address is none")
   func nodes() async throws {
     try await withRun { shared, run in

@@ -93,7 +93,8 @@ struct HealthPageTests {
       #expect(try await page("/metrics", of: 1, in: rig, says: metric) == 200)
       let shown = try await Ended("aionctl", ["status", "--check"] + rig.clientOptions)
       #expect(shown.status == (maintains ? 3 : 0), "\(shown)")
-      #expect(shown.output.contains(drain.obstacle ?? "?"), "\(shown)")
+      let output = shown.output.replacing(/aionctl -s \S+/, with: "aionctl")
+      #expect(output.contains(drain.obstacle ?? "?"), "\(shown)")
       #expect(try await page("/readyz", of: 1, in: rig, says: "ok") == 200)
       #expect(try await page("/healthz", of: 1, in: rig, says: "ok") == 200)
     }

@@ -79,7 +79,7 @@ extension Databases {
         }
       }
       for remark in (plan.undoesDrop ? [] : remarks) + plan.remarks {
-        StandardError.print("aionctl: \(remark)")
+        Message.print("aionctl: \(remark)")
       }
       var sheet = Sheet("id", "name", "owner", "shards", "replicas")
       sheet.add(

@@ -111,7 +111,7 @@ struct Maintenance: AsyncParsableCommand {
     var numbered: DatabaseDescriptor?
     if let id = UInt32(database) { numbered = try await plane.database(DatabaseID(id)) }
     if let named, let numbered, named.id != numbered.id {
-      StandardError.print(
+      Message.print(
         "aionctl: warning: \(database) is taken as a name; for the database with that id, write "
           + numbered.name.shown)
     }
@@ -127,7 +127,7 @@ extension MaintenanceStep {
 extension ServiceStatus {
   func warnIfPaused() {
     guard isMaintenancePaused else { return }
-    StandardError.print(
+    Message.print(
       "aionctl: maintenance is paused, and only failover goes on; run aionctl maintenance resume")
   }
 }

@@ -29,7 +29,7 @@ extension Metadata {
 
     func run() async throws {
       let key = try [UInt8](argument: key)
-      let options = try connection.repeated()
+      let options = try connection.repeated() ?? "-s \(ConnectionSettings.local)"
       let report = try await connection.run(in: fencing.cluster()) { plane in
         let database = try await place.id(on: plane)
         try MetadataKey(database: database, bytes: key).check(as: prefix ? "prefix" : "key")

@@ -48,7 +48,7 @@ extension Metadata {
         at: plane.isRelayed ? plane.addresses : addresses)
       {
         for warning in status.accessWarnings where warning.contains("for metadata") {
-          StandardError.print("aionctl: warning: \(status.replica.name.shown): \(warning.shown)")
+          Message.print("aionctl: warning: \(status.replica.name.shown): \(warning.shown)")
         }
       }
     }

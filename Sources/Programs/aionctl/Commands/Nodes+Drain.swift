@@ -104,7 +104,7 @@ extension Nodes {
         StandardOutput.print(
           (([byNode] + details).map(\.table) + [verdict]).joined(separator: "\n\n"))
       }
-      for note in forecast.notes { StandardError.print("aionctl: \(note.shown)") }
+      for note in forecast.notes { Message.print("aionctl: \(note.shown)") }
       if !stuck.isEmpty { throw ExitCode(3) }
     }
 

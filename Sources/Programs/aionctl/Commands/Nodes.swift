@@ -229,7 +229,7 @@ extension ServiceStatus {
     warnIfPaused()
     guard let maintenanceOff else { return }
     let repairs = onlyKeepsVoters == true ? ", and granted and reported shards get new voters" : ""
-    StandardError.print(
+    Message.print(
       "aionctl: \(maintenanceOff) is off, so nothing will move by itself, except that granted "
         + "shards fail over\(repairs); turn it on, or run aionctl maintenance DATABASE --apply")
   }

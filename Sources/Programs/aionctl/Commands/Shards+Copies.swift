@@ -27,7 +27,7 @@ extension Shards {
         let key = try await plane.key(of: shard)
         try await plane.propose(
           approving: .rebuildCopy(key, on: node, force: force), isConfirmed: yes)
-        StandardError.print("aionctl: the rebuild has begun; see aionctl shards why \(key)")
+        Message.print("aionctl: the rebuild has begun; see aionctl shards why \(key)")
       }
     }
   }
@@ -52,7 +52,7 @@ extension Shards {
         var sheet = Sheet("shard", "node", "name", "position")
         let (orphans, total) = try await plane.askLeader(OrphanRequest(of: key, purge: false))
         if total > orphans.count {
-          StandardError.print("aionctl: these are the first \(orphans.count) of \(total)")
+          Message.print("aionctl: these are the first \(orphans.count) of \(total)")
         }
         let tables = purge ? Set(orphans.map(\.table.table)).sorted() : []
         try Question.confirmDrop(

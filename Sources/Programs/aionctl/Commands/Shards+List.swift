@@ -61,7 +61,7 @@ extension Shards {
         }
         let (shards, seals) = try await scope.shards(on: plane)
         if shards.isEmpty, let id = scope.database, try await plane.database(id) == nil {
-          StandardError.print(
+          Message.print(
             "aionctl: warning: database \(id) does not exist; aionctl databases lists the ids")
         }
         let shown = shards.filter(scope.contains)

@@ -45,11 +45,11 @@ extension Shards {
           for note in keys.count == 1
             ? try await plane.askLeader(ForecastRequest.shard(keys[0])).notes : []
           {
-            StandardError.print(before.withTableNames(note).shown.fitted)
+            Message.print(Message.connected(before.withTableNames(note).shown).fitted)
           }
           connection.printing.print(
             await sheet(in: before).namingTables(on: plane, for: connection.printing.format))
-          StandardError.print("aionctl: nothing was changed; --force may lose acknowledged writes")
+          Message.print("aionctl: nothing was changed; --force may lose acknowledged writes")
           throw ExitCode(1)
         }
         // A voter may fail at any moment, so a safe shard stays safe only without force. Those that
@@ -121,7 +121,7 @@ extension Shards {
         let leader = new.leader?.node
       else { return }
       let others = old.voters.map(\.node).filter { $0 != leader }.names
-      StandardError.print(
+      Message.print(
         "aionctl: warning: writes that \(others.shown) had, and \(leader) did not, are lost")
     }
   }
@@ -226,7 +226,7 @@ extension Nodes {
           } catch {
             guard wait, case Refusals.cannotStop = error else { throw error }
             if exchange(&said, with: error.message) != said {
-              StandardError.print("aionctl: \(said)")
+              Message.print("aionctl: \(said)")
             }
           }
         }

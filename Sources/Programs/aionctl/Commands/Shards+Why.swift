@@ -58,9 +58,11 @@ extension Shards {
         }
         return sheet
       }
-      if isUnknown { StandardError.print("aionctl: no change of this shard is known here") }
+      if isUnknown { Message.print("aionctl: no change of this shard is known here") }
       Changes.sayOldest(start)
-      for reason in reasons { StandardError.print("aionctl: now: \(reason.shown)".fitted) }
+      for reason in reasons {
+        Message.print(Message.connected("aionctl: now: \(reason.shown)").fitted)
+      }
     }
 
     /// None if the shard is gone, or if the leader runs an earlier release.

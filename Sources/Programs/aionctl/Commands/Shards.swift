@@ -143,14 +143,14 @@ struct Shards: AsyncParsableCommand {
 
 extension Shards {
   private static func warn(ofUnregistered node: NodeID) {
-    StandardError.print(
+    Message.print(
       "aionctl: warning: node \(node.name.shown) is not registered, so it counts as live and has "
         + "no address; correct the name, start its agent, or run aionctl nodes add")
   }
 
   private static func warn(ofKeysOf table: TableKey, from old: Int, to new: Int) {
     guard old > 0, new > 0 else { return }
-    StandardError.print(
+    Message.print(
       "aionctl: warning: table \(table) now has \(new) \(new == 1 ? "shard" : "shards") instead of "
         + "\(old), which changes where its keys go; rows that exist do not move by themselves")
   }

@@ -57,7 +57,7 @@ struct Snapshot: AsyncParsableCommand {
       if !backup.isUnconfirmed,
         let refusal = try? await connection.run({ await $0.announceBackup() })
       {
-        StandardError.print(
+        Message.print(
           "aionctl: warning: \(refusal.message.shown): this one does not count for the alerts, and "
             + "it fails once a role has a password. Give the job the role reader")
       }
@@ -83,7 +83,7 @@ struct Snapshot: AsyncParsableCommand {
         let snapshot = try await connection.run {
           try await $0.reading(.local(atLeast: status.applied)).snapshot()
         }
-        StandardError.print(
+        Message.print(
           "aionctl: no leader is known; this is one member's state, up to entry \(snapshot.applied)"
         )
         var backup = CatalogBackup(snapshot, savedAt: .now, cluster: status.cluster)
@@ -113,7 +113,7 @@ struct Snapshot: AsyncParsableCommand {
           + "keep your earlier backups, and see aionctl status"
         guard !confirmed, !state.isEmpty else { throw Self.refusal(reason) }
         try requireNewFile(because: reason)
-        StandardError.print("aionctl: warning: \(reason)")
+        Message.print("aionctl: warning: \(reason)")
         var marked = backup
         marked.isUnconfirmed = true
         return marked

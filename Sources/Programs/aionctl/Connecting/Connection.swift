@@ -135,13 +135,16 @@ struct Connection: ParsableArguments {
 
   /// The options with which a printed command reaches the same group, also in a shell that has
   /// other variables, or after the current context has changed.
-  func repeated() throws -> String {
+  ///
+  /// - Returns: Nil if nothing names a connection.
+  func repeated() throws -> String? {
     var (given, source) = try sources()
     var words = onlyFlags ? ["--only-flags"] : context == "" ? ["--context", "''"] : []
     if let (name, file) = source.take() {
       given.servers = try given.filled(from: file.context(name)).servers
       words = ["--context", shellWord(name)]
     }
+    guard !words.isEmpty || given.options != ConnectionSettings().options else { return nil }
     return (words + given.options).joined(separator: " ")
   }
 
@@ -153,6 +156,7 @@ struct Connection: ParsableArguments {
     in cluster: ClusterID? = nil, _ body: (RemoteControlPlane) async throws -> Answer
   ) async throws -> Answer {
     let (settings, ofContext) = try settings()
+    Message.note(connection: try repeated())
     let memory = cluster == nil ? ofContext : nil
     var configuration = try settings.configuration()
     configuration.cluster = cluster
@@ -178,7 +182,7 @@ struct Connection: ParsableArguments {
       let advice = await plane.advice(after: refusal, remembering: memory)
       await close()
       let message = "aionctl: \(refusal)" + (advice.map { "\naionctl: \($0.shown)" } ?? "")
-      StandardError.print(JSONMessages.line(message, sqlState: refusal.sqlState))
+      StandardError.print(JSONMessages.line(Message.connected(message), sqlState: refusal.sqlState))
       throw ExitCode(refusal.isUnknowable ? 2 : 1)
     }
   }
@@ -236,7 +240,7 @@ extension RemoteControlPlane {
 extension ExitCode {
   /// Prints why a change of several steps has ended early, and returns the exit code for that.
   static func doneInPart(_ reason: String) -> ExitCode {
-    StandardError.print("aionctl: done in part: \(reason)")
+    Message.print("aionctl: done in part: \(reason)")
     return ExitCode(5)
   }
 }

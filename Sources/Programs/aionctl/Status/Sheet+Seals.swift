@@ -11,7 +11,7 @@ extension Sheet {
   func showing(_ seals: [ShardLeadership], of shards: [ShardKey]) -> Sheet {
     let sealed = Set(seals.map(\.key))
     guard shards.contains(where: sealed.contains) else { return self }
-    StandardError.print(
+    Message.print(
       "aionctl: warning: a sealed shard has no leader; aionctl shards list --problems says why")
     var sheet = self
     sheet.add(column: "sealed", shards.map { .flag(sealed.contains($0)) })

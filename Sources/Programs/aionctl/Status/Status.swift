@@ -63,7 +63,7 @@ struct Status: AsyncParsableCommand {
     show(report)
     // Earlier releases do not count shards.
     if let failure, shards || failure.sqlState != "0A000" {
-      StandardError.print("aionctl: the state of the shards is not known: \(failure)")
+      Message.print("aionctl: the state of the shards is not known: \(failure)")
     }
     guard check || strict else { return }
     // The role keys sees only the members, and must not take the rest for healthy.
@@ -138,7 +138,7 @@ struct Status: AsyncParsableCommand {
       status.leftOverBackups.map { "\(status.replica.name): \($0)".shown }
     }
     let backup = report.lastBackup.map { ["last backup: \($0)"] } ?? []
-    return lines.map(\.shown.fitted) + leftOver + backup
+    return lines.map { Message.connected($0.shown).fitted } + leftOver + backup
   }
 
   /// The time for which a server that lags is watched.

@@ -3,6 +3,7 @@ import AionInspection
 import AionLog
 import AionModel
 import AionServer
+import AionText
 import ArgumentParser
 
 struct Restore: PreparingCommand {
@@ -57,7 +58,8 @@ struct Restore: PreparingCommand {
       return .init(
         identity: LogIdentity(cluster: report.cluster, replica: 1, nodeName: server.name.name),
         setAside: report.setAside, lines: report.lines, fields: report.fields,
-        next: "start aiond; run aiond join for each other member; then see aionctl status")
+        next: "start aiond; run aiond join for each other member; then see aionctl status"
+          .addingConnection(server.connectionOption))
     }
   }
 }

@@ -54,7 +54,7 @@ extension Console {
     let condition = Condition(finding.level)
     return """
       <li class="\(condition)">\(condition.mark)<span>\(text)</span>\
-      \(command.map(HTML.command) ?? "")</li>
+      \(command.map(self.command) ?? "")</li>
       """
   }
 

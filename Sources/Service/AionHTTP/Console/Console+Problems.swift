@@ -62,7 +62,7 @@ extension Console {
       : .note(
         """
         <a href="/console/problems?cause=\(String(describing: cause))">\(others) more</a> need \
-        something else. \(HTML.command("aionctl shards list --problems")) lists all.
+        something else. \(command("aionctl shards list --problems")) lists all.
         """)
     let oldest = entries[0].condition ?? ShardCondition()
     return """
@@ -87,8 +87,8 @@ extension Console {
 
   /// A command at its end is set off, so that a click selects it.
   private func advice(_ text: String) -> HTML {
-    if text.hasPrefix("aionctl ") { return .command(text) }
+    if text.hasPrefix("aionctl ") { return command(text) }
     guard let start = text.ranges(of: ": aionctl ").last?.lowerBound else { return "\(text)" }
-    return "\(text[...start]) \(HTML.command(String(text[start...].dropFirst(2))))"
+    return "\(text[...start]) \(command(String(text[start...].dropFirst(2))))"
   }
 }

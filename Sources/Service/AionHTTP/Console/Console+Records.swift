@@ -23,7 +23,7 @@ extension Console {
     let table = HTML.table(
       ["Policy", "Voters", "Requires", "Spreads by", "Prefers leaders", "Attached to"], rows,
       of: all.count, else: "No policy is stored, so the settings hold for all shards.")
-    let note = HTML.note("\(HTML.command("aionctl policies")) says how many shards comply.")
+    let note = HTML.note("\(command("aionctl policies")) says how many shards comply.")
     return Content(title: "Policies", body: "<section>\(table)\(note)</section>")
   }
 
@@ -38,7 +38,7 @@ extension Console {
       return [
         "\(database)", "\(kept.table?.qualifiedName ?? "–")",
         "\((kept.until ?? parent?.until)?.description ?? "it is purged")",
-        .command("aionctl \(undo ?? "databases undrop \(id)")"),
+        command("aionctl \(undo ?? "databases undrop \(id)")"),
       ]
     }
     let table = HTML.table(

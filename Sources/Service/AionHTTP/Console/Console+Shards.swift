@@ -31,7 +31,7 @@ extension Console {
     }
     let table = HTML.table(
       ["Database", "Id", "Owner", "Tables", "Shards", "Policy"], rows,
-      else: "There is no database yet. <code>aionctl databases create NAME</code>")
+      else: "There is no database yet. \(command("aionctl databases create NAME"))")
     return (table, all.count > HTML.rowLimit ? all[all.startIndex + HTML.rowLimit - 1].key : nil)
   }
 

@@ -2,6 +2,7 @@ package import AionCatalog
 package import AionModel
 package import AionPlacement
 package import AionRPC
+import AionText
 
 /// What the console needs of the member that renders it.
 package protocol ConsoleSource: PinningService {
@@ -50,6 +51,11 @@ package struct Console {
         title: "Nothing to show", body: "<section><p>\(problem.message)</p></section>")
       return ConsoleView(status: problem.status, html: console.framed(content).text)
     }
+  }
+
+  /// A command of `aionctl` that reaches this group.
+  func command(_ words: String) -> HTML {
+    .command(words.addingConnection("-s \(shellWord(status.replica.address))"))
   }
 
   private func content() async throws -> Content {

@@ -1,3 +1,4 @@
+import AionModel
 import AionRPC
 import NIOCore
 
@@ -7,5 +8,14 @@ extension Address {
   var isUnspecified: Bool {
     guard let address = try? SocketAddress(ipAddress: host, port: port) else { return false }
     return ["0.0.0.0", "::"].contains(address.ipAddress)
+  }
+}
+
+extension ServerConfiguration {
+  /// The option of `aionctl` that reaches this member; nil if only the start tells its address.
+  package var connectionOption: String? {
+    let address = advertise ?? listen
+    guard address.port != 0 else { return nil }
+    return address.isUnspecified ? "-s localhost:\(address.port)" : "-s \(shellWord("\(address)"))"
   }
 }

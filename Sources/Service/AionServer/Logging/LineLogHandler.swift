@@ -7,6 +7,8 @@ package import Logging
 package struct LineLogHandler: LogHandler {
   package var metadata: Logger.Metadata = [:]
   package var logLevel: Logger.Level
+  /// The options with which the commands in a message reach this member.
+  var connection: String?
   private let label: String
   private let format: LogFormat
   private let now: @Sendable () -> WallTime
@@ -38,15 +40,19 @@ package struct LineLogHandler: LogHandler {
     }
   }
 
+  private func message(of event: LogEvent) -> String {
+    "\(event.message)".addingConnection(connection)
+  }
+
   private func text(_ event: LogEvent, _ pairs: [(String, String)], at time: String) -> String {
     let rest = pairs.map { " \($0)=\($1.isOneWord ? $1 : JSONValue.text($1).description)" }.joined()
-    return "\(time) \(event.level) \("\(event.message)".withoutControls)\(rest)\n"
+    return "\(time) \(event.level) \(message(of: event).withoutControls)\(rest)\n"
   }
 
   private func json(_ event: LogEvent, _ pairs: [(String, String)], at time: String) -> String {
     let head = [
       ("time", time), ("level", "\(event.level)"), ("logger", label),
-      ("message", "\(event.message)"),
+      ("message", message(of: event)),
     ]
     return "\(JSONValue.object((head + pairs).map { JSONValue.Member($0, .text($1)) }))\n"
   }

@@ -13,8 +13,19 @@ extension Logger {
   public static func lines(
     _ format: LogFormat, from level: Logger.Level, as label: String
   ) -> Logger {
+    lines(format, from: level, as: label, connection: nil)
+  }
+
+  /// - Parameter connection: The options of `aionctl` for the commands that events advise.
+  package static func lines(
+    _ format: LogFormat, from level: Logger.Level, as label: String, connection: String?
+  ) -> Logger {
     Logger(label: label) { label in
-      LineLogHandler(label: label, logLevel: level, format: format) { ServerLog.standard.write($0) }
+      var handler = LineLogHandler(label: label, logLevel: level, format: format) {
+        ServerLog.standard.write($0)
+      }
+      handler.connection = connection
+      return handler
     }
   }
 }
