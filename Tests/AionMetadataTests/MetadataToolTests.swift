@@ -32,6 +32,35 @@ final class MetadataToolTests {
     }
   }
 
+  @Test("A long export shows one state beside writes that move a key through its pages")
+  func busyExport() async throws {
+    try await members.withServer { server in
+      let (plane, long) = (server.member, [UInt8](repeating: 0x61, count: 200_000))
+      func key(_ number: Int, _ suffix: String) -> [UInt8] {
+        Array("p\(100 + number * 7 % 50)\(suffix)".utf8)
+      }
+      for number in 0..<50 { try await plane.putMetadata(key(number, ""), value: long) }
+      try await plane.putMetadata(key(0, "/token"), value: [])
+      let mover = Task {
+        for number in 0... {
+          try Task.checkCancellation()
+          _ = try await plane.propose(
+            CommandBatch([
+              .deleteMetadata(key(number, "/token")),
+              .putMetadata(key(number + 1, "/token"), value: []),
+            ]))
+        }
+      }
+      let keys = try await server.metadata("export p").split(separator: "\n").map {
+        $0.dropFirst(#"{"key":""#.count).prefix { $0 != "\"" }
+      }
+      mover.cancel()
+      #expect(keys.count == 51)
+      #expect(keys.count { $0.hasSuffix("/token") } == 1)
+      #expect(keys == keys.sorted())
+    }
+  }
+
   @Test("An import with a wrong line, or one that would replace a value, writes nothing")
   func badImport() async throws {
     try await members.withServer { server in
@@ -116,7 +145,9 @@ final class MetadataToolTests {
       #expect(try await server.metadata("room --json").contains(#""room":268435456"#))
       try await server.metadata("room 200")
       try await server.metadata("put a 1")
-      #expect(try await server.metadata("put b 1", exiting: 1).contains("aionctl metadata room"))
+      #expect(
+        try await server.metadata("put b 1", exiting: 1).contains(
+          "aionctl -s \(server.address) metadata room"))
       #expect(try await server.metadata("room 100", exiting: 1).contains("delete keys first"))
       #expect(try await server.metadata("room 3GiB", exiting: 64).contains("0 to 2GiB"))
     }

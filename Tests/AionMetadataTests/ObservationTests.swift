@@ -164,6 +164,26 @@ struct ObservationTests {
     #expect(first.map(words) == "a=-3 b=0 c=3")
   }
 
+  @Test("A listing that outlasts the kept changes is read once, and its watch goes on")
+  func longListing() async throws {
+    let plane = ForgetfulPlane(keeping: 2)
+    for key in ["a", "b", "c", "d", "e"] { try await plane.log.put(0, at: key, in: numbers) }
+    var all = plane.observe(numbers).makeAsyncIterator()
+    #expect(try await all.next(isolation: nil).map(words) == "a=0 b=0 c=0 d=0 e=0")
+    try await plane.log.put(1, at: "a", in: numbers)
+    #expect(try await all.next(isolation: nil).map(words) == "a=1 b=0 c=0 d=0 e=0")
+    #expect(plane.pages == 5)
+  }
+
+  @Test("A first listing whose changes are lost each time ends with the reason")
+  func lostChanges() async throws {
+    let plane = RestlessPlane(outage: .compacted(asked: 1, oldest: 9))
+    let error = await #expect(throws: ClusterError.self) {
+      try await plane.observe(numbers).first { _ in true }
+    }
+    #expect(error?.message.contains("listed 3 times") == true)
+  }
+
   @Test("The first listing fails if the group goes away before its pages are one state")
   func outage() async throws {
     let plane = RestlessPlane(outage: .unreachable(reason: "it is gone"))
@@ -175,11 +195,17 @@ struct ObservationTests {
 
 /// Answers with one entry a page, and makes a transfer before each.
 private final class RestlessPlane: InMemoryPlane, ChangeSource, QuerySender {
-  let log = InMemoryLog()
+  private let plain = InMemoryControlPlane()
+  var log: InMemoryLog { plain.log }
   let pinTickets = PinTickets(after: 0)
   private let outage: ClusterError?
 
   init(outage: ClusterError? = nil) { self.outage = outage }
+
+  func changePage(from index: LogIndex) async throws(ClusterError) -> ChangePage {
+    if let outage, !outage.isForbidden { throw outage }
+    return try await plain.changePage(from: index)
+  }
 
   func appliedPage(
     of interest: Interest, from index: LogIndex
@@ -216,6 +242,57 @@ private final class RestlessPlane: InMemoryPlane, ChangeSource, QuerySender {
       try await edit.add(1, to: "c")
     }
     let answer = try query.answer(from: log.snapshot())
+    guard var page = answer as? MetadataPage, page.entries.count > 1 else { return answer }
+    page.entries = [page.entries[0]]
+    page.next = page.entries[0].key
+    return page as? Asked.Answer ?? answer
+  }
+}
+
+/// Answers with one entry a page, all from the state of the first, and writes another key after
+/// each. A new watch can begin only at the last few changes.
+private final class ForgetfulPlane: InMemoryPlane, ChangeSource, QuerySender, FilteringSource {
+  private struct Refusing: PageReader {
+    func next() async throws(ClusterError) -> ChangePage { throw .compacted(asked: 1, oldest: 2) }
+  }
+
+  let log = InMemoryLog()
+  let pinTickets = PinTickets(after: 0)
+  let era = Era.first
+  private let kept: UInt64
+  private let reads = Mutex<(pinned: ClusterSnapshot?, pages: Int)>((nil, 0))
+
+  init(keeping kept: UInt64) { self.kept = kept }
+
+  var pages: Int { reads.withLock { $0.pages } }
+
+  func watch(_ interest: Interest, from index: LogIndex, in era: Era) -> any PageReader {
+    guard index.rawValue + kept > log.snapshot().applied.rawValue else { return Refusing() }
+    return ChangeWatch(interest, from: index, in: feed, era: era)
+  }
+
+  func appliedPage(
+    of interest: Interest, from index: LogIndex
+  ) async throws(ClusterError) -> ChangePage {
+    try await watch(interest, from: index, in: era).next()
+  }
+
+  func renew(_ pin: StatePin, under prefix: MetadataKey) {}
+
+  func answer<Asked: StateQuery>(
+    to query: Asked, after settler: any Settler
+  ) async throws(ClusterError) -> Asked.Answer {
+    try await answer(to: query)
+  }
+
+  func answer<Asked: StateQuery>(to query: Asked) async throws(ClusterError) -> Asked.Answer {
+    let state = reads.withLock { reads in
+      let state = reads.pinned.flatMap { query.pin?.index == $0.applied ? $0 : nil }
+      reads = (state ?? log.snapshot(), reads.pages + 1)
+      return state ?? log.snapshot()
+    }
+    _ = try log.propose(CommandBatch([.putMetadata([1], value: [])]))
+    let answer = try query.answer(from: state)
     guard var page = answer as? MetadataPage, page.entries.count > 1 else { return answer }
     page.entries = [page.entries[0]]
     page.next = page.entries[0].key

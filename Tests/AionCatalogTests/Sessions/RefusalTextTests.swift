@@ -256,6 +256,7 @@ struct RefusalTextTests {
     "AionCatalog/Backup/CatalogBackup.swift",
     "AionCatalog/Backup/ClusterSnapshot+Refounding.swift",
     "AionCatalog/Backup/DatabaseRestoration.swift",
+    "AionCatalog/Watching/MetadataFollower.swift",
     "AionCatalog/Encoding/ClusterError+Decoding.swift",
     "AionCatalog/Review/Lookalikes.swift", "AionCatalog/Planes/ClusterError+Embedded.swift",
     "AionCatalog/Planes/CommandProposer+Restoring.swift", "AionCatalog/Review/KeyRights.swift",

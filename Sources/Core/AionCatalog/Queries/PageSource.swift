@@ -70,7 +70,7 @@ package enum PageSource: Sendable {
     return try await collectOnce(listing)
   }
 
-  private static var attempts: Int { 3 }
+  static var attempts: Int { 3 }
 
   private func collectOnce<Element>(
     _ listing: RangeListing<Element>

@@ -33,14 +33,11 @@ package struct MetadataFollower: Sendable {
     self.query = query
   }
 
-  /// - Throws: `closed`, `cancelled`. Only the first call throws if the database does not exist or
-  ///   the group is away.
+  /// - Throws: `closed`, `cancelled`. Only the first call throws if the database does not exist,
+  ///   the group is away, or the changes beside the listing are lost again and again.
   package mutating func next() async throws(ClusterError) -> Update {
-    guard let source else {
-      throw Refusals.invalidArgument(
-        "\(type(of: plane)) has no changes to observe; let it name its wrappedPlane, or conform to "
-          + "ChangeSource")
-    }
+    let source = try requireSource()
+    var attempts = 0
     var isGroupAway = false
     while true {
       if Task.isCancelled { throw .cancelled }
@@ -48,17 +45,58 @@ package struct MetadataFollower: Sendable {
         if isGroupAway { try await waitForMember(of: source) }
         isGroupAway = false
         guard let change = try await changes?.next() else {
-          return .all(try await list(andWatch: source))
+          return .all(try await listAll())
         }
+        // The watch of a listing may be behind the state that the listing has ended with.
+        guard change.index > reached ?? .zero else { continue }
         reached = change.index
         return .edits(change.edits.filter { isFollowed($0.key) }, at: change.index)
       } catch {
         changes = nil
         isGroupAway = reached != nil && plane.querySender != nil && error.passesWithTime
-        if case .compacted = error { continue }
+        if try mayListAgain(after: error, &attempts) { continue }
         guard isGroupAway else { throw error }
       }
     }
+  }
+
+  /// Lists the entries for a caller that does not keep them in memory.
+  ///
+  /// - Parameters:
+  ///   - start: Makes an empty store, for each attempt.
+  ///   - add: Gets the pages in order.
+  package mutating func list<Store>(
+    into start: () -> Store, _ add: (inout Store, [MetadataEntry]) throws(ClusterError) -> Void
+  ) async throws(ClusterError) -> (Store, ListingChanges) {
+    var attempts = 0
+    while true {
+      var store = start()
+      do throws(ClusterError) {
+        let changes = try await listOnce { page throws(ClusterError) in try add(&store, page) }
+        return (store, changes)
+      } catch {
+        guard try mayListAgain(after: error, &attempts) else { throw error }
+      }
+    }
+  }
+
+  private func mayListAgain(
+    after error: ClusterError, _ attempts: inout Int
+  ) throws(ClusterError) -> Bool {
+    guard case .compacted = error else { return false }
+    attempts += 1
+    guard reached == nil, attempts >= PageSource.attempts else { return true }
+    throw .other(
+      sqlState: error.sqlState,
+      message: "the keys were listed \(attempts) times, and each time the changes beside the pages "
+        + "were lost; use a faster link or a longer prefix, or try again when fewer keys change")
+  }
+
+  private func requireSource() throws(ClusterError) -> any ChangeSource {
+    if let source { return source }
+    throw Refusals.invalidArgument(
+      "\(type(of: plane)) has no changes to observe; let it name its wrappedPlane, or conform to "
+        + "ChangeSource")
   }
 
   /// It ends when the client is closed.
@@ -75,56 +113,39 @@ package struct MetadataFollower: Sendable {
 
   private func isFollowed(_ key: [UInt8]) -> Bool { !query.isExact || key == query.prefix.bytes }
 
-  /// Without their pin, the pages may be of different states. The changes between the oldest and
-  /// the newest of those make one state of them.
-  private mutating func list(
-    andWatch source: any ChangeSource
-  ) async throws(ClusterError) -> Entries {
-    let prefix = query.prefix
+  private mutating func listAll() async throws(ClusterError) -> Entries {
     var entries = Entries()
-    if era != presentEra, reached != nil { reached = .zero }
-    era = presentEra
-    let pages = try await pages()
-    for entry in pages.lazy.flatMap(\.entries) where isFollowed(entry.key) {
-      entries.set(entry.key, in: prefix.database, to: entry.value, at: entry.index)
+    let database = query.prefix.database
+    let changes = try await listOnce { page in
+      for entry in page { entries.set(entry.key, in: database, to: entry.value, at: entry.index) }
     }
-    var through = pages.map(\.index).min() ?? .zero
-    let newest = pages.map(\.index).reduce(reached ?? .zero, max)
-    while through < newest, era == presentEra {
-      let page = try await appliedPage(from: through.next, of: source)
-      for change in page.changes { try apply(change, to: &entries) }
-      for change in page.entries {
-        for edit in change.edits where isFollowed(edit.key) {
-          entries.set(edit.key, in: prefix.database, to: edit.value, at: change.index)
-        }
-      }
-      through = max(through, page.through)
-    }
-    guard era == presentEra else { throw .otherLog(asked: through.next) }
-    reached = through
-    changes = MetadataChangeStream(start: source.cursor(of: interest, at: through.next, in: era))
-      .makeAsyncIterator()
-    return entries
+    changes.apply(to: &entries)
+    guard query.isExact else { return entries }
+    var exact = Entries()
+    exact[query.prefix] = entries[query.prefix]
+    return exact
   }
 
-  /// - Throws: `compacted` after a drop or an undrop, whose keys the change does not name.
-  private func apply(
-    _ change: Change, to entries: inout Entries
-  ) throws(ClusterError) {
-    let (prefix, database) = (query.prefix.bytes, query.prefix.database)
-    for topic in ChangeSieve(interest).likelyTopics(of: change) {
-      if case .entry(let key, let value, database) = topic {
-        guard key.starts(with: prefix), isFollowed(key) else { continue }
-        entries.set(key, in: database, to: value, at: change.index)
-      } else if case .manyEntries(database, let deleted) = topic {
-        guard !deleted.isEmpty else {
-          throw .compacted(asked: change.index, oldest: change.index.next)
-        }
-        let run = entries.elements(under: MetadataKey(database: database, bytes: deleted))
-        guard let first = run.first?.key, let last = run.last?.key else { continue }
-        entries.removeAll(in: first...last) { _ in }
-      }
+  /// Without their pin, the pages may be of different states. The changes up to the newest of those
+  /// make one state of them.
+  private mutating func listOnce(
+    eachPage add: ([MetadataEntry]) throws(ClusterError) -> Void
+  ) async throws(ClusterError) -> ListingChanges {
+    let source = try requireSource()
+    if era != presentEra, reached != nil { reached = .zero }
+    era = presentEra
+    let listed = try await pages(beside: source, add)
+    let collected = listed.watch?.stopCollecting()
+    var since = collected?.changes ?? listed.changes
+    while since.through < max(listed.newest, reached ?? .zero), era == presentEra {
+      try since.add(try await appliedPage(from: since.through.next, of: source))
     }
+    guard era == presentEra else { throw .otherLog(asked: since.through.next) }
+    reached = since.through
+    var cursor = source.cursor(of: interest, at: since.through.next, in: era)
+    if let watch = listed.watch, collected?.hasFailed == false { cursor.goOn(with: watch) }
+    changes = MetadataChangeStream(start: cursor).makeAsyncIterator()
+    return since
   }
 
   private func appliedPage(
@@ -140,9 +161,22 @@ package struct MetadataFollower: Sendable {
     }
   }
 
-  private func pages() async throws(ClusterError) -> [MetadataPage] {
+  /// The pages of one listing have been read.
+  private struct Listed {
+    /// As of the first page.
+    var changes: ListingChanges
+    var newest: LogIndex
+    /// Nil if there was one page.
+    var watch: ListingWatch?
+  }
+
+  private func pages(
+    beside changes: any ChangeSource, _ add: ([MetadataEntry]) throws(ClusterError) -> Void
+  ) async throws(ClusterError) -> Listed {
     // A write that is unsettled now comes as a change.
-    guard reached != nil else { return try await pages(from: PageSource(plane, for: .nothing)) }
+    guard reached != nil else {
+      return try await pages(from: PageSource(plane, for: .nothing), beside: changes, add)
+    }
     // Unlike the first listing, a later one needs no leader to confirm a local state.
     let own: PageSource
     if let sender = plane.querySender {
@@ -150,25 +184,42 @@ package struct MetadataFollower: Sendable {
     } else {
       own = .state(try await plane.snapshot())
     }
-    let before = try await own.emptyPage(at: query.prefix.bytes)
-    do { return try await pages(from: own) } catch {
+    let before = try await own.presentIndex(by: query.prefix.bytes)
+    do { return try await pages(from: own, beside: changes, add) } catch {
       guard case .unknownDatabase = error else { throw error }
       // A dropped database has no keys, and an undrop may bring them back.
-      return [before, try await own.emptyPage(at: query.prefix.bytes)]
+      var none = ListingChanges(under: query.prefix, after: before)
+      none.deleteAll(under: query.prefix.bytes)
+      return Listed(changes: none, newest: try await own.presentIndex(by: query.prefix.bytes))
     }
   }
 
-  private func pages(from source: PageSource) async throws(ClusterError) -> [MetadataPage] {
-    guard !query.isExact else { return [try await source.page(for: query)] }
-    let ticket = source.takeTicket()
+  private func pages(
+    from source: PageSource, beside changes: any ChangeSource,
+    _ add: ([MetadataEntry]) throws(ClusterError) -> Void
+  ) async throws(ClusterError) -> Listed {
+    let ticket = query.isExact ? nil : source.takeTicket()
     defer { withExtendedLifetime(ticket) {} }
-    var pages: [MetadataPage] = []
-    repeat {
-      var next = MetadataQuery(prefix: query.prefix, after: pages.last?.next)
-      next.pin = ticket?.pin(at: pages.last?.index)
-      pages.append(try await source.page(for: next))
-    } while pages.last?.next != nil
-    return pages
+    var first = query
+    first.pin = ticket?.pin(at: nil)
+    var page = try await source.page(for: first)
+    let start = page.index
+    var listed = Listed(changes: ListingChanges(under: query.prefix, after: start), newest: start)
+    if page.next != nil, !query.isExact {
+      let reader = changes.cursor(of: interest, at: start.next, in: era).makeReader()
+      listed.watch = ListingWatch(reader, into: listed.changes)
+    }
+    try add(page.entries)
+    while let key = page.next, !query.isExact {
+      if Task.isCancelled { throw .cancelled }
+      var next = MetadataQuery(prefix: query.prefix, after: key)
+      next.pin = ticket?.pin(at: page.index)
+      page = try await source.page(for: next)
+      guard page.index >= start else { throw .otherLog(asked: start) }
+      listed.newest = max(listed.newest, page.index)
+      try add(page.entries)
+    }
+    return listed
   }
 }
 
@@ -184,12 +235,9 @@ extension MetadataFollower.Entries {
 }
 
 extension PageSource {
-  /// It has the present index.
-  ///
   /// - Parameter key: Any key that the client may read.
-  fileprivate func emptyPage(at key: [UInt8]) async throws(ClusterError) -> MetadataPage {
-    let page = try await page(for: MetadataQuery(key: MetadataKey(database: .cluster, bytes: key)))
-    return MetadataPage(entries: [], next: nil, index: page.index)
+  fileprivate func presentIndex(by key: [UInt8]) async throws(ClusterError) -> LogIndex {
+    try await page(for: MetadataQuery(key: MetadataKey(database: .cluster, bytes: key))).index
   }
 }
 

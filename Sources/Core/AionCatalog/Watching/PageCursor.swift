@@ -43,6 +43,12 @@ struct PageCursor: Sendable {
     self.open = open
   }
 
+  /// A watch from here on, for a caller that reads it by itself at first.
+  func makeReader() -> any PageReader { open(wanted) }
+
+  /// - Parameter reader: An open watch that has not passed this position.
+  mutating func goOn(with reader: any PageReader) { opened = Opened(reader) }
+
   mutating func next() async throws(ClusterError) -> ChangePage {
     if !isKnownUniquelyReferenced(&opened) { opened = nil }
     // An error leaves it nil, so the next call begins a new watch.

@@ -11,6 +11,8 @@ extension CommandProposer {
   /// element the sequence waits while the group is away, and a dropped database has no entries. It
   /// ends when the control plane is closed, and throws `Refusals.invalidValue`. In a cancelled task
   /// it throws `ClusterError.cancelled`, and not `CancellationError`.
+  /// The first element fails with the SQLSTATE 72000 if three listings in a row lose the changes
+  /// that are made beside their pages.
   ///
   /// A `CommandProposer` of your own must name its `wrappedPlane`, or be a `ChangeSource`.
   public func observe<Value>(

@@ -14,6 +14,8 @@ extension Metadata {
       discussion: #"""
         A line has the key, and the value as text or else in base64:
           {"key":"plan/gold","text":"{\"seats\":5}"}
+
+        Nothing is printed until all pages are read. Above 4 MiB they wait in a file in TMPDIR.
         """#)
 
     @Argument(help: "Only keys that begin with this.") var prefix = ""
@@ -22,24 +24,18 @@ extension Metadata {
 
     func run() async throws {
       let prefix = try [UInt8](argument: prefix)
-      let entries = try await connection.run { plane in
+      let (spool, changes) = try await connection.run { plane in
         let prefix = MetadataKey(database: try await place.id(on: plane), bytes: prefix)
         var follower = MetadataFollower(of: MetadataQuery(prefix: prefix), on: plane)
-        guard case .all(let entries) = try await follower.next() else {
-          preconditionFailure("a follower begins with all entries")
+        let listed = try await follower.list(into: { ExportSpool() }) {
+          spool, entries throws(ClusterError) in try spool.add(entries)
         }
         if let omission = try? await plane.ask(MetadataUsageQuery(prefix: prefix)).omission {
           StandardError.print("aionctl: warning: \(omission)")
         }
-        return entries
+        return listed
       }
-      var output: [UInt8] = []
-      for (key, written) in entries.elements {
-        MetadataLine(key: key.bytes, value: written.value).json.write(to: &output)
-        output.append(UInt8(ascii: "\n"))
-        if output.count >= 1 << 16 { StandardOutput.write(exchange(&output, with: [])) }
-      }
-      StandardOutput.write(output)
+      try spool.print(with: changes)
     }
   }
 

@@ -1,11 +1,15 @@
 import AionCatalog
 import AionModel
+import Synchronization
 
 /// A watch over the network. A task keeps one request open for as long as this object lives.
 ///
-/// The task reads one page ahead. It skips empty pages without the reader, so the position of a
-/// quiet watch stays current while the reader is busy.
+/// The task reads one page ahead. It passes an empty page on only to a reader that waits, so the
+/// position of a quiet watch stays current while the reader is busy.
 final class RemoteWatch: PageReader {
+  private final class Reader: Sendable { let isWaiting = Atomic(false) }
+
+  private let reader = Reader()
   private let pages: AsyncStream<Result<ChangePage, ClusterError>>
   /// Gets an element for each page that the task may pass on.
   private let room: AsyncStream<Void>.Continuation
@@ -17,8 +21,9 @@ final class RemoteWatch: PageReader {
     self.pages = pages
     self.room = room
     room.yield()
-    following = Task.detached {
+    following = Task.detached { [reader] in
       let end = await Self.follow(interest, from: index, in: era, at: plane) { page in
+        guard !page.isEmpty || reader.isWaiting.load(ordering: .relaxed) else { return }
         for await _ in permits { break }
         outlet.yield(.success(page))
       }
@@ -29,6 +34,8 @@ final class RemoteWatch: PageReader {
   deinit { following.cancel() }
 
   func next() async throws(ClusterError) -> ChangePage {
+    reader.isWaiting.store(true, ordering: .relaxed)
+    defer { reader.isWaiting.store(false, ordering: .relaxed) }
     for await page in pages {
       room.yield()
       return try page.get()
@@ -49,7 +56,7 @@ final class RemoteWatch: PageReader {
         sieve = page.isFiltered ? nil : sieve ?? ChangeSieve(interest)
         do throws(ClusterError) { try await sieve?.prepare(by: plane) } catch { failure = error }
         let own = sieve?.sift(page) ?? page
-        if !own.isEmpty { await deliver(own) }
+        if !own.isEmpty || failure == nil && sieve?.gap == nil { await deliver(own) }
         failure = failure ?? sieve?.gap
         return failure == nil
       }

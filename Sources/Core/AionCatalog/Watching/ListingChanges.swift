@@ -1,0 +1,80 @@
+import AionModel
+
+/// What has changed under a prefix since the first of its pages was read.
+///
+/// The pages may be of different states. With these changes laid over them they show one state,
+/// that at `through`, once no page is newer than that. Only the last edit of each key is kept.
+package struct ListingChanges: Sendable {
+  package struct LastEdit: Sendable {
+    /// Nil if the key was deleted.
+    package let value: [UInt8]?
+    let index: LogIndex
+  }
+
+  private let prefix: MetadataKey
+  private(set) var through: LogIndex
+  /// They come after the deletions of `deletedPrefixes`.
+  package private(set) var edits = OrderedTree<MetadataKey, LastEdit>()
+  private(set) var deletedPrefixes: Set<[UInt8]> = []
+
+  init(under prefix: MetadataKey, after index: LogIndex) {
+    self.prefix = prefix
+    through = index
+  }
+
+  /// Whether a page's entry with this key is still in force.
+  package func leavesAlone(_ key: [UInt8]) -> Bool {
+    guard !edits.isEmpty || !deletedPrefixes.isEmpty else { return true }
+    return edits[stored(key)] == nil && !deletedPrefixes.contains { key.starts(with: $0) }
+  }
+
+  /// - Throws: `compacted` after a drop or an undrop, whose keys the change does not name.
+  mutating func add(_ page: ChangePage) throws(ClusterError) {
+    let sieve = ChangeSieve(.entries(prefix: prefix.bytes, prefix.database))
+    for change in page.changes {
+      for topic in sieve.likelyTopics(of: change) {
+        if case .entry(let key, let value, prefix.database) = topic {
+          set(key, to: value, at: change.index)
+        } else if case .manyEntries(prefix.database, let deleted) = topic {
+          guard !deleted.isEmpty else {
+            throw .compacted(asked: change.index, oldest: change.index.next)
+          }
+          deleteAll(under: deleted)
+        }
+      }
+    }
+    for change in page.entries {
+      for edit in change.edits { set(edit.key, to: edit.value, at: change.index) }
+    }
+    through = max(through, page.through)
+  }
+
+  mutating func deleteAll(under deleted: [UInt8]) {
+    guard deleted.starts(with: prefix.bytes) || prefix.bytes.starts(with: deleted) else { return }
+    deletedPrefixes.insert(deleted)
+    edits.removeAll(under: stored(deleted))
+  }
+
+  func apply(to entries: inout MetadataFollower.Entries) {
+    for deleted in deletedPrefixes { entries.removeAll(under: stored(deleted)) }
+    for (key, edit) in edits.elements {
+      entries.set(key.bytes, in: key.database, to: edit.value, at: edit.index)
+    }
+  }
+
+  private mutating func set(_ key: [UInt8], to value: [UInt8]?, at index: LogIndex) {
+    if key.starts(with: prefix.bytes) { edits[stored(key)] = LastEdit(value: value, index: index) }
+  }
+
+  private func stored(_ key: [UInt8]) -> MetadataKey {
+    MetadataKey(database: prefix.database, bytes: key)
+  }
+}
+
+extension OrderedTree where Key == MetadataKey {
+  fileprivate mutating func removeAll(under prefix: MetadataKey) {
+    let run = elements(under: prefix)
+    guard let first = run.first?.key, let last = run.last?.key else { return }
+    removeAll(in: first...last) { _ in }
+  }
+}
