@@ -24,6 +24,21 @@ struct ReplayCostTests {
     }
   }
 
+  @Test("A snapshot waits for as much log as it takes, unless that would be slow to replay")
+  func waiting() {
+    var state = InMemoryLog().snapshot()
+    func log(by setting: ByteCount) -> ByteCount {
+      ReplayCost(replayed: .zero, through: .zero, snapshotAfter: setting)
+        .logWorthWaiting(for: .mebibytes(2_000), of: state)
+    }
+    state.applied = 2_000
+    #expect(log(by: .mebibytes(256)) == .mebibytes(2_000))
+    #expect(log(by: .gibibytes(64)) == .mebibytes(2_000))
+    #expect(log(by: .mebibytes(64)) == .mebibytes(500))
+    state.applied = 200_000
+    #expect(log(by: .mebibytes(256)) == .zero)
+  }
+
   @Test("The entries that conditions go through count, also if their batch is refused")
   func conditions() throws {
     let log = InMemoryLog()

@@ -26,6 +26,25 @@ struct InterimSnapshotTests {
     return try NodeWorld(on: world.disk, options: options)
   }
 
+  @Test("A postponed snapshot comes after the larger amount of log")
+  func postponed() throws {
+    func writesUntilSnapshot(postponedUntil size: ByteCount) throws -> Int {
+      let world = try NodeWorld(options: options)
+      world.node.postponeSnapshot(until: size)
+      var count = 0
+      while world.status.snapshot == .zero {
+        count += 1
+        _ = try world.propose(write(count)).get()
+        world.runBackgroundWork()
+      }
+      return count
+    }
+    let plain = try writesUntilSnapshot(postponedUntil: .zero)
+    #expect(try writesUntilSnapshot(postponedUntil: .kibibytes(1)) == plain)
+    #expect(
+      (3 * plain...5 * plain).contains(try writesUntilSnapshot(postponedUntil: .kibibytes(8))))
+  }
+
   @Test("The files reach back exactly as far as without them, also across restarts")
   func history() throws {
     var (plain, other) = (try NodeWorld(options: options), try NodeWorld(options: options))

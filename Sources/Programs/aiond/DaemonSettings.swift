@@ -156,7 +156,7 @@ extension DaemonSettings {
         "snapshot_after", \.storage.snapshotAfter, .byteCount(.kibibytes(64) ... .gibibytes(64)),
         help: """
           How much is logged until the next snapshot is written, after which older log files are \
-          deleted.
+          deleted. Long values in a large state raise it.
           """),
       SettingRow(
         "kept_entries", \.storage.keptEntries, .number(1...10_000_000),

@@ -38,6 +38,25 @@ struct GroupMemoryTests {
     #expect(keptSize(of: group[1]).bytes < 2_500)
   }
 
+  @Test("A member that does not catch up ends the wait for a postponed snapshot")
+  func pilingUp() throws {
+    var options = NodeOptions.forgetful
+    options.snapshotAfter = .kibibytes(1)
+    let group = try Group.founded(3, options: options)
+    group.lead(by: 1)
+    group.with(1) { $0.node.postponeSnapshot(until: .mebibytes(1)) }
+    try group.write(0..<200)
+    #expect(group[1].status.snapshot == .zero)
+    group.loses = { envelope in
+      guard case .raft(let message) = envelope.body, case .append = message.body else {
+        return false
+      }
+      return envelope.to == 3
+    }
+    try group.write(200..<300)
+    #expect(group[1].status.snapshot > .zero)
+  }
+
   @Test("A leader keeps nothing for a member that is down, and one slow snapshot brings that back")
   func down() throws {
     let group = try Group.forgetful(3)

@@ -24,11 +24,15 @@ extension MemberRunner {
     // A quota does not show in the free space.
     guard free >= needed, !member.isDiskFull, !hasSnapshotLackedRoom else {
       member.limitLog(to: needed)
+      member.postponeSnapshot(until: .zero)
       return makeRoom(compacting: isWorthwhile || hasSnapshotLackedRoom)
     }
     // A snapshot frees the log before the previous one, so the disk holds two such thirds.
     let room = free - needed + member.status.sizeSinceSnapshot
     member.limitLog(to: max(needed, ByteCount(room.bytes / 3)))
+    let wanted = replayCost.logWorthWaiting(
+      for: member.snapshotFileSize, of: member.catalog.snapshot)
+    member.postponeSnapshot(until: min(wanted, ByteCount(room.bytes / 3)))
     if isWorthwhile { reserve.hold(needed) } else { reserve.release() }
   }
 

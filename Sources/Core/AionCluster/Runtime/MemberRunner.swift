@@ -54,7 +54,7 @@ struct MemberRunner: ~Copyable {
   var spareWarning: String?
   /// Whether an attempt to skip has failed. Each check of the files then tries again.
   var hasSkipFailed = false
-  private var replayCost: ReplayCost
+  private(set) var replayCost: ReplayCost
   private(set) var hasSnapshotLackedRoom = false
   /// The last room for metadata that was compared with the memory and the disk.
   var checkedRoom = Limits.metadataLength

@@ -17,6 +17,12 @@ package struct ReplayCost: Sendable {
   /// The opening only reports the size of what it has replayed. This is the rate of batched keys.
   private static var replayedPerUnit: Int { 10 }
 
+  /// A replay of this share of the threshold takes less time than reading its bytes does.
+  private static var cheapShare: Int { 16 }
+  /// From this setting on, a snapshot may wait for as much log as it has bytes itself.
+  private static var defaultSetting: ByteCount { .mebibytes(256) }
+
+  private let snapshotAfter: ByteCount
   private let threshold: Int
   private var start: LogIndex
   /// Besides one unit for each entry after `start`.
@@ -26,6 +32,7 @@ package struct ReplayCost: Sendable {
 
   package init(replayed: ByteCount, through index: LogIndex, snapshotAfter: ByteCount) {
     threshold = max(Self.lowestThreshold, snapshotAfter.bytes / Self.settingPerUnit)
+    self.snapshotAfter = snapshotAfter
     start = index
     extra = replayed.bytes / Self.replayedPerUnit
   }
@@ -47,8 +54,21 @@ package struct ReplayCost: Sendable {
 
   /// Whether the replay would take longer than loading the state does.
   package func isSnapshotDue(for state: ClusterSnapshot) -> Bool {
+    units(until: state) >= max(threshold, state.recordCount)
+  }
+
+  /// The log that a snapshot of this size is worth waiting for. With a fixed amount, a large state
+  /// would be written many times for each byte that is put. Zero unless the values are long, since
+  /// short ones would slow down a restart. A lower `snapshotAfter` lowers it in proportion.
+  package func logWorthWaiting(for snapshot: ByteCount, of state: ClusterSnapshot) -> ByteCount {
+    guard units(until: state) < Self.lowestThreshold / Self.cheapShare else { return .zero }
+    let share = min(1, Double(snapshotAfter.bytes) / Double(Self.defaultSetting.bytes))
+    return ByteCount(Int(Double(snapshot.bytes) * share))
+  }
+
+  private func units(until state: ClusterSnapshot) -> Int {
     let entries = Int(clamping: state.applied.rawValue - min(start, state.applied).rawValue)
     let checks = (state.checkedEntryTotal - checkedBefore) / Self.checkedPerUnit
-    return entries >= max(threshold, state.recordCount) - extra - checks
+    return min(entries, .max / 2) + extra + checks
   }
 }

@@ -100,6 +100,8 @@ public struct Node<Directory: LogDirectory, Machine: StateMachine>: ~Copyable {
   var sizeSinceSnapshot = ByteCount.zero
   /// The value of that size at which the next snapshot begins. A small disk lowers it.
   var snapshotAfter: ByteCount
+  /// A higher value than that, for a large state.
+  var postponedSnapshotAfter = ByteCount.zero
   /// The size from the newest snapshot to the last attempt, while that goes on or has failed.
   var sizeBeforeAttempt = ByteCount.zero
   /// The size from the newest ordinary snapshot to an interim one. It counts for `snapshotAfter`.

@@ -22,6 +22,9 @@ struct KeptEntries {
   /// The size in memory of all entries that were applied since the opening.
   private var total = ByteCount.zero
 
+  /// About the memory of the applied entries that are still kept.
+  var size: ByteCount { total - (marks.first?.total ?? total) }
+
   /// Counts an entry that was applied.
   mutating func count(_ entry: borrowing Entry) { total += entry.heldSize }
 

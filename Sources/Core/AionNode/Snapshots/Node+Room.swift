@@ -30,6 +30,9 @@ extension Node {
     snapshotAfter = min(size, options.snapshotAfter)
   }
 
+  /// Takes the next snapshot only after this many bytes, unless entries pile up in memory.
+  package mutating func postponeSnapshot(until size: ByteCount) { postponedSnapshotAfter = size }
+
   /// As `Log.removeOldFiles`.
   package func removeOldFiles() -> Bool { pinnedSnapshots.isEmpty && log.removeOldFiles() }
 

@@ -54,7 +54,11 @@ extension Node {
   }
 
   mutating func askForSnapshotIfDue(effects: inout Effects<Machine>) {
-    if sizeBeforeInterim + sizeSinceSnapshot >= snapshotAfter { requestSnapshot(effects: &effects) }
+    let logged = sizeBeforeInterim + sizeSinceSnapshot
+    guard logged >= snapshotAfter else { return }
+    // Only a snapshot frees the entries that a leader keeps for a follower that does not catch up.
+    let isPilingUp = kept.size.bytes / 2 > options.keptSize.bytes
+    if logged >= postponedSnapshotAfter || isPilingUp { requestSnapshot(effects: &effects) }
   }
 
   /// Reports how the writing of a snapshot ended. If it is durable, deletes log entries that are no
