@@ -163,6 +163,7 @@ struct APITests {
             == "ZA021")
       }
       #expect(try await WebClient(servers[0])("POST /v1/databases", body)["sqlState"] == "42P04")
+      #expect(servers[0].member.snapshot().keyClaims.count == 1)
       try await servers[2].member.compact()
       let name = try NodeID(servers[2].member.identity.nodeName)
       await servers[2].close()

@@ -102,6 +102,7 @@ extension ClusterError {
     .busy(.transferringLeadership),
     .busy(.fragments(limit: 256)),
     .busy(.fragmentBytes(limit: .mebibytes(64))),
+    .busy(.idempotencyKeys(limit: .mebibytes(192))),
     .unreachable(reason: "10.0.0.2:7400: connection refused"),
     .outcomeUnknown,
     .membershipRefused(.changeInProgress),

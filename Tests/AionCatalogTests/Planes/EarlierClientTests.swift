@@ -164,7 +164,7 @@ struct EarlierClientTests {
 }
 
 extension ClusterSnapshot {
-  fileprivate func fetched(at level: FeatureLevel) throws -> ClusterSnapshot {
+  func fetched(at level: FeatureLevel) throws -> ClusterSnapshot {
     let sent = readable(at: level)
     var decoder = SnapshotDecoder()
     try decoder.read(sent.encoded())

@@ -49,13 +49,27 @@ struct ReferenceTests {
     }
   }
 
+  @Test("The same at the newest level, with both commands for idempotency keys", arguments: seeds)
+  func keyedRun(seed: UInt64) throws {
+    var (generator, state, reference) = (
+      CommandGenerator(seed: seed), ClusterState(), ReferenceCluster()
+    )
+    for index in 1...300 as ClosedRange<UInt64> {
+      var batch = index == 1 ? CommandBatch(.raiseFeatureLevel(to: .newest)) : generator.batch()
+      if index > 1 { batch.commands.insert(generator.once(), at: 0) }
+      let answer = state.apply(batch, at: LogIndex(index))
+      let expected = reference.apply(batch, at: index)
+      try #require(answer == expected, "seed \(seed), \(batch): \(TestRun.command())")
+    }
+  }
+
   @Test("Random runs carry out every command, and meet every refusal of the class ZA")
   func coverage() throws {
     var missing = Set(Command.kinds.map(\.name) + RefusalTextTests.samples.map(\.sqlState))
     var steps: Set<String> = []
     missing.formUnion(TableRouting.allCases.map(\.description))
     for seed in 0..<24 as Range<UInt64> {
-      try CommandGenerator.hostedRun(seed: seed, level: seed < 8 ? 2 : 3) { _ in
+      try CommandGenerator.hostedRun(seed: seed, level: seed < 8 ? 2 : seed < 20 ? 3 : 7) { _ in
       } apply: { batch, outcome, _ in
         if case .failure(let error) = outcome { missing.remove(error.sqlState) }
         guard case .success(let applied) = outcome, applied.hasChanges else { return }

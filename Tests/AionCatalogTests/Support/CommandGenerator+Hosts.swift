@@ -30,8 +30,10 @@ extension CommandGenerator {
 
   private static let hostNames: [NodeID] = ["a", "b", "c", "d", "übung"]
 
-  private mutating func once() -> Command {
-    .applyOnce(key: bytes(), fingerprint: UInt64(small(2)))
+  mutating func once() -> Command {
+    let (key, fingerprint) = (bytes(), UInt64(small(2)))
+    guard oneIn(2) else { return .applyOnce(key: key, fingerprint: fingerprint) }
+    return .claimKey(key, fingerprint: fingerprint, owner: UInt32(small(2)), expiredThrough: 9)
   }
 
   private mutating func someNodes() -> [NodeID] { Self.hostNames.filter { _ in oneIn(2) } }

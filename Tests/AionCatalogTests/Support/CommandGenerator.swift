@@ -15,7 +15,7 @@ struct CommandGenerator {
     var generator = CommandGenerator(seed: seed)
     let kinds = ClusterSnapshot.recordKinds
     while generator.batches < 5_000,
-      kinds.dropLast(7).contains(where: { $0.count(in: generator.state.snapshot) == 0 })
+      kinds.dropLast(8).contains(where: { $0.count(in: generator.state.snapshot) == 0 })
         || generator.batches < 600
     {
       _ = generator.batch()
@@ -38,6 +38,8 @@ struct CommandGenerator {
         Command(.noteStamps(DiskEvidence(of: "h", stamps: [1: .init(registration: 1, count: 2)]))),
       ]
     state.apply(CommandBatch(commands), at: state.snapshot.applied.next)
+    let claim = Command.claimKey([2], fingerprint: 1, owner: 3, expiredThrough: 0)
+    state.apply(CommandBatch([claim, .beginTxn(.local)]), at: state.snapshot.applied.next)
     return state.snapshot
   }
 

@@ -79,6 +79,9 @@ extension ReferenceCluster {
       extras.awaitsConfirmation = false
     case .applyOnce:
       throw Refusals.invalidArgument("applyOnce must be the first command of its batch")
+    case .claimKey:
+      if featureLevel < 7 { throw .needsFeatureLevel(7, current: featureLevel) }
+      throw Refusals.invalidArgument("claimKey must be the first command of its batch")
     default: try applyToExtras(command, at: index)
     }
   }

@@ -60,6 +60,10 @@ struct ReferenceCluster {
   }
 
   private mutating func applyAnew(_ batch: CommandBatch, at index: UInt64) -> BatchOutcome {
+    if case .claimKey(let key, let fingerprint, _, _)? = batch.commands.first {
+      if featureLevel < 7 { return .failure(.needsFeatureLevel(7, current: featureLevel)) }
+      return apply(batch, once: key, fingerprint, at: index)
+    }
     guard case .applyOnce(let key, let fingerprint)? = batch.commands.first else {
       return applyCommands(batch, at: index)
     }

@@ -105,6 +105,7 @@ extension PlacementPolicy: UnwatchedRecord {}
 extension SessionRecord: UnwatchedRecord {}
 extension SessionReply: UnwatchedRecord {}
 extension KeyedWrite: UnwatchedRecord {}
+extension KeyClaim: UnwatchedRecord {}
 extension PurgeRecord: UnwatchedRecord {}
 extension Timeline: UnwatchedRecord {}
 extension DiskEvidence: UnwatchedRecord {}

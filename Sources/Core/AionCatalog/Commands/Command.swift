@@ -171,6 +171,12 @@ public enum Command: Hashable, Sendable {
   case openRandomSession(SessionID)
   /// Sets the most that all metadata may take. It is refused if the metadata takes more already.
   case setMetadataRoom(ByteCount)
+
+  // The commands below need feature level 7.
+
+  /// What the leader of a group logs for `applyOnce`. Only keys from the entries up to
+  /// `expiredThrough` may go for it. The owner stands for the credential of the batch's author.
+  indirect case claimKey([UInt8], fingerprint: UInt64, owner: UInt32, expiredThrough: LogIndex)
 }
 
 extension Command {
@@ -282,6 +288,9 @@ extension Command {
       try Visitor.visit(DeleteMetadataPrefix(prefix: .init(database: id, bytes: bytes)), &target)
     case .openRandomSession(let id): try Visitor.visit(OpenRandomSession(session: id), &target)
     case .setMetadataRoom(let room): try Visitor.visit(SetMetadataRoom(room: room), &target)
+    case .claimKey(let key, let fingerprint, let owner, let index):
+      try Visitor.visit(
+        ClaimKey(key: key, fingerprint: fingerprint, owner: owner, expiredThrough: index), &target)
     }
   }
 
@@ -303,5 +312,6 @@ extension Command {
     ConfirmRestore.decoder, ApplyOnce.decoder, DropKeeping.decoder, Undrop.decoder, Purge.decoder,
     RebuildCopy.decoder, BarNode.decoder, Reconcile.decoder, CheckCondition.decoder,
     DeleteMetadataPrefix.decoder, OpenRandomSession.decoder, SetMetadataRoom.decoder,
+    ClaimKey.decoder,
   ]
 }

@@ -278,6 +278,7 @@ extension ClusterError {
     }
     if try fields.has(4) { return .busy(.fragments(limit: try fields.count(4))) }
     if try fields.has(5) { return .busy(.fragmentBytes(limit: ByteCount(try fields.count(5)))) }
+    if try fields.has(6) { return .busy(.idempotencyKeys(limit: ByteCount(try fields.count(6)))) }
     return try fields.has(3) ? .busy(.transferringLeadership) : nil
   }
 }

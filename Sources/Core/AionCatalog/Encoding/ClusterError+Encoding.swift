@@ -308,6 +308,7 @@ extension BusyReason {
     case .transferringLeadership: writer.alwaysVarint(3, 1)
     case .fragments(let limit): writer.alwaysVarint(4, UInt64(clamping: limit))
     case .fragmentBytes(let limit): writer.alwaysVarint(5, UInt64(clamping: limit.bytes))
+    case .idempotencyKeys(let limit): writer.alwaysVarint(6, UInt64(clamping: limit.bytes))
     }
   }
 }

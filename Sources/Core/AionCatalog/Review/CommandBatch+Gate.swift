@@ -22,7 +22,7 @@ extension CommandBatch {
 
   /// Whether it repeats a batch that was applied, and so only gets that one's outcome.
   package func isRepeated(in state: ClusterSnapshot) -> Bool {
-    if case .applyOnce(let key, _)? = commands.first, state.hasApplied(key: key) { return true }
+    if let key = commands.first?.idempotencyKey, state.hasApplied(key: key) { return true }
     return stamp.map { state.sessionReplies[$0.replyKey] != nil } ?? false
   }
 }

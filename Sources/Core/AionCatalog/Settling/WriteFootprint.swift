@@ -40,7 +40,7 @@ package struct WriteFootprint: Sendable {
         keys.insert(MetadataKey(database: database, bytes: key))
       } else if case .deleteMetadataPrefix(let prefix, let database) = command {
         prefixes.insert(MetadataKey(database: database, bytes: prefix))
-      } else if case .applyOnce = command {
+      } else if command.idempotencyKey != nil {
         continue
       } else {
         hasCatalog = true

@@ -98,6 +98,11 @@ extension Change {
   /// The change as a client gets it that knows feature levels up to `level`. A condition that has
   /// held has no effect, so such a client need not know it. Nor has it the random sessions.
   package func readable(at level: FeatureLevel) -> Change {
+    if level < .timesKeys, case .claimKey(let key, let fingerprint, _, _)? = batch.commands.first {
+      var change = self
+      change.batch.commands[0] = .applyOnce(key: key, fingerprint: fingerprint)
+      return change.readable(at: level)
+    }
     func isHidden(_ command: Command) -> Bool {
       if case .check(let condition) = command { return level < condition.level }
       return command.isOfRandomSession
@@ -115,6 +120,12 @@ extension Change {
   /// - Parameter state: One that includes the change.
   /// - Returns: For `change`, the client gets `readable(at:)`.
   package func delivery(knowing level: FeatureLevel, in state: ClusterSnapshot) -> Delivery {
+    if level < .timesKeys, level >= .hasRandomSessions, state.featureLevel >= .timesKeys,
+      wasSkippedForKey
+    {
+      // The client may lack that key, and would apply the batch again.
+      return .state
+    }
     // After a conflict, only the session of its author has changed.
     if level < .checksConditions, outcome.ofCommand(at: 0) == nil,
       batch.levels.needed >= .checksConditions
@@ -123,6 +134,14 @@ extension Change {
     }
     if level < .hasRandomSessions, changesOnlyRandomSessions { return .nothing }
     return readable(at: level).deliveryOfWrites(knowing: level, in: state)
+  }
+
+  private var wasSkippedForKey: Bool {
+    guard batch.commands.first?.idempotencyKey != nil else { return false }
+    switch outcome {
+    case .success(let applied): return applied.index != index
+    case .failure(let refusal): return Refusals.keyReused ~= refusal
+    }
   }
 
   private var changesOnlyRandomSessions: Bool {

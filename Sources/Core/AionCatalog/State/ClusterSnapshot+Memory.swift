@@ -18,6 +18,7 @@ extension ClusterSnapshot {
     bytes += earlier.shardPlaces.memory(beside: shardPlaces)
     bytes += earlier.tableNames.memory(beside: tableNames)
     bytes += earlier.keyedOrder.memory(beside: keyedOrder)
+    bytes += earlier.claimOrder.memory(beside: claimOrder)
     bytes += earlier.sessionUses.memory(beside: sessionUses)
     return ByteCount(bytes)
   }

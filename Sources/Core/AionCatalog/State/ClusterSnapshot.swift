@@ -45,6 +45,7 @@ public struct ClusterSnapshot: Sendable {
   package var purgeRecords = RecordTree<TableIdentity, PurgeRecord>()
   package var timelines = RecordTree<LogIndex, Timeline>()
   package var diskRecords = RecordTree<NodeID, DiskEvidence>()
+  package var keyClaims = RecordTree<KeyClaim.Key, KeyClaim>()
 
   /// The kind of each tree above, in the order of the field numbers.
   package static let recordKinds: [any StateRecord.Type] = [
@@ -52,7 +53,7 @@ public struct ClusterSnapshot: Sendable {
     TxnRecord.self, SessionRecord.self, SessionReply.self, TableDescriptor.self,
     PlacementPolicy.self, PolicyAttachment.self, NodeAttributes.self, MetadataRecord.self,
     TxnStart.self, ClusterRecord.self, HostRecord.self, ShardLeadership.self, KeyedWrite.self,
-    KeptRecord.self, PurgeRecord.self, Timeline.self, DiskEvidence.self,
+    KeptRecord.self, PurgeRecord.self, Timeline.self, DiskEvidence.self, KeyClaim.self,
   ]
 
   // Derived from the records above, and never encoded.
@@ -64,6 +65,10 @@ public struct ClusterSnapshot: Sendable {
   package var tableNames = OrderedTree<TableNameKey, Void>()
   package var keyedOrder = OrderedTree<LogIndex, MetadataKey>()
   package var keyedLength = ByteCount.zero
+  var claimOrder = OrderedTree<LogIndex, KeyClaim.Key>()
+  /// The sum of `KeyClaim.length`, and the same for each owner.
+  package var claimedLength = 0
+  var claimedLengths = OrderedTree<UInt32, Int>()
   /// The part of `metadataRoom` that is in use.
   package var metadataLength = ByteCount.zero
   /// The digest of all records, without that of the counters.

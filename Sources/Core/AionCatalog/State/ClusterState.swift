@@ -67,6 +67,13 @@ public struct ClusterState: Sendable {
       if !batch.commands.isEmpty, case .applyOnce(let key, let fingerprint) = batch.commands[0] {
         return .success(try execute(batch, once: ApplyOnce(key: key, fingerprint: fingerprint)))
       }
+      if !batch.commands.isEmpty,
+        case .claimKey(let key, let fingerprint, let owner, let index) = batch.commands[0]
+      {
+        let claim = ClaimKey(
+          key: key, fingerprint: fingerprint, owner: owner, expiredThrough: index)
+        return .success(try execute(batch, claiming: claim))
+      }
       try checkPreconditions(of: batch)
       return .success(try applyCommands(batch, at: index))
     } catch {

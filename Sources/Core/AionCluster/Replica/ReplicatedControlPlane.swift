@@ -47,6 +47,8 @@ public final class ReplicatedControlPlane: ControlPlane, ClusterCatalog, TxnCoor
   package let sharding: ShardingConfiguration
   /// Holds it weakly, because the gate holds this control plane.
   private let gate: @Sendable () -> (any WriteGate)?
+  private let keyAges = Mutex(KeyAges())
+  private let opened = ContinuousClock.now
   private let backups = Mutex<Task<Void, Never>?>(nil)
 
   init(
@@ -166,8 +168,9 @@ extension ReplicatedControlPlane {
 
   @inline(__always)
   private func proposeAsItIs(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
-    if meetsGate(batch) { return try await proposeThroughGates(drawingSessions(of: batch)) }
-    return try await proposeAsSupervisor(drawingSessions(of: batch))
+    let logged = try claimingKey(of: drawingSessions(of: batch))
+    if meetsGate(batch) { return try await proposeThroughGates(logged) }
+    return try await proposeAsSupervisor(logged)
   }
 
   @inline(never)
@@ -189,6 +192,15 @@ extension ReplicatedControlPlane {
     guard batch.opensSession else { return batch }
     var generator = SystemRandomNumberGenerator()
     return batch.drawingSessions(at: catalog.read { $0.featureLevel }, using: &generator)
+  }
+
+  private func claimingKey(of batch: CommandBatch) throws(ClusterError) -> CommandBatch {
+    guard case .applyOnce? = batch.commands.first else { return batch }
+    // The state first: it must not be newer than the time that it is noted with.
+    let state = catalog.snapshot
+    return try keyAges.withLock { ages throws(ClusterError) in
+      try ages.claiming(batch, in: state, at: .now - opened)
+    }
   }
 
   package func meetsGate(_ batch: CommandBatch) -> Bool {
@@ -223,7 +235,9 @@ extension ReplicatedControlPlane {
       if case .success = outcome { commits.add(.now - start) }
       done(outcome)
     }
-    do throws(ClusterError) { try queue.propose(Submission(batch), from: caller) } catch {
+    do throws(ClusterError) {
+      try queue.propose(Submission(claimingKey(of: batch)), from: caller)
+    } catch {
       caller.resume(.failure(error))
     }
   }

@@ -189,8 +189,7 @@ extension TransactionDraft {
 
   private mutating func noteChangeOfCatalog(by command: Command) throws(ClusterError) {
     // A failed condition would count as a conflict, and a skipped batch as a commit.
-    let isOnce = if case .applyOnce = command { true } else { false }
-    guard !isOnce, !command.isCondition else {
+    guard command.idempotencyKey == nil, !command.isCondition else {
       throw Refusals.invalidArgument("a transaction takes no \(command.kind); read a key instead")
     }
     if let id = command.subjects.droppedDatabase { unreadable[id] = .unknownDatabase(.id(id)) }

@@ -240,6 +240,8 @@ extension BusyReason {
     case .transferringLeadership: "leadership is being transferred"
     case .fragments(let limit): "\(limit) fragments are being executed already"
     case .fragmentBytes(let limit): "fragments whose plans take \(limit) are being executed already"
+    case .idempotencyKeys(let limit):
+      "the idempotency keys of the last two minutes take \(limit) already"
     }
   }
 }

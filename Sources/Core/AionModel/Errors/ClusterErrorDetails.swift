@@ -73,4 +73,6 @@ public enum BusyReason: Hashable, Sendable {
   case fragments(limit: Int)
   /// The size of the plans of these fragments.
   case fragmentBytes(limit: ByteCount)
+  /// The memory of the idempotency keys that are too young to go.
+  case idempotencyKeys(limit: ByteCount)
 }

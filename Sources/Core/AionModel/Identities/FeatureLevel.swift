@@ -13,7 +13,7 @@ public struct FeatureLevel: Identity {
   /// The level that every release knows. Every log begins with it.
   public static let first: FeatureLevel = 0
   /// The highest level that this release knows.
-  public static let newest: FeatureLevel = 6
+  public static let newest: FeatureLevel = 7
 
   /// From this level on, copies are deleted only on evidence (Docs/Internals/Safety.md).
   package static let keepsCopies: FeatureLevel = 3
@@ -27,6 +27,8 @@ public struct FeatureLevel: Identity {
   package static let checksRanges: FeatureLevel = 6
   /// From this level on, the room for metadata is a setting in the log.
   package static let setsRoom: FeatureLevel = 6
+  /// From this level on, the leader of a group keeps each idempotency key for a time.
+  package static let timesKeys: FeatureLevel = 7
 
   /// The features that the level adds, for people; nil for a level that this release does not know.
   public var summary: String? {
@@ -38,6 +40,7 @@ public struct FeatureLevel: Identity {
     case 4: "rollbacks of members and nodes are noticed, and routes follow shards after a restore"
     case 5: "transactions on metadata, conditions in a batch, and the deletion of a prefix"
     case 6: "conditions on ranges and counts, more room for metadata, and sessions with random ids"
+    case 7: "idempotency keys last two minutes at least, however busy the group is"
     default: nil
     }
   }

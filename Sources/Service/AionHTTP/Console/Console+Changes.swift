@@ -83,7 +83,7 @@ extension Console {
     let rows = changes.map { change -> [HTML] in
       let commands =
         shard.map(change.commands(concerning:))
-        ?? change.batch.commands.filter { $0.kind != "applyOnce" && !$0.isCondition }
+        ?? change.batch.commands.filter { $0.idempotencyKey == nil && !$0.isCondition }
       let key = commands.first?.subjects.changedShard
       let words: HTML = "\(withNames(commands.first?.description ?? "").cut(to: ByteCount(200)))"
       let what: HTML =

@@ -39,20 +39,8 @@ extension ClusterState {
     _ batch: CommandBatch, once claim: ApplyOnce
   ) throws(ClusterError) -> Applied {
     try requireFeatureLevel(claim.levels.needed)
-    guard (1...255).contains(claim.key.count) else {
-      throw Refusals.invalidArgument("an idempotency key has 1 to 255 bytes")
-    }
-    if let earlier = snapshot.keyedWrites[claim.recordKey]?.record {
-      guard earlier.fingerprint == claim.fingerprint else {
-        throw Refusals.keyReused(earlier.applied.index)
-      }
-      return earlier.applied
-    }
-    var rest = batch
-    rest.commands.removeFirst()
-    try checkPreconditions(of: rest)
-    var applied = try applyCommands(rest, at: index)
-    applied.outcomes.insert(.done, at: 0)
+    if let earlier = try snapshot.earlierOutcome(of: claim) { return earlier }
+    let applied = try applyAfterKey(batch)
     put(KeyedWrite(claim, applied))
     while snapshot.keyedWrites.count > KeyedWrite.limits.count
       || snapshot.keyedLength > KeyedWrite.limits.length,
@@ -62,11 +50,44 @@ extension ClusterState {
     }
     return applied
   }
+
+  /// Applies all commands but the first.
+  mutating func applyAfterKey(_ batch: CommandBatch) throws(ClusterError) -> Applied {
+    var rest = batch
+    rest.commands.removeFirst()
+    try checkPreconditions(of: rest)
+    var applied = try applyCommands(rest, at: index)
+    applied.outcomes.insert(.done, at: 0)
+    return applied
+  }
 }
 
 extension ClusterSnapshot {
-  package func hasApplied(key: [UInt8]) -> Bool {
-    keyedWrites[MetadataKey(database: .cluster, bytes: key)] != nil
+  package func hasApplied(key: [UInt8]) -> Bool { earlierWrite(under: key) != nil }
+
+  /// - Returns: Nil if the key is new.
+  func earlierOutcome(of request: ApplyOnce) throws(ClusterError) -> Applied? {
+    guard (1...255).contains(request.key.count) else {
+      throw Refusals.invalidArgument("an idempotency key has 1 to 255 bytes")
+    }
+    guard let (fingerprint, applied) = earlierWrite(under: request.key) else { return nil }
+    guard fingerprint == request.fingerprint else { throw Refusals.keyReused(applied.index) }
+    return applied
+  }
+
+  /// No log before level 7 has made a `KeyClaim`, so those replay as they always have.
+  private func earlierWrite(under key: [UInt8]) -> (fingerprint: UInt64, applied: Applied)? {
+    keyedWrites.read(MetadataKey(database: .cluster, bytes: key)) {
+      ($0.record.fingerprint, $0.record.applied)
+    } ?? keyClaims.read(KeyClaim.Key(of: key)) { ($0.record.fingerprint, $0.record.applied) }
+  }
+}
+
+extension Command {
+  /// That of `applyOnce` or `claimKey`.
+  package var idempotencyKey: [UInt8]? {
+    if case .applyOnce(let key, _) = self { return key }
+    return if case .claimKey(let key, _, _, _) = self { key } else { nil }
   }
 }
 
