@@ -83,7 +83,8 @@ struct RaisingTests {
       for node in ["a", "b"] { _ = try await run("nodes", "add", node, "\(node):1") }
       _ = try await run("shards", "place", "2/7/0", "a:leader", "b:follower")
       let early = try await run("shards", "remove", "2/7/0")
-      #expect(early.status == 1 && early.errors.contains("aionctl upgrade"), "\(early.errors)")
+      #expect(
+        early.status == 1 && early.errors.contains(/aionctl -s \S+ upgrade/), "\(early.errors)")
       let down = try #require(rig.numbers.first { $0 != leader })
       try rig.kill(down)
       try await rig.wait("the leader misses it") { pages in

@@ -12,8 +12,8 @@ struct ManyUploadsTests {
 
   private let body = [UInt8](repeating: 0x20, count: 4 << 20)
 
-  /// Sends all but the last byte of a long request, and waits for the member to hang up.
-  private func pause(at door: Door, of rig: ClusterRig) throws {
+  /// Each sends all but the last byte of a long request, and waits for the member to hang up.
+  private func pause(uploads count: Int, at door: Door, of rig: ClusterRig) throws {
     let port = try door == .http ? rig.apiPort(of: 1) : rig.address(of: 1).port
     let hello = Hello(
       cluster: nil, caller: .client(name: "test", token: nil), frameLimit: .mebibytes(1))
@@ -24,10 +24,13 @@ struct ManyUploadsTests {
     let bytes =
       door == .http
       ? HTTPConnection.request("PUT", "/v1/metadata/a", headers: headers) + body : frames.bytes
-    Thread.detachNewThread {
-      guard let connection = HTTPConnection(port: port) else { return }
-      connection.write(bytes.dropLast())
-      _ = connection.ask([])
+    let sent = Array(bytes[..<(bytes.count - 1)])
+    for _ in 0..<count {
+      Thread.detachNewThread {
+        guard let connection = HTTPConnection(port: port) else { return }
+        connection.write(sent)
+        _ = connection.ask([])
+      }
     }
   }
 
@@ -38,7 +41,7 @@ struct ManyUploadsTests {
       try rig.startAll()
       try await rig.untilAllVote()
       let before = try rig.peakMemory(of: 1)
-      for _ in 0..<count { try pause(at: door, of: rig) }
+      try pause(uploads: count, at: door, of: rig)
       try await keepLooking(for: "uploads that wait") {
         await rig.metric("aion_requests_waiting", of: 1) ?? 0 > 0
       }

@@ -80,7 +80,7 @@ struct KeptRowsTests {
       }
       try await shop.aionctl("status --check", ending: 3)
       let refusal = try await shop.aionctl("tables drop store.rows --purge --yes", ending: 1)
-      #expect(refusal.contains("aionctl shards confirm"))
+      #expect(refusal.contains(/aionctl -s \S+ shards confirm/))
       try await shop.aionctl("shards confirm --apply")
       #expect(try await shop.aionctl("tables list").contains("orders"))
       #expect(try await shop.row() == "v")
