@@ -41,7 +41,7 @@ final class AionCtlBackupTests {
     #expect(try await Program.aionctl(words).exitCode == 0)
     let whole = try Data(contentsOf: file)
     // A record of the newest kind.
-    shared.apply(CommandBatch(Command(.beginTimeline(Timeline(from: 1, id: 2, family: 3)))))
+    shared.apply(CommandBatch(.claimKey([1], fingerprint: 1, owner: 1, expiredThrough: 0)))
     let refused = try await Program.aionctl(words)
     #expect(refused.exitCode == 1 && refused.errors.contains("would leave out"))
     #expect(try Data(contentsOf: file) == whole)
