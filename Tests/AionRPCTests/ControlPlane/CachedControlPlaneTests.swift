@@ -31,6 +31,21 @@ struct CachedControlPlaneTests {
     await endpoint.close()
   }
 
+  @Test("A write whose task is cancelled just after its acknowledgement can be read at once")
+  func cancelledLate() async throws {
+    let endpoint = try await SharedPlane().serve(1)
+    let remote = RemoteControlPlane(to: endpoint) {
+      $0.applied = { _ in withUnsafeCurrentTask { $0?.cancel() } }
+    }
+    let plane = try await CachedControlPlane.start(remote)
+    for number in 0..<200 {
+      _ = try await Task { try await plane.propose(node(number)) }.value
+      try #require(try await plane.nodes().map(\.rpcEndpoint) == ["h:\(number)"])
+    }
+    plane.close()
+    await endpoint.close()
+  }
+
   @Test("A client of an earlier release continues when the group uses newer features")
   func earlierRelease() async throws {
     let shared = SharedPlane()

@@ -172,15 +172,15 @@ extension CachedControlPlane {
   /// The wall clock of this machine.
   public var now: WallTime { remote.now }
 
-  /// Proposes, and returns once the change is here too. When it does not come here in time the
-  /// write is made all the same, and reads may not show it yet.
+  /// Proposes, and returns once the change is here too. When it does not come here in time, or the
+  /// task is cancelled, the write is made all the same, and the reads that it affects wait for it.
   public func propose(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
     let applied: Applied
     do throws(ClusterError) { applied = try await remote.outcome(of: batch) } catch {
       if error.leavesChangeOpen { noteAbandoned(batch) }
       throw error.forCaller
     }
-    try? await waitFor(applied.index)
+    do { try await waitFor(applied.index) } catch { noteAbandoned(batch) }
     return applied
   }
 }
