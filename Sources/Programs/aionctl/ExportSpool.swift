@@ -12,7 +12,7 @@ struct ExportSpool {
   private static let chunkLength = 4 << 20
 
   private var chunk: [UInt8] = []
-  private var file: ScratchFile?
+  private var file: NamelessFile?
   private var places: [Range<Int>] = []
 
   mutating func add(_ entries: [MetadataEntry]) throws(ClusterError) {
@@ -24,13 +24,13 @@ struct ExportSpool {
     }
     guard chunk.count >= Self.chunkLength else { return }
     do throws(SystemError) {
-      if file == nil { file = try ScratchFile() }
+      if file == nil { file = try NamelessFile() }
       try file?.append(chunk)
     } catch {
       throw .other(
         sqlState: "58030",
         message:
-          "the export cannot be kept in \(ScratchFile.folder.shown): \(error); set TMPDIR to a "
+          "the export cannot be kept in \(NamelessFile.folder.shown): \(error); set TMPDIR to a "
           + "folder with room for it")
     }
     let start = places.last?.upperBound ?? 0

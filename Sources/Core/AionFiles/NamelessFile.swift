@@ -7,7 +7,7 @@
 #endif
 
 /// A temporary file without a name, so no other user can open it, and it never stays behind.
-package final class ScratchFile: Sendable {
+package final class NamelessFile: Sendable {
   private let descriptor: Int32
 
   package static var folder: String {
