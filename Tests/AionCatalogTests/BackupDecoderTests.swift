@@ -46,7 +46,8 @@ struct BackupDecoderTests {
   {
     let read = try decode(backup.encoded(), keeping: expected.kept, seed: seed)
     #expect(read.snapshot.digest == backup.snapshot.digest)
-    #expect(read.isChecked && read.cluster == 7)
+    #expect(read.isChecked)
+    #expect(read.cluster == 7)
     #expect(read.snapshot.metadataRecords.count == expected.keys)
     #expect(read.snapshot.databases().contains { $0.name == "shop" } == expected.hasShop)
   }

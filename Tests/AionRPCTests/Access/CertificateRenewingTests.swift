@@ -64,7 +64,8 @@ struct CertificateRenewingTests {
       "replica a --host 127.0.0.1 --host db.example --not-before 2020-01-01 --days 9")
     let (old, key) = (try read("replica-a"), try contents()["replica-a.key"])
     let ended = try await certs("renew replica-a")
-    #expect(ended.exitCode == 0 && ended.errors.contains("to its holder"), "\(ended.errors)")
+    #expect(ended.exitCode == 0, "\(ended.errors)")
+    #expect(ended.errors.contains("to its holder"))
     #expect(try read("replica-a").serial != old.serial && days(of: "replica-a") == 9)
     #expect(try contents()["replica-a.key"] == key)
     try await files.shell(
