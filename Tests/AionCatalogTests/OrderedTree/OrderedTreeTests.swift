@@ -36,6 +36,38 @@ struct OrderedTreeTests {
     expectEqual(tree, reference, "seed \(seed)")
   }
 
+  @Test("Runs move between two trees as between sorted arrays", arguments: 0..<12 as Range<UInt64>)
+  func splicing(seed: UInt64) {
+    var generator = SplitMix64(seed: seed)
+    let size = [40, 900, 30_000][Int(seed % 3)]
+    var trees = [OrderedTree<Int, Int>(), OrderedTree<Int, Int>()]
+    var places = [Int?](repeating: 0, count: size)
+    for key in 0..<size { trees[0][key] = key }
+    for step in 0..<40 {
+      // Removals leave lower bounds that are too low, and nodes of the least size.
+      let gap = Int.random(in: 0..<size, using: &generator)
+      for key in gap..<min(size, gap + size / 100 + 1) {
+        if let place = places[key].take() { trees[place][key] = nil }
+      }
+      let first = Int.random(in: 0..<size, using: &generator)
+      guard let from = places[first] else { continue }
+      let longest = max(1, size >> Int.random(in: 0..<12, using: &generator))
+      let keys = (first..<size).prefix(longest).prefix { places[$0] != 1 - from }
+      let before = trees[from]
+      let ranks = before.elements(from: first, through: first + keys.count - 1).indices
+      let run = trees[from].extract(ranks: ranks)
+      run.checkInvariants()
+      trees[1 - from].insert(run: run)
+      for key in keys where places[key] != nil { places[key] = 1 - from }
+      #expect(before.count == trees[from].count + run.count, "seed \(seed), step \(step)")
+      for (place, tree) in trees.enumerated() {
+        tree.checkInvariants()
+        let isRight = tree.elements.map(\.key) == places.indices.filter { places[$0] == place }
+        #expect(isRight, "seed \(seed), step \(step)")
+      }
+    }
+  }
+
   private func expectEqual(
     _ tree: OrderedTree<Int, Int>, _ reference: [(key: Int, value: Int)], _ context: String
   ) {
