@@ -8,22 +8,28 @@ import Testing
 
 @Suite("A member beside uploads that pause", .serialized, .linux, .timeLimit(.minutes(10)))
 struct ManyUploadsTests {
-  enum Door: CaseIterable { case http, own }
+  enum Door: CaseIterable { case http, own, postgres }
 
   private let body = [UInt8](repeating: 0x20, count: 4 << 20)
 
   /// Each sends all but the last byte of a long request, and waits for the member to hang up.
-  private func pause(uploads count: Int, at door: Door, of rig: ClusterRig) throws {
-    let port = try door == .http ? rig.apiPort(of: 1) : rig.address(of: 1).port
+  private func pause(uploads count: Int, at door: Door, port: Int) {
     let hello = Hello(
       cluster: nil, caller: .client(name: "test", token: nil), frameLimit: .mebibytes(1))
     var frames = FrameEncoder()
     frames.add(Frame(.hello, payload: hello.encoded()))
     frames.add(Frame(.request, exchange: 1, payload: body))
     let headers = ["content-type": "application/json", "content-length": "\(body.count)"]
+    func withLength(_ message: [UInt8]) -> [UInt8] {
+      withUnsafeBytes(of: UInt32(message.count + 4).bigEndian, Array.init) + message
+    }
+    let login = withLength([0, 3, 0, 0] + Array("user\0aion\0database\0aion\0\0".utf8))
     let bytes =
-      door == .http
-      ? HTTPConnection.request("PUT", "/v1/metadata/a", headers: headers) + body : frames.bytes
+      switch door {
+      case .http: HTTPConnection.request("PUT", "/v1/metadata/a", headers: headers) + body
+      case .own: frames.bytes
+      case .postgres: login + [UInt8(ascii: "Q")] + withLength(Array(body.prefix(1_000_000)))
+      }
     let sent = Array(bytes[..<(bytes.count - 1)])
     for _ in 0..<count {
       Thread.detachNewThread {
@@ -36,12 +42,20 @@ struct ManyUploadsTests {
 
   @Test("They share a budget, and others are served", arguments: Door.allCases)
   func paused(_ door: Door) async throws {
-    let count = TestRun.isFull ? 300 : 40
-    try await Checklist.run(members: 1) { rig in
+    let count = door == .postgres ? 60 : TestRun.isFull ? 300 : 40
+    let postgres = try FreePorts.take(1)[0]
+    try await Checklist.run(members: 1, overriding: ["AIOND_POSTGRES": "127.0.0.1:\(postgres)"]) {
+      rig in
       try rig.startAll()
       try await rig.untilAllVote()
       let before = try rig.peakMemory(of: 1)
-      try pause(uploads: count, at: door, of: rig)
+      let port =
+        switch door {
+        case .http: try rig.apiPort(of: 1)
+        case .own: rig.address(of: 1).port
+        case .postgres: postgres
+        }
+      pause(uploads: count, at: door, port: port)
       try await keepLooking(for: "uploads that wait") {
         await rig.metric("aion_requests_waiting", of: 1) ?? 0 > 0
       }
