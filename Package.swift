@@ -168,7 +168,8 @@ let testing: [Target] = [
       "AionModel", "AionWire", "AionRaft", "AionCatalog", "AionPlacement", "AionHistory", "AionLog",
       "AionNode", "AionLeadership", "StoreEngine", "CSecondProcess",
     ]),
-  .target(name: "AionEngineChecks", dependencies: ["AionErrors", "AionServer", logging]),
+  .target(
+    name: "AionEngineChecks", dependencies: ["AionCatalog", "AionErrors", "AionServer", logging]),
   .executableTarget(
     name: "aionsim", dependencies: ["AionModel", "AionSimulation", "AionOutput", argumentParser]),
 ]
@@ -205,7 +206,9 @@ let development: [Target] = [
     ]),
   .target(
     name: "StoreRig",
-    dependencies: ["AionRPC", "AionOutput", "ClusterRig", "StoreEngine", "StoreService"],
+    dependencies: [
+      "AionCatalog", "AionRPC", "AionOutput", "ClusterRig", "StoreEngine", "StoreService",
+    ],
     swiftSettings: driver),
   .executableTarget(
     name: "cluster",
@@ -239,7 +242,8 @@ let examples: [Target] = [
   .target(
     name: "StoreEngine", dependencies: ["AionModel", "AionLeadership"], packageAccess: false),
   .target(
-    name: "StoreService", dependencies: ["AionRPC", "AionFiles", "StoreEngine", nioCore, nioPosix],
+    name: "StoreService",
+    dependencies: ["AionCatalog", "AionRPC", "AionFiles", "StoreEngine", nioCore, nioPosix],
     packageAccess: false),
   .executableTarget(
     name: "sharded-store",
